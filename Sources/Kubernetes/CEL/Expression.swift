@@ -1,31 +1,30 @@
-/// An expression of the Common Expression Language, compiled once to be evaluated many times.
+/// A compiled expression of the Common Expression Language (CEL), which can be evaluated many times.
 ///
 /// Source: https://github.com/google/cel-spec/blob/master/doc/langdef.md, with the functions of Kubernetes 1.36
 /// (https://kubernetes.io/docs/reference/using-api/cel).
 public struct Expression: Sendable {
-  /// How strictly an expression is checked before it runs.
+  /// How strictly an expression is type-checked at compile time.
   public enum Checking: Sendable {
-    /// Types must fit, and lists and maps must hold values of one type, as Kubernetes wants it.
+    /// Types must match, and list and map literals must be homogeneous, as Kubernetes requires.
     case kubernetes
-    /// Types must fit.
+    /// Types must match.
     case language
-    /// What does not fit is an error when the expression comes there.
+    /// Type errors are reported only at run time.
     case none
   }
 
-  /// The text.
   public let source: String
-  /// What is known of the result.
+  /// The static type of the result.
   public let type: ExpressionType
-  /// How many parts of it lie inside one another: its value takes as much stack.
+  /// The depth of the syntax tree, which determines how much stack an evaluation needs.
   public let height: Int
   private let code: Code
   private let locals: Int
   private let names: [String]
 
-  /// Compiles an expression; throws all that is wrong with it. Cost: O(length).
-  /// - Parameter allowsPatchTypes: whether it may make changes of objects: `Object{spec: Object.spec{replicas: 3}}`, and
-  ///   `JSONPatch{op: "remove", path: "/spec/replicas"}`.
+  /// Compiles an expression. Cost: O(length).
+  /// - Parameter allowsPatchTypes: whether to allow the literals of mutating admission policies, such as `Object{spec:
+  ///   Object.spec{replicas: 3}}` and `JSONPatch{op: "remove", path: "/spec/replicas"}`.
   public init(
     _ source: String, variables: [ExpressionVariable] = [], checking: Checking = .kubernetes,
     allowsPatchTypes: Bool = false
@@ -51,11 +50,11 @@ public struct Expression: Sendable {
     names = compiler.used.sorted().map { variables[$0].name }
   }
 
-  /// Whether the expression names a variable.
+  /// Returns whether the expression references a variable.
   public func uses(_ variable: String) -> Bool { names.contains(variable) }
 
-  /// Computes the value. `inputs` are those of the variables, in the order in which they were described; nil for one
-  /// that is not there. Takes the cost from the budget.
+  /// Evaluates the expression, and deducts its cost from the budget.
+  /// - Parameter inputs: the values of the variables in declaration order, with nil for an unset variable.
   public func evaluate(
     _ inputs: [ExpressionValue?] = [], budget: inout CostBudget, timeZones: TimeZoneSource? = nil
   ) throws(EvaluationError) -> ExpressionValue {
@@ -65,7 +64,7 @@ public struct Expression: Sendable {
     defer { budget.spend(frame.cost) }
     do {
       let value = try code(&frame)
-      // A function that answers a question about a text may have swallowed that the budget ended there.
+      // A predicate such as `isIP` may have swallowed the cost limit error, so check the budget again.
       try frame.charge(0)
       return value
     } catch let error as EvaluationError {

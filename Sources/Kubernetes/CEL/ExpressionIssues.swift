@@ -1,23 +1,22 @@
-/// All that is wrong with an expression, before it runs.
+/// The compile errors of an expression.
 public struct ExpressionIssues: Error, Hashable, Sendable {
-  /// One thing that is wrong.
   public struct Issue: Hashable, Sendable {
-    /// What it is, such as "undefined field 'a'".
+    /// Such as "undefined field 'a'".
     public let message: String
-    /// From 1.
+    /// Starts at 1.
     public let line: Int
-    /// In characters, from 1.
+    /// Counts characters, and starts at 1.
     public let column: Int
-    /// The name of a function that is not known here. Another server may have it.
+    /// The name of an unknown function, which kube-apiserver may support.
     public let missingFunction: String?
-    /// The line's text.
+    /// The source line.
     fileprivate let text: String
   }
 
-  /// In the order of the expression; at least one.
+  /// In source order. Never empty.
   public let issues: [Issue]
 
-  /// The first function that is not known here, if nothing else is wrong.
+  /// The name of the first unknown function, if all errors are about unknown functions.
   public var missingFunction: String? {
     issues.allSatisfy { $0.missingFunction != nil } ? issues.first?.missingFunction : nil
   }
@@ -36,7 +35,7 @@ public struct ExpressionIssues: Error, Hashable, Sendable {
     }
   }
 
-  /// The issues with their places, in the form that Kubernetes' users know:
+  /// The errors in the format that kube-apiserver reports:
   ///
   /// ```
   /// ERROR: <input>:1:5: undefined field 'sise'

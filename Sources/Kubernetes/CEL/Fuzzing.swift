@@ -1,4 +1,4 @@
-/// For fuzzing: compiles and evaluates any text, and matches it as a regular expression. Returns for every input.
+/// A fuzzing entry point: runs any input as a CEL expression and as a regular expression. It must never trap or hang.
 public func fuzzExpression(_ bytes: [UInt8]) {
   let text = String(decoding: bytes, as: UTF8.self)
   let variables = [

@@ -5,7 +5,7 @@ extension Compiler {
     _ name: String, on target: Syntax?, _ arguments: [Syntax], at offset: Int
   ) -> Part {
     guard let target else { return call(name, arguments.map { part($0) }, at: offset) }
-    // `math.ceil(x)` is a function, unless `math` is a variable.
+    // `math.ceil(x)` calls a namespaced function, unless `math` is a variable.
     if let space = Parser.qualifiedName(target), Self.isFunction("\(space).\(name)"),
       !isVariable(String(space.prefix { $0 != "." }))
     {
@@ -61,7 +61,7 @@ extension Compiler {
     }
   }
 
-  /// A regular expression that stands in the expression is compiled with it.
+  /// Precompiles the regular expression of a call if it is a literal.
   private mutating func constantPattern(
     _ name: String, _ arguments: [Part], at offset: Int
   ) -> RegularExpression? {
@@ -76,7 +76,7 @@ extension Compiler {
     }
   }
 
-  /// Moments and time spans that stand in the expression are checked with it.
+  /// Validates literal arguments of `duration()` and `timestamp()` at compile time.
   private mutating func checkLiteral(_ name: String, _ arguments: [Part], at offset: Int) {
     guard arguments.count == 1, case .string(let text)? = arguments[0].constant else { return }
     if name == "duration", DurationText.nanoseconds(text) == nil {
@@ -160,7 +160,8 @@ extension Compiler {
     if case .optional(let inner) = solver.shape(type) { inner } else { .dyn }
   }
 
-  /// The type of elements with one more. Kubernetes wants them alike; the language itself makes them `dyn`.
+  /// Returns the element type of a literal after adding an element. Mixed types give `dyn`, and are an error in
+  /// Kubernetes.
   private mutating func join(
     _ former: ExpressionType?, _ next: ExpressionType, at offset: Int
   ) -> ExpressionType {
@@ -174,13 +175,13 @@ extension Compiler {
 }
 
 extension ExpressionValue {
-  /// A list, if it does not nest too deep.
+  /// Wraps a list, and throws if it is nested too deeply.
   static func bounded(_ list: ListValue) throws -> ExpressionValue {
     if list.depth > ExpressionLimits.valueDepth { throw EvaluationError("values nest too deep") }
     return .list(list)
   }
 
-  /// A map, if it does not nest too deep.
+  /// Wraps a map, and throws if it is nested too deeply.
   static func bounded(_ map: MapValue) throws -> ExpressionValue {
     if map.depth > ExpressionLimits.valueDepth { throw EvaluationError("values nest too deep") }
     return .map(map)

@@ -33,7 +33,7 @@ extension Compiler {
     }
   }
 
-  /// The types of a macro's variables, by what it goes through.
+  /// Returns the types of a comprehension's iteration variables.
   private mutating func elementTypes(
     _ range: ExpressionType, names: Int, at offset: Int
   ) -> [ExpressionType] {

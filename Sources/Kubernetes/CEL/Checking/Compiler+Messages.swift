@@ -1,10 +1,11 @@
 extension Compiler {
-  /// The fields of a step of a JSON patch, with their types.
+  /// The fields of a `JSONPatch` operation.
   private static let stepFields: [String: ExpressionType] = [
     "op": .string, "path": .string, "from": .string, "value": .dyn,
   ]
 
-  /// Makes a part of an object whose type is its place, such as `Object.spec{replicas: 3}`, or a step of a JSON patch.
+  /// Compiles a `JSONPatch{…}` literal, or an object literal whose type name is its field path: `Object.spec{replicas:
+  /// 3}`.
   mutating func message(_ name: String, _ fields: [Syntax.Field], at offset: Int) -> Part {
     let isStep = name == "JSONPatch"
     guard allowsPatchTypes, isStep || name == "Object" || name.hasPrefix("Object.") else {
@@ -48,7 +49,7 @@ extension Compiler {
     }
   }
 
-  /// The place that a part of an object says it has, or that the elements of a list say.
+  /// Returns the type name of an `Object` literal, or of the elements of a list of them.
   private func partName(_ type: ExpressionType) -> String? {
     switch solver.shape(type) {
     case .extended(let name) where name == "Object" || name.hasPrefix("Object."): name

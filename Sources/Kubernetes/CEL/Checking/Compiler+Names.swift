@@ -11,7 +11,8 @@ extension Compiler {
     return types
   }()
 
-  /// What a name stands for, if all of `a.b.c` is one name.
+  /// Resolves an identifier or a qualified name such as `a.b.c`. Returns nil if the expression is a field selection
+  /// instead.
   mutating func name(_ syntax: Syntax) -> Part? {
     guard let name = Parser.qualifiedName(syntax) else { return nil }
     let first = name.prefix { $0 != "." }
@@ -83,7 +84,7 @@ extension Compiler {
     }
   }
 
-  /// The type of a field; anything that has none is reported.
+  /// Returns the type of a field, and reports an error if the type has no such field.
   private mutating func fieldType(
     _ type: ExpressionType, _ field: String, at offset: Int
   ) -> ExpressionType {
@@ -136,7 +137,7 @@ extension Compiler {
     }
   }
 
-  /// Numbers find each other in maps across their types.
+  /// Map lookups treat `int`, `uint` and `double` keys as interchangeable.
   private static func areNumbers(
     _ solver: TypeSolver, _ types: ExpressionType...
   ) -> Bool {

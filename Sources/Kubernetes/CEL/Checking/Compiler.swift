@@ -1,10 +1,10 @@
-/// Makes code of a tree, and finds what cannot work before it runs.
+/// Type-checks a syntax tree, and compiles it into closures.
 struct Compiler {
-  /// A part of an expression: what it does, and what is known of its result.
+  /// A compiled subexpression and its static type.
   struct Part {
     var code: Code
     var type: ExpressionType
-    /// The value, if it is the same each time.
+    /// The value, if the subexpression is a constant.
     var constant: ExpressionValue?
 
     init(_ type: ExpressionType, _ code: @escaping Code) {
@@ -18,7 +18,7 @@ struct Compiler {
     }
   }
 
-  /// A macro's variable.
+  /// A variable that a macro binds.
   struct Local {
     var name: String
     var slot: Int
@@ -26,16 +26,16 @@ struct Compiler {
   }
 
   let variables: [ExpressionVariable]
-  /// Whether lists and maps must hold values of one type.
+  /// Whether all elements of a list or map literal must have the same type.
   let requiresHomogeneousLiterals: Bool
-  /// Whether there are the types of which patches are made.
+  /// Whether the `Object` and `JSONPatch` types of mutating admission policies are available.
   let allowsPatchTypes: Bool
   var solver = TypeSolver()
   var locals: [Local] = []
-  /// The most variables of macros at a time.
+  /// The number of slots that local variables need.
   private(set) var slots = 0
   private(set) var issues: [SyntaxError] = []
-  /// The places of the variables that the expression names.
+  /// The indices of the variables that the expression references.
   var used: Set<Int> = []
 
   init(
@@ -47,7 +47,7 @@ struct Compiler {
     self.allowsPatchTypes = allowsPatchTypes
   }
 
-  /// Notes what is wrong. The expression gets code all the same, which says so when it runs.
+  /// Records a compile error. Only the first ten are kept.
   mutating func report(_ message: String, at offset: Int, missingFunction: String? = nil) {
     if issues.count < 10 {
       issues.append(SyntaxError(message, at: offset, missingFunction: missingFunction))
@@ -61,7 +61,7 @@ struct Compiler {
     return Part(.dyn) { _ in throw EvaluationError(message) }
   }
 
-  /// Gives a macro's variable a place for as long as `body` is compiled.
+  /// Declares local variables while `body` compiles their scope.
   mutating func with<Result>(
     _ variables: [(name: String, type: ExpressionType)],
     _ body: (inout Compiler, _ firstSlot: Int) -> Result
@@ -144,10 +144,10 @@ struct Compiler {
     }
   }
 
-  /// A type as messages have it.
+  /// Returns the name of a type for error messages.
   func text(_ type: ExpressionType) -> String { solver.resolved(type, isFinal: true).description }
 
-  /// Says that no overload takes these arguments.
+  /// Reports that no overload matches the arguments.
   mutating func mismatch(_ name: String, _ parts: [Part], at offset: Int) {
     let types = parts.map { text($0.type) }
     let isMethod = name.hasPrefix(".")
@@ -158,7 +158,7 @@ struct Compiler {
         + "'\(receiver)(\(arguments))'", at: offset)
   }
 
-  /// The type that a call gives, by those of its arguments.
+  /// Resolves the overloads of a call, and returns its result type.
   mutating func overload(
     _ candidates: [Function], _ name: String, _ arguments: [Part], at offset: Int
   ) -> ExpressionType {
@@ -172,12 +172,12 @@ struct Compiler {
       mismatch(name, arguments, at: offset)
       return .dyn
     }
-    // Only a sure choice says something of types that are still open.
+    // Only an unambiguous match may bind type parameters.
     if fitting.count == 1 { return fit(first.function, arguments) ?? .dyn }
     return fitting.allSatisfy { $0.result == first.result } ? first.result : .dyn
   }
 
-  /// What a function gives for these arguments; nil if it does not take them.
+  /// Returns a function's result type for these arguments, or nil if they do not match.
   private mutating func fit(_ function: Function, _ arguments: [Part]) -> ExpressionType? {
     let open = (0..<function.typeParameters).map { _ in solver.open() }
     let parameters = function.parameters.map { solver.instance($0, open) }

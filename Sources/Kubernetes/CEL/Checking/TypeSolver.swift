@@ -1,26 +1,26 @@
-/// Finds the types that calls leave open: the T of `list<T> + list<T>`.
+/// Infers type parameters by unification, such as the T in `list<T> + list<T>`.
 struct TypeSolver {
   private var known: [ExpressionType?] = []
-  /// Assignments since the last mark, with what was there before.
+  /// The undo log: each binding with its previous value.
   private var trail: [(parameter: Int, before: ExpressionType?)] = []
 
-  /// Types nest no deeper: what lies further inside is checked when it is there.
+  /// The maximum nesting depth of a type. Deeper parts become `dyn`, and are checked at run time.
   private static let depth = 40
 
-  /// A type that nothing is known of yet.
+  /// Returns a new, unbound type parameter.
   mutating func open() -> ExpressionType {
     known.append(nil)
     return .parameter(known.count - 1)
   }
 
-  /// The outermost part of a type, as far as it is known.
+  /// Follows the bindings of a type parameter, but does not resolve nested types.
   func shape(_ type: ExpressionType) -> ExpressionType {
     var type = type
     while case .parameter(let number) = type, number >= 0, let next = known[number] { type = next }
     return type.seen
   }
 
-  /// A type with all that is known filled in. `isFinal` makes what is open `dyn`.
+  /// Substitutes all bound type parameters. If `isFinal`, unbound ones become `dyn`.
   func resolved(
     _ type: ExpressionType, isFinal: Bool = false, depth: Int = TypeSolver.depth
   ) -> ExpressionType {
@@ -37,7 +37,7 @@ struct TypeSolver {
     }
   }
 
-  /// A function's type with parameters of this call.
+  /// Instantiates a type from a function signature with the type parameters of one call.
   func instance(_ type: ExpressionType, _ parameters: [ExpressionType]) -> ExpressionType {
     switch type {
     case .parameter(let number) where number < 0: parameters[-number - 1]
@@ -49,7 +49,7 @@ struct TypeSolver {
     }
   }
 
-  /// Whether values of one type can stand where another is expected; what that says of open types is kept only then.
+  /// Returns whether `actual` is assignable to `expected`. New bindings are kept only on success.
   mutating func assign(_ actual: ExpressionType, to expected: ExpressionType) -> Bool {
     let mark = trail.count
     if fit(actual, expected) { return true }
@@ -57,7 +57,7 @@ struct TypeSolver {
     return false
   }
 
-  /// The same for several at once.
+  /// Assigns several types at once. New bindings are kept only if all of them succeed.
   mutating func assign(_ actual: [ExpressionType], to expected: [ExpressionType]) -> Bool {
     let mark = trail.count
     for (actual, expected) in zip(actual, expected) where !fit(actual, expected) {
@@ -67,7 +67,7 @@ struct TypeSolver {
     return true
   }
 
-  /// Where to go back to with `undo`.
+  /// The current position in the undo log.
   var mark: Int { trail.count }
 
   mutating func undo(to mark: Int) {
@@ -77,7 +77,7 @@ struct TypeSolver {
     }
   }
 
-  /// The type of what may be of either; nil if they have nothing in common.
+  /// Returns the more general of two types, or nil if they are incompatible.
   mutating func join(_ first: ExpressionType, _ second: ExpressionType) -> ExpressionType? {
     guard assign(first, to: second) else { return nil }
     return general(first, second)
@@ -118,7 +118,7 @@ struct TypeSolver {
     }
   }
 
-  /// Fits a type to one that is open, or that a former use decided and that may become more general.
+  /// Binds a type parameter, or widens its existing binding. Returns nil if `open` is not a type parameter.
   private mutating func unifyParameter(
     _ open: ExpressionType, with other: ExpressionType
   ) -> Bool? {

@@ -1,6 +1,6 @@
 internal import Documents
 
-/// Equality and order of values.
+/// Equality and ordering of CEL values.
 ///
 /// Source: https://github.com/google/cel-spec/blob/master/doc/langdef.md, "Equality" and "Ordering". Numbers compare by
 /// value across their types; values of different types are unequal, which is no error.
@@ -61,8 +61,7 @@ enum Comparison {
     return true
   }
 
-  /// Negative, zero or positive, as the left value comes first, is the same or comes last; nil if one is "not a
-  /// number".
+  /// Returns a negative number, zero or a positive number, or nil if an operand is NaN.
   static func order(
     _ left: ExpressionValue, _ right: ExpressionValue, _ frame: inout Frame
   ) throws -> Int? {
@@ -101,7 +100,8 @@ enum Comparison {
     }
   }
 
-  /// The order of two numbers: nil inside if one is "not a number", nil outside if one is no number at all.
+  /// Compares two numbers. The outer optional is nil if an operand is not a number, and the inner one if an operand is
+  /// NaN.
   private static func number(_ left: ExpressionValue, _ right: ExpressionValue) -> Int?? {
     switch (left, right) {
     case (.int(let left), .int(let right)): return .some(order(left, right))
@@ -124,7 +124,7 @@ enum Comparison {
     }
   }
 
-  /// Values in the order of their keys; those of equal keys stay as they are.
+  /// Sorts values by their keys. The sort is stable.
   static func sorted(
     _ pairs: [(key: ExpressionValue, value: ExpressionValue)], _ frame: inout Frame
   ) throws -> [ExpressionValue] {
@@ -139,7 +139,7 @@ enum Comparison {
 }
 
 extension ExtendedValue {
-  /// What a comparison may have to look at, in characters or as much.
+  /// The cost of comparing the value, in characters or components.
   fileprivate var partCount: Int {
     switch self {
     case .url(let url): url.byteCount

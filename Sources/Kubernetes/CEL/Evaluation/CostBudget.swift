@@ -1,16 +1,14 @@
-/// What the evaluation of expressions may cost.
+/// The remaining runtime cost budget for evaluating expressions.
 ///
-/// Costs are counted as Kubernetes counts them (https://kubernetes.io/docs/reference/using-api/cel, "Resource
-/// constraints"): one for a variable, a field or a call, a tenth for each character that is looked at. Beyond that,
-/// elements that a list's copy or a comparison touches cost a tenth each, and a regular expression costs what it did:
-/// so the time is bounded as well.
+/// Costs follow Kubernetes (https://kubernetes.io/docs/reference/using-api/cel, "Resource constraints"): 1 for a
+/// variable, a field or a call, and 0.1 for each character traversed. In addition, each list element that is copied or
+/// compared costs 0.1, and a regular expression is charged for its actual steps, so the budget also bounds CPU time.
 public struct CostBudget: Hashable, Sendable {
-  /// What is left.
   public private(set) var units: Int
 
-  /// A budget for all rules of one object.
+  /// The default is the budget for all rules of one object.
   public init(units: Int = ExpressionLimits.objectCost) { self.units = units }
 
-  /// Takes what something cost that was worked out elsewhere.
+  /// Deducts a cost, and stops at zero.
   public mutating func spend(_ cost: Int) { units = max(0, units - cost) }
 }

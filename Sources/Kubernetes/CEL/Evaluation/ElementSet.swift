@@ -1,4 +1,4 @@
-/// The elements of a list whose order does not matter, found by what makes them the same.
+/// An index over the elements of a list with `x-kubernetes-list-type` `set` or `map`, whose order does not matter.
 ///
 /// Source: "Merge strategy" in https://kubernetes.io/docs/reference/using-api/server-side-apply, and "Equality" and
 /// "Concatenation" in https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions.
@@ -16,7 +16,8 @@ struct ElementSet {
 
   private func key(_ element: ExpressionValue) throws -> [MapKey?] {
     guard case .keys(let names) = identity else {
-      // Fractions, moments and bytes are no keys of maps; a set has values of one type, whose texts tell them apart.
+      // Fractions, timestamps and bytes are not valid map keys. A set's elements have one type, so their string forms
+      // identify them.
       return [MapKey(element) ?? (try? StringConversion.text(element)).map(MapKey.string)]
     }
     guard case .map(let map) = element else { throw EvaluationError.noOverload }
@@ -37,7 +38,7 @@ struct ElementSet {
     return true
   }
 
-  /// Adds elements: those that are there already take the new value in their old place.
+  /// Merges in another list. An element that is already present is replaced at its existing position.
   mutating func merge(_ other: ListValue, _ frame: inout Frame) throws -> ListValue {
     for element in try other.elements(&frame) {
       try frame.traverse(1)

@@ -1,11 +1,11 @@
 /// The state of one evaluation.
 struct Frame {
-  /// The variables of macros, each at the place that the compiler gave it.
+  /// The variables that macros bind, indexed by their compiler-assigned slots.
   var locals: [ExpressionValue]
-  /// The variables that the caller gives.
+  /// The values of the declared variables.
   let inputs: [ExpressionValue?]
   let zones: TimeZoneSource?
-  /// Tenths of a unit.
+  /// The remaining budget, in tenths of a cost unit.
   private var rest: Int
   private let allowance: Int
 
@@ -19,22 +19,22 @@ struct Frame {
     rest = allowance * 10
   }
 
-  /// What was spent, in whole units.
+  /// The cost so far, rounded up to whole units.
   var cost: Int { (allowance - max(0, rest) + 9) / 10 }
 
-  /// Takes units from the budget, before they are worked for.
+  /// Charges cost units. Call it before doing the work.
   mutating func charge(_ units: Int) throws { try traverse(units.multipliedClamped(by: 10)) }
 
-  /// Takes a tenth of a unit for each character or element that is about to be looked at.
+  /// Charges 0.1 units for each character or element that is about to be traversed.
   mutating func traverse(_ count: Int) throws {
     rest = rest.subtractingClamped(count)
     if rest < 0 { throw EvaluationError.overBudget }
   }
 }
 
-/// What reading costs beyond the units that Kubernetes counts, so that no step takes long for little.
+/// Charges that Kubernetes does not make, which keep slow operations from being cheap.
 extension Frame {
-  /// Takes what it cost to read a value from somebody's data: bytes are decoded there each time.
+  /// Charges for reading a value from input data, where bytes are decoded from base64 on every access.
   mutating func read(_ value: ExpressionValue) throws -> ExpressionValue {
     switch value {
     case .bytes(let bytes) where bytes.count >= 32: try traverse(bytes.count / 32)
@@ -44,15 +44,15 @@ extension Frame {
     return value
   }
 
-  /// Takes what it costs to look for a key, or to keep it in a map.
+  /// Charges for hashing a map key.
   mutating func look(for key: ExpressionValue) throws {
     if case .string(let text) = key { try traverse(Self.lookupCost(text)) }
   }
 
-  /// What a look for a key costs; nothing for one of a usual length.
+  /// Returns the cost of hashing a key, in tenths of a unit. Keys shorter than 32 bytes are free.
   static func lookupCost(_ key: String) -> Int { key.utf8.count < 32 ? 0 : key.utf8.count / 4 }
 
-  /// Makes a map of entries.
+  /// Builds a map, and charges for hashing its keys.
   mutating func map(_ entries: [MapValue.Entry]) throws -> ExpressionValue {
     for entry in entries { try look(for: entry.key) }
     return try .bounded(MapValue(entries))
@@ -60,7 +60,7 @@ extension Frame {
 }
 
 extension ListValue {
-  /// All elements, which somebody's data makes anew each time.
+  /// Returns all elements, and charges for converting them if the list is backed by input data.
   func elements(_ frame: inout Frame) throws -> [ExpressionValue] {
     guard case .data = storage else { return try elements() }
     try frame.traverse(count / 2)
@@ -82,5 +82,5 @@ extension Int {
   }
 }
 
-/// What a part of an expression does.
+/// A compiled subexpression.
 typealias Code = @Sendable (inout Frame) throws -> ExpressionValue

@@ -1,13 +1,14 @@
-/// What the macros do that go through a list or a map.
+/// Evaluates the comprehension macros, which iterate over a list or a map.
 struct Loop: Sendable {
   let range: Code
-  /// One variable has a list's element or a map's key; two have the index or key, and the value.
+  /// The number of iteration variables. One binds a list's element or a map's key. Two bind the index or key, and the
+  /// value.
   let names: Int
   let slot: Int
   let filter: Code?
   let body: Code
 
-  /// Gives each element to `step`, until that says to stop.
+  /// Binds each element that passes the filter and calls `step`, until `step` returns false.
   private func run(
     _ frame: inout Frame, _ step: (inout Frame) throws -> Bool
   ) throws {
@@ -44,7 +45,8 @@ struct Loop: Sendable {
     return boolValue
   }
 
-  /// `exists` looks for true, `all` for false; an error counts only if nothing is found.
+  /// Implements `exists` (search for true) and `all` (search for false). An error is thrown only if the search finds
+  /// nothing.
   func search(until wanted: Bool) -> Code {
     { frame in
       var failure: EvaluationError?
@@ -120,7 +122,7 @@ struct Loop: Sendable {
     }
   }
 
-  /// The elements in the order of what the body gives for them.
+  /// Implements `sortBy`, where the body computes the sort key.
   var sorted: Code {
     { frame in
       var pairs: [(key: ExpressionValue, value: ExpressionValue)] = []

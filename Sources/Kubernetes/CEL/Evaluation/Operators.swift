@@ -1,4 +1,4 @@
-/// What the operators do. Numbers that leave their type's range are errors, never wrapped.
+/// Evaluates the CEL operators. Integer overflow is an error.
 enum Operators {
   static func unary(_ name: String, _ operand: @escaping Code) -> Code {
     if name == "!_" {
@@ -50,10 +50,10 @@ enum Operators {
     }
   }
 
-  /// False if a term is false; else the first error, if there is one.
+  /// Evaluates `&&`: a false term wins over errors in the other terms.
   static func and(_ terms: [Code]) -> Code { logical(terms, deciding: false) }
 
-  /// True if a term is true; else the first error, if there is one.
+  /// Evaluates `||`: a true term wins over errors in the other terms.
   static func or(_ terms: [Code]) -> Code { logical(terms, deciding: true) }
 
   private static func logical(_ terms: [Code], deciding: Bool) -> Code {
@@ -74,7 +74,7 @@ enum Operators {
     }
   }
 
-  /// The error that counts if nothing decides; one about costs ends everything.
+  /// Returns the first error, to be thrown if no term decides the result. A cost limit error is rethrown immediately.
   static func absorbed(
     _ error: any Error, after former: EvaluationError?
   ) throws -> EvaluationError {

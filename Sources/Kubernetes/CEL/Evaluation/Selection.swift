@@ -1,6 +1,6 @@
-/// Parts of lists, maps and optional values.
+/// Field selection and indexing on lists, maps and optional values.
 enum Selection {
-  /// `value.name`; of an optional value, what is there.
+  /// Evaluates `value.name`. Selecting from an optional value gives an optional value.
   static func field(_ name: String, of value: ExpressionValue) throws -> ExpressionValue {
     switch value {
     case .map(let map):
@@ -11,7 +11,7 @@ enum Selection {
     }
   }
 
-  /// `value.?name`; nil if there is none.
+  /// Evaluates `value.?name`, and returns nil if the field is absent.
   static func optionalField(_ name: String, of value: ExpressionValue) throws -> ExpressionValue? {
     switch value {
     case .map(let map): return try map.value(named: name)
@@ -20,7 +20,7 @@ enum Selection {
     }
   }
 
-  /// `value[key]`.
+  /// Evaluates `value[key]`.
   static func element(
     _ key: ExpressionValue, of value: ExpressionValue
   ) throws -> ExpressionValue {
@@ -32,7 +32,7 @@ enum Selection {
     throw EvaluationError.noKey((try? StringConversion.text(key)) ?? key.typeName)
   }
 
-  /// `value[?key]`; nil if there is none.
+  /// Evaluates `value[?key]`, and returns nil if the key or index is absent.
   static func optionalElement(
     _ key: ExpressionValue, of value: ExpressionValue
   ) throws -> ExpressionValue? {
@@ -48,7 +48,7 @@ enum Selection {
     }
   }
 
-  /// What an optional value holds.
+  /// Unwraps an optional value, and throws for any other type.
   static func content(of value: ExpressionValue) throws -> ExpressionValue? {
     guard case .optional(let inner) = value else { throw EvaluationError.noOverload }
     return inner

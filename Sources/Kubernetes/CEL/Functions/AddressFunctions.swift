@@ -1,6 +1,6 @@
 internal import Documents
 
-/// IP addresses and their ranges.
+/// The CEL functions for IP addresses and CIDR ranges.
 ///
 /// Source: "Kubernetes IP address library" and "Kubernetes CIDR library" in
 /// https://kubernetes.io/docs/reference/using-api/cel.
@@ -73,7 +73,7 @@ enum AddressFunctions {
     throw EvaluationError.noOverload
   }
 
-  /// An address, or a text that is one.
+  /// Returns an IP address argument, and parses it if it is a string.
   private static func address(
     _ values: [ExpressionValue], _ index: Int, _ frame: inout Frame
   ) throws -> IPAddress {
@@ -86,7 +86,7 @@ enum AddressFunctions {
     return address
   }
 
-  /// A range, or a text that is one.
+  /// Returns a CIDR argument, and parses it if it is a string.
   private static func range(
     _ values: [ExpressionValue], _ index: Int, _ frame: inout Frame
   ) throws -> IPRange {

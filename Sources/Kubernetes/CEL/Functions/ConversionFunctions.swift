@@ -1,7 +1,7 @@
-internal import Primitives
 internal import Documents
+internal import Primitives
 
-/// Sizes, types, and conversions between them.
+/// `size`, `type`, the type conversions, and base64.
 ///
 /// Source: https://github.com/google/cel-spec/blob/master/doc/langdef.md, "List of Standard Definitions".
 enum ConversionFunctions {
@@ -107,7 +107,7 @@ enum ConversionFunctions {
     }
   }
 
-  /// Takes what it costs to read a number's text.
+  /// Charges for parsing the argument if it is a string.
   private static func readText(_ value: ExpressionValue, _ frame: inout Frame) throws {
     if case .string(let text) = value { try frame.traverse(text.utf8.count) }
   }
@@ -119,7 +119,7 @@ enum ConversionFunctions {
     let number: Int64? =
       switch values[0] {
       case .uint(let number): Int64(exactly: number)
-      // The smallest number itself is refused, as doubles near it are.
+      // The range check is exclusive, so -2⁶³ itself is rejected.
       case .double(let number): number > -0x1p63 && number < 0x1p63 ? Int64(number) : nil
       case .string(let text): Int64(text)
       case .timestamp(let timestamp): timestamp.seconds

@@ -1,4 +1,4 @@
-/// Named formats of texts.
+/// The CEL functions for named string formats.
 ///
 /// Source: "Kubernetes format library" in https://kubernetes.io/docs/reference/using-api/cel.
 enum FormatFunctions {
@@ -15,7 +15,7 @@ enum FormatFunctions {
           throw EvaluationError.noOverload
         }
         let text = try values.string(1)
-        // The formats' expressions have some forty states.
+        // The formats' regular expressions have about 40 states, so charge a full unit per byte.
         try frame.charge(text.utf8.count)
         let errorMessages = format.errorMessages(text)
         if errorMessages.isEmpty { return .optional(nil) }

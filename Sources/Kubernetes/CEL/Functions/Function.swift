@@ -1,20 +1,20 @@
 internal import Primitives
 
-/// A function with the types that it takes and gives.
+/// One overload of a CEL function.
 struct Function: Sendable {
   typealias Body = @Sendable ([ExpressionValue], inout Frame) throws -> ExpressionValue
 
-  /// The name; a method's begins with a dot.
+  /// The name of a method starts with a dot.
   let name: String
-  /// The types of its arguments; a method's receiver comes first.
+  /// A method's receiver is the first parameter.
   let parameters: [ExpressionType]
   let result: ExpressionType
-  /// Open types that the signature names.
+  /// The number of type parameters in the signature.
   let typeParameters: Int
   let body: Body
 
-  /// Describes a function as `size(string) -> int`, and a method with its receiver in brackets:
-  /// `(string).size() -> int`. Capital letters are open types.
+  /// - Parameter signature: such as `size(string) -> int`, or `(string).size() -> int` for a method. Single capital
+  ///   letters are type parameters.
   init(_ signature: String, _ body: @escaping Body) {
     var reader = SignatureReader(signature)
     (name, parameters, result) = reader.read()
@@ -22,7 +22,7 @@ struct Function: Sendable {
     self.body = body
   }
 
-  /// Whether it takes these values.
+  /// Returns whether the runtime types of the arguments match this overload.
   func accepts(_ arguments: [ExpressionValue]) -> Bool {
     guard arguments.count == parameters.count else { return false }
     for index in arguments.indices where !parameters[index].accepts(arguments[index]) {
@@ -31,7 +31,7 @@ struct Function: Sendable {
     return true
   }
 
-  /// Every function by its name.
+  /// The overloads of all functions, by name.
   static let all: [String: [Function]] = {
     let libraries: [[Function]] = [
       ConversionFunctions.all, StringFunctions.all, TimeFunctions.all, OptionalFunctions.all,
@@ -42,7 +42,7 @@ struct Function: Sendable {
     return Dictionary(grouping: libraries.flatMap { $0 }, by: \.name)
   }()
 
-  /// The signatures of operators, by the names that messages have.
+  /// The overloads of the operators, for type checking only, by their CEL names such as `_+_`.
   static let operators: [String: [Function]] = {
     let functions = OperatorSignatures.all.map { signature in
       Function(signature) { _, _ in throw EvaluationError.noOverload }
@@ -51,7 +51,7 @@ struct Function: Sendable {
   }()
 }
 
-/// Reads what `Function.init` is given. A mistake there is one of ours, and ends the first test that runs.
+/// Parses the signatures passed to `Function.init`. A malformed signature is a programming error, and traps.
 private struct SignatureReader {
   private var rest: Substring
   private(set) var typeParameters: [String] = []

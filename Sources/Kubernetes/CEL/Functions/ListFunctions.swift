@@ -1,4 +1,4 @@
-/// Functions of lists.
+/// The CEL functions for lists.
 ///
 /// Source: "Kubernetes list library" in https://kubernetes.io/docs/reference/using-api/cel, and
 /// https://pkg.go.dev/github.com/google/cel-go/ext#Lists.

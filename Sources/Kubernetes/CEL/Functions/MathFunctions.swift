@@ -1,8 +1,8 @@
-/// Functions of numbers.
+/// The CEL math extension.
 ///
 /// Source: https://pkg.go.dev/github.com/google/cel-go/ext#Math.
 enum MathFunctions {
-  /// `math.greatest` and `math.least`, which take any number of arguments, or a list.
+  /// `math.greatest` and `math.least` are variadic, so the compiler handles them specially.
   static let extremes = ["math.greatest": true, "math.least": false]
 
   static let all: [Function] = others + signs + bitwise
@@ -54,7 +54,7 @@ enum MathFunctions {
     }
   }
 
-  /// Bits in the type of another value.
+  /// Converts a bit pattern to the integer type of `value`.
   private static func value(_ bits: UInt64, as value: ExpressionValue) -> ExpressionValue {
     if case .int = value { .int(Int64(bitPattern: bits)) } else { .uint(bits) }
   }

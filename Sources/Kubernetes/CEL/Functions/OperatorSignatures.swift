@@ -1,4 +1,4 @@
-/// What operators take and give; `Operators` computes them.
+/// The type signatures of the operators, which `Operators` implements.
 enum OperatorSignatures {
   private static let ordered = [
     "bool", "int", "uint", "double", "string", "bytes", "timestamp", "duration",

@@ -1,4 +1,4 @@
-/// Values that may be missing.
+/// The CEL functions for optional values.
 ///
 /// Source: https://pkg.go.dev/github.com/google/cel-go/cel#OptionalTypes.
 enum OptionalFunctions {
@@ -27,7 +27,7 @@ enum OptionalFunctions {
     Function("(list(optional(A))).unwrapOpt() -> list(A)", unwrap),
   ]
 
-  /// `or` and `orValue`: what they offer instead is looked at only when it is needed.
+  /// Compiles `or` and `orValue`, which evaluate their argument only if the receiver is empty.
   static func alternative(_ first: @escaping Code, _ second: @escaping Code, isValue: Bool) -> Code
   {
     { frame in

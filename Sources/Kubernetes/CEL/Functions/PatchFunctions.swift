@@ -1,8 +1,8 @@
-/// What helps to write patches.
+/// The CEL functions for building JSON patches.
 ///
 /// Source: "JSONPatch" in https://kubernetes.io/docs/reference/access-authn-authz/mutating-admission-policy.
 enum PatchFunctions {
-  /// Known only to expressions that make patches.
+  /// Available only to expressions that are compiled with `allowsPatchTypes`.
   static let escapeKey = "jsonpatch.escapeKey"
 
   static let all: [Function] = [

@@ -1,4 +1,4 @@
-/// Regular expressions.
+/// The CEL functions for regular expressions.
 ///
 /// Source: "Kubernetes regex library" in https://kubernetes.io/docs/reference/using-api/cel.
 enum PatternFunctions {
@@ -10,9 +10,9 @@ enum PatternFunctions {
     let name = String(signature.dropFirst(signature.hasPrefix("(") ? 8 : 0).prefix { $0 != "(" })
     return Function(signature) { values, frame in
       let pattern = try values.string(1)
-      // Compiling looks at the expression many times.
+      // Compiling makes several passes over the pattern.
       try frame.charge(pattern.utf8.count)
-      // Its repetitions are written out, also where they turn out to be too many.
+      // Charge for expanding counted repetitions, even if the pattern turns out to be too large.
       let expression = Result { () throws(EvaluationError) in try compiled(pattern) }
       try frame.traverse((try? expression.get().steps.count) ?? ExpressionLimits.patternStates)
       return try run(name, expression.get(), values, &frame)
@@ -22,7 +22,7 @@ enum PatternFunctions {
   /// The functions that take a regular expression as their second argument.
   static let names: Set<String> = ["matches", ".matches", ".find", ".findAll"]
 
-  /// A call with an expression that is compiled already.
+  /// Compiles a call whose regular expression is precompiled.
   static func code(_ name: String, _ expression: RegularExpression, _ arguments: [Code]) -> Code {
     { frame in
       var values: [ExpressionValue] = []
@@ -59,7 +59,7 @@ enum PatternFunctions {
       ListValue(try findAll(&matcher, limit: values.count > 2 ? values.int(2) : -1, &frame)))
   }
 
-  /// All matches that do not overlap; an empty one right behind another does not count.
+  /// Returns the non-overlapping matches. An empty match directly after another match is ignored.
   private static func findAll(
     _ matcher: inout Matcher, limit: Int64, _ frame: inout Frame
   ) throws -> [ExpressionValue] {

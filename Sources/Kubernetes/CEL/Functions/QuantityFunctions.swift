@@ -1,6 +1,6 @@
 internal import Documents
 
-/// Amounts with units.
+/// The CEL functions for resource quantities.
 ///
 /// Source: "Kubernetes quantity library" in https://kubernetes.io/docs/reference/using-api/cel.
 enum QuantityFunctions {
@@ -69,7 +69,7 @@ enum QuantityFunctions {
 }
 
 extension Function {
-  /// `isGreaterThan`, `isLessThan` and `compareTo` for a type that Kubernetes adds.
+  /// Returns `isGreaterThan`, `isLessThan` and `compareTo` for a Kubernetes extension type.
   static func comparisons(
     _ type: String, _ order: @escaping @Sendable ([ExpressionValue], inout Frame) throws -> Int
   ) -> [Function] {

@@ -1,4 +1,4 @@
-/// Lists as sets.
+/// The CEL functions that treat lists as sets.
 ///
 /// Source: https://pkg.go.dev/github.com/google/cel-go/ext#Sets.
 enum SetFunctions {

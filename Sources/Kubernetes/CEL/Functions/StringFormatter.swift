@@ -1,4 +1,4 @@
-/// Fills `"%s has %d"` with values.
+/// Implements the `format` method of strings: `"%s has %d".format([…])`.
 ///
 /// Source: "Format" in https://pkg.go.dev/github.com/google/cel-go/ext#Strings.
 enum StringFormatter {
@@ -54,7 +54,7 @@ enum StringFormatter {
     switch clause {
     case "s": return try string(value, &frame)
     case "f", "e":
-      // A double may have a thousand digits, whether they are wanted or not.
+      // The exact expansion of a double can have about a thousand digits, whatever the precision.
       try frame.charge(10)
       return try number(value, isScientific: clause == "e", places: places ?? 6)
     case "d":
@@ -124,7 +124,7 @@ enum StringFormatter {
     }.joined()
   }
 
-  /// Any value; the entries of maps are in the order of their keys' texts.
+  /// Formats a value for `%s`. Map entries are sorted by the string form of their keys.
   private static func string(_ value: ExpressionValue, _ frame: inout Frame) throws -> String {
     try frame.traverse(1)
     switch value {

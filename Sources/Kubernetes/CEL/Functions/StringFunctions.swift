@@ -1,4 +1,4 @@
-/// Functions of texts; places and lengths are in code points.
+/// The CEL functions for strings. Indices and lengths count code points.
 ///
 /// Source: https://pkg.go.dev/github.com/google/cel-go/ext#Strings.
 enum StringFunctions {
@@ -148,7 +148,7 @@ enum StringFunctions {
     let search = SubstringSearch(separator)
     var positions = search.positions(in: text, limit: limit < 0 ? .max : limit)
     if separator.isEmpty {
-      // Between characters, not before the first or behind the last.
+      // An empty separator splits between characters, but not at the start or the end.
       if text.isEmpty { return .list(ListValue([])) }
       positions = Array(positions.filter { $0 > 0 && $0 < text.count })
     }

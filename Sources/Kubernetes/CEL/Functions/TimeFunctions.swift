@@ -1,6 +1,6 @@
 internal import Documents
 
-/// Parts of moments and of time spans.
+/// The CEL accessors for the components of timestamps and durations.
 ///
 /// Source: https://github.com/google/cel-spec/blob/master/doc/langdef.md, "Timestamps and durations".
 enum TimeFunctions {

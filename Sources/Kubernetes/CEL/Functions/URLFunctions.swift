@@ -1,4 +1,4 @@
-/// URLs in their parts.
+/// The CEL functions for URLs.
 ///
 /// Source: "Kubernetes URL library" in https://kubernetes.io/docs/reference/using-api/cel.
 enum URLFunctions {

@@ -1,4 +1,4 @@
-/// Semantic versions.
+/// The CEL functions for semantic versions.
 ///
 /// Source: "Kubernetes semver library" in https://kubernetes.io/docs/reference/using-api/cel.
 enum VersionFunctions {

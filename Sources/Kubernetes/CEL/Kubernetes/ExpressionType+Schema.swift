@@ -1,10 +1,10 @@
 extension ExpressionType {
-  /// The type that a definition's schema gives to expressions; nil for data that they do not see, such as unknown
-  /// fields that are kept.
+  /// Derives the CEL type of a CRD schema. Returns nil for data that rules cannot access, such as preserved unknown
+  /// fields.
   ///
   /// Source: "Validation rules" in
-  /// https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions. `isResource` adds
-  /// what each object has: `apiVersion`, `kind`, and the names in `metadata`.
+  /// https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions.
+  /// - Parameter isResource: whether to add `apiVersion`, `kind`, `metadata.name` and `metadata.generateName`.
   public init?(schema: any DataNode, isResource: Bool = false) {
     if schema["x-kubernetes-int-or-string"]?.boolValue == true {
       self = .dyn

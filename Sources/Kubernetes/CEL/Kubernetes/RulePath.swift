@@ -1,22 +1,16 @@
-/// The place of a field in an object.
+/// The path of the field that a validation rule reports.
 public struct RulePath: Hashable, Sendable {
-  /// A step towards the field.
   public enum Part: Hashable, Sendable {
-    /// A field of an object.
     case field(String)
-    /// An element of a list.
     case index(Int)
-    /// An entry of a map.
     case key(String)
   }
 
-  /// From the object itself on.
   public private(set) var parts: [Part] = []
 
-  /// The object itself.
   public init() {}
 
-  /// The path as an API server writes it: `spec.ports[0].name`, `spec.labels[a]`.
+  /// The path in kube-apiserver's notation: `spec.ports[0].name`, `spec.labels[a]`.
   public var text: String {
     var text = ""
     for part in parts {
@@ -41,7 +35,7 @@ public struct RulePath: Hashable, Sendable {
     return path
   }
 
-  /// Reads a rule's `fieldPath`: `.spec.name` or `.labels['a.b']`, which must name a field of the schema.
+  /// Parses a rule's `fieldPath`, such as `.spec.name` or `.labels['a.b']`. The field must exist in the schema.
   init(fieldPath text: String, in schema: any DataNode) throws(RulePathError) {
     var rest = text.unicodeScalars[...]
     var schema = schema

@@ -1,38 +1,35 @@
-/// The rules (`x-kubernetes-validations`) of a definition's schema, compiled once for all its objects.
+/// The compiled `x-kubernetes-validations` rules of a CRD schema.
 ///
 /// Source: "Validation rules" in
 /// https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions.
 ///
 /// ```
-/// let rules = SchemaRules(schema: openAPIV3Schema)  // when the definition is stored: look at rules.problems
+/// let rules = SchemaRules(schema: openAPIV3Schema)  // check rules.problems before storing the CRD
 /// var budget = CostBudget()
 /// for violation in rules.violations(of: object, replacing: stored, budget: &budget) { … }
 /// ```
 public final class SchemaRules: Sendable {
-  /// What is wrong with a rule itself.
+  /// An error in a rule, found at compile time.
   public struct Problem: Hashable, Sendable {
-    /// The field below the schema: `properties[spec].x-kubernetes-validations[0].rule`.
+    /// Relative to the schema: `properties[spec].x-kubernetes-validations[0].rule`.
     public let path: String
-    /// What is wrong.
     public let message: String
-    /// The name of a function that is not known here, if that is all. The definition may be right all the same:
-    /// another server may have the function.
+    /// The name of an unknown function, if that is the only error. The CRD may still be valid for kube-apiserver.
     public var missingFunction: String?
   }
 
-  /// What is wrong with an object.
+  /// A rule that an object violates.
   public struct Violation: Hashable, Sendable {
-    /// The field.
     public let path: RulePath
-    /// The rule's message, or what it could not compute.
+    /// The rule's message, or the evaluation error.
     public let message: String
     /// `FieldValueInvalid`, `FieldValueForbidden`, `FieldValueRequired` or `FieldValueDuplicate`.
     public let reason: String
-    /// Whether the value was the same before. An API server lets that pass with a warning.
+    /// Whether the update leaves the value unchanged. Validation ratcheting then turns the violation into a warning.
     public let isUnchanged: Bool
   }
 
-  /// All that is wrong with the rules themselves; those are not evaluated.
+  /// The errors in the rules. A rule that does not compile is not evaluated.
   public let problems: [Problem]
   private let type: ExpressionType
   private let rules: [ValidationRule]
@@ -76,7 +73,7 @@ public final class SchemaRules: Sendable {
     properties = (schema["properties"]?.members ?? []).compactMap { name, property in
       inner(property, "properties[\(name)]", hasOldValue: hasOldValue).map { (name, $0) }
     }
-    // Only the elements of lists with keys can be told from one another in the former value.
+    // Only the elements of a list of type `map` can be correlated with their old values.
     elements = schema["items"].flatMap {
       inner(
         $0, "items", hasOldValue: hasOldValue && schema["x-kubernetes-list-type"]?.text == "map")
@@ -87,13 +84,13 @@ public final class SchemaRules: Sendable {
     self.problems = problems
   }
 
-  /// Whether there is nothing to evaluate.
   public var isEmpty: Bool {
     rules.isEmpty && properties.isEmpty && elements == nil && values == nil
   }
 
-  /// All that is wrong with an object; `old` is the one that it replaces. Objects must fit the schema's types. When the
-  /// budget ends, the last violation says so. Cost: O(size of the object) and what the rules cost.
+  /// Evaluates the rules for an object, which must already match the schema's types. If the budget runs out, the last
+  /// violation reports that. Cost: O(size of the object), plus the cost of the rules.
+  /// - Parameter old: the stored object, for an update.
   public func violations(
     of object: any DataNode, replacing old: (any DataNode)? = nil, budget: inout CostBudget,
     timeZones: TimeZoneSource? = nil
@@ -104,7 +101,7 @@ public final class SchemaRules: Sendable {
     return check.violations
   }
 
-  /// One object on its way through the rules.
+  /// The state of validating one object.
   private struct RuleCheck {
     var budget: CostBudget
     let timeZones: TimeZoneSource?
@@ -116,12 +113,12 @@ public final class SchemaRules: Sendable {
       self.timeZones = timeZones
     }
 
-    /// - Parameter around: about what the node lies in.
+    /// - Parameter around: the check for the parent node.
     mutating func run(
       _ schema: SchemaRules, _ node: any DataNode, _ old: (any DataNode)?, at path: RulePath,
       _ around: UnchangedCheck
     ) {
-      // Rules are about values: whether there is one is for the rules of what is around it.
+      // Rules do not run on null values. The parent's rules can check for presence.
       if isFinished { return }
       if case .null = node.form { return }
       let unchanged = UnchangedCheck(old, node, in: around)
@@ -177,7 +174,7 @@ public final class SchemaRules: Sendable {
   }
 }
 
-/// The elements of a former list, by the members that tell them apart.
+/// The elements of the old list, indexed by their `x-kubernetes-list-map-keys`.
 private struct KeyedElements {
   private let names: [String]
   private var elements: [[MapKey?]: any DataNode] = [:]
@@ -197,8 +194,8 @@ private struct KeyedElements {
   subscript(element: any DataNode) -> (any DataNode)? { elements[key(element)] }
 }
 
-/// Whether a part of an object, or the nearest part around it that has a former value, is the same as before. It is found
-/// out once, however many of its elements ask.
+/// Lazily determines whether an update leaves a node unchanged. A node without an old value uses its nearest ancestor
+/// that has one. The result is cached, because all elements of a list may need it.
 private final class UnchangedCheck {
   private let old: (any DataNode)?
   private let node: any DataNode
@@ -212,7 +209,7 @@ private final class UnchangedCheck {
   }
 }
 
-/// Whether two parts of data are equal.
+/// Returns whether two nodes are deeply equal.
 private func areEqual(_ left: any DataNode, _ right: any DataNode) -> Bool {
   var frame = Frame(locals: 0, inputs: [], zones: nil, allowance: ExpressionLimits.objectCost)
   guard let left = try? ExpressionValue(left), let right = try? ExpressionValue(right) else {

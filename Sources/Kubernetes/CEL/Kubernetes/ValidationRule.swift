@@ -1,20 +1,20 @@
-/// One of a definition's `x-kubernetes-validations`.
+/// One compiled entry of a CRD's `x-kubernetes-validations`.
 struct ValidationRule: Sendable {
   let rule: Expression
   private let message: String
   private let messageExpression: Expression?
-  /// Below the value that the rule is about.
+  /// Relative to the value that the rule validates.
   let fieldPath: RulePath
   let reason: String
-  /// Whether the rule also runs when there is no former value.
+  /// Whether a transition rule also runs when there is no old value.
   private let hasOptionalOldSelf: Bool
 
-  /// Bytes of a message that an expression gives. Beyond: the rule's other message.
+  /// The maximum length of a `messageExpression` result. A longer result falls back to `message`.
   private static let messageBytes = 5 * 1024
 
   var usesOldSelf: Bool { rule.uses("oldSelf") }
 
-  /// Compiles a rule for values of a type. What is wrong goes to `report`, with the name of the field.
+  /// Compiles a rule for values of a type, and passes each error to `report`.
   init?(
     _ node: any DataNode, schema: any DataNode, type: ExpressionType,
     report: (_ field: String, _ message: String, _ missingFunction: String?) -> Void
@@ -53,14 +53,13 @@ struct ValidationRule: Sendable {
     self.rule = rule
   }
 
-  /// What is wrong with a value.
   struct Failure {
     let message: String
-    /// Whether the rule could not be computed: that is about the value itself, not about the rule's `fieldPath`.
+    /// Whether evaluation failed. Such an error is reported at the value's own path, not at `fieldPath`.
     var isError = false
   }
 
-  /// What is wrong with a value; nil if nothing is.
+  /// Evaluates the rule. Returns nil if it passes or does not apply.
   func check(
     _ value: ExpressionValue, replacing old: ExpressionValue?, _ budget: inout CostBudget,
     _ timeZones: TimeZoneSource?
@@ -84,7 +83,7 @@ struct ValidationRule: Sendable {
     return Failure(message: text ?? (message.isEmpty ? "failed rule: \(name)" : message))
   }
 
-  /// The message that an expression gives, if it gives one of a single line.
+  /// Evaluates `messageExpression`. Returns nil if it fails, or its result is empty, too long or has several lines.
   private func evaluatedMessage(
     _ inputs: [ExpressionValue?], _ budget: inout CostBudget, _ timeZones: TimeZoneSource?
   ) throws(EvaluationError) -> String? {

@@ -1,16 +1,15 @@
-/// Runs a regular expression over a text: all ways at once, one character after the other.
+/// Runs a regular expression as a Pike VM, which advances all threads in lockstep and never backtracks.
 struct Matcher {
   private struct Thread {
     var step: Int
-    /// Where its match began.
+    /// The position at which this thread's match started.
     var start: Int
   }
 
   private let expression: RegularExpression
-  /// The text's code points.
   let text: [Unicode.Scalar]
   private var pending: [Int] = []
-  /// The place at which a step was last reached: none is followed twice from one place.
+  /// The last input position at which each step was reached. A step runs at most once per position.
   private var seen: [Int]
   private var work = 0
 
@@ -20,8 +19,8 @@ struct Matcher {
     seen = Array(repeating: -1, count: expression.steps.count)
   }
 
-  /// The first match, as Perl finds it; its end is the right one only if it is wanted. `charge` is told how many
-  /// steps were taken, and may end the search.
+  /// Returns the leftmost match with Perl's preferences. Its end is exact only if `wantsEnd`.
+  /// - Parameter charge: receives the number of steps taken, and can throw to abort the search.
   mutating func search(
     from start: Int, wantsEnd: Bool, charge: (Int) throws -> Void
   ) rethrows -> Range<Int>? {
@@ -48,7 +47,7 @@ struct Matcher {
           if !wantsEnd { return found }
         default: continue
         }
-        // Those behind a match are less preferred than it is.
+        // The remaining threads have lower priority than this match.
         if case .match = expression.steps[thread.step] { break }
       }
       if work > 512 {
@@ -64,7 +63,7 @@ struct Matcher {
     return found
   }
 
-  /// Adds the steps that a thread reaches without a character, in their order of preference.
+  /// Adds the epsilon closure of a step to `list`, in priority order.
   private mutating func follow(
     _ step: Int, from start: Int, at offset: Int, into list: inout [Thread]
   ) {

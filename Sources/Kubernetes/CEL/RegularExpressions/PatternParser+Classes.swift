@@ -1,5 +1,5 @@
 extension PatternParser {
-  /// What lies between square brackets; the first of them is read.
+  /// Parses a character class, after its opening bracket.
   mutating func bracket() throws(RegularExpressionError) -> ScalarSet {
     var set = ScalarSet()
     let isNegated = take("^")
@@ -36,7 +36,7 @@ extension PatternParser {
     return scalar == "\\" ? try escapedScalar() : scalar
   }
 
-  /// Reads `[:alpha:]` or `[:^alpha:]`, if one is here.
+  /// Parses a POSIX class such as `[:alpha:]` or `[:^alpha:]`, if one is next.
   private mutating func insertNamed(into set: inout ScalarSet) throws(RegularExpressionError)
     -> Bool
   {
@@ -58,7 +58,7 @@ extension PatternParser {
     return true
   }
 
-  /// Reads what follows a backslash, if it names a class.
+  /// Parses a class escape such as `\d` or `\p{L}` after its backslash, if one is next.
   mutating func insertClass(into set: inout ScalarSet) throws(RegularExpressionError) -> Bool {
     switch rest.first {
     case "d", "D": set.insert(.digit, isExcluded: rest.first == "D")
@@ -86,7 +86,7 @@ extension PatternParser {
     return true
   }
 
-  /// Reads what follows a backslash and stands for one character.
+  /// Parses a single-character escape, after its backslash.
   mutating func escapedScalar() throws(RegularExpressionError) -> Unicode.Scalar {
     guard let scalar = rest.popFirst() else {
       throw RegularExpressionError("trailing backslash at end of expression")

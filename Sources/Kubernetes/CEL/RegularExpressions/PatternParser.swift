@@ -1,12 +1,11 @@
-/// Why a text is no regular expression.
+/// An error in compiling a regular expression.
 public struct RegularExpressionError: Error, Hashable, Sendable {
-  /// What is wrong.
   public let message: String
 
   init(_ message: String) { self.message = message }
 }
 
-/// A part of a regular expression.
+/// The syntax tree of a regular expression.
 indirect enum Pattern {
   case set(ScalarSet)
   case sequence([Pattern])
@@ -15,12 +14,12 @@ indirect enum Pattern {
   case assertion(Assertion)
 }
 
-/// What holds between two characters.
+/// A zero-width assertion.
 enum Assertion: Sendable {
   case textStart, textEnd, lineStart, lineEnd, wordBoundary, noWordBoundary
 }
 
-/// Reads regular expressions of RE2's syntax (https://github.com/google/re2/wiki/Syntax), without scripts in `\p{}`.
+/// Parses RE2 syntax (https://github.com/google/re2/wiki/Syntax). Unicode scripts in `\p{}` are not supported.
 struct PatternParser {
   struct Flags {
     var ignoresCase = false
@@ -87,7 +86,7 @@ struct PatternParser {
     return .set(set)
   }
 
-  /// One thing that can be repeated; nil for flags, which are nothing by themselves.
+  /// Parses an operand of a repetition. Returns nil for a flag group such as `(?i)`.
   private mutating func atom() throws(RegularExpressionError) -> Pattern? {
     let scalar = rest.removeFirst()
     switch scalar {
@@ -153,7 +152,8 @@ struct PatternParser {
     scalar == "_" || (scalar.value < 128 && isLetterOrDigit(UInt8(scalar.value)))
   }
 
-  /// Reads `(?i)`, which holds for the rest of the group, or the head of `(?i:…)`; says whether a group follows.
+  /// Parses the flags of `(?i)`, which apply to the rest of the enclosing group, or of `(?i:…)`. Returns true for the
+  /// latter.
   private mutating func changeFlags() throws(RegularExpressionError) -> Bool {
     var isOn = true
     var changed = flags
@@ -191,7 +191,7 @@ struct PatternParser {
     }
     var most: Int? = least
     if take(",") { most = number() }
-    // Braces that say nothing about repetition stand for themselves.
+    // Braces that are not a valid repetition are literals.
     guard take("}") else {
       rest = start
       return nil

@@ -1,9 +1,9 @@
-/// A regular expression of RE2's syntax, matched in time that grows with the text and the expression, never faster.
+/// A regular expression in RE2 syntax. Matching takes time linear in the length of the input.
 public struct RegularExpression: Sendable {
-  /// What a thread of the machine does next (Russ Cox, "Regular Expression Matching: the Virtual Machine Approach").
+  /// An instruction of the virtual machine (Russ Cox, "Regular Expression Matching: the Virtual Machine Approach").
   enum Step: Sendable {
     case take(ScalarSet)
-    /// Both ways; the first is preferred.
+    /// Continues at both targets. The first has priority.
     case split(Int, Int)
     case jump(Int)
     case check(Assertion)
@@ -12,13 +12,13 @@ public struct RegularExpression: Sendable {
 
   private(set) var steps: [Step] = []
 
-  /// Compiles an expression. Cost: O(its length with repetitions written out), which has a bound.
+  /// Compiles a pattern. Counted repetitions are expanded, up to `ExpressionLimits.patternStates` steps.
   public init(_ pattern: String) throws(RegularExpressionError) {
     try add(try PatternParser.parse(pattern))
     try append(.match)
   }
 
-  /// Whether some part of a text matches. Cost: O(length of the text × states).
+  /// Returns whether any substring matches. Cost: O(input length × steps).
   public func matches(_ text: String) -> Bool {
     var matcher = Matcher(self, text)
     return matcher.search(from: 0, wantsEnd: false) { _ in } != nil
@@ -62,7 +62,7 @@ public struct RegularExpression: Sendable {
     for _ in 0..<least {
       let before = steps.count
       try add(pattern)
-      // What has no states can be repeated without being written out.
+      // Repeating an empty pattern adds no steps.
       if steps.count == before { return }
     }
     guard let most else {

@@ -1,10 +1,9 @@
-/// A set of code points, as `[a-z\d]` and `\p{L}` name them.
+/// A character class, such as `[a-z\d]` or `\p{L}`.
 struct ScalarSet: Sendable {
-  /// From a code point to another, both included.
   private var ranges: [ClosedRange<UInt32>] = []
   private var categories = Category.none
   private var isNegated = false
-  /// One bit for each ASCII character, once `finish` has run.
+  /// A bitmap of the ASCII members, which `finish` computes.
   private var ascii: (UInt64, UInt64) = (0, 0)
 
   mutating func insert(_ range: ClosedRange<UInt32>) { ranges.append(range) }
@@ -26,7 +25,7 @@ struct ScalarSet: Sendable {
     categories.formUnion(isExcluded ? category.inverted : category)
   }
 
-  /// Adds the letters of the other case.
+  /// Adds the other case of each letter.
   mutating func ignoreCase() {
     let (upper, lower) = (UInt32(0x41)...0x5a, UInt32(0x61)...0x7a)
     mergeOverlapping()
@@ -39,7 +38,7 @@ struct ScalarSet: Sendable {
         let part = range.clamped(to: lower)
         ranges.append((part.lowerBound - 32)...(part.upperBound - 32))
       }
-      // Larger ranges beyond ASCII are those of whole scripts, which have both cases.
+      // Skip large non-ASCII ranges: they usually cover whole scripts, with both cases.
       guard range.lowerBound > 0x7f, range.count <= 256 else { continue }
       for scalar in range.compactMap(Unicode.Scalar.init)
       where scalar.properties.changesWhenCaseMapped {
@@ -55,7 +54,7 @@ struct ScalarSet: Sendable {
     }
   }
 
-  /// Has no code point in two ranges, however often an expression names it.
+  /// Merges overlapping ranges, so that a pattern that repeats a range does not multiply the work.
   private mutating func mergeOverlapping() {
     ranges.sort { $0.lowerBound < $1.lowerBound }
     var merged: [ClosedRange<UInt32>] = []
@@ -69,7 +68,7 @@ struct ScalarSet: Sendable {
     ranges = merged
   }
 
-  /// Ends the set's making.
+  /// Sorts and merges the ranges, and builds the ASCII bitmap. It must be called before `contains`.
   mutating func finish(isNegated: Bool = false) {
     self.isNegated = isNegated
     ranges.sort { $0.lowerBound < $1.lowerBound }
@@ -116,11 +115,11 @@ struct ScalarSet: Sendable {
   }
 }
 
-/// Classes that Perl and POSIX name; all are of ASCII characters.
+/// The Perl and POSIX character classes, which contain only ASCII.
 enum ScalarClass: String {
   case digit, space, word, alnum, alpha, ascii, blank, cntrl, graph, lower, print, punct, upper
   case xdigit
-  /// Perl's `\s`, which is not POSIX's.
+  /// Perl's `\s`, which lacks the vertical tab of POSIX's `space`.
   case perlSpace
 
   var ranges: [ClosedRange<UInt32>] {
@@ -144,7 +143,7 @@ enum ScalarClass: String {
   }
 }
 
-/// Unicode categories, such as `L` or `Lu`; several of them together are one more.
+/// A set of Unicode general categories, such as `L` or `Lu`.
 struct Category: Sendable {
   /// One bit for each general category.
   private var bits: UInt32
@@ -153,7 +152,7 @@ struct Category: Sendable {
 
   private init(bits: UInt32) { self.bits = bits }
 
-  /// Nil for what is no category, such as a script.
+  /// Returns nil for a name that is not a general category, such as a script.
   init?(_ name: String) {
     bits = name == "Any" ? .max : 0
     for (index, known) in Self.names.enumerated() where known == name || known.prefix(1) == name {
@@ -170,7 +169,7 @@ struct Category: Sendable {
     bits != 0 && bits >> Self.bitIndex(of: scalar.properties.generalCategory) & 1 == 1
   }
 
-  /// By their places.
+  /// Indexed by bit position.
   private static let names = [
     "Lu", "Ll", "Lt", "Lm", "Lo", "Mn", "Mc", "Me", "Nd", "Nl", "No", "Pc", "Pd", "Ps", "Pe", "Pi",
     "Pf", "Po", "Sm", "Sc", "Sk", "So", "Zs", "Zl", "Zp", "Cc", "Cf", "Cs", "Co",

@@ -1,11 +1,10 @@
-/// Why an expression has no value.
+/// A run-time error of a CEL expression.
 public struct EvaluationError: Error, Hashable, Sendable {
-  /// What happened, such as "no such key: a".
+  /// Such as "no such key: a".
   public var message: String
-  /// Whether the expression was ended because it cost too much. `&&` and `||` never absorb this.
+  /// Whether evaluation exceeded the cost limit. `&&` and `||` never absorb this error.
   public var isOverBudget = false
 
-  /// Says what happened.
   public init(_ message: String) { self.message = message }
 
   static let noOverload = EvaluationError("no such overload")
@@ -19,7 +18,7 @@ public struct EvaluationError: Error, Hashable, Sendable {
   static func noKey(_ name: String) -> EvaluationError { EvaluationError("no such key: \(name)") }
 }
 
-/// A text between quotation marks, shortened where it is long, for messages.
+/// Quotes a string for an error message, and truncates it if it is long.
 func quoted(_ text: String) -> String {
   text.utf8.count > 200 ? "\"\(text.unicodeScalars.prefix(100))…\"" : "\"\(text)\""
 }

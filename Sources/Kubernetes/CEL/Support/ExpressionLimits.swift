@@ -1,17 +1,17 @@
-/// The bounds of expressions.
+/// Limits for compiling and evaluating CEL expressions.
 public enum ExpressionLimits {
-  /// Cost of one evaluation. Beyond: it ends with an error that says so.
+  /// The cost limit of one evaluation.
   public static let callCost = 1_000_000
-  /// Cost of all rules of one object. Beyond: no further rule is evaluated, and the object is refused.
+  /// The cost limit of all rules of one object. Exceeding it stops validation and rejects the object.
   public static let objectCost = 10_000_000
-  /// Bytes of an expression. Beyond: it is not compiled.
+  /// The maximum length of an expression.
   public static let sourceBytes = 100_000
-  /// Brackets inside one another. Beyond: the expression is not compiled.
+  /// The maximum nesting depth of brackets.
   public static let nesting = 100
-  /// Operators that wait for one another's results. Beyond: the expression is not compiled.
+  /// The maximum depth of the syntax tree.
   public static let height = 250
-  /// Lists and maps inside one another that an expression makes. Beyond: an error.
+  /// The maximum nesting depth of lists and maps that an expression builds.
   public static let valueDepth = 250
-  /// States of a regular expression. Beyond: it is refused.
+  /// The maximum number of steps in a compiled regular expression.
   public static let patternStates = 20_000
 }

@@ -1,5 +1,5 @@
 extension Lexer {
-  /// A text or bytes between quotation marks, if one begins here.
+  /// Scans a string or bytes literal, if one is next.
   mutating func literal() throws(SyntaxError) -> Token? {
     let start = position
     var prefix = 0

@@ -1,9 +1,9 @@
-/// Cuts an expression into tokens.
+/// Splits an expression into tokens.
 ///
 /// Source: https://github.com/google/cel-spec/blob/master/doc/langdef.md, "Syntax".
 struct Lexer {
   let source: [UInt8]
-  /// Where the next token is looked for.
+  /// The offset of the next unread byte.
   var position = 0
 
   private static let pairs: Set<String> = ["==", "!=", "<=", ">=", "&&", "||"]
@@ -17,7 +17,7 @@ struct Lexer {
     position + distance < source.count ? source[position + distance] : nil
   }
 
-  /// The next token, and where it begins.
+  /// Returns the next token and its offset.
   mutating func next() throws(SyntaxError) -> (token: Token, offset: Int) {
     skipSpace()
     let start = position
@@ -42,7 +42,7 @@ struct Lexer {
     return (.symbol(String(Unicode.Scalar(byte))), start)
   }
 
-  /// The character at this place, for messages.
+  /// Returns the current character in quotes, for error messages.
   private func character() -> String {
     String(decoding: source[position...].prefix(4), as: UTF8.self).unicodeScalars.first.map {
       "'\($0)'"

@@ -1,6 +1,6 @@
-/// Calls that are more than calls: `has`, `all`, `cel.bind` and the like.
+/// Recognizes the calls that are macros, such as `has`, `all` and `cel.bind`.
 enum Macros {
-  /// A call, or the macro that it is.
+  /// Returns the syntax node for a macro, or else for an ordinary call.
   static func call(
     _ name: String, on target: Syntax?, _ arguments: [Syntax], at offset: Int
   ) throws(SyntaxError) -> Syntax {
@@ -49,7 +49,7 @@ enum Macros {
       at: offset)
   }
 
-  /// How many names a macro takes with so many arguments; nil if it is no macro then.
+  /// Returns the number of iteration variables for an argument count, or nil if the macro has no such form.
   private static func variables(of macro: Syntax.Macro, arguments: Int) -> Int? {
     switch (macro, arguments) {
     case (.all, 2), (.exists, 2), (.existsOne, 2), (.filter, 2), (.sortBy, 2), (.map, 2), (.map, 3):

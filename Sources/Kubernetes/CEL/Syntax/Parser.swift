@@ -1,4 +1,4 @@
-/// Makes a tree of an expression's text.
+/// A recursive descent parser for CEL.
 struct Parser {
   private var lexer: Lexer
   private var token = Token.end
@@ -13,7 +13,6 @@ struct Parser {
     try advance()
   }
 
-  /// Reads a whole expression.
   static func parse(_ text: String) throws(SyntaxError) -> Syntax {
     var parser = try Parser(text)
     let tree = try parser.expression()
@@ -27,7 +26,7 @@ struct Parser {
 
   private func isAt(_ symbol: String) -> Bool { token == .symbol(symbol) }
 
-  /// Passes over a symbol, if it is here.
+  /// Consumes a symbol if it is next.
   private mutating func take(_ symbol: String) throws(SyntaxError) -> Bool {
     guard isAt(symbol) else { return false }
     try advance()
@@ -54,7 +53,7 @@ struct Parser {
     return try Syntax(.conditional(condition, first, try expression()), at: start)
   }
 
-  /// Terms between `||`, and within them those between `&&`: as many as there are, in one node.
+  /// Parses a chain of `||` or `&&` into one flat node.
   private mutating func logical(_ symbols: [String]) throws(SyntaxError) -> Syntax {
     guard let symbol = symbols.first else { return try binary(0) }
     let inner = Array(symbols.dropFirst())
@@ -102,14 +101,14 @@ struct Parser {
     } else {
       operand = try postfix(primary())
     }
-    // Pairs cancel each other, but the type must be one that has the operator.
+    // Pairs of operators cancel out, but one pair is kept so that the operand's type is still checked.
     for _ in 0..<(count > 2 ? 2 - count % 2 : count) {
       operand = try Syntax(.unary("\(symbol)_", operand), at: start)
     }
     return operand
   }
 
-  /// A literal behind a minus sign: the smallest number has no positive counterpart.
+  /// Parses a number together with its minus sign, because `Int64.min` has no positive counterpart.
   private mutating func negativeNumber(at start: Int) throws(SyntaxError) -> Syntax? {
     let value: ExpressionValue
     switch token {
@@ -161,7 +160,7 @@ struct Parser {
     }
   }
 
-  /// `a.b.c`, if that is all there is.
+  /// Returns the dotted name of an expression such as `a.b.c`, or nil for any other expression.
   static func qualifiedName(_ syntax: Syntax) -> String? {
     switch syntax.kind {
     case .identifier(let name, _): name

@@ -1,14 +1,14 @@
-/// A part of an expression as it is written, macros recognised.
+/// A node of the syntax tree, in which macros have their own kinds.
 final class Syntax: Sendable {
   enum Kind: Sendable {
     case constant(ExpressionValue)
-    /// A name; with a leading dot it is never a macro's variable.
+    /// An absolute name, written with a leading dot, never refers to a local variable.
     case identifier(String, isAbsolute: Bool)
     case select(Syntax, String, isOptional: Bool)
     case has(Syntax, String)
     case index(Syntax, Syntax, isOptional: Bool)
     case call(String, target: Syntax?, [Syntax])
-    /// Operators with one and two operands, by the names that messages have: `_+_`.
+    /// Operators are identified by their CEL names, such as `_+_`.
     case unary(String, Syntax)
     case binary(String, Syntax, Syntax)
     case and([Syntax])
@@ -16,10 +16,10 @@ final class Syntax: Sendable {
     case conditional(Syntax, Syntax, Syntax)
     case list([Element])
     case map([Entry])
-    /// A structure of a named type.
+    /// A message literal: `Name{field: value}`.
     case message(String, [Field])
     case comprehension(Comprehension)
-    /// `cel.bind` (`value` becomes `name` in `body`).
+    /// `cel.bind`, which binds `name` to `value` in `body`.
     case bind(name: String, value: Syntax, body: Syntax)
     /// `optMap` and `optFlatMap`.
     case mapOptional(Syntax, name: String, body: Syntax, isFlat: Bool)
@@ -42,11 +42,11 @@ final class Syntax: Sendable {
     let isOptional: Bool
   }
 
-  /// A macro that goes through a list or a map.
+  /// A macro that iterates over a list or a map.
   struct Comprehension: Sendable {
     let macro: Macro
     let range: Syntax
-    /// One name, or those of the index or key and of the value.
+    /// The iteration variables: either one, or the index or key followed by the value.
     let names: [String]
     let filter: Syntax?
     let body: Syntax
@@ -57,9 +57,9 @@ final class Syntax: Sendable {
   }
 
   let kind: Kind
-  /// Bytes before the place that messages point to.
+  /// The byte offset in the source that error messages point to.
   let offset: Int
-  /// How many parts lie inside one another here.
+  /// The depth of this subtree.
   let height: Int
 
   init(_ kind: Kind, at offset: Int) throws(SyntaxError) {

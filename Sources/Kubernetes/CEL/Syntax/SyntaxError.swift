@@ -1,9 +1,9 @@
-/// What is wrong with an expression, at a place.
+/// A parse or type-checking error.
 struct SyntaxError: Error {
   let message: String
-  /// Bytes before the place.
+  /// The byte offset in the source.
   let offset: Int
-  /// The function that there is not, if that is all.
+  /// The name of the function, if the error is about an unknown function.
   let missingFunction: String?
 
   init(_ message: String, at offset: Int, missingFunction: String? = nil) {

@@ -1,9 +1,9 @@
-/// The smallest part of an expression that means something.
+/// A lexical token of CEL.
 enum Token: Hashable {
   case identifier(String)
-  /// A name between backquotes, which only fields have.
+  /// A field name in backquotes.
   case quotedName(String)
-  /// A whole number without its sign.
+  /// The magnitude of an integer literal.
   case int(UInt64)
   case uint(UInt64)
   case double(Double)

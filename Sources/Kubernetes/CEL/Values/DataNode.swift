@@ -1,65 +1,56 @@
-internal import Primitives
 internal import Documents
+internal import Primitives
 
-/// A part of somebody's own tree of data, which expressions read where it is: nothing is copied.
+/// A node of the caller's data tree, which expressions read in place without copying.
 public protocol DataNode: Sendable {
-  /// What it is. Cost: O(1).
+  /// The node's type, with its scalar value or its size. Cost: O(1).
   var form: DataForm { get }
-  /// An element of a list; asked only for places that `form` promises.
+  /// Returns an element of a list. The index is less than the count in `form`.
   func element(at index: Int) -> any DataNode
-  /// A member of a map, by its place; asked only for places that `form` promises.
+  /// Returns a member of a map. The index is less than the count in `form`.
   func member(at index: Int) -> (name: String, value: any DataNode)
-  /// A member of a map, by its name; nil if there is none.
+  /// Returns the member of a map with this name, if any.
   func member(named name: String) -> (any DataNode)?
 }
 
-/// What a node is, one level deep.
+/// A shallow view of a `DataNode`.
 public enum DataForm: Sendable {
-  /// Nothing.
   case null
-  /// True or false.
   case bool(Bool)
-  /// A whole number.
   case integer(Int64)
-  /// Any other number.
   case number(Double)
-  /// Text.
   case string(String)
-  /// A list of so many elements.
   case list(count: Int)
-  /// A map of so many members.
   case map(count: Int)
 }
 
 extension DataNode {
-  /// The text, if it is text.
   var text: String? {
     if case .string(let text) = form { text } else { nil }
   }
 
-  /// The truth value, if it is one.
   var boolValue: Bool? {
     if case .bool(let boolValue) = form { boolValue } else { nil }
   }
 
-  /// The elements of a list; none of anything else.
+  /// The elements of a list; empty for any other node.
   var elements: [any DataNode] {
     if case .list(let count) = form { (0..<count).map(element(at:)) } else { [] }
   }
 
-  /// The members of a map; none of anything else.
+  /// The members of a map; empty for any other node.
   var members: [(name: String, value: any DataNode)] {
     if case .map(let count) = form { (0..<count).map(member(at:)) } else { [] }
   }
 
-  /// A member of a map; nil if there is none, or if this is no map.
+  /// The member with this name; nil if it is absent or the node is not a map.
   subscript(name: String) -> (any DataNode)? {
     if case .map = form { member(named: name) } else { nil }
   }
 }
 
 extension ExpressionValue {
-  /// A node as expressions see it. Its type decides what a text is: with `timestamp`, a moment.
+  /// Converts a node to a CEL value. A string is parsed if `type` is `timestamp`, `duration` or `bytes`.
   public init(_ node: any DataNode, as type: ExpressionType = .dyn) throws(EvaluationError) {
     switch node.form {
     case .null: self = .null

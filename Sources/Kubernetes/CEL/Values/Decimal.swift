@@ -1,10 +1,10 @@
-/// A double's decimal digits: 0.d₁d₂d₃… times ten to the `point`.
+/// The decimal digits of a double: 0.d₁d₂d₃… × 10^`point`.
 struct Decimal {
   private(set) var digits: [UInt8] = []
   private(set) var point = 0
   let isNegative: Bool
 
-  /// The fewest digits that give the same number again.
+  /// Takes the fewest digits that round-trip.
   init(shortest number: Double) {
     isNegative = number.sign == .minus
     var exponent = 0
@@ -26,12 +26,12 @@ struct Decimal {
     trim()
   }
 
-  /// Every digit of the number's exact value.
+  /// Takes all digits of the exact value.
   init(exact number: Double) {
     isNegative = number.sign == .minus
     let exponent = number.isNormal ? Int(number.exponent) - 52 : -1074
     let significand = number.significandBitPattern | (number.isNormal ? 1 << 52 : 0)
-    // Groups of nine digits, the lowest first.
+    // Base 10⁹ digits, least significant first.
     var groups: [UInt64] = [
       significand % 1_000_000_000, significand / 1_000_000_000,
     ]
@@ -44,7 +44,7 @@ struct Decimal {
       }
       if carry > 0 { groups.append(carry) }
     }
-    // Twelve steps at a time: 5 to the power of 12 has nine digits.
+    // Multiply by 2¹² or 5¹² at a time. 5¹² is the largest power of 5 below 10⁹.
     for _ in 0..<abs(exponent) / 12 { multiply(by: exponent > 0 ? 4_096 : 244_140_625) }
     for _ in 0..<abs(exponent) % 12 { multiply(by: exponent > 0 ? 2 : 5) }
     for group in groups.reversed() {
@@ -63,7 +63,7 @@ struct Decimal {
     if digits.isEmpty { point = 1 }
   }
 
-  /// Keeps so many digits, and rounds to the nearest, ties to the even one.
+  /// Rounds to `count` digits, with ties to even.
   private mutating func round(to count: Int) {
     guard count < digits.count else { return }
     if count < 0 {
@@ -95,7 +95,7 @@ struct Decimal {
     digits.indices.contains(index) ? Character(Unicode.Scalar(digits[index] + 0x30)) : "0"
   }
 
-  /// Without an exponent: `-12.50`. `places` is the number of digits behind the point; nil for as many as there are.
+  /// Formats without an exponent: `-12.50`. `places` is the number of fractional digits, or nil for all of them.
   func fixed(places: Int? = nil) -> String {
     var rounded = self
     if let places { rounded.round(to: point + places) }
@@ -114,7 +114,7 @@ struct Decimal {
     return text
   }
 
-  /// With an exponent of at least two digits: `1.25e+03`.
+  /// Formats with an exponent of at least two digits: `1.25e+03`.
   func scientific(places: Int? = nil) -> String {
     var rounded = self
     if let places { rounded.round(to: places + 1) }

@@ -1,4 +1,4 @@
-/// Time spans as texts: `1h30m`, `1.5s`, `-20ms`.
+/// Parses and formats durations: `1h30m`, `1.5s`, `-20ms`.
 ///
 /// Source: https://pkg.go.dev/time#ParseDuration.
 enum DurationText {
@@ -7,7 +7,7 @@ enum DurationText {
     "m": 60_000_000_000, "h": 3_600_000_000_000,
   ]
 
-  /// The span; nil if the text is none, or too long for 64 bits of nanoseconds.
+  /// Parses a duration. Returns nil if it is malformed or overflows 64 bits of nanoseconds.
   static func nanoseconds(_ text: String) -> Int64? {
     var rest = Array(text.utf8)[...]
     let isNegative = rest.first == UInt8(ascii: "-")
@@ -51,7 +51,7 @@ enum DurationText {
     return number * Int128(scale) / divisor
   }
 
-  /// In seconds: `90s`, `0.5s`.
+  /// Formats a duration in seconds: `90s`, `0.5s`.
   static func text(_ nanoseconds: Int64) -> String {
     let magnitude = nanoseconds.magnitude
     var text = (nanoseconds < 0 ? "-" : "") + String(magnitude / 1_000_000_000)

@@ -1,44 +1,30 @@
-/// What is known of a value before it is there.
+/// The static type of a CEL expression.
 public indirect enum ExpressionType: Hashable, Sendable {
-  /// Anything; checked when the value is there.
+  /// Any type, checked at run time.
   case dyn
-  /// The type of `null`.
   case null
-  /// True or false.
   case bool
-  /// Signed numbers.
   case int
-  /// Unsigned numbers.
   case uint
-  /// IEEE doubles.
   case double
-  /// Texts.
   case string
-  /// Bytes.
   case bytes
-  /// Moments.
   case timestamp
-  /// Time spans.
   case duration
-  /// Types.
   case type
-  /// Lists.
   case list(ExpressionType)
-  /// Lists in somebody's data whose order does not matter: sets, and with the names of keys, lists of maps that
-  /// their keys tell apart.
+  /// A list with `x-kubernetes-list-type: set` if `keys` is empty, or else with `x-kubernetes-list-type: map`.
   case unordered(ExpressionType, keys: [String])
-  /// Maps, by the types of their keys and values.
   case map(ExpressionType, ExpressionType)
-  /// What may be there.
   case optional(ExpressionType)
-  /// Maps whose members are known.
+  /// An object with declared fields.
   case object(ObjectType)
-  /// A type that Kubernetes adds, by its name.
+  /// A Kubernetes extension type, such as `net.IP`.
   case extended(String)
-  /// A type that a call decides: the T of list<T>.
+  /// A type parameter, such as the T in `list<T>`.
   case parameter(Int)
 
-  /// The type as messages name it.
+  /// The type's name in error messages.
   public var description: String {
     switch self {
     case .dyn: "dyn"
@@ -61,12 +47,12 @@ public indirect enum ExpressionType: Hashable, Sendable {
     }
   }
 
-  /// How expressions see a type of somebody's data.
+  /// The type as the type checker treats it: an unordered list is an ordinary list.
   var seen: ExpressionType {
     if case .unordered(let element, _) = self { .list(element) } else { self }
   }
 
-  /// Whether a value is of this type, as far as one look tells.
+  /// Returns whether a value has this type. Element types are not checked.
   func accepts(_ value: ExpressionValue) -> Bool {
     switch (self, value) {
     case (.dyn, _), (.parameter, _), (.null, .null), (.bool, .bool), (.int, .int), (.uint, .uint),
@@ -80,28 +66,25 @@ public indirect enum ExpressionType: Hashable, Sendable {
   }
 }
 
-/// A map whose members are known, such as an object with `properties` in a definition.
+/// An object type with declared fields, such as a CRD schema with `properties`.
 public final class ObjectType: Hashable, Sendable {
-  /// A member.
   public struct Field: Hashable, Sendable {
-    /// Its name in the data.
+    /// The unescaped name, as it appears in the data.
     public var name: String
-    /// What it holds.
     public var type: ExpressionType
 
-    /// Describes a member.
     public init(name: String, type: ExpressionType) {
       self.name = name
       self.type = type
     }
   }
 
-  /// The type's name in messages.
+  /// The type's name in error messages.
   public let name: String
-  /// The members, by the names that expressions use.
+  /// Keyed by the escaped names that expressions use.
   public let fields: [String: Field]
 
-  /// Describes a map; names that no identifier can have are escaped as Kubernetes does: `a-b` is `a__dash__b`.
+  /// Field names are escaped as in Kubernetes: `a-b` becomes `a__dash__b`. Fields that cannot be escaped are omitted.
   public init(name: String = "object", fields: [Field]) {
     self.name = name
     var known: [String: Field] = [:]

@@ -1,37 +1,28 @@
 public import Documents
 
-/// What an expression works on, and what it gives.
+/// A run-time value of CEL.
 public enum ExpressionValue: Sendable {
-  /// The value `null`.
   case null
-  /// True or false.
   case bool(Bool)
-  /// A signed number of 64 bits.
   case int(Int64)
-  /// An unsigned number of 64 bits.
   case uint(UInt64)
-  /// An IEEE double.
   case double(Double)
-  /// Text; compared byte by byte, and counted in code points.
+  /// Strings are compared bytewise, and their length is counted in code points.
   case string(String)
-  /// Bytes.
   case bytes([UInt8])
-  /// A moment.
   case timestamp(Timestamp)
-  /// A time span in nanoseconds.
+  /// In nanoseconds.
   case duration(Int64)
-  /// Values in order.
   case list(ListValue)
-  /// Values by key.
   case map(MapValue)
-  /// A type, by its name.
+  /// A type value, identified by its name.
   case type(String)
-  /// What `optional.of` and `optional.none` make.
+  /// The result of `optional.of` or `optional.none`.
   indirect case optional(ExpressionValue?)
-  /// An address, a URL, an amount and the like.
+  /// A value of a Kubernetes extension type, such as an IP address or a quantity.
   indirect case extended(ExtendedValue)
 
-  /// The name of its type, as `type()` gives it.
+  /// The name that `type()` returns.
   public var typeName: String {
     switch self {
     case .null: "null_type"
@@ -51,7 +42,7 @@ public enum ExpressionValue: Sendable {
     }
   }
 
-  /// How deep values lie inside one another, this one included; 0 for scalars.
+  /// The nesting depth, which is 0 for a scalar.
   var depth: Int {
     switch self {
     case .list(let list): list.depth
@@ -61,7 +52,7 @@ public enum ExpressionValue: Sendable {
     }
   }
 
-  /// What its type has without being told: `0`, `""`, `[]`, `null`.
+  /// Whether this is the zero value of its type: `0`, `""`, `[]`, `null`.
   var isZero: Bool {
     switch self {
     case .null: true
@@ -81,19 +72,13 @@ public enum ExpressionValue: Sendable {
   }
 }
 
-/// Values of the types that Kubernetes adds.
+/// A value of a type that Kubernetes adds to CEL.
 public enum ExtendedValue: Sendable {
-  /// An IP address.
   case address(IPAddress)
-  /// A range of IP addresses.
   case range(IPRange)
-  /// A URL in its parts.
   case url(URLParts)
-  /// An amount with a unit, such as `500m` or `2Gi`.
   case quantity(Quantity)
-  /// A semantic version.
   case version(SemanticVersion)
-  /// A named format of texts.
   case format(NamedFormat)
 
   var typeName: String {

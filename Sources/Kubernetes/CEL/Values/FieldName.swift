@@ -1,14 +1,14 @@
-/// Names of fields as identifiers.
+/// Escapes field names so that they are valid CEL identifiers.
 ///
 /// Source: "Escaping" in https://kubernetes.io/docs/reference/using-api/cel.
 enum FieldName {
-  /// What identifiers may not be.
+  /// The reserved words of CEL.
   static let reserved: Set<String> = [
     "true", "false", "null", "in", "as", "break", "const", "continue", "else", "for", "function",
     "if", "import", "let", "loop", "package", "namespace", "return", "var", "void", "while",
   ]
 
-  /// The identifier for a field; nil if it has none.
+  /// Returns the identifier for a field, or nil if its name cannot be escaped.
   static func escaped(_ name: String) -> String? {
     guard let first = name.utf8.first, !isDigit(first) else { return nil }
     if reserved.contains(name) { return "__\(name)__" }

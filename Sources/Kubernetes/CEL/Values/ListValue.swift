@@ -1,4 +1,4 @@
-/// Values in order: an expression's own, or a list in somebody's data.
+/// A CEL list, either built by an expression or backed by input data.
 public final class ListValue: Sendable {
   enum Storage: Sendable {
     case values([ExpressionValue])
@@ -6,13 +6,12 @@ public final class ListValue: Sendable {
   }
 
   let storage: Storage
-  /// Which elements are the same, where the list's definition says that order does not matter.
+  /// How elements are matched in equality tests and concatenation.
   let identity: ElementIdentity
   let depth: Int
-  /// The number of elements.
   public let count: Int
 
-  /// Makes a list. Cost: O(n).
+  /// Cost: O(n).
   public init(_ values: [ExpressionValue]) {
     storage = .values(values)
     identity = .position
@@ -45,10 +44,9 @@ public final class ListValue: Sendable {
     depth = 1
   }
 
-  /// Whether there are no elements.
   public var isEmpty: Bool { count == 0 }
 
-  /// An element; the place must be one of the list's.
+  /// The index must be in bounds.
   public func element(at index: Int) throws(EvaluationError) -> ExpressionValue {
     switch storage {
     case .values(let values): values[index]
@@ -56,7 +54,7 @@ public final class ListValue: Sendable {
     }
   }
 
-  /// All elements. Cost: O(n).
+  /// Returns all elements. Cost: O(n).
   public func elements() throws(EvaluationError) -> [ExpressionValue] {
     if case .values(let values) = storage { return values }
     var values: [ExpressionValue] = []
@@ -66,12 +64,12 @@ public final class ListValue: Sendable {
   }
 }
 
-/// What makes two elements of a list the same one.
+/// The rule that identifies the elements of a list.
 enum ElementIdentity: Hashable, Sendable {
-  /// Their place: a plain list.
+  /// By index: an ordinary list.
   case position
-  /// Their value: `x-kubernetes-list-type: set`.
+  /// By value: `x-kubernetes-list-type: set`.
   case value
-  /// The members of these names: `x-kubernetes-list-type: map`.
+  /// By the values of these fields: `x-kubernetes-list-type: map`.
   case keys([String])
 }

@@ -1,13 +1,10 @@
-/// Values by key: an expression's own, or a map in somebody's data.
+/// A CEL map, either built by an expression or backed by input data.
 public final class MapValue: Sendable {
-  /// A key with its value.
   public struct Entry: Sendable {
-    /// A bool, a number or a text.
+    /// A boolean, an integer or a string.
     public var key: ExpressionValue
-    /// What it names.
     public var value: ExpressionValue
 
-    /// Puts a key and its value together.
     public init(key: ExpressionValue, value: ExpressionValue) {
       self.key = key
       self.value = value
@@ -23,10 +20,9 @@ public final class MapValue: Sendable {
 
   private let storage: Storage
   let depth: Int
-  /// The number of entries.
   public let count: Int
 
-  /// Makes a map; an error if a key is of a type that has no keys, or comes twice. Cost: O(n).
+  /// Throws for a duplicate key or an unsupported key type. Cost: O(n).
   public init(_ entries: [Entry]) throws(EvaluationError) {
     var positions = [MapKey: Int](minimumCapacity: entries.count)
     var deepest = 0
@@ -54,17 +50,16 @@ public final class MapValue: Sendable {
     depth = 1
   }
 
-  /// Makes a map whose members are worked out when an expression comes to them.
+  /// Creates a map whose values are computed on access.
   public init(_ members: any DeferredMembers, names: [String]) {
     storage = .deferred(members, names: names)
     count = names.count
     depth = 1
   }
 
-  /// Whether there are no entries.
   public var isEmpty: Bool { count == 0 }
 
-  /// What a key names; nil if nothing. Numbers find each other across their types.
+  /// Returns the value for a key, if any. Equal numbers match even if their types differ.
   public func value(for key: ExpressionValue) throws(EvaluationError) -> ExpressionValue? {
     if case .entries(let entries, let positions) = storage {
       return MapKey(key).flatMap { positions[$0] }.map { entries[$0].value }
@@ -73,7 +68,7 @@ public final class MapValue: Sendable {
     return try value(named: name)
   }
 
-  /// What a text names; nil if nothing.
+  /// Returns the value for a string key, if any.
   public func value(named name: String) throws(EvaluationError) -> ExpressionValue? {
     switch storage {
     case .entries(let entries, let positions):
@@ -90,7 +85,7 @@ public final class MapValue: Sendable {
     }
   }
 
-  /// The entry at a place from 0 to `count`.
+  /// Returns the entry at an index in `0..<count`.
   func entry(at index: Int) throws(EvaluationError) -> Entry {
     switch storage {
     case .entries(let entries, _): return entries[index]
@@ -110,7 +105,7 @@ public final class MapValue: Sendable {
     }
   }
 
-  /// All entries, in the order in which they were given. Cost: O(n).
+  /// Returns all entries in their original order. Cost: O(n).
   public func entries() throws(EvaluationError) -> [Entry] {
     if case .entries(let entries, _) = storage { return entries }
     var entries: [Entry] = []
@@ -120,21 +115,21 @@ public final class MapValue: Sendable {
   }
 }
 
-/// Members of a map that cost something to work out, such as other expressions.
+/// Map members that are computed on demand, such as the variables of an admission policy.
 public protocol DeferredMembers: AnyObject, Sendable {
-  /// The value of a member; nil if there is none of that name. It may be asked for several times.
+  /// Returns the value of a member, or nil if there is none. It can be called repeatedly for the same name.
   func value(named name: String) throws(EvaluationError) -> ExpressionValue?
 }
 
-/// A key in the one form that equal keys share.
+/// A normalized map key, so that equal numbers of different types have the same hash.
 enum MapKey: Hashable {
   case bool(Bool)
   case int(Int64)
-  /// Only what `int` cannot hold.
+  /// Only for values above `Int64.max`.
   case uint(UInt64)
   case string(String)
 
-  /// Nil for what is never a key, such as a double with a fraction.
+  /// Returns nil for a value that cannot be a key, such as a double with a fraction.
   init?(_ value: ExpressionValue) {
     switch value {
     case .bool(let boolValue): self = .bool(boolValue)
@@ -153,7 +148,7 @@ enum MapKey: Hashable {
     }
   }
 
-  /// The key of a new entry, which is never a double.
+  /// Creates the key of a new entry. Unlike a lookup key, it cannot be a double.
   init?(literal value: ExpressionValue) {
     if case .double = value { return nil }
     self.init(value)
@@ -164,7 +159,7 @@ enum MapKey: Hashable {
     case (.bool(let left), .bool(let right)): left == right
     case (.int(let left), .int(let right)): left == right
     case (.uint(let left), .uint(let right)): left == right
-    // Swift's own comparison looks through different spellings of one character.
+    // Compare bytewise, because `==` on strings uses Unicode canonical equivalence.
     case (.string(let left), .string(let right)): left.utf8.elementsEqual(right.utf8)
     default: false
     }

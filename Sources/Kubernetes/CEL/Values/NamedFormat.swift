@@ -1,11 +1,10 @@
-internal import Primitives
 internal import Documents
+internal import Primitives
 
-/// A form of texts that Kubernetes has a name for.
+/// A named string format, such as `dns1123Label`.
 ///
 /// Source: "Kubernetes format library" in https://kubernetes.io/docs/reference/using-api/cel.
 public struct NamedFormat: Hashable, Sendable {
-  /// The name that expressions use.
   let name: String
 
   static let names = [
@@ -14,7 +13,7 @@ public struct NamedFormat: Hashable, Sendable {
     "datetime",
   ]
 
-  /// Nil for a name that there is not.
+  /// Returns nil for an unknown format name.
   init?(_ name: String) {
     guard Self.names.contains(name) else { return nil }
     self.name = name
@@ -32,7 +31,7 @@ public struct NamedFormat: Hashable, Sendable {
   private static let uuid = compiled(
     "(?i)[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}")
 
-  /// What is wrong with a text; empty if nothing is.
+  /// Validates a string, and returns an empty array if it is valid.
   func errorMessages(_ text: String) -> [String] {
     switch name {
     case "dns1123Label", "dns1123LabelPrefix":
@@ -64,7 +63,7 @@ public struct NamedFormat: Hashable, Sendable {
   ) -> [String] {
     var errorMessages: [String] = []
     var whole = text
-    // What is put behind a prefix may follow a dash.
+    // A name prefix may end with a dash, because a suffix will be appended.
     if name.hasSuffix("Prefix"), text.utf8.count > 1, text.hasSuffix("-") {
       whole = text.dropLast() + "a"
     }

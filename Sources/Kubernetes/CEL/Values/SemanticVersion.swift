@@ -6,10 +6,10 @@ public struct SemanticVersion: Hashable, Sendable {
   let numbers: [UInt64]
   private let prerelease: [String]
 
-  /// Parts that a comparison may look at.
+  /// The number of components that a comparison may visit.
   var partCount: Int { 3 + prerelease.count }
 
-  /// Nil for what is none. `isNormalizing` also takes `v1.2` and `01.2.3`.
+  /// Parses a version. With `isNormalizing`, it also accepts forms such as `v1.2` and `01.2.3`.
   public init?(_ text: String, isNormalizing: Bool = false) {
     var rest = Substring(text)
     if isNormalizing, rest.hasPrefix("v") { rest = rest.dropFirst() }
@@ -51,7 +51,7 @@ public struct SemanticVersion: Hashable, Sendable {
     !text.isEmpty && text.utf8.allSatisfy { isLetterOrDigit($0) || $0 == UInt8(ascii: "-") }
   }
 
-  /// Negative, zero or positive; what is built from the same source has no order.
+  /// Returns a negative number, zero or a positive number. Build metadata is ignored.
   func compare(to other: SemanticVersion) -> Int {
     for (left, right) in zip(numbers, other.numbers) where left != right {
       return left < right ? -1 : 1
@@ -62,7 +62,7 @@ public struct SemanticVersion: Hashable, Sendable {
     for (left, right) in zip(prerelease, other.prerelease) where left != right {
       switch (UInt64(left), UInt64(right)) {
       case (let left?, let right?): return left < right ? -1 : 1
-      // Numbers come before words.
+      // Numeric identifiers sort before alphanumeric ones.
       case (_?, nil): return -1
       case (nil, _?): return 1
       default: return left < right ? -1 : 1

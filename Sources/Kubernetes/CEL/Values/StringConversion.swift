@@ -1,8 +1,8 @@
 internal import Documents
 
-/// Values as texts.
+/// Converts CEL values to strings.
 enum StringConversion {
-  /// What `string()` makes of a scalar.
+  /// Implements `string()` for a scalar.
   static func text(_ value: ExpressionValue) throws -> String {
     switch value {
     case .string(let text): return text
@@ -23,14 +23,14 @@ enum StringConversion {
     }
   }
 
-  /// A double in its fewest digits, with an exponent below 0.0001 and from 1,000,000 on.
+  /// Returns the shortest representation. Magnitudes below 0.0001 or from 1,000,000 up get an exponent.
   private static func number(_ number: Double) -> String {
     if let name = name(number, infinity: "+Inf", negative: "-Inf") { return name }
     let decimal = Decimal(shortest: number)
     return (-3...6).contains(decimal.point) ? decimal.fixed() : decimal.scientific()
   }
 
-  /// The name of what has no digits.
+  /// Returns the name of NaN or an infinity, or nil for a finite number.
   static func name(_ number: Double, infinity: String, negative: String) -> String? {
     if number.isNaN { return "NaN" }
     return number.isInfinite ? (number > 0 ? infinity : negative) : nil

@@ -1,7 +1,7 @@
-/// Looks for a part in a text, in time that grows with both lengths but not with their product (Knuth, Morris, Pratt).
+/// Substring search in linear time (Knuth, Morris and Pratt).
 struct SubstringSearch {
   private let part: [Unicode.Scalar]
-  /// For each length that fits: the longest shorter one that fits at the same place.
+  /// The failure function: for each prefix, the length of its longest proper prefix that is also a suffix.
   private var shorter: [Int]
 
   init(_ part: String) {
@@ -17,7 +17,7 @@ struct SubstringSearch {
 
   var count: Int { part.count }
 
-  /// The places at which the part begins, in order; `isOverlapping` also gives those within the one before.
+  /// Returns the start indices of the matches in ascending order.
   func positions(
     in text: [Unicode.Scalar], from start: Int = 0, isOverlapping: Bool = false, limit: Int = .max
   ) -> [Int] {

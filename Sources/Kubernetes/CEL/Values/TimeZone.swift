@@ -1,10 +1,10 @@
 internal import Documents
 
-/// Gives the file of a time zone by its name in the IANA database, such as `Europe/Paris`; nil if there is none. Expressions
-/// read no files themselves.
+/// Returns the TZif file for an IANA time zone name such as `Europe/Paris`, or nil. It is injected, because this module
+/// does no I/O.
 public typealias TimeZoneSource = @Sendable (_ name: String) -> [UInt8]?
 
-/// A time zone, as far as moments need it.
+/// The UTC offsets of a time zone.
 ///
 /// Source: RFC 9636, "The Time Zone Information Format (TZif)".
 struct TimeZone {
@@ -13,7 +13,8 @@ struct TimeZone {
   private var offsets: [Int64] = []
   private var rule: ZoneRule?
 
-  /// The seconds by which a zone is ahead of UTC at a moment: `UTC`, `+01:00`, `-2:30` or a name.
+  /// Returns the UTC offset in seconds at a Unix time. The zone is `UTC`, an offset such as `+01:00` or `-2:30`, or an
+  /// IANA name.
   static func offset(
     _ name: String, at seconds: Int64, _ source: TimeZoneSource?
   ) throws(EvaluationError) -> Int64 {
@@ -37,7 +38,7 @@ struct TimeZone {
     return (hours * 3600 + minutes * 60) * (isWest ? -1 : 1)
   }
 
-  /// Reads a file of the second version or later; nil for others.
+  /// Parses a TZif file of version 2 or later.
   init?(_ file: [UInt8]) {
     func number(_ offset: Int, _ width: Int) -> Int64? {
       guard offset >= 0, offset + width <= file.count else { return nil }
@@ -46,7 +47,8 @@ struct TimeZone {
       return width == 4
         ? Int64(Int32(truncatingIfNeeded: bits)) : Int64(truncatingIfNeeded: bits)
     }
-    /// Numbers of: UT marks, standard marks, leap seconds, transitions, types, characters.
+    /// Returns a header's counts of UT indicators, standard indicators, leap seconds, transitions, types and
+    /// characters.
     func counts(_ header: Int) -> [Int]? {
       guard file.dropFirst(header).starts(with: "TZif".utf8) else { return nil }
       let counts = (0..<6).compactMap { number(header + 20 + 4 * $0, 4).map(Int.init) }
@@ -82,17 +84,17 @@ struct TimeZone {
   }
 }
 
-/// What holds after a file's last transition: `CET-1CEST,M3.5.0,M10.5.0/3`.
+/// The POSIX TZ rule that applies after a file's last transition: `CET-1CEST,M3.5.0,M10.5.0/3`.
 private struct ZoneRule {
-  /// The moment of a year at which the clock changes.
+  /// The yearly start or end of daylight saving time.
   private struct Change {
     var month: Int64 = 0
     var week: Int64 = 0
     var weekday: Int64 = 0
-    /// Seconds since midnight, on the clock that is changed.
+    /// Seconds since midnight, in the local time before the change.
     var time: Int64 = 7200
 
-    /// Seconds since 1970, on that clock.
+    /// Returns the time of the change in seconds since 1970, in the local time before the change.
     func seconds(in year: Int) -> Int64 {
       let first = Int64(CivilTime.epochDay(year: year, month: Int(month), day: 1))
       let ahead = (weekday - (first + 4) % 7 + 14) % 7

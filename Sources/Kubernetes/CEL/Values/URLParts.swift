@@ -1,21 +1,20 @@
-/// An absolute URL, or an absolute path, in its parts.
+/// A parsed absolute URL or absolute path.
 ///
 /// Source: "Kubernetes URL library" in https://kubernetes.io/docs/reference/using-api/cel, which follows Go's
 /// `url.ParseRequestURI`.
 public struct URLParts: Hashable, Sendable {
-  /// In small letters; empty for a path.
+  /// In lowercase; empty for a path.
   let scheme: String
-  /// With the port, and with brackets around an address of IP version 6.
+  /// Includes the port, and the brackets of an IPv6 address.
   let host: String
   private let path: String
   private let query: String
 
-  /// Bytes of all parts together.
+  /// The total length of all components.
   var byteCount: Int {
     scheme.utf8.count + host.utf8.count + path.utf8.count + query.utf8.count
   }
 
-  /// Nil for what is neither.
   public init?(_ text: String) {
     guard !text.isEmpty, text.utf8.allSatisfy({ $0 > 0x1f && $0 != 0x7f }) else { return nil }
     var rest = Substring(text)
@@ -40,7 +39,7 @@ public struct URLParts: Hashable, Sendable {
       authority = rest.dropFirst(2).prefix { $0 != "/" }
       rest = rest.dropFirst(2 + authority.count)
     } else if !rest.hasPrefix("/") {
-      // `mailto:a@b` has no path, but is absolute.
+      // An opaque URL such as `mailto:a@b` is absolute, but has no path.
       guard !scheme.isEmpty, !rest.isEmpty else { return nil }
       rest = ""
     }
@@ -73,7 +72,7 @@ public struct URLParts: Hashable, Sendable {
       }
   }
 
-  /// Without the port and without brackets.
+  /// The host without its port and brackets.
   var hostname: String {
     if host.hasPrefix("["), let end = host.lastIndex(of: "]") {
       return String(host[..<end].dropFirst())
@@ -81,7 +80,7 @@ public struct URLParts: Hashable, Sendable {
     return String(host.prefix { $0 != ":" })
   }
 
-  /// Empty if there is none.
+  /// Empty if the URL has no port.
   var port: String {
     guard let position = host.lastIndex(of: ":"), !host[position...].contains("]") else {
       return ""
@@ -89,7 +88,7 @@ public struct URLParts: Hashable, Sendable {
     return String(host[host.index(after: position)...])
   }
 
-  /// The path, with all escaped that a path cannot have.
+  /// The percent-encoded path.
   var escapedPath: String {
     let isEscaped = path.utf8.allSatisfy {
       isLetterOrDigit($0) || "-_.~!$&'()*+,;=:@[]/%".utf8.contains($0)
@@ -103,7 +102,7 @@ public struct URLParts: Hashable, Sendable {
     }.joined()
   }
 
-  /// The names of the query with their values, in the order of their first use.
+  /// The query parameters, in the order of their first occurrence.
   var parameters: [(name: String, values: [String])] {
     var parameters: [(name: String, values: [String])] = []
     var positions: [MapKey: Int] = [:]
@@ -123,9 +122,9 @@ public struct URLParts: Hashable, Sendable {
   }
 }
 
-/// Escapes such as `%20`.
+/// Percent-decoding that replaces invalid UTF-8 instead of rejecting it.
 private enum Percent {
-  /// Nil if an escape has no two digits.
+  /// Returns nil for a malformed escape.
   static func decode(_ text: Substring, plusIsSpace: Bool) -> String? {
     var bytes: [UInt8] = []
     var rest = text.utf8[...]

@@ -1,27 +1,23 @@
 public import Primitives
 
-/// Where the text of documents comes from: a file, standard input, memory.
+/// A stream of input bytes, such as a file or standard input.
 public protocol DocumentSource: AnyObject {
-  /// The next bytes, at most `count`; empty at the end.
-  /// - Throws: if there is more, but it cannot be read.
+  /// Returns at most `count` bytes, or an empty array at the end of the input.
   func read(upTo count: Int) throws(SourceError) -> Bytes
 }
 
-/// Why text cannot be read.
+/// An I/O or encoding error in the input.
 public struct SourceError: Error, Hashable, Sendable {
-  /// What is wrong, for a person.
   public var message: String
 
-  /// Describes what is wrong.
   public init(_ message: String) { self.message = message }
 }
 
-/// Text in memory.
+/// A source that reads from an array.
 public final class MemorySource: DocumentSource {
   public let bytes: Bytes
   private var offset = 0
 
-  /// Hands these bytes out.
   public init(_ bytes: Bytes) { self.bytes = bytes }
 
   public func read(upTo count: Int) throws(SourceError) -> Bytes {
@@ -31,7 +27,7 @@ public final class MemorySource: DocumentSource {
   }
 }
 
-/// Hands out what was read ahead, and then the rest.
+/// A source that replays read-ahead bytes, and then continues with another source.
 final class ResumedSource: DocumentSource {
   private var ahead: Bytes
   private var offset = 0

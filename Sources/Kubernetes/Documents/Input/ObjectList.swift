@@ -1,16 +1,13 @@
-/// A document, or one object of a list that is handed out object by object.
+/// A document, or one item of a `List` that is streamed item by item.
 public struct DocumentPart {
-  /// The document or object.
   public var node: Node
-  /// What is known of the list that the object is in.
+  /// The header of the enclosing list, as far as it has been parsed.
   public var list: ListHeader?
 }
 
-/// What a list says about itself.
+/// The `apiVersion` and `kind` of a list. Each is nil until it has been parsed.
 public struct ListHeader: Hashable, Sendable {
-  /// Nil if it has not been said yet.
   public var apiVersion: String?
-  /// Nil if it has not been said yet.
   public var kind: String?
 
   public init(apiVersion: String? = nil, kind: String? = nil) {
@@ -19,15 +16,14 @@ public struct ListHeader: Hashable, Sendable {
   }
 }
 
-/// The root of a document while it is read, so that a list of objects need not be held as a whole.
+/// The root of a document during parsing. It lets a large `List` be streamed without being held in memory.
 struct ObjectList {
-  /// Where the document begins.
   var position: Position
-  /// The members that were read, but for objects that were handed out.
+  /// The members parsed so far, without streamed items.
   var members: [Node.Member] = []
-  /// What merge keys brought in.
+  /// The members that YAML merge keys added.
   var merged: [Node.Member] = []
-  /// Whether its objects were handed out one by one.
+  /// Whether the items are being streamed.
   var isSplit = false
 
   init(at position: Position) { self.position = position }
@@ -36,18 +32,17 @@ struct ObjectList {
     members.first { $0.name == name }?.node.text
   }
 
-  /// What the list has said up to here.
   var header: ListHeader { ListHeader(apiVersion: text("apiVersion"), kind: text("kind")) }
 
-  /// Whether the first element shows that `items` are objects to hand out: the kind says so, or comes later and the
-  /// element is an object that names its own.
+  /// Returns whether `items` holds Kubernetes objects. If the list's kind has not been parsed yet, the first element
+  /// decides.
   func mayContain(_ element: Node) -> Bool {
     if let kind = text("kind") { return kind.hasSuffix("List") }
     return element["apiVersion"]?.text != nil && element["kind"]?.text != nil
       && element["metadata"]?.members != nil
   }
 
-  /// What is wrong with a list whose objects have been handed out.
+  /// The error if a document whose items were streamed turns out not to be a list.
   var errorMessage: SyntaxError? {
     guard let kind = members.first(where: { $0.name == "kind" }) else {
       return SyntaxError(position, "the object has no kind, such as List")

@@ -1,13 +1,13 @@
 public import Primitives
 
-/// What is wrong with a text that should be JSON, in the words of Go's reader, which clients of the Kubernetes API know.
+/// Reproduces the syntax errors of Go's `encoding/json`, which Kubernetes API clients expect.
 public struct JSONErrorMessage {
   private let bytes: Bytes
   private var offset = 0
-  /// The braces and brackets that are open.
+  /// The stack of open braces and brackets.
   private var open: [UInt8] = []
 
-  /// Nil if the text is JSON. Cost: O(n).
+  /// Returns the error message, or nil if the input is valid JSON. Cost: O(n).
   public static func text(_ bytes: Bytes) -> String? {
     var errorMessage = JSONErrorMessage(bytes)
     do throws(Failure) {
@@ -24,7 +24,7 @@ public struct JSONErrorMessage {
 
   private init(_ bytes: Bytes) { self.bytes = bytes }
 
-  /// The byte that comes next, behind spaces if `skipsSpace`.
+  /// Returns the next byte without consuming it.
   private mutating func next(skipsSpace: Bool = true) throws(Failure) -> UInt8 {
     if skipsSpace { skipSpace() }
     guard offset < bytes.count else { throw Failure(text: "unexpected end of JSON input") }
@@ -57,7 +57,7 @@ public struct JSONErrorMessage {
     repeat { try readValue() } while try advanceToNextValue()
   }
 
-  /// Reads a scalar, or what opens a map or a list up to its first value.
+  /// Reads a scalar. For an object or array, descends to its first value.
   private mutating func readValue() throws(Failure) {
     while true {
       switch try next() {
@@ -86,7 +86,7 @@ public struct JSONErrorMessage {
     }
   }
 
-  /// Goes on behind a value; false at the end of the document.
+  /// Consumes the separators and closing brackets after a value. Returns false at the end of the document.
   private mutating func advanceToNextValue() throws(Failure) -> Bool {
     while let container = open.last {
       let isObject = container == UInt8(ascii: "{")

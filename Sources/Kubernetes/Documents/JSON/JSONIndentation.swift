@@ -1,17 +1,17 @@
 public import Primitives
 
-/// Lays compact JSON out for people: a line for each member and element, indented by two spaces as Go does it.
+/// Pretty-prints compact JSON with an indentation of two spaces, as Go does.
 public struct JSONIndentation {
   public var depth: Int
   private var isInText = false
   private var isEscaped = false
-  /// Whether a bracket has been opened, and it is not known yet whether something is in it.
+  /// Whether the previous byte opened an object or array, which may turn out to be empty.
   private var isOpen = false
 
-  /// - Parameter depth: how many levels lie around what is written.
+  /// - Parameter depth: the initial nesting depth.
   public init(depth: Int = 0) { self.depth = depth }
 
-  /// Appends a piece of compact JSON; the next one goes on where it ends.
+  /// Appends a chunk of compact JSON. The state carries over to the next chunk.
   public mutating func append(_ json: ArraySlice<UInt8>, to output: inout Bytes) {
     for byte in json {
       if isInText {

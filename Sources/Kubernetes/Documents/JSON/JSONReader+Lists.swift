@@ -1,5 +1,5 @@
 extension JSONReader where Tree == Node {
-  /// The next document, or the next object of a list; nil at the end.
+  /// Returns the next document or list item, or nil at the end of the input.
   mutating func readPart(splitsLists: Bool) throws(SyntaxError) -> DocumentPart? {
     while true {
       try skipSpace()
@@ -19,11 +19,11 @@ extension JSONReader where Tree == Node {
     }
   }
 
-  /// Reads the members of a document's root: all of them, or up to the first object of a list.
+  /// Reads the members of the root object, up to its end or to the first streamed list item.
   private mutating func readRoot() throws(SyntaxError) -> DocumentPart? {
     guard var root = list else { return nil }
     list = nil
-    // Behind the objects of a list a comma may follow; in front of the first member nothing does.
+    // When parsing resumes after streamed items, a comma precedes the next member.
     var isFirst = !root.isSplit
     while true {
       if isFirst, try next() == UInt8(ascii: "}") {

@@ -1,31 +1,30 @@
 public import Primitives
 
 extension Value {
-  /// Reads one JSON document, as it lies in the store.
-  /// - Throws: for anything that RFC 8259 does not allow, for names that occur twice in one object, and for
-  ///   documents beyond the limits.
+  /// Parses one JSON document strictly.
+  /// - Throws: if the input violates RFC 8259, has duplicate keys, or exceeds the limits.
   public init(json bytes: Bytes, limits: DocumentLimits = DocumentLimits()) throws(SyntaxError) {
     var reader = JSONReader<Value>(bytes, limits: limits)
     self = try reader.readOnly()
   }
 }
 
-/// Reads JSON (RFC 8259) from bytes in memory, or from a source through a window.
+/// Parses JSON (RFC 8259) from memory, or from a stream through a sliding window.
 struct JSONReader<Tree: DocumentTree> {
   private var bytes: Bytes
-  /// Where more bytes come from; nil if there are none.
+  /// Refills the window; nil once all input is in `bytes`.
   private var source: (any DocumentSource)?
   private let limits: DocumentLimits
   private(set) var cursor = 0
-  /// Bytes that came before those in the window.
+  /// The number of bytes that were dropped from the front of the window.
   private var released = 0
   private(set) var line = 1
   private var lineStart = 0
-  /// Bytes of the line that begin no character.
+  /// The number of UTF-8 continuation bytes in the current line, which do not count as columns.
   private var lineContinuations = 0
   private var depth = 0
   private var nodes = 0
-  /// The list whose objects are being handed out.
+  /// The list whose items are being streamed.
   var list: ObjectList?
 
   private static var windowBytes: Int { 65_536 }
@@ -41,7 +40,7 @@ struct JSONReader<Tree: DocumentTree> {
     self.limits = limits
   }
 
-  /// The one document that the bytes hold.
+  /// Parses input that must be exactly one document.
   mutating func readOnly() throws(SyntaxError) -> Tree {
     guard let tree = try readNext() else { throw error("the document is empty") }
     try skipSpace()
@@ -49,7 +48,7 @@ struct JSONReader<Tree: DocumentTree> {
     return tree
   }
 
-  /// The next of several documents that follow one another; nil at the end.
+  /// Parses the next of several concatenated documents. Returns nil at the end of the input.
   mutating func readNext() throws(SyntaxError) -> Tree? {
     try skipSpace()
     if cursor == bytes.count { return nil }
@@ -57,10 +56,9 @@ struct JSONReader<Tree: DocumentTree> {
     return try readValue()
   }
 
-  /// Bytes that have been read.
   var bytesRead: Int { released + cursor }
 
-  /// Drops what has been read, and counts parts anew.
+  /// Resets the node count, and drops consumed bytes from the window.
   mutating func startPart() {
     nodes = 0
     guard cursor >= Self.windowBytes else { return }
@@ -70,12 +68,12 @@ struct JSONReader<Tree: DocumentTree> {
     cursor = 0
   }
 
-  /// What has not been read yet.
+  /// Returns a source for the unread input.
   mutating func rest() -> any DocumentSource {
     ResumedSource(Bytes(bytes[cursor...]), then: source)
   }
 
-  /// Whether a line of dashes comes next, which begins a YAML document.
+  /// Returns whether the YAML document marker `---` is next.
   mutating func isAtDashes() throws(SyntaxError) -> Bool {
     guard list == nil, source != nil else { return false }
     try skipSpace()
@@ -90,7 +88,7 @@ struct JSONReader<Tree: DocumentTree> {
 
   func error(_ message: String) -> SyntaxError { SyntaxError(position, message) }
 
-  /// Reads more into the window; false if there is no more.
+  /// Appends more input to the window. Returns false at the end of the input.
   private mutating func refill() throws(SyntaxError) -> Bool {
     guard let source else { return false }
     guard bytes.count <= limits.bytes + Self.windowBytes else {
@@ -106,7 +104,7 @@ struct JSONReader<Tree: DocumentTree> {
     }
   }
 
-  /// The byte at which the reader stands; nil at the end.
+  /// Returns the next byte without consuming it, or nil at the end of the input.
   @inline(__always)
   mutating func next() throws(SyntaxError) -> UInt8? {
     if cursor < bytes.count { return bytes[cursor] }
@@ -169,7 +167,7 @@ struct JSONReader<Tree: DocumentTree> {
     depth -= 1
   }
 
-  /// Takes what stands behind an element; false at the closing mark.
+  /// Consumes the comma or the closing bracket after an element. Returns false for the bracket.
   mutating func hasNextElement(_ closing: Unicode.Scalar) throws(SyntaxError) -> Bool {
     try skipSpace()
     switch try next() {
@@ -197,7 +195,7 @@ struct JSONReader<Tree: DocumentTree> {
     return .array(elements, at: start)
   }
 
-  /// Reads up to the end of an array at an element of which the reader stands.
+  /// Reads the remaining elements of an array, and its closing bracket.
   mutating func readElements(into elements: inout [Tree]) throws(SyntaxError) {
     repeat { elements.append(try readValue()) } while try hasNextElement("]")
   }
@@ -217,7 +215,7 @@ struct JSONReader<Tree: DocumentTree> {
     return try Tree.object(members, at: start)
   }
 
-  /// Reads a member's name and what stands between it and the value.
+  /// Reads a member's name and the colon after it.
   mutating func readName() throws(SyntaxError) -> String {
     guard try next() == UInt8(ascii: "\"") else { throw error("expected a name in quotes") }
     let name = try readString()
@@ -238,7 +236,7 @@ struct JSONReader<Tree: DocumentTree> {
     return value
   }
 
-  /// Takes digits; how many there were.
+  /// Consumes digits and returns their count.
   private mutating func takeDigits() throws(SyntaxError) -> Int {
     let start = cursor
     while let byte = try next(), (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) {
@@ -284,7 +282,7 @@ struct JSONReader<Tree: DocumentTree> {
     let start = cursor
     cursor = plainEnd(from: cursor)
     while cursor == bytes.count, try refill() { cursor = plainEnd(from: cursor) }
-    // Most texts are as they stand there.
+    // Fast path for strings without escapes.
     if cursor < bytes.count, bytes[cursor] == UInt8(ascii: "\""),
       let (text, isASCII) = plainText(start..<cursor)
     {
@@ -310,7 +308,7 @@ struct JSONReader<Tree: DocumentTree> {
     return string ?? String(repairing: text)
   }
 
-  /// Bytes as text; nil if they are not UTF-8.
+  /// Decodes a range of bytes. Returns nil for invalid UTF-8.
   private func plainText(_ range: Range<Int>) -> (text: String, isASCII: Bool)? {
     guard let text = try? UTF8Span(validating: bytes.span.extracting(range)) else { return nil }
     return (String(copying: text), text.isKnownASCII)
@@ -320,7 +318,7 @@ struct JSONReader<Tree: DocumentTree> {
     lineContinuations += bytes[range].count { $0 & 0xc0 == 0x80 }
   }
 
-  /// Where the first byte stands from `start` on that a text does not hold as it is; the end of the window if there is none.
+  /// Returns the offset of the next quote, backslash or control character, or the end of the window.
   private func plainEnd(from start: Int) -> Int { PlainBytes.end(in: bytes.span, from: start) }
 
   private mutating func readEscape() throws(SyntaxError) -> Unicode.Scalar {
@@ -341,13 +339,13 @@ struct JSONReader<Tree: DocumentTree> {
     {
       return scalar
     }
-    // What follows stands for itself.
+    // The surrogate is unpaired, so the bytes after it are parsed separately.
     cursor = end
     guard Tree.repairsInvalidUnicode else { throw error("an escape is half of a character") }
     return "\u{fffd}"
   }
 
-  /// A character beyond U+FFFF is written as two halves; nil if no second one comes next.
+  /// Reads the escape of a low surrogate. Returns nil if something else is next.
   private mutating func readLowSurrogate() throws(SyntaxError) -> UInt32? {
     guard try next() == UInt8(ascii: "\\") else { return nil }
     cursor += 1
@@ -356,7 +354,7 @@ struct JSONReader<Tree: DocumentTree> {
     return (0xdc00..<0xe000).contains(half) ? half : nil
   }
 
-  /// Reads the four digits behind the `u` at which the reader stands.
+  /// Reads the `u` of an escape and the four hexadecimal digits after it.
   private mutating func readHexadecimal() throws(SyntaxError) -> UInt32 {
     var number: UInt32 = 0
     while bytes.count < cursor + 5, try refill() {}

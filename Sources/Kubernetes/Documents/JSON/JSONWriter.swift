@@ -1,24 +1,24 @@
 public import Primitives
 
 extension Value {
-  /// The value as JSON: compact, members in the order of their names.
+  /// The value as compact JSON with sorted keys.
   public var json: Bytes {
     var writer = JSONWriter()
     writer.write(self)
     return writer.bytes
   }
 
-  /// The same as text, for messages.
+  /// The compact JSON as a string, for messages.
   public var jsonText: String { String(decoding: json, as: UTF8.self) }
 
-  /// The value as JSON, with what Go's encoder escapes: markup, and two line ends of Unicode.
+  /// The value as JSON with Go's escaping of `<`, `>`, `&`, U+2028 and U+2029.
   public var goJSON: Bytes {
     var writer = JSONWriter(escapesMarkup: true)
     writer.write(self)
     return writer.bytes
   }
 
-  /// The value as JSON for people: a line for each member and element, indented by four spaces as kubectl does.
+  /// The value as JSON with an indentation of four spaces, as kubectl prints it.
   public var indentedJSON: Bytes {
     var writer = JSONWriter()
     writer.writeIndented(self, depth: 0)
@@ -27,7 +27,7 @@ extension Value {
 }
 
 extension Value {
-  /// The same as an element of something else: every line behind as much space as `depth` levels have.
+  /// Returns indented JSON for a value that is nested `depth` levels deep.
   public func indentedJSON(depth: Int) -> Bytes {
     var writer = JSONWriter()
     writer.writeSpace(depth)
@@ -36,15 +36,15 @@ extension Value {
   }
 }
 
-/// Appends values as JSON (RFC 8259).
+/// Serializes values as JSON (RFC 8259).
 struct JSONWriter {
   private(set) var bytes: Bytes = []
-  /// Whether texts are written as Go's encoder writes them.
+  /// Whether strings are escaped as by Go's encoder.
   private let escapesMarkup: Bool
 
   init(escapesMarkup: Bool = false) {
     self.escapesMarkup = escapesMarkup
-    // What is written is seldom shorter than that by much, and would be copied each time that it grows.
+    // Most documents need about this much, so reserving it avoids reallocations.
     bytes.reserveCapacity(224)
   }
 
@@ -145,7 +145,7 @@ struct JSONWriter {
     bytes.append(UInt8(ascii: "\""))
   }
 
-  /// Most text is written as it is, in one piece.
+  /// Copies runs of bytes that need no escaping in one step.
   private mutating func write(_ text: UnsafeBufferPointer<UInt8>) {
     var start = 0
     var offset = 0
@@ -169,7 +169,7 @@ struct JSONWriter {
     unsafe bytes.append(contentsOf: text[start...])
   }
 
-  /// Whether a byte may begin something that is escaped.
+  /// Returns whether a byte can start a character that needs escaping.
   private func isSpecial(_ byte: UInt8) -> Bool {
     switch byte {
     case 0..<0x20, UInt8(ascii: "\""), UInt8(ascii: "\\"): true
@@ -178,7 +178,8 @@ struct JSONWriter {
     }
   }
 
-  /// What a text begins with as it is escaped, and how many bytes of the text that stands for; nil if it needs none.
+  /// Returns the escape sequence of the first character and that character's length in bytes, or nil if it needs no
+  /// escaping.
   private func escape(
     _ text: Slice<UnsafeBufferPointer<UInt8>>
   ) -> (text: String, length: Int)? {

@@ -1,35 +1,27 @@
 public import Primitives
 
-/// A document whose members keep their order, those whose names occur again included.
+/// A JSON value that preserves the order of object members, and duplicate keys.
 public enum OrderedValue: Sendable {
-  /// A scalar: never an array or an object. What JSON writes as 1.0 is a `number` here, and no `integer`.
+  /// Never an array or an object. The JSON literal `1.0` is a `number` here, not an `integer`.
   case scalar(Value)
-  /// Values in order.
   case array([OrderedValue])
-  /// Values by name.
   case object([Member])
 
-  /// A name and what it names.
   public struct Member: Sendable {
-    /// The name.
     public var name: String
-    /// What it names.
     public var value: OrderedValue
 
-    /// Puts a name and its value together.
     public init(_ name: String, _ value: OrderedValue) {
       self.name = name
       self.value = value
     }
   }
 
-  /// Reads one JSON document.
   public init(json bytes: Bytes, limits: DocumentLimits) throws(SyntaxError) {
     var reader = JSONReader<OrderedValue>(bytes, limits: limits)
     self = try reader.readOnly()
   }
 
-  /// Takes a value that is in order already.
   public init(_ value: Value) {
     switch value {
     case .array(let elements): self = .array(elements.map(OrderedValue.init))
@@ -39,13 +31,13 @@ public enum OrderedValue: Sendable {
     }
   }
 
-  /// The member of this name, the last if there are several. Cost: O(members).
+  /// The value of the last member with this name. Cost: O(members).
   public subscript(name: String) -> OrderedValue? {
     guard case .object(let members) = self else { return nil }
     return members.last { isSame($0.name, name) }?.value
   }
 
-  /// The document as data; of members with one name the last counts.
+  /// The equivalent `Value`. For duplicate keys, the last one wins.
   public var value: Value {
     switch self {
     case .scalar(.number(let number)): Value.canonical(number) ?? .number(number)
@@ -58,14 +50,13 @@ public enum OrderedValue: Sendable {
 }
 
 extension OrderedValue {
-  /// The document as compact JSON.
   public var json: Bytes {
     var writer = JSONWriter()
     writer.write(self)
     return writer.bytes
   }
 
-  /// The same with what Go's encoder escapes.
+  /// The value as compact JSON with Go's HTML escaping.
   public var goJSON: Bytes {
     var writer = JSONWriter(escapesMarkup: true)
     writer.write(self)
@@ -76,12 +67,12 @@ extension OrderedValue {
 extension OrderedValue: ExpressibleByStringLiteral {
   public init(stringLiteral text: String) { self = .scalar(.string(text)) }
 
-  /// A map of these members; those without a value are left out.
+  /// Creates an object, and omits the members whose value is nil.
   public static func members(_ members: [(name: String, value: OrderedValue?)]) -> OrderedValue {
     .object(members.compactMap { member in member.value.map { Member(member.name, $0) } })
   }
 
-  /// Texts in order; nil for none, which documents of the API leave out.
+  /// Returns an array of strings, or nil if it is empty, like Go's `omitempty`.
   public static func texts(_ texts: [String]) -> OrderedValue? {
     texts.isEmpty ? nil : .array(texts.map { .scalar(.string($0)) })
   }
@@ -102,13 +93,13 @@ extension OrderedValue: DocumentTree {
     .object(members)
   }
 
-  /// Clients of the API need not be more careful than with a kube-apiserver.
+  /// Request bodies are parsed as leniently as by kube-apiserver.
   static var repairsInvalidUnicode: Bool { true }
   static var keepsFloatingPoint: Bool { true }
 }
 
 extension Value.Object {
-  /// Orders members; of those with one name the last counts. Cost: O(n log n).
+  /// Sorts members by name. For duplicate names, the last one wins. Cost: O(n log n).
   public init(keepingLast members: [Member]) {
     if let object = Value.Object(unordered: members) {
       self = object

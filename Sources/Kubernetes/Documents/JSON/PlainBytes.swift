@@ -1,9 +1,9 @@
-/// Finds bytes that a text in JSON does not hold as they are, eight at a time.
+/// Scans JSON strings for quotes, backslashes and control characters, 8 or 16 bytes at a time.
 public enum PlainBytes {
-  /// How many of the eight bytes of a word, from the lowest on, come before a quote, a backslash or a control character.
+  /// Returns how many bytes of a little-endian word precede the first quote, backslash or control character.
   ///
-  /// Each byte is compared in its own place. What a match carries over can only disturb bytes behind it.
-  /// - Parameter orMarkup: whether `<`, `>`, `&` and what may begin U+2028 count as well.
+  /// All bytes are compared in parallel. A borrow can only corrupt the results after the first match.
+  /// - Parameter orMarkup: whether to also stop at `<`, `>`, `&` and the first byte of U+2028.
   @inline(__always)
   static func count(_ word: UInt64, orMarkup: Bool = false) -> Int {
     let each: UInt64 = 0x0101_0101_0101_0101
@@ -18,8 +18,7 @@ public enum PlainBytes {
     return (special & (each * 0x80)).trailingZeroBitCount >> 3
   }
 
-  /// Where the first byte stands from a place on that a text in JSON does not hold as it is; the end of the bytes if there is
-  /// none.
+  /// Returns the offset of the next quote, backslash or control character, or `bytes.count` if there is none.
   public static func end(in bytes: Span<UInt8>, from start: Int) -> Int {
     var offset = start
     while offset <= bytes.count - 16 {
@@ -37,7 +36,7 @@ public enum PlainBytes {
     return offset
   }
 
-  /// How many of 16 bytes come before a quote, a backslash or a control character.
+  /// Returns how many of 16 bytes precede the first quote, backslash or control character.
   @inline(__always)
   private static func count(_ block: SIMD16<UInt8>) -> Int {
     func all(_ byte: UInt8) -> SIMD16<UInt8> { SIMD16(repeating: byte) }

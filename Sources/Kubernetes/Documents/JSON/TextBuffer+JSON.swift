@@ -1,22 +1,22 @@
 internal import Primitives
 
-/// Scalars as JSON, escaped as Go's encoder does it.
+/// Writes JSON scalars with the escaping of Go's encoder.
 extension TextBuffer {
-  /// Appends a text that lies in other bytes, with its quotes. What is no UTF-8 becomes U+FFFD.
+  /// Appends a range of bytes as a JSON string. Invalid UTF-8 becomes U+FFFD.
   @inlinable
   public mutating func appendText(_ bytes: Span<UInt8>, in range: Range<Int>) {
     appendText(bytes, in: range, before: 0)
     truncate(to: count - 1)
   }
 
-  /// The same, and a byte behind it.
+  /// Appends a range of bytes as a JSON string, followed by the byte `next`.
   public mutating func appendText(_ bytes: Span<UInt8>, in range: Range<Int>, before next: UInt8) {
     append(UInt8(ascii: "\""))
     finishText(bytes, in: range, before: next)
   }
 
-  /// Appends a field that is a text, and a comma behind it.
-  /// - Parameter label: begins with the name, the colon and the opening quote, which are `labelCount` bytes.
+  /// Appends an object member whose value is a string, and a trailing comma.
+  /// - Parameter label: its first `labelCount` bytes are the name, the colon and the opening quote.
   @inlinable @inline(__always)
   public mutating func appendText(
     _ bytes: Span<UInt8>, in range: Range<Int>, behind label: SIMD32<UInt8>, _ labelCount: Int
@@ -25,14 +25,14 @@ extension TextBuffer {
     finishText(bytes, in: range, before: UInt8(ascii: ","))
   }
 
-  /// Appends a text behind its opening quote, with the closing one and another byte.
+  /// Appends the content of a string, the closing quote and the byte `next`.
   @inlinable @inline(__always)
   mutating func finishText(
     _ bytes: Span<UInt8>, in range: Range<Int>, before next: UInt8
   ) {
     let opening = count &- 1
     var offset = range.lowerBound
-    // Whole blocks are read and written, also behind the end of the text.
+    // Copies whole 16-byte blocks, which may extend past the end of the string.
     let end = min(range.upperBound, bytes.count &- 15)
     if offset < end {
       unsafe withRoom(for: range.count &+ 16) { memory in
@@ -48,13 +48,13 @@ extension TextBuffer {
         return offset &- range.lowerBound
       }
     }
-    // Most texts have nothing to be escaped.
+    // Most strings need no escaping.
     if offset == range.upperBound { return append(UInt8(ascii: "\""), next) }
     appendRest(bytes, from: offset, in: range, opening, before: next)
   }
 
-  /// Appends what is left of a text that is not plain, or lies at the end of all bytes.
-  /// - Parameter opening: where its opening quote is.
+  /// The slow path, for a string that needs escaping or is too close to the end of `bytes` for a block load.
+  /// - Parameter opening: the offset of the opening quote in the output.
   @usableFromInline @inline(never)
   mutating func appendRest(
     _ bytes: Span<UInt8>, from start: Int, in range: Range<Int>, _ opening: Int,
@@ -94,17 +94,17 @@ extension TextBuffer {
     append(UInt8(ascii: "\""), next)
   }
 
-  /// Appends a text with its quotes.
+  /// Appends a quoted and escaped string.
   public mutating func appendText(_ text: String) {
     var text = text
     text.withUTF8 { unsafe appendText($0.span, in: $0.indices) }
   }
 
-  /// How many of 16 bytes, from the first on, are plain ASCII and not escaped.
+  /// Returns how many leading bytes of a block are ASCII and need no escaping.
   @inlinable @inline(__always)
   static func plainCount(_ block: SIMD16<Int8>) -> Int {
     func all(_ byte: Int8) -> SIMD16<Int8> { SIMD16(repeating: byte) }
-    // What is beyond ASCII is less than zero.
+    // Non-ASCII bytes are negative, so this comparison matches them too.
     var special = block .< all(0x20)
     special .|= (block | all(0x02)) .== all(0x3e)  // < and >
     special .|= (block | all(0x04)) .== all(0x26)  // " and &
@@ -115,11 +115,11 @@ extension TextBuffer {
     return 8 &+ UInt64(littleEndian: halves[1]).trailingZeroBitCount &>> 3
   }
 
-  /// The highest bit of each byte of a word that is not plain ASCII, or escaped; those behind the first may be wrong.
+  /// Sets the high bit of each byte that is non-ASCII or needs escaping. The bits after the first match may be wrong.
   @inlinable @inline(__always)
   static func specialBits(of word: UInt64) -> UInt64 {
     let each: UInt64 = 0x0101_0101_0101_0101
-    // A byte below 0x80 gets that bit by adding 0x7f, unless it is zero.
+    // Adding 0x7f sets the high bit of any nonzero ASCII byte.
     var others = ((word | each * 0x02) ^ each * 0x3e) &+ each * 0x7f  // < and >
     others &= ((word | each * 0x04) ^ each * 0x26) &+ each * 0x7f  // " and &
     others &= (word ^ each * 0x5c) &+ each * 0x7f  // \
@@ -130,10 +130,10 @@ extension TextBuffer {
     unsafe String(validating: text, as: UTF8.self) != nil
   }
 
-  /// How many of the eight bytes of a word, from the lowest on, are written as they are.
+  /// Returns how many leading bytes of a little-endian word can be copied without escaping.
   ///
-  /// Each byte is compared in its own place of the word. What a match carries over can only disturb bytes behind it.
-  /// - Parameter isBeyondASCII: whether bytes from 0x80 on count as well, except for one that may begin U+2028.
+  /// All bytes are compared in parallel. A borrow can only corrupt the results after the first match.
+  /// - Parameter isBeyondASCII: whether non-ASCII bytes can be copied too, except for the first byte of U+2028.
   @inlinable @inline(__always)
   public static func plainCount(_ word: UInt64, isBeyondASCII: Bool) -> Int {
     if !isBeyondASCII { return specialBits(of: word).trailingZeroBitCount >> 3 }
@@ -147,7 +147,7 @@ extension TextBuffer {
     return (special & (each * 0x80)).trailingZeroBitCount >> 3
   }
 
-  /// Whether a byte of ASCII is escaped.
+  /// Returns whether an ASCII byte needs escaping.
   private static func isSpecial(_ byte: UInt8) -> Bool {
     byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\")
       || JSONText.isMarkup(byte)
@@ -159,7 +159,7 @@ extension TextBuffer {
     append(bytes[offset + 2] - 0x70)
   }
 
-  /// Appends a byte of ASCII in its escaped form.
+  /// Appends the escape sequence of an ASCII byte.
   public mutating func appendEscape(_ byte: UInt8) {
     append(UInt8(ascii: "\\"))
     switch byte {
@@ -175,8 +175,8 @@ extension TextBuffer {
     }
   }
 
-  /// Appends a moment, with its quotes.
-  /// - Returns: whether it is one that RFC 3339 can write, and not Go's zero time, which means that there is none.
+  /// Appends a quoted RFC 3339 timestamp. Returns false, and appends nothing, for Go's zero time or a time out of
+  /// range.
   public mutating func appendTime(seconds: Int64, nanoseconds: UInt64, isMicro: Bool) -> Bool {
     let range = Timestamp.range
     guard range.contains(seconds), nanoseconds < 1_000_000_000,

@@ -1,17 +1,14 @@
 internal import Glibc
 public import Primitives
 
-/// Text that is being written, in memory that nobody else sees: a byte costs a few instructions, where an array would ask
-/// each time who else holds it.
+/// A growable output buffer. Unlike an array, it needs no uniqueness check on each append.
 @safe
 public struct TextBuffer: ~Copyable {
   @usableFromInline var memory: UnsafeMutablePointer<UInt8>
   @usableFromInline var capacity: Int
-  /// The number of bytes that have been written.
   @inlinable public var count: Int { length }
   @usableFromInline var length = 0
 
-  /// - Parameter capacity: how much is going to be written, about.
   public init(capacity: Int = 512) {
     self.capacity = max(capacity, 64)
     unsafe memory = .allocate(capacity: self.capacity)
@@ -19,41 +16,39 @@ public struct TextBuffer: ~Copyable {
 
   deinit { unsafe memory.deallocate() }
 
-  /// What has been written, copied out.
+  /// A copy of the contents.
   public var bytes: Bytes { unsafe Bytes(UnsafeBufferPointer(start: memory, count: count)) }
 
-  /// Lends what has been written.
+  /// Calls `body` with the contents, without copying them.
   @inlinable
   public func withSpan(_ body: (Span<UInt8>) -> Void) {
     unsafe body(UnsafeBufferPointer(start: memory, count: count).span)
   }
 
-  /// Appends what has been written to other bytes.
+  /// Appends the contents to an array.
   public func append(to output: inout Bytes) {
-    // With room for what follows, such as the end of a list: else all would be copied for it.
+    // Reserve some slack, so that appending the end of a list does not reallocate the array.
     let needed = output.count + count + 64
     if output.capacity < needed { output.reserveCapacity(max(needed, 2 * output.count)) }
     unsafe output.append(contentsOf: UnsafeBufferPointer(start: memory, count: count))
   }
 
-  /// The last byte; zero if there is none.
+  /// The last byte, or 0 if the buffer is empty.
   @inlinable public var last: UInt8 { count == 0 ? 0 : unsafe memory[count - 1] }
 
-  /// Puts another byte in the place of the last one.
   @inlinable
   public mutating func replaceLast(with byte: UInt8) {
     invariant(count > 0, "nothing has been written that could be replaced")
     unsafe memory[count - 1] = byte
   }
 
-  /// Takes back what was written since `count` was this.
   @inlinable
   public mutating func truncate(to count: Int) {
     invariant((0...self.count).contains(count), "there are \(self.count) bytes, not \(count)")
     length = count
   }
 
-  /// Whether nothing but `text` has been written since `count` was `start`.
+  /// Returns whether the contents from offset `start` to the end equal `text`.
   public func holds(_ text: StaticString, since start: Int) -> Bool {
     let length = text.utf8CodeUnitCount
     guard count - start == length else { return false }
@@ -62,13 +57,11 @@ public struct TextBuffer: ~Copyable {
 
   // MARK: Appending
 
-  /// Makes room for so many bytes.
   @inlinable @inline(__always)
   mutating func reserve(_ room: Int) {
     if capacity &- count < room { grow(by: room) }
   }
 
-  /// Appends one byte.
   @inlinable @inline(__always)
   public mutating func append(_ byte: UInt8) {
     if count == capacity { grow(by: 1) }
@@ -76,7 +69,6 @@ public struct TextBuffer: ~Copyable {
     length &+= 1
   }
 
-  /// Appends bytes as they are.
   @inlinable
   public mutating func append(_ bytes: Span<UInt8>) {
     if capacity - count < bytes.count { grow(by: bytes.count) }
@@ -87,10 +79,9 @@ public struct TextBuffer: ~Copyable {
     length += bytes.count
   }
 
-  /// Appends bytes as they are.
   @inlinable public mutating func append(_ bytes: Bytes) { append(bytes.span) }
 
-  /// Appends a part of what has been written once more.
+  /// Appends a copy of a range of the buffer itself.
   public mutating func append(again part: Range<Int>) {
     invariant(part.upperBound <= count, "there are \(count) bytes, and not those at \(part)")
     if capacity - count < part.count { grow(by: part.count) }
@@ -98,14 +89,13 @@ public struct TextBuffer: ~Copyable {
     length += part.count
   }
 
-  /// Appends a text as it is.
   @inlinable
   public mutating func append(_ text: StaticString) {
     unsafe append(
       UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount).span)
   }
 
-  /// Appends the first bytes of a word: eight bytes, of which the lowest is the first.
+  /// Appends the first `kept` bytes of a little-endian word.
   @inlinable @inline(__always)
   mutating func append(_ word: UInt64, keeping kept: Int) {
     if capacity - count < 8 { grow(by: 8) }
@@ -114,7 +104,7 @@ public struct TextBuffer: ~Copyable {
     length &+= kept
   }
 
-  /// Appends the first of 32 bytes.
+  /// Appends the first `kept` bytes of a vector.
   @inlinable @inline(__always)
   public mutating func append(_ bytes: SIMD32<UInt8>, keeping kept: Int) {
     if capacity - count < 32 { grow(by: 32) }
@@ -122,15 +112,13 @@ public struct TextBuffer: ~Copyable {
     length &+= kept
   }
 
-  /// Has `body` write behind what there is, and takes note of how much that is, as it says.
-  /// - Parameter room: bytes that it may write.
+  /// Lets `body` write up to `room` bytes at the end of the buffer. `body` returns the number of bytes written.
   @inlinable @inline(__always)
   mutating func withRoom(for room: Int, _ body: (UnsafeMutablePointer<UInt8>) -> Int) {
     reserve(room)
     length = unsafe count &+ body(memory + count)
   }
 
-  /// Appends two bytes.
   @inlinable @inline(__always)
   public mutating func append(_ first: UInt8, _ second: UInt8) {
     reserve(2)
@@ -139,7 +127,8 @@ public struct TextBuffer: ~Copyable {
     length &+= 2
   }
 
-  /// Ends a list or a map, whose elements all have a comma behind them, as it gets one itself.
+  /// Replaces the trailing comma of an array or object, if any, with the closing bracket, and appends a new trailing
+  /// comma.
   @inlinable @inline(__always)
   public mutating func close(_ bracket: UInt8) {
     reserve(2)
@@ -149,10 +138,10 @@ public struct TextBuffer: ~Copyable {
     length &+= 2
   }
 
-  /// Appends a whole number.
+  /// Appends an integer in decimal.
   public mutating func append(number: Int64) {
     if number >= 0, number < 100_000_000 {
-      // The last digit comes into the highest byte that is kept.
+      // Pack the digits into one little-endian word, with the most significant digit first.
       var (rest, digits, digitCount) = (UInt32(truncatingIfNeeded: number), 0 as UInt64, 0)
       repeat {
         digits = digits << 8 | UInt64(rest % 10 + 0x30)
@@ -191,18 +180,17 @@ public struct TextBuffer: ~Copyable {
 }
 
 extension Span<UInt8> {
-  /// A part, copied out.
   public func copy(_ range: Range<Int>) -> Bytes {
     unsafe extracting(range).withUnsafeBufferPointer { unsafe Bytes($0) }
   }
 
-  /// Sixteen bytes, which must be there.
+  /// Loads 16 bytes without a bounds check.
   @inlinable @unsafe @inline(__always)
   func block(at index: Int) -> SIMD16<Int8> {
     unsafe bytes.unsafeLoadUnaligned(fromUncheckedByteOffset: index, as: SIMD16<Int8>.self)
   }
 
-  /// Eight bytes, of which the lowest is the first.
+  /// Loads 8 bytes as a little-endian word.
   @inlinable @inline(__always)
   public func word(at index: Int) -> UInt64 {
     UInt64(littleEndian: unsafe bytes.unsafeLoadUnaligned(fromByteOffset: index, as: UInt64.self))

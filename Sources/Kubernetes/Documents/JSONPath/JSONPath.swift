@@ -2,13 +2,12 @@ public import Primitives
 
 /// A template in kubectl's dialect of JSONPath: `{range .items[*]}{.metadata.name}{"\n"}{end}`.
 ///
-/// Members that are missing find nothing; members of objects come in the order of their names, where kubectl
-/// has none.
+/// A missing key yields no result. Object members are visited in sorted order, whereas kubectl's order is unspecified.
 public struct JSONPath: Hashable, Sendable {
   private let nodes: [JSONPathNode]
   private let text: String
 
-  /// Parses a template: text, and paths in braces.
+  /// Parses a template, which is literal text with expressions in braces.
   public init(_ text: String) throws(SelectionError) {
     var parser = JSONPathParser(text)
     do throws(SelectionError) {
@@ -19,7 +18,8 @@ public struct JSONPath: Hashable, Sendable {
     self.text = text
   }
 
-  /// Parses a path as `--sort-by` and columns take it: `.metadata.name`, with or without the dot and the braces.
+  /// Parses a path in the relaxed syntax of `--sort-by` and custom columns, where the braces and the leading dot are
+  /// optional.
   public init(relaxed text: String) throws(SelectionError) {
     var path = Substring(text)
     if path.hasPrefix("{"), path.hasSuffix("}"), path.count >= 2 {
@@ -34,7 +34,7 @@ public struct JSONPath: Hashable, Sendable {
     try self.init("{." + path + "}")
   }
 
-  /// What the template makes of a value. Cost: what it finds; at most 16 million steps.
+  /// Renders the template for a value. Evaluation fails after 16 million steps.
   public func render(_ value: Value) throws(SelectionError) -> Bytes {
     var bytes: Bytes = []
     for results in try find(value) {
@@ -49,14 +49,14 @@ public struct JSONPath: Hashable, Sendable {
     return bytes
   }
 
-  /// What the template finds, as indented JSON: for each of its parts, the values in a list.
+  /// Renders the results as indented JSON, with one array for each node of the template.
   public func renderJSON(_ value: Value) throws(SelectionError) -> Bytes {
     var bytes: Bytes = []
     for results in try find(value) { bytes += Value.array(results).indentedJSON + [0x0a] }
     return bytes
   }
 
-  /// What each part of the template finds.
+  /// Returns the results of each node of the template.
   public func find(_ value: Value) throws(SelectionError) -> [[Value]] {
     var evaluation = JSONPathEvaluation()
     do throws(SelectionError) {

@@ -1,21 +1,21 @@
-/// Applies a template to a value.
+/// Evaluates a JSONPath template against a value.
 struct JSONPathEvaluation {
-  /// Values that are looked at. Beyond: an error, for `..` inside ranges can multiply them.
+  /// The maximum number of visited values. A bound is needed because `..` inside `range` multiplies them.
   private static let stepsMax = 16_000_000
-  /// Ranges inside one another. Beyond: an error.
+  /// The maximum nesting depth of `range` blocks.
   private static let depthMax = 64
 
   private var steps = 0
 
-  /// What each node finds, ranges unrolled.
+  /// Returns the results of each node, with `range` blocks unrolled.
   mutating func find(_ nodes: [JSONPathNode], in value: Value) throws(SelectionError) -> [[Value]] {
     var found: [[Value]] = []
     _ = try find(nodes[...], in: value, depth: 0, into: &found)
     return found
   }
 
-  /// - Parameter value: nil in a range without values, whose nodes are passed over.
-  /// - Returns: the place of the `{end}` that closed this range, or the end of the nodes.
+  /// - Parameter value: nil inside an empty `range`, whose nodes are skipped.
+  /// - Returns: the index of the `{end}` that closes this range, or `nodes.endIndex`.
   private mutating func find(
     _ nodes: ArraySlice<JSONPathNode>, in value: Value?, depth: Int, into found: inout [[Value]]
   ) throws(SelectionError) -> Int {
@@ -103,7 +103,7 @@ struct JSONPathEvaluation {
     }
   }
 
-  /// The value and what lies in it, if anything does; texts that are not empty count, numbers do not.
+  /// Collects the value and its descendants for `..`. Only non-empty strings, arrays and objects are included.
   private mutating func descend(_ value: Value, into all: inout [Value]) throws(SelectionError) {
     steps += 1
     guard steps <= Self.stepsMax else {
@@ -155,7 +155,7 @@ struct JSONPathEvaluation {
       }
       for element in elements {
         if operation == "exists" {
-          // What cannot be found does not exist, whatever the reason.
+          // In an existence test, an error means that the path does not exist.
           if let lefts = try? walk(left, from: [element]), !lefts.isEmpty { found.append(element) }
           continue
         }
@@ -203,7 +203,7 @@ struct JSONPathEvaluation {
     }
   }
 
-  /// Go's name of a value's type, which kubectl's messages have.
+  /// Returns the Go type name of a value, as in kubectl's error messages.
   private static func name(of value: Value) -> String {
     switch value {
     case .null: "nil"

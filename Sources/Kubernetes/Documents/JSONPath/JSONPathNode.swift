@@ -1,39 +1,36 @@
-/// A part of a template in kubectl's dialect of JSONPath.
+/// A node of a parsed JSONPath template.
 enum JSONPathNode: Hashable, Sendable {
-  /// Text outside of braces, or in quotes inside.
+  /// Literal text outside braces, or a quoted string inside them.
   case text(String)
-  /// The parts of one pair of braces, or of one side of a comparison: each is applied to what the one before found.
+  /// The steps of one expression. Each step is applied to the results of the previous one.
   case list([JSONPathNode])
-  /// A member of an object.
   case field(String)
-  /// All members, or all elements.
+  /// `*`: all members or elements.
   case wildcard
-  /// The value and all that lies in it: `..`.
+  /// `..`: recursive descent.
   case descent
-  /// Elements from one index to another.
   case slice(JSONPathSlice)
-  /// What several paths find: `['a','b']`.
+  /// The results of several paths: `['a','b']`.
   case union([[JSONPathNode]])
-  /// The elements for which a comparison holds.
+  /// `[?(…)]`: the elements that satisfy a condition.
   case filter(left: [JSONPathNode], operation: String, right: [JSONPathNode])
   case integer(Int64)
   case number(Double)
   case bool(Bool)
-  /// `{range}`: what follows, up to `{end}`, is carried out for each of the values.
+  /// `{range}`: the nodes up to `{end}` are evaluated for each result.
   case range
-  /// `{end}`
   case end
-  /// A word that means nothing.
+  /// An unrecognized identifier.
   case unknown(String)
 }
 
 /// A slice of an array: `[0]`, `[-1]`, `[1:3]`, `[::2]`.
 struct JSONPathSlice: Hashable, Sendable {
-  /// Where it begins; counted from the end if it is negative.
+  /// A negative index counts from the end.
   var start: Int
-  /// Where it ends, before the element; nil: at the end.
+  /// The exclusive upper bound; nil for the end of the array.
   var end: Int?
-  /// Whether the end was not written, so that one element is meant.
+  /// Whether the slice is a single index, written without a colon.
   var isIndex: Bool
   var step: Int?
 }

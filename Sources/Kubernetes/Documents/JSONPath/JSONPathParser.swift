@@ -1,9 +1,9 @@
 /// Parses a template in kubectl's dialect of JSONPath
 /// (kubernetes.io/docs/reference/kubectl/jsonpath).
 struct JSONPathParser {
-  /// Templates in brackets in templates. Beyond: an error.
+  /// The maximum nesting depth of expressions in brackets.
   private static let depthMax = 32
-  /// Parts of a template. Beyond: an error.
+  /// The maximum number of nodes in a template or an expression.
   private static let nodesMax = 10_000
 
   private let input: [Unicode.Scalar]
@@ -16,7 +16,7 @@ struct JSONPathParser {
     self.depth = depth
   }
 
-  /// The parts of a whole template: text, and a list for each pair of braces.
+  /// Parses a template into text nodes, and a list node for each pair of braces.
   mutating func template() throws(SelectionError) -> [JSONPathNode] {
     guard depth < Self.depthMax else { throw SelectionError("the path is nested too deeply") }
     var nodes: [JSONPathNode] = []
@@ -35,7 +35,7 @@ struct JSONPathParser {
     return nodes
   }
 
-  /// The parts up to the closing brace.
+  /// Parses an expression up to its closing brace.
   private mutating func action() throws(SelectionError) -> [JSONPathNode] {
     var nodes: [JSONPathNode] = []
     while true {
@@ -80,12 +80,12 @@ struct JSONPathParser {
     }
   }
 
-  // MARK: Parts
+  // MARK: Nodes
 
   private mutating func field() -> JSONPathNode {
     start = offset
     while offset < input.count, !Self.isTerminator(input[offset]) {
-      // What stands behind a backslash is part of the name.
+      // A backslash escapes the next character of the name.
       offset += input[offset] == "\\" ? 2 : 1
     }
     offset = min(offset, input.count)
@@ -133,7 +133,7 @@ struct JSONPathParser {
     return plain
   }
 
-  /// What stands in brackets: names in quotes, indices, slices, or several of them.
+  /// Parses a subscript: a quoted name, an index, a slice, or a union of them.
   private mutating func array() throws(SelectionError) -> [JSONPathNode] {
     start = offset
     while true {
@@ -181,7 +181,7 @@ struct JSONPathParser {
       start: start, end: numbers[1], isIndex: false, step: numbers.count > 2 ? numbers[2] : nil)
   }
 
-  /// `[?(LEFT OPERATOR RIGHT)]`, or `[?(PATH)]` for what exists.
+  /// Parses `[?(LEFT OPERATOR RIGHT)]`, or the existence test `[?(PATH)]`.
   private mutating func filter() throws(SelectionError) -> JSONPathNode {
     offset += 3
     start = offset
@@ -217,7 +217,7 @@ struct JSONPathParser {
       right: try inner(Array(rest)))
   }
 
-  /// A path without braces around it.
+  /// Parses a nested path, which has no braces.
   private func inner(_ text: some Sequence<Unicode.Scalar>) throws(SelectionError)
     -> [JSONPathNode]
   {
@@ -261,7 +261,7 @@ struct JSONPathParser {
     [" ", "\t", "\n", "\r", ".", ",", "[", "]", "$", "@", "{", "}"].contains(scalar)
   }
 
-  /// The text between quotes, with Go's escapes; nil if an escape is not one.
+  /// Removes the quotes and decodes Go's escape sequences. Returns nil for an invalid escape.
   private static func unquoted(_ quoted: [Unicode.Scalar]) -> String? {
     let mark = quoted[0]
     let text = quoted.dropFirst().dropLast()

@@ -1,24 +1,22 @@
-/// Where an https URL leads.
+/// The host, port and path of an https URL.
 public struct HTTPSAddress: Hashable, Sendable {
-  /// The host, and the port if one is named: what requests are addressed to.
+  /// The host with the optional port, for the `Host` header.
   public let authority: String
-  /// The host alone.
   public let host: String
-  /// The port; 0, at which nobody answers, where the URL says nonsense.
+  /// 0 if the URL's port is invalid, so that connecting fails.
   public let port: Int
-  /// The path with the query, as the first line of a request may have it.
+  /// The path and query, escaped for the HTTP request line.
   public let path: String
 
-  /// What the URLs begin with.
   public static let start = "https://"
 
-  /// Reads a URL that begins so.
+  /// Parses a URL that starts with `https://`.
   public init(_ url: String) {
     let rest = url.dropFirst(Self.start.count)
     let hostAndPort = rest.prefix { $0 != "/" }
     authority = String(hostAndPort)
     path = Self.escaped(String(rest.dropFirst(hostAndPort.count)))
-    // Colons are parts of an address that stands in brackets.
+    // Colons inside the brackets of an IPv6 address do not start the port.
     let end =
       hostAndPort.lastIndex(of: "]").map { hostAndPort.index(after: $0) } ?? hostAndPort.startIndex
     let colon = hostAndPort[end...].firstIndex(of: ":")
@@ -26,10 +24,11 @@ public struct HTTPSAddress: Hashable, Sendable {
     port = colon.map { Self.port(Int64(hostAndPort[$0...].dropFirst()) ?? 0) } ?? 443
   }
 
-  /// A port, or 0.
+  /// Returns the number if it is a valid port, or else 0.
   public static func port(_ number: Int64) -> Int { UInt16(exactly: number).map(Int.init) ?? 0 }
 
-  /// A path without what could end the first line of a request.
+  /// Adds a leading slash, and percent-encodes spaces, control characters and non-ASCII bytes, which could break the
+  /// request line.
   public static func escaped(_ path: String) -> String {
     var escaped = path.hasPrefix("/") ? "" : "/"
     for byte in path.utf8 {

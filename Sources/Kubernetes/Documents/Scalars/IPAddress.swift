@@ -1,20 +1,17 @@
 /// An IPv4 or IPv6 address.
 public struct IPAddress: Hashable, Sendable {
-  /// The address as a number.
+  /// An IPv4 address uses the low 32 bits.
   public var bits: UInt128
-  /// Whether it is one of IPv6.
   public var isVersion6: Bool
 
-  /// How many bits an address has.
   public var bitCount: Int { isVersion6 ? 128 : 32 }
 
-  /// Takes an address as a number.
   public init(bits: UInt128, isVersion6: Bool) {
     self.bits = bits
     self.isVersion6 = isVersion6
   }
 
-  /// Reads an address as Kubernetes takes it: without leading zeros and without a zone; nil if it is none.
+  /// Parses an address. Like Kubernetes, it rejects zones, and leading zeros in IPv4.
   public init?(_ text: String) {
     if let bits = Self.version4(text[...]) {
       self.bits = bits
@@ -27,7 +24,7 @@ public struct IPAddress: Hashable, Sendable {
     }
   }
 
-  /// The address as Kubernetes writes it: of IPv6 with the longest row of zeros left out (RFC 5952).
+  /// The canonical form. For IPv6, the longest run of zeros is compressed (RFC 5952).
   public var text: String {
     guard isVersion6 else {
       return [24, 16, 8, 0].map { String(bits >> UInt128($0) & 255) }.joined(separator: ".")
@@ -91,11 +88,11 @@ public struct IPAddress: Hashable, Sendable {
   }
 }
 
-/// Addresses that begin alike: `10.0.0.0/8`.
+/// A CIDR range: `10.0.0.0/8`.
 public struct IPRange: Hashable, Sendable {
-  /// The address that is written, which may name more than the common part.
+  /// The address as written, which may have host bits set.
   public var address: IPAddress
-  /// The length of the common part, in bits.
+  /// The prefix length in bits.
   public var length: Int
 
   public init(address: IPAddress, length: Int) {
@@ -103,7 +100,7 @@ public struct IPRange: Hashable, Sendable {
     self.length = length
   }
 
-  /// Reads CIDR notation; nil if it is none.
+  /// Parses CIDR notation.
   public init?(_ text: String) {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false)
     guard parts.count == 2, let address = IPAddress(String(parts[0])),
@@ -133,17 +130,14 @@ public struct IPRange: Hashable, Sendable {
   }
 }
 
-/// Addresses as text.
+/// Validation of IP addresses, with kube-apiserver's error messages.
 public enum IPAddressText {
-  /// What an address must be, in the API's words.
   public static let rule = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"
-  /// What a range must be.
   public static let rangeRule = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"
 
-  /// Whether it is an IPv4 or an IPv6 address, as Kubernetes takes them.
   public static func isValid(_ text: String) -> Bool { IPAddress(text) != nil }
 
-  /// Why an address cannot be that of an endpoint outside of its own machine; nil if it can.
+  /// Returns the validation error for an address that is not allowed as an endpoint, or nil if it is allowed.
   public static func endpointMessage(_ address: IPAddress) -> String? {
     if address.bits == 0 { return "may not be unspecified (\(address.text))" }
     if address.isLoopback { return "may not be in the loopback range (127.0.0.0/8, ::1/128)" }

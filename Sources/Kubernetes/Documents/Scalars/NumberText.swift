@@ -1,6 +1,6 @@
-/// Numbers as the Kubernetes API machinery writes them in JSON.
+/// Formats floating-point numbers as Go's JSON encoder does.
 public enum NumberText {
-  /// The shortest digits that give the number back, with an exponent below 1e-6 and from 1e21 on.
+  /// Returns the shortest representation that round-trips. Magnitudes below 1e-6 or from 1e21 up get an exponent.
   public static func text(_ number: Double) -> String {
     guard number.isFinite, number != 0 else { return "0" }
     let (digits, exponent) = decimal(number.magnitude)
@@ -22,7 +22,7 @@ public enum NumberText {
       + String(decoding: digits[(exponent + 1)...], as: UTF8.self)
   }
 
-  /// Digits d1 d2 d3 … and the exponent e of d1.d2d3… × 10^e, from Swift's shortest description.
+  /// Returns the digits d1 d2 d3 … and the exponent e of d1.d2d3… × 10^e, taken from `description`.
   private static func decimal(_ magnitude: Double) -> (digits: [UInt8], exponent: Int) {
     var digits: [UInt8] = []
     var exponent = 0

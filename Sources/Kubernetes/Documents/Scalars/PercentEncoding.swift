@@ -1,15 +1,13 @@
-/// Text in URLs (RFC 3986, section 2.1).
+/// Percent-encoding of URL components (RFC 3986, section 2.1).
 public enum PercentEncoding {
-  /// Why a text cannot be decoded.
   public enum Failure: Error, Hashable {
-    /// A `%` without two hexadecimal digits behind it: the text from there, as far as Go quotes it.
+    /// A `%` that is not followed by two hexadecimal digits. The payload is the part that Go's error message quotes.
     case escape(String)
-    /// The bytes are no UTF-8.
+    /// The decoded bytes are not valid UTF-8.
     case encoding
   }
 
-  /// The text that is meant.
-  /// - Parameter plusIsSpace: whether `+` stands for a space, as it does in queries.
+  /// - Parameter plusIsSpace: whether `+` means a space, as in a query string.
   public static func decoded(
     _ text: Substring, plusIsSpace: Bool = false
   ) throws(Failure) -> String {
@@ -39,7 +37,7 @@ public enum PercentEncoding {
     return decoded
   }
 
-  /// Bytes as a part of a query.
+  /// Encodes bytes as the value of a query parameter.
   public static func encoded(_ bytes: [UInt8]) -> String {
     var text: [UInt8] = []
     text.reserveCapacity(bytes.count)
@@ -53,7 +51,7 @@ public enum PercentEncoding {
     return String(decoding: text, as: UTF8.self)
   }
 
-  /// What may stand there as it is (RFC 3986, section 3.4), but for what has a meaning in queries.
+  /// The characters that a query may contain (RFC 3986, section 3.4), except `&`, `=` and `+`.
   private static let plain = Set(
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~/:@!$'()*,;?".utf8)
   private static let digits = [UInt8]("0123456789ABCDEF".utf8)

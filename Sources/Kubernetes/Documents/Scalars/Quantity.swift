@@ -1,15 +1,13 @@
-/// An amount of something, as the Kubernetes API writes it: `500m`, `2Gi`, `1e3`, `0.5`.
+/// A Kubernetes resource quantity: `500m`, `2Gi`, `1e3`, `0.5`.
 ///
-/// Holds any decimal number of at most 38 digits; what the API rounds (below a billionth) is rounded up as there.
+/// It holds up to 38 decimal digits. As in Kubernetes, fractions below 10⁻⁹ are rounded up.
 public struct Quantity: Hashable, Sendable {
-  /// How the amount is written.
+  /// The notation: `DecimalSI`, `BinarySI` or `DecimalExponent`.
   public enum Format: Hashable, Sendable {
     case decimal, binary, exponent
   }
 
-  /// The amount in billionths.
   public private(set) var billionths: Int128
-  /// How it was written.
   private(set) var format: Format
 
   /// 2⁶³ − 1 in billionths. Kubernetes caps quantities with a binary suffix at this value.
@@ -28,7 +26,7 @@ public struct Quantity: Hashable, Sendable {
     self.init(billionths: billionths)
   }
 
-  /// Reads an amount; nil if the text is none, or too large to be held.
+  /// Parses a quantity. Returns nil if it is malformed or too large.
   public init?(_ text: String) {
     guard let parts = QuantityText(text) else { return nil }
     self.init(parts)
@@ -40,10 +38,11 @@ public struct Quantity: Hashable, Sendable {
     format = parts.format
   }
 
-  /// Whether a text is an amount, even one that is too large to be held.
+  /// Returns whether a string is a well-formed quantity, even if it is too large to represent.
   public static func isValid(_ text: String) -> Bool { QuantityText(text) != nil }
 
-  /// Both amounts together, written like this one unless it is zero; the larger one if nobody could count their sum.
+  /// Returns the sum in this quantity's format, or in the other's if this one is zero. On overflow, returns the larger
+  /// value.
   public func adding(_ other: Quantity) -> Quantity {
     if billionths == 0 { return other }
     var sum = self
@@ -52,7 +51,7 @@ public struct Quantity: Hashable, Sendable {
     return sum
   }
 
-  /// What is left without another amount, written like this one; nil if nothing is.
+  /// Returns the difference in this quantity's format, or nil if it is not positive.
   public func remainder(without other: Quantity) -> Quantity? {
     if billionths <= other.billionths { return nil }
     var rest = self
@@ -61,7 +60,7 @@ public struct Quantity: Hashable, Sendable {
     return rest
   }
 
-  /// The next whole amount, away from zero; this one if it is whole, or nobody could count the next one.
+  /// The quantity rounded away from zero to an integer. It is unchanged if rounding would overflow.
   public var roundedUp: Quantity { roundedUp(to: 1_000_000_000) }
 
   func roundedUp(to unit: Int128) -> Quantity {
@@ -73,19 +72,19 @@ public struct Quantity: Hashable, Sendable {
     return rounded
   }
 
-  /// The text as the API answers it; nil if it is no amount.
+  /// Returns the string that kube-apiserver would serialize, or nil for an invalid quantity.
   public static func canonical(_ text: String) -> String? {
     guard let parts = QuantityText(text) else { return nil }
     return parts.isPreserved ? text : Quantity(parts)?.canonical
   }
 
-  /// The one way in which the API writes this amount: no fraction, and the largest suffix that needs none.
+  /// The canonical form: an integer with the largest possible suffix.
   public var canonical: String {
     if billionths == 0 { return "0" }
     let magnitude = billionths.magnitude
     let sign = billionths < 0 ? "-" : ""
     let unit: UInt128 = 1_000_000_000
-    // Binary suffixes are for whole numbers from 1024 on.
+    // Binary suffixes apply only to integers of at least 1024.
     if format == .binary, magnitude % unit == 0, magnitude / unit >= 1024 {
       var number = magnitude / unit
       var steps = 0
@@ -97,7 +96,7 @@ public struct Quantity: Hashable, Sendable {
     }
     var number = magnitude
     var steps = -3
-    // There is no suffix beyond `E`, but there are larger exponents.
+    // Suffixes end at `E`, but exponents do not.
     while number % 1000 == 0, steps < 6 || format == .exponent {
       number /= 1000
       steps += 1

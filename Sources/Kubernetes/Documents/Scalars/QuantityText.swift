@@ -1,12 +1,12 @@
-/// The text of an amount, taken apart: a sign, digits with at most one point, and a suffix or an exponent.
+/// A parsed quantity string: a sign, digits with an optional decimal point, and a suffix or an exponent.
 ///
 /// Source: https://pkg.go.dev/k8s.io/apimachinery/pkg/api/resource#Quantity.
 struct QuantityText {
-  /// The digits as one number, without the point.
+  /// All digits as one integer, ignoring the decimal point.
   private var number: Int128 = 0
-  /// Digits behind the point.
+  /// The number of digits after the decimal point.
   private var decimals = 0
-  /// The power of ten that the suffix or the exponent stands for, and that of two.
+  /// The suffix or exponent multiplies by 10^`exponent` × 2^`power`.
   private var exponent = 0
   private var power = 0
   private var isNegative = false
@@ -14,18 +14,17 @@ struct QuantityText {
 
   /// Whether there are more digits than `number` can hold.
   private var isTooLong = false
-  /// Whether there is something in front of the point but zeros.
+  /// Whether the integer part is nonzero.
   private var isOneOrMore = false
-  /// Whether there is neither a sign, nor a point, nor a needless zero.
+  /// Whether the string has no sign, decimal point or leading zero.
   private var isPlain = false
 
-  /// Reads the text; nil if it is no amount.
   init?(_ text: String) {
     var text = text
     guard text.withUTF8({ unsafe read($0) }) else { return nil }
   }
 
-  // MARK: Reading
+  // MARK: Parsing
 
   private mutating func read(_ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
     guard let first = unsafe bytes.first else { return false }
@@ -46,7 +45,7 @@ struct QuantityText {
     return unsafe count > 0 && readSuffix(bytes, from: offset)
   }
 
-  /// - Returns: where the digits end.
+  /// Accumulates digits into `number`, and returns the offset after the last one.
   @inline(__always)
   private mutating func takeDigits(_ bytes: UnsafeBufferPointer<UInt8>, from start: Int) -> Int {
     var offset = start
@@ -88,10 +87,10 @@ struct QuantityText {
 
   // MARK: Suffixes
 
-  /// Those of decimal amounts, each a thousand times the one before.
+  /// The decimal SI suffixes, in steps of 1000.
   private static let suffixes = ["n", "u", "m", "", "k", "M", "G", "T", "P", "E"]
 
-  /// How often a suffix multiplies by 1000, or by 1024 if an `i` follows; nil if it is none.
+  /// Returns the power of 1000 that a suffix letter means, or of 1024 if `isBinary`. Returns nil for an unknown letter.
   @inline(__always)
   private static func steps(_ letter: UInt8, isBinary: Bool) -> Int? {
     switch letter {
@@ -108,15 +107,15 @@ struct QuantityText {
     }
   }
 
-  /// The suffix that multiplies so often; empty for zero.
+  /// Returns the suffix for a power of 1000, or of 1024 if `isBinary`.
   static func suffix(_ steps: Int, isBinary: Bool) -> String {
     if !isBinary || steps == 0 { return suffixes[steps + 3] }
     return steps == 1 ? "Ki" : suffixes[steps + 3] + "i"
   }
 
-  // MARK: Meaning
+  // MARK: Value
 
-  /// The amount, rounded up in its magnitude; nil if it is too large to be held.
+  /// The value in billionths, rounded away from zero; nil on overflow.
   var billionths: Int128? {
     if isTooLong { return nil }
     if number == 0 { return 0 }
@@ -126,14 +125,14 @@ struct QuantityText {
 
   private var magnitude: Int128? {
     let zeros = exponent - decimals + 9
-    // Nearly all amounts are so small that nothing can overflow.
+    // Fast path for values that cannot overflow.
     if number <= Int128(Int64.max &>> Int64(power)), (0...18).contains(zeros) {
       return Int128(Int64(truncatingIfNeeded: number) &<< Int64(power)) * Self.ten(to: zeros)
     }
     var (amount, overflows) = number.multipliedReportingOverflow(by: 1 << Int128(power))
     if zeros < 0 {
       if overflows { return nil }
-      // Less than a billionth is left of what has no more digits than can be held.
+      // With at most 38 digits, the value is below one billionth and rounds up to it.
       guard zeros >= -38 else { return 1 }
       let (quotient, rest) = amount.quotientAndRemainder(dividingBy: Self.ten(to: -zeros))
       amount = rest == 0 ? quotient : quotient + 1
@@ -177,8 +176,8 @@ struct QuantityText {
     return power <= 18 ? Int128(number) : Int128(number) * ten(to: power - 18)
   }
 
-  /// Whether the API answers with the text as it is. It does so with texts that it would write itself, but also with others that
-  /// differ from them in the sign, the point or zeros, such as `+5` and `1.250`.
+  /// Whether kube-apiserver serializes the original string unchanged. It does so for canonical strings, and for some
+  /// others such as `+5` and `1.250`.
   var isPreserved: Bool {
     guard isOneOrMore, !isTooLong, number < 1_000_000_000_000_000_000 else { return false }
     let digits = Int64(truncatingIfNeeded: number)

@@ -1,7 +1,7 @@
 public import Primitives
 
 extension String {
-  /// Bytes as Go's readers take them: each one that belongs to no character becomes U+FFFD.
+  /// Decodes UTF-8 as Go does: each invalid byte becomes one U+FFFD.
   public init(repairing bytes: Bytes) {
     self = ""
     var parser = Unicode.UTF8.ForwardParser()

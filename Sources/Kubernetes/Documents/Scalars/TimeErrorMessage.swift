@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// What is wrong with a time, in the words of Go's reader.
+/// Reproduces the error messages of Go's `time.Parse`.
 public enum TimeErrorMessage {
   private enum Part {
     case digits(Int, layout: String)
@@ -14,8 +14,8 @@ public enum TimeErrorMessage {
     .digits(2, layout: "04"), .mark(":"), .digits(2, layout: "05"), .fraction, .zone,
   ]
 
-  /// Nil if the text is a time as in RFC 3339.
-  /// - Parameter hasMicroseconds: whether there must be six digits of a second.
+  /// Returns the error message, or nil if the string is valid RFC 3339.
+  /// - Parameter hasMicroseconds: whether exactly six fractional digits are required.
   public static func text(_ text: String, hasMicroseconds: Bool) -> String? {
     let layout = "2006-01-02T15:04:05\(hasMicroseconds ? ".000000" : "")Z07:00"
     var rest = Bytes(text.utf8)[...]
@@ -62,7 +62,8 @@ public enum TimeErrorMessage {
     return "parsing time \"\(text)\": \(partOutOfRange(Bytes(text.utf8))) out of range"
   }
 
-  /// The part of a time whose number is too large or too small. Go looks at the day last, as it depends on the others.
+  /// Returns the name of the component that is out of range. Go checks the day last, because it depends on the month
+  /// and year.
   private static func partOutOfRange(_ text: Bytes) -> String {
     func number(_ offset: Int) -> Int {
       Int(text[offset] &- 0x30) * 10 + Int(text[offset + 1] &- 0x30)

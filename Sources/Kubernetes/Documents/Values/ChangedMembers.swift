@@ -1,28 +1,26 @@
-/// The members of an object on their way into another one, one after the other. As long as they stay the same, nothing is copied.
+/// Builds a modified copy of an object, member by member in order. Nothing is copied until the first change.
 public struct ChangedMembers {
   @usableFromInline let old: Value.Object
   private let room: Int
-  /// The members so far; nil: they are the old ones.
+  /// The members so far; nil while nothing has changed.
   @usableFromInline var new: [Value.Object.Member]?
 
-  /// - Parameter room: how many members may come in between.
+  /// - Parameter room: the number of insertions to reserve capacity for.
   public init(of old: Value.Object, room: Int = 0) {
     self.old = old
     self.room = room
   }
 
-  /// Keeps the old member at a place.
   @inlinable public mutating func keep(_ index: Int) { new?.append(old.members[index]) }
 
-  /// Leaves the old member at a place out.
   public mutating func drop(_ index: Int) { begin(index) }
 
-  /// Puts another member of the same name at the place of an old one.
+  /// Replaces the old member at an index. The new member must have the same name.
   public mutating func replace(_ index: Int, with member: Value.Object.Member) {
     insert(member, at: index)
   }
 
-  /// Adds a member in front of the old one at a place.
+  /// Inserts a member before the old member at an index.
   public mutating func insert(_ member: Value.Object.Member, at index: Int) {
     begin(index)
     new?.append(member)
@@ -36,7 +34,7 @@ public struct ChangedMembers {
     new = consume members
   }
 
-  /// The new object; nil if it is the old one. To be called once, at the end.
+  /// Returns the new object, or nil if nothing changed. Call it once, at the end.
   @inlinable
   public mutating func take() -> Value.Object? { new.take().map { Value.Object(inOrder: $0) } }
 }

@@ -1,16 +1,15 @@
-/// The bounds of one document; a document beyond any of them is refused with an error at the place.
+/// Limits for parsing one document. Exceeding any of them is a syntax error.
 public struct DocumentLimits: Hashable, Sendable {
-  /// Bytes of text. The store takes objects of 1.5 MiB, but a `List` holds many.
+  /// The size of the input. A stored object has at most 1.5 MiB, but a `List` holds many objects.
   public var bytes = 64 * 1024 * 1024
-  /// Maps and lists inside one another.
+  /// The nesting depth of maps and lists.
   public var depth = 100
-  /// Scalars, maps and lists, those that aliases repeat included.
+  /// The number of scalars, maps and lists, after alias expansion.
   public var nodes = 4_000_000
-  /// Scalars, maps and lists that aliases repeat, which is what a "YAML bomb" is made of.
+  /// The number of nodes that alias expansion adds. This stops "billion laughs" attacks.
   public var repeatedNodes = 100_000
-  /// Bytes of the scalars that aliases repeat.
+  /// The total size of the scalars that alias expansion adds.
   public var repeatedBytes = 8 * 1024 * 1024
 
-  /// The bounds that stand unless something else is said.
   public init() {}
 }

@@ -1,4 +1,4 @@
-/// A place inside an object.
+/// The path of a field in an object.
 public struct FieldPath: Sendable {
   public enum Step: Sendable {
     case field(String)
@@ -14,7 +14,7 @@ public struct FieldPath: Sendable {
 
   @inlinable public mutating func pop() { steps.removeLast() }
 
-  /// As in `spec.containers[0].resources.limits[cpu]`; empty for the object itself.
+  /// The path in the form `spec.containers[0].resources.limits[cpu]`; empty for the root.
   public var text: String {
     var text = ""
     for step in steps {
@@ -28,14 +28,12 @@ public struct FieldPath: Sendable {
   }
 }
 
-/// Something about an object that a codec could not carry over.
+/// A field that a codec could not encode or decode.
 public struct FieldIssue: Hashable, Sendable, CustomStringConvertible {
-  /// Where, such as `spec.containers[0].image`; empty for the object as a whole.
+  /// Such as `spec.containers[0].image`; empty for the whole object.
   public var path: String
-  /// What, for a person.
   public var message: String
 
-  /// Describes an issue.
   public init(path: String, message: String) {
     self.path = path
     self.message = message
@@ -45,9 +43,8 @@ public struct FieldIssue: Hashable, Sendable, CustomStringConvertible {
   public var description: String { path.isEmpty ? message : "\(path): \(message)" }
 }
 
-/// Why bytes cannot be read as an object, or an object not be written.
+/// An error in encoding or decoding an object.
 public struct CodecError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// Where and what.
   public var issue: FieldIssue
 
   public init(_ path: FieldPath, _ message: String) {

@@ -1,6 +1,6 @@
-/// Texts that Go's standard library makes, which kubectl's templates and messages of the Kubernetes API carry.
+/// Reproduces the formatting of Go's standard library, for kubectl templates and Kubernetes API error messages.
 public enum GoText {
-  /// A value as `%v` prints it: `map[a:1 b:[x y]]`.
+  /// Formats a value like `%v`: `map[a:1 b:[x y]]`.
   public static func text(_ value: Value) -> String {
     switch value {
     case .null: "<nil>"
@@ -14,7 +14,7 @@ public enum GoText {
     }
   }
 
-  /// Shortest digits, with an exponent of two digits at least below 1e-4 and from 1e21 on.
+  /// Returns the shortest representation. Magnitudes below 1e-4 or from 1e21 up get an exponent of at least two digits.
   private static func float(_ number: Double) -> String {
     let magnitude = number.magnitude
     guard magnitude != 0, magnitude < 1e-4 || magnitude >= 1e21 else {
@@ -22,7 +22,7 @@ public enum GoText {
     }
     var text = NumberText.text(number)
     if !text.contains("e") {
-      // Below 1e-4 but not yet with an exponent.
+      // `NumberText` uses no exponent between 1e-6 and 1e-4, but `%v` does.
       let digits = text.drop { "-0.".contains($0) }
       let zeros = text.drop { $0 == "-" }.dropFirst(2).prefix { $0 == "0" }.count
       text =
@@ -35,7 +35,7 @@ public enum GoText {
     return text.dropLast() + "0" + exponent
   }
 
-  /// A text in double quotes, with what is not printable escaped (`%q`).
+  /// Quotes a string like `%q`, and escapes ASCII control characters.
   public static func quoted(_ text: String) -> String {
     var quoted = "\""
     for scalar in text.unicodeScalars {
@@ -53,7 +53,7 @@ public enum GoText {
     return quoted + "\""
   }
 
-  /// The type that a value is read as (`%T`).
+  /// Returns the Go type of a decoded JSON value, like `%T`.
   public static func type(of value: Value) -> String {
     switch value {
     case .null: "<nil>"
@@ -66,7 +66,7 @@ public enum GoText {
     }
   }
 
-  /// What its reader of JSON calls such a value.
+  /// Returns the name of a value's type in the errors of `encoding/json`.
   public static func jsonKind(of value: Value) -> String {
     switch value {
     case .null: "null"
@@ -78,8 +78,8 @@ public enum GoText {
     }
   }
 
-  /// Why a text is no whole number.
-  /// - Parameter function: the one that reads it: `ParseInt` or `ParseUint`, which knows no signs.
+  /// Returns the `strconv` error for a string that is not a valid integer.
+  /// - Parameter function: `ParseInt`, or `ParseUint`, which accepts no sign.
   public static func errorMessage(number text: String, _ function: String) -> String {
     let isSigned = function == "ParseInt" && "+-".utf8.contains(text.utf8.first ?? 0)
     let digits = text.utf8.dropFirst(isSigned ? 1 : 0)

@@ -1,6 +1,4 @@
-/// The names that either of two objects has, in their order, with what each has under them.
-///
-/// Walking two objects together costs O(n) where looking up one's names in the other, or inserting them, would not.
+/// Iterates over the union of two objects' member names in sorted order, with each object's value. Cost: O(n).
 public struct MemberPairs: Sequence, IteratorProtocol {
   private var left: ArraySlice<Value.Object.Member>
   private var right: ArraySlice<Value.Object.Member>
@@ -26,7 +24,7 @@ public struct MemberPairs: Sequence, IteratorProtocol {
 }
 
 extension Value.Object {
-  /// Members that are in order already, as `MemberPairs` gives them.
+  /// Creates an object from members with unique names, such as those from `MemberPairs`.
   public init(ordered members: [Member]) {
     guard let object = Value.Object(unordered: members) else {
       fatalError("an object has two members of one name")

@@ -1,28 +1,21 @@
-/// A document with the place of every part of it.
+/// A parsed document in which every value has its source position.
 public struct Node: Hashable, Sendable {
-  /// What a node is.
   public enum Content: Hashable, Sendable {
-    /// A scalar: never an array or an object.
+    /// Never an array or an object.
     case scalar(Value)
-    /// Nodes in order.
     case array([Node])
-    /// Nodes by name, in the order of the file; no name occurs twice.
+    /// The members in source order. Names are unique.
     case object([Member])
   }
 
-  /// A name with its place, and what it names.
   public struct Member: Hashable, Sendable {
-    /// The name.
     public var name: String
-    /// Where the name stands.
+    /// The position of the name.
     public var position: Position
-    /// What it names.
     public var node: Node
   }
 
-  /// Where the node begins.
   public var position: Position
-  /// What it is.
   public var content: Content
 
   init(_ content: Content, at position: Position) {
@@ -30,7 +23,7 @@ public struct Node: Hashable, Sendable {
     self.position = position
   }
 
-  /// The node without its places.
+  /// The node without source positions.
   public var value: Value {
     switch content {
     case .scalar(let value): return value
@@ -43,32 +36,28 @@ public struct Node: Hashable, Sendable {
     }
   }
 
-  /// The members, if it is an object.
   public var members: [Member]? {
     if case .object(let members) = content { members } else { nil }
   }
 
-  /// A member of an object. Cost: O(members).
+  /// The member with this name, if the node is an object. Cost: O(members).
   public subscript(name: String) -> Node? {
     members?.first { isSame($0.name, name) }?.node
   }
 
-  /// The elements, if it is an array.
   public var elements: [Node]? {
     if case .array(let nodes) = content { nodes } else { nil }
   }
 
-  /// The text, if it is a text.
   public var text: String? {
     if case .scalar(.string(let text)) = content { text } else { nil }
   }
 
-  /// Whether it is null.
   public var isNull: Bool {
     if case .scalar(.null) = content { true } else { false }
   }
 
-  /// What kind of thing it is, for messages.
+  /// A description of the node's type, for error messages.
   public var kindName: String {
     switch content {
     case .array: "a list"
@@ -78,21 +67,20 @@ public struct Node: Hashable, Sendable {
   }
 }
 
-/// What a reader builds: `Node` where places matter, `Value` and `OrderedValue` where they do not.
+/// The output type of a parser: `Node` if source positions are needed, or else `Value` or `OrderedValue`.
 protocol DocumentTree: Sendable {
-  /// A member of an object that is being read.
   associatedtype ReadMember
 
   static func scalar(_ value: Value, at position: Position) -> Self
   static func array(_ elements: [Self], at position: Position) -> Self
   static func member(_ name: String, at position: Position, _ tree: Self) -> ReadMember
-  /// - Throws: if a name occurs twice and must not.
+  /// - Throws: for a duplicate key, unless the type allows them.
   static func object(
     _ members: [ReadMember], at position: Position
   ) throws(SyntaxError) -> Self
-  /// Whether U+FFFD stands for what is no character, as with Go's reader; else it is an error.
+  /// Whether invalid UTF-8 and unpaired surrogates become U+FFFD, as in Go, instead of being errors.
   static var repairsInvalidUnicode: Bool { get }
-  /// Whether a whole number that has a fraction or an exponent, such as 1.0, is none, as with Go's reader.
+  /// Whether a literal such as `1.0` stays a floating-point number, as in Go, instead of becoming an integer.
   static var keepsFloatingPoint: Bool { get }
 }
 
@@ -102,7 +90,7 @@ extension DocumentTree {
 }
 
 extension SyntaxError {
-  /// Says where a name stands that occurred before.
+  /// Creates the error for the first duplicate key.
   fileprivate init(repeatedIn members: [(name: String, position: Position)]) {
     let repeated = members[repeatedName(members.map(\.name)) ?? 0]
     self.init(repeated.position, "the name \"\(repeated.name)\" occurs twice in this map")
@@ -147,8 +135,7 @@ extension Node: DocumentTree {
   }
 }
 
-/// The place of the first member whose name occurred before. Cost: O(n log n), but O(n²) steps of few nanoseconds for
-/// the few members that most maps have.
+/// Returns the index of the first duplicate member. Cost: O(n log n). Small maps use a quadratic scan, which is faster.
 func repeatedMember(_ members: [Node.Member]) -> Int? {
   if members.count > 16 { return repeatedName(members.map(\.name)) }
   for later in members.indices.dropFirst() {
@@ -159,7 +146,7 @@ func repeatedMember(_ members: [Node.Member]) -> Int? {
   return nil
 }
 
-/// The place of the first name that occurred before. Cost: O(n log n).
+/// Returns the index of the first duplicate name. Cost: O(n log n).
 func repeatedName(_ names: [String]) -> Int? {
   if names.count < 2 { return nil }
   let order = names.indices.sorted {

@@ -1,17 +1,15 @@
-/// Where something stands in a file.
+/// A line and column in a source file.
 public struct Position: Hashable, Sendable, Comparable, CustomStringConvertible {
-  /// From 1.
+  /// Starts at 1.
   public var line: Int
-  /// In characters, from 1.
+  /// Counts characters, and starts at 1.
   public var column: Int
 
-  /// Names a place.
   public init(line: Int, column: Int) {
     self.line = line
     self.column = column
   }
 
-  /// The beginning of a file.
   public static let start = Position(line: 1, column: 1)
 
   public static func < (left: Position, right: Position) -> Bool {
@@ -22,14 +20,11 @@ public struct Position: Hashable, Sendable, Comparable, CustomStringConvertible 
   public var description: String { "\(line):\(column)" }
 }
 
-/// Why a document cannot be read.
+/// An error in parsing a YAML or JSON document.
 public struct SyntaxError: Error, Hashable, Sendable {
-  /// Where the reader stood.
   public var position: Position
-  /// What is wrong, for a person.
   public var message: String
 
-  /// Describes what is wrong.
   public init(_ position: Position, _ message: String) {
     self.position = position
     self.message = message

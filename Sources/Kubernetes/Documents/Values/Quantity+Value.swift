@@ -1,5 +1,5 @@
 extension Quantity {
-  /// An amount's text, rounded up to thousandths.
+  /// Rounds a quantity string up to a multiple of 0.001. Other values are returned unchanged.
   public static func roundedUpToMilli(_ value: Value) -> Value {
     guard let text = value.text, mayHaveSubMilliPart(text), let quantity = Quantity(text) else {
       return value
@@ -8,7 +8,7 @@ extension Quantity {
     return rounded == quantity ? value : .string(rounded.canonical)
   }
 
-  /// Whether something below a thousandth may follow from a suffix, a point or an exponent.
+  /// A cheap check for a `u` or `n` suffix, a decimal point, or a negative exponent.
   private static func mayHaveSubMilliPart(_ text: String) -> Bool {
     text.utf8.last == UInt8(ascii: "u") || text.utf8.last == UInt8(ascii: "n")
       || text.utf8.dropFirst().contains { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: ".") }

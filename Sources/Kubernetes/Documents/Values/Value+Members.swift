@@ -1,12 +1,13 @@
 extension Value {
-  /// The object with a member changed; nil removes it.
+  /// Returns the object with one member set, or removed if `value` is nil.
   public func with(_ name: String, _ value: Value?) -> Value {
     guard case .object(var object) = self else { return self }
     object[name] = value
     return .object(object)
   }
 
-  /// The object with the member at the end of a path changed, whose missing maps are put in; nil removes it.
+  /// Returns the object with the member at a path set, or removed if `value` is nil. Missing parent objects are
+  /// created.
   public func with(path: ArraySlice<String>, _ value: Value?) -> Value {
     guard let name = path.first else { return self }
     if path.count == 1 { return with(name, value) }
@@ -16,16 +17,15 @@ extension Value {
       name, Value.object(inner ?? Value.Object()).with(path: path.dropFirst(), value))
   }
 
-  /// Whether two values are written alike, or there is neither.
+  /// Returns whether both values are nil, or are bytewise identical.
   public static func areIdentical(_ left: Value?, _ right: Value?) -> Bool {
     guard let left, let right else { return left == nil && right == nil }
     return left.isIdentical(to: right)
   }
 
-  /// The value at the end of a path; nil if there is none.
   public func value(at path: [String]) -> Value? { path.reduce(Optional(self)) { $0?[$1] } }
 
-  /// The object with changed metadata.
+  /// Returns the object after applying `change` to its `metadata`.
   @inlinable
   public func withMetadata(_ change: (inout Value.Object) -> Void) -> Value {
     guard case .object(var object) = self else { return self }

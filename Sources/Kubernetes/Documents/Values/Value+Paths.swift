@@ -1,15 +1,14 @@
 extension Value {
-  /// The text at the end of a path.
+  /// Returns the value at a path as a string, or `missing` if it is absent, null or empty. The fixed-arity overloads
+  /// avoid an array allocation.
   public func text(_ path: String..., or missing: String = "") -> String {
     Self.text(find(path), or: missing)
   }
 
-  /// The text of a member.
   public func text(_ name: String, or missing: String = "") -> String {
     Self.text(self[name], or: missing)
   }
 
-  /// The text at the end of a path of two names.
   public func text(_ first: String, _ second: String, or missing: String = "") -> String {
     Self.text(self[path: first, second], or: missing)
   }
@@ -22,20 +21,18 @@ extension Value {
     }
   }
 
-  /// The whole number at the end of a path.
+  /// Returns the integer at a path, or `missing` if there is none.
   public func number(_ path: String..., or missing: Int64 = 0) -> Int64 {
     find(path)?.integerValue ?? missing
   }
 
-  /// The elements of the array that a member is; none if it is none.
   public func list(_ name: String) -> [Value] { self[name]?.elements ?? [] }
 
-  /// The elements of the array at the end of a path of two names; none if there is no array.
   public func list(_ first: String, _ second: String) -> [Value] {
     self[path: first, second]?.elements ?? []
   }
 
-  /// The elements of the array at the end of a path; none if there is no array.
+  /// Returns the elements of the array at a path, or an empty array if there is none.
   public func list(_ path: String...) -> [Value] { find(path)?.elements ?? [] }
 
   private func find(_ path: [String]) -> Value? {
@@ -46,7 +43,7 @@ extension Value {
 }
 
 extension Value {
-  /// Whether there is neither text nor another value.
+  /// Returns whether a value is absent, null or the empty string.
   public static func isMissing(_ value: Value?) -> Bool {
     switch value {
     case nil, .null?: true

@@ -1,70 +1,57 @@
 internal import Primitives
 
-/// A document as data: what YAML and JSON have in common.
+/// A JSON or YAML value, like the content of an `Unstructured` in Kubernetes.
 ///
-/// Numbers are as the Kubernetes API machinery keeps them: 64-bit integers, and IEEE doubles for all others.
+/// As in apimachinery, a number is either a 64-bit integer or a double.
 public enum Value: Hashable, Sendable {
-  /// Nothing.
   case null
-  /// True or false.
   case bool(Bool)
-  /// A whole number.
   case integer(Int64)
-  /// Any other number; never infinite, never "not a number", and not what `integer` could hold.
+  /// A finite number that `integer` cannot represent.
   case number(Double)
-  /// Text.
   case string(String)
-  /// Values in order.
   case array([Value])
-  /// Values by name.
   case object(Object)
 
-  /// A number in the case that it belongs to; nil for infinities and "not a number".
+  /// Returns `integer` if it can represent the number, or else `number`. Returns nil for infinities and NaN.
   public static func canonical(_ number: Double) -> Value? {
     guard number.isFinite else { return nil }
     guard number.rounded() == number, number.magnitude < 0x1p63 else { return .number(number) }
-    // Beyond 53 bits the shortest digits, which JSON would carry, are not the number's own.
+    // Above 2⁵³, the shortest decimal form, which JSON would contain, can differ from the exact value.
     if number.magnitude < 0x1p53 { return .integer(Int64(number)) }
     return Int64(NumberText.text(number)).map(Value.integer) ?? .number(number)
   }
 
-  /// An object without members.
   public static let emptyObject = Value.object(Object())
 
-  /// The text, if it is text.
   @inlinable
   public var text: String? {
     if case .string(let text) = self { text } else { nil }
   }
 
-  /// The whole number, if it is one.
   @inlinable
   public var integerValue: Int64? {
     if case .integer(let number) = self { number } else { nil }
   }
 
-  /// The truth value, if it is one.
   @inlinable
   public var boolValue: Bool? {
     if case .bool(let boolValue) = self { boolValue } else { nil }
   }
 
-  /// The elements, if it is an array.
   @inlinable
   public var elements: [Value]? {
     if case .array(let elements) = self { elements } else { nil }
   }
 
-  /// The members, if it is an object.
   @inlinable
   public var object: Object? {
     if case .object(let object) = self { object } else { nil }
   }
 
-  /// Whether it is null.
   @inlinable public var isNull: Bool { if case .null = self { true } else { false } }
 
-  /// What kind of thing it is, for messages.
+  /// A description of the value's type, for error messages.
   public var kindName: String {
     switch self {
     case .null: "null"
@@ -77,7 +64,7 @@ public enum Value: Hashable, Sendable {
     }
   }
 
-  /// A member of an object; nil if there is none, or if this is no object. Cost: O(log members).
+  /// The member with this name; nil if it is absent or this is not an object. Cost: O(log members).
   @inlinable
   public subscript(name: String) -> Value? { member(StringKey(name), name) }
 
@@ -86,18 +73,16 @@ public enum Value: Hashable, Sendable {
     if case .object(let object) = self { object.value(key, name) } else { nil }
   }
 
-  /// What lies at the end of a path of two names, which most paths have.
+  /// The value at a path. The overloads for two and three names avoid an array allocation.
   public subscript(path first: String, second: String) -> Value? {
     guard case .object(let object) = self else { return nil }
     return object[first]?[second]
   }
 
-  /// What lies at the end of a path of three names.
   public subscript(path first: String, second: String, third: String) -> Value? {
     self[path: first, second]?[third]
   }
 
-  /// What lies at the end of a path of names.
   public subscript(path path: String...) -> Value? {
     var value = self
     for name in path {
@@ -107,16 +92,15 @@ public enum Value: Hashable, Sendable {
     return value
   }
 
-  /// Members of an object, in the order of their names' bytes: the order that kube-apiserver writes.
+  /// A JSON object whose members are sorted bytewise by name, the order in which kube-apiserver writes maps.
   public struct Object: Hashable, Sendable {
-    /// A name and its value.
     public struct Member: Hashable, Sendable {
       /// The key of the name, which lookups and sorting compare first.
       public let key: StringKey
       public let name: String
-      /// The value.
       public var value: Value
-      /// Where the field of this name was found last among those of a type: a guess for whoever looks for it again.
+      /// The index of this field in its schema type, if it has been looked up before. It is only a hint for the next
+      /// lookup.
       public let fieldIndexHint: UInt16
 
       public init(_ name: String, _ value: Value) {
@@ -160,13 +144,12 @@ public enum Value: Hashable, Sendable {
       }
     }
 
-    /// All members, ordered by name; no name occurs twice.
+    /// Sorted by name. Names are unique.
     public private(set) var members: [Member] = []
 
-    /// An object without members.
     public init() {}
 
-    /// Orders members; nil if a name occurs twice. Cost: O(n log n), O(n) if they are in order already.
+    /// Sorts the members. Returns nil if a name occurs twice. Cost: O(n log n), or O(n) if they are already sorted.
     public init?(unordered members: consuming [Member]) {
       if !Self.isStrictlyOrdered(members) {
         members.sort { $0.precedes($1) }
@@ -175,7 +158,7 @@ public enum Value: Hashable, Sendable {
       self.members = members
     }
 
-    /// Takes members whose order is known, such as some of another object's.
+    /// The members must be sorted by name and unique, which is not checked.
     public init(inOrder members: consuming [Member]) { self.members = members }
 
     private static func isStrictlyOrdered(_ members: [Member]) -> Bool {
@@ -199,8 +182,8 @@ public enum Value: Hashable, Sendable {
       }
     }
 
-    /// Sets several members at once; nil removes one. Cost: O(members and changes).
-    /// - Parameter changes: in the order of their names.
+    /// Sets several members in one pass. A nil value removes the member.
+    /// - Parameter changes: must be sorted by name.
     public mutating func set(_ changes: (name: String, value: Value?)...) {
       var merged: [Member] = []
       merged.reserveCapacity(members.count + changes.count)
@@ -219,18 +202,15 @@ public enum Value: Hashable, Sendable {
       members = merged
     }
 
-    /// Changes the value of the member at a place.
     public mutating func setValue(_ value: Value, at position: Int) {
       members[position].value = value
     }
 
-    /// Whether these members are a copy of others of which neither has changed since: then they lie in the same memory.
+    /// Returns whether both objects share the same storage, which is a cheap proof of equality.
     public func isCopy(of other: Object) -> Bool { members.isCopy(of: other.members) }
 
-    /// Whether there are no members.
     @inlinable public var isEmpty: Bool { members.isEmpty }
 
-    /// The number of members.
     @inlinable public var count: Int { members.count }
 
     /// Searches small objects linearly, which the branch predictor handles better than a binary search.
@@ -278,7 +258,7 @@ public enum Value: Hashable, Sendable {
 }
 
 extension Array {
-  /// Whether both have the same elements in the same memory. Equal ones may also lie in different places.
+  /// Returns whether both arrays share the same storage.
   fileprivate func isCopy(of other: [Element]) -> Bool {
     unsafe withUnsafeBufferPointer { own in
       unsafe other.withUnsafeBufferPointer { other in
@@ -289,8 +269,8 @@ extension Array {
 }
 
 extension Value {
-  /// Whether both are written alike: texts are compared byte by byte, where `==` takes different spellings of one character
-  /// for the same.
+  /// Returns whether two values are equal when strings are compared bytewise. `==` uses Unicode canonical equivalence
+  /// instead.
   public func isIdentical(to other: Value) -> Bool {
     switch (self, other) {
     case (.string(let text), .string(let other)): isSame(text, other)

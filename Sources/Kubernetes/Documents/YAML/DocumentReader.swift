@@ -1,9 +1,9 @@
 public import Primitives
 
-/// Reads the documents of a text, YAML or JSON, one after the other.
+/// Reads a stream of YAML or JSON documents.
 ///
-/// Only one document is held, and of a list that is taken apart one object. A document with an error is left out: the
-/// next call goes on behind it, but for JSON, where nobody knows where the next document would begin.
+/// It holds one document in memory at a time, or one item if lists are split. After a YAML syntax error, the next call
+/// continues with the next document. A JSON syntax error ends the stream, because the next document cannot be located.
 public struct DocumentReader {
   private enum State {
     case unopened(any DocumentSource)
@@ -16,21 +16,19 @@ public struct DocumentReader {
   private let limits: DocumentLimits
   private let splitsLists: Bool
   private let words: [StaticString]
-  /// Bytes of the text that have been read.
   public private(set) var bytesRead = 0
 
-  /// Reads from a source; nothing is read before the first document is asked for.
+  /// Nothing is read until the first document is requested.
   public init(_ source: any DocumentSource, limits: DocumentLimits = DocumentLimits()) {
     self.init(source, limits: limits, splitsLists: false, mentioning: [])
   }
 
-  /// Reads text in memory.
   public init(_ bytes: Bytes, limits: DocumentLimits = DocumentLimits()) {
     self.init(MemorySource(bytes), limits: limits)
   }
 
-  /// - Parameter splitsLists: whether lists of objects are handed out object by object.
-  /// - Parameter words: if there are any, YAML documents in which none of them stands may be passed over.
+  /// - Parameter splitsLists: whether the items of a `List` are returned one at a time.
+  /// - Parameter words: if not empty, YAML documents that contain none of these words may be skipped.
   public init(
     _ source: any DocumentSource, limits: DocumentLimits, splitsLists: Bool,
     mentioning words: [StaticString]
@@ -41,11 +39,11 @@ public struct DocumentReader {
     self.words = words
   }
 
-  /// The next document; nil at the end. Empty documents come as null.
-  /// - Throws: for text that is neither YAML nor JSON, and for documents beyond the limits.
+  /// Returns the next document, or nil at the end of the input. An empty document is null.
+  /// - Throws: if the input is neither YAML nor JSON, or exceeds the limits.
   public mutating func next() throws(SyntaxError) -> Node? { try nextPart()?.node }
 
-  /// The next document, or the next object of a list.
+  /// Returns the next document or list item.
   public mutating func nextPart() throws(SyntaxError) -> DocumentPart? {
     while true {
       switch state {
@@ -57,7 +55,7 @@ public struct DocumentReader {
         state = .finished
         defer { bytesRead = reader.bytesRead }
         if try reader.isAtDashes() {
-          // What follows a line of dashes is YAML.
+          // The input after a `---` line is YAML.
           let line = reader.line
           state = .yaml(DocumentSplitter(reader.rest(), firstLine: line - 1), nil)
           continue
@@ -93,7 +91,7 @@ public struct DocumentReader {
     }
   }
 
-  /// Tells by the first bytes what the text is.
+  /// Detects from the first bytes whether the input is JSON or YAML.
   private func open(_ source: any DocumentSource) throws(SyntaxError) -> State {
     let source = UnicodeSource(source)
     var ahead: Bytes = []
@@ -105,7 +103,7 @@ public struct DocumentReader {
         throw SyntaxError(.start, error.message)
       }
       ahead += part
-      // JSON begins with a brace and a name in quotes; only YAML allows names without.
+      // JSON starts with a brace and a quoted key. Only YAML allows unquoted keys.
       let marks = ahead.lazy.filter { ![0x20, 0x09, 0x0a, 0x0d].contains($0) }.prefix(2)
       let isDecided = part.isEmpty || marks.count == 2 || marks.first ?? 0x7b != 0x7b
       guard isDecided else {
@@ -121,7 +119,7 @@ public struct DocumentReader {
   }
 }
 
-/// Reads bytes as documents and holds what comes out to its own rules: the entry for fuzzers.
+/// A fuzzing entry point: parses any bytes, and checks that each document round-trips through JSON and YAML.
 public func fuzzYAML(_ bytes: [UInt8]) {
   var limits = DocumentLimits()
   limits.bytes = 1 << 20
@@ -139,7 +137,7 @@ public func fuzzYAML(_ bytes: [UInt8]) {
       fatalError("a document does not survive YAML: \(String(decoding: json, as: UTF8.self))")
     }
   }
-  // Taking lists apart finds its way through the same text.
+  // Also exercise list splitting on the same input.
   var parts = DocumentReader(
     MemorySource(bytes), limits: limits, splitsLists: true, mentioning: [])
   for _ in 0..<10_000 {
@@ -149,7 +147,6 @@ public func fuzzYAML(_ bytes: [UInt8]) {
 }
 
 extension DocumentReader {
-  /// Whether nothing more will come.
   var isFinished: Bool {
     if case .finished = state { true } else { false }
   }

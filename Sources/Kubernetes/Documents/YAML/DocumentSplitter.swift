@@ -1,37 +1,37 @@
 internal import Glibc
 internal import Primitives
 
-/// Cuts a text into the documents of a YAML stream, at its lines of dashes and dots.
+/// Splits a YAML stream into documents at its `---` and `...` lines.
 ///
-/// YAML allows neither line inside a document, not even in a text of several lines, so the cut needs no parser. It
-/// confines a syntax error to its own document, and lets documents be passed over without being parsed. Memory is one
-/// window, whatever the length of a document.
+/// YAML allows neither line inside a document, not even in a multi-line string, so splitting needs no parser. It
+/// confines a syntax error to one document, and lets documents be skipped without parsing. Memory use is one window for
+/// any document size.
 final class DocumentSplitter {
-  /// What is read at once, and what of a document can be looked at ahead.
+  /// The size of one read, and of the lookahead into a document.
   private static let windowBytes = 128 * 1024
 
   private let source: any DocumentSource
   private var buffer: Bytes = []
-  /// The next byte to hand out.
+  /// The offset of the next byte to return.
   private var offset = 0
-  /// Up to here all bytes belong to the document at hand.
+  /// All bytes before this offset are known to belong to the current document.
   private var scanned = 0
-  /// Whether `scanned` stands inside a line.
+  /// Whether `scanned` is in the middle of a line.
   private var isInLine = false
-  /// Whether the document at hand ends at `scanned`; in front of the first one, nothing does.
+  /// Whether the current document ends at `scanned`. It is also true before the first document.
   private var isAtEnd = true
   private var isSourceExhausted = false
-  /// Whether more than comments and directives has been seen of the document at hand.
+  /// Whether the current document has had anything besides comments and directives.
   private var hasContent = false
-  /// Whether the line before ended the document.
+  /// Whether the previous line was the end marker `...`.
   private var sawDots = false
-  /// Lines in front of `scanned`.
+  /// The number of lines before `scanned`.
   private var lines = 0
-  /// Bytes of the text that were handed out or passed over.
+  /// The number of bytes that were returned or skipped.
   private(set) var bytesRead = 0
-  /// Lines in front of the document at hand.
+  /// The number of lines before the current document.
   private(set) var firstLine = 0
-  /// Why the source cannot be read further; it stays.
+  /// The source's read error. Every later read fails with it too.
   private(set) var failure: SourceError?
 
   init(_ source: any DocumentSource, firstLine: Int = 0) {
@@ -39,7 +39,7 @@ final class DocumentSplitter {
     lines = firstLine
   }
 
-  /// Goes to the next document, over what is left of the one at hand; false at the end of the text.
+  /// Skips the rest of the current document and starts the next one. Returns false at the end of the input.
   func begin() throws(SourceError) -> Bool {
     while !isAtEnd || offset < scanned {
       bytesRead += scanned - offset
@@ -55,7 +55,7 @@ final class DocumentSplitter {
     return offset < buffer.count
   }
 
-  /// The next bytes of the document at hand; zero at its end.
+  /// Copies the next bytes of the current document, and returns their count, which is 0 at the document's end.
   func read(into target: UnsafeMutableRawBufferPointer) throws(SourceError) -> Int {
     while offset == scanned {
       guard !isAtEnd, try fill() else { return 0 }
@@ -69,11 +69,11 @@ final class DocumentSplitter {
     return count
   }
 
-  /// What may stand in a text in place of letters, or between them.
+  /// The escape sequences that can hide a word from a plain search.
   private static let escapes: [StaticString] = ["\\x", "\\u", "\\U", "\\\n", "\\\r"]
 
-  /// Whether one of the words stands in the document at hand; true as well if it is too long to tell, or if the word may be
-  /// written with escapes.
+  /// Returns whether the current document may contain one of the words. It is also true if the document does not fit in
+  /// the window, or has escapes that could spell a word.
   func mayMention(_ words: [StaticString]) -> Bool {
     guard isAtEnd || (isSourceExhausted && scanned == buffer.count) else { return true }
     return unsafe buffer.withUnsafeBytes { bytes in
@@ -95,7 +95,7 @@ final class DocumentSplitter {
     return false
   }
 
-  /// Reads more; false if there is no more.
+  /// Reads more input. Returns false at the end of the source.
   private func fill() throws(SourceError) -> Bool {
     if let failure { throw failure }
     guard !isSourceExhausted else { return false }
@@ -115,12 +115,12 @@ final class DocumentSplitter {
     return true
   }
 
-  /// Moves `scanned` over what surely belongs to the document at hand.
+  /// Advances `scanned` over the bytes that certainly belong to the current document.
   private func examine() {
     unsafe buffer.withUnsafeBytes { bytes in
       while !isAtEnd, scanned < bytes.count {
         if !isInLine {
-          // A line's first four bytes tell what it is.
+          // The first four bytes of a line show whether it is a marker.
           guard isSourceExhausted || bytes.count - scanned >= 4 else { return }
           if unsafe endsHere(UnsafeRawBufferPointer(rebasing: bytes[scanned...])) {
             isAtEnd = true
@@ -141,7 +141,7 @@ final class DocumentSplitter {
     }
   }
 
-  /// Whether the line that begins here belongs to the next document.
+  /// Returns whether this line belongs to the next document.
   private func endsHere(_ line: UnsafeRawBufferPointer) -> Bool {
     if sawDots { return true }
     func isMark(_ byte: UInt8) -> Bool {
@@ -156,7 +156,7 @@ final class DocumentSplitter {
     if isMark(UInt8(ascii: ".")) {
       sawDots = hasContent
     } else if !hasContent {
-      // Directives and comments belong to the document behind them.
+      // Directives and comments belong to the document that follows them.
       hasContent = unsafe ![
         UInt8(ascii: "%"), UInt8(ascii: "#"), UInt8(ascii: "\n"), UInt8(ascii: "\r"),
       ].contains(line[0])

@@ -1,7 +1,7 @@
 public import Primitives
 
 extension OrderedValue {
-  /// Reads the first YAML document of a text; null if there is none.
+  /// Parses the first YAML document of the input. The result is null if there is no document.
   public init(yaml bytes: Bytes, limits: DocumentLimits) throws(SyntaxError) {
     var reader = DocumentReader(bytes, limits: limits)
     guard let node = try reader.next() else {

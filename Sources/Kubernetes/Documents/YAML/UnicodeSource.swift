@@ -1,10 +1,10 @@
 internal import Glibc
 internal import Primitives
 
-/// Hands text out as plain UTF-8, in whichever of Unicode's encodings a file was saved.
+/// Converts UTF-8 or UTF-16 input to UTF-8 without byte-order marks.
 ///
-/// UTF-16 is known by its byte-order mark, as Windows' shells write it. In UTF-8 such marks say nothing; editors put them in
-/// front, and files that were joined have them at the beginning of later lines.
+/// UTF-16, which Windows shells write, is detected by its byte-order mark. A UTF-8 mark is removed from the start of
+/// any line, because concatenated files can have several.
 final class UnicodeSource: DocumentSource {
   private enum Encoding {
     case utf8
@@ -13,9 +13,8 @@ final class UnicodeSource: DocumentSource {
 
   private let source: any DocumentSource
   private var encoding: Encoding?
-  /// Bytes that are part of something whose rest has not been read.
+  /// The start of an incomplete character or byte-order mark.
   private var pending: Bytes = []
-  /// Whether the next byte begins a line.
   private var isAtLineStart = true
 
   private static let mark: Bytes = [0xef, 0xbb, 0xbf]
@@ -29,7 +28,7 @@ final class UnicodeSource: DocumentSource {
       var bytes = pending.isEmpty ? part : pending + part
       pending = []
       if encoding == nil {
-        // A mark of UTF-32 begins like one of UTF-16.
+        // A UTF-32 byte-order mark can start with the UTF-16 one, so detection needs four bytes.
         if bytes.count < 4, !isFinished {
           pending = bytes
           continue
@@ -64,7 +63,7 @@ final class UnicodeSource: DocumentSource {
       units.append(isLittle ? pair.1 << 8 | pair.0 : pair.0 << 8 | pair.1)
     }
     var count = units.count
-    // The first half of a character waits for the second.
+    // Hold back a trailing high surrogate until the low one arrives.
     if !isFinished, let last = units.last, (0xd800..<0xdc00).contains(last) { count -= 1 }
     pending = Bytes(bytes[(2 * count)...])
     if isFinished { pending = [] }
@@ -95,7 +94,7 @@ final class UnicodeSource: DocumentSource {
           continue
         }
         if !isFinished, rest.count < 3, Self.mark.starts(with: rest) {
-          // In UTF-16 whole characters come out, so that only UTF-8 is cut here.
+          // Only UTF-8 input can end inside a mark, because UTF-16 is decoded in whole characters.
           pending = Bytes(rest)
           return result
         }
@@ -108,7 +107,7 @@ final class UnicodeSource: DocumentSource {
   }
 }
 
-/// Spaces that look like plain ones, and that YAML takes for letters.
+/// Unicode spaces that look like ASCII spaces, but are not whitespace in YAML.
 public enum UnusualWhitespace {
   private static let names: [(character: Unicode.Scalar, name: String)] = [
     ("\u{a0}", "a non-breaking space (U+00A0)"), ("\u{202f}", "a narrow space (U+202F)"),
@@ -116,7 +115,7 @@ public enum UnusualWhitespace {
     ("\u{200b}", "a space without width (U+200B)"), ("\u{feff}", "a byte-order mark (U+FEFF)"),
   ]
 
-  /// What to do about such a space in a text that means nothing; empty if there is none.
+  /// Returns a hint to append to an error message if the string contains such a space, or else an empty string.
   public static func hint(_ text: String) -> String {
     guard let found = names.first(where: { text.unicodeScalars.contains($0.character) }) else {
       return ""

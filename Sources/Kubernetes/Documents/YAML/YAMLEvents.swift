@@ -2,7 +2,7 @@ internal import CYAML
 internal import Glibc
 internal import Primitives
 
-/// What libyaml finds in a text, one thing at a time.
+/// A libyaml parser event.
 enum YAMLEvent {
   case documentStart
   case documentEnd
@@ -15,16 +15,16 @@ enum YAMLEvent {
   case mappingEnd
 }
 
-/// Drives libyaml over one document; its memory is a window of the text and the token at hand.
+/// Runs libyaml's parser over one document. It holds only a window of the input and the current token.
 @safe
 final class YAMLEventReader {
   private let parser: UnsafeMutablePointer<yaml_parser_t>
   private let feed: Feed
-  /// Lines in front of the document.
+  /// The number of lines before the document.
   private let firstLine: Int
   private var isFinished = false
 
-  /// - Parameter documentBytesMax: where to stop reading a document.
+  /// - Parameter documentBytesMax: the document size at which parsing fails.
   init(_ text: DocumentSplitter, documentBytesMax: Int) {
     unsafe parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
     feed = Feed(text, documentBytesMax: documentBytesMax)
@@ -40,7 +40,7 @@ final class YAMLEventReader {
     unsafe parser.deallocate()
   }
 
-  /// The next event and the place where it begins.
+  /// Returns the next event and its start position.
   func next() throws(SyntaxError) -> (YAMLEvent, Position) {
     while true {
       if isFinished { return (.streamEnd, .start) }
@@ -80,7 +80,7 @@ final class YAMLEventReader {
 
   private static func scalar(_ event: yaml_event_t) -> YAMLScalar {
     let data = unsafe event.data.scalar
-    // libyaml refuses what is not UTF-8, and escapes that no text can hold.
+    // libyaml has already rejected invalid UTF-8 and invalid Unicode escapes.
     let bytes = unsafe UnsafeBufferPointer(start: data.value, count: data.length)
     return YAMLScalar(
       text: unsafe String(decoding: bytes, as: UTF8.self), tag: unsafe Self.text(data.tag),
@@ -95,14 +95,14 @@ final class YAMLEventReader {
     Position(line: firstLine + Int(mark.line) + 1, column: Int(mark.column) + 1)
   }
 
-  /// Words for libyaml's error.
+  /// Converts libyaml's error state into a `SyntaxError`.
   private func failure() -> SyntaxError {
     let state = unsafe parser.pointee
     let problem = unsafe state.problem.map { unsafe String(cString: $0) } ?? "out of memory"
     let mark = unsafe position(state.problem_mark)
     switch unsafe state.error {
     case YAML_READER_ERROR:
-      // libyaml has no mark for what it cannot even decode: it stands where the last token ended.
+      // Reader errors have no problem mark, so use the end of the last token.
       let here = unsafe position(state.mark)
       if let failure = feed.failure { return SyntaxError(here, failure) }
       let byte = unsafe state.problem_value
@@ -123,14 +123,13 @@ final class YAMLEventReader {
   }
 }
 
-/// Hands a document's bytes to libyaml and counts them.
+/// Feeds a document's bytes to libyaml, and enforces the size limit.
 private final class Feed {
   private let text: DocumentSplitter
   private let documentBytesMax: Int
   private var fed = 0
   private var fedAtDocumentStart = 0
   private(set) var failure: String?
-  /// Whether there were non-breaking spaces.
   private(set) var hasNonBreakingSpaces = false
 
   init(_ text: DocumentSplitter, documentBytesMax: Int) {
@@ -153,7 +152,7 @@ private final class Feed {
     return false
   }
 
-  /// How many bytes were put into the buffer; nil after a failure, which stays.
+  /// Fills the buffer and returns the byte count. After a failure, it always returns nil.
   func fill(_ buffer: UnsafeMutableRawBufferPointer) -> Int? {
     if failure != nil { return nil }
     guard fed - fedAtDocumentStart <= documentBytesMax else {

@@ -1,4 +1,4 @@
-/// Puts libyaml's events together to a document, within limits.
+/// Builds a document from libyaml's events, and enforces the limits.
 struct YAMLReader {
   private let events: YAMLEventReader
   private let limits: DocumentLimits
@@ -7,34 +7,33 @@ struct YAMLReader {
   private var weight = Weight()
   private var repeated = Weight()
   private var depth = 0
-  /// Nodes that anchors hold, for aliases to repeat.
+  /// The number of nodes that anchors retain.
   private var anchored = 0
 
-  /// What a part of a document costs whoever walks through it.
+  /// The size of a subtree after alias expansion.
   private struct Weight {
     var nodes = 0
     var bytes = 0
   }
 
-  /// A part that aliases may repeat.
+  /// An anchored node, which aliases can refer to.
   private struct Anchor {
     var node: Node
     var weight: Weight
   }
 
-  /// Whether lists of objects are handed out object by object.
+  /// Whether the items of a `List` are returned one at a time.
   private let splitsLists: Bool
-  /// The list whose objects are being handed out.
+  /// The list whose items are being streamed.
   private var list: ObjectList?
 
-  /// Reads one document of a stream.
   init(_ text: DocumentSplitter, limits: DocumentLimits, splitsLists: Bool) {
     events = YAMLEventReader(text, documentBytesMax: limits.bytes)
     self.limits = limits
     self.splitsLists = splitsLists
   }
 
-  /// The next document or object; nil at the end. After an error nothing more can be read.
+  /// Returns the next document or list item, or nil at the end. The reader is unusable after an error.
   mutating func readNext() throws(SyntaxError) -> DocumentPart? {
     if list != nil, let part = try readObjectOfList() { return part }
     while true {
@@ -75,7 +74,7 @@ struct YAMLReader {
     anchors = [:]
   }
 
-  /// Reads the members of a document's root: all of them, or up to the first object of a list.
+  /// Reads the members of the root map, up to its end or to the first streamed list item.
   private mutating func readRoot() throws(SyntaxError) -> DocumentPart? {
     guard var root = list else { return nil }
     list = nil
@@ -122,7 +121,7 @@ struct YAMLReader {
     return DocumentPart(node: node)
   }
 
-  /// The next object of the list at hand; nil behind the last one, and behind the document.
+  /// Returns the next item of the current list. After the last item, it reads the rest of the document and returns nil.
   private mutating func readObjectOfList() throws(SyntaxError) -> DocumentPart? {
     resetWeights()
     let (event, location) = try events.next()
@@ -176,7 +175,7 @@ struct YAMLReader {
     if case .scalar = node.content { true } else { false }
   }
 
-  /// The part that an alias stands for. It costs as much as if it were written out.
+  /// Expands an alias, which counts against the limits as if the node were written out.
   private mutating func repeatAnchor(
     _ name: String, at position: Position
   ) throws(SyntaxError) -> Node {
@@ -261,7 +260,7 @@ struct YAMLReader {
     merged += try Self.mergedMembers(of: value, at: location)
   }
 
-  /// What stands in the map itself wins over what is merged in, and what is merged first over what follows.
+  /// Builds a map. Explicit members override merged ones, and earlier merged members override later ones.
   private static func mapping(
     _ members: [Node.Member], merged: [Node.Member], at position: Position
   ) throws(SyntaxError) -> Node {
@@ -295,7 +294,7 @@ struct YAMLReader {
     return all
   }
 
-  /// A name in a map: JSON has only text there, so numbers and booleans become theirs.
+  /// Reads a map key. Numbers and booleans become strings, because JSON keys are strings.
   private mutating func readName(
     _ event: YAMLEvent, at position: Position
   ) throws(SyntaxError) -> String {

@@ -1,24 +1,23 @@
 internal import Primitives
 
-/// A scalar as it stands in YAML, and what it means to Kubernetes.
+/// A YAML scalar, and its resolution to a value by the rules of Kubernetes.
 ///
-/// Kubernetes reads YAML 1.1 with its own rules (sigs.k8s.io/yaml): `yes` is true and `0777` is octal, but a date stays
-/// text and `1:30` too. The tests compare these rules with kubectl's.
+/// Kubernetes uses a variant of YAML 1.1 (sigs.k8s.io/yaml): `yes` is true and `0777` is octal, but dates and `1:30`
+/// stay strings. The tests compare these rules with kubectl.
 struct YAMLScalar {
   var text: String
-  /// The tag, if there is one; `!` for "not what it looks like".
+  /// The explicit tag, if any. The tag `!` forces a string.
   var tag: String?
-  /// Whether it stands without quotes.
+  /// Whether the scalar is unquoted.
   var isPlain: Bool
 
   private static let standard = "tag:yaml.org,2002:"
 
-  /// Whether it is the key whose value is merged into the map.
+  /// Whether the scalar is the merge key `<<`.
   var isMergeKey: Bool {
     tag == Self.standard + "merge" || (tag == nil && isPlain && text == "<<")
   }
 
-  /// What the scalar means, or why it means nothing.
   func resolved() throws(Unresolvable) -> Value {
     guard let tag else { return isPlain ? try Self.plain(text) : .string(text) }
     guard tag.hasPrefix(Self.standard) else { return .string(text) }
@@ -53,13 +52,13 @@ struct YAMLScalar {
     }
   }
 
-  /// A scalar that has no meaning, and why.
+  /// The error for a scalar that has no JSON equivalent or does not match its tag.
   struct Unresolvable: Error {
     var reason: String
     init(_ reason: String) { self.reason = reason }
   }
 
-  /// What text without quotes and tag means.
+  /// Resolves an unquoted, untagged scalar.
   static func plain(_ text: String) throws(Unresolvable) -> Value {
     guard let first = text.utf8.first else { return .null }
     switch first {
@@ -74,7 +73,7 @@ struct YAMLScalar {
     }
   }
 
-  /// Most names begin like one of these words: only those of their length are compared.
+  /// Resolves null and boolean keywords. Many keys start with the same letters, so the length is compared first.
   private static func word(_ text: String) -> Value {
     switch (text.utf8.count, text) {
     case (1, "~"): .null
@@ -98,7 +97,7 @@ struct YAMLScalar {
       throw Unresolvable("\(text) is a number that JSON cannot hold; put it in quotes for text")
     default: break
     }
-    // Longer text is no number that could be held, and need not be looked at.
+    // A longer string is not parsed as a number.
     guard text.utf8.count <= 400 else { return .string(text) }
     let isFraction = text.utf8.first == UInt8(ascii: ".")
     let digits = Bytes(text.utf8).filter { $0 != UInt8(ascii: "_") }
@@ -112,7 +111,7 @@ struct YAMLScalar {
     return .string(text)
   }
 
-  /// Whether every underscore stands between two digits.
+  /// Returns whether every underscore is between two digits.
   private static func separatorsAreInside(_ text: String) -> Bool {
     let bytes = Bytes(text.utf8)
     func isDigit(_ offset: Int) -> Bool {
@@ -123,7 +122,7 @@ struct YAMLScalar {
     }
   }
 
-  /// A whole number in base 2, 8, 10 or 16 with an optional sign; nil for anything else.
+  /// Parses an optionally signed integer in base 2, 8, 10 or 16.
   private static func integerValue(_ bytes: Bytes) -> Value? {
     var rest = bytes[...]
     var sign = ""
@@ -147,7 +146,7 @@ struct YAMLScalar {
     }
     let digits = String(decoding: rest, as: UTF8.self)
     if let number = Int64(sign + digits, radix: radix) { return .integer(number) }
-    // Kubernetes has no larger whole numbers: they become fractions as soon as JSON is made of them.
+    // In Kubernetes, an integer above the Int64 range becomes a float when it is converted to JSON.
     if bytes.first != UInt8(ascii: "-"), bytes.first != UInt8(ascii: "+"),
       let number = UInt64(digits, radix: radix)
     {
@@ -156,7 +155,7 @@ struct YAMLScalar {
     return nil
   }
 
-  /// Digits with at most one point and an exponent, as YAML 1.1 has them.
+  /// Returns whether the bytes are a YAML 1.1 float: digits with an optional decimal point and exponent.
   private static func isDecimalFraction(_ bytes: Bytes) -> Bool {
     var rest = bytes[...]
     func takeDigits() -> Int {

@@ -1,5 +1,5 @@
 extension Value {
-  /// The value as YAML in block style, with quotes only where they are needed; ends with a line break.
+  /// The value as block-style YAML with minimal quoting and a final newline.
   public var yaml: String {
     var writer = YAMLWriter()
     writer.writeDocument(self)
@@ -7,7 +7,7 @@ extension Value {
   }
 }
 
-/// Appends values as YAML, laid out as kubectl does.
+/// Serializes values as YAML in kubectl's layout.
 struct YAMLWriter {
   private(set) var bytes: [UInt8] = []
 
@@ -29,7 +29,7 @@ struct YAMLWriter {
     bytes.append(contentsOf: repeatElement(UInt8(ascii: " "), count: indent))
   }
 
-  /// - Parameter startsLine: whether a new line has begun, so that the first member needs its indentation.
+  /// - Parameter startsLine: whether the first member starts a new line, and therefore needs indentation.
   private mutating func writeMembers(_ object: Value.Object, indent: Int, startsLine: Bool) {
     for (index, member) in object.members.enumerated() {
       if index > 0 || startsLine { appendIndent(indent) }
@@ -66,7 +66,7 @@ struct YAMLWriter {
   }
 
   private mutating func writeName(_ name: String, indent: Int) {
-    // libyaml takes at most 1024 characters for a name that is not marked.
+    // libyaml limits implicit keys to 1024 characters, so long keys use the explicit `?` form.
     if name.utf8.count > 500 {
       append("? ")
       writeQuoted(name)
@@ -99,7 +99,7 @@ struct YAMLWriter {
     }
   }
 
-  /// Several lines as they are. The last line's break is written by whoever asked.
+  /// Writes a literal block scalar. The caller writes the final newline.
   private mutating func writeBlock(_ text: String, indent: Int) {
     var lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
     if lines.last?.isEmpty == true {
@@ -116,7 +116,7 @@ struct YAMLWriter {
   }
 
   private mutating func writeQuoted(_ text: String) {
-    // Double quotes where the text without quotes would be something else; so do other tools.
+    // Like other tools, use double quotes for a string that would resolve to another type if unquoted.
     if YAMLText.isPrintable(text), !text.utf8.contains(UInt8(ascii: "\n")),
       !YAMLText.looksLikeNonString(text)
     {
@@ -151,9 +151,9 @@ struct YAMLWriter {
   }
 }
 
-/// Which texts may stand in YAML without quotes.
+/// Decides which strings need quotes in YAML.
 public enum YAMLText {
-  /// Whether a text without quotes is read back as the same text, also by YAML 1.1 readers that know dates.
+  /// Returns whether a string round-trips without quotes, even through YAML 1.1 parsers that resolve dates.
   static func isSafePlain(_ text: String) -> Bool {
     let bytes = Array(text.utf8)
     guard let first = bytes.first, let last = bytes.last, bytes.count <= 4096 else { return false }
@@ -168,20 +168,20 @@ public enum YAMLText {
     return text != "..." && !text.hasPrefix("... ") && !looksLikeNonString(text)
   }
 
-  /// Whether a text without quotes would be read as something else than text.
+  /// Returns whether an unquoted string would resolve to another type.
   static func looksLikeNonString(_ text: String) -> Bool {
     guard case .string? = try? YAMLScalar.plain(text) else { return true }
     return looksLikeDateOrTime(Array(text.utf8))
   }
 
-  /// Digits with a dash or a colon between them: dates, and numbers to the base 60.
+  /// Returns whether the bytes start like a date or a base-60 number.
   private static func looksLikeDateOrTime(_ bytes: [UInt8]) -> Bool {
     let rest = bytes.drop { (0x30...0x39).contains($0) }
     guard rest.count < bytes.count, let mark = rest.first else { return false }
     return mark == UInt8(ascii: ":") || (mark == UInt8(ascii: "-") && bytes.count - rest.count == 4)
   }
 
-  /// Whether a text may be written as a block of lines.
+  /// Returns whether a string can be written as a literal block scalar.
   static func isSafeBlock(_ text: String) -> Bool {
     let bytes = Array(text.utf8)
     guard bytes.contains(0x0a), let first = bytes.first, first != 0x0a, first != 0x20 else {
@@ -190,7 +190,7 @@ public enum YAMLText {
     return isPrintable(text)
   }
 
-  /// Whether all characters may stand for themselves.
+  /// Returns whether no character needs escaping.
   static func isPrintable(_ text: String) -> Bool { text.unicodeScalars.allSatisfy(isPrintable) }
 
   public static func isPrintable(_ scalar: Unicode.Scalar) -> Bool {

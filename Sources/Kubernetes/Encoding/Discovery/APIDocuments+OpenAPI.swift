@@ -4,7 +4,7 @@ internal import Primitives
 public import Requests
 
 extension APIDocument {
-  /// Whether the document tells what objects are made of. Such documents are long: one may take more than a second to make.
+  /// Whether this is an OpenAPI document. These are large, and generating one can take more than a second.
   public var isOpenAPI: Bool {
     switch self {
     case .openAPIv2, .openAPIv3, .openAPIv3Paths: true
@@ -12,7 +12,7 @@ extension APIDocument {
     }
   }
 
-  /// What matters of a request's header `Accept`: the document is the same for all that agree in it.
+  /// Returns the part of an `Accept` header that affects the document, for use in a cache key.
   public func form(accept: String) -> String {
     switch self {
     case .openAPIv2: APIDocuments.wantsMessage(accept) ? APIDocuments.messageType : ""
@@ -26,12 +26,12 @@ extension APIDocuments {
   fileprivate static let messageType =
     "application/com.github.proto-openapi.spec.v2.v1.0+protobuf"
 
-  /// Clients write the name of the form in two ways.
+  /// Clients spell the protobuf media type in two ways, so only the common prefix is compared.
   fileprivate static func wantsMessage(_ accept: String) -> Bool {
     MediaRange.ranges(accept).first?.subtype.hasPrefix("com.github.proto-openapi.spec.v2") == true
   }
 
-  /// The documents that tell what objects are made of, and what can be done with them.
+  /// Generates an OpenAPI document.
   func openAPI(
     _ document: APIDocument, accept: String
   ) throws(APIError) -> DocumentResponse {
@@ -46,7 +46,7 @@ extension APIDocuments {
           "serverRelativeURL": .string("/openapi/v3/\(path)?hash=\(mark(ofOpenAPI: path))")
         ])
       }
-      // A kube-apiserver does not name the form of this one.
+      // kube-apiserver serves this index as plain text.
       return DocumentResponse(
         Value.object(["paths": .object(paths)]).json, contentType: "text/plain; charset=utf-8")
     default:
@@ -58,18 +58,18 @@ extension APIDocuments {
     }
   }
 
-  /// The parts of the newer form, by the paths that they are about.
+  /// The paths that each have an OpenAPI v3 document.
   private var openAPIPaths: [String] {
     var paths = ["api", "api/v1", "apis", "version"]
     for group in table.servedGroups {
-      // A group that stored definitions make has only documents about its versions.
+      // The group of a CRD has documents only for its versions.
       if table.type(ofGroup: group.name)?.isCustom != true { paths.append("apis/\(group.name)") }
       paths += group.versions.map { "apis/\(group.name)/\($0)" }
     }
     return paths
   }
 
-  /// A text that changes with a part, found without making it.
+  /// Returns a hash that changes whenever a path's document does, without generating the document.
   private func mark(ofOpenAPI path: String) -> String {
     var text = "\(Version.keelson) \(Schema.release) \(path)"
     let parts = path.split(separator: "/").map(String.init)

@@ -4,24 +4,23 @@ internal import Primitives
 public import Requests
 internal import Serialization
 
-/// Makes the documents about the API itself.
+/// Generates the discovery, version and OpenAPI documents.
 public struct APIDocuments: Sendable {
   let table: ResourceTable
   private let serverAddress: String
   private let otherPaths: [String]
 
-  /// - Parameter table: the kinds that are served.
-  /// - Parameter serverAddress: where clients reach the server, as `HOST:PORT`.
-  /// - Parameter otherPaths: paths that other parts of the server answer, such as `/healthz`.
+  /// - Parameter serverAddress: the server's address for clients, as `HOST:PORT`.
+  /// - Parameter otherPaths: further paths to list at `/`, such as `/healthz`.
   public init(_ table: ResourceTable, serverAddress: String, otherPaths: [String] = []) {
     self.table = table
     self.serverAddress = serverAddress
     self.otherPaths = otherPaths
   }
 
-  /// One document.
-  /// - Parameter accept: the request's header; empty if there is none.
-  /// - Throws: if there is none at that place, or not in a form that the client takes.
+  /// Generates a document.
+  /// - Parameter accept: the `Accept` header, or an empty string.
+  /// - Throws: if the document does not exist, or no media type is acceptable.
   public func response(
     _ document: APIDocument, accept: String = ""
   ) throws(APIError) -> DocumentResponse {
@@ -70,7 +69,7 @@ public struct APIDocuments: Sendable {
     return DocumentResponse(Bytes(value.yaml.utf8), contentType: ObjectEncoding.yaml.mediaType)
   }
 
-  /// The version of the document with all resources that a client wants most; nil if it wants the older documents.
+  /// Returns the client's preferred version of aggregated discovery, or nil if it prefers unaggregated discovery.
   private static func aggregatedVersion(_ accept: String) -> String? {
     for range in MediaRange.ranges(accept) where range.accepts(.json) {
       let parameters = Dictionary(
@@ -96,7 +95,7 @@ public struct APIDocuments: Sendable {
     return (paths + ["/version"] + otherPaths).sorted()
   }
 
-  /// The release of Kubernetes whose API is served, with a mark that another program serves it.
+  /// The `/version` document: the served Kubernetes release, with the suffix `+keelson`.
   private static var version: OrderedValue {
     let numbers = Schema.release.split(separator: ".").compactMap { Int($0) }
     let minor = numbers.count > 1 ? numbers[1] : 0

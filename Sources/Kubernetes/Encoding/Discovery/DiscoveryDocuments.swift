@@ -1,15 +1,15 @@
-internal import Certificates
 internal import APIMachinery
+internal import Certificates
 internal import Documents
 internal import Primitives
 internal import Requests
 
-/// The documents that tell clients which resources there are.
+/// The discovery documents, which list the served API groups and resources.
 ///
 /// Source: https://kubernetes.io/docs/concepts/overview/kubernetes-api/#discovery-api.
 struct DiscoveryDocuments {
   let table: ResourceTable
-  /// Where clients reach the server, as `HOST:PORT`.
+  /// The server's address for clients, as `HOST:PORT`.
   let serverAddress: String
 
   /// `/api`.
@@ -84,7 +84,7 @@ struct DiscoveryDocuments {
     ])
   }
 
-  /// A short text that changes when objects are stored in another version.
+  /// Returns `storageVersionHash`, which changes with a resource's storage version.
   private static func storageVersion(_ resource: ServedResource) -> OrderedValue? {
     guard let type = resource.type, resource.name == type.plural else { return nil }
     let version = (type.storageVersion.contains("/") ? "" : "/") + type.storageVersion
@@ -92,8 +92,8 @@ struct DiscoveryDocuments {
     return .scalar(.string(Base64.encoded(Bytes(hash.prefix(8)))))
   }
 
-  /// `/api` and `/apis` with all resources in one document.
-  /// - Parameter apiVersion: the version of the document's kind.
+  /// The aggregated discovery document for `/api` or `/apis`.
+  /// - Parameter apiVersion: the version of `APIGroupDiscoveryList`.
   func aggregated(isCore: Bool, apiVersion: String) -> OrderedValue {
     let groups = isCore ? [(name: "", versions: ["v1"])] : table.servedGroups
     return .members([
@@ -142,7 +142,7 @@ struct DiscoveryDocuments {
     ])
   }
 
-  /// A kind of the resource's own version is named alone, except where a stored definition makes it.
+  /// Returns a `responseKind`. For built-in resources, the group and version are empty if they are the resource's own.
   private static func kind(_ resource: ServedResource) -> OrderedValue {
     let parts = resource.kind.apiVersion.split(separator: "/").map(String.init)
     let isNamed =

@@ -1,15 +1,11 @@
 internal import Certificates
 public import Primitives
 
-/// A document about the API itself, ready to be sent.
-///
-/// Documents change only when definitions do; whoever serves them may keep them until then.
+/// An encoded discovery or OpenAPI document. It can be cached until a CRD changes.
 public struct DocumentResponse: Hashable, Sendable {
-  /// The document.
   public var body: Bytes
-  /// The header `Content-Type`.
   public var contentType: String
-  /// The header `ETag`: a client that has the document with this mark need not get it again.
+  /// The value of the `ETag` header, including its quotes.
   public let entityTag: String
 
   init(_ body: Bytes, contentType: String) {
@@ -18,14 +14,14 @@ public struct DocumentResponse: Hashable, Sendable {
     entityTag = "\"\(Self.hash(body))\""
   }
 
-  /// A text that stands for a document.
+  /// Returns the SHA-256 digest in uppercase hexadecimal.
   static func hash(_ body: Bytes) -> String {
     let digits = Bytes("0123456789ABCDEF".utf8)
     let text = sha256(body).flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }
     return String(decoding: text, as: UTF8.self)
   }
 
-  /// Whether a client has the document already, by its header `If-None-Match`.
+  /// Returns whether an `If-None-Match` header matches this document.
   public func isKnown(ifNoneMatch header: String) -> Bool {
     header.split(separator: ",").contains { part in
       let tag = part.drop { $0 == " " }

@@ -4,7 +4,7 @@ internal import Kinds
 internal import Primitives
 internal import Requests
 
-/// Puts a document in one of the forms of OpenAPI together.
+/// Builds an OpenAPI v2 or v3 document.
 struct OpenAPIDocument {
   private let specVersion: OpenAPISchemas.SpecVersion
   private let table: ResourceTable
@@ -21,8 +21,8 @@ struct OpenAPIDocument {
     schemas = OpenAPISchemas(specVersion)
   }
 
-  /// Adds a document about the API itself.
-  /// - Parameter type: the full name of its type.
+  /// Adds the GET operation of a discovery or version path.
+  /// - Parameter type: the fully qualified name of the response type.
   mutating func addDocument(
     _ path: String, _ type: String, tag: String, identifier: String, isJSONOnly: Bool = false
   ) {
@@ -35,7 +35,7 @@ struct OpenAPIDocument {
     paths.append(.init(path, .object(["get": .object(operation)])))
   }
 
-  /// Adds all that can be done in a version.
+  /// Adds all paths of a group version.
   mutating func add(group: String, version: String) {
     let all = OpenAPIPaths(table: table, group: group, version: version)
     let entries = all.entries
@@ -145,7 +145,6 @@ struct OpenAPIDocument {
     return .object(responses)
   }
 
-  /// The document.
   mutating func finish() -> Value {
     let release = Schema.release.split(separator: ".").prefix(2).joined(separator: ".")
     let security = Value.object([

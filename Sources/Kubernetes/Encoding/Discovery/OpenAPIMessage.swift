@@ -2,25 +2,25 @@ internal import Documents
 internal import Primitives
 internal import Serialization
 
-/// Writes a document of the older form as protobuf, which is how kubectl asks for it.
+/// Encodes an OpenAPI v2 document as protobuf, the format that kubectl requests.
 ///
 /// Source: https://github.com/google/gnostic/blob/main/openapiv2/OpenAPIv2.proto.
 enum OpenAPIMessage {
-  /// What a member of a document is in the messages.
+  /// The protobuf encoding of a JSON member, with its field number.
   private indirect enum Field {
     case text(UInt8)
     case texts(UInt8)
     case boolValue(UInt8)
     case integer(UInt8)
     case number(UInt8)
-    /// Anything, as text.
+    /// An arbitrary value, serialized as a string.
     case any(UInt8)
     case anys(UInt8)
     case message(UInt8, Message)
     case messages(UInt8, Message)
-    /// Members in the order of their names; with the field of the list in its own message.
+    /// A map, as a wrapper message of name-value pairs. The second number is the repeated field in the wrapper.
     case named(UInt8, UInt8, Message)
-    /// A text, or several of them, in a message of its own.
+    /// One string or an array of strings, in a wrapper message.
     case type(UInt8)
   }
 
@@ -29,7 +29,6 @@ enum OpenAPIMessage {
     case additional, items
   }
 
-  /// The document as a message.
   static func encoded(_ document: Value) -> Bytes { encoded(document, .document) }
 
   private static func encoded(_ value: Value, _ message: Message) -> Bytes {
@@ -38,7 +37,7 @@ enum OpenAPIMessage {
     case (.texts, .array(let texts)):
       for text in texts { append(1, Bytes((text.text ?? "").utf8), to: &output) }
       return output
-    // One of several messages, of which each has its own number.
+    // These messages are `oneof` wrappers.
     case (.additional, .bool(let boolValue)): return [2 << 3, boolValue ? 1 : 0]
     case (.additional, _), (.items, _):
       append(1, encoded(value, .schema), to: &output)
@@ -129,7 +128,7 @@ enum OpenAPIMessage {
     return tag
   }
 
-  /// Anything is carried as YAML, which JSON is.
+  /// gnostic's `Any` holds YAML, and JSON is valid YAML.
   private static func any(_ value: Value) -> Bytes {
     var any: Bytes = []
     append(2, value.json, to: &any)
@@ -160,7 +159,7 @@ enum OpenAPIMessage {
     return wrapped(1, wrapped(2, wrapped(isInPath ? 4 : 3, content)))
   }
 
-  /// The field of what documents say beyond the standard.
+  /// Returns the field number of a message's vendor extensions (`x-…`).
   private static func extensionField(_ message: Message) -> UInt8? {
     switch message {
     case .operation: 13

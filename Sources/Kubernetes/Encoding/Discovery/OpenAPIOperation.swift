@@ -1,26 +1,26 @@
 internal import Documents
 
-/// What a method does at a path, in words that both forms of OpenAPI share.
+/// An HTTP operation on a path, independent of the OpenAPI version.
 struct OpenAPIOperation {
-  /// What is sent or answered.
+  /// The type of a request or response body.
   enum Content: Hashable {
     /// The resource's own kind.
     case kind
     case list
     case text
-    /// One of the kinds that all resources have in common, such as `DeleteOptions`.
+    /// A `meta.k8s.io` type, such as `DeleteOptions`.
     case common(String)
   }
 
   var method: String
-  /// What the API calls it.
+  /// The value of `x-kubernetes-action`.
   var action: String
-  /// The first word of its name.
+  /// The first word of the `operationId`.
   var word: String
   var parameters: [OpenAPIParameter] = []
   var body: Content?
   var response = Content.kind
-  /// Further statuses besides 200 that come with the same answer.
+  /// The success status codes besides 200.
   var statuses: [String] = []
 
   private static let changes = [
@@ -61,20 +61,20 @@ struct OpenAPIOperation {
       statuses: ["201"]),
   ]
 
-  /// What can be done with all objects at once.
+  /// Returns the operations on a collection.
   static func collection(_ verbs: [String]) -> [OpenAPIOperation] {
     [("list", list), ("create", create), ("deletecollection", deleteCollection)]
       .filter { verbs.contains($0.0) }.map(\.1)
   }
 
-  /// What can be done with one object, or a part of it.
+  /// Returns the operations on one object or subresource.
   static func object(_ verbs: [String], isSubresource: Bool) -> [OpenAPIOperation] {
     let verb = ["get": "get", "put": "update", "delete": "delete", "patch": "patch"]
     let known = single.filter { verbs.contains(verb[$0.method] ?? "") }
     return isSubresource && verbs.contains("create") ? known + [create] : known
   }
 
-  /// What a part does that leads to a container, a server or a log; nil for other parts.
+  /// Returns the operations of a streaming subresource such as `exec`, `proxy` or `log`, or nil for other subresources.
   static func connection(_ part: String, _ verbs: [String]) -> [OpenAPIOperation]? {
     guard let parameters = OpenAPIParameter.parts[part] else { return nil }
     if part == "log" {
@@ -92,7 +92,7 @@ struct OpenAPIOperation {
     }
   }
 
-  /// An old path that means a watch by itself.
+  /// Returns the operation of a deprecated `/watch/` path.
   static func watch(isList: Bool) -> OpenAPIOperation {
     OpenAPIOperation(
       method: "get", action: isList ? "watchlist" : "watch", word: "watch",
@@ -100,7 +100,7 @@ struct OpenAPIOperation {
   }
 }
 
-/// Something that stands in the query or in the path of a request.
+/// A query or path parameter.
 struct OpenAPIParameter: Hashable {
   var name: String
   var type: String
@@ -112,7 +112,7 @@ struct OpenAPIParameter: Hashable {
     self.isInPath = isInPath
   }
 
-  /// What lists and watches are asked.
+  /// The query parameters of list and watch requests.
   static let list = [
     OpenAPIParameter("allowWatchBookmarks", "boolean"), .init("continue"), .init("fieldSelector"),
     .init("labelSelector"), .init("limit", "integer"), .init("resourceVersion"),
@@ -120,7 +120,7 @@ struct OpenAPIParameter: Hashable {
     .init("timeoutSeconds", "integer"), .init("watch", "boolean"),
   ]
 
-  /// What a path that leads to a container, a server or a log is asked.
+  /// The query parameters of each streaming subresource.
   static let parts: [String: [OpenAPIParameter]] = [
     "attach": streams, "exec": [.init("command")] + streams,
     "log": [
@@ -137,7 +137,7 @@ struct OpenAPIParameter: Hashable {
     .init("stdout", "boolean"), .init("tty", "boolean"),
   ]
 
-  /// What stands in a path.
+  /// Returns the parameters of a path template.
   static func names(in path: String) -> [OpenAPIParameter] {
     ["name", "namespace", "path"].filter { path.contains("{\($0)}") }
       .map { OpenAPIParameter($0, isInPath: true) }

@@ -1,27 +1,27 @@
 internal import APIMachinery
 internal import Requests
 
-/// Tells in OpenAPI what can be done at each path of a version.
+/// Lists the paths and operations of a group version, for OpenAPI.
 struct OpenAPIPaths {
   let table: ResourceTable
   let group: String
   let version: String
 
-  /// A path with what can be done there.
+  /// A path and its operations.
   struct Entry {
     var path: String
-    /// The resource that it is about; for a part, the part.
+    /// The resource or subresource that the path serves.
     var resource: ServedResource
     var operations: [OpenAPIOperation]
-    /// How names of operations go on behind the kind.
+    /// The part of each `operationId` after the kind.
     var suffix = ""
     var isNamespaced = false
   }
 
-  /// What the paths of the version begin with.
+  /// The common prefix of the paths.
   var root: String { (group.isEmpty ? "/api/" : "/apis/\(group)/") + version }
 
-  /// All paths of resources.
+  /// The paths of all resources and subresources.
   var entries: [Entry] {
     let all = table.served(group: group, version: version)
     return all.filter { !$0.name.contains("/") }.flatMap { resource in
@@ -49,7 +49,7 @@ struct OpenAPIPaths {
       add(name, [.list], "ForAllNamespaces", isNamespaced: false)
     }
     add(collectionPath, OpenAPIOperation.collection(resource.verbs))
-    // What is asked and never stored has no objects with names, but for the state of components.
+    // Resources without `get`, such as reviews, have no path for a single object.
     if resource.verbs.contains("get") {
       add("\(collectionPath)/{name}", OpenAPIOperation.object(resource.verbs, isSubresource: false))
     }
@@ -81,10 +81,10 @@ struct OpenAPIPaths {
 }
 
 extension OpenAPIPaths.Entry {
-  /// The kind in whose name the operations are called.
+  /// The kind that appears in each `operationId`.
   private var kind: String { resource.type?.kind ?? resource.kind.kind }
 
-  /// The group without what all groups of Kubernetes end with, in one word.
+  /// The group in upper camel case, without the suffix `.k8s.io`.
   private var group: String {
     let name = resource.group.isEmpty ? "core" : resource.group
     let parts = (name.hasSuffix(".k8s.io") ? String(name.dropLast(7)) : name)
@@ -92,7 +92,7 @@ extension OpenAPIPaths.Entry {
     return parts.map { $0.prefix(1).uppercased() + $0.dropFirst() }.joined()
   }
 
-  /// The parameters that the path itself has: what stands in it, and what all operations share.
+  /// The path-level parameters: those of the path template, and those that all operations share.
   var parameters: [OpenAPIParameter] {
     let all = operations.map(\.parameters)
     let shared = (all.first ?? []).filter { parameter in
@@ -103,12 +103,12 @@ extension OpenAPIPaths.Entry {
       .sorted { ($0.name, $0.isInPath ? 0 : 1) < ($1.name, $1.isInPath ? 0 : 1) }
   }
 
-  /// The name under which documentation puts the operations together.
+  /// The OpenAPI tag, which groups the operations of a group version.
   var tag: String {
     group.prefix(1).lowercased() + group.dropFirst() + "_" + resource.version
   }
 
-  /// The one name of an operation.
+  /// Returns the `operationId`.
   func identifier(_ operation: OpenAPIOperation) -> String {
     let version = resource.version.prefix(1).uppercased() + resource.version.dropFirst()
     let method = operation.method.prefix(1).uppercased() + operation.method.dropFirst()

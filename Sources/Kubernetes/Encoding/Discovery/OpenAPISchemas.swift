@@ -2,13 +2,12 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-/// Tells in OpenAPI what objects are made of, as far as the schema knows it, and what the most used fields are for.
+/// Generates the OpenAPI schemas of the referenced types. Only commonly used fields have descriptions.
 struct OpenAPISchemas {
-  /// The two forms of documents, which differ in a few words.
   enum SpecVersion {
     case v2, v3
 
-    /// What stands in front of the name of a schema.
+    /// The prefix of a `$ref`.
     var prefix: String {
       switch self {
       case .v2: "#/definitions/"
@@ -18,9 +17,9 @@ struct OpenAPISchemas {
   }
 
   let specVersion: SpecVersion
-  /// The schemas by their names; null for those that are still to come.
+  /// The schemas by name. A null value is a placeholder for a schema that is not generated yet.
   private var members: [String: Value] = [:]
-  /// Names that have been referred to, and whose schemas are still to come.
+  /// The referenced types whose schemas are not generated yet.
   private var pending: [SchemaType] = []
 
   private static let meta = "io.k8s.apimachinery.pkg.apis.meta.v1."
@@ -29,7 +28,7 @@ struct OpenAPISchemas {
 
   init(_ specVersion: SpecVersion) { self.specVersion = specVersion }
 
-  /// A reference to the schema of a type, which comes into the document with it.
+  /// Returns a `$ref` to a type, and adds the type's schema to the document.
   mutating func reference(_ type: SchemaType) -> Value {
     let name = type.name
     if members[name] == nil {
@@ -39,27 +38,27 @@ struct OpenAPISchemas {
     return .object(["$ref": .string(specVersion.prefix + name)])
   }
 
-  /// A reference to one of Kubernetes' types by its name.
+  /// Returns a `$ref` to a built-in type by its fully qualified name.
   mutating func reference(named name: String) -> Value {
     if let type = Schema.type(named: name) { return reference(type) }
     if members[name] == nil { members[name] = special(name) }
     return .object(["$ref": .string(specVersion.prefix + name)])
   }
 
-  /// A reference to a schema that is given.
+  /// Adds a schema to the document, and returns a `$ref` to it.
   mutating func reference(_ name: String, _ schema: Value) -> Value {
     members[name] = schema
     return .object(["$ref": .string(specVersion.prefix + name)])
   }
 
-  /// All schemas that have been referred to, directly or not.
+  /// Returns all directly and indirectly referenced schemas.
   mutating func finish() -> Value {
     while let type = pending.popLast() { members[type.name] = schema(type) }
     return .object(
       Value.Object(unordered: members.map { .init($0.key, $0.value) }) ?? Value.Object())
   }
 
-  /// Types that are values of their own kind in JSON.
+  /// Returns the schema of a type with custom JSON marshaling, such as `Quantity`.
   private func special(_ name: String) -> Value {
     switch name.split(separator: ".").last {
     case "IntOrString":
@@ -84,7 +83,7 @@ struct OpenAPISchemas {
     let required = type.fields.filter(\.isRequired).map { Value.string($0.name) }
     if !required.isEmpty { schema["required"] = .array(required) }
     var properties = Value.Object()
-    // Where the type itself is one value, the schema says so of every field.
+    // The built-in schema records that a type is atomic by marking all of its fields.
     let isAtomic = !type.fields.isEmpty && type.fields.allSatisfy(\.isAtomicMap)
     for field in type.fields {
       var field = field
@@ -92,7 +91,7 @@ struct OpenAPISchemas {
       properties[field.name] = property(field, of: type)
     }
     if type.shortName == "WatchEvent" {
-      // Events have a kind in documents, but do not say it.
+      // `WatchEvent` has a group, version and kind, but no fields for them.
       properties["apiVersion"] = nil
       properties["kind"] = nil
     }
@@ -105,7 +104,7 @@ struct OpenAPISchemas {
     return .object(schema)
   }
 
-  /// A kind as documents name it.
+  /// Returns an `x-kubernetes-group-version-kind` entry.
   static func identity(_ kind: GroupVersionKind) -> Value {
     let parts = kind.apiVersion.split(separator: "/").map(String.init)
     return .object([
@@ -116,7 +115,7 @@ struct OpenAPISchemas {
 
   private mutating func property(_ field: SchemaField, of type: SchemaType) -> Value {
     var schema = value(field.type, field, of: type).object ?? Value.Object()
-    // In the newer form nothing may stand beside a reference.
+    // OpenAPI v3 allows no siblings of `$ref`.
     if specVersion == .v3, schema["$ref"] != nil { schema = ["allOf": .array([.object(schema)])] }
     if specVersion == .v3, let value = field.defaultValue { schema["default"] = value }
     if !field.enumeration.isEmpty { schema["enum"] = .array(field.enumeration.map(Value.string)) }
@@ -183,7 +182,7 @@ struct OpenAPISchemas {
 }
 
 extension OpenAPISchemas {
-  /// A reference to the kind of a stored definition, or to its lists.
+  /// Returns a `$ref` to the kind of a CRD, or to its list kind.
   mutating func reference(
     _ type: ResourceType, _ version: String, isList: Bool, _ schema: Schema
   ) -> Value {
@@ -225,7 +224,7 @@ extension OpenAPISchemas {
     specVersion == .v2 ? reference : .object(["allOf": .array([reference])])
   }
 
-  /// The older form knows fewer words: what it could not say is left out.
+  /// Converts a CRD schema to OpenAPI v2 by dropping the keywords that v2 cannot express.
   private static func older(_ schema: Value) -> Value {
     guard case .object(var members) = schema else { return schema }
     for name in ["allOf", "anyOf", "default", "not", "nullable", "oneOf"] { members[name] = nil }

@@ -4,8 +4,8 @@ public import Primitives
 public import Requests
 
 extension APIError {
-  /// The body that tells a client of the refusal.
-  /// - Parameter next: where a list may go on that has become too old; nil if it is no such refusal.
+  /// Returns the `Status` body of the error response.
+  /// - Parameter next: for an expired continue token, the token with which the list can be continued.
   public func responseBody(_ form: ResponseFormat, next: ContinueToken? = nil) -> Bytes {
     var status = status
     if let next, case .object(var members) = status {
@@ -15,7 +15,7 @@ extension APIError {
     return form.responseBody(status)
   }
 
-  /// A revision is asked for that the store has not reached.
+  /// The error for a `resourceVersion` that the store has not reached yet.
   public static func tooLargeRevision(_ revision: Revision, current: Revision) -> APIError {
     var details = Details()
     details.causes = [FieldError(.revisionTooLarge, "", "Too large resource version")]
@@ -25,11 +25,11 @@ extension APIError {
       details)
   }
 
-  /// A list at a revision that the store no longer has.
+  /// The error for a list at a compacted revision.
   public static let expiredList = APIError(
     410, "Expired", "The resourceVersion for the provided list is too old.")
 
-  /// The rest of a list whose revision the store no longer has; the answer says where it may go on.
+  /// The error for a continue token whose revision has been compacted.
   public static let expiredContinue = APIError(
     410, "Expired",
     "The provided continue parameter is too old to display a consistent list result. You can start a new list "
@@ -38,8 +38,8 @@ extension APIError {
       + "modified, or deleted between the time the first chunk was returned and now may show up in the list."
   )
 
-  /// A watch from a revision that the store no longer has.
-  /// - Parameter oldest: the oldest one that it has.
+  /// The error for a watch from a compacted revision.
+  /// - Parameter oldest: the oldest available revision.
   public static func expiredWatch(_ revision: Revision, oldest: Revision) -> APIError {
     APIError(410, "Expired", "too old resource version: \(revision) (\(oldest))")
   }

@@ -3,19 +3,19 @@ internal import Glibc
 internal import Primitives
 internal import Synchronization
 
-/// Sets of fields that were found plain of late. The objects of a workload have the same ones: to compare them takes a
-/// twentieth of the time that a closer look does.
+/// Caches the `fieldsV1` values that recently passed `FieldSetJSON.isPlain`. The objects of a workload share them, and
+/// a comparison is about 20 times faster than the check.
 final class FieldSetCache: Sendable {
   static let shared = FieldSetCache()
 
-  /// Each has a place by its length, which it shares with others: the newest is kept.
+  /// Direct-mapped by length. A new entry replaces the previous one in its slot.
   private let sets = Mutex(Array(repeating: Bytes(), count: count))
 
   private static let count = 256
-  /// Bytes of a set that is kept.
+  /// Larger field sets are not cached.
   private static let bytesMax = 4_096
 
-  /// Whether bytes are a set of fields that can be passed on as it is.
+  /// Returns whether the bytes are a field set that can be copied into a response unchanged.
   func include(_ bytes: Span<UInt8>, in range: Range<Int>) -> Bool {
     let index = range.count & (Self.count - 1)
     let isKnown = sets.withLock { Self.isEqual($0[index], bytes, range) }

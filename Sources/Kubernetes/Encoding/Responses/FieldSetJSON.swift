@@ -1,16 +1,16 @@
 internal import Documents
 internal import Primitives
 
-/// The JSON of a set of fields, of which an object holds one for each manager: maps of maps, and nothing else.
+/// Checks the `fieldsV1` JSON of `managedFields`, which consists only of nested objects.
 enum FieldSetJSON {
-  /// Whether bytes are such JSON, and Go's encoder would write it just so: then they can be passed on as they are. Others
-  /// may be as good, but take a closer look.
+  /// Returns whether the bytes are a field set exactly as Go's encoder would write it, so that they can be copied into
+  /// a response. False does not mean that they are invalid.
   static func isPlain(_ bytes: Span<UInt8>, in range: Range<Int>) -> Bool {
     let end = range.upperBound
     var offset = range.lowerBound
     var depth = 0
     while depth < depthMax {
-      // Here a map begins.
+      // An object must start here.
       guard offset < end - 1, bytes[offset] == UInt8(ascii: "{") else { return false }
       offset += 1
       depth += 1
@@ -32,7 +32,8 @@ enum FieldSetJSON {
 
   private static let depthMax = 100
 
-  /// Where a name ends that begins at `start`; nil if there is none, or not a plain one.
+  /// Returns the offset after the quoted key at `start`. Returns nil if it has non-ASCII bytes, markup, or escapes
+  /// other than `\"` and `\\`.
   @inline(__always)
   private static func endOfName(_ bytes: Span<UInt8>, from start: Int) -> Int? {
     guard start < bytes.count, bytes[start] == UInt8(ascii: "\"") else { return nil }

@@ -1,12 +1,12 @@
-/// Where the fields lie of the messages that are being written: those of inner messages behind those of the outer ones.
+/// A stack of field locations, with one frame for each message that is being transcoded.
 @safe
 struct FieldSlots: ~Copyable {
-  /// Where a field lies.
+  /// The location of a field in the input.
   struct Slot: BitwiseCopyable {
-    /// The tag of the first time that it occurs, and the end of the last.
+    /// From the tag of the field's first occurrence to the end of its last.
     var start: Int
     var end: Int
-    /// Where the content of the last time begins, which goes on to the end.
+    /// The offset of the last occurrence's payload, which extends to `end`.
     var contentStart: Int
     var wireType: UInt8
 
@@ -21,8 +21,7 @@ struct FieldSlots: ~Copyable {
 
   deinit { unsafe memory.deallocate() }
 
-  /// Makes room for the fields of a further message.
-  /// - Returns: the place of the first one. What lies there is not to be read before it is written.
+  /// Pushes a frame of uninitialized slots, and returns the index of the first one.
   @inline(__always)
   mutating func open(_ fields: Int) -> Int {
     let first = count
@@ -31,7 +30,7 @@ struct FieldSlots: ~Copyable {
     return first
   }
 
-  /// Takes away the fields of the innermost message, of which the first one is given.
+  /// Pops the frame that starts at index `first`.
   @inline(__always)
   mutating func close(_ first: Int) { count = first }
 

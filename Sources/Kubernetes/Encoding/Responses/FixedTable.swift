@@ -1,5 +1,4 @@
-/// A list that is made once and stays until the process ends: nobody counts who holds it, as everybody who reads an array
-/// may have to. For elements that refer to nothing.
+/// An immutable array that is never freed, so reading it needs no reference counting. Elements should be trivial types.
 @safe
 struct FixedTable<Element: Sendable>: @unchecked Sendable {
   private let memory: UnsafeMutablePointer<Element>
@@ -15,13 +14,13 @@ struct FixedTable<Element: Sendable>: @unchecked Sendable {
 
   subscript(index: Int) -> Element {
     @inline(__always) get {
-      // One comparison for both ends.
+      // An unsigned comparison checks both bounds.
       if UInt(bitPattern: index) >= UInt(bitPattern: count) { missing(index) }
       return unsafe memory[index]
     }
   }
 
-  /// The same for a place that follows from the table itself.
+  /// Skips the bounds check, for an index that comes from the tables themselves.
   @unsafe
   subscript(unchecked index: Int) -> Element {
     @inline(__always) get { unsafe memory[index] }

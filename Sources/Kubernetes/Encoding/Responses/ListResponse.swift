@@ -4,16 +4,15 @@ public import Primitives
 public import Requests
 public import Serialization
 
-/// What a list says besides its objects.
+/// The `ListMeta` of a list response.
 public struct ListPage: Hashable, Sendable {
-  /// The revision that was read.
+  /// The revision at which the list was read.
   public var revision: Revision
-  /// Where the list goes on; nil at its end.
+  /// The continue token; nil on the last page.
   public var next: ContinueToken?
-  /// How many objects follow; nil if nobody has counted them.
+  /// `remainingItemCount`; nil if it is unknown.
   public var remaining: Int64?
 
-  /// Describes a list, or a part of one.
   public init(revision: Revision, next: ContinueToken? = nil, remaining: Int64? = nil) {
     self.revision = revision
     self.next = next
@@ -21,15 +20,15 @@ public struct ListPage: Hashable, Sendable {
   }
 }
 
-/// A list as it is written: one object after the other is appended to a buffer, which may be sent and emptied in between.
+/// Encodes a list incrementally. The caller can send and clear the output buffer between calls.
 public struct ListResponse: Sendable {
   private let writer: ResponseEncoder
   private let page: ListPage
   private var isEmpty = true
 
-  /// Appends the beginning of a list.
-  /// - Parameter itemByteCount: for protobuf, whose length stands in front: the sum of `itemByteCount(of:)` over the
-  ///   objects that are appended later.
+  /// Appends the start of the list.
+  /// - Parameter itemByteCount: the sum of `itemByteCount(of:)` for all items. Only protobuf needs it, for its length
+  ///   prefix.
   public init(
     _ writer: ResponseEncoder, _ page: ListPage, itemByteCount: Int = 0, to output: inout Bytes
   ) {
@@ -47,7 +46,7 @@ public struct ListResponse: Sendable {
     }
   }
 
-  /// The form of a list leaves the end of a piece open.
+  /// Appends an incomplete JSON document, and indents it if pretty output was requested.
   private func append(_ json: Bytes, to output: inout Bytes) {
     guard writer.form.isPretty else {
       output.append(contentsOf: json)
@@ -57,7 +56,7 @@ public struct ListResponse: Sendable {
     indentation.append(json[...], to: &output)
   }
 
-  /// How many bytes an object takes in a list; zero for forms whose length does not stand in front.
+  /// Returns the encoded size of an item in a protobuf list, or zero for other encodings.
   public static func itemByteCount(
     of record: StoredRecord, _ writer: ResponseEncoder
   ) throws(APIError) -> Int {
@@ -66,8 +65,7 @@ public struct ListResponse: Sendable {
     return 1 + ByteWriter.varintLength(UInt64(count)) + count
   }
 
-  /// The same for an object that is answered as it is stored, but for its revision; nil for others.
-  /// - Parameter value: what is stored, where it lies.
+  /// Returns the encoded size of an item whose stored protobuf can be passed through, or nil if it cannot.
   public static func itemByteCount(
     of value: Span<UInt8>, at revision: Revision, _ writer: ResponseEncoder
   ) -> Int? {
@@ -75,8 +73,8 @@ public struct ListResponse: Sendable {
     return 1 + ByteWriter.varintLength(UInt64(count)) + count
   }
 
-  /// Appends an object that is answered as it is stored, but for its revision; false for others.
-  /// - Parameter value: what is stored, where it lies.
+  /// Appends an item by passing its stored protobuf through, with `resourceVersion` set. Returns false if that is not
+  /// possible.
   public mutating func append(
     _ value: Span<UInt8>, at revision: Revision, to output: inout Bytes
   ) -> Bool {
@@ -88,8 +86,7 @@ public struct ListResponse: Sendable {
     return true
   }
 
-  /// Appends objects.
-  /// - Throws: if what is stored cannot be read; then nothing is appended.
+  /// Appends items. If a record cannot be decoded, it throws and appends nothing.
   public mutating func append(
     _ records: [StoredRecord], to output: inout Bytes
   ) throws(APIError) {
@@ -132,7 +129,7 @@ public struct ListResponse: Sendable {
     isEmpty = false
   }
 
-  /// An element of a list in YAML: a dash, and every line behind two spaces.
+  /// Appends a JSON item as an element of a YAML sequence.
   private static func appendYAML(_ item: Bytes, to output: inout Bytes) {
     let lines = ResponseFormat.value(item).yaml.utf8.split(
       separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
@@ -151,7 +148,7 @@ public struct ListResponse: Sendable {
       if writer.form.isPretty {
         if !isEmpty { output.append(contentsOf: "\n  ".utf8) }
         output.append(UInt8(ascii: "]"))
-        // What follows the closing bracket is a member, or the end.
+        // The closing bracket is already written. The rest of the tail is indented at the top level.
         var indentation = JSONIndentation(depth: 1)
         indentation.append(tail.dropFirst(), to: &output)
       } else {
@@ -169,7 +166,7 @@ public struct ListResponse: Sendable {
 }
 
 extension ResponseEncoder {
-  /// The kind of a list of what was asked for.
+  /// The kind of the list in the requested shape.
   var listKind: GroupVersionKind {
     switch form.shape {
     case .whole: GroupVersionKind(apiVersion: apiVersion, kind: type.listKind)
@@ -179,10 +176,10 @@ extension ResponseEncoder {
     }
   }
 
-  /// Whether the list is written as a map is: its members in the order of their names.
+  /// Whether the list's members are sorted by name, as kube-apiserver writes lists of custom resources.
   private var isSorted: Bool { type.isCustom && form.shape == .whole }
 
-  /// What stands in front of the first item.
+  /// Returns the JSON before the first item.
   fileprivate func listHead(_ page: ListPage) -> Bytes {
     let kind = listKind
     if isSorted { return Bytes(#"{"apiVersion":"\#(kind.apiVersion)","items":["#.utf8) }
@@ -192,7 +189,7 @@ extension ResponseEncoder {
       + Bytes((table == nil ? #","items":["# : #","rows":["#).utf8)
   }
 
-  /// What stands behind the last item.
+  /// Returns the JSON after the last item.
   fileprivate func listTail(_ page: ListPage) -> Bytes {
     guard isSorted else { return Bytes("]}".utf8) }
     return Bytes(#"],"kind":"\#(listKind.kind)","metadata":"#.utf8) + page.json(isCustom: true)
@@ -201,8 +198,8 @@ extension ResponseEncoder {
 }
 
 extension ListPage {
-  /// The list's metadata.
-  /// - Parameter isCustom: whether it is written as a map is.
+  /// Returns the list metadata as JSON.
+  /// - Parameter isCustom: whether to sort the members and always include `continue`, as for custom resources.
   func json(isCustom: Bool) -> Bytes {
     let token = next.map { #""continue":"\#($0.text)""# }
     let count = remaining.map { #""remainingItemCount":\#($0)"# }
@@ -212,7 +209,7 @@ extension ListPage {
     return Bytes("{\(members.compactMap(\.self).joined(separator: ","))}".utf8)
   }
 
-  /// The list's metadata as the first field of a message.
+  /// The list metadata as protobuf field 1.
   var message: Bytes {
     var metadata: Bytes = []
     ProtobufEnvelope.appendField(1, EmptyCollection(), to: &metadata)

@@ -1,22 +1,22 @@
 internal import Documents
 internal import Primitives
 
-/// The messages that have been written of a list of objects, with where their texts lie.
+/// Maps the nested protobuf messages of a list to the ranges of their JSON in the output.
 ///
-/// Objects of one kind are much alike, those of one workload most of all: what comes again is copied, and neither read nor
-/// written anew.
+/// Objects of one kind, and especially of one workload, share many messages, whose JSON is then copied instead of
+/// transcoded.
 struct MessageCache {
-  /// Whether parts are kept: for one object that is not worth it.
+  /// Whether the cache is enabled. It does not pay off for a single object.
   let isUsed: Bool
 
   private struct Part {
-    /// The place of the message's type; a number of its own for what is none.
+    /// The index of the message's type, or -1 for a field set.
     var type = Int.min
     var source = 0..<0
     var text = 0..<0
   }
 
-  /// Each type and length has a place, which it shares with others: the newest is kept.
+  /// Direct-mapped by type and length. A new entry replaces the previous one in its slot.
   private var parts: [Part]
 
   private static let count = 256
@@ -30,7 +30,7 @@ struct MessageCache {
     (type &* 37 &+ length) & (count - 1)
   }
 
-  /// Where the text of a message lies; nil if it has not been written, or not of late.
+  /// Returns the output range of an identical earlier message, or nil on a cache miss.
   @inline(__always)
   func text(of source: Range<Int>, as type: Int, _ bytes: Span<UInt8>) -> Range<Int>? {
     let part = parts[Self.slot(type, source.count)]
@@ -49,7 +49,7 @@ struct MessageCache {
     return part.text
   }
 
-  /// Keeps where a message lies, and where its text does.
+  /// Records the input range and the output range of a message.
   mutating func note(_ source: Range<Int>, as type: Int, writtenAs text: Range<Int>) {
     parts[Self.slot(type, source.count)] = Part(type: type, source: source, text: text)
   }

@@ -3,32 +3,29 @@ internal import Kinds
 internal import Primitives
 internal import Serialization
 
-/// Protobuf messages as JSON, made in one pass over the schema without values in between: the text, and what is remembered
-/// while it is written.
+/// The output and state of transcoding protobuf messages to JSON, without building intermediate values.
 ///
-/// Fields are first found in a message and then written in the order of Go's structs. Hostile bytes end in a fault; what is
-/// written is in proportion to what is read.
+/// Fields are written in the order of the Go structs. Malformed input throws, and the output size is proportional to
+/// the input size.
 struct MessageJSON: ~Copyable {
-  /// What has been written.
   var text: TextBuffer
-  /// The revision that stands in the object's metadata.
+  /// The `resourceVersion` to write into the object's metadata.
   private(set) var revision = Revision.zero
   var slots = FieldSlots()
-  /// How many messages lie around what is being written.
+  /// The nesting depth of the current message.
   var depth = 0
   private var parts: MessageCache
 
-  /// - Parameter capacity: how long the text is going to be, about.
-  /// - Parameter isList: whether many objects follow, which lie in the same bytes.
+  /// - Parameter capacity: the expected size of the output.
+  /// - Parameter isList: whether many objects from one input buffer follow, which enables the message cache.
   init(capacity: Int, isList: Bool = false) {
     text = TextBuffer(capacity: capacity)
     parts = MessageCache(isUsed: isList)
   }
 
-  /// Appends an object.
-  /// - Parameter type: the place of its type.
-  /// - Parameter includesTypeMeta: whether it says its kind: the items of lists do not.
-  /// - Throws: if it cannot be done; then nothing is appended.
+  /// Appends an object. If it throws, nothing is appended.
+  /// - Parameter type: the index of the object's type in the schema.
+  /// - Parameter includesTypeMeta: whether to write `kind` and `apiVersion`, which list items omit.
   mutating func append(
     _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>, revision: Revision,
     includesTypeMeta: Bool
@@ -36,8 +33,7 @@ struct MessageJSON: ~Copyable {
     try append(type, bytes, in: range, revision, depth: 0, includesTypeMeta: includesTypeMeta)
   }
 
-  /// Appends the metadata of an object.
-  /// - Throws: if it cannot be done; then nothing is appended.
+  /// Appends the metadata of an object. If it throws, nothing is appended.
   mutating func appendMetadata(
     _ bytes: Span<UInt8>, in range: Range<Int>, revision: Revision
   ) throws(TranscodingError) {
@@ -57,7 +53,7 @@ struct MessageJSON: ~Copyable {
     do throws(TranscodingError) {
       try ResponseLayout.kubernetes.append(
         type, bytes, in: range, includesTypeMeta: includesTypeMeta, to: &self)
-      // Here nothing follows.
+      // Remove the trailing comma.
       text.truncate(to: text.count - 1)
     } catch {
       rollBack(to: start)
@@ -65,16 +61,16 @@ struct MessageJSON: ~Copyable {
     }
   }
 
-  /// Takes back what was written since the text had this length.
+  /// Truncates the output to an earlier length.
   mutating func rollBack(to count: Int) {
     text.truncate(to: count)
-    // Some of the parts may have been in it.
+    // Cache entries may point into the removed output.
     parts = MessageCache(isUsed: parts.isUsed)
   }
 
-  // MARK: Parts that come again
+  // MARK: Message cache
 
-  /// Appends the text of a message inside another if there was the same one before.
+  /// Appends the cached JSON of a nested message. Returns false on a cache miss.
   @inline(__always)
   mutating func appendCached(_ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>) -> Bool {
     if !parts.isUsed { return appendFixed(type, bytes, in: range) }
@@ -86,7 +82,7 @@ struct MessageJSON: ~Copyable {
     return true
   }
 
-  /// Appends the text of a part that a server puts into all pods.
+  /// Appends the precomputed JSON of a message if it is an `InjectedValue`.
   private mutating func appendFixed(
     _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>
   ) -> Bool {
@@ -99,20 +95,20 @@ struct MessageJSON: ~Copyable {
     return true
   }
 
-  /// Remembers a message inside another, whose text begins at `start` and has just been written.
+  /// Caches a nested message whose JSON has just been written from offset `start`.
   @inline(__always)
   mutating func note(_ type: Int, in range: Range<Int>, since start: Int) {
-    // Without the comma behind it, in whose place the end of a list may come.
+    // Exclude the trailing comma, which a closing bracket may overwrite.
     if isCacheable(type) { parts.note(range, as: type, writtenAs: start..<text.count - 1) }
   }
 
-  /// Whether messages inside another are remembered: an object's own metadata have another revision each time.
+  /// An object's own metadata is never cached, because its JSON contains the object's revision.
   @inline(__always)
   private func isCacheable(_ type: Int) -> Bool {
     parts.isUsed && (depth > 1 || type != ResponseLayout.metadataType)
   }
 
-  /// Whether bytes are a set of fields that can be passed on as it is.
+  /// Returns whether the bytes are a `fieldsV1` value that can be copied unchanged.
   mutating func isCanonicalFieldSet(_ bytes: Span<UInt8>, in range: Range<Int>) -> Bool {
     if parts.isUsed, parts.text(of: range, as: -1, bytes) != nil { return true }
     guard FieldSetCache.shared.include(bytes, in: range) else { return false }
@@ -121,14 +117,14 @@ struct MessageJSON: ~Copyable {
   }
 }
 
-/// A part that a server puts into all pods, as JSON.
+/// The precomputed JSON of an `InjectedValue`, a value that the server adds to every Pod.
 private struct FixedPartJSON {
   let part: InjectedValue
-  /// With a comma behind it.
+  /// Includes a trailing comma.
   let json: Bytes
 
   static let all = InjectedValue.all.map { part in
-    // Only a writer that expects many objects does not look for such parts.
+    // List mode does not look up injected values, which would re-enter this initializer.
     var json = MessageJSON(capacity: 1_024, isList: true)
     do throws(TranscodingError) {
       try json.append(

@@ -4,23 +4,22 @@ public import Primitives
 internal import Requests
 public import Serialization
 
-/// What has happened to an object that is watched.
+/// The type of a watch event.
 public enum ChangeKind: String, Hashable, Sendable {
-  /// It is there, and was not before, or was not meant.
+  /// The object was created, or now matches the selector.
   case added = "ADDED"
-  /// It is another one.
   case modified = "MODIFIED"
-  /// It is gone, or no longer meant; the object is the last one that was.
+  /// The object was deleted, or no longer matches the selector. The event has its last state.
   case deleted = "DELETED"
-  /// Nothing has: the revision tells how far the watch is.
+  /// Reports the revision that the watch has reached.
   case bookmark = "BOOKMARK"
-  /// The watch ends; the object says why.
+  /// Ends the watch. The event's object is a `Status`.
   case error = "ERROR"
 }
 
 extension ResponseEncoder {
-  /// Appends a change of an object to the stream of a watch.
-  /// - Parameter isFirst: whether it is the first one: only that says the columns, if tables are asked for.
+  /// Appends a watch event.
+  /// - Parameter isFirst: whether it is the first event. For tables, only that one has the column definitions.
   public func appendEvent(
     _ kind: ChangeKind, _ record: StoredRecord, isFirst: Bool, to output: inout Bytes
   ) throws(APIError) {
@@ -34,8 +33,8 @@ extension ResponseEncoder {
     appendEvent(kind, object, to: &output)
   }
 
-  /// Appends how far a watch is.
-  /// - Parameter marksInitialEvents: whether all objects have been told that there were at the beginning.
+  /// Appends a bookmark event.
+  /// - Parameter marksInitialEvents: whether the bookmark marks the end of the initial events.
   public func appendBookmark(
     revision: Revision, marksInitialEvents: Bool = false, to output: inout Bytes
   ) {
@@ -44,13 +43,13 @@ extension ResponseEncoder {
       metadata["annotations"] = .object(["k8s.io/initial-events-end": "true"])
     }
     var object: Value.Object = ["metadata": .object(metadata)]
-    // An object of which nothing else is said, and a number of replicas is never unsaid.
+    // The object is otherwise empty, but kube-apiserver does not omit `spec.replicas`.
     if type.subresources.contains("scale"), !type.isCustom {
       object["spec"] = .object(["replicas": 0])
     }
     object["apiVersion"] = .string(apiVersion)
     object["kind"] = .string(type.kind)
-    // Who asks for metadata or tables may know no other kinds, and could not read them.
+    // A client that requested metadata or tables may be unable to decode other kinds.
     if form.shape != .whole,
       let value = try? ObjectCodec.encodeForStorage(.object(object), type).bytes,
       (try? appendEvent(
@@ -62,7 +61,7 @@ extension ResponseEncoder {
     appendEvent(.bookmark, encoded(.object(object)), to: &output)
   }
 
-  /// Appends why a watch ends.
+  /// Appends the error event that ends a watch.
   public func appendError(_ error: APIError, to output: inout Bytes) {
     var form = ResponseFormat(form.encoding)
     form.isPretty = false
@@ -71,7 +70,7 @@ extension ResponseEncoder {
     appendEvent(.error, status, to: &output)
   }
 
-  /// An object that is not stored, in the form that was asked for.
+  /// Encodes an object that does not come from the store.
   private func encoded(_ object: Value) -> Bytes {
     if form.encoding == .protobuf {
       return (try? ObjectCodec.encode(object, as: .protobuf).bytes) ?? []
@@ -94,7 +93,7 @@ extension ResponseEncoder {
     var event: Bytes = []
     ProtobufEnvelope.appendField(1, kind.rawValue.utf8, to: &event)
     ProtobufEnvelope.appendField(2, raw, to: &event)
-    // Each event lies behind its length.
+    // Each protobuf event is framed by its four-byte, big-endian length.
     for shift in [24, 16, 8, 0] { output.append(UInt8(truncatingIfNeeded: event.count >> shift)) }
     output.append(contentsOf: event)
   }

@@ -5,7 +5,7 @@ internal import Requests
 internal import Serialization
 
 extension ResponseEncoder {
-  /// Appends an object as protobuf, in the envelope that says its kind.
+  /// Appends an object as protobuf, in its envelope.
   func appendProtobuf(_ record: StoredRecord, to output: inout Bytes) throws(APIError) {
     let message = try message(record)
     var kind = GroupVersionKind(apiVersion: apiVersion, kind: type.kind)
@@ -17,7 +17,7 @@ extension ResponseEncoder {
     ProtobufEnvelope.appendEnd(to: &output)
   }
 
-  /// The version of the kind that has metadata alone, if that is what was asked for.
+  /// The API version of `PartialObjectMetadata` if the client requested it, or else nil.
   private var metadataVersion: String? {
     switch form.shape {
     case .metadata(let apiVersion), .metadataList(let apiVersion): apiVersion
@@ -25,7 +25,7 @@ extension ResponseEncoder {
     }
   }
 
-  /// The parts of a stored message that is answered whole, as protobuf and with its revision; nil for any other answer.
+  /// Returns the layout of a stored message that can be passed through to a protobuf response, or nil if it cannot.
   func parts(of value: Span<UInt8>, at revision: Revision) -> VersionedMessageLayout? {
     guard form.encoding == .protobuf, form.shape == .whole, let stored,
       stored.typeIndex == typeIndex,
@@ -34,7 +34,7 @@ extension ResponseEncoder {
     return try? VersionedMessageLayout(value, content, revision: revision)
   }
 
-  /// An object's message with its revision, or the part of it that was asked for.
+  /// Returns an object's message with `resourceVersion` set, or only its metadata if the client requested that.
   func message(_ record: StoredRecord) throws(APIError) -> ResponseMessage {
     let isWhole = metadataVersion == nil
     let revision = record.modRevision
@@ -58,12 +58,12 @@ extension ResponseEncoder {
   }
 }
 
-/// A message that is ready to be written, or its metadata as the only field.
+/// A protobuf response: a whole object, or only its metadata field.
 struct ResponseMessage {
   let message: VersionedMessage
   let isWhole: Bool
 
-  /// The length.
+  /// The encoded size.
   var count: Int { isWhole ? message.count : message.metadataFieldCount }
 
   func append(to output: inout Bytes) {

@@ -5,29 +5,27 @@ public import Primitives
 internal import Requests
 public import Serialization
 
-/// Writes answers about the objects of one kind, in one version and one form.
+/// Encodes responses for one resource, API version and format.
 ///
-/// Stored bytes go into answers as directly as they can: protobuf becomes JSON in one pass, and is passed on with its
-/// revision where protobuf is wanted; the JSON of custom resources is passed on as well. Only what is stored in another
-/// version than it is asked in is read as a value first.
+/// It avoids decoding where it can. Stored protobuf is transcoded directly to JSON, or passed through with
+/// `resourceVersion` set. The JSON of custom resources is passed through too. Version conversion and table cells need a
+/// decoded value.
 public struct ResponseEncoder: Sendable {
-  /// The kind.
   public let type: ResourceType
-  /// The version that the objects are answered in, without its group.
+  /// The requested version, without the group.
   private let version: String
-  /// The same with its group.
+  /// The requested group and version.
   public let apiVersion: String
-  /// The form.
   public let form: ResponseFormat
-  /// The place of the kind's type in the schema; nil for kinds that stored definitions make.
+  /// The index of the kind's type in the schema; nil for custom resources.
   public let typeIndex: Int?
-  /// How the objects lie in the store; nil if they do not as protobuf.
+  /// Nil if the kind is not stored as protobuf.
   public let stored: StoredForm?
-  /// The columns, if a table is asked for.
+  /// Nil unless the client requested a table.
   let table: TableWriter?
 
-  /// - Parameter version: the version that the path names.
-  /// - Parameter now: seconds since 1970: tables say how old objects are.
+  /// - Parameter version: the version in the request path.
+  /// - Parameter now: the current Unix time, for the ages in tables.
   public init(_ type: ResourceType, version: String, form: ResponseFormat, now: Int64) {
     self.type = type
     self.version = version
@@ -48,8 +46,7 @@ public struct ResponseEncoder: Sendable {
     }
   }
 
-  /// The answer that is one stored object.
-  /// - Throws: if what is stored cannot be read.
+  /// Encodes the response for one stored object, and throws if it cannot be decoded.
   public func responseBody(_ record: StoredRecord) throws(APIError) -> Bytes {
     var output: Bytes = []
     switch form.encoding {
@@ -62,8 +59,7 @@ public struct ResponseEncoder: Sendable {
     return output
   }
 
-  /// The answer that is a part of one stored object.
-  /// - Parameter part: the one that the path names. Most are answered as the whole object.
+  /// Encodes the response for the subresource `part` of a stored object. Only `scale` differs from the whole object.
   public func responseBody(_ record: StoredRecord, part: String?) throws(APIError) -> Bytes {
     guard part == "scale", let paths = type.scalePaths(in: version) else {
       return try responseBody(record)
@@ -71,8 +67,8 @@ public struct ResponseEncoder: Sendable {
     return try responseBody(Scale.of(value(record), paths))
   }
 
-  /// Appends the answer about one object as compact JSON: a table with one row, if that was asked for.
-  /// - Parameter hasColumns: whether a table says its columns.
+  /// Appends one object as compact JSON, or as a table with one row if the client requested a table.
+  /// - Parameter hasColumns: whether to include the table's column definitions.
   func appendResponse(
     _ record: StoredRecord, hasColumns: Bool, to output: inout Bytes
   ) throws(APIError) {
@@ -87,8 +83,8 @@ public struct ResponseEncoder: Sendable {
     output.append(contentsOf: "]}".utf8)
   }
 
-  /// Appends an object as compact JSON, in the shape that was asked for: for a table it is a row.
-  /// - Parameter includesTypeMeta: whether it says its kind, if it is one of Kubernetes' own and is answered whole.
+  /// Appends an object as compact JSON in the requested shape. For a table, that is one row.
+  /// - Parameter includesTypeMeta: whether a whole object of a built-in kind gets `kind` and `apiVersion`.
   func appendJSON(
     _ record: StoredRecord, includesTypeMeta: Bool, to output: inout Bytes
   ) throws(APIError) {
@@ -128,8 +124,8 @@ public struct ResponseEncoder: Sendable {
     output += try value(record).goJSON
   }
 
-  /// Appends an object of one of Kubernetes' own kinds.
-  /// - Parameter bytes: hold what is stored, from `offset` on.
+  /// Appends an object of a built-in kind.
+  /// - Parameter bytes: a buffer that contains the record's value at `offset`.
   private func append(
     _ record: StoredRecord, _ bytes: Span<UInt8>, from offset: Int = 0, _ typeIndex: Int,
     includesTypeMeta: Bool, to json: inout MessageJSON
@@ -142,14 +138,14 @@ public struct ResponseEncoder: Sendable {
           typeIndex, bytes, in: offset + content.lowerBound..<offset + content.upperBound,
           revision: record.modRevision, includesTypeMeta: includesTypeMeta)
       } catch {
-        // The slow way can do more, or says what is wrong.
+        // Fall back to the slow path, which handles more input and reports errors.
       }
     }
     ValueJSON.appendObject(
       try value(record), typeIndex, includesTypeMeta: includesTypeMeta, to: &json.text)
   }
 
-  /// Appends objects of a list as compact JSON, in the shape that was asked for, with commas between them.
+  /// Appends list items as compact JSON in the requested shape, separated by commas.
   func appendItems(_ records: [StoredRecord], to output: inout Bytes) throws(APIError) {
     guard form.shape == .whole, let typeIndex else {
       for (index, record) in records.enumerated() {
@@ -158,7 +154,7 @@ public struct ResponseEncoder: Sendable {
       }
       return
     }
-    // All in one piece, so that parts can be found that several have.
+    // The message cache needs all objects in one buffer to find the nested messages that they share.
     var bytes: Bytes = []
     bytes.reserveCapacity(records.reduce(0) { $0 + $1.value.count })
     for record in records { bytes += record.value }
@@ -194,7 +190,7 @@ public struct ResponseEncoder: Sendable {
         return try json.appendMetadata(
           record.value.span, in: range, revision: record.modRevision)
       } catch {
-        // As with whole objects.
+        // Fall back to the slow path.
       }
     }
     ValueJSON.appendObject(
@@ -202,8 +198,7 @@ public struct ResponseEncoder: Sendable {
       includesTypeMeta: false, to: &json.text)
   }
 
-  /// The object of a record in the version that was asked for, with its revision, and with what its definition has come to
-  /// say since it was written.
+  /// Decodes a record in the requested version, with `resourceVersion` set and its CRD's current defaults applied.
   public func value(_ record: StoredRecord) throws(APIError) -> Value {
     let object = try record.object(type, in: apiVersion)
     return type.defaultingSchema.map { ObjectDefaults.defaulted(object, $0) } ?? object

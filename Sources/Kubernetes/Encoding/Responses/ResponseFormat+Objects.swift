@@ -5,9 +5,8 @@ internal import Requests
 internal import Serialization
 
 extension ResponseFormat {
-  /// The answer that is one object which does not lie in the store: a refusal, a question with its answer, or what a write
-  /// has made.
-  /// - Parameter object: with its kind; it is answered whole.
+  /// Encodes a whole object that does not come from the store, such as a `Status`, a review, or the result of a write.
+  /// The object must have `apiVersion` and `kind`.
   public func responseBody(_ object: Value) -> Bytes {
     if encoding == .protobuf, let encoded = try? ObjectCodec.encode(object, as: .protobuf) {
       return encoded.bytes
@@ -26,9 +25,10 @@ extension ResponseFormat {
     return output
   }
 
-  /// What has been written as JSON, so that it can be written in another way.
+  /// Parses a JSON response, for conversion to YAML.
   ///
-  /// Stored objects may hold names that occur twice, and parts that are as deep as a whole document.
+  /// It is lenient, because stored objects can have duplicate keys, and embedded documents that are nested up to the
+  /// depth limit.
   public static func value(_ json: Bytes) -> Value {
     var limits = DocumentLimits()
     limits.depth *= 3
@@ -38,7 +38,7 @@ extension ResponseFormat {
     return document.value
   }
 
-  /// Puts compact JSON into the form.
+  /// Converts compact JSON to YAML or indented JSON if requested, or else appends a newline.
   func finish(_ output: inout Bytes) {
     if encoding == .yaml {
       output = Bytes(Self.value(output).yaml.utf8)
@@ -55,9 +55,9 @@ extension ResponseFormat {
 
 extension ResponseEncoder {
 
-  /// The answer that is a value and not a record, such as what `WritePlan` has.
-  /// - Parameter object: an object of the kind, in the version that was asked for, which can be had in every shape; or
-  ///   something else, such as a `Status`, which is answered whole.
+  /// Encodes a value that is not a stored record, such as the result of a `WritePlan`.
+  /// - Parameter object: an object of this kind in the requested version, which gets the requested shape. Any other
+  ///   kind, such as `Status`, is encoded whole.
   public func responseBody(_ object: Value) throws(APIError) -> Bytes {
     if form.shape == .whole || object["kind"]?.text != type.kind {
       return form.responseBody(object)

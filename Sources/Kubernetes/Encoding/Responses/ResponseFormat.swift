@@ -2,76 +2,65 @@ public import APIMachinery
 internal import Documents
 public import Requests
 
-/// The form of an answer that a client and the server agree on.
+/// The negotiated format of a response.
 public struct ResponseFormat: Hashable, Sendable {
-  /// What the answer is about objects.
+  /// The representation that the `as` parameter of the `Accept` header selects.
   public enum Shape: Hashable, Sendable {
-    /// The objects.
+    /// The objects themselves.
     case whole
-    /// A table with a row for each object; with the version of the table's kind.
+    /// A `Table` with one row per object.
     case table(apiVersion: String)
-    /// What all objects have; with the version of that kind.
+    /// `PartialObjectMetadata`.
     case metadata(apiVersion: String)
-    /// The same, for a list.
+    /// `PartialObjectMetadataList`.
     case metadataList(apiVersion: String)
 
-    /// Whether it is a table.
     public var isTable: Bool { if case .table = self { true } else { false } }
   }
 
-  /// What a table says of each object besides its cells.
+  /// The `includeObject` option: how much of each object a table row includes.
   public enum RowObject: String, Hashable, Sendable {
-    /// Nothing.
     case none = "None"
-    /// What all objects have.
     case metadata = "Metadata"
-    /// The object.
     case whole = "Object"
   }
 
-  /// What is asked for.
+  /// The type of request that the response is for.
   public enum Target: Hashable, Sendable {
-    /// One object.
     case object
-    /// Several objects.
     case list
-    /// Changes of objects.
     case watch
   }
 
-  /// How it is written.
   public var encoding: ObjectEncoding
-  /// What it says of the objects.
   public var shape = Shape.whole
-  /// What the rows of a table carry.
   public var rowObject = RowObject.metadata
-  /// Whether it is laid out for people.
+  /// Whether JSON is indented.
   public var isPretty = false
-  /// Whether it is a stream of events.
+  /// Whether the response is a watch stream.
   var isStream = false
 
-  /// A plain form.
   public init(_ encoding: ObjectEncoding) { self.encoding = encoding }
 
-  /// Whether objects are answered whole, as JSON without spaces.
+  /// Whether the response is whole objects as compact JSON.
   var isPlain: Bool { encoding == .json && !isPretty && shape == .whole }
 
-  /// The header `Content-Type` of the answer.
+  /// The value of the `Content-Type` header.
   public var contentType: String {
     isStream && encoding == .protobuf ? encoding.mediaType + ";stream=watch" : encoding.mediaType
   }
 
-  /// Chooses the form that a client wants most, of those that there are.
-  /// - Parameter accept: the header; empty if there is none.
-  /// - Parameter isCustom: whether a stored definition makes the kind: such objects have no binary form.
-  /// - Throws: if there is none that the client takes.
+  /// Negotiates the format.
+  /// - Parameter accept: the `Accept` header, or an empty string.
+  /// - Parameter isCustom: whether the kind is a custom resource, which has no protobuf encoding.
+  /// - Throws: 406 Not Acceptable if no format matches.
   public init(
     accept: String, _ query: QueryParameters, userAgent: String = "", for target: Target,
     isCustom: Bool = false
   ) throws(APIError) {
     let encodings = ObjectEncoding.all(isCustom: isCustom)
     var chosen: ResponseFormat?
-    // Most clients name a plain form first, and nothing comes before that.
+    // Fast path: most clients list a supported media type without parameters first.
     if accept.isEmpty || accept == ObjectEncoding.json.mediaType {
       chosen = ResponseFormat(.json)
     } else {
@@ -89,7 +78,7 @@ public struct ResponseFormat: Hashable, Sendable {
         }
       }
     }
-    // A stream has no form for people.
+    // Watches cannot be streamed as YAML.
     if target == .watch, chosen?.encoding == .yaml { chosen = nil }
     guard var form = chosen else {
       let isKnown = MediaRange.ranges(accept).contains { range in
@@ -114,7 +103,7 @@ public struct ResponseFormat: Hashable, Sendable {
     self = form
   }
 
-  /// Nil if the form cannot be had with these parameters.
+  /// Returns nil if the media type parameters are not supported.
   private init?(_ encoding: ObjectEncoding, _ parameters: [QueryParameters.Parameter]) {
     self.init(encoding)
     var target = (kind: "", group: "", version: "")
@@ -160,7 +149,7 @@ public struct ResponseFormat: Hashable, Sendable {
     rowObject = object
   }
 
-  /// What `pretty` says in the query, or else whether a person seems to read the answer.
+  /// Returns the `pretty` query parameter. If it is absent, interactive user agents get indented output.
   private static func isPretty(_ query: QueryParameters, _ userAgent: String) -> Bool {
     if let asked = query["pretty"], !asked.isEmpty {
       return ["1", "t", "T", "true", "TRUE", "True"].contains(asked)
@@ -168,10 +157,10 @@ public struct ResponseFormat: Hashable, Sendable {
     return !userAgent.isEmpty && readers.contains { userAgent.hasPrefix($0) }
   }
 
-  /// Programs with which people read answers themselves.
+  /// The `User-Agent` prefixes that get indented output by default.
   private static let readers = ["curl", "Wget", "Mozilla/5.0"]
 
-  /// - Parameter isKnown: whether the client takes one of the forms, but not with what it asks besides.
+  /// - Parameter isKnown: whether the client accepts a supported media type, but with unsupported parameters.
   private static func notAcceptable(
     _ encodings: [ObjectEncoding], _ target: Target, isKnown: Bool
   ) -> APIError {

@@ -2,11 +2,11 @@ internal import Documents
 internal import Primitives
 internal import Serialization
 
-/// How messages are written: fields, lists and maps. `ResponseLayout+Values` has the values.
+/// Transcodes messages, fields, lists and maps to JSON. `ResponseLayout+Values` handles scalars.
 extension ResponseLayout {
-  /// Appends a message, and a comma behind it, as all that is written here has one: the last one of a list or a map makes
-  /// way for its end.
-  /// - Parameter type: the place of its type.
+  /// Appends a message and a trailing comma. Every value gets a trailing comma, and a closing bracket overwrites the
+  /// last one.
+  /// - Parameter type: the index of the message's type in the schema.
   @inline(never)
   func append(
     _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>, includesTypeMeta: Bool,
@@ -17,7 +17,7 @@ extension ResponseLayout {
     guard json.depth <= depthMax else { throw .damaged }
     json.text.append(UInt8(ascii: "{"))
     if includesTypeMeta { append(structure.identity, to: &json.text) }
-    // A bit for each field that is yet to be written though it may be absent.
+    // A bitmask of the remaining fields that are written even if absent.
     var rest = structure.alwaysPresent
     if structure.isAscending {
       var fieldIndex = structure.fields.lowerBound
@@ -27,7 +27,7 @@ extension ResponseLayout {
       try appendAbsences(rest, structure.fields.lowerBound, bytes, to: &json)
     } else {
       let slot = json.slots.open(structure.fields.count)
-      // A bit for each field that there is.
+      // A bitmask of the fields that are present.
       var found: UInt64 = 0
       try find(
         structure.table, bytes, in: range, structure.fields.lowerBound, slot, &json.slots, &found)
@@ -48,17 +48,17 @@ extension ResponseLayout {
     json.depth &-= 1
   }
 
-  /// Appends the fields of a message as they come, and the absent ones between them.
-  /// - Parameter first: the place of the type's first field.
-  /// - Parameter next: the place of the first field that may come.
-  /// - Parameter alwaysPresent: a bit for each field that is yet to be written though it may be absent.
-  /// - Throws: `unsupported` also for another order, in which only strange programs write them.
+  /// Appends the fields of a message in a single pass, including the absent fields between them.
+  /// - Parameter first: the index of the type's first field.
+  /// - Parameter next: the lowest index that the next field may have.
+  /// - Parameter alwaysPresent: a bitmask of the remaining fields that are written even if absent.
+  /// - Throws: `unsupported` if the fields are not in ascending order, which is rare.
   private func appendAscending(
     _ table: Int, _ bytes: Span<UInt8>, in range: Range<Int>, _ first: Int, _ next: inout Int,
     _ alwaysPresent: inout UInt64, to json: inout MessageJSON
   ) throws(TranscodingError) {
     let (numbers, count) = (tables[table].lowerBound, UInt64(tables[table].count))
-    // Not looked up in memory for each field.
+    // Local copies avoid loading the `inout` parameters for each field.
     var (least, rest) = (next, alwaysPresent)
     var position = range.lowerBound
     while position < range.upperBound {
@@ -75,7 +75,7 @@ extension ResponseLayout {
         let fieldIndex = first &+ Int(index)
         guard fieldIndex >= least else { throw .unsupported }
         least = fieldIndex &+ 1
-        // Those up to this one.
+        // The always-present fields up to and including this one.
         let passed = rest & ((2 &<< UInt64(truncatingIfNeeded: index)) &- 1)
         if passed != 0 {
           rest ^= passed
@@ -84,7 +84,7 @@ extension ResponseLayout {
         }
         let field = unsafe fields[unchecked: fieldIndex]
         if case .text = field.strategy, tag & 7 == 2, !content.isEmpty {
-          // As most fields are.
+          // Fast path for non-empty strings, the most common fields.
           json.text.appendText(
             bytes, in: content, behind: field.labelStart, field.labelCount &+ 1)
           continue
@@ -101,8 +101,7 @@ extension ResponseLayout {
     (next, alwaysPresent) = (least, rest)
   }
 
-  /// Appends what stands for fields that are absent.
-  /// - Parameter fields: a bit for each of them.
+  /// Appends the defaults of the absent fields in the bitmask `fields`.
   private func appendAbsences(
     _ fields: UInt64, _ first: Int, _ bytes: Span<UInt8>, to json: inout MessageJSON
   ) throws(TranscodingError) {
@@ -113,10 +112,10 @@ extension ResponseLayout {
     }
   }
 
-  /// Finds out where the fields of a message lie.
-  /// - Parameter first: the place of the type's first field.
-  /// - Parameter slot: that of its slot.
-  /// - Throws: `unsupported` also for what comes again and is no list: it may add to what there is, or replace it.
+  /// Records the location of each field of a message.
+  /// - Parameter first: the index of the type's first field.
+  /// - Parameter slot: the index of that field's slot.
+  /// - Throws: `unsupported` if a field that is not repeated occurs twice, because that needs merging.
   private func find(
     _ table: Int, _ bytes: Span<UInt8>, in range: Range<Int>, _ first: Int, _ slot: Int,
     _ slots: inout FieldSlots, _ found: inout UInt64
@@ -146,8 +145,7 @@ extension ResponseLayout {
     }
   }
 
-  /// What a field of a message stands for.
-  /// - Parameter start: where the table of the message begins, which goes as far as `count` numbers.
+  /// Looks up a tag in the table of `count` field numbers that starts at `start`.
   @inline(__always)
   private func target(of tag: UInt64, _ start: Int, _ count: UInt64) -> Target {
     tag >> 3 < count
@@ -163,7 +161,7 @@ extension ResponseLayout {
     switch field.strategy {
     case .text, .revision:
       guard slot.wireType == 2 else { throw .damaged }
-      // Objects have their metadata in the first field, and the revision in that.
+      // Depth 2 is the object's own metadata. Templates keep their stored `resourceVersion`.
       if case .revision = field.strategy, json.depth == 2 {
         return appendRevision(fieldIndex, to: &json)
       }
@@ -195,7 +193,7 @@ extension ResponseLayout {
       return append(field.absentText, to: &json.text)
     }
     appendLabel(fieldIndex, to: &json.text)
-    // An object that lacks its metadata does not get a revision either.
+    // Raise the depth, so that absent metadata does not get a `resourceVersion`.
     let depth = json.depth
     json.depth = max(depth, 2)
     try append(Int(type), bytes, in: 0..<0, includesTypeMeta: false, to: &json)
@@ -209,7 +207,7 @@ extension ResponseLayout {
     json.text.append(UInt8(ascii: "\""), UInt8(ascii: ","))
   }
 
-  /// Appends a number or a truth value, unless it says no more than its absence: then Go leaves it out.
+  /// Appends an integer or boolean field. A zero counts as absent if Go would omit it.
   private func appendNumber(
     _ fieldIndex: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
   ) throws(TranscodingError) {
@@ -220,7 +218,7 @@ extension ResponseLayout {
     Self.append(number, field.element, to: &json.text)
   }
 
-  /// The same for other values.
+  /// Appends any other single-valued field. An unset value counts as absent, and so does a zero that Go would omit.
   private func appendSingle(
     _ fieldIndex: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
   ) throws(TranscodingError) {
@@ -241,7 +239,7 @@ extension ResponseLayout {
     try appendAbsence(fieldIndex, bytes, to: &json)
   }
 
-  /// Appends a message inside another: if there was the same one before, its text.
+  /// Appends a nested message, from the cache if possible.
   func appendPart(
     _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>, to json: inout MessageJSON
   ) throws(TranscodingError) {
@@ -271,7 +269,7 @@ extension ResponseLayout {
     json.text.close(UInt8(ascii: "]"))
   }
 
-  /// The elements of a list: all fields with the number of the first one, or with the one that is given.
+  /// Appends the elements of a repeated field. If `number` is nil, the first field in the range determines it.
   private func appendElements(
     _ element: Element, _ bytes: Span<UInt8>, in range: Range<Int>, _ number: UInt64?,
     to json: inout MessageJSON
@@ -283,7 +281,7 @@ extension ResponseLayout {
       if wanted == nil { wanted = tag >> 3 }
       guard tag >> 3 == wanted else { continue }
       if tag & 7 == 2, element.isVarint {
-        // Numbers may come in one piece.
+        // A packed repeated field.
         var fieldIndex = content.lowerBound
         while fieldIndex < content.upperBound {
           let start = fieldIndex
@@ -301,7 +299,7 @@ extension ResponseLayout {
 
   // MARK: Maps
 
-  /// A key and its value, which the message may leave out.
+  /// The ranges of a map entry's key and value. Protobuf may omit either.
   private struct Entry {
     var key = 0..<0
     var value = 0..<0
@@ -329,7 +327,7 @@ extension ResponseLayout {
     json.text.close(UInt8(ascii: "}"))
   }
 
-  /// The same where the order of the entries is another than that of their keys. Of those with one key the last one counts.
+  /// The slow path for a map whose entries are not sorted by key. For duplicate keys, the last entry wins.
   private func appendUnordered(
     isOfLists: Bool, _ element: Element, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>,
     to json: inout MessageJSON
@@ -367,7 +365,7 @@ extension ResponseLayout {
     }
   }
 
-  /// The next entry of a map, whose fields may lie between others; nil at the end.
+  /// Returns the next entry of a map and skips unrelated fields. Returns nil at the end.
   private static func nextEntry(
     of bytes: Span<UInt8>, _ position: inout Int, _ slot: FieldSlots.Slot
   ) throws(TranscodingError) -> Entry? {
@@ -393,13 +391,13 @@ extension ResponseLayout {
     return nil
   }
 
-  /// Whether one text comes before another, byte by byte.
+  /// Compares two ranges bytewise.
   private static func isOrdered(
     _ bytes: Span<UInt8>, _ left: Range<Int>, before right: Range<Int>
   ) -> Bool {
     let count = min(left.count, right.count)
     var offset = 0
-    // The names of labels often begin alike.
+    // Label keys often share a long prefix, so compare eight bytes at a time.
     while offset &+ 8 <= count,
       bytes.word(at: left.lowerBound &+ offset) == bytes.word(at: right.lowerBound &+ offset)
     { offset &+= 8 }

@@ -2,10 +2,10 @@ internal import Documents
 internal import Primitives
 internal import Serialization
 
-/// How values are written that lie in messages.
+/// Transcodes individual protobuf values to JSON.
 extension ResponseLayout {
-  /// Appends one value, and a comma behind it.
-  /// - Returns: whether there is one: a time may be none.
+  /// Appends a value and a trailing comma. Returns false, and appends nothing, for an unset value such as the zero
+  /// time.
   func appendValue(
     _ element: Element, _ bytes: Span<UInt8>, in content: Range<Int>, _ wireType: UInt8,
     to json: inout MessageJSON
@@ -35,11 +35,11 @@ extension ResponseLayout {
     return true
   }
 
-  /// A whole number, or a truth value as zero or one.
+  /// Decodes an integer, or a boolean as 0 or 1.
   static func number(
     _ element: Element, _ bytes: Span<UInt8>, in content: Range<Int>, _ wireType: UInt8
   ) throws(TranscodingError) -> Int64 {
-    // The entry of a map may have no value, which means zero. Nothing that is there ends at the beginning of all bytes.
+    // A map entry without a value has the range `0..<0`, and means zero.
     if content.upperBound == 0 { return 0 }
     let number = try Self.number(bytes, in: content, wireType)
     return switch element {
@@ -49,7 +49,7 @@ extension ResponseLayout {
     }
   }
 
-  /// Appends what `number` has found, and a comma.
+  /// Appends the result of `number` and a trailing comma.
   static func append(_ number: Int64, _ element: Element, to text: inout TextBuffer) {
     if element == .boolean {
       text.append(number == 0 ? "false," : "true,")
@@ -59,7 +59,7 @@ extension ResponseLayout {
     }
   }
 
-  /// Appends a value of a more complicated kind, without a comma.
+  /// Appends a length-delimited value that needs conversion, without a trailing comma.
   private func appendContent(
     _ element: Element, _ bytes: Span<UInt8>, in content: Range<Int>, to json: inout MessageJSON
   ) throws(TranscodingError) -> Bool {
@@ -76,7 +76,7 @@ extension ResponseLayout {
       let text = try Self.parts(bytes, in: content).firstText
       if text.isEmpty { json.text.append("\"0\"") } else { json.text.appendText(bytes, in: text) }
     case .time, .microTime:
-      // Go's zero time is an empty message, and means that there is none.
+      // An empty message is Go's zero time, which means unset.
       if content.isEmpty { return false }
       let parts = try Self.parts(bytes, in: content)
       return json.text.appendTime(
@@ -90,7 +90,7 @@ extension ResponseLayout {
         return true
       }
       let copy = bytes.copy(text)
-      // An object in the storage form inside another one.
+      // A nested protobuf object needs the slow path.
       if copy.starts(with: StorageEnvelope.prefix) { throw .unsupported }
       return StoredJSON.appendValue(copy, to: &json.text)
     case .string, .structure, .other, .boolean, .int32, .int64, .double: throw .unsupported
@@ -98,7 +98,7 @@ extension ResponseLayout {
     return true
   }
 
-  /// The fields of a small message of numbers and texts: numbers of the fields 1 and 2, texts of 1 and 3.
+  /// The fields of a small message: the varint fields 1 and 2, and the string fields 1 and 3.
   private struct Parts {
     var first: UInt64 = 0
     var second: UInt64 = 0
@@ -110,7 +110,7 @@ extension ResponseLayout {
     _ bytes: Span<UInt8>, in range: Range<Int>
   ) throws(TranscodingError) -> Parts {
     var parts = Parts()
-    // Mostly there is nothing but a short text.
+    // Fast path: the message is only a short string in field 1.
     if range.count >= 2, bytes[range.lowerBound] == 1 << 3 | 2,
       Int(bytes[range.lowerBound + 1]) == range.count - 2, range.count < 0x80
     {

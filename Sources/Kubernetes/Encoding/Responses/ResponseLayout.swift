@@ -3,110 +3,109 @@ internal import Documents
 internal import Primitives
 internal import Serialization
 
-/// How objects of Kubernetes' types are written as JSON: which fields in which order, and what stands where an object has
-/// nothing.
+/// Precomputed tables for writing the built-in types as JSON: the order of the fields, and the output for absent
+/// fields.
 ///
-/// Made from the schema once, for all types, so that writing an object looks nothing up by name. It lies in a few lists of
-/// plain numbers: whatever is counted by references costs more than what is done with it.
+/// Transcoding therefore needs no lookups by name. The tables hold only trivial types, because reference counting would
+/// dominate the cost.
 final class ResponseLayout: Sendable {
-  /// What a field holds, or the elements of its list or map.
+  /// The type of a field, or of the elements of a list or map field.
   enum Element: Hashable, Sendable {
     case string, bytes, boolean, int32, int64, double, intOrString, quantity, time, microTime, any
-    /// A message of the type at this place.
+    /// A message, by the index of its type in the schema.
     case structure(Int32)
-    /// Something that only definitions are made of, which are not stored as protobuf.
+    /// A type that occurs only in CRDs, which are not stored as protobuf.
     case other
   }
 
-  /// Whether a field holds one value or several.
   enum Shape: Sendable {
     case single, list, map, mapOfLists
   }
 
-  /// How a message's field is written. The most frequent kinds of fields have ways of their own.
+  /// The code path that writes a field. The most common kinds of fields have their own.
   enum Strategy: Sendable {
-    /// A text, whose name has room in `labelStart`, with the quote behind it.
+    /// A string whose label and opening quote fit in `labelStart`.
     case text
-    /// The same that says at which revision an object was written, which is not stored with it.
+    /// `metadata.resourceVersion`, which is not stored in the object.
     case revision
-    /// A message of the type at this place.
+    /// A message, by the index of its type in the schema.
     case structure(Int32)
-    /// A whole number, or a truth value.
+    /// An integer or a boolean.
     case number
-    /// Any other value.
+    /// Any other single value.
     case single
     case list, map, mapOfLists
   }
 
-  /// What stands in an answer where an object does not have the field.
+  /// The output for an absent field.
   enum Absence: Sendable {
     case nothing
-    /// A text: `absentText`.
+    /// The constant JSON in `absentText`.
     case text
-    /// The structure without anything in it, which may have fields that are never absent.
+    /// An empty struct, which may itself have fields that are never omitted.
     case emptyStructure
   }
 
   struct Field: Sendable {
-    /// The name as JSON, with its colon and a quote, as far as it fits.
+    /// The first 32 bytes of the quoted name, the colon and an opening quote.
     let labelStart: SIMD32<UInt8>
-    /// The same as a part of `text`, without the quote, and its length.
+    /// The range in `text` of the quoted name and the colon.
     let label: Range<Int32>
     let labelCount: Int
     let strategy: Strategy
-    /// The same with what stands where an object has nothing, and a comma; empty if nothing does, or no text.
+    /// The range in `text` of the whole member to write if the field is absent, with a comma. It is empty if there is
+    /// none.
     let absentText: Range<Int32>
     let element: Element
     let shape: Shape
     let absence: Absence
-    /// Whether a zero is written.
+    /// Whether a zero value is written instead of omitted.
     let showsZero: Bool
-    /// Whether the list lies in a message of its own.
+    /// Whether the list is inside a wrapper message.
     let isWrapped: Bool
-    /// Whether a message has the field once for each element.
+    /// Whether the protobuf field occurs once per element.
     let isRepeated: Bool
   }
 
-  /// What the number of a message's field stands for.
+  /// The meaning of a protobuf field number.
   enum Target: Sendable {
     case unknown
-    /// This field of the type.
+    /// A field, by its index within the type.
     case field(Int32)
-    /// A message with further fields of the same type; the place of its table.
+    /// An embedded message whose fields belong to the same type, by the index of its table.
     case embedded(Int32)
   }
 
-  /// One of the types.
   struct Structure: Sendable {
-    /// The places of its fields, in the order in which they are written; without `kind` and `apiVersion`.
+    /// The indices of the type's fields in output order, without `kind` and `apiVersion`.
     let fields: Range<Int>
-    /// A bit for each field that stands in every answer.
+    /// A bitmask of the fields that are written even if absent.
     let alwaysPresent: UInt64
-    /// The place of the table for its message.
+    /// The index in `tables` of the type's message.
     let table: Int
-    /// Whether the numbers of its message's fields rise in that order, so that they come in it.
+    /// Whether the field numbers ascend in output order, which allows transcoding in a single pass.
     let isAscending: Bool
-    /// `"kind":"Pod","apiVersion":"v1",` for the types of objects; else empty: a part of `text`.
+    /// The range in `text` of `"kind":"Pod","apiVersion":"v1",`; empty if the type is not a kind.
     let identity: Range<Int32>
-    /// Whether it is a list of objects, which do not say their kind.
+    /// Whether the type is a list, whose items omit `kind` and `apiVersion`.
     let isList: Bool
   }
 
-  /// In the order of the schema's types.
+  /// Indexed like the schema's types.
   let structures: FixedTable<Structure>
   let fields: FixedTable<Field>
-  /// The names of the fields in an object, and what they hold.
+  /// The names and types of the fields, indexed like `fields`.
   let names: [String]
   let types: [FieldType]
-  /// What the numbers of a message's fields stand for: where that begins in `targets`, and how far the numbers go.
+  /// For each message, its range in `targets`, which is indexed by field number.
   let tables: FixedTable<Range<Int>>
   let targets: FixedTable<Target>
-  /// Labels and other texts.
+  /// The concatenated JSON fragments that other tables refer to by range.
   let text: Bytes
-  /// How many messages may lie inside one another.
+  /// The maximum nesting depth of messages.
   let depthMax = DocumentLimits().depth
 
-  /// The place of the type of metadata.
+  /// The index of `ObjectMeta` in the schema.
   static let metadataType: Int = {
     guard
       let position = Schema.type(named: "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")?
@@ -115,7 +114,7 @@ final class ResponseLayout: Sendable {
     return position
   }()
 
-  /// The layout of Kubernetes' types, made when the first object is answered. Cost: about 2 ms.
+  /// The layout of the built-in types, computed on first use. Cost: about 2 ms.
   static let kubernetes = ResponseLayout()
 
   private init() {
@@ -164,14 +163,14 @@ final class ResponseLayout: Sendable {
     types = all.map(\.type)
   }
 
-  /// Whether each of some paths of numbers comes before the next.
+  /// Returns whether the paths of field numbers are in strictly ascending order.
   private static func isAscending(_ paths: [[UInt32]]) -> Bool {
     zip(paths, paths.dropFirst()).allSatisfy { $0.lexicographicallyPrecedes($1) }
   }
 
-  /// The tables of a type: first that of its message, then those of messages inside it that JSON has no level for.
-  /// - Parameter paths: the numbers of each field, behind those of the messages around it.
-  /// - Parameter first: the place of the first table.
+  /// Builds the table of a type's message, followed by the tables of its embedded messages.
+  /// - Parameter paths: for each field, the numbers of the enclosing embedded messages and its own number.
+  /// - Parameter first: the index that the first table will have.
   private static func tables(_ paths: [[UInt32]], behind first: Int) -> [[Target]] {
     var tables: [[Target]] = [[]]
     for (position, path) in paths.enumerated() {
@@ -193,13 +192,13 @@ final class ResponseLayout: Sendable {
     return tables
   }
 
-  /// Appends one of the texts.
+  /// Appends a range of `text`.
   func append(_ part: Range<Int32>, to output: inout TextBuffer) {
     let text = text
     output.append(text.span.extracting(Int(part.lowerBound)..<Int(part.upperBound)))
   }
 
-  /// Appends a field's name with its colon.
+  /// Appends a field's quoted name and a colon.
   @inline(__always)
   func appendLabel(_ field: Int, to output: inout TextBuffer) {
     let count = fields[field].labelCount
@@ -212,8 +211,8 @@ final class ResponseLayout: Sendable {
 }
 
 extension ResponseLayout.Field {
-  /// - Parameter isNull: whether null stands where an object has nothing.
-  /// - Parameter text: takes the texts of the field.
+  /// - Parameter isNull: whether the field is written as null if it is absent.
+  /// - Parameter text: receives the field's JSON fragments.
   fileprivate init(_ field: SchemaField, isNull: Bool, isRevision: Bool, _ text: inout Bytes) {
     let start = Int32(text.count)
     let label = Value.string(field.name).goJSON + [UInt8(ascii: ":")]
@@ -251,7 +250,7 @@ extension ResponseLayout.Field {
 }
 
 extension ResponseLayout.Strategy {
-  /// - Parameter hasShortLabel: whether the name has room in a register, with a quote behind it.
+  /// - Parameter hasShortLabel: whether the label and an opening quote fit in 32 bytes.
   fileprivate init(
     _ shape: ResponseLayout.Shape, _ element: ResponseLayout.Element, hasShortLabel: Bool
   ) {
@@ -288,7 +287,7 @@ extension ResponseLayout.Element {
       }
   }
 
-  /// Whether a list of it may lie in one piece.
+  /// Whether a repeated field of this type can be packed.
   var isVarint: Bool {
     switch self {
     case .boolean, .int32, .int64: true

@@ -4,8 +4,8 @@ public import Requests
 internal import Serialization
 
 extension StoredForm {
-  /// Has `body` see an object as JSON with its revision, whole and without spaces, made from where it is stored.
-  /// - Returns: false if it takes more than that; then `body` was not called.
+  /// Transcodes a stored object to compact JSON, and passes it to `body`. Returns false, without calling `body`, if the
+  /// object needs the slow path.
   func withResponseBody(
     _ value: Span<UInt8>, at revision: Revision, _ body: (Span<UInt8>) -> Void
   ) -> Bool {
@@ -21,9 +21,8 @@ extension StoredForm {
 }
 
 extension ServedResource {
-  /// Has `body` see the answer that is one stored object, made from where that lies.
-  /// - Parameter value: what is stored.
-  /// - Returns: false if it takes more than that; then `body` was not called.
+  /// The fast path of a GET: encodes a stored value in place, and passes the response to `body`. Returns false, without
+  /// calling `body`, if the format or the object needs `ResponseEncoder`.
   public func withResponseBody(
     _ value: Span<UInt8>, at revision: Revision, in form: ResponseFormat,
     _ body: (Span<UInt8>) -> Void

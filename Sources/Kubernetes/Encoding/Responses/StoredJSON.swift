@@ -1,10 +1,10 @@
 internal import Documents
 internal import Primitives
 
-/// Puts JSON that lies in the store into answers, as it is wherever that can be.
+/// Copies stored JSON into responses, without parsing it into values where possible.
 enum StoredJSON {
-  /// Appends a value that an object holds without knowing what it is.
-  /// - Returns: whether it is JSON; else nothing is appended.
+  /// Appends the content of an untyped field, such as a `RawExtension`. Returns false, and appends nothing, if it is
+  /// not JSON.
   static func appendValue(_ bytes: Bytes, to output: inout TextBuffer) -> Bool {
     var scanner = JSONScanner(bytes, in: bytes.indices)
     guard scanner.skipValue(), scanner.isAtEnd(), isText(bytes, scanner) else { return false }
@@ -17,7 +17,7 @@ enum StoredJSON {
     return true
   }
 
-  /// Whether what has been passed is UTF-8.
+  /// Returns whether the scanned bytes are valid UTF-8.
   private static func isText(_ bytes: Bytes, _ scanner: JSONScanner) -> Bool {
     !scanner.hasUnicode || String(validating: bytes, as: UTF8.self) != nil
   }
@@ -42,10 +42,8 @@ enum StoredJSON {
     }
   }
 
-  /// Appends a custom resource in one of its versions, with its revision.
-  ///
-  /// An API server writes the members of such objects in the order of their names, and so they are stored.
-  /// - Returns: whether it could be done with the bytes as they are; else nothing is appended.
+  /// Appends a custom resource with `apiVersion` and `resourceVersion` set. It relies on the stored members being
+  /// sorted, as kube-apiserver writes them. Returns false, and appends nothing, if the object needs the slow path.
   static func appendObject(
     _ bytes: Bytes, apiVersion: String, revision: Revision, to output: inout TextBuffer
   ) -> Bool {
@@ -78,7 +76,8 @@ enum StoredJSON {
     return true
   }
 
-  /// Passes an object's metadata, and says where the revision belongs; nil if it is no object.
+  /// Scans the metadata, and returns the edit that sets `resourceVersion`. Returns nil if the metadata is not an
+  /// object.
   private static func edit(
     _ scanner: inout JSONScanner, _ bytes: Bytes, _ revision: Revision
   ) -> (range: Range<Int>, text: Bytes)? {
@@ -89,7 +88,7 @@ enum StoredJSON {
     let isObject = scanner.skipMembers { scanner, other in
       isEmpty = false
       let isSame = bytes[other] == name[...]
-      // In front of the opening quote of the first name that comes later.
+      // Insert before the opening quote of the first key that sorts after `resourceVersion`.
       if edit == nil, !isSame, !bytes[other].lexicographicallyPrecedes(name) {
         edit = (other.lowerBound - 1..<other.lowerBound - 1, member + [UInt8(ascii: ",")])
       }

@@ -3,14 +3,14 @@ internal import Documents
 internal import Kinds
 internal import Primitives
 
-/// The columns of a kind's objects in a table, and what stands in them.
+/// Encodes the column definitions and the cells of a `Table` response.
 struct TableWriter: Sendable {
   private let columns: [(column: ResourceColumn, cell: Cell)]
   private let context: CellContext
   private let isCustom: Bool
-  /// Whether rows say that a pod has ended.
+  /// Whether the row of a finished Pod gets a `Completed` condition.
   private let marksCompletedRows: Bool
-  /// What the table says of its columns, as JSON.
+  /// The `columnDefinitions`, as JSON.
   let definitions: Bytes
 
   init(_ type: ResourceType, version: String, now: Int64) {
@@ -18,7 +18,7 @@ struct TableWriter: Sendable {
     self.columns = columns.map { ($0, TableColumns.cell(of: $0, type)) }
     isCustom = type.isCustom
     marksCompletedRows = type.strategy.marksCompletedRows
-    // Clients cut off what they have no room for.
+    // Always produce wide cells. Clients hide the columns that they do not want.
     context = CellContext(now: now, isWide: true)
     definitions =
       OrderedValue.array(
@@ -38,7 +38,7 @@ struct TableWriter: Sendable {
       ).goJSON
   }
 
-  /// Appends the cells of an object.
+  /// Appends the cells of an object's row, and its conditions if it has any.
   func appendCells(_ object: Value, to output: inout Bytes) {
     output.append(UInt8(ascii: "["))
     for (index, (column, cell)) in columns.enumerated() {
@@ -54,7 +54,7 @@ struct TableWriter: Sendable {
     )
   }
 
-  /// A cell as the type that it has in an answer.
+  /// Converts a cell's string to the JSON type of its column.
   private func value(_ text: String, _ column: ResourceColumn) -> Value {
     if isCustom, text.isEmpty, column.jsonPath != nil { return .null }
     switch column.kind {
@@ -69,7 +69,7 @@ struct TableWriter: Sendable {
     }
   }
 
-  /// Columns of Kubernetes' own kinds that hold numbers, though they are announced as texts.
+  /// The built-in columns that are declared as strings, but whose cells are integers.
   private static let counts: Set<String> = [
     "Allowed Disruptions", "Available", "Count", "Data", "HandSize", "MatchingPrecedence",
     "MaxPods",
@@ -77,6 +77,6 @@ struct TableWriter: Sendable {
     "Up-to-date", "Validations", "Webhooks",
   ]
 
-  /// The same for truth values.
+  /// The built-in columns that are declared as strings, but whose cells are booleans.
   private static let booleanColumns: Set<String> = ["AllowVolumeExpansion", "RequiresRepublish"]
 }

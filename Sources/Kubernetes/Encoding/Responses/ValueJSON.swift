@@ -2,15 +2,13 @@ public import APIMachinery
 public import Documents
 internal import Primitives
 
-/// Writes values as JSON in the form in which an API server answers them: fields in the order of Go's structs, and those
-/// that are never absent.
+/// Writes decoded values as kube-apiserver does: fields in the order of the Go structs, including never-omitted fields.
 ///
-/// For what is not stored as it is answered; stored protobuf goes through `MessageJSON`.
+/// This is the slow path. `MessageJSON` transcodes stored protobuf directly.
 public enum ValueJSON {
-  /// Appends an object of one of Kubernetes' types.
-  /// - Parameter fieldIndex: the place of its type.
-  /// - Parameter includesTypeMeta: whether it says its kind: the items of lists do not.
-  /// - Parameter revision: the revision that stands in its metadata; nil for the one that it says.
+  /// Appends an object of a built-in type, which is given by its index in the schema.
+  /// - Parameter includesTypeMeta: whether to write `kind` and `apiVersion`, which list items omit.
+  /// - Parameter revision: the `resourceVersion` to set, or nil to keep the object's own.
   static func appendObject(
     _ object: Value, _ fieldIndex: Int, includesTypeMeta: Bool, revision: Revision? = nil,
     to output: inout TextBuffer
@@ -63,8 +61,8 @@ public enum ValueJSON {
     }
   }
 
-  /// Appends a value of which some maps are written as maps are: their members in the order of their names.
-  /// - Parameter sorted: those maps, as maps of one another.
+  /// Appends a value in which some structs are written like maps, with their members sorted by name.
+  /// - Parameter sorted: a tree of nested objects that mirrors the paths of these structs.
   public static func append(
     _ value: Value, _ type: FieldType, sorted: Value?, to output: inout TextBuffer
   ) {
@@ -90,7 +88,7 @@ public enum ValueJSON {
     }
   }
 
-  /// - Parameter isOfList: whether it is part of a list of objects, which do not say their kind.
+  /// - Parameter isOfList: whether the value is in a list kind, whose items omit `kind` and `apiVersion`.
   private static func append(
     _ value: Value, _ type: FieldType, isOfList: Bool = false, to output: inout TextBuffer
   ) {
@@ -125,13 +123,13 @@ public enum ValueJSON {
 }
 
 extension ResponseLayout.Field {
-  /// Whether a value says no more than its absence, so that Go leaves it out or writes what stands for it.
+  /// Returns whether Go treats the value like an absent field.
   fileprivate func isOmitted(_ value: Value, _ type: FieldType) -> Bool {
     switch value {
     case .null: element != .any || shape != .single
     case .array(let elements): elements.isEmpty && shape == .list
     case .object(let object): object.isEmpty && (shape == .map || shape == .mapOfLists)
-    // Where a field may hold values of several kinds, a zero is one of them.
+    // In a field of a union type, such as `IntOrString`, a zero is a real value.
     default: !showsZero && type.canBeAbsent && value.isZero
     }
   }

@@ -1,49 +1,48 @@
 internal import Primitives
 internal import Serialization
 
-/// A stored object as a protobuf answer: its own bytes, with the revision put into its metadata.
+/// A stored protobuf message, written to a response with `resourceVersion` spliced into its metadata.
 struct VersionedMessage {
   private let bytes: Bytes
   private let parts: VersionedMessageLayout
 
-  /// - Parameter content: where the object's message lies in `bytes`.
+  /// - Parameter content: the range of the object's message in `bytes`.
   init(_ bytes: Bytes, _ content: Range<Int>, revision: Revision) throws(TranscodingError) {
     self.bytes = bytes
     parts = try VersionedMessageLayout(bytes.span, content, revision: revision)
   }
 
-  /// The length of the message.
+  /// The encoded size of the message.
   var count: Int { parts.count }
 
-  /// The length of its metadata, with their tag.
+  /// The encoded size of the metadata field, including its tag and length.
   var metadataFieldCount: Int { parts.metadataFieldCount }
 
-  /// Appends the message.
   func append(to output: inout Bytes) { parts.append(bytes.span, to: &output) }
 
-  /// Appends the metadata alone, as a field.
+  /// Appends only the metadata field.
   func appendMetadataField(to output: inout Bytes) {
     parts.appendMetadataField(bytes.span, to: &output)
   }
 }
 
-/// Where the parts of a stored message lie that is answered with its revision.
+/// The byte ranges for splicing `resourceVersion` into a stored message.
 struct VersionedMessageLayout {
   private let content: Range<Int>
-  /// The object's metadata, with its tag and length; empty, at the beginning, if it has none.
+  /// The metadata field, including its tag and length. It is an empty range at the start if there is none.
   private var metadata = 0..<0
-  /// What stands in the metadata in front of the revision, and behind it.
+  /// The parts of the metadata before and after `resourceVersion`.
   private var before = 0..<0
   private var behind = 0..<0
   private let revision: Revision
   private let digitCount: Int
-  /// The length of the new metadata.
+  /// The size of the new metadata's payload.
   private var metadataCount = 0
 
-  /// `resourceVersion` in ObjectMeta.
+  /// The field number of `resourceVersion` in `ObjectMeta`.
   private static let field: UInt64 = 6
 
-  /// - Parameter content: where the object's message lies in `bytes`.
+  /// - Parameter content: the range of the object's message in `bytes`.
   init(_ bytes: Span<UInt8>, _ content: Range<Int>, revision: Revision) throws(TranscodingError) {
     self.content = content
     self.revision = revision
@@ -56,11 +55,11 @@ struct VersionedMessageLayout {
     self.digitCount = digitCount
     metadata = content.lowerBound..<content.lowerBound
     (before, behind) = (metadata, metadata)
-    // The revision is a text, behind its tag and its length.
+    // `resourceVersion` takes a tag byte, a length byte and its digits.
     defer { metadataCount = before.count + behind.count + 2 + digitCount }
     var position = content.lowerBound
     let first = try bytes.field(&position, until: content.upperBound)
-    // Every kind has its metadata first.
+    // In every kind, the metadata is field 1.
     guard first.tag == 1 << 3 | 2 else { return }
     let inner = first.content
     metadata = content.lowerBound..<position
@@ -91,7 +90,7 @@ struct VersionedMessageLayout {
     output.append(1 << 3 | 2)
     output.appendVarint(UInt64(metadataCount))
     output.append(bytes, in: before)
-    // Two bytes, and at most nineteen digits.
+    // The tag, the length, and at most 19 digits.
     var text = InlineArray<21, UInt8>(repeating: 0)
     var offset = text.count
     var rest = revision.rawValue
@@ -108,7 +107,6 @@ struct VersionedMessageLayout {
 }
 
 extension Bytes {
-  /// Appends a part of other bytes.
   fileprivate mutating func append(_ bytes: Span<UInt8>, in range: Range<Int>) {
     unsafe bytes.extracting(range).withUnsafeBufferPointer { unsafe append(contentsOf: $0) }
   }

@@ -3,9 +3,8 @@ public import Documents
 public import Primitives
 
 extension Value {
-  /// Reads an object of one of Kubernetes' own kinds that is written as nearly all are: with fields of its kind alone, each once
-  /// and of its type. It takes one pass over the text, and nothing is made that is not a part of the object.
-  /// - Returns: the object without its nulls; nil for all that takes a reader that can complain, or be lenient.
+  /// Parses a JSON object of a built-in kind in a single pass, and drops null fields. All fields must be known, unique
+  /// and correctly typed. Returns nil for any other input, which the caller must pass to the general parser.
   public init?(json bytes: Bytes, fastPath type: SchemaType) {
     guard let offset = type.builtInIndex else { return nil }
     var reader = FastJSONReader(bytes)
@@ -13,7 +12,7 @@ extension Value {
     self = .object(object)
   }
 
-  /// Reads any value that is written plainly; nil for all that takes a reader that can complain, or be lenient.
+  /// Parses an untyped JSON value on the fast path. Returns nil for invalid or unusual input.
   init?(plainJSON bytes: Bytes) {
     var reader = FastJSONReader(bytes)
     guard let value = try? reader.readOnlyValue() else { return nil }
@@ -21,9 +20,9 @@ extension Value {
   }
 }
 
-/// Reads the text of an object by the types of its fields.
+/// A single-pass JSON parser that is driven by the schema.
 private struct FastJSONReader {
-  /// Something is written otherwise, which need not be wrong.
+  /// The input is unusual, but not necessarily invalid.
   struct NeedsSlowPath: Error {}
 
   private let bytes: Bytes
@@ -32,12 +31,12 @@ private struct FastJSONReader {
   private let types = KubernetesSchema.shared.types
   private let forms = FlatFieldTypes.kubernetes
 
-  /// Maps and lists inside one another; others may be deeper.
+  /// Deeper nesting takes the slow path.
   private static let depthMax = 64
 
   init(_ bytes: Bytes) { self.bytes = bytes }
 
-  /// The one object that the text holds.
+  /// Parses input that must be exactly one object of a type.
   mutating func readOnly(_ type: Int) throws(NeedsSlowPath) -> Value.Object {
     skipSpace()
     let object = try readStructure(type)
@@ -46,7 +45,7 @@ private struct FastJSONReader {
     return object
   }
 
-  /// The one value that the text holds, whatever it is.
+  /// Parses input that must be exactly one value of any type.
   mutating func readOnlyValue() throws(NeedsSlowPath) -> Value {
     skipSpace()
     let value = try readValue(FlatFieldType(kind: .any, inner: 0))
@@ -55,9 +54,9 @@ private struct FastJSONReader {
     return value
   }
 
-  // MARK: Marks
+  // MARK: Punctuation
 
-  /// The byte at which the reader stands; zero, which no text has between its parts, at the end.
+  /// The next byte, or 0 at the end of the input.
   @inline(__always)
   private var next: UInt8 { offset < bytes.count ? bytes[offset] : 0 }
 
@@ -66,7 +65,7 @@ private struct FastJSONReader {
     while next <= 0x20, next == 0x20 || next == 0x0a || next == 0x0d || next == 0x09 { offset += 1 }
   }
 
-  /// Takes a mark and the space behind it.
+  /// Consumes a punctuation character and the whitespace after it.
   @inline(__always)
   private mutating func take(_ mark: UInt8) throws(NeedsSlowPath) {
     guard next == mark else { throw NeedsSlowPath() }
@@ -74,7 +73,7 @@ private struct FastJSONReader {
     skipSpace()
   }
 
-  /// Takes what opens a map or a list; false if it is closed at once.
+  /// Consumes the opening bracket of an object or array. Returns false if it is empty.
   private mutating func begin(_ opening: UInt8, _ closing: UInt8) throws(NeedsSlowPath) -> Bool {
     depth += 1
     guard depth <= Self.depthMax else { throw NeedsSlowPath() }
@@ -84,7 +83,7 @@ private struct FastJSONReader {
     return false
   }
 
-  /// Takes what stands behind a part of a map or a list; false at its end.
+  /// Consumes the comma or the closing bracket after an element. Returns false for the bracket.
   @inline(__always)
   private mutating func hasNext(until closing: UInt8) throws(NeedsSlowPath) -> Bool {
     skipSpace()
@@ -117,7 +116,7 @@ private struct FastJSONReader {
     guard try begin(UInt8(ascii: "{"), UInt8(ascii: "}")) else { return Value.Object() }
     var members: [Value.Object.Member] = []
     members.reserveCapacity(min(fields.fields.count, 8))
-    // A bit for each field that was named, and for each that has a value.
+    // Bitmasks of the fields that occurred, and of the fields that have a value.
     var named: UInt64 = 0
     var present: UInt64 = 0
     repeat {
@@ -131,7 +130,7 @@ private struct FastJSONReader {
         continue
       }
       let member = fields.member(at: field, try readValue(forms.all[start + field]))
-      // The places of fields are in the order of their names, as members are.
+      // Fields are sorted by name, like members, so the bitmask gives the insertion index.
       if present < bit {
         members.append(member)
       } else {
@@ -142,8 +141,7 @@ private struct FastJSONReader {
     return Value.Object(inOrder: members)
   }
 
-  /// Passes the name of a field and the colon behind it.
-  /// - Returns: where the name lies.
+  /// Consumes a field name without escapes and its colon, and returns the range of the name.
   private mutating func readPlainName() throws(NeedsSlowPath) -> Range<Int> {
     guard next == UInt8(ascii: "\"") else { throw NeedsSlowPath() }
     let start = offset + 1
@@ -160,7 +158,7 @@ private struct FastJSONReader {
     try take(UInt8(ascii: ":"))
   }
 
-  /// - Parameter form: that of the values.
+  /// - Parameter form: the form of the map's values.
   private mutating func readMap(_ form: FlatFieldType) throws(NeedsSlowPath) -> Value {
     guard try begin(UInt8(ascii: "{"), UInt8(ascii: "}")) else { return .emptyObject }
     var members: [Value.Object.Member] = []
@@ -232,14 +230,14 @@ private struct FastJSONReader {
     return .bool(boolValue)
   }
 
-  /// A whole number of 32 bits.
+  /// Parses an integer that fits in 32 bits.
   private mutating func readInt32() throws(NeedsSlowPath) -> Int64 {
     let number = try readNumber()
     guard Int32(exactly: number) != nil else { throw NeedsSlowPath() }
     return number
   }
 
-  /// A whole number without a fraction or an exponent, which no overflow is near.
+  /// Parses an integer of at most 18 digits, which cannot overflow.
   private mutating func readNumber() throws(NeedsSlowPath) -> Int64 {
     let isNegative = next == UInt8(ascii: "-")
     if isNegative { offset += 1 }
@@ -256,7 +254,7 @@ private struct FastJSONReader {
     return isNegative ? -number : number
   }
 
-  // MARK: Texts
+  // MARK: Strings
 
   private mutating func readText() throws(NeedsSlowPath) -> String {
     guard next == UInt8(ascii: "\"") else { throw NeedsSlowPath() }
@@ -270,13 +268,13 @@ private struct FastJSONReader {
     return text
   }
 
-  /// Bytes as text; nil if they are not UTF-8.
+  /// Decodes a range of bytes. Returns nil for invalid UTF-8.
   private func text(in range: Range<Int>) -> String? {
     guard let text = try? UTF8Span(validating: bytes.span.extracting(range)) else { return nil }
     return String(copying: text)
   }
 
-  /// - Parameter start: where the text begins in whose first escape the reader stands.
+  /// Parses the rest of a string from its first backslash. `start` is the offset of the string's content.
   private mutating func readEscapedText(from start: Int) throws(NeedsSlowPath) -> String {
     var text = Bytes(bytes[start..<offset])
     while next == UInt8(ascii: "\\") {
@@ -302,7 +300,7 @@ private struct FastJSONReader {
     return text
   }
 
-  /// The character of four hexadecimal digits; of those that take two escapes each half is peculiar.
+  /// Parses the four hexadecimal digits of an escape. Surrogates take the slow path.
   private mutating func readCharacter() throws(NeedsSlowPath) -> Unicode.Scalar {
     var number: UInt32 = 0
     for _ in 0..<4 {

@@ -4,8 +4,8 @@ internal import Kinds
 public import Primitives
 
 extension Value {
-  /// Reads an object of one of Kubernetes' own kinds from the binary form, if it is written as nearly all are.
-  /// - Returns: the object without its nulls; nil for all that takes a reader that can complain, or be lenient.
+  /// Decodes a protobuf object of a built-in kind on the fast path. Returns nil for invalid or unusual input, which the
+  /// caller must pass to the general decoder.
   public init?(protobuf bytes: Bytes, fastPath kind: GroupVersionKind) {
     guard bytes.starts(with: StorageEnvelope.prefix), let envelope = try? StorageEnvelope(bytes),
       envelope.kind == kind, envelope.encoding.isEmpty, envelope.contentType != "application/json",
@@ -19,12 +19,11 @@ extension Value {
   }
 }
 
-/// Reads protobuf messages that are written as nearly all are: each field in one piece, and none that the schema does not know.
-/// It takes one pass, and nothing is made that is not a part of the object.
+/// A single-pass decoder for the common case: protobuf messages whose fields are contiguous and all known.
 ///
-/// `MessageDecoder` reads all others, and says what is wrong with them.
+/// `MessageDecoder` handles all other input, and reports errors.
 struct FastProtobufReader {
-  /// Something is written otherwise, which need not be wrong.
+  /// The input is unusual, but not necessarily invalid.
   struct NeedsSlowPath: Error {}
 
   private let bytes: Bytes
@@ -33,12 +32,12 @@ struct FastProtobufReader {
   private let forms = FlatFieldTypes.kubernetes
   private let numbers = MessageNumbers.kubernetes
 
-  /// Messages inside one another; others may be deeper.
+  /// Deeper nesting takes the slow path.
   static let depthMax = 64
 
   init(_ bytes: Bytes) { self.bytes = bytes }
 
-  /// The object of a kind whose message fills `range`; nil: it takes a reader that can complain.
+  /// Decodes the message in `range`. Returns nil if it needs `MessageDecoder`.
   mutating func object(_ type: SchemaType, in range: Range<Int>) -> Value.Object? {
     guard let offset = type.builtInIndex else { return nil }
     return try? readMessage(offset, in: range)
@@ -46,10 +45,10 @@ struct FastProtobufReader {
 
   // MARK: Messages
 
-  /// What has been read of a message, in the order of its type's fields.
+  /// The members decoded so far, in the order of the type's fields.
   private struct Parts {
     var members: [Value.Object.Member] = []
-    /// A bit for each field that has come, and for each that has a value.
+    /// Bitmasks of the fields that occurred, and of the fields that have a value.
     var named: UInt64 = 0
     private var present: UInt64 = 0
 
@@ -68,7 +67,7 @@ struct FastProtobufReader {
   ) throws(NeedsSlowPath) -> Value.Object {
     if let part = InjectedValue.find(range, in: bytes.span, type) { return part }
     let fields = types[type]
-    // Objects inside others say their kind, which the message does not.
+    // A nested object needs `apiVersion` and `kind` added, which only the slow path does.
     guard fields.hasMessage, fields.fields.count <= 64, depth == 0 || fields.kind == nil,
       depth < Self.depthMax
     else { throw NeedsSlowPath() }
@@ -80,8 +79,8 @@ struct FastProtobufReader {
     return Value.Object(inOrder: parts.members)
   }
 
-  /// - Parameter start: where the forms of the type's fields begin.
-  /// - Parameter message: the place of the message in `numbers`.
+  /// - Parameter start: the index of the type's first field in `forms`.
+  /// - Parameter message: the index of the message in `numbers`.
   private mutating func readFields(
     _ fields: SchemaFields, _ start: Int, _ message: Int, in range: Range<Int>,
     into parts: inout Parts
@@ -110,7 +109,7 @@ struct FastProtobufReader {
 
   // MARK: Fields
 
-  /// What stands behind a tag, and behind the same tags that follow; nil for what says that there is nothing.
+  /// Decodes a field, including directly following occurrences if it is repeated. Returns nil for an unset value.
   private mutating func readField(
     _ form: FlatFieldType, _ tag: UInt64, _ offset: inout Int, until end: Int
   ) throws(NeedsSlowPath) -> Value? {
@@ -138,7 +137,7 @@ struct FastProtobufReader {
     }
   }
 
-  /// Passes the next tag if it is the same one.
+  /// Consumes the next tag if it equals `tag`.
   private func hasNext(
     _ tag: UInt64, _ offset: inout Int, until end: Int
   ) throws(NeedsSlowPath) -> Bool {
@@ -149,7 +148,7 @@ struct FastProtobufReader {
     return true
   }
 
-  /// An entry of a map: its key, and then its value.
+  /// Decodes a map entry, which must be a key followed by a value.
   private mutating func readEntry(
     _ element: FlatFieldType, in range: Range<Int>
   ) throws(NeedsSlowPath) -> Value.Object.Member {
@@ -185,7 +184,7 @@ struct FastProtobufReader {
     }
   }
 
-  /// A value whose form is bytes behind a length.
+  /// Decodes a length-delimited value.
   private mutating func readContent(
     _ form: FlatFieldType, in range: Range<Int>
   ) throws(NeedsSlowPath) -> Value? {
@@ -206,7 +205,7 @@ struct FastProtobufReader {
       default: throw NeedsSlowPath()
       }
     case .time, .microTime:
-      // Go's zero time is an empty message, and means that there is none.
+      // An empty message is Go's zero time, which means unset.
       if range.isEmpty { return nil }
       let parts = try readSmall(range)
       let seconds = Int64(bitPattern: parts.first)
@@ -225,8 +224,8 @@ struct FastProtobufReader {
     }
   }
 
-  /// The fields of a small message: numbers in the first two, and bytes in one of them or in another.
-  /// - Parameter content: the number of the field with the bytes; zero: there is none.
+  /// Decodes a small message with varints in fields 1 and 2, and an optional length-delimited field.
+  /// - Parameter content: the number of the length-delimited field, or 0 if there is none.
   private func readSmall(
     _ range: Range<Int>, content field: UInt64 = 0
   ) throws(NeedsSlowPath) -> (first: UInt64, second: UInt64, content: Range<Int>) {
@@ -260,7 +259,7 @@ struct FastProtobufReader {
     return try readVarint(&offset, until: end)
   }
 
-  /// Where the bytes lie behind a length.
+  /// Reads a length, skips the payload, and returns its range.
   @inline(__always)
   private func readContent(
     _ offset: inout Int, until end: Int
@@ -280,7 +279,7 @@ struct FastProtobufReader {
     return byte < 0x80 ? UInt64(byte) : try readLongVarint(UInt64(byte & 0x7f), &offset, until: end)
   }
 
-  /// - Parameter start: the lowest bits, which have been read.
+  /// - Parameter start: the low seven bits, which are already read.
   private func readLongVarint(
     _ start: UInt64, _ offset: inout Int, until end: Int
   ) throws(NeedsSlowPath) -> UInt64 {
@@ -289,7 +288,7 @@ struct FastProtobufReader {
     while offset < end, shift < 64 {
       let byte = bytes[offset]
       offset += 1
-      // Of the tenth byte one bit is left.
+      // The tenth byte may contribute only one bit.
       guard shift < 63 || byte < 2 else { break }
       number |= UInt64(byte & 0x7f) &<< shift
       if byte < 0x80 { return number }
@@ -299,24 +298,24 @@ struct FastProtobufReader {
   }
 }
 
-/// What the numbers of messages' fields stand for: `ProtobufLayout` as a table.
+/// `ProtobufLayout` as a lookup table from field numbers to fields.
 struct MessageNumbers: Sendable {
   enum Target: Sendable {
-    /// No field that is known.
+    /// An unknown field.
     case none
-    /// The type's field at this place.
+    /// The index of a field of the type.
     case field(Int)
-    /// A message with further fields of the same type: its place among all.
+    /// The index of an embedded message, whose fields belong to the same type.
     case message(Int)
   }
 
-  /// Those of Kubernetes' types, made when the first message is read. Cost: about 1 ms.
+  /// The table for the built-in types, computed on first use. Cost: about 1 ms.
   static let kubernetes = MessageNumbers(ProtobufLayout.kubernetes)
 
-  /// By the numbers, one message behind the other: those of the types in the order of the schema, and behind them those that JSON
-  /// has no level for.
+  /// The concatenated tables of all messages, each indexed by field number. The schema's types come first, in order,
+  /// and then the embedded messages.
   private var targets: [Target] = []
-  /// Where each message begins, and where the last one ends.
+  /// The offset of each message's table in `targets`, followed by the end offset.
   private var starts: [Int32] = [0]
 
   private init(_ layouts: [ProtobufLayout]) {
@@ -339,7 +338,6 @@ struct MessageNumbers: Sendable {
     }
   }
 
-  /// - Parameter message: the place of a message among all.
   @inline(__always)
   func target(_ number: UInt64, in message: Int) -> Target {
     let (start, end) = (Int(starts[message]), Int(starts[message + 1]))

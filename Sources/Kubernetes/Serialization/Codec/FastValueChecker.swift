@@ -1,11 +1,10 @@
-internal import Primitives
 public import APIMachinery
 public import Documents
+internal import Primitives
 
 extension Value {
-  /// An object as a reader of its kind takes it: without nulls. As nearly all objects, it has fields of its kind alone, and each of
-  /// its type.
-  /// - Returns: nil for all that takes a reader that can complain, or be lenient.
+  /// Checks a parsed object against a built-in type on the fast path, and drops null fields. Returns nil if a field is
+  /// unknown or not in its usual form, and the caller must then use the general decoder.
   public func read(fastPath type: SchemaType) -> Value? {
     guard let fieldIndex = type.builtInIndex, case .object(let object) = self else { return nil }
     do throws(FastValueChecker.NeedsSlowPath) {
@@ -14,16 +13,16 @@ extension Value {
   }
 }
 
-/// Holds values that have been read already against the types of their fields.
+/// Checks parsed values against the types of their fields.
 private struct FastValueChecker {
-  /// Something is written otherwise, which need not be wrong.
+  /// The value is unusual, but not necessarily invalid.
   struct NeedsSlowPath: Error {}
 
   private let types = KubernetesSchema.shared.types
   private let forms = FlatFieldTypes.kubernetes
 
-  /// The object without its nulls; nil if it has none.
-  /// - Parameter type: the place of its type in the schema.
+  /// Returns the object without null fields, or nil if it is unchanged.
+  /// - Parameter type: the index of the object's type in the schema.
   func changed(_ object: Value.Object, _ type: Int) throws(NeedsSlowPath) -> Value.Object? {
     let fields = types[type]
     let start = Int(forms.starts[type])

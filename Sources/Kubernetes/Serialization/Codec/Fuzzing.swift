@@ -1,9 +1,7 @@
 internal import Documents
 public import Primitives
 
-/// Reads any bytes as a stored object, and holds what comes out to its own rules: the entry for fuzzers.
-///
-/// What protobuf can be read must survive being written and read again.
+/// A fuzzing entry point: decodes any bytes as a stored object, and checks that protobuf objects round-trip.
 public func fuzzStoredObject(_ bytes: Bytes) {
   guard case .protobuf(let object) = StoredValue(bytes),
     let encoded = try? ObjectCodec.encode(object.value, as: .protobuf)

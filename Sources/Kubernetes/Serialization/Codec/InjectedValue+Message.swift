@@ -4,7 +4,7 @@ public import Kinds
 public import Primitives
 
 extension InjectedValue {
-  /// The part as a protobuf message.
+  /// The value, encoded as a protobuf message.
   public var message: Bytes { Self.messages[index] }
 
   private static let messages = all.map { part in
@@ -16,12 +16,12 @@ extension InjectedValue {
     }
   }
 
-  /// The part whose message lies at a place among other bytes; nil: it is none.
+  /// Returns the injected value whose encoding equals a range of bytes, if any.
   static func find(_ range: Range<Int>, in bytes: Span<UInt8>, _ type: Int) -> Value.Object? {
     types[type] ? all.first { $0.type == type && $0.isAt(range, in: bytes) }?.object : nil
   }
 
-  /// Whether its message lies at a place among other bytes.
+  /// Returns whether a range of bytes equals this value's encoding.
   public func isAt(_ range: Range<Int>, in bytes: Span<UInt8>) -> Bool {
     let message = message
     guard range.count == message.count else { return false }

@@ -1,16 +1,16 @@
 internal import Documents
 
 extension MessageDecoder {
-  /// What has been read of a field.
+  /// Accumulates the occurrences of one field.
   enum Slot {
     case empty
     case single(Value)
-    /// Where a message lies that is yet to be read, and where it goes on.
+    /// The ranges of a nested message that is not decoded yet. Protobuf merges repeated occurrences.
     case message(Range<Int>, and: [Range<Int>])
     case list([Value])
     case map([Value.Object.Member])
 
-    /// Of entries with one key, the last one counts.
+    /// For duplicate map keys, the last entry wins.
     var value: Value? {
       switch self {
       case .empty, .message: nil

@@ -2,24 +2,24 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-/// Reads protobuf messages as values, by the schema.
+/// Decodes protobuf messages into values, driven by the schema.
 ///
-/// What JSON would leave out is left out: zero values of fields that cannot tell zero from absent. What the schema does
-/// not know is named in `issues`. Hostile bytes end in an error; what is read takes memory in proportion to them.
+/// Zero values are dropped where JSON would omit them. Unknown fields are reported in `issues`. Malformed input throws,
+/// and memory use is proportional to the input size.
 struct MessageDecoder {
-  /// What could not be carried over, at most `issuesMax` of it.
+  /// The fields that could not be decoded.
   private(set) var issues: [FieldIssue] = []
   private let bytes: Bytes
   private let depthMax: Int
   private var depth = 0
   private var path = FieldPath()
 
-  /// The most issues that are told; those beyond it are counted in the last one.
+  /// The maximum number of issues. The last issue counts any further ones.
   static let issuesMax = 100
 
   private var issuesLeftOut = 0
 
-  /// A field of all objects that kube-apiserver wrote before 1.25: it was never set, but always there.
+  /// The field number of `ObjectMeta.clusterName`, which kube-apiserver before 1.25 always wrote as an empty string.
   private static let clusterName: UInt64 = 15
 
   init(_ bytes: Bytes, depthMax: Int = DocumentLimits().depth) {
@@ -27,8 +27,8 @@ struct MessageDecoder {
     self.depthMax = depthMax
   }
 
-  /// Reads a message of this type that fills `range`.
-  /// - Parameter rest: where it goes on: a message that comes again adds to the first one.
+  /// Decodes the message in `range`.
+  /// - Parameter rest: further occurrences of the message, which are merged into the first.
   mutating func object(
     _ type: SchemaType, in range: Range<Int>, and rest: [Range<Int>] = []
   ) throws(CodecError) -> Value.Object {
@@ -60,7 +60,7 @@ struct MessageDecoder {
     return object
   }
 
-  /// What a field holds. A message inside is read only here, when all of it has been found.
+  /// Returns a field's value. A nested message is decoded only here, after all of its occurrences have been found.
   private mutating func value(
     of slot: Slot, at fieldIndex: Int, _ contents: SchemaFields
   ) throws(CodecError) -> Value? {
@@ -108,7 +108,7 @@ struct MessageDecoder {
     }
   }
 
-  /// A list in a message of its own, as field 1.
+  /// Decodes a list that is field 1 of a wrapper message.
   private mutating func readWrapped(
     _ reader: inout ByteReader, _ type: FieldType, into slot: inout Slot
   ) throws(CodecError) {
@@ -135,7 +135,7 @@ struct MessageDecoder {
   ) throws(CodecError) {
     switch type {
     case .list(let element):
-      // Numbers may come in one piece.
+      // A packed repeated field.
       if wireType == 2, element.isVarint {
         var packed = ByteReader(bytes, in: try content(&reader, wireType))
         while !packed.isAtEnd {
@@ -186,7 +186,7 @@ struct MessageDecoder {
     return (slot.value ?? type.zero).map { .init(key, $0) }
   }
 
-  /// One value; nil if it is one that JSON has no text for, which is an issue unless it means that there is none.
+  /// Decodes one value. Returns nil for an unset value, and for one that JSON cannot represent, which is also reported.
   private mutating func value(
     _ reader: inout ByteReader, _ wireType: UInt8, _ type: FieldType
   ) throws(CodecError) -> Value? {
@@ -207,7 +207,7 @@ struct MessageDecoder {
     }
   }
 
-  /// A value whose form is bytes behind a length.
+  /// Decodes a length-delimited value.
   private mutating func message(_ range: Range<Int>, _ type: FieldType) throws(CodecError) -> Value?
   {
     switch type {
@@ -235,7 +235,7 @@ struct MessageDecoder {
   }
 
   private mutating func time(_ range: Range<Int>, isMicro: Bool) throws(CodecError) -> Value? {
-    // Go's zero time is an empty message, and means that there is none.
+    // An empty message is Go's zero time, which means unset.
     if range.isEmpty { return nil }
     let parts = try scalars(range)
     let seconds = Int64(bitPattern: parts.numbers.0 ?? 0)
@@ -250,7 +250,7 @@ struct MessageDecoder {
     return .string(isMicro ? stamp.microText : stamp.text)
   }
 
-  /// JSON inside a message, or an object in the storage form inside another.
+  /// Decodes a raw field such as `RawExtension`, which holds JSON or a nested protobuf object.
   private mutating func any(_ range: Range<Int>) throws(CodecError) -> Value? {
     guard let raw = try scalars(range).ranges.0, !raw.isEmpty else { return nil }
     let content = Bytes(bytes[raw])
@@ -291,13 +291,13 @@ struct MessageDecoder {
     return schema ?? other.value ?? second.zero
   }
 
-  /// The first three fields of a small message, each a number or bytes; nil where there is none.
+  /// Fields 1 to 3 of a small message, as varints or byte ranges.
   private struct Scalars {
     var numbers: (UInt64?, UInt64?, UInt64?)
     var ranges: (Range<Int>?, Range<Int>?, Range<Int>?)
   }
 
-  /// The fields of a small message of numbers and texts.
+  /// Decodes a small message of scalars, such as `Time` or `IntOrString`.
   private mutating func scalars(_ range: Range<Int>) throws(CodecError) -> Scalars {
     var reader = ByteReader(bytes, in: range)
     var scalars = Scalars()

@@ -3,24 +3,23 @@ internal import Documents
 internal import Kinds
 internal import Primitives
 
-/// Writes values as protobuf messages, by the schema.
+/// Encodes values as protobuf messages, driven by the schema.
 ///
-/// Only what a value has is written: a field that is absent reads as its zero value. Fields come in the order of
-/// their numbers, and the entries of maps in the order of their keys, so equal values give equal bytes.
+/// Absent fields are not written. Fields are ordered by number and map entries by key, so the encoding is
+/// deterministic.
 struct MessageEncoder: ~Copyable {
-  /// Fields that the messages do not have, and that are left out.
+  /// The fields that were dropped because the message has no such field.
   private(set) var issues: [FieldIssue] = []
   private var writer = ReverseWriter()
-  /// What is being written as a whole, and where in it the encoder is.
+  /// The object being encoded and the current position in it, for error messages.
   private var root = Value.null
   private var path = ValuePath()
-  /// Where the fields' values lie among the members of the objects that are being written, one object behind the other, each in
-  /// the order in which its fields are written.
+  /// A stack with one frame per open message. A frame maps each field's rank to the index of its member.
   private var memberIndices: [Int32] = []
   private var memberIndexCount = 0
-  /// The JSON that stands for the fields of the object's only manager; nil: the object has them.
+  /// Precomputed `fieldsV1` JSON for the object's only field manager; nil to encode the object's own value.
   private let creatorFields: Bytes?
-  /// Whether parts are known whose messages need not be written anew.
+  /// Whether to reuse the precomputed encodings of `InjectedValue`.
   private let usesFixedParts: Bool
   private let types = KubernetesSchema.shared.types
   private let forms = FlatFieldTypes.kubernetes
@@ -31,11 +30,11 @@ struct MessageEncoder: ~Copyable {
     self.usesFixedParts = usesFixedParts
   }
 
-  /// Writes an object in the form in which it is stored.
+  /// Encodes an object in the storage envelope.
   mutating func envelope(
     _ object: Value, as type: SchemaType, kind: GroupVersionKind
   ) throws(CodecError) -> Bytes {
-    // The envelope's last two fields, which are empty: no compression, and no other form than protobuf.
+    // The envelope ends with an empty `contentEncoding` and an empty `contentType`.
     writer.prependField(4, "")
     writer.prependField(3, "")
     let end = writer.count
@@ -44,7 +43,7 @@ struct MessageEncoder: ~Copyable {
     return writer.bytes
   }
 
-  /// Writes a value as a message of this type.
+  /// Encodes a value as a bare message, without an envelope.
   mutating func message(_ value: Value, as type: SchemaType) throws(CodecError) -> Bytes {
     try write(value, as: type, isWhole: false)
     return writer.bytes
@@ -60,7 +59,7 @@ struct MessageEncoder: ~Copyable {
 
   // MARK: Messages
 
-  /// - Parameter type: the place of the message's type in the schema.
+  /// - Parameter type: the index of the message's type in the schema.
   private mutating func write(
     _ value: Value, _ type: Int, isWhole: Bool = false
   ) throws(CodecError) {
@@ -95,9 +94,9 @@ struct MessageEncoder: ~Copyable {
     memberIndexCount = base
   }
 
-  /// Notes where the values of fields lie that are to be written.
-  /// - Parameter start: where the fields of the type begin among all.
-  /// - Returns: a bit for each of them, the lowest for what is written first.
+  /// Records the member index of each field to encode.
+  /// - Parameter start: the index of the type's first field in the global field tables.
+  /// - Returns: a bitmask of the ranks of these fields.
   private mutating func locateFields(
     _ members: [Value.Object.Member], _ contents: SchemaFields, _ start: Int, _ base: Int,
     isWhole: Bool
@@ -120,8 +119,8 @@ struct MessageEncoder: ~Copyable {
     return found
   }
 
-  /// Closes the messages around the last field that the next one is not in, and begins those that it alone is in.
-  /// - Parameter ends: how much had been written when each began.
+  /// Closes and opens embedded messages to move from one group to the next.
+  /// - Parameter ends: for each depth, the writer's byte count when the message was opened.
   private mutating func leave(
     _ group: inout Int, for next: Int, _ ends: inout InlineArray<4, Int>
   ) {
@@ -138,7 +137,7 @@ struct MessageEncoder: ~Copyable {
     group = next
   }
 
-  /// Messages inside others do not say their kind: it is the one that the type has.
+  /// A nested message does not store `apiVersion` and `kind`, so they must match its type.
   private mutating func dropKind(
     _ member: Value.Object.Member, at index: Int, _ contents: SchemaFields
   ) {
@@ -148,14 +147,14 @@ struct MessageEncoder: ~Copyable {
     note(index, "can only be \"\(expected)\" here")
   }
 
-  /// Notes what cannot be written of a member.
+  /// Records an issue for a member that cannot be encoded.
   private mutating func note(_ member: Int, _ message: String) {
     path.push(.part(member))
     issues.append(FieldIssue(path: path.named(in: root).text, message: message))
     path.pop()
   }
 
-  /// A list in a message of its own.
+  /// Encodes a list as field 1 of a wrapper message.
   private mutating func writeWrapped(
     _ number: UInt32, _ value: Value, _ form: FlatFieldType
   ) throws(CodecError) {
@@ -231,7 +230,7 @@ struct MessageEncoder: ~Copyable {
     return number
   }
 
-  /// What stands behind a tag and a length.
+  /// Encodes the payload of a length-delimited field.
   private mutating func writeContent(_ value: Value, _ form: FlatFieldType) throws(CodecError) {
     switch form.kind {
     case .structure:
@@ -258,7 +257,7 @@ struct MessageEncoder: ~Copyable {
       writer.prependVarintField(2, UInt64(nanoseconds))
       writer.prependVarintField(1, UInt64(bitPattern: stamp.seconds))
     case .any:
-      // Of all that is in metadata, only these fields may be anything.
+      // `fieldsV1` is the only untyped field in `metadata`.
       if let creatorFields, path.field(of: root) == "metadata" {
         writer.prependField(1, creatorFields)
       } else {
@@ -298,7 +297,7 @@ struct MessageEncoder: ~Copyable {
     return text
   }
 
-  /// The parts of JSON schemas that are a schema or something simpler.
+  /// Encodes a union of a CRD schema, such as `JSONSchemaPropsOrBool`.
   private mutating func writeEither(
     _ value: Value, _ first: FlatFieldType, _ second: FlatFieldType
   ) throws(CodecError) {
@@ -312,7 +311,7 @@ struct MessageEncoder: ~Copyable {
     }
   }
 
-  // MARK: Failures
+  // MARK: Errors
 
   private func failure(_ message: String) -> CodecError {
     CodecError(path.named(in: root), message)
@@ -328,7 +327,7 @@ struct MessageEncoder: ~Copyable {
 }
 
 extension SchemaType {
-  /// The fields in the order of their numbers; nil if there is no message for the type.
+  /// The fields ordered by number; nil if the type has no protobuf message.
   var layout: ProtobufLayout? {
     hasMessage ? builtInIndex.map { ProtobufLayout.kubernetes[$0] } : nil
   }

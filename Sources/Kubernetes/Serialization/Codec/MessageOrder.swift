@@ -1,37 +1,38 @@
 internal import APIMachinery
 internal import Primitives
 
-/// The order in which the fields of messages are written, from the last one to the first: `ProtobufLayout` as plain numbers.
+/// `ProtobufLayout` flattened into tables for the encoder, which writes fields in descending order of their numbers.
 struct MessageOrder: Sendable {
   struct Step: Sendable {
     let number: UInt32
-    /// Whether the list in the field lies in a message of its own.
+    /// Whether the field's list is inside a wrapper message.
     let isWrapped: Bool
     let form: FlatFieldType
-    /// The message that the field lies in: its place in `groups`.
+    /// The index in `groups` of the message that contains the field.
     let group: Int
   }
 
-  /// A message that JSON has no level for: its fields are some of the type's.
+  /// An embedded message, whose fields JSON inlines into the enclosing type.
   struct Group: Sendable {
     let number: UInt32
-    /// The message around it, and how many of them there are.
+    /// The index of the enclosing group.
     let parent: Int
     let depth: Int
   }
 
-  /// Those of Kubernetes' types, made when the first message is written. Cost: about 1 ms.
+  /// The tables for the built-in types, computed on first use. Cost: about 1 ms.
   static let kubernetes = MessageOrder()
 
-  /// When each field is written, in the order of `FlatFieldTypes.all`; `none` for those that no message has.
+  /// Each field's position in the write order, indexed like `FlatFieldTypes.all`; `none` if the field is not in the
+  /// message.
   private(set) var ranks: [UInt8] = []
-  /// By those ranks, where the fields of the type begin in `FlatFieldTypes.all`.
+  /// Indexed by the type's start in `FlatFieldTypes.all`, plus the rank.
   private(set) var steps: [Step] = []
-  /// The first one stands for the type's own message.
+  /// Group 0 is the type's own message.
   private(set) var groups = [Group(number: 0, parent: 0, depth: 0)]
 
   static let none = UInt8.max
-  /// Such messages inside one another.
+  /// The limit on the nesting depth of embedded messages.
   static let depthMax = 4
 
   private init() {
@@ -71,7 +72,7 @@ struct MessageOrder: Sendable {
     }
   }
 
-  /// Whether a group is another one, or lies in it.
+  /// Returns whether `other` is `group` or is nested in it.
   func contains(_ group: Int, _ other: Int) -> Bool {
     var other = other
     while groups[other].depth > groups[group].depth { other = groups[other].parent }

@@ -3,37 +3,31 @@ public import Documents
 internal import Kinds
 public import Primitives
 
-/// An object that was read from its stored form.
+/// An object decoded from its storage format.
 public struct DecodedObject: Hashable, Sendable {
-  /// The object, with `apiVersion` and `kind`.
+  /// Includes `apiVersion` and `kind`.
   public var value: Value
-  /// What the bytes hold beyond that: fields that are not known, values that JSON cannot write. An object with issues
-  /// that is written again loses them.
+  /// The unknown fields, and the values that JSON cannot represent. Encoding the object again loses them.
   public var issues: [FieldIssue]
 }
 
-/// Objects in the forms in which kube-apiserver stores them.
+/// Encodes and decodes objects in kube-apiserver's storage formats.
 public enum ObjectCodec {
-  /// How objects lie in the store.
   public enum Form: String, Hashable, Sendable {
-    /// Text.
     case json
-    /// The binary form of Kubernetes' own kinds.
+    /// Only for built-in kinds.
     case protobuf
   }
 
-  /// An object in its stored form.
   public struct Encoded: Hashable, Sendable {
-    /// What goes under the key.
     public var bytes: Bytes
-    /// The form that the bytes have.
     public var form: Form
-    /// Fields that the form has no place for, and that are left out. JSON has none.
+    /// The fields that the format cannot represent, which were dropped. Always empty for JSON.
     public var issues: [FieldIssue]
   }
 
-  /// Reads what lies under a key, JSON or protobuf.
-  /// - Throws: if the bytes are damaged, encrypted, CBOR or of a kind whose message is not known, or no object.
+  /// Decodes a stored JSON or protobuf value.
+  /// - Throws: if the value is corrupt, encrypted, CBOR, of an unknown protobuf kind, or not an object.
   public static func decode(_ bytes: Bytes) throws(CodecError) -> DecodedObject {
     switch StoredValue(bytes) {
     case .json(let value): return DecodedObject(value: value, issues: [])
@@ -43,7 +37,7 @@ public enum ObjectCodec {
     }
   }
 
-  /// Reads an object behind the prefix `k8s\0`.
+  /// Decodes a value that starts with the prefix `k8s\0`.
   static func decodeProtobuf(
     _ bytes: Bytes, depthMax: Int = DocumentLimits().depth
   ) throws(CodecError) -> DecodedObject {
@@ -81,8 +75,8 @@ public enum ObjectCodec {
     return DecodedObject(value: .object(object), issues: issues)
   }
 
-  /// Writes an object in one form, in the version that it says.
-  /// - Throws: if a value does not fit its field, or the kind has no message.
+  /// Encodes an object in its own API version.
+  /// - Throws: if a value does not match its field's type, or the kind has no protobuf message.
   public static func encode(_ object: Value, as form: Form) throws(CodecError) -> Encoded {
     if form == .json { return Encoded(bytes: object.json, form: .json, issues: []) }
     guard let apiVersion = object["apiVersion"]?.text, let kind = object["kind"]?.text else {
@@ -95,10 +89,10 @@ public enum ObjectCodec {
     return try encode(object, as: type, kind: identity)
   }
 
-  /// Writes an object as kube-apiserver would store it: built-in kinds as protobuf if their message is known, all others
-  /// as JSON; in the version that kube-apiserver stores, if the object can be told in it, else in its own.
-  /// - Parameter creatorFields: what stands for the fields, in JSON, that the entry of `managedFields` names; nil: they do.
-  /// - Throws: if a value does not fit its field.
+  /// Encodes an object as kube-apiserver would store it: as protobuf if it is a built-in kind with a known message, or
+  /// else as JSON. The object is converted to the storage version if possible.
+  /// - Parameter creatorFields: precomputed `fieldsV1` JSON for the object's only `managedFields` entry.
+  /// - Throws: if a value does not match its field's type.
   public static func encodeForStorage(
     _ object: Value, _ type: ResourceType, creatorFields: Bytes? = nil
   ) throws(CodecError) -> Encoded {
@@ -110,7 +104,7 @@ public enum ObjectCodec {
         ? try encode(stored, as: schema, kind: kind, creatorFields: creatorFields)
         : try encode(stored, as: .json)
     }
-    // A version that is not known: where every field means something in the stored one, they are the same.
+    // An unknown version is treated as the storage version if that has all of the object's fields.
     let same = GroupVersionKind(apiVersion: type.storageVersion, kind: type.kind)
     if let schema = Schema.kubernetes.type(same),
       let encoded = try? encode(stored, as: schema, kind: same), encoded.issues.isEmpty

@@ -1,16 +1,15 @@
 public import APIMachinery
 public import Primitives
 
-/// What stands around a message that is an answer: `runtime.Unknown` behind four bytes.
+/// Writes the envelope of a protobuf response: a four-byte prefix and a `runtime.Unknown` message.
 public enum ProtobufEnvelope {
-  /// Appends what stands in front of a message.
-  /// - Parameter count: the length of the message.
+  /// Appends the part of the envelope that precedes a message of `count` bytes.
   public static func append(_ kind: GroupVersionKind, count: Int, to output: inout Bytes) {
     appendHead(kind, to: &output)
     output.appendVarint(UInt64(count))
   }
 
-  /// Appends what stands in front of the length of a message.
+  /// Appends the part of the envelope that precedes the message's length.
   static func appendHead(_ kind: GroupVersionKind, to output: inout Bytes) {
     output.append(contentsOf: StorageEnvelope.prefix)
     var identity: Bytes = []
@@ -20,20 +19,19 @@ public enum ProtobufEnvelope {
     output.append(2 << 3 | 2)
   }
 
-  /// What stands behind a message: no compression, and no other form than protobuf.
+  /// The end of the envelope: an empty `contentEncoding` and an empty `contentType`.
   static let end: Bytes = [3 << 3 | 2, 0, 4 << 3 | 2, 0]
 
-  /// Appends what stands behind a message.
   public static func appendEnd(to output: inout Bytes) { output.append(contentsOf: end) }
 
-  /// How many bytes stand around a message.
+  /// Returns the size of the envelope around a message of `count` bytes.
   static func count(around count: Int, _ kind: GroupVersionKind) -> Int {
     var output: Bytes = []
     append(kind, count: count, to: &output)
     return output.count + 4
   }
 
-  /// Appends a field with a length, also if it is empty.
+  /// Appends a length-delimited field, even if it is empty.
   @inlinable
   public static func appendField(
     _ field: UInt8, _ content: some Collection<UInt8>, to output: inout Bytes

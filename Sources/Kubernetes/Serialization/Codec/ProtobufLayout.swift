@@ -1,13 +1,13 @@
 internal import APIMachinery
 
-/// A message's fields in the order of their numbers.
+/// The fields of a protobuf message, ordered by number.
 ///
-/// JSON has no level for some messages (Go embeds their types); their fields belong to the type around them.
+/// A struct that Go embeds is a nested message in protobuf, but JSON inlines its fields into the enclosing type.
 struct ProtobufLayout: Sendable {
   enum Target: Sendable {
-    /// The type's field at this place.
+    /// The index of a field of the type.
     case field(Int)
-    /// A message with further fields of the same type.
+    /// An embedded message, whose fields belong to the same type.
     case embedded(ProtobufLayout)
   }
 
@@ -16,7 +16,7 @@ struct ProtobufLayout: Sendable {
     var target: Target
   }
 
-  /// Ordered by number; no number occurs twice.
+  /// Sorted by number. Numbers are unique.
   private(set) var entries: [Entry] = []
 
   init(_ fields: [SchemaField]) {
@@ -38,7 +38,7 @@ struct ProtobufLayout: Sendable {
     entries.sort { $0.number < $1.number }
   }
 
-  /// What a number stands for; nil if it is not known. Cost: O(log fields).
+  /// Looks up a field number, and returns nil if it is unknown. Cost: O(log fields).
   func target(_ number: UInt64) -> Target? {
     var low = 0
     var high = entries.count
@@ -49,7 +49,7 @@ struct ProtobufLayout: Sendable {
     return low < entries.count && entries[low].number == number ? entries[low].target : nil
   }
 
-  /// The layouts of Kubernetes' types, made when the first message is read or written. Cost: about 1 ms.
+  /// The layouts of the built-in types, computed on first use. Cost: about 1 ms.
   static let kubernetes: [ProtobufLayout] = KubernetesSchema.shared.types.map {
     ProtobufLayout($0.fields)
   }

@@ -1,9 +1,9 @@
 public import APIMachinery
 public import Documents
 
-/// The form in which an API server answers an object: fields that it never leaves out are there, if need be as null.
+/// Adds the fields that kube-apiserver serializes as null when they are unset.
 public enum ResponseForm {
-  /// Completes an object that was read from its stored form.
+  /// Returns a decoded object with its unset, never-omitted fields set to null.
   public static func completed(_ object: Value, _ type: SchemaType) -> Value {
     completed(object, .structure(type))
   }
@@ -28,11 +28,10 @@ public enum ResponseForm {
     }
   }
 
-  /// The fields of a type that are null where an object has nothing.
-  /// - Parameter position: the place of the type in the schema.
+  /// Returns the fields that are serialized as null when unset, for the type at an index in the schema.
   public static func nullFields(_ position: Int) -> [String] { nullFields[position] }
 
-  /// The fields of each type that are null where an object has nothing, in the order of the schema's types.
+  /// Indexed like the schema's types.
   private static let nullFields: [[String]] = KubernetesSchema.shared.types.map { type in
     type.fields.filter { field in
       switch field.type {
@@ -42,12 +41,12 @@ public enum ResponseForm {
     }.map(\.name)
   }
 
-  /// Whether a type or anything in it has such fields.
+  /// For each type, whether it or any nested type has such null fields.
   private static let reaches = KubernetesSchema.containing(nullFields.map { !$0.isEmpty }) { _ in
     true
   }
 
-  /// Whether there are such fields in a field, for each field of each type.
+  /// For each field of each type, whether its value can contain such null fields.
   private static let reachingFields: [[Bool]] = {
     var all: [[Bool]] = []
     for type in KubernetesSchema.shared.types {
@@ -64,7 +63,7 @@ public enum ResponseForm {
     return reaches[position]
   }
 
-  /// Fields that the schema does not require, and that are null in an answer nevertheless.
+  /// Optional fields that kube-apiserver nevertheless serializes as null when unset.
   private static let shown: Set<String> = [
     "io.k8s.api.authentication.v1.TokenRequestSpec.boundObjectRef",
     "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus.conditions",

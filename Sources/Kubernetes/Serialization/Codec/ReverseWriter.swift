@@ -1,12 +1,11 @@
 internal import Primitives
 
-/// Writes a protobuf message from its end to its beginning, so that the length of what lies inside is known when its
-/// tag is written.
+/// Writes a protobuf message backwards, so that each nested message's length is known before its tag is written.
 ///
-/// In memory that nobody else sees: an array would ask for each byte who else holds it.
+/// It uses raw memory to avoid an array's uniqueness check on each write.
 @safe
 struct ReverseWriter: ~Copyable {
-  /// What has been written lies at the end, behind `start`.
+  /// The output occupies `start..<capacity`.
   private var memory: UnsafeMutablePointer<UInt8>
   private var capacity = 2048
   private var start = 2048
@@ -15,10 +14,9 @@ struct ReverseWriter: ~Copyable {
 
   deinit { unsafe memory.deallocate() }
 
-  /// How much has been written.
   var count: Int { capacity - start }
 
-  /// What has been written, in its own order.
+  /// A copy of the output.
   var bytes: Bytes { unsafe Bytes(UnsafeBufferPointer(start: memory + start, count: count)) }
 
   mutating func prepend(_ bytes: Bytes) {
@@ -94,7 +92,7 @@ struct ReverseWriter: ~Copyable {
     close(field, since: end)
   }
 
-  /// Puts the tag and the length in front of what was written since `end`, which was the count then.
+  /// Prepends the tag and length for the bytes that were written since `count` was `end`.
   mutating func close(_ field: UInt32, since end: Int) {
     prependVarint(UInt64(count - end))
     prependTag(field, wireType: 2)

@@ -1,25 +1,25 @@
 public import Primitives
 
-/// Why the bytes of an object could not be written as JSON.
+/// An error in transcoding stored protobuf directly to a response.
 public enum TranscodingError: Error, Hashable {
-  /// They are damaged.
+  /// The bytes are malformed.
   case damaged
-  /// They hold something for which there is no short way.
+  /// The message needs the slow path, which decodes it into a value first.
   case unsupported
 }
 
-/// Protobuf's wire format, read where it lies.
+/// Reads the protobuf wire format in place.
 extension Span<UInt8> {
-  /// Passes a field, and tells its tag and where its content lies.
-  /// - Parameter end: at most their number, which is not looked at again for each field.
+  /// Reads one field, and returns its tag and the range of its payload.
+  /// - Parameter end: must not exceed `count`, which is not checked.
   @inlinable @inline(__always)
   public func field(
     _ position: inout Int, until end: Int
   ) throws(TranscodingError) -> (tag: UInt64, content: Range<Int>) {
-    // Nearly always the tag takes a byte, and so does the number or the length behind it.
+    // Fast path: a one-byte tag, followed by a one-byte varint or length.
     if position &+ 1 < end {
       let (first, second) = unsafe (self[unchecked: position], self[unchecked: position &+ 1])
-      // No field has the number 0.
+      // Subtracting 8 excludes the invalid field number 0.
       if (first &- 8) | first | second < 0x80, first & 5 == 0 {
         let hasLength = first & 2 != 0
         let start = position &+ (hasLength ? 2 : 1)
@@ -32,7 +32,7 @@ extension Span<UInt8> {
     return try longField(&position, until: end)
   }
 
-  /// Passes the fields that follow as long as they have a number.
+  /// Skips consecutive fields that have this number.
   public func skipFields(
     numbered number: UInt64, _ position: inout Int, until end: Int
   ) throws(TranscodingError) {
@@ -65,7 +65,7 @@ extension Span<UInt8> {
     return (tag, start..<position)
   }
 
-  /// Passes a base-128 varint.
+  /// Reads a base-128 varint.
   @inlinable @inline(__always)
   public func varint(_ position: inout Int, until end: Int) throws(TranscodingError) -> UInt64 {
     guard position < end else { throw .damaged }

@@ -2,21 +2,20 @@ public import APIMachinery
 public import Documents
 public import Primitives
 
-/// What kube-apiserver puts around an object in protobuf: four bytes, and `runtime.Unknown`.
+/// The envelope in which kube-apiserver stores a protobuf object: a four-byte prefix and a `runtime.Unknown` message.
 public struct StorageEnvelope {
-  /// `k8s` and a zero.
+  /// `k8s\0`.
   public static let prefix: Bytes = [0x6b, 0x38, 0x73, 0x00]
 
-  /// The kind of the object inside.
   public var kind: GroupVersionKind
-  /// Where the object lies in the bytes.
+  /// The range of the object's message.
   public var content: Range<Int>
-  /// How it is compressed; empty if it is not.
+  /// The compression; empty if there is none.
   public var encoding: String
-  /// The form of the object; empty for protobuf.
+  /// The media type of the object; empty for protobuf.
   public var contentType: String
 
-  /// Finds the object in bytes that begin with the prefix.
+  /// Parses the envelope. The bytes must start with `prefix`.
   public init(_ bytes: Bytes) throws(CodecError) {
     kind = GroupVersionKind(apiVersion: "", kind: "")
     content = bytes.count..<bytes.count
@@ -60,7 +59,7 @@ public struct StorageEnvelope {
     return kind
   }
 
-  /// Closes the envelope around the message that has been written.
+  /// Completes the envelope around the message that `writer` has just written.
   static func wrap(_ writer: inout ReverseWriter, messageEnd: Int, kind: GroupVersionKind) {
     writer.close(2, since: messageEnd)
     let end = writer.count

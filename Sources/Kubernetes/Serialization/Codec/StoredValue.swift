@@ -1,23 +1,21 @@
 public import Documents
 public import Primitives
 
-/// What lies at a key, as far as it can be read.
+/// The decoded value of a key in the store.
 public enum StoredValue: Hashable, Sendable {
-  /// An object as JSON: custom resources, and kinds without a binary form.
+  /// A custom resource, or a kind that has no protobuf message.
   case json(Value)
-  /// An object in the binary form that kube-apiserver writes for Kubernetes' own kinds.
+  /// An object of a built-in kind.
   case protobuf(DecodedObject)
-  /// The binary form, damaged or of a kind that is not known; with the reason.
+  /// A protobuf value that is corrupt or of an unknown kind, with the reason.
   case unreadable(String)
   /// A custom resource in CBOR.
   case cbor
-  /// An object that kube-apiserver has encrypted; with the provider and the key as it names them, such as
-  /// `aescbc:v1:key1`.
+  /// An object that kube-apiserver encrypted at rest, with its provider and key name, such as `aescbc:v1:key1`.
   case encrypted(String)
-  /// None of these.
   case unknown
 
-  /// Tells by the first bytes what a value is, and reads it.
+  /// Detects the format from the first bytes, and decodes the value.
   public init(_ bytes: Bytes) {
     if bytes.starts(with: StorageEnvelope.prefix) {
       do throws(CodecError) {
@@ -38,7 +36,7 @@ public enum StoredValue: Hashable, Sendable {
 
   private static let encryptionPrefix = Bytes("k8s:enc:".utf8)
 
-  /// Provider, version and key: what stands in front of the third colon, where the ciphertext begins.
+  /// Returns the provider, version and key name, which precede the third colon.
   private static func provider(_ bytes: ArraySlice<UInt8>) -> String {
     let parts = bytes.prefix(256).split(
       separator: UInt8(ascii: ":"), maxSplits: 3, omittingEmptySubsequences: false)
@@ -46,7 +44,7 @@ public enum StoredValue: Hashable, Sendable {
     return parts.dropLast().map { String(decoding: $0, as: UTF8.self) }.joined(separator: ":")
   }
 
-  /// The object, if it can be read.
+  /// The object, if it could be decoded.
   public var object: Value? {
     switch self {
     case .json(let value): value
@@ -55,12 +53,12 @@ public enum StoredValue: Hashable, Sendable {
     }
   }
 
-  /// What could not be read of the object.
+  /// The fields of the object that could not be decoded.
   public var issues: [FieldIssue] {
     if case .protobuf(let object) = self { object.issues } else { [] }
   }
 
-  /// What the value is, for messages.
+  /// A description of the format, for error messages.
   public var name: String {
     switch self {
     case .json: "JSON"
@@ -72,7 +70,7 @@ public enum StoredValue: Hashable, Sendable {
     }
   }
 
-  /// The same, with another object in it.
+  /// Returns a stored value of the same format with another object.
   public func replacing(_ value: Value) -> StoredValue {
     switch self {
     case .json: .json(value)

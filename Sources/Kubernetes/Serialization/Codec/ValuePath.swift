@@ -1,22 +1,20 @@
 internal import Documents
 
-/// A place inside an object that is being gone through, by numbers alone: what is there is called by its names only when
-/// somebody wants to read them.
+/// The current position in an object, as member and element indices. Names are resolved only when an error needs them.
 struct ValuePath: Sendable {
-  /// A field or an element, by its place, or an entry of a map.
   struct Step: Sendable {
     fileprivate var number: Int32
 
-    /// The field that is the member at a place, or the element of a list there.
+    /// A field of a struct, or an element of a list.
     static func part(_ position: Int) -> Step { Step(number: Int32(truncatingIfNeeded: position)) }
 
-    /// The entry of a map that is the member at a place.
+    /// An entry of a map.
     static func entry(_ position: Int) -> Step {
       Step(number: ~Int32(truncatingIfNeeded: position))
     }
   }
 
-  /// Nothing that is read is deeper. Beyond: the names end early.
+  /// Deeper paths are truncated.
   private static let depthMax = 128
 
   private var steps = InlineArray<128, Int32>(repeating: 0)
@@ -31,13 +29,12 @@ struct ValuePath: Sendable {
   @inline(__always)
   mutating func pop() { depth -= 1 }
 
-  /// The field of the object itself that it is in.
+  /// Returns the name of the top-level field that the path is in.
   func field(of root: Value) -> String? {
     depth > 0 ? root.object?.members[Int(steps[0])].name : nil
   }
 
-  /// The same with names.
-  /// - Parameter root: the object.
+  /// Resolves the indices to names in `root`.
   func named(in root: Value) -> FieldPath {
     var path = FieldPath()
     var value = root

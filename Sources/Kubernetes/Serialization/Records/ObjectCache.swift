@@ -2,28 +2,25 @@ public import Documents
 internal import Primitives
 internal import Synchronization
 
-/// The objects that most writes go by, such as namespaces and priority classes: each is read once, and again when its record
-/// has changed.
+/// Caches the decoded objects that most writes read, such as Namespaces and PriorityClasses, by key and mod revision.
 public final class ObjectCache: Sendable {
-  /// A record as of a change.
   private struct Version: Hashable {
     var revision: Revision
     var key: Bytes
 
-    // Few records change at once, and a key is longer.
+    // Few records share a revision, so hashing the longer key is not worthwhile.
     func hash(into hasher: inout Hasher) { hasher.combine(revision) }
   }
 
   private let objects = Mutex<[Version: Value]>([:])
 
-  /// Objects that are kept, and the longest record of one. Beyond: all are read anew.
+  /// The cache is cleared when it reaches `countMax` entries. Records larger than `bytesMax` are not cached.
   private static let countMax = 1_024
   private static let bytesMax = 8_192
 
-  /// Knows nothing yet.
   public init() {}
 
-  /// The object of a record; nil if it cannot be read. Any thread.
+  /// Returns the object of a record, or nil if it cannot be decoded. Thread-safe.
   public func object(of record: StoredRecord) -> Value? {
     let version = Version(revision: record.modRevision, key: record.key)
     if let known = objects.withLock({ $0[version] }) { return known }

@@ -1,33 +1,25 @@
 internal import Documents
 public import Primitives
 
-/// What decides about the end of an object: read from its record without the rest of it.
+/// The metadata that deletion and garbage collection need, decoded without the rest of the object.
 public struct ObjectMetadata: Hashable, Sendable {
-  /// What tells objects of one name apart.
   public var uid = ""
-  /// Whether it is to be deleted.
+  /// Whether `deletionTimestamp` is set.
   public var isDeleted = false
-  /// What holds it back.
   public var finalizers: [String] = []
-  /// The objects that it belongs to.
   public var owners: [Owner] = []
 
-  /// An object that another one belongs to.
+  /// An entry of `ownerReferences`.
   public struct Owner: Hashable, Sendable {
-    /// As manifests write it.
     public var apiVersion = ""
-    /// The kind.
     public var kind = ""
-    /// The name.
     public var name = ""
-    /// Which of the objects of that name.
     public var uid = ""
-    /// Whether the owner, if it is deleted in the foreground, waits for the object.
+    /// Whether a foreground deletion of the owner waits for this dependent.
     public var blocksOwnerDeletion = false
   }
 
-  /// Nil if the value cannot be read.
-  /// - Parameter value: what lies under an object's key.
+  /// Decodes a stored value. Returns nil if it is unreadable.
   public init?(_ value: Bytes) {
     if value.starts(with: StorageEnvelope.prefix), let envelope = try? StorageEnvelope(value),
       envelope.encoding.isEmpty, envelope.contentType.isEmpty
@@ -42,11 +34,10 @@ public struct ObjectMetadata: Hashable, Sendable {
     }
   }
 
-  // MARK: At a glance
+  // MARK: Prefilter
 
-  /// Whether an object may have owners or finalizers, or be about to go: most have nothing of that, which is seen without
-  /// reading anything.
-  /// - Parameter value: what lies under an object's key.
+  /// Returns false only if a stored object certainly has no owner references, finalizers or deletion timestamp. It
+  /// scans the bytes without decoding them.
   public static func mayAffectDeletion(_ value: Bytes) -> Bool {
     if value.first == UInt8(ascii: "{") { return mayAffectDeletion(json: value) }
     guard value.starts(with: StorageEnvelope.prefix) else { return true }
@@ -56,7 +47,7 @@ public struct ObjectMetadata: Hashable, Sendable {
       while position < bytes.count {
         let (tag, content) = try bytes.field(&position, until: bytes.count)
         if tag == 2 << 3 | 2, try mayAffectDeletion(bytes, object: content) { return true }
-        // It is compressed, or no protobuf.
+        // The content is compressed, or is not protobuf.
         if tag > 2 << 3 | 2, !content.isEmpty { return true }
       }
       return false
@@ -85,7 +76,7 @@ public struct ObjectMetadata: Hashable, Sendable {
   }
 
   private static func mayAffectDeletion(json bytes: Bytes) -> Bool {
-    // Names with escapes are left to those who read them.
+    // A name with escapes could be any name, so it needs full decoding.
     func isPlain(_ name: Range<Int>) -> Bool { !bytes[name].contains(UInt8(ascii: "\\")) }
     var scanner = JSONScanner(bytes, in: bytes.indices)
     let hasNothing = scanner.skipMembers { scanner, name in
@@ -103,7 +94,7 @@ public struct ObjectMetadata: Hashable, Sendable {
 
   // MARK: JSON
 
-  /// The metadata of an object in JSON. What follows them, mostly the larger part, is not looked at.
+  /// Parses the metadata of a JSON object. The usually larger rest of the object is not scanned.
   private static func json(_ bytes: Bytes) -> Value? {
     var scanner = JSONScanner(bytes, in: bytes.indices)
     var found: Range<Int>?
@@ -131,7 +122,7 @@ public struct ObjectMetadata: Hashable, Sendable {
 
   // MARK: Protobuf
 
-  /// Reads a message whose field 1 is an ObjectMeta, as in all of Kubernetes' kinds.
+  /// Decodes a message whose field 1 is an `ObjectMeta`, as in all built-in kinds.
   private mutating func read(_ bytes: Bytes, in range: Range<Int>) throws(DecodingError) {
     try Self.fields(of: bytes, in: range) { number, content throws(DecodingError) in
       guard number == 1 else { return }
@@ -172,7 +163,7 @@ public struct ObjectMetadata: Hashable, Sendable {
     return owner
   }
 
-  /// Goes through the fields of a message that are texts or messages.
+  /// Calls `body` for each length-delimited field of a message.
   private static func fields(
     of bytes: Bytes, in range: Range<Int>,
     _ body: (UInt64, Range<Int>) throws(DecodingError) -> Void

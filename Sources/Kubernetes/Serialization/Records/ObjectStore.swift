@@ -1,38 +1,32 @@
 public import Documents
 public import Primitives
 
-/// What reading objects needs of a store.
+/// Asynchronous read access to the stored objects.
 public protocol ObjectStore: Sendable {
-  /// The record of a key; nil if there is none.
-  /// - Parameter revision: which state to read; zero for the newest.
+  /// Returns the record of a key, if it exists.
+  /// - Parameter revision: the revision to read at, or zero for the latest.
   func record(_ key: Bytes, revision: Revision) async throws(StoreFailure) -> StoredRecord?
 
-  /// A part of the records whose keys begin with `prefix`, in the order of the keys.
-  /// - Parameter key: the first key that is meant.
-  /// - Parameter revision: which state to read; zero for the newest.
-  /// - Returns: at most `limit` records, whether there are more, and the revision that was read.
+  /// Returns up to `limit` records with a prefix, in key order, starting at `key`.
+  /// - Parameter revision: the revision to read at, or zero for the latest.
   func records(
     prefix: Bytes, from key: Bytes, limit: Int, revision: Revision
   ) async throws(StoreFailure) -> RecordPage
 }
 
 extension ObjectStore {
-  /// The newest record of a key; nil if there is none.
+  /// Returns the latest record of a key, if it exists.
   public func record(_ key: Bytes) async throws(StoreFailure) -> StoredRecord? {
     try await record(key, revision: .zero)
   }
 }
 
-/// A key, its value, and when it was last changed.
+/// A key-value pair from the store, with its mod revision.
 public struct StoredRecord: Hashable, Sendable {
-  /// The key.
   public var key: Bytes
-  /// The value.
   public var value: Bytes
-  /// The revision of the last change.
   public var modRevision: Revision
 
-  /// Puts a record together.
   public init(key: Bytes, value: Bytes, modRevision: Revision) {
     self.key = key
     self.value = value
@@ -40,16 +34,15 @@ public struct StoredRecord: Hashable, Sendable {
   }
 }
 
-/// A part of a range.
+/// One page of a range read.
 public struct RecordPage: Sendable {
-  /// The records, in the order of their keys.
+  /// In key order.
   public var records: [StoredRecord]
-  /// Whether the limit left records out.
+  /// Whether the limit truncated the range.
   public var hasMore: Bool
-  /// The revision that was read.
+  /// The revision at which the page was read.
   public var revision: Revision
 
-  /// Puts a page together.
   public init(records: [StoredRecord], hasMore: Bool, revision: Revision) {
     self.records = records
     self.hasMore = hasMore
@@ -57,14 +50,12 @@ public struct RecordPage: Sendable {
   }
 }
 
-/// Why the store did not do what it was asked.
+/// An error of a store operation.
 public struct StoreFailure: Error, Hashable, Sendable {
-  /// What a person can act on.
   public var message: String
-  /// Whether other requests would fail in the same way, so that there is no point in going on.
+  /// Whether other requests would fail too, so that the caller should stop.
   public var isFinal: Bool
 
-  /// Describes a failure.
   public init(_ message: String, isFinal: Bool) {
     self.message = message
     self.isFinal = isFinal
@@ -72,6 +63,6 @@ public struct StoreFailure: Error, Hashable, Sendable {
 }
 
 extension StoredRecord {
-  /// Reads the object of a record that `needs` asks for; nil if it cannot be read.
+  /// Decodes the object of a record, or returns nil if it is unreadable.
   public typealias Reader = @Sendable (StoredRecord) -> Value?
 }

@@ -1,32 +1,30 @@
 public import Primitives
 
-/// What a record must still be like when a change takes place.
+/// A precondition on a record, which the transaction of a write checks.
 public enum RecordState: Hashable, Sendable {
-  /// This was its last change; zero: there must be no such record.
+  /// The record must have this mod revision. Zero means that it must not exist.
   case changed(at: Revision)
-  /// It holds this, whoever has written it: what a change leaves there that is still under way.
+  /// The record must have this value. It is used when a write that is still in flight will store that value.
   case holding(Bytes)
 }
 
-/// A record beside that of the object.
+/// A record other than the object's own that a write depends on or changes.
 public struct RelatedRecord: Hashable, Sendable {
-  /// Its key.
   public var key: Bytes
-  /// As it was when the plan was made; nil: that makes no difference.
+  /// The precondition; nil for none.
   public var state: RecordState?
-  /// What takes its place; nil: it stays as it is, or goes away.
+  /// The new value; nil if the record is unchanged or deleted.
   public var value: Bytes?
-  /// Whether it goes away.
+  /// Whether the write deletes the record.
   public var isRemoved = false
 
-  /// Describes a record.
   public init(key: Bytes, state: RecordState, value: Bytes? = nil) {
     self.key = key
     self.state = state
     self.value = value
   }
 
-  /// Has a record go away, whatever it holds.
+  /// Deletes a record unconditionally.
   public init(removing key: Bytes) {
     self.key = key
     isRemoved = true

@@ -1,29 +1,28 @@
 public import APIMachinery
 public import Primitives
 
-/// What controllers see of the store: its records, as new as the changes that they are told of or newer.
+/// The controllers' synchronous view of the store. It is at least as new as the changes that they have been notified
+/// of.
 ///
-/// A read that cannot be answered must fail, and not look like an empty store: what is missing there counts as deleted.
+/// A failed read must throw and not look like an empty store, because controllers treat a missing object as deleted.
 public protocol StoreView {
-  /// The kinds that are known, with those of all stored definitions.
+  /// The built-in resources, and those of all stored CRDs.
   var kinds: ResourceTable { get }
 
-  /// The record of a key; nil if there is none.
+  /// Returns the record of a key, if it exists.
   func record(_ key: Bytes) throws(StoreFailure) -> StoredRecord?
 
-  /// A part of the records whose keys begin with `prefix`, in the order of the keys.
-  /// - Parameter key: the first key that is meant.
-  /// - Parameter limit: how many records are wanted at most.
+  /// Returns up to `limit` records with a prefix, in key order, starting at `key`.
   func records(
     prefix: Bytes, from key: Bytes, limit: Int
   ) throws(StoreFailure) -> RecordPage
 
-  /// The keys that begin with `prefix`, and when each was changed last, in the order of the keys.
+  /// Returns the keys with a prefix and their mod revisions, in key order.
   func lastChanges(
     below prefix: Bytes
   ) throws(StoreFailure) -> [(key: Bytes, revision: Revision)]
 
-  /// How many keys begin with `prefix`.
+  /// Returns the number of keys with a prefix.
   func count(below prefix: Bytes) throws(StoreFailure) -> Int
 }
 
@@ -38,7 +37,7 @@ extension StoreView {
     try records(below: prefix).map { ($0.key, $0.modRevision) }
   }
 
-  /// All records whose keys begin with a prefix.
+  /// Returns all records with a prefix, reading them in pages.
   public func records(below prefix: Bytes) throws(StoreFailure) -> [StoredRecord] {
     var found: [StoredRecord] = []
     var key = prefix
@@ -53,7 +52,7 @@ extension StoreView {
 
 /// Bounds how many records one step of a long scan reads.
 public protocol ReadBudget {
-  /// How many more records may be read; zero ends the step.
+  /// The number of records that may still be read. Zero ends the step.
   var room: Int { get }
   mutating func spend(_ records: Int)
 }

@@ -4,8 +4,8 @@ public import Kinds
 public import Primitives
 
 extension StoredCRDs {
-  /// The definitions whose objects are served, with the names that they were given, the oldest first: where two were given
-  /// the same name and nobody has noticed yet, the older one has it.
+  /// Returns the CRDs to serve, with their accepted names, oldest first. The order lets the older CRD win a name
+  /// conflict that has not been detected yet.
   public static func served(_ stored: [(key: Bytes, value: StoredValue)]) -> [Value] {
     stored.compactMap { key, value -> Value? in
       // Clients can write `status.acceptedNames` too, so the accepted names are checked as well.
@@ -19,7 +19,7 @@ extension StoredCRDs {
     .map(\.2)
   }
 
-  /// A definition that asks for the names that it has; nil if it was refused those that its objects need.
+  /// Returns the CRD with `spec.names` replaced by its accepted names, or nil if its kind or plural was rejected.
   private static func named(_ definition: Value) -> Value? {
     let names = definition[path: "status", "acceptedNames"]
     if Value.isMissing(names?["kind"]) || Value.isMissing(names?["plural"]) {

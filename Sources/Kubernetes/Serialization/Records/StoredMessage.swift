@@ -2,15 +2,15 @@ public import APIMachinery
 public import Documents
 public import Primitives
 
-/// How the objects of a kind lie in the store that has a protobuf message: found out once, so that their records are known by
-/// their first bytes.
+/// The precomputed envelope header of a kind that is stored as protobuf. It recognizes the kind's records by their
+/// first bytes.
 public struct StoredForm: Hashable, Sendable {
-  /// The place of the message's type in the schema.
+  /// The index of the message's type in the schema.
   public let typeIndex: Int
-  /// What stands in front of the message's length.
+  /// The bytes of the envelope that precede the message's length.
   private let head: Bytes
 
-  /// Nil if the kind has no message, or not in the version that it is stored in.
+  /// Returns nil if the kind's storage version has no protobuf message.
   public init?(_ type: ResourceType) {
     guard let schema = type.storageSchema, schema.hasMessage, let typeIndex = schema.builtInIndex,
       let head = Self.heads[typeIndex]
@@ -19,7 +19,7 @@ public struct StoredForm: Hashable, Sendable {
     self.head = head
   }
 
-  /// Nil also if the served version has another message than the storage version.
+  /// Also returns nil if the served version has a different message than the storage version.
   public init?(_ type: ResourceType, servedAs version: String) {
     self.init(type)
     let apiVersion = type.apiVersion(version)
@@ -30,7 +30,7 @@ public struct StoredForm: Hashable, Sendable {
     else { return nil }
   }
 
-  /// In the order of the schema's types; nil for those that are only parts of objects.
+  /// Indexed like the schema's types; nil for a type that is not a kind.
   private static let heads: [Bytes?] = Schema.types.map { type in
     type.kind.map { kind in
       var head: Bytes = []
@@ -39,7 +39,7 @@ public struct StoredForm: Hashable, Sendable {
     }
   }
 
-  /// Where an object's message lies; nil if the record is of another form.
+  /// Returns the range of the object's message, or nil if the record has a different envelope.
   public func content(of bytes: Span<UInt8>) -> Range<Int>? {
     guard bytes.count > head.count + 4 else { return nil }
     let words = head.count / 8
@@ -51,27 +51,27 @@ public struct StoredForm: Hashable, Sendable {
     guard let length = try? bytes.varint(&position, until: end),
       length == UInt64(end - position)
     else { return nil }
-    // Another end would say that the message is compressed, or none.
+    // A different ending would mean that the content is compressed, or is not protobuf.
     for index in ProtobufEnvelope.end.indices
     where bytes[end + index] != ProtobufEnvelope.end[index] { return nil }
     return position..<end
   }
 }
 
-/// The message of a stored object, of which single fields are read.
+/// The protobuf message of a stored object, for reading individual fields without decoding it.
 public struct StoredMessage {
   let bytes: Bytes
-  /// Where the message lies.
+  /// The range of the message in `bytes`.
   public let content: Range<Int>
 
-  /// Nil if the object is not stored as a protobuf message of the version that its kind is stored in.
+  /// Returns nil unless the object is stored as protobuf in its kind's storage version.
   public init?(_ bytes: Bytes, _ form: StoredForm) {
     guard let content = form.content(of: bytes.span) else { return nil }
     self.bytes = bytes
     self.content = content
   }
 
-  /// The last content of a field in a part of the message; nil if it does not occur.
+  /// Returns the last occurrence of a field in a range of the message, if any.
   public func field(_ number: UInt32, in range: Range<Int>) throws(DecodingError) -> MessageField? {
     var found: MessageField?
     var reader = ByteReader(bytes, in: range)
@@ -88,7 +88,7 @@ public struct StoredMessage {
     return found
   }
 
-  /// Whether there is something at the end of a path of numbers, through whichever elements of lists it goes.
+  /// Returns whether a field exists at a path of field numbers. All elements of the lists on the path are searched.
   public func has(_ path: ArraySlice<UInt32>, in range: Range<Int>? = nil) -> Bool {
     let range = range ?? content
     var position = range.lowerBound
@@ -101,7 +101,7 @@ public struct StoredMessage {
     return false
   }
 
-  /// `metadata.labels`; nil if there are none.
+  /// Returns `metadata.labels`, or nil if the message has no metadata.
   public func labels() throws(DecodingError) -> Value? {
     guard case .bytes(let metadata)? = try field(1, in: content) else { return nil }
     var labels = Value.Object()
@@ -125,18 +125,18 @@ public struct StoredMessage {
   }
 }
 
-/// What a field of a message holds, as far as it is a text, a number or a message.
+/// The payload of a length-delimited or varint field.
 public enum MessageField: Hashable {
   case bytes(Range<Int>)
   case number(UInt64)
 }
 
-/// The way to a text, a number or a truth value in the stored messages of a kind.
+/// A precomputed path to a string, integer or boolean field in the stored messages of a kind.
 public struct MessageLookup: Hashable, Sendable {
   private var numbers: [UInt32] = []
   private var isBoolean = false
 
-  /// Nil if there is no such way.
+  /// Returns nil if the kind is not stored as protobuf, or the path does not lead to such a field.
   public init?(_ path: [String], of type: ResourceType) {
     guard type.isStoredAsProtobuf,
       var schema = Schema.kubernetes.type(apiVersion: type.storageVersion, kind: type.kind)
@@ -156,7 +156,7 @@ public struct MessageLookup: Hashable, Sendable {
     }
   }
 
-  /// The numbers on the way to a field, which may lie in the elements of lists; only for kinds that have it.
+  /// Returns the field numbers of a path, which may pass through lists. Traps if the kind has no such path.
   public static func numbers(_ path: [String], of type: ResourceType) -> [UInt32] {
     var numbers: [UInt32] = []
     var schema = Schema.kubernetes.type(apiVersion: type.storageVersion, kind: type.kind)
@@ -170,7 +170,7 @@ public struct MessageLookup: Hashable, Sendable {
     return numbers
   }
 
-  /// What a message has there, as text; empty if it has nothing.
+  /// Returns the field's value as a string, or an empty string if it is absent.
   public func text(in message: StoredMessage) -> String {
     var range = message.content
     for number in numbers {

@@ -4,8 +4,8 @@ internal import Kinds
 internal import Primitives
 
 extension StoredRecord {
-  /// The object of the record in one version of its kind, with its revision.
-  /// - Parameter stored: what the record's value was read as, if it has been read.
+  /// Returns the record's object in an API version, with `resourceVersion` set.
+  /// - Parameter stored: the decoded value, if the caller already has it.
   public func object(
     _ type: ResourceType, in apiVersion: String, readAs stored: StoredValue? = nil
   ) throws(APIError) -> Value {
@@ -21,9 +21,9 @@ extension StoredRecord {
 }
 
 extension ResourceType {
-  /// An object in another version of its kind; as it is where that has no place for it.
+  /// Converts an object to another version of its kind. An object that cannot be converted is returned unchanged.
   public func converted(_ object: Value, to apiVersion: String) -> Value {
-    // Versions of stored definitions have the same fields, unless there is a webhook: then those ask it who come here.
+    // All versions of a CRD have the same fields, unless it has a conversion webhook, which the caller must invoke.
     isCustom
       ? object.with("apiVersion", .string(apiVersion))
       : StorageVersion.converted(object, to: apiVersion)
