@@ -106,7 +106,7 @@ struct ControllerPass: ReadBudget {
     _ record: StoredRecord, _ type: ResourceType, uid: String?
   ) throws(APIError) {
     guard let identity = type.identity(ofKey: record.key) else {
-      throw .internalError("\(String(decoding: record.key, as: UTF8.self)) is no object's key")
+      throw .internalError("\(String(decoding: record.key, as: UTF8.self)) is not an object key")
     }
     var options = WriteOptions()
     options.propagationPolicy = .background

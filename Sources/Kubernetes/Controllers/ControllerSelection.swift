@@ -21,7 +21,7 @@ public struct ControllerSelection: Hashable, Sendable {
       guard let names = Self.switchable.first(where: { $0.contains(name) }) else {
         let known = Self.switchable.map { $0[0] }.sorted().joined(separator: ", ")
         throw Failure(
-          message: "\"\(name)\" is no controller that can be chosen; there are \(known)")
+          message: "\"\(name)\" is not a controller; the choices are \(known)")
       }
       // If entries contradict each other, the first one wins.
       if named[names[0]] == nil { named[names[0]] = !isOff }

@@ -61,7 +61,7 @@ final class AdmissionScope: @unchecked Sendable {
   private func evaluate(_ code: Expression) throws(EvaluationError) -> ExpressionValue {
     height += code.height + Self.startHeight
     defer { height -= code.height + Self.startHeight }
-    if height > Self.heightMax { throw EvaluationError("too many variables need one another") }
+    if height > Self.heightMax { throw EvaluationError("variables are nested too deeply") }
     // Variables evaluated meanwhile are charged to `budget`, so spend only this expression's own cost.
     let before = budget.units
     var own = budget

@@ -127,7 +127,7 @@ extension Value {
       self = Int64(exactly: number).map(Value.integer) ?? .number(Double(number))
     case .double(let number):
       guard let number = Value.canonical(number) else {
-        throw EvaluationError("a number that is not finite has no place in an object")
+        throw EvaluationError("a non-finite number cannot be stored in an object")
       }
       self = number
     case .string(let text): self = .string(text)
@@ -147,10 +147,10 @@ extension Value {
         members.append(.init(name, try Value(evaluated: entry.value)))
       }
       guard let object = Value.Object(unordered: members) else {
-        throw EvaluationError("a map has two fields of one name")
+        throw EvaluationError("a map has a duplicate key")
       }
       self = .object(object)
-    default: throw EvaluationError("a \(value.typeName) has no place in an object")
+    default: throw EvaluationError("a \(value.typeName) cannot be stored in an object")
     }
   }
 }

@@ -1,7 +1,7 @@
 internal import Documents
 
 /// Quantities by resource name.
-public struct ResourceList: Sendable {
+public struct ResourceList: Equatable, Sendable {
   private var quantities: [String: Quantity] = [:]
 
   init() {}
@@ -69,9 +69,7 @@ public struct ResourceList: Sendable {
     rest.quantities = quantities.filter { isWanted($0.key) }
     return rest
   }
-}
 
-extension ResourceList: Equatable {
   /// Compares quantities by value, regardless of their format.
   public static func == (left: ResourceList, right: ResourceList) -> Bool {
     left.quantities.count == right.quantities.count

@@ -70,7 +70,7 @@ struct WebhookVerdict: Sendable {
   private static func steps(_ patch: String) throws(WebhookFailure) -> JSONPatch {
     let problem = "received undecodable patch in webhook response"
     guard let bytes = Base64.decoded(patch), let steps = try? Value(json: bytes) else {
-      throw WebhookFailure("\(problem): it is no JSON in base64", code: 503)
+      throw WebhookFailure("\(problem): not base64-encoded JSON", code: 503)
     }
     do throws(APIError) { return try JSONPatch(steps) } catch {
       throw WebhookFailure("\(problem): \(error.message)", code: 503)

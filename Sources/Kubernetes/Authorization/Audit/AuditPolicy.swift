@@ -31,7 +31,7 @@ public struct AuditPolicy: Sendable {
         try AuditRule(rule, omitting: stages, omitsManagedFields: omitsManagedFields))
     }
     if rules.isEmpty {
-      throw SyntaxError(document.position, "a policy without rules would have nothing noted")
+      throw SyntaxError(document.position, "a policy without rules would log nothing")
     }
   }
 
@@ -69,7 +69,7 @@ struct AuditFields {
     var strings: [String] = []
     for element in try nodes(name) {
       guard let text = element.text else {
-        throw SyntaxError(element.position, "\(name) has texts, not \(element.kindName)")
+        throw SyntaxError(element.position, "\(name) must contain strings, not \(element.kindName)")
       }
       strings.append(text)
     }

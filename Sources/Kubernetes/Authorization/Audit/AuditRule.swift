@@ -51,7 +51,7 @@ struct AuditRule: Sendable {
     for path in paths where path != "*" && !path.hasPrefix("/") || path.dropLast().contains("*") {
       throw SyntaxError(
         node["nonResourceURLs"]?.position ?? node.position,
-        "\(path) is no path that begins with a slash, with an asterisk at its end at most")
+        "\(path) must start with a slash, and can have an asterisk at its end only")
     }
   }
 
@@ -62,8 +62,7 @@ struct AuditRule: Sendable {
     if text == "RequestResponse" {
       throw SyntaxError(
         position,
-        "the level RequestResponse is not supported, since answers are not kept for the log; Request has what was"
-          + " sent")
+        "the level RequestResponse is not supported, because responses are not logged; use Request")
     }
     let known = AuditLevel.allCases.map(\.rawValue).joined(separator: ", ")
     throw SyntaxError(position, "a rule has one of the levels \(known)")
@@ -76,7 +75,7 @@ struct AuditRule: Sendable {
     // Appending a version to the group is a common mistake, and the rule would never match.
     if !group.isEmpty, !NameRules.isSubdomain(group) {
       throw SyntaxError(
-        node["group"]?.position ?? node.position, "\(group) is no group, such as apps")
+        node["group"]?.position ?? node.position, "\(group) is not an API group, such as apps")
     }
     let found = Resources(
       group: group, resources: try fields.strings("resources"),

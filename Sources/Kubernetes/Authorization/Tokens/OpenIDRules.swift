@@ -37,10 +37,10 @@ public struct OpenIDRules: Sendable {
     of claims: Bytes, at seconds: Int64
   ) throws(ValidationError) -> (requester: UserInfo, end: Int64) {
     guard let claims = try? Value(json: claims) else {
-      throw ValidationError("parse claims: no JSON")
+      throw ValidationError("parse claims: invalid JSON")
     }
     guard claims["iss"]?.text == issuer else {
-      throw ValidationError("verify token: another issuer")
+      throw ValidationError("verify token: unexpected issuer")
     }
     let audiences = claims["aud"]?.text.map { [$0] } ?? claims.list("aud").compactMap(\.text)
     guard audiences.contains(client) else {
@@ -53,7 +53,7 @@ public struct OpenIDRules: Sendable {
       throw ValidationError("verify token: token is not valid yet")
     }
     for (name, value) in requiredClaims where claims[name]?.text != value {
-      throw ValidationError("required claim \(name) is not there, or has another value")
+      throw ValidationError("required claim \(name) is missing or has a different value")
     }
     let requester = UserInfo(try user(claims), groups: try groups(claims))
     return (requester, end)
@@ -76,7 +76,7 @@ public struct OpenIDRules: Sendable {
     let names = claim.text.map { [$0] } ?? claim.elements?.compactMap(\.text)
     guard let names, names.count == claim.elements?.count ?? 1 else {
       throw ValidationError(
-        "parse groups claim \(GoText.quoted(groupsClaim)): it is no list of texts")
+        "parse groups claim \(GoText.quoted(groupsClaim)): not a list of strings")
     }
     return names.map { groupsPrefix + $0 }
   }

@@ -13,6 +13,10 @@ enum WriteFailure: Error {
   /// Concurrent writers kept changing the object.
   case tooManyConflicts(times: Int)
   case store(StoreFailure)
+
+  static func text(tooManyConflicts times: Int) -> String {
+    "others changed it \(times) times meanwhile; try again"
+  }
 }
 
 /// Executes writes directly on the store as an API server would: it plans, commits conditionally and retries on
@@ -142,11 +146,5 @@ extension APIError {
       "Internal error occurred: ",
     ] where message.hasPrefix(start) { return String(message.dropFirst(start.count)) }
     return message
-  }
-}
-
-extension WriteFailure {
-  static func text(tooManyConflicts times: Int) -> String {
-    "others changed it \(times) times meanwhile; try again"
   }
 }

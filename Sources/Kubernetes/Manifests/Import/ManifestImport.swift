@@ -269,7 +269,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
     if let finished = await group.next(), case (let ticket, var service)? = queue.take(finished) {
       do throws(WriteFailure) {
         guard let step = try await services??.plan(&service) else {
-          fatalError("a service waits for addresses where nobody gives any out")
+          fatalError("a Service needs allocation, but there is no allocator")
         }
         queue.proceed(ticket, service, step, &group)
       } catch {

@@ -29,7 +29,7 @@ public struct FieldExplanation {
       schema.type(apiVersion: type.apiVersion(version), kind: type.kind).map { (version, $0) }
     }.first
     guard let (version, top) = known else {
-      throw SelectionError("it is not known what a \(type.kind) is made of")
+      throw SelectionError("the schema of \(type.kind) is unknown")
     }
     self.type = type
     self.version = version
