@@ -173,21 +173,21 @@ struct ObjectCodecTests {
   @Test(
     "values that do not fit their fields are refused with their place",
     arguments: [
-      (#"{"spec":{"replicas":"3"}}"#, "spec.replicas: must be a whole number, not text"),
+      (#"{"spec":{"replicas":"3"}}"#, "spec.replicas: must be an integer, not a string"),
       (
         #"{"spec":{"replicas":3000000000}}"#,
         "spec.replicas: must lie between -2147483648 and 2147483647, not 3000000000"
       ),
-      (#"{"spec":{"paused":"yes"}}"#, "spec.paused: must be true or false, not text"),
+      (#"{"spec":{"paused":"yes"}}"#, "spec.paused: must be true or false, not a string"),
       (
         #"{"metadata":{"creationTimestamp":"today"}}"#,
-        "metadata.creationTimestamp: must be a time such as 2006-01-02T15:04:05Z, not text"
+        "metadata.creationTimestamp: must be a time such as 2006-01-02T15:04:05Z, not a string"
       ),
-      (#"{"metadata":{"labels":{"a":1}}}"#, "metadata.labels[a]: must be text, not a number"),
+      (#"{"metadata":{"labels":{"a":1}}}"#, "metadata.labels[a]: must be a string, not a number"),
       (
         #"{"spec":{"template":{"spec":{"containers":[{"resources":{"limits":{"cpu":"1x"}}}]}}}}"#,
         "spec.template.spec.containers[0].resources.limits[cpu]: must be an amount such as 100m or "
-          + "2Gi, not text"
+          + "2Gi, not a string"
       ),
       (#"{"spec":{"template":[]}}"#, "spec.template: must be a map, not a list"),
       (

@@ -112,7 +112,7 @@ public struct SchemaChecker {
     if type == .string, member.node.text == nil {
       report(
         member.node.position,
-        "\(path.text) must hold text, not \(member.node.kindName): put the value of "
+        "\(path.text) must hold strings, not \(member.node.kindName): put the value of "
           + "\"\(member.name)\" in quotes")
       return
     }
@@ -133,7 +133,7 @@ public struct SchemaChecker {
         report(node.position, "\(path.text) is \(number), more than 32 bits can hold")
       }
     case (.string, .bool), (.string, .integer), (.string, .number):
-      report(node.position, "\(path.text) must be text, not \(node.kindName): put it in quotes")
+      report(node.position, "\(path.text) must be a string, not \(node.kindName): put it in quotes")
     case (.bytes, .string(let text)):
       if Base64.decoded(text) == nil {
         report(node.position, "\(path.text) is not base64\(bytesHint)")
@@ -167,12 +167,12 @@ public struct SchemaChecker {
 
   private static func name(of type: FieldType) -> String {
     switch type {
-    case .string: "text"
-    case .bytes: "text in base64"
+    case .string: "a string"
+    case .bytes: "a base64 string"
     case .boolean: "true or false"
-    case .int32, .int64: "a whole number"
+    case .int32, .int64: "an integer"
     case .double: "a number"
-    case .intOrString: "a whole number or text"
+    case .intOrString: "an integer or a string"
     case .quantity: "a quantity"
     case .time, .microTime: "a time"
     default: "something else"

@@ -58,7 +58,7 @@ public enum Value: Hashable, Sendable {
     case .bool(let boolValue): "the boolean \(boolValue)"
     case .integer: "a number"
     case .number: "a number with a fraction"
-    case .string: "text"
+    case .string: "a string"
     case .array: "a list"
     case .object: "a map"
     }

@@ -66,7 +66,7 @@ public struct ManifestChecker: Sendable {
         return nil
       }
       guard let text = field.text, !text.isEmpty else {
-        errors.append(failure(field.position, "\(name) must be text, such as \(example)"))
+        errors.append(failure(field.position, "\(name) must be a string, such as \(example)"))
         return nil
       }
       return text

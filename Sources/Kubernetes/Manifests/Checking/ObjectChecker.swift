@@ -105,7 +105,7 @@ struct ObjectChecker {
       return nil
     }
     guard let name = node.text else {
-      report(node.position, "metadata.name must be text, not \(node.kindName)")
+      report(node.position, "metadata.name must be a string, not \(node.kindName)")
       return nil
     }
     return name
@@ -115,7 +115,7 @@ struct ObjectChecker {
     var written: String?
     if let node = metadata["namespace"], !node.isNull, node.text != "" {
       guard let text = node.text else {
-        report(node.position, "metadata.namespace must be text, not \(node.kindName)")
+        report(node.position, "metadata.namespace must be a string, not \(node.kindName)")
         return nil
       }
       // The namespace of a cluster-scoped object is ignored.

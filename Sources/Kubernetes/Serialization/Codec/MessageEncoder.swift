@@ -170,7 +170,7 @@ struct MessageEncoder: ~Copyable {
   ) throws(CodecError) {
     switch form.kind {
     case .string:
-      guard case .string(let text) = value else { throw mismatch(value, "text") }
+      guard case .string(let text) = value else { throw mismatch(value, "a string") }
       writer.prependField(number, text)
     case .list:
       guard case .array(let elements) = value else { throw mismatch(value, "a list") }
@@ -223,7 +223,7 @@ struct MessageEncoder: ~Copyable {
 
   private func integerValue(_ value: Value, _ kind: FlatFieldType.Kind) throws(CodecError) -> Int64
   {
-    guard case .integer(let number) = value else { throw mismatch(value, "a whole number") }
+    guard case .integer(let number) = value else { throw mismatch(value, "an integer") }
     guard kind == .int64 || Int32(exactly: number) != nil else {
       throw failure("must lie between -2147483648 and 2147483647, not \(number)")
     }
@@ -243,7 +243,7 @@ struct MessageEncoder: ~Copyable {
       }
     case .bytes:
       guard case .string(let text) = value, let bytes = Base64.decoded(text) else {
-        throw mismatch(value, "text in base64")
+        throw mismatch(value, "a base64 string")
       }
       writer.prepend(bytes)
     case .intOrString: try writeIntOrString(value)
@@ -281,7 +281,7 @@ struct MessageEncoder: ~Copyable {
       writer.prependField(3, "")
       writer.prependVarintField(2, UInt64(bitPattern: try integerValue(value, .int32)))
       writer.prependVarintField(1, 0)
-    default: throw mismatch(value, "a whole number or text")
+    default: throw mismatch(value, "an integer or a string")
     }
   }
 
