@@ -73,7 +73,7 @@ struct MessageJSON: ~Copyable {
   /// Appends the cached JSON of a nested message. Returns false on a cache miss.
   @inline(__always)
   mutating func appendCached(_ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>) -> Bool {
-    if !parts.isUsed { return appendFixed(type, bytes, in: range) }
+    if !parts.isUsed { return appendInjected(type, bytes, in: range) }
     guard isCacheable(type), let known = parts.text(of: range, as: type, bytes) else {
       return false
     }
@@ -83,11 +83,11 @@ struct MessageJSON: ~Copyable {
   }
 
   /// Appends the precomputed JSON of a message if it is an `InjectedValue`.
-  private mutating func appendFixed(
+  private mutating func appendInjected(
     _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>
   ) -> Bool {
     guard InjectedValue.exist(of: type),
-      let known = FixedPartJSON.all.first(where: {
+      let known = InjectedValueJSON.all.first(where: {
         $0.part.type == type && $0.part.isAt(range, in: bytes)
       })
     else { return false }
@@ -118,7 +118,7 @@ struct MessageJSON: ~Copyable {
 }
 
 /// The precomputed JSON of an `InjectedValue`, a value that the server adds to every Pod.
-private struct FixedPartJSON {
+private struct InjectedValueJSON {
   let part: InjectedValue
   /// Includes a trailing comma.
   let json: Bytes
@@ -131,6 +131,6 @@ private struct FixedPartJSON {
         part.type, part.message.span, in: part.message.indices, revision: .zero,
         includesTypeMeta: false)
     } catch { fatalError("a part of pods has no text: \(error)") }
-    return FixedPartJSON(part: part, json: json.text.bytes + [UInt8(ascii: ",")])
+    return InjectedValueJSON(part: part, json: json.text.bytes + [UInt8(ascii: ",")])
   }
 }

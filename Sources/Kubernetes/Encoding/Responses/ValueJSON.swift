@@ -10,7 +10,7 @@ public enum ValueJSON {
   /// - Parameter includesTypeMeta: whether to write `kind` and `apiVersion`, which list items omit.
   /// - Parameter revision: the `resourceVersion` to set, or nil to keep the object's own.
   static func appendObject(
-    _ object: Value, _ fieldIndex: Int, includesTypeMeta: Bool, revision: Revision? = nil,
+    _ object: Value, _ typeIndex: Int, includesTypeMeta: Bool, revision: Revision? = nil,
     to output: inout TextBuffer
   ) {
     var object = object
@@ -21,14 +21,14 @@ public enum ValueJSON {
       object = .object(members)
     }
     append(
-      object.object ?? Value.Object(), fieldIndex, includesTypeMeta: includesTypeMeta, to: &output)
+      object.object ?? Value.Object(), typeIndex, includesTypeMeta: includesTypeMeta, to: &output)
   }
 
   private static func append(
-    _ object: Value.Object, _ fieldIndex: Int, includesTypeMeta: Bool, to output: inout TextBuffer
+    _ object: Value.Object, _ typeIndex: Int, includesTypeMeta: Bool, to output: inout TextBuffer
   ) {
     let layout = ResponseLayout.kubernetes
-    let structure = layout.structures[fieldIndex]
+    let structure = layout.structures[typeIndex]
     output.append(UInt8(ascii: "{"))
     if includesTypeMeta { layout.append(structure.identity, to: &output) }
     for fieldIndex in structure.fields {
@@ -94,8 +94,8 @@ public enum ValueJSON {
   ) {
     switch (type, value) {
     case (.structure(let type), .object(let object)):
-      if let fieldIndex = type.builtInIndex {
-        append(object, fieldIndex, includesTypeMeta: type.kind != nil && !isOfList, to: &output)
+      if let typeIndex = type.builtInIndex {
+        append(object, typeIndex, includesTypeMeta: type.kind != nil && !isOfList, to: &output)
       } else {
         output.append(value.goJSON)
       }

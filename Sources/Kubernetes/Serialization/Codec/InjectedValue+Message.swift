@@ -8,7 +8,7 @@ extension InjectedValue {
   public var message: Bytes { Self.messages[index] }
 
   private static let messages = all.map { part in
-    var encoder = MessageEncoder(usesFixedParts: false)
+    var encoder = MessageEncoder(usesInjectedValues: false)
     do throws(CodecError) {
       return try encoder.message(part.value, as: SchemaType(kubernetes: part.type))
     } catch {

@@ -20,14 +20,14 @@ struct MessageEncoder: ~Copyable {
   /// Precomputed `fieldsV1` JSON for the object's only field manager; nil to encode the object's own value.
   private let creatorFields: Bytes?
   /// Whether to reuse the precomputed encodings of `InjectedValue`.
-  private let usesFixedParts: Bool
+  private let usesInjectedValues: Bool
   private let types = KubernetesSchema.shared.types
   private let forms = FlatFieldTypes.kubernetes
   private let order = MessageOrder.kubernetes
 
-  init(creatorFields: Bytes? = nil, usesFixedParts: Bool = true) {
+  init(creatorFields: Bytes? = nil, usesInjectedValues: Bool = true) {
     self.creatorFields = creatorFields
-    self.usesFixedParts = usesFixedParts
+    self.usesInjectedValues = usesInjectedValues
   }
 
   /// Encodes an object in the storage envelope.
@@ -234,7 +234,7 @@ struct MessageEncoder: ~Copyable {
   private mutating func writeContent(_ value: Value, _ form: FlatFieldType) throws(CodecError) {
     switch form.kind {
     case .structure:
-      if usesFixedParts, case .object(let object) = value,
+      if usesInjectedValues, case .object(let object) = value,
         let part = InjectedValue.find(object, Int(form.inner))
       {
         writer.prepend(part.message)

@@ -11,16 +11,16 @@ public enum ResponseForm {
   private static func completed(_ value: Value, _ type: FieldType) -> Value {
     switch (type, value) {
     case (.structure(let type), .object(var object)):
-      guard let position = type.builtInIndex, reaches[position] else { return value }
+      guard let typeIndex = type.builtInIndex, reaches[typeIndex] else { return value }
       let contents = type.contents
       for index in object.members.indices {
         guard let field = contents.fieldIndex(of: object.members[index].name),
-          reachingFields[position][field]
+          reachingFields[typeIndex][field]
         else { continue }
         object.setValue(
           completed(object.members[index].value, contents.fields[field].type), at: index)
       }
-      for name in nullFields[position] where object[name] == nil { object[name] = .null }
+      for name in nullFields[typeIndex] where object[name] == nil { object[name] = .null }
       return .object(object)
     case (.list(let element), .array(let elements)):
       return .array(elements.map { completed($0, element) })
@@ -29,7 +29,7 @@ public enum ResponseForm {
   }
 
   /// Returns the fields that are serialized as null when unset, for the type at an index in the schema.
-  public static func nullFields(_ position: Int) -> [String] { nullFields[position] }
+  public static func nullFields(_ typeIndex: Int) -> [String] { nullFields[typeIndex] }
 
   /// Indexed like the schema's types.
   private static let nullFields: [[String]] = KubernetesSchema.shared.types.map { type in
@@ -59,8 +59,8 @@ public enum ResponseForm {
 
   @inline(never)
   private static func isReaching(_ type: FieldType) -> Bool {
-    guard let position = type.innermostStructure?.builtInIndex else { return false }
-    return reaches[position]
+    guard let typeIndex = type.innermostStructure?.builtInIndex else { return false }
+    return reaches[typeIndex]
   }
 
   /// Optional fields that kube-apiserver nevertheless serializes as null when unset.
