@@ -45,7 +45,8 @@ public struct PEMBlock: Sendable {
     let body = lines.dropFirst().dropLast()
     let data = body.drop { $0.contains(UInt8(ascii: ":")) }
     let digits = data.joined().filter { !Self.isBlank($0) }
-    guard !digits.contains(0x0D), let bytes = Base64.decoded(String(decoding: digits, as: UTF8.self))
+    guard !digits.contains(0x0D),
+      let bytes = Base64.decoded(String(decoding: digits, as: UTF8.self))
     else { return nil }
     type = String(decoding: label.dropLast(Self.dashes.count), as: UTF8.self)
     hasHeaders = data.count < body.count

@@ -1,5 +1,5 @@
-internal import HeapModule
 internal import Environment
+internal import HeapModule
 internal import MVCC
 internal import Primitives
 
@@ -106,7 +106,9 @@ struct Lessor {
     let most = 2 * leases.count + 1024
     if expiries.count > most {
       expiries = Heap()
-      for (id, lease) in leases where !lease.isExpiring { expiries.insert(LeaseTimer(time: lease.queuedFor, lease: id)) }
+      for (id, lease) in leases where !lease.isExpiring {
+        expiries.insert(LeaseTimer(time: lease.queuedFor, lease: id))
+      }
     }
     if checkpoints.count > most {
       checkpoints = Heap()
