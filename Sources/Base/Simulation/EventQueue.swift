@@ -1,5 +1,5 @@
-internal import HeapModule
 public import Environment
+internal import HeapModule
 
 /// A simulation's scheduled events in time order. Events with equal times keep their scheduling order.
 ///

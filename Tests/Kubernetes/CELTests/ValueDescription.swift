@@ -1,5 +1,5 @@
-import Documents
 import CEL
+import Documents
 
 extension ExpressionValue {
   /// The value with its type, so that `1`, `1u` and `1.0` differ; entries of maps are in the order of their keys.
