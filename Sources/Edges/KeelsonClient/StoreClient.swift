@@ -98,7 +98,7 @@ public final class StoreClient: Sendable {
       if past.mayBeApplied { failure.outcome = .unknown }
       // The reason for the retries is more useful than the timeout alone.
       if failure.code == .deadlineExceeded, let refusal = past.refusal {
-        failure.message += "; the last answer was \"\(refusal)\""
+        failure.message += "; the last response was \"\(refusal)\""
       }
       throw failure
     }

@@ -223,7 +223,7 @@ final class PeerService: Sendable {
 extension PeerRefusal {
   static let removed = PeerRefusal(
     .removed,
-    "the member has been permanently removed from the cluster; add it anew, and start it with an"
+    "the member has been permanently removed from the cluster; add it again, and start it with an"
       + " empty data directory and --initial-cluster-state=existing")
 
   /// The refusal for a verdict; nil if the member is accepted.

@@ -59,7 +59,8 @@ final class StreamedResponse: StreamedMessage, @unchecked Sendable {
           hold(Bytes.message(count: length) { record.append(field, keysOnly: keysOnly, to: &$0) })
         }
       } else {
-        invariant(!parts.isEmpty, "\(writer.remaining) bytes are wanted beyond the answer's end")
+        invariant(
+          !parts.isEmpty, "\(writer.remaining) bytes are requested beyond the end of the response")
         switch parts.removeLast() {
         case .bytes(let bytes): hold(bytes)
         case .records(let next, let field, let keysOnly):

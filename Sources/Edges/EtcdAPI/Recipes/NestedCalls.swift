@@ -105,7 +105,7 @@ extension CallStatus {
   fileprivate var forOuterCall: CallStatus {
     switch code {
     case .unavailable, .resourceExhausted, .cancelled, .deadlineExceeded: self
-    case .ok: CallStatus(.internalError, "etcdserver: a call ended without its answer")
+    case .ok: CallStatus(.internalError, "etcdserver: a call ended without a response")
     default: CallStatus(.unknown, message)
     }
   }

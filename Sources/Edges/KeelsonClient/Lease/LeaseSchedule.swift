@@ -106,7 +106,7 @@ struct LeaseSchedule {
         ? KeelsonError(
           .leaseNotFound, "no server answered within the time to live of lease \(lease)")
         : KeelsonError(
-          .unavailable, "no server says whether lease \(lease) lives", outcome: .notApplied)
+          .unavailable, "no server confirms that lease \(lease) is alive", outcome: .notApplied)
       ended += entry.mailboxes.map { ($0, error) }
     }
     return ended

@@ -56,7 +56,7 @@ extension APIError {
     case .timeout, .leaderChanged, .connectionLost:
       self = APIError(
         504, "Timeout",
-        "the store did not answer in time (\(error)): the request may have been carried out",
+        "the store did not respond in time (\(error)): the request may have been applied",
         Details())
     case .noSpace: self = .storeFull("delete data, or raise --quota-backend-bytes")
     case .store(let error): self = .unavailable("the store rejected the write: \(error)")

@@ -147,7 +147,7 @@ final class LoadRun: @unchecked Sendable {
   func check() async throws {
     let (errors, wrong, first) = try await onLoop { (self.errors, self.wrong, self.firstError) }
     guard errors == 0, wrong == 0 else {
-      throw BenchError("\(errors) errors, \(wrong) wrong answers. \(first?.description ?? "")")
+      throw BenchError("\(errors) errors, \(wrong) wrong responses. \(first?.description ?? "")")
     }
   }
 

@@ -86,7 +86,7 @@ extension Migration {
     var last = (revision: Revision.zero, since: ContinuousClock.now)
     var nextLook = ContinuousClock.now
     progress.log(
-      "stop all clients of the source; waiting until nobody has written to it for \(GoSyntax.text(quiet))"
+      "stop all clients of the source; waiting until it has had no writes for \(GoSyntax.text(quiet))"
     )
     try await follow { position in
       let now = ContinuousClock.now

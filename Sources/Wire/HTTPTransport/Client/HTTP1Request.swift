@@ -61,7 +61,7 @@ private struct HTTP1Dispatch: Sendable {
     let loop = pooled?.channel.eventLoop ?? group.any()
     let response = loop.makePromise(of: HTTPResponse.self)
     let timer = loop.scheduleTask(deadline: deadline) {
-      response.fail(TransportError(.timeout, "the server did not answer in time"))
+      response.fail(TransportError(.timeout, "the server did not respond in time"))
     }
     let connection = pooled.map { loop.makeSucceededFuture($0) } ?? connect(on: loop)
     connection.whenComplete { result in

@@ -20,13 +20,13 @@ extension TransportError {
       let reason = unsafe String(cString: strerror(failure.errnoCode)).lowercased()
       self.init(.connect, reason)
     case is NIOSSLExtraError: self = .otherName
-    case is HTTPParserError: self.init(.closed, "the answer is no HTTP, or ends too early")
+    case is HTTPParserError: self.init(.closed, "the response is not HTTP, or is truncated")
     case is NIOSSLError, is BoringSSLError:
       let isRefused = "\(error)".contains("CERTIFICATE_VERIFY_FAILED")
       self.init(
         .tls,
         isRefused
-          ? "the certificate is signed by no authority that is trusted, or not valid now"
+          ? "the certificate is not signed by a trusted CA, or is not valid now"
           : "the TLS handshake failed: \(TLSFailure.words(of: "\(error)"))")
     case ChannelError.connectTimeout: self.init(.connect, "the connection attempt timed out")
     default: self.init(.connect, "\(error)")
