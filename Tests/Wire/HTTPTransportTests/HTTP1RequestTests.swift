@@ -68,7 +68,7 @@ struct HTTP1RequestTests {
       unknown
         == .failure(
           TransportError(
-            .tls, "the certificate is signed by no authority that is trusted, or not valid now")))
+            .tls, "the certificate is not signed by a trusted CA, or is not valid now")))
     #expect(throws: TransportError.self) { try ServerTrust(authorities: Bytes("a".utf8)) }
     await server.server.shutdown()
   }

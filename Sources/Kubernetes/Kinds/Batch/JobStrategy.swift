@@ -36,8 +36,8 @@ struct JobStrategy: ResourceStrategy {
     if before?["completions"] != after?["completions"], !isElastic {
       errors.append(ImmutableField("spec.completions").error(after?["completions"]))
     }
-    let isHeld = before?["suspend"] == true
-    if before?["template"] != after?["template"], !isHeld {
+    let wasSuspended = before?["suspend"] == true
+    if before?["template"] != after?["template"], !wasSuspended {
       errors.append(ImmutableField("spec.template").error(after?["template"]))
     }
     return errors

@@ -95,7 +95,7 @@ struct KnownDifference {
         Example(
           method: "POST", path: "/api/v1/namespaces/default/configmaps",
           body: #"{"metadata": {"name": "m"}}"#,
-          ours: "tls: the certificate is signed by no authority that is trusted",
+          ours: "tls: the certificate is not signed by a trusted CA",
           theirs: "x509: "),
       ]),
     KnownDifference(
