@@ -6,7 +6,7 @@ import SwiftProtobuf
 import TestSupport
 import Testing
 
-/// A member whose history is in doubt.
+/// A member whose history may be corrupt.
 @Suite("a member with the CORRUPT alarm", .serialized)
 struct AlarmTests {
   private static let corrupt = "etcdserver: corrupt cluster"
@@ -29,7 +29,7 @@ struct AlarmTests {
     try await watch.create { $0.key = Data("key".utf8) }
     #expect(try await watch.next().created)
 
-    // As the leader does when a member's history differs from that of most.
+    // Raises the alarm as the leader does when a member's history differs from the majority's.
     let raised: Etcdserverpb_AlarmResponse = try await client.call(
       "Maintenance/Alarm",
       Etcdserverpb_AlarmRequest.with {
@@ -37,7 +37,7 @@ struct AlarmTests {
       })
     #expect(raised.alarms.map(\.memberID) == [id])
 
-    // The watch that was open ends, and nothing new begins.
+    // The open watch ends, and new requests are rejected.
     await refused("the watch") { while true { _ = try await watch.next() } }
     let range = Etcdserverpb_RangeRequest.with { $0.key = Data("key".utf8) }
     var stale = range
@@ -62,10 +62,10 @@ struct AlarmTests {
       try await watch.create { $0.key = Data("key".utf8) }
       _ = try await watch.next()
     }
-    // Whose history is the majority's shows it, and takes no writes, as with etcd.
+    // Members with the majority's history serve reads but reject writes, as in etcd.
     await refused("a put elsewhere") { _ = try await client.put("key", "another") }
     #expect(try await client.range(range).kvs.first?.value == Data("value".utf8))
-    // Who looks after the cluster gets answers.
+    // Maintenance requests are still served.
     #expect(await doubted.status()?.errors.contains { $0.contains("CORRUPT") } == true)
 
     let control = try Programs.ours("keelsonctl")
@@ -78,7 +78,7 @@ struct AlarmTests {
     #expect(disarmed.code == 0 && disarmed.output.contains(line), "\(disarmed.errors)")
     #expect(try await run(control, endpoint + ["alarm", "list"]).output.isEmpty)
 
-    // It compares itself with the others first.
+    // The member first compares its history with the other members'.
     let served = try await eventually("the member to serve again: \(doubted.log.suffix(2_000))") {
       try? await other.range(range)
     }
@@ -87,7 +87,7 @@ struct AlarmTests {
     #expect(try await other.range(range).kvs.first?.value == Data("another".utf8))
   }
 
-  /// Expects the error that etcd's clients know.
+  /// Expects the error that etcd clients recognize.
   private func refused(_ what: String, _ body: @Sendable () async throws -> Void) async {
     do {
       try await body()

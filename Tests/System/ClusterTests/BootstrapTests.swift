@@ -5,7 +5,7 @@ import Testing
 @Suite("keelsonctl cluster bootstrap")
 struct BootstrapTests {
   @Test(
-    "what it writes starts three members that agree, and lets nobody in without a certificate",
+    "its output starts three consistent members that reject clients without a certificate",
     .timeLimit(.minutes(2)))
   func starts() async throws {
     let folder = try TemporaryDirectory()
@@ -36,7 +36,7 @@ struct BootstrapTests {
       #expect(serves, "\(child.output)\(child.errors)")
       #expect(try child.variables.contains("SWIFT_BACKTRACE=enable=no"))
     }
-    // The line that it prints is the one that works.
+    // The printed command line must work.
     let line = try #require(
       written.output.split(separator: "\n").first { $0.hasPrefix("  keelsonctl ") })
     let flags = line.split(separator: " ").dropFirst().map(String.init).prefix { $0 != "endpoint" }
@@ -47,7 +47,7 @@ struct BootstrapTests {
     let values = hashes.output.matches(of: /"hash":(\d+)/).map { String($0.1) }
     #expect(values.count == 3 && Set(values).count == 1, "\(hashes.output)")
 
-    // Renewed where the members read them, which they go on with.
+    // Renews the certificates in place. The members keep serving with them.
     let old = try Data(contentsOf: URL(filePath: folder.path + "/new/m1/server.crt"))
     let renewed = try await run(control, ["cluster", "renew", "--dir", folder.path + "/new"])
     #expect(renewed.code == 0, "\(renewed.errors)")
@@ -63,7 +63,7 @@ struct BootstrapTests {
     #expect(stranger.code != 0)
   }
 
-  @Test("renewed certificates are for the same names, and say where they belong")
+  @Test("renewed certificates have the same names, and the output says where to install them")
   func renewal() async throws {
     let folder = try TemporaryDirectory()
     let control = try Programs.ours("keelsonctl")
@@ -77,7 +77,7 @@ struct BootstrapTests {
         "/etc/keelson", "--days", "10",
       ])
     #expect(made.code == 0, "\(made.errors)")
-    // Where the service of systemd has its data: not among the settings.
+    // The systemd service keeps its data apart from its configuration.
     let settings = try String(contentsOfFile: new + "/m1/keelson.env", encoding: .utf8)
     #expect(settings.contains("KEELSON_DATA_DIR=\"/var/lib/keelson\"\n"))
     #expect(settings.contains("KEELSON_WATCH_PROGRESS_NOTIFY_INTERVAL=\"5s\"\n"))
@@ -106,7 +106,7 @@ struct BootstrapTests {
   }
 
   @Test(
-    "members that make no cluster are refused with the reason",
+    "an invalid member list is rejected with the reason",
     arguments: [
       ([], "requires 1 to 9 members"), (["m1"], "does not describe a member"),
       (["m1=h", "m1=i"], "two members are called m1"), (["m1=h", "m2=h"], "share a port of h"),

@@ -8,14 +8,14 @@ import Testing
 /// Programs that use the Swift library while members fail: readers, writers, watchers and holders of one lock.
 ///
 /// In the long level each fault happens to every member in turn, and lasts longer than the timeout of a call.
-@Suite("programs and their cluster", .serialized)
+@Suite("Swift clients during member failures", .serialized)
 struct ClientScenarioTests {
   private enum Fault: CaseIterable {
     case stop, kill, cut
   }
 
   @Test(
-    "calls end in time, 99 of 100 succeed, watches miss nothing, and nobody holds a lost lock untold",
+    "calls finish in time, 99% succeed, watches miss nothing, and a lost lock is always reported",
     .timeLimit(.minutes(15)))
   func scenario() async throws {
     let seconds = TestSettings.size(2.5, long: 12)
@@ -26,7 +26,7 @@ struct ClientScenarioTests {
     let record = ScenarioRecord()
     let endpoints = cluster.nodes.map { "http://\($0.host):\($0.clientPort)" }
     let clients = try (0..<6).map { number in
-      // Each begins elsewhere.
+      // Each client starts at a different member.
       var configuration = Configuration(
         endpoints: (0..<3).map { endpoints[($0 + number) % 3] })
       configuration.requestTimeout = ScenarioRecord.timeout
@@ -75,7 +75,7 @@ struct ClientScenarioTests {
   }
 }
 
-/// What the programs of the scenario did and saw.
+/// Records the operations and observations of the scenario's clients.
 private final class ScenarioRecord: Sendable {
   private struct State {
     var calls = 0
@@ -83,11 +83,11 @@ private final class ScenarioRecord: Sendable {
     var longest = Duration.zero
     var written: Set<Revision> = []
     var turns = 0
-    /// Who is under the lock, by turn, and has not been told that it is lost.
+    /// The acquisitions that hold the lock and have not been notified of its loss.
     var untold: Set<Int> = []
-    /// Since when somebody else is there, too.
+    /// For each such acquisition, the time since which another client holds the lock too.
     var besides: [Int: ContinuousClock.Instant] = [:]
-    /// How long each was there beside another before it was told.
+    /// How long each holder overlapped with another before it was notified.
     var overlaps: [Duration] = []
   }
 
@@ -145,7 +145,7 @@ private final class ScenarioRecord: Sendable {
     }
   }
 
-  /// Takes the lock again and again, for a moment each time.
+  /// Repeatedly acquires the lock and holds it briefly.
   func hold(_ client: StoreClient) async {
     while !Task.isCancelled {
       do {
@@ -166,7 +166,7 @@ private final class ScenarioRecord: Sendable {
 
   private func enter() -> Int {
     state.withLock { state in
-      // Who is still there and has not been told, must be at once.
+      // A previous holder that has not been notified yet must be notified at once.
       for turn in state.untold where state.besides[turn] == nil { state.besides[turn] = .now }
       state.turns += 1
       state.untold.insert(state.turns)
@@ -174,7 +174,7 @@ private final class ScenarioRecord: Sendable {
     }
   }
 
-  /// A holder is told that the lock is lost, or gives it back.
+  /// Records that a holder was notified of the loss of the lock, or released it.
   private func leave(_ turn: Int) {
     state.withLock { state in
       guard state.untold.remove(turn) != nil,
@@ -184,7 +184,7 @@ private final class ScenarioRecord: Sendable {
     }
   }
 
-  /// Follows all keys to the end; returns the revisions in their order.
+  /// Watches all keys until the end of the scenario, and returns the revisions in order.
   func watch(_ client: StoreClient, from first: Revision) async throws -> [Revision] {
     var revisions: [Revision] = []
     for try await response in client.watch(.all, from: first) {

@@ -7,12 +7,12 @@ import ProcessHarness
 import SwiftProtobuf
 import Synchronization
 
-/// A client that writes and reads, at one member after the other when one fails it.
+/// A client that writes and reads, and fails over to the next member after an error.
 struct LoadClient: Sendable {
   let nodes: [Node]
   let history: History
   var generator: SeededGenerator
-  /// How long an answer is waited for.
+  /// The request timeout.
   var seconds: Int64 = 3
   /// The time between two requests.
   var pause = Duration.zero
@@ -27,7 +27,7 @@ struct LoadClient: Sendable {
     self.generator = generator
   }
 
-  /// Goes on until the task is cancelled.
+  /// Runs until the task is cancelled.
   mutating func run() async {
     while !Task.isCancelled {
       let node = nodes.randomElement(using: &generator) ?? nodes[0]
@@ -86,7 +86,7 @@ struct LoadClient: Sendable {
   }
 }
 
-/// Watches everything at one member, and goes on behind the last event whenever the stream ends.
+/// Watches all keys at one member, and resumes after the last event whenever the stream ends.
 final class FollowingWatcher: Sendable {
   private struct State {
     var events: [History.Event] = []
@@ -100,7 +100,7 @@ final class FollowingWatcher: Sendable {
 
   var events: [History.Event] { state.withLock { $0.events } }
 
-  /// Goes on until the task is cancelled.
+  /// Runs until the task is cancelled.
   func run() async {
     while !Task.isCancelled {
       do { try await follow() } catch { try? await Task.sleep(for: .milliseconds(30)) }

@@ -5,7 +5,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Members whose disks have damaged what they held.
+/// Members with corrupted data on disk.
 @Suite("a member that finds its data damaged", .serialized)
 struct DamageTests {
   enum Place: CaseIterable, CustomTestStringConvertible {
@@ -27,7 +27,7 @@ struct DamageTests {
       _ = try await client.put("k\(number)", String(repeating: "v", count: 300))
     }
     try await agree(cluster)
-    // An orderly end leaves everything in the engine.
+    // A graceful shutdown flushes everything to the engine.
     victim.process?.signal(SIGTERM)
     _ = try await victim.process?.wait(seconds: 30)
     let path = try Self.damage(victim, place)
@@ -42,15 +42,15 @@ struct DamageTests {
     }
     _ = try await client.put("afterwards", "1")
     try await agree(cluster)
-    // It has its vote again, and what was damaged is gone.
+    // The member votes again, and the damaged data is gone.
     try await waitUntil("the member to vote again") { try await Self.learners(client) == 0 }
     try await waits("what was damaged to be removed", cluster) {
       !FileManager.default.fileExists(atPath: victim.dataDirectory + "/member/damaged")
     }
   }
 
-  /// Flips a bit in the middle of what a member holds, removes it, or has the system answer reads with EIO; returns the
-  /// damaged file or directory.
+  /// Flips a bit in the middle of a member's data, removes the data, or makes reads fail with EIO. Returns the damaged
+  /// file or directory.
   private static func damage(_ node: Node, _ place: Place) throws -> String {
     let member = node.dataDirectory + "/member"
     let folder = member + (place == .log || place == .missingLog ? "/log" : "/engine")

@@ -3,7 +3,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// A name server that answers for one domain, in a network and with a resolv.conf of its own.
+/// A DNS server for one domain, with its own network namespace and resolv.conf.
 private final class NameServer: Sendable {
   static let program = "/usr/sbin/dnsmasq"
   static let isAvailable =
@@ -37,7 +37,7 @@ private final class NameServer: Sendable {
     guard serves else { throw HarnessError("no name server: \(process.output)\(process.errors)") }
   }
 
-  /// The words before a program and its arguments that start it where the server answers.
+  /// The command prefix that runs a program in the DNS server's namespace.
   private var entering: [String] {
     ["/usr/bin/nsenter", "--target", String(process.pid), "--mount", "--net"]
   }
@@ -72,7 +72,7 @@ struct DiscoveryTests {
     let discovery = ["--discovery-srv", "example.test", "--discovery-srv-name", "blue"]
     let members = try ports.enumerated().map { place, port in
       let name = "m\(place + 1)"
-      // One advertises what its record says, the others their address.
+      // One member advertises the name in its SRV record, the others their address.
       let host = place == 0 ? "m1.example.test" : "127.0.0.1"
       return try names.start(
         try Programs.ours("keelson"),

@@ -6,11 +6,11 @@ import SwiftProtobuf
 import TestSupport
 import Testing
 
-/// Three real members under load, while processes and cables fail.
+/// Three real members under load, while processes and network links fail.
 @Suite("three members", .serialized)
 struct FaultTests {
   @Test(
-    "lose nothing, answer as one store and agree: killed, stopped, cut off, one or all",
+    "lose nothing, are linearizable and agree when one or all are killed, paused or partitioned",
     .timeLimit(.minutes(5)))
   func faults() async throws {
     let network = Network.isAvailable ? try Network(count: 3) : nil
@@ -43,7 +43,8 @@ struct FaultTests {
 
     for task in load { task.cancel() }
     for task in load { await task.value }
-    // Writes of clients that have gone may wait in a member that was cut off. The end is where nothing comes between two.
+    // Writes of disconnected clients may still be pending in a member that was partitioned. Wait until two consecutive
+    // checks see no write between them.
     var (before, last) = (Int64(0), try await settle(cluster))
     while last != before + 1 { (before, last) = (last, try await settle(cluster)) }
     try await waits("the watches to see revision \(last)", cluster) {
@@ -64,7 +65,7 @@ struct FaultTests {
     return cluster.nodes.first { $0 !== leader } ?? leader
   }
 
-  /// Kills a member, and starts it again once the others went on.
+  /// Kills a member, and restarts it once the others have made progress.
   private func kill(_ node: Node, _ cluster: TestCluster, _ history: History) async throws {
     node.process?.kill()
     try await progress(history, cluster, "while \(node.name) was dead")
@@ -72,7 +73,8 @@ struct FaultTests {
     try await catchUp(node, cluster)
   }
 
-  /// Stops a member's process, and lets it go on once the others did: it must not believe that it leads.
+  /// Pauses a member's process, and resumes it once the others have made progress. It must not act as the leader
+  /// afterwards.
   private func stop(_ node: Node, _ cluster: TestCluster, _ history: History) async throws {
     node.process?.signal(SIGSTOP)
     try await progress(history, cluster, "while \(node.name) was stopped")
@@ -80,7 +82,7 @@ struct FaultTests {
     try await catchUp(node, cluster)
   }
 
-  /// Pulls a member's cable, and puts it back once the others went on.
+  /// Partitions a member, and heals the partition once the others have made progress.
   private func cut(_ node: Node, _ cluster: TestCluster, _ history: History) async throws {
     let place = cluster.nodes.firstIndex { $0 === node } ?? 0
     try cluster.network?.cut(place)
@@ -98,7 +100,7 @@ struct FaultTests {
     }
   }
 
-  /// Waits until a member has what the leader had when this began.
+  /// Waits until a member has reached the revision that the leader had at the time of the call.
   private func catchUp(_ node: Node, _ cluster: TestCluster) async throws {
     let index = try await eventually("the leader's last index") {
       try await cluster.leader().status()?.raftIndex
@@ -111,7 +113,7 @@ struct FaultTests {
   /// Waits until all members have the same revision, and compares their histories.
   private func settle(_ cluster: TestCluster) async throws -> Int64 {
     _ = try await cluster.leader()
-    // A write that every member has seen ends what is under way.
+    // A write that every member has applied acts as a barrier for requests in flight.
     let last: Int64 = try await eventually("a write to succeed", seconds: 60) {
       guard let client = try? await cluster.nodes[0].client() else { return nil }
       let answer: Etcdserverpb_PutResponse? = try? await client.call(
@@ -142,7 +144,7 @@ struct FaultTests {
   }
 }
 
-/// Waits until something holds, for as long as no sound machine needs.
+/// Waits for a condition, with a timeout that a healthy machine never reaches.
 func waits(_ what: String, _ cluster: TestCluster, until condition: () -> Bool) async throws {
   func logs() -> String { cluster.nodes.map { "\n\($0.name): \($0.log.suffix(2_000))" }.joined() }
   try await waitUntil(what + logs(), seconds: 60) { condition() }

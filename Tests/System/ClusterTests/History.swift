@@ -4,7 +4,7 @@ import HTTPTransport
 import Primitives
 import Synchronization
 
-/// What clients did and saw, for the checks at the end.
+/// The operations and results of all clients, for the final checks.
 final class History: Sendable {
   private struct State {
     var operations: [ClientOperation] = []
@@ -17,7 +17,7 @@ final class History: Sendable {
   private let state = Mutex(State())
   private let start = ContinuousClock.now
 
-  /// A value that no other write has.
+  /// Returns a unique value for a write.
   func nextValue() -> String {
     state.withLock { state in
       state.attempts += 1
@@ -25,13 +25,13 @@ final class History: Sendable {
     }
   }
 
-  /// Nanoseconds since the history began, on one clock for all clients.
+  /// Nanoseconds since the start of the history, on one clock for all clients.
   var now: UInt64 {
     let time = (ContinuousClock.now - start).components
     return UInt64(time.seconds) * 1_000_000_000 + UInt64(time.attoseconds / 1_000_000_000)
   }
 
-  /// Notes a request that was answered.
+  /// Records a request that got a response.
   func add(_ operation: ClientOperation) {
     state.withLock { state in
       state.operations.append(operation)
@@ -39,7 +39,7 @@ final class History: Sendable {
     }
   }
 
-  /// Notes a request of which nobody knows what became.
+  /// Records a request whose outcome is unknown.
   func add(failed action: ClientOperation.Action, begin: UInt64, _ error: any Error) {
     state.withLock { state in
       state.operations.append(ClientOperation(action, begin: begin, outcome: .unknown))
@@ -49,17 +49,17 @@ final class History: Sendable {
 
   var writes: Int { state.withLock { $0.writes } }
   var reads: Int { state.withLock { $0.reads } }
-  /// What clients were told of requests that failed.
+  /// The error messages of failed requests.
   var failures: [String] { state.withLock { $0.failures } }
 
-  /// One change of the store, as a watch tells it.
+  /// One change of the store, as a watch reports it.
   struct Event: Hashable, Sendable {
     let revision: Int64
     let key: String
     let value: String
   }
 
-  /// What cannot be explained by one store that does one thing at a time; `events` is all that it did.
+  /// Returns the linearizability violations. `events` is the complete history of the store.
   func violations(_ events: [Event]) -> [Violation] {
     var history = RevisionHistory(after: Revision((events.first?.revision ?? 2) - 1))
     var found: [Violation] = []

@@ -6,11 +6,11 @@ import SwiftProtobuf
 import TestSupport
 import Testing
 
-/// What members say and answer before they take part.
+/// The logs and responses of members that have not joined their cluster yet.
 @Suite("a member that has not joined yet", .serialized)
 struct JoiningTests {
   @Test(
-    "holds what clients ask until it has the state, and says only then that it is ready",
+    "queues client requests until it has installed the snapshot, and only then reports readiness",
     .timeLimit(.minutes(2)))
   func joins() async throws {
     let cluster = try TestCluster(1, spares: 1)
@@ -31,7 +31,7 @@ struct JoiningTests {
       let hadJoined = new.isReady
       let isReady = try await new.isReady("/readyz")
       if !hadJoined, !isReady { early += 1 }
-      // Both were sent before the state was there: a stale read, and a write.
+      // Both were sent before the snapshot was installed: a serializable read, and a write.
       async let count = client.range(
         Etcdserverpb_RangeRequest.with {
           $0.key = Data("k".utf8)
@@ -61,7 +61,7 @@ struct JoiningTests {
   }
 
   @Test(
-    "is alive and not ready, says for whom it waits, and serves what it was asked when they come",
+    "is alive but not ready, logs the members it waits for, and serves queued requests once they start",
     .timeLimit(.minutes(2)))
   func waitsForFounders() async throws {
     let cluster = try TestCluster()
@@ -87,7 +87,7 @@ struct JoiningTests {
       try await waits("\(node.name) to be ready", cluster) { node.isReady }
       #expect(try await node.isReady("/readyz"))
     }
-    // One that comes back alone has data, and shows it; it takes part when it has a leader again.
+    // A member that restarts alone serves its local data, and takes part again once it has a leader.
     for node in cluster.nodes {
       node.process?.signal(SIGTERM)
       _ = try await node.process?.wait(seconds: 30)
@@ -107,10 +107,10 @@ struct JoiningTests {
 }
 
 extension Node {
-  /// Whether its log says so.
+  /// Whether the member has logged that it is ready.
   var isReady: Bool { log.contains("ready to serve client requests") }
 
-  /// Whether a probe succeeds, as soon as somebody answers: a member opens this port last.
+  /// Waits for the port to respond, and returns whether the probe succeeds. A member opens this port last.
   func isReady(_ page: String) async throws -> Bool {
     let address = Endpoint.tcp(host: host, port: clientPort)
     let response = try await eventually("\(name) to serve \(page)") {

@@ -7,7 +7,7 @@ import Testing
 
 @Suite("The keys of a lease in a cluster", .timeLimit(.minutes(2)))
 struct LeaseKeysTests {
-  @Test("are all listed by a follower that is behind when it is asked")
+  @Test("are all listed by a follower that lags at the time of the request")
   func followerBehind() async throws {
     // No election while the follower is paused.
     let cluster = try TestCluster(flags: ["--election-timeout", "3000"])

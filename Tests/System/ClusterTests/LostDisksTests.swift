@@ -46,7 +46,7 @@ struct LostDisksTests {
     try await goOn(from: survivor, cluster)
   }
 
-  @Test("never overwrites the data of a member that was down, and both sides say how to go on")
+  @Test("never overwrites the data of a member that was down, and both sides log the remedy")
   func survivorIsDown() async throws {
     let cluster = try await TestCluster.withData(3)
     let (lost, survivor) = (cluster.nodes.prefix(2), cluster.nodes[2])

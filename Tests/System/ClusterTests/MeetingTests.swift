@@ -5,11 +5,11 @@ import ProcessHarness
 import SwiftProtobuf
 import Testing
 
-/// Members that meet in another store, or at sockets of their machine.
-@Suite("where members meet", .serialized)
+/// Members that discover each other through another store, or connect over Unix sockets.
+@Suite("discovery through another store", .serialized)
 struct MeetingTests {
   @Test(
-    "three members name themselves in another etcd or Keelson, and talk at ports or over sockets",
+    "three members register in another etcd or Keelson, and connect over TCP or Unix sockets",
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
     .timeLimit(.minutes(2)), arguments: [ServerProcess.Kind.etcd, .keelson])
   func token(_ kind: ServerProcess.Kind) async throws {
@@ -27,7 +27,7 @@ struct MeetingTests {
         ])
       }
       try start(nodes[0])
-      // Without a number nobody can tell when all are there.
+      // Without the cluster size, a member cannot know when all have registered.
       #expect(try await nodes[0].process?.wait(seconds: 30) == 1)
       #expect(nodes[0].log.contains("discovery: size key not found"))
       _ = try await store.control(["put", "/_etcd/registry/blue/_config/size", "3"])
@@ -42,14 +42,14 @@ struct MeetingTests {
       #expect(list.members.map(\.name).sorted() == ["m1", "m2", "m3"])
       #expect(try await client.put("a", "b").header.revision == 2)
       await client.connection.close()
-      // A fourth one comes too late.
+      // A fourth member registers after the cluster is full.
       try start(nodes[3])
       #expect(try await nodes[3].process?.wait(seconds: 30) == 1)
       #expect(nodes[3].log.contains("discovery: cluster is full"))
     }
   }
 
-  @Test("who waits there for the others ends when it is told to, and leaves no member behind")
+  @Test("a member that waits for discovery exits on a signal, and leaves no registration behind")
   func stop() async throws {
     try await withServer(.keelson) { store in
       let client = try await WireClient(port: store.clientPort)

@@ -6,11 +6,10 @@ import SwiftProtobuf
 import TestSupport
 import Testing
 
-/// Members that come and go.
-@Suite("members that come and go", .serialized)
+@Suite("membership changes", .serialized)
 struct MembershipTests {
   @Test(
-    "three members become five and three again under load, and no request fails but for a change of leader",
+    "scaling from three members to five and back under load fails requests only on a leader change",
     .timeLimit(.minutes(2)))
   func fiveAndBack() async throws {
     let cluster = try TestCluster(3, spares: 2)
@@ -58,7 +57,7 @@ struct MembershipTests {
     let violations = history.violations(watcher.events)
     #expect(
       violations.isEmpty, "\(violations.prefix(5)); \(seed.replay("MembershipTests/fiveAndBack"))")
-    // A task that is cancelled gives its last call up.
+    // A cancelled task abandons its last call.
     let failures = history.failures.filter { text in
       !["leader", "timed out", "cancel", "Cancel"].contains { text.contains($0) }
     }
@@ -67,7 +66,7 @@ struct MembershipTests {
   }
 
   @Test(
-    "a learner added to get its vote has it once it runs and has caught up, and not before",
+    "a learner added for automatic promotion is promoted only once it runs and has caught up",
     .timeLimit(.minutes(2)))
   func promotion() async throws {
     let cluster = try TestCluster(1, spares: 1)
@@ -85,7 +84,7 @@ struct MembershipTests {
     func list() async throws -> String {
       try await run(control, endpoint + ["member", "list"]).output
     }
-    // It has not started, so it stays a learner, and the founder decides alone.
+    // The new member has not started, so it stays a learner, and the founder alone is a quorum.
     for number in 0..<5 { _ = try await write("without \(number)", at: founder) }
     #expect(try await list().contains(", true"))
 
@@ -103,19 +102,19 @@ struct MembershipTests {
     }
     try await follows(learner, cluster)
     learner.process?.kill()
-    // Now two vote, and one alone decides nothing.
+    // With two voters, one alone is not a quorum.
     let alone = try await run(control, endpoint + ["--command-timeout", "2s", "put", "a", "b"])
     #expect(alone.code != 0)
   }
 
-  // MARK: Parts
+  // MARK: Helpers
 
   private func progress(_ history: History, _ cluster: TestCluster) async throws {
     let writes = history.writes
     try await waits("progress", cluster) { history.writes >= writes + 40 }
   }
 
-  /// Waits until a member answers linearizable reads itself.
+  /// Waits until a member serves linearizable reads itself.
   private func follows(_ node: Node, _ cluster: TestCluster) async throws {
     try await waitUntil("\(node.name) to follow: \(node.log.suffix(3_000))", seconds: 60) {
       guard let client = try? await node.client() else { return false }
@@ -132,7 +131,7 @@ struct MembershipTests {
     return try await client.put(key, "v").header.revision
   }
 
-  /// The hashes that members give for their histories up to a revision.
+  /// Returns the members' hashes of their histories up to a revision.
   private func hashes(_ nodes: [Node], at revision: Int64) async throws -> Set<UInt32> {
     var hashes: Set<UInt32> = []
     for node in nodes {

@@ -6,11 +6,11 @@ import SwiftProtobuf
 import TestSupport
 import Testing
 
-/// A member that has lost its disk, and begins again with the name and the flags that it always had.
+/// A member that has lost its disk, and restarts with its original name and flags.
 @Suite("a new disk under an old name", .serialized)
 struct NewDiskTests {
   @Test(
-    "does not help to elect a member that lacks an acknowledged write, and gets state and vote back",
+    "does not help to elect a member that lacks an acknowledged write, and recovers data and vote",
     .timeLimit(.minutes(3)), arguments: Absence.possible.suffix(TestSettings.size(1, long: 3)))
   func keepsWrites(_ absence: Absence) async throws {
     let cluster = try TestCluster(network: try absence.network(count: 3))
@@ -18,7 +18,7 @@ struct NewDiskTests {
     for node in cluster.nodes {
       try await waits("\(node.name) to be ready", cluster) { node.isReady }
     }
-    // The late one misses the write that the other two acknowledge.
+    // The lagging member misses the write that the other two acknowledge.
     let (lost, late, witness) = (0, 1, 2)
     let id = try #require(await cluster.nodes[lost].status()).header.memberID
     try await leave(late, absence, cluster)
@@ -30,7 +30,7 @@ struct NewDiskTests {
     try FileManager.default.removeItem(atPath: cluster.nodes[lost].dataDirectory)
     try cluster.start(cluster.nodes[lost])
     try comeBack(late, absence, cluster)
-    // Two of three are there, and one of them has forgotten what it promised.
+    // Two of three members run, and one of them has lost its Raft state.
     try await waits("the member without its data to say that it waits", cluster) {
       cluster.nodes[lost].log.contains("this member does not serve yet")
     }
@@ -49,7 +49,7 @@ struct NewDiskTests {
   }
 
   @Test(
-    "gets state and vote back while the others serve, also once they have forgotten how it began",
+    "recovers its data and vote while the others serve, also after a second disk loss",
     .timeLimit(.minutes(2)))
   func whileOthersServe() async throws {
     let cluster = try TestCluster()
@@ -72,7 +72,7 @@ struct NewDiskTests {
   }
 
   @Test(
-    "of one of two is told what to do: the other has everything, and goes on alone",
+    "in a cluster of two logs the remedy: the other member has all data, and continues alone",
     .timeLimit(.minutes(2)))
   func oneOfTwo() async throws {
     let cluster = try TestCluster(2)
@@ -85,7 +85,7 @@ struct NewDiskTests {
     lost.process?.kill()
     _ = try await lost.process?.wait(seconds: 30)
     try FileManager.default.removeItem(atPath: lost.dataDirectory)
-    // Where the other one is there it is refused at once; else it finds out when that comes.
+    // If the other member is running, the start is rejected at once; otherwise when the other one returns.
     try cluster.start(lost)
     #expect(try await lost.process?.wait(seconds: 30) != 0)
     #expect(lost.log.contains("--force-new-cluster"), "\(lost.log.suffix(1_000))")
@@ -105,7 +105,9 @@ struct NewDiskTests {
     #expect(try await read("key", at: left, cluster) == "key")
   }
 
-  @Test("of a member that began alone is warned of while it has its data", .timeLimit(.minutes(2)))
+  @Test(
+    "of a member that bootstrapped alone is warned about while the member still has its data",
+    .timeLimit(.minutes(2)))
   func beganAlone() async throws {
     let cluster = try TestCluster(1, spares: 1)
     let (founder, new) = (cluster.nodes[0], cluster.nodes[1])
@@ -125,7 +127,7 @@ struct NewDiskTests {
     #expect(!new.log.contains(warning))
   }
 
-  // MARK: Parts
+  // MARK: Helpers
 
   private func leave(_ place: Int, _ absence: Absence, _ cluster: TestCluster) async throws {
     try await absence.begin(cluster.nodes[place].process, at: place, of: cluster.network)
@@ -136,7 +138,7 @@ struct NewDiskTests {
     try absence.end(node.process, at: place, of: cluster.network) { try cluster.start(node) }
   }
 
-  /// Has a member do something, again and again while the cluster changes hands.
+  /// Sends a request to a member, and retries it during leader changes.
   private func ask<Answer>(
     _ node: Node, _ cluster: TestCluster, _ body: (WireClient) async throws -> Answer
   ) async throws -> Answer {
@@ -173,7 +175,7 @@ struct NewDiskTests {
     return answer.kvs.first.map { String(decoding: $0.value, as: UTF8.self) }
   }
 
-  /// Waits until all members vote, the one of this identifier among them.
+  /// Waits until all members are voters, including the one with this ID.
   private func votes(_ id: UInt64, _ cluster: TestCluster) async throws {
     var list = Etcdserverpb_MemberListResponse()
     try await waitUntil("all members to vote: \(list)", seconds: 60) {

@@ -5,11 +5,11 @@ import ProcessHarness
 import SwiftProtobuf
 import Testing
 
-/// A member whose cluster has no majority any more.
-@Suite("a member without a majority", .serialized)
+/// A member whose cluster has lost its quorum.
+@Suite("a member without a quorum", .serialized)
 struct QuorumLossTests {
   @Test(
-    "serves stale reads, refuses the rest within a request's time, says so in its metrics, and recovers",
+    "serves stale reads, fails other requests within their timeout, reports it in metrics, and recovers",
     .timeLimit(.minutes(2)))
   func leaderAlone() async throws {
     let cluster = try TestCluster()
@@ -41,7 +41,7 @@ struct QuorumLossTests {
     for node in others { node.process?.signal(SIGCONT) }
     _ = try await cluster.leader()
     let after = try await client.range(range).kvs.first?.value
-    // Whether a write that timed out took effect is open, as with etcd.
+    // As in etcd, a write that timed out may or may not have taken effect.
     #expect(after == Data("value".utf8) || after == Data("another".utf8))
     _ = try await client.put("key", "third")
     #expect(try await client.range(range).kvs.first?.value == Data("third".utf8))
@@ -49,13 +49,13 @@ struct QuorumLossTests {
   }
 
   @Test(
-    "says so in its log, once, and keelsonctl says it while it waits; and both when there is a leader again",
+    "logs it once, keelsonctl reports it while waiting, and both report when there is a leader again",
     .timeLimit(.minutes(2)))
   func told() async throws {
     let cluster = try TestCluster()
     try cluster.start()
     let leader = try await cluster.leader()
-    // Before it serves for the first time it answers nothing, its members' names included.
+    // Until a member has served once, it responds to no request, not even for the member list.
     _ = try await leader.client().put("key", "first")
     let others = cluster.nodes.filter { $0.name != leader.name }
     for node in others { node.process?.kill() }
@@ -86,7 +86,7 @@ struct QuorumLossTests {
     #expect(leader.log.ranges(of: "too few members are within reach").count == 1)
   }
 
-  /// The error with which something fails; nil if it does not.
+  /// Returns the error that `body` throws, or nil if it succeeds.
   private func refusal(_ body: @Sendable () async throws -> Void) async -> String? {
     do { try await body() } catch let status as CallStatus { return status.message } catch {
       return "\(error)"

@@ -39,7 +39,7 @@ private struct SecureCluster {
     members.append(try ChildProcess(program, words, in: folder.path))
   }
 
-  /// Waits for a member's line.
+  /// Waits for a member to log that it is ready.
   func awaitLine(_ place: Int) async throws {
     let member = members[place]
     let isReady = try await member.wait(seconds: 60) {
@@ -48,7 +48,7 @@ private struct SecureCluster {
     guard isReady else { throw HarnessError("m\(place + 1): \(member.output)\(member.errors)") }
   }
 
-  /// etcdctl's words for one member, or several.
+  /// Returns the etcdctl arguments for one or several members.
   func words(_ places: [Int], _ command: [String]) -> [String] {
     [
       "--endpoints", places.map(clientURL).joined(separator: ","),
@@ -57,7 +57,7 @@ private struct SecureCluster {
     ] + command
   }
 
-  /// Runs etcdctl once: what fails is not tried again.
+  /// Runs etcdctl once, without retries.
   @discardableResult
   func control(_ places: [Int], _ command: String...) async throws -> String {
     let answer = try await run(try Programs.peer("bin/etcdctl"), words(places, command))
@@ -90,7 +90,7 @@ struct ReadyTests {
     var cluster = SecureCluster(kind)
     defer { for member in cluster.members { member.kill() } }
     for _ in 0..<3 { try cluster.start(of: 3) }
-    // Each member is asked as soon as it says its line, whatever the others do.
+    // Each member gets a request as soon as it logs the line, regardless of the others.
     let begun = cluster
     let watches: [ChildProcess] = try await withThrowingTaskGroup(of: ChildProcess.self) { group in
       for place in 0..<3 {
@@ -107,7 +107,7 @@ struct ReadyTests {
     }
     let added = try await cluster.control(
       [1], "member", "add", "m4", "--learner", "--peer-urls", cluster.peerURL(3))
-    // Identifiers are aligned: one in sixteen has a space more in front.
+    // IDs are right-aligned, so one in sixteen has an extra leading space.
     let id = try #require(added.firstMatch(of: /Member +([0-9a-f]+) added/)).1
     try cluster.start(of: 4, state: "existing")
     try await cluster.awaitLine(3)

@@ -6,11 +6,11 @@ import TestPeers
 import TestSupport
 import Testing
 
-/// Members that do not belong together.
-@Suite("members that do not belong together", .serialized)
+/// Members whose configurations or certificates do not match.
+@Suite("mismatched members", .serialized)
 struct RefusalTests {
   @Test(
-    "two of three begin a cluster without the third, which is refused while it would begin another one",
+    "two of three bootstrap without the third, which is rejected while its initial cluster differs",
     .timeLimit(.minutes(2)))
   func otherCluster() async throws {
     let cluster = try TestCluster()
@@ -26,7 +26,7 @@ struct RefusalTests {
   }
 
   @Test(
-    "one without data that would begin another cluster with members that have theirs is told to be added",
+    "an empty member that would bootstrap a new cluster with existing members reports that it must be added",
     .timeLimit(.minutes(1)))
   func notAdded() async throws {
     let cluster = try TestCluster(1, spares: 1)
@@ -41,7 +41,7 @@ struct RefusalTests {
   }
 
   @Test(
-    "under TLS, members of one authority form a cluster, and one of another does not",
+    "under TLS, members with the same CA form a cluster, and one with another CA does not join",
     .timeLimit(.minutes(2)))
   func otherAuthority() async throws {
     let (ours, theirs) = (try Certificates(), try Certificates())
@@ -64,7 +64,7 @@ struct RefusalTests {
   }
 
   @Test(
-    "with --peer-auto-tls members make their certificates and form a cluster",
+    "with --peer-auto-tls members generate their certificates and form a cluster",
     .timeLimit(.minutes(2)))
   func automaticTLS() async throws {
     let cluster = try TestCluster(scheme: "https", flags: ["--peer-auto-tls"])

@@ -26,7 +26,9 @@ struct RemedyTests {
     try await cluster.servesData()
   }
 
-  @Test("the member that began alone has lost its disk: start it with the flags from its warning")
+  @Test(
+    "the member that bootstrapped alone has lost its disk: start it with the flags from its warning"
+  )
   func beganAlone() async throws {
     let cluster = try await TestCluster.withData(1, spares: 2)
     let founder = cluster.nodes[0]

@@ -5,11 +5,10 @@ import ProcessHarness
 import SwiftProtobuf
 import Testing
 
-/// Members that were removed while they were away.
-@Suite("a member that was removed while it was away", .serialized)
+@Suite("a member that was removed while it was down", .serialized)
 struct RemovedMemberTests {
   @Test(
-    "and comes back with its old data is told so, by members that have started again since, and ends",
+    "and restarts with its old data learns of it, even from members that have restarted since, and exits",
     .timeLimit(.minutes(3)))
   func comesBack() async throws {
     let cluster = try TestCluster()

@@ -6,7 +6,7 @@ import SwiftProtobuf
 import TestSupport
 import Testing
 
-/// A cluster whose members were each made from a snapshot, as etcd's guide to disaster recovery has it.
+/// A cluster whose members were each restored from a snapshot, as in etcd's disaster recovery guide.
 @Suite("a cluster restored from a snapshot", .serialized)
 struct RestoredClusterTests {
   /// Each case in which the restored member starts last takes ten seconds.
@@ -27,7 +27,7 @@ struct RestoredClusterTests {
   }
 
   @Test(
-    "serves it with all its members, and one with other content is refused, and says why",
+    "serves it from all members, and a member with other content is rejected with the reason",
     .timeLimit(.minutes(3)))
   func restored() async throws {
     let folder = try TemporaryDirectory()
@@ -55,7 +55,7 @@ struct RestoredClusterTests {
     #expect(revisions == [next - 1] && next > 2_000_000_000)
     await client.connection.close()
 
-    // One that is restored with other options, and one without data, do not come into it.
+    // Neither a member restored with other options nor one without data joins the cluster.
     let other = cluster.nodes[0]
     for options in [["--bump-revision", "5"], nil] {
       other.process?.kill()
@@ -71,7 +71,7 @@ struct RestoredClusterTests {
       }
       #expect(try await !other.isReady("/readyz"))
     }
-    // Without data it gets the state, as any member with a new disk.
+    // Without data it receives a snapshot, like any member with a new disk.
     let count = other.log.matches(of: /ready to serve client requests/).count
     try cluster.start(other)
     try await waits("it to be ready again", cluster) {
@@ -80,7 +80,7 @@ struct RestoredClusterTests {
   }
 
   @Test(
-    "members without data begin no empty store beside a restored one, whoever starts first, and say what to do",
+    "members without data bootstrap no empty store beside a restored one, in any start order, and log the remedy",
     .timeLimit(.minutes(2)), arguments: besideEmptyCases)
   func besideEmpty(isFirst: Bool, isAlone: Bool) async throws {
     let folder = try TemporaryDirectory()
@@ -110,7 +110,7 @@ struct RestoredClusterTests {
       try await start([restored])
       let advice = "must all be restored from the same file with the same options"
       for node in empty {
-        // The second of these lines comes when a majority has waited long enough for one that is down.
+        // The second line is logged when a majority has waited long enough for a member that is down.
         try await waits("\(node.name) to say what to do, and to wait on", cluster) {
           node.log.contains("does not begin the cluster") && node.log.contains(advice)
             && node.log.matches(of: /it waits for a majority of those/).count > 1
@@ -130,7 +130,7 @@ struct RestoredClusterTests {
     await client.connection.close()
   }
 
-  @Test("flags that contradict each other are refused, and nothing is made")
+  @Test("conflicting flags are rejected, and nothing is created")
   func refused() async throws {
     let folder = try TemporaryDirectory()
     let file = try await snapshot(in: folder)
@@ -159,7 +159,7 @@ struct RestoredClusterTests {
 }
 
 extension TestCluster {
-  /// Makes a member's data directory from a snapshot, with the others or as the only one of its cluster.
+  /// Restores a member's data directory from a snapshot, for the whole cluster or as a single-member cluster.
   func restore(
     _ node: Node, from file: String, _ options: [String] = [], isAlone: Bool = false
   ) async throws -> Finished {

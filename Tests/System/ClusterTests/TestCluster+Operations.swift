@@ -66,7 +66,7 @@ extension TestCluster {
     }
   }
 
-  /// Hands the leadership to a member.
+  /// Transfers leadership to a member.
   func moveLeader(to node: Node, among running: [Node]) async throws {
     let id = try await node.memberID
     try await waitUntil("\(node.name) to lead", seconds: 60) {

@@ -30,7 +30,7 @@ final class Node: Sendable {
 
   var process: ChildProcess? { current.withLock { $0 } }
 
-  /// What it has logged, over all its lives.
+  /// The member's log, across all restarts.
   var log: String { oldLogs.withLock { $0 } + (process.map { $0.output + $0.errors } ?? "") }
 
   func peerURL(_ scheme: String) -> String { "\(scheme)://\(host):\(peerPort)" }
@@ -57,10 +57,10 @@ final class Node: Sendable {
     try await WireClient(host: host, port: clientPort, connectSeconds: connectSeconds)
   }
 
-  /// Stops the process, so that nothing of it answers.
+  /// Pauses the process, so that it responds to nothing.
   func pause() async throws { try await process?.pause() }
 
-  /// What the member says of itself; nil if it does not within `seconds`.
+  /// Returns the member's status, or nil if it does not respond within `seconds`.
   func status(seconds: Int64 = 10) async -> Etcdserverpb_StatusResponse? {
     guard let client = try? await client(connectSeconds: Double(seconds)) else { return nil }
     let status: Etcdserverpb_StatusResponse? = try? await client.call(
@@ -78,8 +78,8 @@ final class TestCluster: Sendable {
   let flags: [String]
   private let scheme: String
 
-  /// Describes a cluster; nothing runs yet.
-  /// - Parameter spares: further nodes, of which the cluster does not know when it begins.
+  /// Configures a cluster without starting it.
+  /// - Parameter spares: additional nodes that are not in the initial cluster.
   init(
     _ count: Int = 3, spares: Int = 0, network: Network? = nil, scheme: String = "http",
     flags: [String] = []
@@ -106,8 +106,8 @@ final class TestCluster: Sendable {
 
   func start() throws { for node in nodes { try start(node) } }
 
-  /// Has a node join that has no data, as a voter, and starts it.
-  /// - Returns: its identifier.
+  /// Adds an empty node as a voter, and starts it.
+  /// - Returns: its member ID.
   func join(_ node: Node, by asked: Node) async throws -> UInt64 {
     let client = try await asked.client()
     let request = Etcdserverpb_MemberAddRequest.with { $0.peerUrls = [node.peerURL(scheme)] }
@@ -132,7 +132,7 @@ final class TestCluster: Sendable {
     await client.connection.close()
   }
 
-  /// Changes are refused while the members are not all healthy, so it asks again for a while.
+  /// Requests a membership change, with retries: changes are rejected until all members are healthy.
   private static func change<Answer: Message>(
     _ method: String, _ request: any Message, _ client: WireClient
   ) async throws -> Answer {
@@ -147,7 +147,7 @@ final class TestCluster: Sendable {
     }
   }
 
-  /// The member that leads, by what a majority of all nodes says, or of some.
+  /// Returns the leader according to a majority of all nodes, or of `some`.
   func leader(of some: [Node]? = nil, seconds: Double = 30) async throws -> Node {
     let nodes = some ?? nodes
     func logs() -> String { nodes.map { "\n\($0.name): \($0.log.suffix(1_500))" }.joined() }

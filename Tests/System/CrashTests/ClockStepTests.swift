@@ -5,15 +5,15 @@ import SwiftProtobuf
 import TestSupport
 import Testing
 
-/// The wall clock of a machine is set while a member runs, forwards by a day and back by three. `faketime` does it
-/// to one process: its wall clock follows a file, the clock that only counts goes on as it was.
+/// Steps the wall clock of a running member forwards by a day and back by three. `faketime` does this for one process:
+/// its wall clock follows a file, and its monotonic clock is unaffected.
 @Suite(
-  "a wall clock that is set",
+  "a wall clock step",
   .enabled(if: SteppedClock.library != nil, "faketime is not installed"),
   .serialized)
 struct ClockStepTests {
   @Test(
-    "ends no lease early or late, loses nothing, and does not stop a restart",
+    "expires no lease early or late, loses nothing, and does not prevent a restart",
     .timeLimit(.minutes(3)))
   func steps() async throws {
     let server = try ServerProcess(.keelson)
@@ -37,12 +37,12 @@ struct ClockStepTests {
       #expect(try await remaining(client, long) > 500)
     }
 
-    // The library moves timers of the counting clock as well, which a stop would wait for.
+    // libfaketime also shifts timers on the monotonic clock, which a shutdown would wait for.
     try clock.set(secondsAhead: 0)
     #expect(try await server.stop() == 0)
     try clock.set(secondsAhead: -30 * 86_400)
     try await server.start(wrapper: clock.wrapper)
-    // That the clock is set at all, the log shows.
+    // The log's timestamps confirm that the clock was stepped.
     let date = try #require(server.log.firstMatch(of: /"ts":"(\d{4}-\d\d-\d\d)/)).1
     #expect(String(date) < clock.today, "\(server.log.suffix(400))")
     client = try await WireClient(port: server.clientPort)

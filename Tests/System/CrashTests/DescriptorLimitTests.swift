@@ -3,9 +3,9 @@ import Foundation
 import ProcessHarness
 import Testing
 
-@Suite("a member with few descriptors")
+@Suite("a member with a low file descriptor limit")
 struct DescriptorLimitTests {
-  @Test("refuses connections before its log lacks one")
+  @Test("rejects connections before its log runs out of descriptors")
   func idleConnections() async throws {
     let server = try ServerProcess(.keelson)
     defer { server.kill() }
@@ -13,7 +13,7 @@ struct DescriptorLimitTests {
     try await server.start(wrapper: limit)
     let client = try await WireClient(port: server.clientPort)
     let idle = (0..<200).map { _ in IdleConnection(port: server.clientPort) }
-    // More than two files of the log take.
+    // Writes more than two log segments hold.
     let value = String(repeating: "x", count: 1_400_000)
     for number in 0..<100 { try await client.put("k\(number % 5)", value) }
     try await client.put("last", "1")
@@ -22,7 +22,7 @@ struct DescriptorLimitTests {
     withExtendedLifetime(idle) {}
   }
 
-  @Test("has places for all of them before the first client comes")
+  @Test("grows its descriptor table to full size before the first client connects")
   func places() async throws {
     let server = try ServerProcess(.keelson)
     defer { server.kill() }
@@ -35,7 +35,7 @@ struct DescriptorLimitTests {
   }
 }
 
-/// A client that connects and says nothing.
+/// A client that connects and sends nothing.
 private final class IdleConnection {
   private let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
 
@@ -44,7 +44,7 @@ private final class IdleConnection {
     address.sin_family = sa_family_t(AF_INET)
     address.sin_port = in_port_t(port).bigEndian
     address.sin_addr.s_addr = UInt32(0x7f00_0001).bigEndian
-    // A refused one is closed by the server later on.
+    // The server closes a rejected connection later.
     _ = withUnsafePointer(to: &address) {
       $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
         connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))

@@ -7,7 +7,8 @@ import Testing
 
 @Suite("a data directory that cannot be used", .serialized)
 struct DirectoryFaultTests {
-  @Test("because another process has it: one clear line, and the other goes on")
+  @Test(
+    "because another process has locked it: one clear error, and the other process keeps running")
   func twoProcesses() async throws {
     try await withServer(.keelson) { first in
       let client = try await WireClient(port: first.clientPort)
@@ -45,7 +46,7 @@ struct DirectoryFaultTests {
     #expect(try await client.range(.with { $0.key = Data("a".utf8) }).count == 1)
   }
 
-  @Test("because the disk fails while it runs: it ends with the reason, and nothing is lost")
+  @Test("because the disk fails at run time: the member exits with the reason, and nothing is lost")
   func brokenEngine() async throws {
     let server = try ServerProcess(.keelson, flags: ["--snapshot-count", "100"])
     defer { server.kill() }
@@ -53,7 +54,7 @@ struct DirectoryFaultTests {
     let client = try await WireClient(port: server.clientPort)
     var acknowledged = ["before"]
     try await client.put("before", "v")
-    // The log goes on; the engine finds no folder for its next file.
+    // The log keeps working, but the engine finds no directory for its next file.
     let (engine, away) = (server.dataDirectory + "/member/engine", server.folder.path + "/away")
     try FileManager.default.moveItem(atPath: engine, toPath: away)
     for number in 0..<20_000 {
@@ -79,7 +80,7 @@ struct DirectoryFaultTests {
   }
 
   @Test(
-    "because it is mounted read-only: one clear line",
+    "because it is mounted read-only: one clear error",
     .enabled(if: MountNamespace.isAllowed, "mounting needs root"))
   func readOnly() async throws {
     let server = try ServerProcess(.keelson)
@@ -102,7 +103,7 @@ struct DirectoryFaultTests {
   }
 
   @Test(
-    "because the disk is full: an error that clients know or one clear line, and nothing is lost",
+    "because the disk is full: a standard etcd error or one clear log line, and nothing is lost",
     .enabled(if: MountNamespace.isAllowed, "mounting needs root"), arguments: [false, true])
   func fullDisk(atOnce: Bool) async throws {
     let mount = try TemporaryDirectory()
@@ -115,7 +116,7 @@ struct DirectoryFaultTests {
     var client = try await WireClient(port: server.clientPort)
     var acknowledged: [String] = []
     if atOnce {
-      // Something else takes the room: first a few writes, then none is left.
+      // After a few writes, another file takes all remaining space.
       for number in 0..<20 {
         try await client.put("early\(number)", "v")
         acknowledged.append("early\(number)")
@@ -136,7 +137,7 @@ struct DirectoryFaultTests {
     let status = try #require(refusal, "\(acknowledged.count) large writes went into 48 MB")
     #expect(
       [.resourceExhausted, .unavailable, .cancelled].contains(status.code), "\(status)")
-    // Either it serves reads and says why it takes no writes, or it ended with one line that says so.
+    // The member either serves reads and rejects writes with the reason, or has exited with one line that gives it.
     let read = try? await client.range(.with { $0.key = Data(acknowledged[0].utf8) })
     if status.code == .resourceExhausted, let read {
       #expect(read.count == 1)

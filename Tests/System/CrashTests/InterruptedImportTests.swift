@@ -3,12 +3,12 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// An import that is killed at any moment and run again ends as one that nobody disturbed.
-@Suite("an import that is broken off", .serialized)
+/// An import that is killed at any moment and run again has the same result as an uninterrupted one.
+@Suite("an import that is interrupted", .serialized)
 struct InterruptedImportTests {
   private static let objects = 400
 
-  /// Namespaces, a definition, and objects of several kinds; later versions change half of them.
+  /// Returns namespaces, a CRD, and objects of several kinds. Later versions change half of them.
   private static func manifests(version: Int) -> String {
     var text = """
       apiVersion: apiextensions.k8s.io/v1
@@ -75,7 +75,7 @@ struct InterruptedImportTests {
           last.output.hasSuffix(
             "0 created, 0 configured, \(Self.objects + 4) unchanged, 0 failed\n"), "\(replay)")
       }
-      // Every key holds a whole object: nothing was half written, and there is nothing else.
+      // Every key holds a complete object, and there are no other keys.
       let keys = try await server.control(
         ["get", "/registry/", "--prefix", "--keys-only"], program: program)
       #expect(keys.output.split(separator: "\n").count == Self.objects + 4, "\(replay)")

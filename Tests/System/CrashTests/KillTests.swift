@@ -9,11 +9,12 @@ import Testing
 @Suite("a member that is killed at any moment", .serialized)
 struct KillTests {
   private static let rounds = TestSettings.size(12, long: 58)
-  /// Every so many rounds the server is asked to stop, which leaves all data flushed, instead of killed.
+  /// Every this many rounds the server is stopped gracefully, which flushes all data, instead of being killed.
   private static let stopsEvery = 10
 
   @Test(
-    "loses nothing acknowledged, leaves no gap, and lets watchers go on", .timeLimit(.minutes(4)))
+    "loses no acknowledged write, leaves no revision gap, and lets watchers resume",
+    .timeLimit(.minutes(4)))
   func killed() async throws {
     var generator = SeededGenerator.fromEnvironment()
     let replay = generator.replay("KillTests")
@@ -101,7 +102,7 @@ struct KillTests {
       "\(rounds) kills, \(ledger.acknowledged.count) acknowledged writes in \(last - 1) revisions; \(replay)"
     )
 
-    // Every revision is there once, and what was acknowledged is what is in it.
+    // Every revision appears once, and contains the writes that were acknowledged for it.
     #expect(ledger.acknowledged.count > 500, "too few writes to tell anything")
     #expect(ledger.repeatedRevisions.isEmpty, "\(replay)")
     #expect(byRevision.count == Int(last - 1), "\(replay)")
@@ -116,7 +117,7 @@ struct KillTests {
     let values = history.seen.compactMap(\.write.value)
     #expect(Set(values).count == values.count, "a write was done twice; \(replay)")
 
-    // The keys are what the history leads to.
+    // Replaying the history yields the current keys.
     var state: [String: String] = [:]
     for event in history.seen { state[event.write.key] = event.write.value }
     let stored = Dictionary(
@@ -125,7 +126,7 @@ struct KillTests {
       })
     #expect(state == stored, "\(replay)")
 
-    // Watchers that went on saw the same, without a gap or a repetition.
+    // Resumed watchers saw the same events, without gaps or duplicates.
     for number in watchers.indices {
       var watcher = watchers[number]
       let expected = history.seen.filter { watcher.watches($0.write.key) }
@@ -133,7 +134,7 @@ struct KillTests {
       #expect(watcher.seen == expected, "watcher \(number); \(replay)")
     }
 
-    // The lease, its keys and its time survived.
+    // The lease, its keys and its TTL survived.
     let time: Etcdserverpb_LeaseTimeToLiveResponse = try await client.call(
       "Lease/LeaseTimeToLive",
       Etcdserverpb_LeaseTimeToLiveRequest.with {
@@ -147,7 +148,7 @@ struct KillTests {
     try await checkCompaction(server, client, last: last, replay: replay)
   }
 
-  /// What was compacted stays so after one more kill, and what was not stays readable.
+  /// After one more kill, compacted revisions stay compacted and the others stay readable.
   private static func checkCompaction(
     _ server: ServerProcess, _ client: WireClient, last: Int64, replay: String
   ) async throws {
@@ -187,7 +188,7 @@ struct KillTests {
       try await server.start()
       let clients = try await Self.connect(server, count: 3)
       if let hash {
-        // What was hashed before the kill has the same hash after it.
+        // The hash at a revision is the same before and after the kill.
         let again = try await Self.hash(clients[2], at: hash.header.revision)
         #expect(again.compactRevision == hash.compactRevision, "\(replay)")
         #expect(again.hash == hash.hash, "\(replay)")
@@ -223,7 +224,7 @@ struct KillTests {
     #expect(!newest.isEmpty && (hash?.compactRevision ?? 0) > 0, "\(replay)")
     for (key, write) in newest {
       let record = try #require(stored[key], "\(key) is lost; \(replay)")
-      // A write that was not acknowledged may have come after.
+      // An unacknowledged write may have followed.
       #expect(record.modRevision >= write.revision, "\(key); \(replay)")
       if record.modRevision == write.revision {
         #expect(String(decoding: record.value, as: UTF8.self) == write.value, "\(key); \(replay)")
@@ -241,7 +242,7 @@ struct KillTests {
       "Maintenance/HashKV", Etcdserverpb_HashKVRequest.with { $0.revision = revision })
   }
 
-  /// Compacts to somewhere behind the present, again and again.
+  /// Repeatedly compacts to a revision below the current one.
   private static func compact(
     _ client: WireClient, seed: UInt64, attempts: Int
   ) async throws {
@@ -263,7 +264,7 @@ struct KillTests {
     }
   }
 
-  @Test("that is paused goes on where it was")
+  @Test("that is paused resumes where it stopped")
   func paused() async throws {
     try await withServer(.underTest) { server in
       let client = try await WireClient(port: server.clientPort)

@@ -2,7 +2,7 @@ import EtcdProtocol
 import Foundation
 import Synchronization
 
-/// What clients know of a store that is killed again and again: what was acknowledged, and what watchers saw.
+/// The clients' view of a store that is killed repeatedly: acknowledged writes, and watch events.
 final class Ledger: Sendable {
   /// A write of one key; no two writes share a value.
   struct Write: Hashable, Sendable {
@@ -11,7 +11,7 @@ final class Ledger: Sendable {
     var value: String?
   }
 
-  /// An event, as far as it must be the same for everybody.
+  /// The fields of an event that must be the same for all watchers.
   struct Event: Hashable, Sendable {
     var revision: Int64
     var write: Write
@@ -32,7 +32,7 @@ final class Ledger: Sendable {
 
   private let state = Mutex(State())
 
-  /// A number for a value that no other write has.
+  /// Returns a number for a unique value.
   func nextAttempt() -> Int {
     state.withLock { state in
       state.attempts += 1
@@ -40,7 +40,7 @@ final class Ledger: Sendable {
     }
   }
 
-  /// Notes that a client was told that these writes are done, at a revision of their own.
+  /// Records that these writes were acknowledged, at their own revision.
   func acknowledge(_ writes: [Write], at revision: Int64) {
     state.withLock { state in
       if state.acknowledged.updateValue(writes, forKey: revision) != nil {
@@ -54,6 +54,6 @@ final class Ledger: Sendable {
   /// How many revisions were acknowledged.
   var count: Int { state.withLock { $0.acknowledged.count } }
 
-  /// Revisions that two writes were told to be theirs.
+  /// Revisions that were acknowledged to two different writes.
   var repeatedRevisions: [Int64] { state.withLock { $0.repeatedRevisions } }
 }

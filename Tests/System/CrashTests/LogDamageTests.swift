@@ -5,7 +5,7 @@ import SwiftProtobuf
 import TestSupport
 import Testing
 
-@Suite("a log that was hurt", .serialized)
+@Suite("a damaged log", .serialized)
 struct LogDamageTests {
   /// Writes `count` values one after the other, and kills the server.
   private static func fill(_ server: ServerProcess, count: Int) async throws {
@@ -19,7 +19,7 @@ struct LogDamageTests {
     server.kill()
   }
 
-  /// The newest segment of the log, and where its last byte is that is not zero.
+  /// Returns the newest log segment, and the position of its last non-zero byte.
   private static func newestSegment(_ server: ServerProcess) throws -> (path: String, end: Int) {
     let folder = server.dataDirectory + "/member/log"
     let names = try FileManager.default.contentsOfDirectory(atPath: folder)
@@ -29,7 +29,8 @@ struct LogDamageTests {
     return (path, (try #require(bytes.lastIndex { $0 != 0 })) + 1)
   }
 
-  /// The offset in the newest segment up to which the log is noted as synced; see `SyncMark` and `SyncMarkFile`.
+  /// Returns the offset in the newest segment up to which the log is marked as synced; see `SyncMark` and
+  /// `SyncMarkFile`.
   private static func syncedEnd(_ server: ServerProcess) -> Int {
     let path = server.dataDirectory + "/member/log/sync.mark"
     guard let marks = FileManager.default.contents(atPath: path), marks.count >= 8_192 else {
@@ -46,7 +47,7 @@ struct LogDamageTests {
   }
 
   @Test(
-    "at its end, as by a crash in the middle of a write: cut, reported, and nothing else is lost")
+    "at its tail, as by a torn write: truncated and reported, and nothing else is lost")
   func torn() async throws {
     for (number, tear) in Tear.allCases.enumerated() {
       let server = try ServerProcess(.keelson)
@@ -54,7 +55,7 @@ struct LogDamageTests {
       let count = 50
       try await Self.fill(server, count: count)
       let segment = try Self.newestSegment(server)
-      // A write that was not finished is not noted as synced. This one was, if the disk was slow.
+      // A torn write is never marked as synced. This write may have been, if the disk was slow.
       try FileManager.default.removeItem(
         atPath: server.dataDirectory + "/member/log/sync.mark")
       let file = try #require(FileHandle(forUpdatingAtPath: segment.path))
@@ -81,7 +82,7 @@ struct LogDamageTests {
         })
       #expect(all.count == Int64(count - 1), "\(tear)")
       #expect(all.header.revision == Int64(count), "\(tear)")
-      // The log goes on, and holds after one more kill.
+      // The log accepts new writes, which survive one more kill.
       #expect(try await client.put("next", "1").header.revision == Int64(count) + 1)
       server.kill()
       try await server.start()
@@ -91,7 +92,7 @@ struct LogDamageTests {
   }
 
   @Test(
-    "in its last write, once that is noted as synced: refused, and cut only when sync.mark is removed"
+    "in its last write, once marked as synced: refused, and truncated only when sync.mark is removed"
   )
   func rottenEnd() async throws {
     let server = try ServerProcess(.keelson)
@@ -144,9 +145,9 @@ struct LogDamageTests {
   }
 }
 
-/// What a server says that ends instead of serving.
+/// The output of a server that exits instead of serving.
 enum Refusal {
-  /// The one line of its log that is an error.
+  /// Returns the only error line in the server's log.
   static func line(of server: ServerProcess) throws -> String {
     let lines = server.log.split(separator: "\n").filter { line in
       [

@@ -23,7 +23,7 @@ struct MissingFileTests {
   func follower() async throws {
     let cluster = try await ClusterWithData(3)
     let refused = try await Self.removeEach(of: cluster, stride: TestSettings.size(5, long: 1))
-    // Without this file, a member does not know who it is.
+    // Without this file, a member does not know its identity.
     #expect(refused.isSubset(of: ["version"]))
   }
 

@@ -1,15 +1,15 @@
 import Foundation
 import ProcessHarness
 
-/// A mount namespace of its own: what is mounted in it disappears with it, and nobody else sees it.
+/// A private mount namespace. Its mounts are invisible to other processes, and disappear with it.
 struct MountNamespace {
-  /// Whether this process may make one.
+  /// Whether this process may create a mount namespace.
   static let isAllowed = getuid() == 0 && access("/usr/bin/nsenter", X_OK) == 0
 
   private let holder: ChildProcess
   private let folder: TemporaryDirectory
 
-  /// Makes one, and runs a command in it that mounts something.
+  /// Creates the namespace, and runs a mount command in it.
   init(_ command: String, in directory: String) async throws {
     folder = try TemporaryDirectory()
     holder = try ChildProcess(
@@ -25,10 +25,10 @@ struct MountNamespace {
     }
   }
 
-  /// The words before a program and its arguments that start it here.
+  /// The command prefix that runs a program in the namespace.
   var entering: [String] { ["/usr/bin/nsenter", "--target", String(holder.pid), "--mount"] }
 
-  /// Runs a shell command here.
+  /// Runs a shell command in the namespace.
   func run(_ command: String) async throws -> Finished {
     let answer = try await ProcessHarness.run(
       entering[0], Array(entering.dropFirst()) + ["/bin/sh", "-c", command])
@@ -36,6 +36,6 @@ struct MountNamespace {
     return answer
   }
 
-  /// Ends it; what was mounted is gone once no process is left in it.
+  /// Releases the namespace. Its mounts disappear once no process is left in it.
   func end() { holder.kill() }
 }

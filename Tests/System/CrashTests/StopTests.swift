@@ -3,16 +3,16 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-@Suite("A server that is told to stop")
+@Suite("A server that gets a termination signal")
 struct StopTests {
-  @Test("stops in order, whatever is logged", arguments: ["info", "error"])
+  @Test("shuts down gracefully at any log level", arguments: ["info", "error"])
   func logLevels(level: String) async throws {
     let server = try ServerProcess(.keelson, flags: ["--log-level", level])
     defer { server.kill() }
     let control = try Programs.ours("keelsonctl")
     for command in [["put", "a", "1"], ["get", "a"]] {
       let child = try server.launch()
-      // The line that says that it is ready may not be written.
+      // The readiness line may not be logged.
       try await eventually("the server to listen") {
         try? await WireClient(port: server.clientPort)
       }
@@ -23,8 +23,8 @@ struct StopTests {
     }
   }
 
-  /// As wrappers send them that pass on what the whole group got.
-  @Test("is gone at once after a second signal, without a crash")
+  /// Wrappers send a second signal when they forward one that the whole process group received.
+  @Test("exits at once after a second signal, without a crash")
   func twice() async throws {
     for _ in 0..<5 {
       let server = try ServerProcess(.keelson)

@@ -7,13 +7,13 @@ import SwiftProtobuf
 struct Writer: Sendable {
   let number: Int
   let ledger: Ledger
-  /// A lease that some of its keys belong to.
+  /// The lease that some of the writer's keys are attached to.
   let lease: Int64
   /// Whether it also deletes.
   var deletes = true
   var generator: SeededGenerator
 
-  /// Writes one after the other; returns when a write fails, whose outcome is then unknown.
+  /// Writes sequentially, and returns when a write fails. The outcome of that write is unknown.
   mutating func run(_ client: WireClient) async {
     while !Task.isCancelled {
       let key = "w\(number)/\(Int.random(in: 0..<20, using: &generator))"
@@ -44,7 +44,7 @@ struct Writer: Sendable {
   private func delete(_ client: WireClient, _ key: String) async throws {
     let answer: Etcdserverpb_DeleteRangeResponse = try await client.call(
       "KV/DeleteRange", Etcdserverpb_DeleteRangeRequest.with { $0.key = Data(key.utf8) })
-    // Deleting nothing takes no revision.
+    // A delete that matches no key creates no revision.
     if answer.deleted == 1 {
       ledger.acknowledge([.init(key: key, value: nil)], at: answer.header.revision)
     }
@@ -71,7 +71,7 @@ struct Writer: Sendable {
   }
 }
 
-/// A watcher that goes on after each restart from the revision behind the last one it saw.
+/// A watcher that resumes after each restart from the revision after the last one it saw.
 struct Watcher: Sendable {
   let key: String
   /// The end of its range; empty for one key.
@@ -83,7 +83,7 @@ struct Watcher: Sendable {
     self.end = end
   }
 
-  /// Whether it should have seen an event of this key.
+  /// Returns whether the key is in the watched range.
   func watches(_ other: String) -> Bool { other >= key && other < end }
 
   /// Collects events until the server is gone or `revision` is reached.

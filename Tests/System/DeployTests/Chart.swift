@@ -2,41 +2,41 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// The Helm chart, and what Helm's engine makes of it.
+/// The Helm chart, rendered by Helm's engine.
 enum Chart {
   static let path = Programs.packageRoot + "/charts/keelson"
 
-  /// What Helm made of one set of values.
+  /// The result of rendering one set of values.
   struct Rendering: Decodable, Sendable {
     var name: String
-    /// Why Helm refuses the values.
+    /// The error if Helm rejects the values.
     var error: String?
-    /// Warnings and errors of the linter; nil unless it was asked for.
+    /// Warnings and errors of the linter; nil unless requested.
     var lint: [String]?
     /// The objects, by the template that they come from.
     var objects: [String: [JSONValue]]
-    /// What Kubernetes' schemas object to; nil unless it was asked for.
+    /// Violations of the Kubernetes schemas; nil unless requested.
     var problems: [String]?
     var notes: String
 
     /// The one object of a template; `.null` if there is none.
     subscript(template: String) -> JSONValue { objects[template]?.first ?? .null }
 
-    /// The pod of the stateful set.
+    /// The pod of the StatefulSet.
     var pod: JSONValue { self["statefulset.yaml"]["spec"]["template"]["spec"] }
     /// The member's own container.
     var member: JSONValue { pod["containers"].named("keelson") }
     /// Flags that the first member is started with.
     var flags: [String] { flags(of: 0) }
 
-    /// Flags that a member is started with, the kubelet's variable filled in.
+    /// Returns a member's flags, with the kubelet's variable expanded.
     func flags(of ordinal: Int) -> [String] {
       member["args"].texts.map {
         $0.replacingOccurrences(of: "$(POD_NAME)", with: podName(ordinal))
       }
     }
 
-    /// The variables that a member is started with.
+    /// Returns a member's environment variables.
     func environment(of ordinal: Int) -> [String: String] {
       let pairs = member["env"].items.map { variable in
         let value = variable["value"].text ?? "$(POD_NAME)"
@@ -49,7 +49,7 @@ enum Chart {
       "\(self["statefulset.yaml"]["metadata"]["name"].text ?? "")-\(ordinal)"
     }
 
-    /// `start` or `settings`: what the members' command reads.
+    /// Returns a file of the ConfigMap that the members' command reads: `start` or `settings`.
     func file(_ name: String) -> String { self["configmap.yaml"]["data"][name].text ?? "" }
   }
 
@@ -69,7 +69,7 @@ enum Chart {
     return Dictionary(uniqueKeysWithValues: renderings.map { ($0.name, $0) })
   }
 
-  /// One of `all`.
+  /// Returns the rendering with this name from `all`.
   static func rendering(_ name: String) async throws -> Rendering {
     try #require(try await all.value[name])
   }

@@ -2,10 +2,10 @@ import Foundation
 import ProcessHarness
 import TestSupport
 
-/// Pods of the chart's stateful set as processes of this machine: each has an address that ends with its ordinal, and runs
-/// the container's command.
+/// Runs the pods of the chart's StatefulSet as local processes. Each has an address that ends with its ordinal, and
+/// runs the container's command.
 final class ChartPods {
-  /// What the pods' addresses begin with: by default, they are of the loopback network.
+  /// The prefix of the pods' addresses; by default in the loopback network.
   private let hosts: String
   private let network: Network?
   let folder: TemporaryDirectory
@@ -14,7 +14,7 @@ final class ChartPods {
   }
   private let programs: String
   private let control: String
-  /// What the release is rendered as; pods that start from now on are of it.
+  /// The rendered release, which applies to pods that start from now on.
   var chart: Chart.Rendering
   /// Starts a program so that the pods' DNS names resolve; empty if addresses replace the names.
   private var resolver: [String] = []
@@ -34,7 +34,7 @@ final class ChartPods {
   /// The container's folder `/var/lib/keelson`.
   func volume(_ ordinal: Int) -> String { folder.path + "/volume-\(ordinal)" }
 
-  /// Where a file of the container's folder `/etc/keelson` lies here.
+  /// Returns the local path of a file in the container's folder `/etc/keelson`.
   func secret(_ path: String) -> String { folder.path + "/etc/" + path }
 
   private func host(_ ordinal: some CustomStringConvertible) -> String {
@@ -45,7 +45,7 @@ final class ChartPods {
     "keelson-\(ordinal).keelson-headless.store.svc.cluster.local"
   }
 
-  /// A path, an address or a flag of a pod as it is here.
+  /// Translates a pod's path, address or flag to its local equivalent.
   private func translate(_ text: String, _ ordinal: Int) -> String {
     var text = text.replacing(/keelson-(@|\d)\.keelson-headless\.store\.svc\.cluster\.local/) {
       host($0.1)
@@ -60,7 +60,7 @@ final class ChartPods {
     return text.replacingOccurrences(of: "/etc/keelson/", with: folder.path + "/etc/")
   }
 
-  /// Starts a pod, with what its volume holds. `restore.existingClaim` is `folder`.
+  /// Starts a pod on its existing volume. `restore.existingClaim` is `folder`.
   /// - Parameter wrapper: a program, with its arguments, that starts the container's command.
   @discardableResult
   func start(_ ordinal: Int, wrapper: [String] = []) throws -> ChildProcess {
@@ -89,12 +89,12 @@ final class ChartPods {
     try await children[ordinal]?.wait(seconds: 30)
   }
 
-  /// Has a pod be away from the others.
+  /// Makes a pod unavailable to the others.
   func leave(_ ordinal: Int, _ absence: Absence) async throws {
     try await absence.begin(child(ordinal), at: ordinal, of: network)
   }
 
-  /// Brings it back.
+  /// Makes a pod available again after `leave`.
   func comeBack(_ ordinal: Int, _ absence: Absence) throws {
     try absence.end(child(ordinal), at: ordinal, of: network) { try start(ordinal) }
   }
@@ -109,7 +109,7 @@ final class ChartPods {
     try FileManager.default.removeItem(atPath: volume(ordinal))
   }
 
-  /// Asks pods through `keelsonctl`.
+  /// Runs `keelsonctl` against the pods.
   func ask(_ ordinals: some Sequence<Int>, _ words: [String]) async throws -> Finished {
     let isSecure = chart.flags.contains { $0.hasPrefix("--cert-file") }
     let scheme = isSecure ? "https" : "http"
@@ -157,7 +157,7 @@ final class ChartPods {
     resolver = ["/usr/bin/unshare", "--mount", "/bin/sh", "-c", script, file]
   }
 
-  /// Asks pods again and again until they do it: a cluster may have to elect a leader first.
+  /// Runs `keelsonctl` against the pods until it succeeds: the cluster may have to elect a leader first.
   func insist(
     _ ordinals: some Sequence<Int>, _ words: [String], seconds: Double = 60
   ) async throws -> String {
@@ -169,21 +169,21 @@ final class ChartPods {
     }
   }
 
-  /// The member list, a line for each.
+  /// Returns the member list, one row per member.
   func members(_ ordinal: Int = 0) async throws -> [[String]] {
     try await ask([ordinal], ["member", "list"]).output.split(separator: "\n").map {
       $0.split(separator: ", ", omittingEmptySubsequences: false).map(String.init)
     }
   }
 
-  /// The identifier of a pod's member.
+  /// Returns a pod's member ID.
   func id(_ ordinal: Int) async throws -> String {
     let line = try await members().first { $0.count > 2 && $0[2] == chart.podName(ordinal) }
     guard let line else { throw HarnessError("\(chart.podName(ordinal)) is no member") }
     return line[0]
   }
 
-  /// Waits until these pods are the members, each with a vote and a client URL; what they printed if they do not become it.
+  /// Waits until these pods are the members, each a voter with a client URL. On timeout it reports their output.
   func settle(_ count: Int, seconds: Double = 60) async throws {
     func printed() -> String {
       children.sorted { $0.key < $1.key }.map { "\n\($0.key): \($0.value.errors)" }.joined()
@@ -196,7 +196,7 @@ final class ChartPods {
     }
   }
 
-  /// Makes the three secrets, as the chart's README does it.
+  /// Creates the three secrets as the chart's README describes.
   func makeSecrets() async throws {
     let names = (0...4).map { hosts + "\($0)" } + ["127.0.0.1"]
     var commands: [[String]] = []

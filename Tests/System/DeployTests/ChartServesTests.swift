@@ -64,7 +64,7 @@ struct ChartServesTests {
   }
 
   @Test(
-    "starts, answers the probes and keeps its data in the volume",
+    "starts, responds to the probes and keeps its data in the volume",
     arguments: ["default", "plain", "tls", "server-tls", "metrics", "everything", "etcd"])
   func serves(_ name: String) async throws {
     let chart = try await Chart.rendering(name)
@@ -128,7 +128,7 @@ struct ChartServesTests {
 }
 
 extension JSONValue {
-  /// The file of a secret's item in a volume of this pod; "-" if it mounts none such.
+  /// Returns the file of a secret's item in a volume of this pod, or "-" if the pod does not mount it.
   fileprivate func item(_ volume: String, _ index: Int) -> String {
     self["volumes"].named(volume)["secret"]["items"][index]["path"].text ?? "-"
   }

@@ -27,12 +27,12 @@ struct ChartStartTests {
   }
 
   @Test(
-    "three begin a cluster under TLS, two join it, one leaves and comes back as another",
+    "three bootstrap a cluster under TLS, two join it, one leaves and rejoins as a new member",
     .timeLimit(.minutes(4)))
   func grows() async throws {
     let pods = try ChartPods(try await Self.render(3, Self.secured))
     try await pods.makeSecrets()
-    // The first one finds nobody, and waits for the others as it should be.
+    // The first pod finds no peer, and waits for the others.
     let first = try pods.start(0)
     let waits = try await first.wait(seconds: 30) {
       $0.errors.contains("it waits for a majority of those that begin the cluster")
@@ -45,7 +45,7 @@ struct ChartStartTests {
     let began = try (0..<3).filter { try pods.child($0).errors.contains("it begins one of 3") }
     #expect(began.count >= 2)
 
-    // A restart asks nobody and changes nothing, also when it is alone.
+    // A restart contacts no peer and changes nothing, even if the pod is alone.
     let before = try await pods.members()
     try await pods.stop(1)
     let again = try pods.start(1)
@@ -73,7 +73,7 @@ struct ChartStartTests {
     let removal = try await pods.ask([0], ["member", "remove", removed])
     #expect(removal.code == 0, "\(removal.errors)")
     #expect(try await pods.child(4).wait(seconds: 30) == 0)
-    // The kubelet starts it again, and it stays out.
+    // The kubelet restarts the pod, and it does not rejoin.
     let still = try pods.start(4)
     try await still.wait(seconds: 30)
     let told = still.errors + still.output
@@ -84,7 +84,7 @@ struct ChartStartTests {
     try await pods.settle(5)
     #expect(try await pods.id(4) != removed)
 
-    // A lost volume: the member gets the data from the others, and its vote.
+    // After losing its volume, the member recovers its data from the others and votes again.
     let lost = try await pods.id(3)
     try await pods.stop(3)
     try pods.lose(3)
@@ -99,7 +99,7 @@ struct ChartStartTests {
     #expect(got.output == "greeting\nhello\n", "\(got.errors)")
   }
 
-  @Test("one member becomes three, once it is known at its address", .timeLimit(.minutes(3)))
+  @Test("one member scales to three once its address is registered", .timeLimit(.minutes(3)))
   func becomesThree() async throws {
     let rest = #""tls": {"generate": false}, "peer": {"tls": {"enabled": true, "auto": true}}"#
     let pods = try ChartPods(try await Self.render(1, rest))
@@ -125,14 +125,14 @@ struct ChartStartTests {
   }
 
   @Test(
-    "a lost volume forgets no write, and its member comes back, while all others are away",
+    "a lost volume loses no write, and its member recovers, while all others are unavailable",
     .timeLimit(.minutes(3)), arguments: TestSettings.size([Absence.down], long: Absence.possible))
   func lostVolume(_ absence: Absence) async throws {
     let chart = try await Self.render(3, Self.plain)
     let pods = try ChartPods(chart, network: try absence.network(count: 3))
     for ordinal in 0..<3 { try pods.start(ordinal) }
     try await pods.settle(3)
-    // The late one misses the write that the other two acknowledge.
+    // The lagging member misses the write that the other two acknowledge.
     let (lost, late, witness) = (0, 1, 2)
     let id = try await pods.id(lost)
     try await pods.leave(late, absence)
@@ -146,7 +146,7 @@ struct ChartStartTests {
       $0.errors.contains("it waits for a majority of those that begin the cluster")
     }
     #expect(waits, "\(again.errors)")
-    // Two of three are there, and one of them has forgotten what it promised.
+    // Two of three members run, and one of them has lost its Raft state.
     try pods.comeBack(late, absence)
     let refused = try await pods.ask([late], ["put", "later", "perhaps"])
     #expect(refused.code != 0, "\(refused)")
@@ -159,14 +159,14 @@ struct ChartStartTests {
     }
   }
 
-  @Test("an only member takes an empty volume for a lost one, once the release was upgraded")
+  @Test("a single member treats an empty volume as lost, once the release was upgraded")
   func lostStore() async throws {
     let pods = try ChartPods(try await Self.render(1, #""kube": {}"#, isUpgrade: true))
     let refused = try pods.start(0)
     #expect(try await refused.wait(seconds: 30) == 1)
     #expect(refused.errors.contains("set cluster.state=new"), "\(refused.errors)")
     #expect(!FileManager.default.fileExists(atPath: pods.volume(0) + "/data"))
-    // Without a volume, each pod begins anew.
+    // Without a persistent volume, each pod starts empty.
     let rest = Self.plain + #", "persistence": {"enabled": false}"#
     pods.chart = try await Self.render(1, rest, isUpgrade: true)
     try pods.start(0)
@@ -207,7 +207,7 @@ struct ChartStartTests {
     #expect(try await pods.insist([2], ["get", "greeting"]) == "greeting\nhello\n")
   }
 
-  @Test("a member without data begins no cluster of its own in an upgraded release")
+  @Test("a member without data does not bootstrap a new cluster in an upgraded release")
   func alone() async throws {
     let chart = try await Self.render(3, Self.plain, isUpgrade: true)
     let pods = try ChartPods(chart)

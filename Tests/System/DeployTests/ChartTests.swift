@@ -21,7 +21,7 @@ struct ChartTests {
   }
 
   @Test(
-    "the defaults make one member with a volume, its services and certificates, and little else")
+    "the defaults render one member with a volume, its services and certificates, and little else")
   func defaults() async throws {
     let chart = try await Chart.rendering("default")
     #expect(
@@ -47,7 +47,7 @@ struct ChartTests {
     #expect(plain.notes.contains("WARNING: this traffic is not encrypted"))
   }
 
-  @Test("the services and the stateful set select the pod by labels that it has")
+  @Test("the services and the StatefulSet select the pod by labels that it has")
   func selectors() async throws {
     for (name, chart) in try await Chart.all.value {
       let set = chart["statefulset.yaml"]["spec"]
@@ -103,7 +103,7 @@ struct ChartTests {
     }
   }
 
-  @Test("probes ask the plain port of the metrics for pages that the member has")
+  @Test("probes use the plaintext metrics port, and paths that the member serves")
   func probes() async throws {
     for (name, chart) in try await Chart.all.value {
       let port = try #require(chart.member["ports"].named("metrics")["containerPort"].number)
@@ -140,7 +140,7 @@ struct ChartTests {
     let port = everything["service-kube.yaml"]["spec"]["ports"].named("kube")
     #expect(port["port"] == 16443 && port["nodePort"] == 32443)
 
-    // What an image sets must not count where the values say no.
+    // The image's defaults must not apply where the values disable a feature.
     let none = try await Chart.rendering("etcd")
     #expect(none.flags.filter { $0.contains("kube") } == ["--listen-kube-urls="])
     #expect(none.member["ports"].named("kube").isAbsent)
@@ -151,7 +151,7 @@ struct ChartTests {
     #expect(none.flags.contains("--watch-progress-notify-interval=5s"))
   }
 
-  @Test("TLS takes certificates from secrets, on every address and in every probe's stead")
+  @Test("TLS takes certificates from secrets, on every address and for the health test")
   func certificates() async throws {
     let chart = try await Chart.rendering("tls")
     for flag in [
@@ -178,7 +178,7 @@ struct ChartTests {
     #expect(oneSided["tests/health.yaml"]["spec"]["containers"][0]["args"].texts.contains("health"))
   }
 
-  @Test("volumes: an empty directory, a claim of somebody else's, a class that is none")
+  @Test("volumes: an emptyDir, an existing claim, and an empty storage class")
   func volumes() async throws {
     let ephemeral = try await Chart.rendering("ephemeral")
     #expect(ephemeral["statefulset.yaml"]["spec"]["volumeClaimTemplates"].isAbsent)
@@ -202,7 +202,7 @@ struct ChartTests {
     #expect(restore.member["volumeMounts"].items.count { $0["name"] == "backups" } == 2)
   }
 
-  @Test("metrics: a monitor of the headless service, the alerts and the dashboard of the files")
+  @Test("metrics: a monitor of the headless service, and the alerts and dashboard from the files")
   func metrics() async throws {
     let chart = try await Chart.rendering("metrics")
     let monitor = chart["servicemonitor.yaml"]
@@ -228,7 +228,7 @@ struct ChartTests {
     #expect(annotated["metadata"]["annotations"]["prometheus.io/port"] == "2381")
   }
 
-  @Test("large numbers stay whole, and everything that can be given arrives")
+  @Test("large numbers stay integers, and every optional value is passed through")
   func everything() async throws {
     let chart = try await Chart.rendering("everything")
     for flag in [
@@ -253,7 +253,7 @@ struct ChartTests {
     #expect(outgoing[0]["ports"].items.map { $0["port"] } == [53, 53])
     #expect(outgoing[1]["to"][0]["ipBlock"]["cidr"] == "192.0.2.10/32")
     #expect(outgoing.items.count == 2)
-    // The last of equal flags counts.
+    // If a flag is repeated, the last one wins.
     let interval = chart.flags.last { $0.hasPrefix("--watch-progress-notify-interval=") }
     #expect(interval?.hasSuffix("=10s") == true)
     #expect(chart["poddisruptionbudget.yaml"]["spec"]["maxUnavailable"] == 0)

@@ -6,7 +6,7 @@ import Testing
   "values of the Helm chart",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct ChartValuesTests {
-  /// Values that can't work, and what the refusal says.
+  /// Invalid values, and the expected error messages.
   private static let refused: [(values: String, message: String)] = [
     (#"{"replicaCount": 2}"#, "at '/replicaCount': value must be one of 1, 3, 5"),
     (#"{"replicaCount": 0}"#, "at '/replicaCount': value must be one of 1, 3, 5"),
@@ -31,7 +31,7 @@ struct ChartValuesTests {
       "at '/networkPolicy/egress/0': additional properties 'podSelector' not allowed"
     ),
     (#"{"livenessProbe": {"exec": {}}}"#, "additional properties 'exec' not allowed"),
-    // What a schema cannot say, the templates do.
+    // The templates check what a schema cannot express.
     (
       #"{"extraArgs": ["--data-dir=/tmp"]}"#,
       "extraArgs has --data-dir, which the chart sets itself"
@@ -88,13 +88,13 @@ struct ChartValuesTests {
     ),
   ]
 
-  @Test("what can't work is refused by its path")
+  @Test("invalid values are rejected with their path")
   func refused() async throws {
     let renderings = try await Chart.render(values: Self.refused.map(\.values), checks: ["lint"])
     for (rendering, expected) in zip(renderings, Self.refused) {
       let error = rendering.error ?? "accepted"
       #expect(error.contains(expected.message), "\(expected.values): \(error)")
-      // The linter lets templates fail: their reasons may lie in a cluster that it does not see.
+      // The linter tolerates template failures, because they may depend on a cluster that it cannot see.
       #expect((rendering.lint != []) == error.contains("schema"), "\(expected.values)")
     }
     #expect(renderings.count == Self.refused.count)
@@ -124,7 +124,7 @@ struct ChartValuesTests {
     for path in table.keys { #expect(defaults[path] != nil, "\(path) is no value") }
   }
 
-  @Test("the chart's version of the application is the program's, and its name the folder's")
+  @Test("the chart's appVersion matches the program, and its name matches the folder")
   func version() async throws {
     let file = try String(contentsOfFile: Chart.path + "/Chart.yaml", encoding: .utf8)
     let answer = try await run(try Programs.ours("keelson"), ["--version"])

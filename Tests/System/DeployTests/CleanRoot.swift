@@ -2,25 +2,25 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// A root of its own for programs: they find nothing of this machine in it but the kernel and the loopback ports.
+/// An isolated root directory. Programs in it share only the kernel and the loopback ports with this machine.
 struct CleanRoot {
-  /// Whether this process may start programs in one.
+  /// Whether this process may run programs in an isolated root.
   static let isAllowed = getuid() == 0
-  /// Why tests that need one are disabled.
+  /// The reason for skipping tests that need an isolated root.
   static let reason: Comment = "only root can give a program another root: run `make test` as root"
 
   private let folder: TemporaryDirectory
-  /// Where it lies on this machine.
+  /// The root's path on the host.
   let path: String
 
-  /// Makes an empty one.
+  /// Creates an empty root.
   init() throws {
     folder = try TemporaryDirectory()
     path = folder.path + "/root"
     try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: false)
   }
 
-  /// Puts files of this machine into it, at the same paths.
+  /// Copies host files into the root, at the same paths.
   func copy(_ files: some Sequence<String>) throws {
     for file in files {
       let target = URL(filePath: path + file)
@@ -31,7 +31,7 @@ struct CleanRoot {
     }
   }
 
-  /// Starts a program in it as a user.
+  /// Starts a program in the root as a user.
   func start(
     _ words: [String], user: String, environment: [String: String] = [:]
   ) throws -> ChildProcess {
@@ -39,13 +39,13 @@ struct CleanRoot {
       "/usr/bin/unshare", entering(as: user) + words, environment: environment, in: folder.path)
   }
 
-  /// Runs a program in it to its end, as root.
+  /// Runs a program to completion in the root, as the user root.
   func run(_ words: [String], input: String = "") async throws -> Finished {
     try await ProcessHarness.run(
       "/usr/bin/unshare", entering(as: "0:0") + words, input: input, seconds: 60)
   }
 
-  /// What `unshare` is told in front of a program. /proc is there for as long as the program runs.
+  /// Returns the `unshare` arguments that precede a program. /proc is mounted while the program runs.
   private func entering(as user: String) -> [String] {
     let script = #"""
       user=$1; shift

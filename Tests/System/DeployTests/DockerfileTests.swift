@@ -9,7 +9,7 @@ struct DockerfileTests {
   private static let root = Programs.packageRoot
   static let entrypoint = root + "/deploy/container-start"
 
-  /// The instructions in order, continued lines joined and comments gone.
+  /// Returns the instructions in order, with continuation lines joined and comments removed.
   private static func instructions() throws -> [(name: String, rest: String)] {
     let text = try String(contentsOfFile: root + "/deploy/Dockerfile", encoding: .utf8)
     let lines = text.split(separator: "\n").filter { !$0.hasPrefix("#") }
@@ -89,7 +89,7 @@ struct DockerfileTests {
       for line in try await run("/usr/bin/ldd", [path]).output.split(separator: "\n") {
         guard let match = line.firstMatch(of: /^\s*(\S+) => (\/\S+)/) else { continue }
         let file = String(match.2)
-        // Swift's own libraries are inside the image's programs.
+        // The Swift runtime is linked statically into the image's programs.
         if file.contains("/swift/") { continue }
         if owners[file] == nil { owners[file] = try await Self.owner(of: file) }
         let owner = try #require(owners[file])
@@ -97,7 +97,7 @@ struct DockerfileTests {
         if names.contains(String(match.1)) { direct.insert(owner) }
       }
     }
-    // In every image of Debian, and so not to be named.
+    // Every Debian image has these, so they need not be listed.
     let essential: Set = ["libc6", "libgcc-s1"]
     #expect(Set(packages) == direct.subtracting(essential))
     var installed = essential.union(packages)
@@ -130,7 +130,7 @@ struct DockerfileTests {
     String(name.trimmingCharacters(in: .whitespaces).prefix { $0 != ":" })
   }
 
-  @Test("the image serves as a plain user, and its health check and settings work")
+  @Test("the image serves as a non-root user, and its health check and settings work")
   func settings() async throws {
     let instructions = try Self.instructions()
     let last = try #require(instructions.lastIndex { $0.name == "FROM" })

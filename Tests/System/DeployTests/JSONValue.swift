@@ -1,6 +1,6 @@
 import Foundation
 
-/// JSON whose shape the test says.
+/// A JSON value without a fixed schema.
 enum JSONValue: Decodable, Hashable, Sendable {
   case null
   case bool(Bool)

@@ -9,7 +9,7 @@ import Testing
 struct MonitoringTests {
   private static let folder = Programs.packageRoot + "/deploy/"
 
-  /// What the dashboard's panels ask, with Grafana's variables filled in.
+  /// Returns the queries of the dashboard's panels, with Grafana's variables filled in.
   private static func queries() throws -> [String] {
     let data = try Data(contentsOf: URL(filePath: folder + "grafana/keelson.dashboard.json"))
     let dashboard = try JSONDecoder().decode(JSONValue.self, from: data)
@@ -59,7 +59,7 @@ struct MonitoringTests {
 
   @Test("a live member exposes every metric that they name, in a form that promtool accepts")
   func metrics() async throws {
-    // With a certificate, whose end is among them.
+    // Uses a certificate, because its expiry is one of the metrics.
     let secure = ["--listen-kube-urls", "https://127.0.0.1:\(LoopbackPorts.next())"]
     let exposition = try await withServer(.keelson, flags: secure) { server in
       let control = try Programs.ours("keelsonctl")
@@ -84,7 +84,7 @@ struct MonitoringTests {
     #expect(named.subtracting(exposed) == [])
     let checked = try await run(
       try Programs.peer("bin/promtool"), ["check", "metrics"], input: exposition)
-    // Its advice (3) is about names, which are etcd's; what it cannot read is 1.
+    // Exit code 3 is lint advice about names, which are etcd's. A parse error is exit code 1.
     #expect(checked.code == 0 || checked.code == 3, "\(checked.errors)")
   }
 }

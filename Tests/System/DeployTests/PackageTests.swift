@@ -5,7 +5,7 @@ import Testing
 /// `scripts/package` packs the programs under test, and they are used where there is no Swift.
 @Suite("packages", .serialized, .enabled(if: CleanRoot.isAllowed, CleanRoot.reason))
 struct PackageTests {
-  /// Beside the programs, as `make package` has it; made once for all tests.
+  /// The packages, built next to the programs as `make package` does, once for all tests.
   private static let packages = Task {
     let programs = URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent()
     let folder = programs.deletingLastPathComponent().path + "/packages"
@@ -22,7 +22,7 @@ struct PackageTests {
     return folder + "/" + (try #require(names.first { $0.hasSuffix(ending) }))
   }
 
-  /// What a first user does: a key, a manifest, a look at its objects.
+  /// Does what a new user does: writes a key, applies a manifest, and reads its objects.
   private func use(_ root: CleanRoot, _ control: String, port: Int) async throws {
     let manifest = """
       apiVersion: v1
@@ -52,7 +52,7 @@ struct PackageTests {
     #expect(isReady, "\(server.output)\(server.errors)")
   }
 
-  @Test("the checksums are those of the files", .timeLimit(.minutes(3)))
+  @Test("the checksums match the files", .timeLimit(.minutes(3)))
   func checksums() async throws {
     let sums = try await Self.package("SHA256SUMS")
     let answer = try await run(
@@ -60,7 +60,7 @@ struct PackageTests {
     #expect(answer.code == 0 && answer.output.split(separator: "\n").count == 3, "\(answer)")
   }
 
-  /// Checks what belongs to the programs in a folder, and that they have no symbols.
+  /// Checks the files that accompany the programs in a folder, and that the programs are stripped.
   private func expectAll(in folder: String) async throws {
     for program in ["keelson", "keelsonctl"] {
       let sections = try await run("/usr/bin/readelf", ["-SW", "\(folder)/bin/\(program)"]).output
@@ -89,7 +89,7 @@ struct PackageTests {
     ] { #expect(list.output.contains("/usr/share/\(file)\n"), "\(file)") }
   }
 
-  @Test("the bill of materials has what the programs hold and load, with versions and licences")
+  @Test("the bill of materials lists what the programs link and load, with versions and licences")
   func materials() async throws {
     let file = try await Self.package(".cdx.json")
     let bill = try JSONDecoder().decode(
@@ -125,7 +125,7 @@ struct PackageTests {
     try await make("install")
     let installed = folder.path + "/opt/keelson"
     try await expectAll(in: installed)
-    // Its libraries lie beside it, wherever that is.
+    // The program finds its libraries relative to itself, wherever it is installed.
     let version = try await run(installed + "/bin/keelsonctl", ["--version"])
     #expect(version.code == 0, "\(version)")
     let unit = try String(
@@ -189,13 +189,13 @@ struct PackageTests {
     let made = try await run(
       "/usr/bin/mmdebstrap",
       [
-        // Another package that does the same would bring all of Perl.
+        // Another package with the same function would pull in all of Perl.
         "--variant=essential", "--hook-dir=\(hooks)/merged-usr", "--include=usr-is-merged",
         "--hook-dir=\(hooks)/file-mirror-automount", "--include=\(package)",
       ] + excluded + [String(release), root.path, "http://deb.debian.org/debian"], seconds: 300)
     #expect(made.code == 0, "\(made.errors)")
 
-    // The service as systemd starts it, at ports that are free here.
+    // Starts the service as systemd does, on free ports.
     let settings = root.path + "/etc/keelson/keelson.env"
     var text = try String(contentsOfFile: settings, encoding: .utf8)
     let port = LoopbackPorts.next()

@@ -200,7 +200,7 @@ struct SystemdTests {
     }
   }
 
-  @Test("the account of the unit is the one that the sysusers file makes")
+  @Test("the unit's account is the one that the sysusers file creates")
   func account() throws {
     let account = try Self.text("keelson.sysusers")
     let unit = try Self.text("keelson.service")

@@ -5,7 +5,7 @@ import Testing
 @Suite("three members on one machine")
 struct ThreeMembersTests {
   @Test(
-    "deploy/three-members makes certificates, starts a cluster that serves, and stops it",
+    "deploy/three-members generates certificates, starts a cluster that serves, and stops it",
     .timeLimit(.minutes(2)))
   func script() async throws {
     let folder = try TemporaryDirectory()

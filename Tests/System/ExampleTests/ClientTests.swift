@@ -8,8 +8,8 @@ import Testing
 struct ClientTests {
   private static let readme = "examples/clients/README.md"
 
-  /// Runs an example against a member and holds what it prints against the document, twice: what it
-  /// left behind must not disturb it.
+  /// Runs an example against a member and compares its output with the document. It runs twice, because leftovers of
+  /// the first run must not affect the second.
   private func check(
     _ heading: String, _ program: String, _ arguments: (ServerProcess) -> [String],
     environment: (ServerProcess) throws -> [String: String] = { _ in [:] }
@@ -26,7 +26,7 @@ struct ClientTests {
     }
   }
 
-  @Test("the shell's prints what its document shows", arguments: ["keelsonctl", "etcdctl"])
+  @Test("the shell example prints what its document shows", arguments: ["keelsonctl", "etcdctl"])
   func shell(_ program: String) async throws {
     try await check(
       "## Shell", Documents.root + "/examples/clients/shell/settings.sh", { _ in [] },
@@ -38,7 +38,7 @@ struct ClientTests {
       })
   }
 
-  @Test("Python's prints what its document shows")
+  @Test("the Python example prints what its document shows")
   func python() async throws {
     try await check(
       "## Python", try Programs.peer("python/bin/python3"),
@@ -46,7 +46,7 @@ struct ClientTests {
       environment: { _ in ["PYTHONDONTWRITEBYTECODE": "1"] })
   }
 
-  @Test("Swift's prints what its document shows")
+  @Test("the Swift example prints what its document shows")
   func swift() async throws {
     try await check(
       "## Swift", try Programs.ours("ClientExample"), { ["http://" + $0.endpoint] })

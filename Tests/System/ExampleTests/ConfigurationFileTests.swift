@@ -12,7 +12,7 @@ struct ConfigurationFileTests {
       of: "docs/operating.md", under: "## Flags, environment, configuration file")
     let folder = try TemporaryDirectory()
     let control = try Programs.ours("keelsonctl")
-    // Ports of this machine for the three of each member, and the certificates that the sample names.
+    // Three local ports for each member, and the certificates that the sample names.
     let ports = (1...3).map { _ in (0..<3).map { _ in "\(LoopbackPorts.next())" } }
     let members = ports.enumerated().map {
       "m\($0.offset + 1)=127.0.0.1,\($0.element.joined(separator: ","))"

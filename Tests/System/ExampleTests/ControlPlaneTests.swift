@@ -3,7 +3,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Where there is no real kube-apiserver, a stand-in takes its place, and says how it was started.
+/// If no real kube-apiserver is installed, a stub replaces it and reports its arguments.
 @Suite(
   "the kube-apiserver example", .serialized,
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
@@ -32,7 +32,7 @@ struct ControlPlaneTests {
     #expect(answer.code == 0, "\(answer.output)")
   }
 
-  @Test("wrong calls are told how to call it")
+  @Test("invalid arguments print the usage")
   func usage() async throws {
     for words in [[], ["certificates"], ["start", "/tmp"]] {
       let answer = try await run(Self.script, words)
@@ -41,7 +41,7 @@ struct ControlPlaneTests {
     }
   }
 
-  @Test("certificates verify for their use, by their own authority alone")
+  @Test("certificates verify for their purpose, and only against their own CA")
   func certificates() async throws {
     let folder = try await Self.made()
     let cases = [
@@ -70,7 +70,7 @@ struct ControlPlaneTests {
     #expect(config.output == "https://127.0.0.1:6443", "\(config.errors)")
   }
 
-  @Test("the store starts, lets the API server's certificate in, and nobody else")
+  @Test("the store starts, and accepts only the API server's certificate")
   func store() async throws {
     let folder = try await Self.made()
     let ports = [LoopbackPorts.next(), LoopbackPorts.next()]
@@ -141,7 +141,7 @@ struct ControlPlaneTests {
     }
   }
 
-  /// How the script starts the API server, told by a stand-in.
+  /// Returns the flags with which the script starts the API server, as reported by a stub.
   private func apiServerFlags(
     _ folder: TemporaryDirectory, storePort: Int
   ) async throws -> [String] {

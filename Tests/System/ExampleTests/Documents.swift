@@ -1,7 +1,7 @@
 import Foundation
 import ProcessHarness
 
-/// Reads what our documents show, so that tests can hold it against what happens.
+/// Reads the examples in the documents, so that tests can compare them with actual behaviour.
 enum Documents {
   /// The checkout.
   static let root = Programs.packageRoot
@@ -11,7 +11,7 @@ enum Documents {
     try String(contentsOfFile: root + "/" + path, encoding: .utf8)
   }
 
-  /// The first fenced block behind a heading, without its fences.
+  /// Returns the first fenced block after a heading, without its fences.
   static func block(of path: String, under heading: String) throws -> String {
     let text = try text(path)
     guard let start = text.range(of: "\n\(heading)\n"),
@@ -36,7 +36,7 @@ enum Documents {
     }
   }
 
-  /// Whether lines are those that a document shows, where `…` stands for any number of lines.
+  /// Returns whether the lines match those in a document, where `…` stands for any number of lines.
   static func matches(_ shown: some Collection<String>, _ got: some Collection<String>) -> Bool {
     guard let first = shown.first else { return got.isEmpty }
     let rest = shown.dropFirst()
@@ -48,7 +48,7 @@ enum Documents {
   }
 }
 
-/// A folder of our programs and the peers, in the order in which a shell looks for them.
+/// Returns a search path with our programs and the third-party ones, in lookup order.
 func searchPath() throws -> String {
   let ours = URL(filePath: try Programs.ours("keelsonctl")).deletingLastPathComponent().path
   let peers = URL(filePath: try Programs.peer("bin/etcdctl")).deletingLastPathComponent().path

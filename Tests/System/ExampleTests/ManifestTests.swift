@@ -13,7 +13,7 @@ struct ManifestTests {
     var problems: [String]
   }
 
-  @Test("pass Kubernetes' own schemas, but for the kind that one of them defines")
+  @Test("pass Kubernetes' own schemas, except for the custom kind that one of them defines")
   func schemas() async throws {
     let folder = Documents.root + "/examples/manifests/"
     let files = try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
@@ -36,7 +36,7 @@ struct ManifestTests {
     ] { #expect(checked.contains { $0.kind == kind }, "\(kind)") }
   }
 
-  @Test("are stored, each under its key, and a second time nothing changes")
+  @Test("are each stored under their key, and applying them again changes nothing")
   func applied() async throws {
     let control = try Programs.ours("keelsonctl")
     try await withServer(.keelson) { server in

@@ -3,7 +3,7 @@ import ProcessHarness
 import Testing
 
 @Suite(
-  "what the documents show",
+  "the sessions in the documents",
   .serialized, .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct SessionTests {
   /// Masks ages, hashes, sizes, addresses and the member, and the widths that they have in a table.
@@ -14,14 +14,14 @@ struct SessionTests {
       .replacing(/\b10\.\d+\.\d+\.\d+\b/, with: "ADDRESS")
       .replacing(/\d+(\.\d+)? [kM]?B/, with: "SIZE")
       .replacing(/-{2,}/, with: "--").replacing(/\ {2,}/, with: " ")
-      // What etcdutl counts as keys includes what a release keeps about itself.
+      // etcdutl's key count includes the metadata that a release stores about itself.
       .replacing(/\| (\d+) \| \d+ \| SIZE/) { "| \($0.1) | KEYS | SIZE" }
   }
 
   private static let kubernetes = "--listen-kube-urls"
 
   @Test(
-    "the session happens as it is shown",
+    "the session produces the output that is shown",
     arguments: [
       ("README.md", "## A session", [kubernetes, "https://127.0.0.1:\(LoopbackPorts.next())"]),
       ("docs/backups.md", "## Snapshots", []),
@@ -66,7 +66,7 @@ struct SessionTests {
   }
 
   @Test(
-    "`make run` stores the samples, says how to talk to the member, and stops when it is asked to")
+    "`make run` stores the samples, prints how to connect to the member, and stops on request")
   func samples() async throws {
     let folder = try TemporaryDirectory()
     let programs = URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent().path

@@ -4,15 +4,15 @@ import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
 
-/// All that a server tells about users, roles and whether they count.
+/// The users, roles and auth status that a server reports.
 struct AccessContent: Equatable {
   var isEnabled: Bool
   var revision: UInt64
   var users: [String: [String]] = [:]
   var roles: [String: [Authpb_Permission]] = [:]
 
-  /// Makes users with passwords, one without, roles with permissions of every shape, takes some of it back, and
-  /// has permissions count from then on.
+  /// Creates users with passwords, one without, and roles with every kind of permission. Then revokes some of them, and
+  /// enables auth.
   static func fill(_ store: WireClient) async throws {
     try await addUser(store, "root", password: "r")
     try await addUser(store, "alice", password: "old")
@@ -63,7 +63,7 @@ struct AccessContent: Equatable {
       Etcdserverpb_AuthEnableResponse.self)
   }
 
-  /// The metadata of somebody who has logged in.
+  /// Logs in, and returns the request metadata with the token.
   static func login(_ store: WireClient, _ user: String, _ password: String) async throws
     -> Headers
   {
@@ -76,7 +76,7 @@ struct AccessContent: Equatable {
     return [("token", answer.token)]
   }
 
-  /// Asks a server, as somebody who may see everything.
+  /// Reads the content from a server as root.
   init(_ store: WireClient, as root: Headers) async throws {
     let status: Etcdserverpb_AuthStatusResponse = try await store.call(
       "Auth/AuthStatus", Etcdserverpb_AuthStatusRequest(), headers: root)

@@ -2,7 +2,7 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// Drives `keelsonctl apply` as a program: its flags, what it prints and where, and how it ends.
+/// Tests `keelsonctl apply` as a process: its flags, output streams and exit codes.
 @Suite("keelsonctl apply", .serialized)
 struct ApplyCommandTests {
   private static func configMap(_ name: String, _ data: String, app: String = "web") -> String {
@@ -35,7 +35,7 @@ struct ApplyCommandTests {
     return root
   }
 
-  @Test("objects with errors are left out, the rest is stored, and the exit code is 1")
+  @Test("invalid objects are skipped, the rest are stored, and the exit code is 1")
   func failures() async throws {
     try await withServer(.keelson) { server in
       let root = try Self.write(
@@ -68,7 +68,7 @@ struct ApplyCommandTests {
     }
   }
 
-  @Test("a dry run and a difference tell what would change, and change nothing")
+  @Test("a dry run and a diff report what would change, and change nothing")
   func dryRun() async throws {
     try await withServer(.keelson) { server in
       let dry = try await Self.apply(
@@ -105,7 +105,7 @@ struct ApplyCommandTests {
     }
   }
 
-  @Test("pruning deletes what the files no longer hold and carries the labels")
+  @Test("pruning deletes labelled objects that are no longer in the files")
   func prune() async throws {
     try await withServer(.keelson) { server in
       let all =
@@ -133,7 +133,7 @@ struct ApplyCommandTests {
     }
   }
 
-  @Test("unknown fields are refused, named or ignored, as --validate says")
+  @Test("unknown fields are rejected, reported or ignored, according to --validate")
   func validate() async throws {
     try await withServer(.keelson) { server in
       let text = Self.configMap("one", "a: b") + "datas: {}\n"
@@ -179,7 +179,7 @@ struct ApplyCommandTests {
     }
   }
 
-  @Test("any number of objects at a time ends in the same objects, told in the order of the files")
+  @Test("any concurrency stores the same objects, reported in the order of the files")
   func concurrency() async throws {
     try await withServer(.keelson) { server in
       let names = (0..<200).map { "c\($0 * 7 % 200)" }
@@ -204,7 +204,7 @@ struct ApplyCommandTests {
   }
 
   @Test(
-    "arguments that do not fit together are refused",
+    "conflicting arguments are rejected",
     arguments: [
       ("", "apply command needs a file: -f"), ("-f - x", "accepts no arguments"),
       ("-f - --prune", "--prune needs --selector"), ("-f - -l a=b", "--selector is for --prune"),

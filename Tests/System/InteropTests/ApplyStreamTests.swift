@@ -2,8 +2,8 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// What `keelsonctl apply` holds while it reads: memory, files of its own, and a terminal's line.
-@Suite("keelsonctl apply of much", .serialized)
+/// The resources that `keelsonctl apply` uses while it reads: memory, temporary files, and a terminal's progress line.
+@Suite("keelsonctl apply with large input", .serialized)
 struct ApplyStreamTests {
   private static func manifests(_ count: Int, bytes: Int) -> String {
     let text = String(repeating: "x", count: bytes)
@@ -12,7 +12,7 @@ struct ApplyStreamTests {
     }.joined(separator: "---\n")
   }
 
-  /// The highest that a process's resident memory was so far.
+  /// Returns a process's peak resident memory so far.
   private static func peakMemory(_ child: ChildProcess) -> Int {
     let status = (try? String(contentsOfFile: "/proc/\(child.pid)/status", encoding: .utf8)) ?? ""
     let line = status.split(separator: "\n").first { $0.hasPrefix("VmHWM:") }
@@ -49,12 +49,13 @@ struct ApplyStreamTests {
       #expect(large.outcome == "2000 created, 0 configured, 0 unchanged, 0 failed (dry run)")
       #expect(small.left == 0 && large.left == 0)
       #expect(small.peak > 0 && large.peak > 0)
-      // 32 MB more of text; what grows a little is the allocator.
+      // The input is 32 MB larger. The allowance is for the allocator.
       #expect(large.peak < small.peak + (8 << 20), "\(small.peak) and \(large.peak)")
     }
   }
 
-  @Test("standard input is copied whole before anything is written, and Ctrl-C leaves nothing")
+  @Test(
+    "standard input is spooled completely before anything is written, and Ctrl-C leaves nothing")
   func interrupted() async throws {
     try await withServer(.keelson) { server in
       let spool = try TemporaryDirectory()
@@ -65,7 +66,7 @@ struct ApplyStreamTests {
         environment: ["TMPDIR": spool.path], in: server.folder.path)
       let writer = try #require(FileHandle(forWritingAtPath: pipe))
       try writer.write(contentsOf: Data(Self.manifests(100, bytes: 20_000).utf8))
-      // More was taken than any window holds, and the writer has not closed the pipe.
+      // More input was consumed than any buffer holds, and the writer has not closed the pipe.
       #expect(!child.hasEnded)
       child.signal(SIGINT)
       #expect(try await child.wait(seconds: 30) != 0)
@@ -78,7 +79,8 @@ struct ApplyStreamTests {
     }
   }
 
-  @Test("a terminal shows how far a long import is, and keeps nothing of it")
+  @Test(
+    "a terminal shows the progress of a long import, and the progress line is erased afterwards")
   func progress() async throws {
     try await withServer(.keelson) { server in
       let (terminal, name) = try Self.openTerminal()
@@ -92,7 +94,7 @@ struct ApplyStreamTests {
           "exec '\(try Programs.ours("keelsonctl"))' --endpoints \(server.endpoint) "
             + "--command-timeout 60s apply -f '\(file)' 2>\(name)",
         ], in: server.folder.path)
-      // The server rests until the import takes long.
+      // The server stays paused until the import counts as long.
       let hasBegun = try await child.wait(seconds: 60) { !$0.output.isEmpty }
       #expect(hasBegun && !child.hasEnded)
       try await server.process?.pause()
@@ -113,18 +115,18 @@ struct ApplyStreamTests {
     }
   }
 
-  /// A pseudo-terminal: its end for us, and the name of the one for a program.
+  /// Opens a pseudo-terminal, and returns the master descriptor and the path of the program's side.
   private static func openTerminal() throws -> (Int32, String) {
     let terminal = open("/dev/ptmx", O_RDWR | O_NOCTTY | O_CLOEXEC)
     var lock: Int32 = 0
     var number: UInt32 = 0
-    // TIOCSPTLCK and TIOCGPTN, whose numbers Swift cannot read.
+    // TIOCSPTLCK and TIOCGPTN, whose macros Swift cannot import.
     try #require(terminal >= 0 && ioctl(terminal, 0x4004_5431, &lock) == 0)
     try #require(ioctl(terminal, 0x8004_5430, &number) == 0)
     return (terminal, "/dev/pts/\(number)")
   }
 
-  /// What a terminal has to read, without waiting.
+  /// Reads the pending output of a terminal without blocking.
   private static func available(_ terminal: Int32) -> Data {
     var data = Data()
     var waiting = pollfd(fd: terminal, events: Int16(POLLIN), revents: 0)

@@ -1,10 +1,9 @@
-/// Every command of etcdctl about users and roles, and what users may do, as both servers get them.
-///
-/// Left out is what etcd 3.5.1 lets pass and later releases and Keelson refuse: compaction, alarms, leases, members
-/// the status and leases' keys without the permission or the login that they need, and of a watch without login the
-/// reason.
+/// Every etcdctl command about users, roles and permissions, as run against both servers.
+/// It omits what etcd 3.5.1 allows but later releases and Keelson reject: compaction, alarms, leases, members, the
+/// status and lease keys without the required permission or login. It also omits the error message of a watch without a
+/// login.
 enum AuthCommandTable {
-  /// While nobody needs to log in.
+  /// Steps with auth disabled.
   static let preparation: [Step] =
     [
       Step("auth status"), Step("auth status -w json"), Step("auth status -w fields"),
@@ -62,7 +61,7 @@ enum AuthCommandTable {
       Step("--user root:r auth status"), Step("auth enable"),
     ]
 
-  /// While everybody does.
+  /// Steps with auth enabled.
   static let permissions: [Step] = [
     Step("get k"), Step("put k v"), Step("del k"), Step("txn", input: "\nget k\n\n\n"),
     Step("get '' --prefix"), Step("user list"), Step("user add y:y"),

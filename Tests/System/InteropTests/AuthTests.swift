@@ -2,7 +2,7 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// Users and roles through the peers' own programs.
+/// Users and roles, tested with etcd's own clients.
 @Suite(
   "users and roles, as etcd's programs see them",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)), .serialized)
@@ -37,7 +37,7 @@ struct AuthTests {
     #expect(outputs[0] == outputs[1])
   }
 
-  /// Root, and a user who may read and write below `/a/`; permissions count.
+  /// Adds root and a user with read and write access below `/a/`, and enables auth.
   private static func addUsers(_ server: ServerProcess) async throws {
     for words in [
       "user add root:r", "user grant-role root root", "user add u:p", "role add rw",
@@ -50,7 +50,7 @@ struct AuthTests {
   }
 
   @Test(
-    "users, roles and the switch move with a snapshot, both ways",
+    "users, roles and the auth status move with a snapshot, in both directions",
     arguments: [(ServerProcess.Kind.etcd, ServerProcess.Kind.keelson), (.keelson, .etcd)])
   func snapshot(from: ServerProcess.Kind, to: ServerProcess.Kind) async throws {
     let target = try ServerProcess(to)

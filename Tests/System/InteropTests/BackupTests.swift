@@ -69,7 +69,7 @@ struct BackupTests {
   }
 
   @Test(
-    "do not take the room that the store needs: the failure is told, and writes go on",
+    "do not use disk space that the store needs: the failure is reported, and writes continue",
     .enabled(if: getuid() == 0 && access("/usr/bin/nsenter", X_OK) == 0, "mounting needs root"))
   func fullDisk() async throws {
     let mount = try TemporaryDirectory()
@@ -94,7 +94,7 @@ struct BackupTests {
     try await waitUntil("two failed backups") { try await failures() >= 2 }
     #expect(server.log.contains("a backup failed"), "\(server.log)")
     #expect(server.log.contains("no room in"), "\(server.log)")
-    // A backup of the empty store may be there, and for a moment the file of the next attempt.
+    // A backup of the empty store may exist, and briefly the file of the next attempt.
     try await waitUntil("no partial file to be left") {
       let listing = try await run(
         "/usr/bin/nsenter",

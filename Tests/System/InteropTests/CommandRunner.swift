@@ -1,9 +1,9 @@
 import Foundation
 import ProcessHarness
 
-/// Runs steps against one server and keeps what they printed, masked.
+/// Runs steps against one server and records their masked output.
 struct CommandRunner: Sendable {
-  /// What one step left behind.
+  /// The output and exit status of one step.
   struct Outcome: Hashable, Sendable, CustomStringConvertible {
     var output: String
     var errors: String
@@ -83,7 +83,7 @@ struct CommandRunner: Sendable {
     var ending: String
     if let lines = step.lines {
       let hasAll = try await child.wait(seconds: 30) { Self.lineCount($0.output) >= lines }
-      // A moment in which a line too many would come.
+      // Waits briefly to catch an unexpected extra line.
       if hasAll { try await Task.sleep(for: .milliseconds(100)) }
       let count = Self.lineCount(child.output)
       ending = count == lines ? "after \(lines) lines" : "without \(lines) lines, but \(count)"
@@ -111,8 +111,8 @@ struct CommandRunner: Sendable {
 
   private static func lineCount(_ text: String) -> Int { text.utf8.count { $0 == 10 } }
 
-  /// What a person is told, and of the client's own log only the statuses that came over the wire: how
-  /// often it retried depends on the load.
+  /// Returns the user-facing errors. Of the client's own log it keeps only the statuses received over the wire, because
+  /// the number of retries depends on the load.
   private static func errors(_ text: String) -> String {
     var seen: Set<Substring> = []
     var lines: [Substring] = []

@@ -1,22 +1,21 @@
-/// One invocation of a peer's command line, as both servers get it.
-///
-/// In the words, `$DIR` stands for a folder of each server's own, `$CLIENT` for its endpoint, `$MEMBER` for its
-/// identifier, `$NEXT` for its next revision, and `$L1` and so on for lease IDs that earlier steps captured.
+/// One invocation of a third-party command line tool, as run against both servers.
+/// In the arguments, `$DIR` stands for a separate folder for each server, `$CLIENT` for its endpoint, `$MEMBER` for its
+/// member ID, `$NEXT` for its next revision, and `$L1` and so on for lease IDs that earlier steps captured.
 struct Step: Sendable {
-  /// Program and arguments: `etcdctl` unless the first word says otherwise.
+  /// The program and its arguments. The program is `etcdctl` unless the first word names another.
   var words: [String]
-  /// What it reads from standard input.
+  /// The command's standard input.
   var input = ""
-  /// For commands that do not end: exactly how many lines it prints before it is interrupted.
+  /// For commands that do not exit: the exact number of lines printed before the command is interrupted.
   var lines: Int?
-  /// What else happens while it runs.
+  /// Steps that run while this one is running.
   var meanwhile: [Step] = []
   /// The variable that gets the ID of the lease that it prints.
   var captures: String?
 
   var text: String { words.joined(separator: " ") }
 
-  /// - Parameter text: words between spaces; single quotes hold spaces together.
+  /// - Parameter text: space-separated arguments; single quotes group words.
   init(
     _ text: String, input: String = "", lines: Int? = nil, meanwhile: [Step] = [],
     captures: String? = nil
@@ -48,7 +47,7 @@ struct Step: Sendable {
 
 /// Every command of etcdctl that concerns one member, with its flags and its errors.
 enum CommandTable {
-  /// What happens before any lease exists, so that both servers hold the same bytes.
+  /// Steps that run before any lease exists, so that both servers hold the same bytes.
   static let keys: [Step] =
     [
       Step("put foo bar"),
@@ -100,7 +99,7 @@ enum CommandTable {
       Step("get f --prefix --sort-by CREATE --order DESCEND --limit 1 --rev 6 -w json"),
     ]
 
-  /// Transactions: their own language on standard input.
+  /// Transactions, in etcdctl's syntax on standard input.
   static let transactions: [Step] =
     Step.formats("txn", input: "value(\"foo\") = \"v\"\n\nput foo 1\nget foo\n\nget foo\n\n")
     + [
@@ -144,7 +143,7 @@ enum CommandTable {
       Step("get big --keys-only -w json"),
     ]
 
-  /// Deletions, and then what watches of the whole history say.
+  /// Deletions, followed by watches of the whole history.
   static let deletionsAndWatches: [Step] =
     [
       Step("del nokey -w protobuf"), Step("del new --prev-kv -w protobuf"),
@@ -196,14 +195,14 @@ enum CommandTable {
       Step("txn", input: "\nget foo --rev 3\n\n\n"),
     ]
 
-  /// What holds after a crash as before it.
+  /// Steps that check what survives a crash.
   static let afterRestart: [Step] = [
     Step("get '' --prefix --keys-only"), Step("get f --prefix -w json"),
     Step("endpoint hashkv -w json"), Step("get foo --rev 19"), Step("get foo --rev 30 -w json"),
     Step("put after restart -w json"),
   ]
 
-  /// Leases, and the recipes over them.
+  /// Leases, and the recipes built on them.
   static let leases: [Step] =
     [
       Step("lease grant 7200", captures: "L1"), Step("lease grant 7300 -w json", captures: "L2"),

@@ -10,7 +10,7 @@ struct CompactedVersionTests {
     Programs.hasPeers ? [.etcd, .underTest] : [.underTest]
 
   @Test(
-    "shows no previous version that is compacted, however soon after the compaction",
+    "returns no compacted previous version, even immediately after the compaction",
     arguments: kinds)
   func previous(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
@@ -24,7 +24,8 @@ struct CompactedVersionTests {
         $0.startRevision = 4
         $0.prevKv = true
       }
-      // Whether the versions are still in memory must not matter, so nothing waits for the compaction's work.
+      // The result must not depend on whether the versions are still in memory, so the test does not wait for the
+      // physical compaction.
       let events = try await watch.events(2)
       #expect(events.map { String(decoding: $0.kv.value, as: UTF8.self) } == ["4", "5"])
       #expect(events.map(\.hasPrevKv) == [false, true])

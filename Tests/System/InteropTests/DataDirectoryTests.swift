@@ -6,11 +6,11 @@ import SwiftProtobuf
 import Testing
 
 @Suite(
-  "a data directory of etcd is taken with its log",
+  "an etcd data directory is imported with its WAL",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
   .serialized)
 struct DataDirectoryTests {
-  /// All that a server holds.
+  /// The complete content of a server.
   private struct Content: Equatable {
     var access: AccessContent
     var revision: Int64
@@ -50,8 +50,8 @@ struct DataDirectoryTests {
     return content
   }
 
-  /// Writes of every kind. What comes after permissions count and the compaction, with both of which etcd commits
-  /// to its database, an etcd that is killed then has in its log alone.
+  /// Makes writes of every kind. etcd commits its database when auth is enabled and on compaction, so a killed etcd has
+  /// the later writes only in its WAL.
   private static func load(_ store: WireClient) async throws {
     for number in 0..<60 { try await store.put("old\(number % 20)", "\(number)") }
     let revision = try await store.put("revision", "").header.revision
@@ -73,14 +73,14 @@ struct DataDirectoryTests {
       }
       let (method, request) = requests.next()
       if method == "KV/Compact" { continue }
-      // Many are refused, which is part of what the log has to say.
+      // Many of these are rejected, and the WAL records those too.
       _ = try? await store.connection.unary(
         "/etcdserverpb." + method, headers: root, message: try request.serializedBytes())
     }
     let _: Etcdserverpb_LeaseRevokeResponse = try await store.call(
       "Lease/LeaseRevoke", Etcdserverpb_LeaseRevokeRequest.with { $0.id = leases[2] },
       headers: root)
-    // What an alarm refuses stands in the log, and must not be carried out.
+    // A write that an alarm rejects is in the WAL, and must not be applied.
     try await alarm(store, .activate, as: root)
     _ = try? await put(store, "refused", "for want of space", as: root)
     try await alarm(store, .deactivate, as: root)
@@ -162,9 +162,9 @@ struct DataDirectoryTests {
       ])
   }
 
-  @Test("everything that a killed etcd had acknowledged is there")
+  @Test("everything that a killed etcd had acknowledged is imported")
   func killed() async throws {
-    // The database is written so rarely that the log alone has what is written here.
+    // The database is committed so rarely that these writes are only in the WAL.
     let etcd = try ServerProcess(
       .etcd, flags: ["--backend-batch-interval", "1h", "--backend-batch-limit", "100000"])
     let keelson = try ServerProcess(.keelson)
@@ -200,7 +200,7 @@ struct DataDirectoryTests {
   }
 
   @Test(
-    "damage in the log is named with its file and its place; a record cut short at its end is not")
+    "WAL corruption is reported with its file and offset, and a truncated last record is not")
   func damage() async throws {
     let etcd = try ServerProcess(
       .etcd, flags: ["--backend-batch-interval", "1h", "--backend-batch-limit", "100000"])

@@ -3,7 +3,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// The real etcdctl against etcd 3.5.1 and against Keelson: the same words, the same answers.
+/// Runs the real etcdctl against etcd 3.5.1 and against Keelson, and expects the same output for the same commands.
 @Suite(
   "etcdctl prints against Keelson what it prints against etcd",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)), .serialized)
@@ -21,7 +21,7 @@ struct EtcdctlTests {
     Pair.report(before + after)
   }
 
-  @Test("check perf and check datascale, which measure", .timeLimit(.minutes(5)))
+  @Test("the benchmarks check perf and check datascale", .timeLimit(.minutes(5)))
   func checks() async throws {
     let pair = try await Pair()
     let (etcd, keelson) = (pair.left, pair.right)
@@ -31,7 +31,7 @@ struct EtcdctlTests {
       async let left = etcd.control(words, seconds: 120)
       async let right = keelson.control(words, seconds: 120)
       let (expected, got) = try await (left, right)
-      // What each line is about, and its verdict: a peer that fails its own check on a busy machine decides nothing.
+      // Returns the topic and verdict of each line. If etcd fails its own check on a busy machine, that proves nothing.
       func lines(_ text: String) -> [String] {
         text.matches(of: /(?:PASS|FAIL)(?::[A-Za-z ]+)?/).map { String($0.output) }
       }
@@ -46,7 +46,7 @@ struct EtcdctlTests {
     Pair.report(try await pair.compare([Step("get '' --prefix")]))
   }
 
-  @Test("a full quota: the alarm, and the way out of it")
+  @Test("an exceeded quota: the alarm, and the recovery from it")
   func quota() async throws {
     let pair = try await Pair(flags: ["--quota-backend-bytes", "4194304"])
     var refusals: [String] = []
@@ -54,7 +54,7 @@ struct EtcdctlTests {
       var refused: Finished?
       var generator = SeededGenerator(seed: 5)
       for number in 0..<60 where refused == nil {
-        // What cannot be compressed takes its size in any store.
+        // Incompressible data takes its full size in any store.
         let value = (0..<30_000).map { _ in String(generator.next(), radix: 36) }.joined()
         let put = try await server.control(["put", "fill/\(number)"], input: String(value))
         if put.code != 0 { refused = put }
@@ -74,7 +74,7 @@ struct EtcdctlTests {
       let revision = try #require(status.firstMatch(of: /"revision":([0-9]+)/)).1
       #expect(try await server.control(["compaction", "--physical", String(revision)]).code == 0)
       #expect(try await server.control(["defrag"]).code == 0)
-      // Keelson clears the alarm by itself when there is room, sooner or later than this.
+      // Keelson clears the alarm by itself when there is space, which may happen before or after this command.
       #expect(try await server.control(["alarm", "disarm"]).code == 0)
     }
     differences += try await pair.compare([
@@ -113,7 +113,7 @@ final class Pair {
     try await right.start()
   }
 
-  /// Runs each step on both; says where they differ.
+  /// Runs each step on both servers, and returns the differences.
   func compare(_ steps: [Step]) async throws -> [String] {
     var differences: [String] = []
     for step in steps {

@@ -1,27 +1,27 @@
 import ProcessHarness
 
-/// Prometheus' text format, version 0.0.4, read strictly: every sample belongs to a family with a type and a help line,
-/// families are not torn apart, no series comes twice, and histograms are whole and rise.
+/// A strict parser of the Prometheus text format, version 0.0.4. Every sample must belong to a family with a type and a
+/// help line, families must be contiguous, series must be unique, and histograms must be complete and cumulative.
 struct Exposition {
-  /// One line with a number.
+  /// One sample line.
   struct Sample: Hashable {
     var name: String
     var labels: [String: String]
     var value: Double
   }
 
-  /// What stands under one name.
+  /// A metric family.
   struct Family {
     var type: String
     var help: String
-    /// The samples; of a histogram its sums alone, so that labels are those of the metric.
+    /// The samples. For a histogram only the sums, so that the labels are those of the metric.
     var samples: [Sample] = []
   }
 
   private(set) var families: [String: Family] = [:]
   private(set) var samples: [Sample] = []
 
-  /// The number of one series.
+  /// Returns the value of one series.
   func value(_ name: String, _ labels: [String: String]) -> Double? {
     samples.first { $0.name == name && $0.labels == labels }?.value
   }

@@ -3,7 +3,7 @@ import HTTPTransport
 import ProcessHarness
 import Testing
 
-@Suite("who may use the gateway", .serialized)
+@Suite("access control of the gateway", .serialized)
 struct GatewayAccessTests {
   /// The status and the body of one request.
   private static func ask(
@@ -32,7 +32,7 @@ struct GatewayAccessTests {
       #expect(known.head.contains("access-control-allow-origin: http://a.example:80"))
       let unknown = try await Self.ask(
         server, "/v3/kv/range", key, ["-H", "Origin: http://b.example"])
-      // etcd carries it out, and only keeps the answer from the page.
+      // etcd executes the request, and only hides the response from the page.
       #expect(unknown.status == (kind == .etcd ? 200 : 403))
       #expect(!unknown.head.contains("access-control"))
       for (host, status) in [
@@ -47,7 +47,7 @@ struct GatewayAccessTests {
     }
   }
 
-  @Test("--enable-grpc-gateway=false leaves the pages alone", arguments: kinds)
+  @Test("--enable-grpc-gateway=false does not affect the other HTTP endpoints", arguments: kinds)
   func switchedOff(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind, flags: ["--enable-grpc-gateway=false"]) { server in
       let refused = try await Self.ask(server, "/v3/kv/range", #"{"key":"YQ=="}"#)
@@ -57,7 +57,7 @@ struct GatewayAccessTests {
     }
   }
 
-  @Test("permissions hold for the gateway's calls, by the token of each", arguments: kinds)
+  @Test("gateway calls are authorized by the token of each call", arguments: kinds)
   func tokens(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
       for (path, body) in [
@@ -92,11 +92,11 @@ struct GatewayAccessTests {
     }
   }
 
-  @Test("maintenance is answered field by field as etcd does", arguments: kinds)
+  @Test("maintenance responses match etcd's field by field", arguments: kinds)
   func maintenance(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
       let status = try await Self.ask(server, "/v3/maintenance/status", "{}")
-      // On an empty store some are zero, and all are there.
+      // On an empty store some fields are zero, but all are present.
       for name in ["dbSize", "dbSizeInUse", "raftIndex", "raftTerm", "raftAppliedIndex", "leader"] {
         #expect(status.body.contains(#""\#(name)":""#), "\(name): \(status.body)")
       }
@@ -105,7 +105,7 @@ struct GatewayAccessTests {
       let lines = snapshot.body.split(separator: "\n")
       #expect(lines.last?.hasPrefix(#"{"result":{"blob":""#) == true)
       #expect(!snapshot.body.contains("header"))
-      // A stream that fails before it has said anything.
+      // A stream that fails before its first message.
       for body in [#"{"name":"root","password":"r"}"#, #"{"user":"root","role":"root"}"#] {
         let path = body.contains("user") ? "grant" : "add"
         #expect(try await Self.ask(server, "/v3/auth/user/" + path, body).status == 200)

@@ -6,9 +6,9 @@ struct GatewayRequest: Sendable {
   /// nil: a GET.
   var body: String?
   var options: [String]
-  /// For streams: how many lines come before nothing more does; nil: the answer ends by itself.
+  /// For streams: the number of lines to expect. Nil if the response ends by itself.
   var lines: Int?
-  /// What etcd 3.7 answers, where 3.5 has another status and body.
+  /// The response of etcd 3.7, where 3.5 has another status and body.
   var newer: Newer?
 
   /// A status and a body.
@@ -28,7 +28,7 @@ struct GatewayRequest: Sendable {
     self.newer = newer
   }
 
-  /// What both servers are asked, in this order, from an empty store on.
+  /// The requests that both servers get, in this order, starting from an empty store.
   static let table: [GatewayRequest] =
     keys + strangeBodies + escapes + doors + leases + watches + maintenance + locks + elections
     + users
@@ -114,7 +114,7 @@ struct GatewayRequest: Sendable {
   private static let notAllowed = Newer(
     status: 501, body: #"{"error":"Method Not Allowed","code":12,"message":"Method Not Allowed"}"#)
 
-  /// A watch of somebody who has not logged in, where somebody has to.
+  /// The response to an unauthenticated watch while auth is enabled.
   private static let notLoggedIn = Newer(
     status: 200,
     body: #"{"result":{"header":{"cluster_id":"N","member_id":"N","revision":"24","#

@@ -4,14 +4,14 @@ import Testing
 
 @Suite("the JSON gateway", .serialized)
 struct GatewayTests {
-  /// What curl showed of an answer.
+  /// A response as curl printed it.
   private struct Shown: Hashable {
     var head: [String]
     var body: String
   }
 
   @Test(
-    "answers what etcd's answers, line by line",
+    "responds as etcd's gateway does, line by line",
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
   func sameAnswers() async throws {
     var shown: [[Shown]] = []
@@ -50,7 +50,7 @@ struct GatewayTests {
     }
     let text = child.output.replacingOccurrences(of: "\r\n", with: "\n")
     guard let gap = text.range(of: "\n\n") else { return Shown(head: [text], body: child.errors) }
-    // Which side of etcd's gateway notices first that the time is over decides the code.
+    // The code depends on which side of etcd's gateway notices the timeout first.
     if request.options.contains(where: { $0.hasPrefix("Grpc-Timeout") }),
       text.contains("deadline exceeded")
     {
@@ -67,13 +67,13 @@ struct GatewayTests {
 
   private static func lineCount(_ text: Substring) -> Int { text.utf8.count { $0 == 10 } }
 
-  /// Without what no client depends on: lengths, dates, the case of names and their order.
+  /// Normalizes what no client depends on: lengths, dates, and the case and order of names.
   private static func headFields(_ lines: [String]) -> [String] {
     let fields = lines.dropFirst().map { line in
       let sides = line.split(separator: ":", maxSplits: 1)
       return sides[0].lowercased() + ":" + (sides.count > 1 ? sides[1] : "")
     }
-    // The last one came with etcd 3.6.
+    // The last one was added in etcd 3.6.
     let ignored = ["date:", "content-length:", "connection:", "www-authenticate:"]
     return [lines[0]]
       + fields.filter { field in !ignored.contains { field.hasPrefix($0) } }.sorted()
@@ -85,10 +85,10 @@ struct GatewayTests {
     (#""version":"\d+\.\d+\.\d+""#, #""version":"V""#),
     (#""ID":"\d{6,}""#, #""ID":"N""#), (#""TTL":"7[12]\d\d""#, #""TTL":"N""#),
     (#""token":"[^"]*""#, #""token":"T""#),
-    // Fields that are younger than the peer.
+    // Fields that are newer than the etcd under comparison.
     (#""error":\{"code":\d+,"#, #""error":{"#),
     (#","storageVersion":"[^"]*"|,"dbSizeQuota":"\d+"|,"downgradeInfo":\{\}"#, ""),
-    // How a body that can't be read is described, but not that and how it is refused.
+    // Masks the description of an unparsable body, but not the status of the rejection.
     (
       #""error":"(?!etcdserver|grpc|context|election|Not Found|\\")[^"]*(\\"[^"]*)*","code":(\d),.*"#,
       #""error":"TEXT","code":$2"#

@@ -105,7 +105,7 @@ struct KubeCommandTests {
     }
   }
 
-  @Test("what cannot be done is said, with an exit code")
+  @Test("errors are reported with a message and an exit code")
   func errors() async throws {
     try await withServer(.keelson) { server in
       try await Self.apply(server, Self.manifests)
@@ -138,7 +138,7 @@ struct KubeCommandTests {
     }
   }
 
-  @Test("a watch shows what is there and what changes, and goes on after a restart of the server")
+  @Test("a watch shows existing objects and changes, and resumes after a server restart")
   func watch() async throws {
     try await withServer(.keelson) { server in
       try await Self.apply(server, Self.manifests)
@@ -161,7 +161,7 @@ struct KubeCommandTests {
       }
       try await Self.apply(server, configMap("one", app: "web", size: "11"))
       try await expect("MODIFIED   one    11\n")
-      // It no longer fits the selector, so that for this watch it is gone.
+      // The object no longer matches the selector, so this watch sees a deletion.
       try await Self.apply(server, configMap("one", app: "db", size: "12"))
       try await expect("DELETED    one    12\n")
       try await server.stop()
@@ -173,7 +173,8 @@ struct KubeCommandTests {
     }
   }
 
-  @Test("an object's history has its versions, deletions and the end that compaction has made")
+  @Test(
+    "an object's history shows its versions, its deletions, and where compaction has cut it off")
   func history() async throws {
     try await withServer(.keelson) { server in
       func put(_ size: Int) async throws {
@@ -212,7 +213,8 @@ struct KubeCommandTests {
     }
   }
 
-  @Test("objects are deleted by name, by selector and by file, and what holds them is told")
+  @Test(
+    "objects are deleted by name, by selector and by file, and what blocks a deletion is reported")
   func delete() async throws {
     try await withServer(.keelson) { server in
       try await Self.apply(server, Self.manifests)

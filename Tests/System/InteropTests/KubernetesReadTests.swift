@@ -48,7 +48,7 @@ struct KubernetesReadTests {
       #expect(page.more)
       var writes = 0
       while Int64(page.kvs.count) < page.count {
-        // What is written between two pages belongs to no page.
+        // A write between two pages appears on no page.
         let new = 100 + writes
         _ = try await store.commit(Kubernetes.create(Self.key(new), "late"))
         let last = try await store.range(Kubernetes.get(Self.key(writes + 10)))
@@ -77,7 +77,7 @@ struct KubernetesReadTests {
     pods + "default/" + String(number + 1_000_000)
   }
 
-  @Test("a read of the bare prefix gives the revision; a count gives no objects")
+  @Test("a read of the bare prefix returns the revision; a count returns no objects")
   func revisionAndCount() async throws {
     try await withStore { store, _ in
       let empty = try await store.range(Kubernetes.get("/registry/pods"))

@@ -10,7 +10,7 @@ typealias TxnResponse = Etcdserverpb_TxnResponse
 
 /// The requests that kube-apiserver sends, with nothing added and nothing left out.
 enum Kubernetes {
-  /// The end of the range of all keys that begin with `prefix`.
+  /// Returns the range end for all keys with `prefix`.
   static func end(of prefix: String) -> Data {
     var bytes = Array(prefix.utf8)
     bytes[bytes.count - 1] += 1
@@ -25,8 +25,8 @@ enum Kubernetes {
     }
   }
 
-  /// A page of a list.
-  /// - Parameter start: where it begins; the prefix itself for the first page.
+  /// Requests one page of a list.
+  /// - Parameter start: the first key; the prefix itself for the first page.
   static func list(
     _ prefix: String, from start: Data? = nil, limit: Int64, revision: Int64 = 0
   ) -> RangeRequest {
@@ -71,7 +71,7 @@ enum Kubernetes {
     }
   }
 
-  /// What the compactor of each API server sends; one of them wins.
+  /// Returns the transaction that each API server's compactor sends. Only one of them succeeds.
   static func compactor(round: Int64, revision: Int64) -> TxnRequest {
     .with {
       $0.compare = [

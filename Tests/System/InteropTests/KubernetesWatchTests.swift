@@ -44,7 +44,7 @@ struct KubernetesWatchTests {
       #expect(events.map(\.kv.modRevision) == [second, third, fourth])
       #expect(events.map(\.kv.keyText) == [key, key, key])
       #expect(events.map(\.prevKv.valueText) == ["one", "two", ""])
-      // What was deleted is told by the previous value, and whether it was created by the revisions.
+      // The previous value identifies a deleted object, and the revisions show whether an object was created.
       #expect(events[1].hasPrevKv)
       #expect(events[1].prevKv.modRevision == second)
       #expect(!events[2].hasPrevKv)
@@ -77,14 +77,14 @@ struct KubernetesWatchTests {
     }
   }
 
-  @Test("a requested progress says how far every watch of the stream is")
+  @Test("a progress request reports the revision that all watches of the stream have reached")
   func manualProgress() async throws {
     try await withStore { store, _ in
       let watch = try await store.watches()
       try await Self.create(watch, after: 1)
       #expect(try await watch.next().created)
       let revision = try await store.put("/registry/other", "x").header.revision
-      // As soon as the watch has caught up: the request may be sent again until it is answered.
+      // The response comes once the watch has caught up, so the request may have to be repeated.
       var progress = Etcdserverpb_WatchResponse()
       for _ in 0..<100 where progress.header.revision < revision {
         try await watch.requestProgress()
@@ -97,7 +97,7 @@ struct KubernetesWatchTests {
     }
   }
 
-  @Test("an idle watch that asked for it is told the revision from time to time")
+  @Test("an idle watch with progress_notify gets the revision periodically")
   func progressNotify() async throws {
     try await withStore(flags: ["--watch-progress-notify-interval", "300ms"]) { store, _ in
       let watch = try await store.watches()
@@ -112,7 +112,7 @@ struct KubernetesWatchTests {
     }
   }
 
-  @Test("many resources share a stream, and each is cancelled alone")
+  @Test("many resources share a stream, and each is cancelled independently")
   func manyWatches() async throws {
     try await withStore { store, _ in
       let watch = try await store.watches()
@@ -159,7 +159,7 @@ struct KubernetesWatchTests {
       let cancelled = try await watch.next()
       #expect(cancelled.canceled)
       #expect(cancelled.compactRevision == 7)
-      // The same stream goes on to serve others.
+      // The same stream keeps serving other watches.
       try await Self.create(watch, after: 10)
       #expect(try await watch.next().created)
       #expect(try await watch.events(1).map(\.kv.modRevision) == [11])

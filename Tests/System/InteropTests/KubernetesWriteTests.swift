@@ -9,7 +9,7 @@ import Testing
 struct KubernetesWriteTests {
   private static let key = "/registry/configmaps/default/a"
 
-  @Test("a create succeeds once; the failure has no answers")
+  @Test("a create succeeds once; the failure branch has no responses")
   func create() async throws {
     try await withStore { store, _ in
       let created = try await store.commit(Kubernetes.create(Self.key, "one"))
@@ -24,7 +24,7 @@ struct KubernetesWriteTests {
       #expect(again.header.revision == 2)
       let deleted = try await store.commit(Kubernetes.delete(Self.key, at: 2))
       #expect(deleted.succeeded)
-      // Created again, the object begins a new life.
+      // A re-created object starts a new generation.
       let reborn = try await store.commit(Kubernetes.create(Self.key, "three"))
       #expect(reborn.succeeded)
       let object = try #require(try await store.range(Kubernetes.get(Self.key)).kvs.first)
@@ -33,7 +33,7 @@ struct KubernetesWriteTests {
     }
   }
 
-  @Test("an update at the wrong revision answers with the object as it is")
+  @Test("an update at the wrong revision returns the current object")
   func update() async throws {
     try await withStore { store, _ in
       let first = try await store.commit(Kubernetes.create(Self.key, "one")).header.revision
@@ -53,7 +53,7 @@ struct KubernetesWriteTests {
     }
   }
 
-  @Test("a delete at the wrong revision answers with the object; at the right one it is gone")
+  @Test("a delete at the wrong revision returns the object; at the right one it deletes it")
   func delete() async throws {
     try await withStore { store, _ in
       let first = try await store.commit(Kubernetes.create(Self.key, "one")).header.revision
@@ -102,7 +102,7 @@ struct KubernetesWriteTests {
     }
   }
 
-  @Test("one lease serves many objects, and takes them with it in one revision")
+  @Test("many objects share one lease, and are deleted with it in one revision")
   func leases() async throws {
     try await withStore { store, _ in
       let grant: Etcdserverpb_LeaseGrantResponse = try await store.call(
@@ -110,7 +110,7 @@ struct KubernetesWriteTests {
       #expect(grant.id != 0)
       #expect(grant.ttl >= 5)
       #expect(grant.error.isEmpty)
-      // All at once, so that a busy machine is done before the lease is over.
+      // Writes concurrently, so that a busy machine finishes before the lease expires.
       try await withThrowingTaskGroup(of: Bool.self) { group in
         for number in 0..<100 {
           group.addTask {

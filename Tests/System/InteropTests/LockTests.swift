@@ -36,7 +36,7 @@ struct LockTests {
     return answer.count
   }
 
-  /// Waits until so many stand in line.
+  /// Waits until this many callers are queued.
   private static func wait(_ client: WireClient, _ name: String, for count: Int64) async throws {
     try await waitUntil("\(count) waiters for \(name)") { try await waiters(client, name) == count }
   }
@@ -48,7 +48,7 @@ struct LockTests {
       for _ in 0..<5 { leases.append(try await Self.lease(store)) }
       let first = try await Self.lock(store, "l", leases[0])
       #expect(String(decoding: first.key, as: UTF8.self) == "l/" + String(leases[0], radix: 16))
-      // Again with the same lease: it holds it already.
+      // Locking again with the same lease returns the lock that it already holds.
       #expect(try await Self.lock(store, "l", leases[0]).key == first.key)
       var revisions = [first.header.revision]
       var waiting: [Task<V3lockpb_LockResponse, any Error>] = []
@@ -73,7 +73,7 @@ struct LockTests {
     }
   }
 
-  @Test("a caller that gives up, or whose connection breaks, leaves the line")
+  @Test("a caller that cancels, or whose connection breaks, leaves the queue")
   func cancellation() async throws {
     try await withStore { store, server in
       _ = try await Self.lock(store, "l", try await Self.lease(store))
@@ -94,7 +94,7 @@ struct LockTests {
     }
   }
 
-  @Test("a lease that ends takes the waiting call's place, and the call says so")
+  @Test("a waiting call whose lease ends is removed from the queue, and reports it")
   func expiry() async throws {
     try await withStore { store, server in
       let first = try await Self.lock(store, "l", try await Self.lease(store))
@@ -112,7 +112,7 @@ struct LockTests {
   }
 
   @Test(
-    "etcdctl and the service stand in one line, whoever came first",
+    "etcdctl and the service share one queue, in either order of arrival",
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
   func mixed() async throws {
     try await withStore { store, server in

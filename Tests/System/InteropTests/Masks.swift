@@ -16,7 +16,7 @@ struct Masks: Sendable {
     ]
   }
 
-  /// Has a lease's ID masked from now on.
+  /// Masks a lease ID from now on.
   mutating func add(lease: UInt64, as name: String) {
     words.append((String(lease), name))
     let hex = String(lease, radix: 16)
@@ -25,7 +25,7 @@ struct Masks: Sendable {
   }
 
   private static let patterns: [(NSRegularExpression, String)] = [
-    // What the client's library tells itself, in whatever order its parts come to it.
+    // The client library's own log lines, whose order varies.
     (#"(?m)^(INFO|WARNING): \d{4}/.*\n"#, ""),
     (#""ts":("[^"]*"|[0-9.]+)"#, #""ts":T"#),
     (#"0x[0-9a-f]{6,}"#, "POINTER"),
@@ -42,7 +42,7 @@ struct Masks: Sendable {
     (#"\d+(\.\d+)? [kMG]?B"#, "SIZE"),
     (#"\d+\.\d+(e-?\d+)?(µs|ms|s)"#, "TIME"), (#""took":"[^"]*""#, #""took":TIME"#),
     (#"\d+\.\d+\.\d+"#, "VERSION"),
-    // The remaining time of the leases that the table grants for two hours.
+    // The remaining TTL of the leases that the table grants for two hours.
     (#"remaining\(7[123]\d\ds\)"#, "remaining(TTL)"), (#""ttl":7[123]\d\d"#, #""ttl":TTL"#),
     (#""TTL" : 7[123]\d\d\n"#, "\"TTL\" : TTL\n"),
     (#"\b(l1|e1)/[0-9a-f]+"#, "$1/LEASE"),
@@ -53,7 +53,7 @@ struct Masks: Sendable {
     (#"-{2,}"#, "-"), (#" {2,}"#, " "),
   ].map { (try! NSRegularExpression(pattern: $0.0), $0.1) }
 
-  /// The text without what differs.
+  /// Returns `text` with all masks applied.
   func apply(_ text: String) -> String {
     var text = text
     for word in words { text = text.replacingOccurrences(of: word.text, with: word.mask) }

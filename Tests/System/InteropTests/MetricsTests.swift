@@ -7,7 +7,7 @@ import Testing
 
 @Suite("metrics", .serialized)
 struct MetricsTests {
-  @Test("/metrics is well formed, and has the families of docs/metrics.md, in its words")
+  @Test("/metrics is well formed, and has the families and help strings of docs/metrics.md")
   func table() async throws {
     let documented = try MetricTable()
     try await withServer(.keelson) { server in
@@ -31,7 +31,7 @@ struct MetricsTests {
     }
   }
 
-  @Test("counters of calls count them, under their status, and histograms hold as many")
+  @Test("call counters count by status, and the histograms have the same counts")
   func calls() async throws {
     try await withServer(.keelson) { server in
       let before = try Exposition.parse(try await page(server))
@@ -95,8 +95,8 @@ struct MetricsTests {
     }
   }
 
-  /// What the alerts and dashboards of etcd's community ask for, with the labels that they select or group by; those of
-  /// traffic between members have samples where there are others.
+  /// The metrics that the etcd community's alerts and dashboards query, with the labels that they select or group by.
+  /// Peer traffic metrics have samples only if there are peers.
   private static let mixin: [(name: String, labels: [String])] = [
     ("etcd_disk_backend_commit_duration_seconds_bucket", ["le"]),
     ("etcd_disk_wal_fsync_duration_seconds_bucket", ["le"]),
@@ -116,7 +116,8 @@ struct MetricsTests {
     ("process_resident_memory_bytes", []),
   ]
 
-  @Test("what the community's alerts and dashboards ask for is served, with its labels")
+  @Test(
+    "the metrics that the community's alerts and dashboards query are served, with their labels")
   func mixin() async throws {
     let documented = try MetricTable()
     try await withServer(.keelson) { server in

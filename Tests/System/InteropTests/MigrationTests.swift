@@ -7,11 +7,11 @@ import TestSupport
 import Testing
 
 @Suite(
-  "a live etcd moves to Keelson",
+  "migration from a live etcd to Keelson",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
   .serialized)
 struct MigrationTests {
-  /// Keys, values and leases without what is a server's own: revisions.
+  /// Returns keys, values and leases, but not revisions, which differ between servers.
   private static func content(_ server: ServerProcess) async throws -> [Data: [Data]] {
     let store = try await WireClient(port: server.clientPort)
     let all = try await store.range(
@@ -63,7 +63,7 @@ struct MigrationTests {
     return lease.id
   }
 
-  /// Writes until it is cancelled: pairs that are always the same, deletions, and ranges of them.
+  /// Writes until cancelled: pairs of keys with equal values, single deletes and range deletes.
   private static func write(_ store: WireClient) async throws {
     var number = 0
     while !Task.isCancelled {
@@ -118,7 +118,7 @@ struct MigrationTests {
       in: target.folder.path)
   }
 
-  @Test("interrupted and begun again under writes, it ends with both the same")
+  @Test("interrupted and restarted under writes, it leaves both stores equal")
   func moves() async throws {
     let (source, target) = (try ServerProcess(.etcd), try ServerProcess(.keelson))
     defer {
@@ -141,7 +141,7 @@ struct MigrationTests {
     #expect(try await refused.wait(seconds: 30) == 1)
     #expect(refused.errors.contains("--overwrite"), "\(refused.errors)")
 
-    // What an interruption might leave behind: a key that the source does not have.
+    // An interruption might leave behind a key that the source does not have.
     let there = try await WireClient(port: target.clientPort)
     try await there.put("key/stray", "")
     let second = try Self.migrate(
@@ -168,7 +168,8 @@ struct MigrationTests {
       "Auth/RoleGet", Etcdserverpb_AuthRoleGetRequest.with { $0.role = "reader" })
     #expect(role.perm.map(\.rangeEnd) == [Data("key0".utf8)])
 
-    // A client that was only idle writes to the old store after all: the last words say how one sees it, and what helps.
+    // A client that was only idle writes to the old store after the cut-over. The final output explains how to detect
+    // and fix that.
     let revision = try await store.range(.with { $0.key = Data("left".utf8) }).header.revision
     #expect(second.output.contains("revision is higher than \(revision) "), "\(second.output)")
     try await store.put("late", "write")
@@ -179,7 +180,7 @@ struct MigrationTests {
   }
 
   @Test(
-    "whoever goes on writing to the source is to be stopped, says the cut-over when its time is over"
+    "a cut-over that times out reports that the source's writers must be stopped"
   )
   func notQuiet() async throws {
     let (source, target) = (try ServerProcess(.etcd), try ServerProcess(.keelson))

@@ -5,7 +5,7 @@ import ProcessHarness
 import SwiftProtobuf
 import Testing
 
-@Suite("what probes ask", .serialized)
+@Suite("health probes and status endpoints", .serialized)
 struct ProbeTests {
   private static func page(_ path: String, _ port: Int) async throws -> (status: Int, body: String)
   {
@@ -13,7 +13,7 @@ struct ProbeTests {
     return (answer.status, String(decoding: answer.body, as: UTF8.self))
   }
 
-  @Test("the status names a version from 3.5.13 on, and a size")
+  @Test("the status reports a version of at least 3.5.13, and a size")
   func status() async throws {
     try await withStore { store, _ in
       try await store.put("a", "b")
@@ -32,7 +32,7 @@ struct ProbeTests {
     }
   }
 
-  @Test("gRPC health says SERVING, once and as a stream")
+  @Test("gRPC health reports SERVING, as a unary call and as a stream")
   func health() async throws {
     try await withStore { store, _ in
       let answer: Grpc_Health_V1_HealthCheckResponse = try await store.call(
@@ -117,7 +117,7 @@ struct ProbeTests {
     }
   }
 
-  @Test("an unknown method is unimplemented, and a message that cannot be read is no crash")
+  @Test("an unknown method is unimplemented, and a malformed message causes no crash")
   func strangeCalls() async throws {
     try await withStore { store, _ in
       let unknown = await #expect(throws: CallStatus.self) {
@@ -148,7 +148,7 @@ struct ProbeTests {
     #expect(answer.output.lowercased().contains("keelson"))
   }
 
-  @Test("SIGTERM ends the server well while calls are open, and a restart goes on")
+  @Test("SIGTERM shuts the server down cleanly while calls are open, and a restart continues")
   func graceful() async throws {
     try await withStore { store, server in
       let watch = try await store.watches()

@@ -4,7 +4,7 @@ import SwiftProtobuf
 
 /// What `-w protobuf` prints, as text.
 enum ProtobufOutput {
-  /// - Parameter words: the command, which tells the message.
+  /// - Parameter words: the command, which determines the message type.
   static func text(_ bytes: Data, of words: [String]) -> String {
     guard !bytes.isEmpty else { return "" }
     guard let type = type(of: words) else { return "no message is known for \(words)" }
@@ -17,7 +17,7 @@ enum ProtobufOutput {
 
   private static func type(of words: [String]) -> (any Message.Type)? {
     switch words.prefix(2).joined(separator: " ") {
-    // Of an answer about a lease etcdctl prints the header alone.
+    // For a lease response etcdctl prints only the header.
     case "lease grant", "lease timetolive", "lease keep-alive", "lease list":
       Etcdserverpb_ResponseHeader.self
     case "lease revoke": Etcdserverpb_LeaseRevokeResponse.self

@@ -6,7 +6,7 @@ import Testing
   "Python clients",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct PythonTests {
-  /// Whether the peers were installed since a client was added to them.
+  /// Returns whether a Python module is installed. An older installation of the test clients may lack it.
   static func has(_ module: String) -> Bool {
     guard let python = try? Programs.peer("python/lib") else { return false }
     let versions = (try? FileManager.default.contentsOfDirectory(atPath: python)) ?? []

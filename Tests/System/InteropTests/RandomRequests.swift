@@ -4,10 +4,10 @@ import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
 
-/// Requests of every shape, valid and not, over few keys so that they meet each other.
+/// Generates valid and invalid requests of every shape, over few keys so that they collide.
 struct RandomRequests {
   var generator: SeededGenerator
-  /// The revision of the store, as far as it is known; requests go a little beyond.
+  /// The last known revision of the store. Requests go slightly beyond it.
   var revision: Int64 = 1
   /// The compacted revision.
   var floor: Int64 = 0
@@ -30,7 +30,7 @@ struct RandomRequests {
             chance(3)
             ? Int64(number(below: Int(revision - floor) / 4 + 1)) + floor : revision + 1
           if chance(2) { $0.revision = Int64(number(below: Int(floor) + 2)) - 1 }
-          // The answer then waits for the removal, so that no hash comes before it.
+          // The response then waits for the physical compaction, so that no hash is computed before it.
           $0.physical = true
         }
       )
@@ -49,7 +49,7 @@ struct RandomRequests {
         "Maintenance/HashKV",
         Etcdserverpb_HashKVRequest.with {
           $0.revision = chance(2) ? 0 : Int64(number(below: Int(revision) + 2))
-          // The peer refuses the hash at the compacted revision itself, its later releases do not.
+          // This etcd release rejects a hash at the compacted revision itself; later releases do not.
           if $0.revision == floor { $0.revision = 0 }
         }
       )
@@ -64,7 +64,7 @@ struct RandomRequests {
     }
   }
 
-  /// A watch from somewhere in the past.
+  /// Returns a watch that starts at a random past revision.
   mutating func watch() -> Etcdserverpb_WatchCreateRequest {
     .with {
       $0.key = key()
@@ -108,8 +108,8 @@ struct RandomRequests {
 
   private mutating func bound() -> Int64 { chance(6) ? Int64(number(below: Int(revision) + 2)) : 0 }
 
-  /// - Parameter sorts: whether the order may depend on anything but the key. etcd's sort is not stable, so
-  ///   equal ones come in any order, and with a limit any of them.
+  /// - Parameter sorts: whether the order may depend on anything but the key. etcd's sort is not stable, so ties come
+  ///   in any order, and a limit selects any of them.
   private mutating func range(sorts: Bool = false) -> Etcdserverpb_RangeRequest {
     .with {
       $0.key = key()
@@ -177,8 +177,8 @@ struct RandomRequests {
         case 4..<7: $0.requestPut = put()
         case 7..<9:
           $0.requestDeleteRange = delete()
-          // A deletion from a key on overlaps nothing for etcd, which then accepts what it refuses for
-          // every other range; Keelson refuses it too.
+          // etcd's overlap check ignores an open-ended delete range, and so accepts what it rejects for every other
+          // range. Keelson rejects this case too.
           if $0.requestDeleteRange.rangeEnd == Data([0]) { $0.requestDeleteRange.rangeEnd = Data() }
         default: $0.requestTxn = transaction(depth: depth + 1)
         }

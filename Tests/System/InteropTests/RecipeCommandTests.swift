@@ -17,7 +17,8 @@ struct RecipeCommandTests {
     try await server.control(words, program: try Programs.ours("keelsonctl"))
   }
 
-  @Test("a lock whose holder is killed is the next one's when its lease ends, with a higher token")
+  @Test(
+    "a killed holder's lock passes to the next waiter when its lease expires, with a higher token")
   func killedHolder() async throws {
     try await withServer(.underTest) { server in
       let words = [
@@ -43,7 +44,7 @@ struct RecipeCommandTests {
   }
 
   @Test(
-    "an instance whose process is killed is gone when its lease ends, one that is stopped at once")
+    "a killed instance is deregistered when its lease expires, and a stopped one at once")
   func registration() async throws {
     try await withServer(.underTest) { server in
       let watching = try Self.start(["discover", "web", "--watch"], server)
@@ -72,7 +73,7 @@ struct RecipeCommandTests {
     }
   }
 
-  @Test("processes that enter a barrier begin together, and are not kept by one that is killed")
+  @Test("processes that enter a barrier proceed together, and a killed one does not block them")
   func barrier() async throws {
     try await withServer(.underTest) { server in
       func enter(_ command: String) throws -> ChildProcess {
@@ -106,7 +107,7 @@ struct RecipeCommandTests {
     }
   }
 
-  @Test("processes that ask for the next key of a sequence get each its own")
+  @Test("processes that request the next key of a sequence each get a unique one")
   func sequence() async throws {
     try await withServer(.underTest) { server in
       let children = try (0..<6).map { try Self.start(["sequence", "jobs", "job \($0)"], server) }

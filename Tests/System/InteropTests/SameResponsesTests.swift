@@ -10,7 +10,7 @@ import Testing
   "random requests", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
   .serialized)
 struct SameResponsesTests {
-  @Test("have the same answers from Keelson as from etcd", .timeLimit(.minutes(3)))
+  @Test("get the same responses from Keelson as from etcd", .timeLimit(.minutes(3)))
   func sameAnswers() async throws {
     let seed = SeededGenerator.fromEnvironment()
     var requests = RandomRequests(seed: seed.seed)
@@ -59,7 +59,7 @@ struct SameResponsesTests {
     }
   }
 
-  /// What each of these watches, on one stream, is told of the past: events, and whether it is cancelled.
+  /// Opens these watches on one stream, and returns each one's past events and whether it was cancelled.
   /// - Parameter count: how many events and cancellations to wait for, if the markers overtake them.
   private static func watch(
     _ client: WireClient, _ requests: [Etcdserverpb_WatchCreateRequest], atLeast count: Int = 0
@@ -128,14 +128,14 @@ struct SameResponsesTests {
         return try await answer(client, method, request, \Etcdserverpb_LeaseRevokeResponse.header)
       case "Maintenance/HashKV":
         return try await answer(client, method, request, \Etcdserverpb_HashKVResponse.header) {
-          // A field of later releases than the peer's.
+          // This field is newer than the etcd under comparison.
           $0.hashRevision = 0
         }
       default:
         return try await answer(
           client, method, request, \Etcdserverpb_LeaseTimeToLiveResponse.header
         ) {
-          // The remaining time; the order of the keys is not promised.
+          // Masks the remaining TTL. The order of the keys is not guaranteed.
           if $0.ttl > 0 { $0.ttl = 1 }
           $0.keys.sort { $0.lexicographicallyPrecedes($1) }
         }
@@ -145,7 +145,7 @@ struct SameResponsesTests {
     }
   }
 
-  /// Puts keys whose sorted field is equal in the order of the keys; the others stay where they are.
+  /// Orders ties in the sort field by key, and leaves the other keys in place.
   private static func orderTies(
     _ records: inout [Mvccpb_KeyValue], by target: Etcdserverpb_RangeRequest.SortTarget
   ) {

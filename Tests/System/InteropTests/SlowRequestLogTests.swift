@@ -5,9 +5,9 @@ import SwiftProtobuf
 import TestSupport
 import Testing
 
-@Suite("the log's lines about slow requests", .serialized)
+@Suite("the slow request log lines", .serialized)
 struct SlowRequestLogTests {
-  /// The fields of such lines of one method, once there are `count`.
+  /// Waits for `count` slow request lines of one method, and returns their fields.
   private func lines(
     of method: String, _ count: Int, in server: ServerProcess
   ) async throws -> [[String: Any]] {
@@ -26,7 +26,7 @@ struct SlowRequestLogTests {
     steps.map { (line["\($0)-ms"] as? NSNumber)?.intValue ?? -1_000 }
   }
 
-  @Test("say where the time went, and what was asked for but no value")
+  @Test("show where the time went and what was requested, but no value")
   func steps() async throws {
     try await withStore(flags: ["--warning-unary-request-duration=1ns"]) { store, server in
       for number in 0..<1_100 { try await store.put("pods/\(number)", "secret") }

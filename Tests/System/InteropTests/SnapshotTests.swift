@@ -5,7 +5,7 @@ import SwiftProtobuf
 import Testing
 
 @Suite(
-  "snapshots move between the two",
+  "snapshots move between etcd and Keelson",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
   .serialized)
 struct SnapshotTests {
@@ -14,11 +14,10 @@ struct SnapshotTests {
     $0.rangeEnd = Data([0])
   }
 
-  /// What makes keelsonctl's restore keep revisions as they are, as etcdutl's does.
+  /// The flags that make keelsonctl's restore preserve revisions, as etcdutl's does.
   private static let keepingHistory = ["--bump-revision", "0", "--mark-compacted=false"]
 
-  /// Writes keys of all kinds, a lease, deletions, history, users and roles, and has permissions count from then
-  /// on; returns the lease.
+  /// Writes keys of all kinds, a lease, deletions, history, users and roles, and enables auth. Returns the lease.
   private static func fill(_ store: WireClient) async throws -> Int64 {
     let lease: Etcdserverpb_LeaseGrantResponse = try await store.call(
       "Lease/LeaseGrant", Etcdserverpb_LeaseGrantRequest.with { $0.ttl = 7_200 })
@@ -72,7 +71,7 @@ struct SnapshotTests {
       leaseKeys: time.keys.sorted { $0.lexicographicallyPrecedes($1) }, hash: hash.hash)
   }
 
-  /// Has a program save what a server holds.
+  /// Saves a snapshot of a server with the given program.
   private static func save(_ server: ServerProcess, to file: String, with program: String)
     async throws
   {
@@ -81,7 +80,7 @@ struct SnapshotTests {
     #expect(saved.code == 0, "\(saved.output)\(saved.errors)")
   }
 
-  /// Has a program make a server's directory of a file, and starts the server.
+  /// Restores a data directory from a snapshot with the given program, and starts the server.
   private static func restore(
     _ file: String, to server: ServerProcess, with program: String, options: [String] = []
   ) async throws -> WireClient {
@@ -98,7 +97,7 @@ struct SnapshotTests {
     return try await WireClient(port: server.clientPort)
   }
 
-  /// Expects a server to hold what another one held, and to go on from there.
+  /// Expects a server to hold another one's content, and to continue from there.
   private static func check(_ store: WireClient, holds expected: Content, lease: Int64)
     async throws
   {
@@ -110,7 +109,7 @@ struct SnapshotTests {
     #expect(got.earlier == expected.earlier)
     #expect(got.leaseKeys == expected.leaseKeys)
     #expect(got.hash == expected.hash)
-    // Permissions hold as before: what a user may write can be written, and is the next revision.
+    // Permissions are preserved: a permitted write succeeds, and gets the next revision.
     let user = try await AccessContent.login(store, "alice", "a")
     await #expect(throws: (any Error).self) {
       let _: Etcdserverpb_PutResponse = try await store.call(
@@ -160,7 +159,7 @@ struct SnapshotTests {
       restore: try Programs.ours("keelsonctl"), options: Self.keepingHistory)
   }
 
-  @Test("what went from etcd to Keelson goes back to etcd as it was")
+  @Test("a round trip from etcd to Keelson and back preserves the content")
   func thereAndBack() async throws {
     let (there, back) = (try ServerProcess(.keelson), try ServerProcess(.etcd))
     defer {

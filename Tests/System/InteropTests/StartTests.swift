@@ -7,7 +7,7 @@ import TestPeers
 import TestSupport
 import Testing
 
-/// How a server takes its addresses and says that it is there: each test runs against etcd and Keelson.
+/// How a server binds its addresses and reports readiness. Each test runs against etcd and Keelson.
 @Suite(
   "starting as etcd does", .serialized,
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
@@ -47,7 +47,7 @@ struct StartTests {
     }
   }
 
-  @Test("a cluster is not restored with a URL that leads nowhere")
+  @Test("a restore rejects an unusable URL")
   func restore() async throws {
     let folder = try TemporaryDirectory()
     let file = folder.path + "/s.db"
@@ -101,12 +101,12 @@ struct StartTests {
         let page = try await run("/usr/bin/curl", ["-sS", "--max-time", "10"] + words)
         #expect(page.output.contains("\"health\":\"true\""), "\(words): \(page.errors)")
       }
-      // Who speaks TLS still has to show a certificate.
+      // A TLS client must still present a certificate.
       let stranger = try await run(
         "/usr/bin/curl",
         ["-sS", "--max-time", "10", "--cacert", certificates.path("ca.pem"), shown.last!])
       #expect(stranger.code != 0)
-      // And the log names the address where certificates count for nothing.
+      // The log names the address on which certificates are not enforced.
       let warning = server.log.split(separator: "\n").first {
         $0.contains("\"warn\"") && $0.contains("http://127.0.0.1:\(port)")
           && $0.contains("client-cert-auth")
@@ -122,7 +122,7 @@ struct StartTests {
     (try? String(contentsOfFile: "/proc/net/if_inet6", encoding: .utf8))?.contains(" lo\n") == true
 
   @Test(
-    "0.0.0.0 means the addresses of both families",
+    "0.0.0.0 listens on both IPv4 and IPv6",
     .enabled(if: hasIPv6, "there is no IPv6 here"), arguments: both)
   func families(_ kind: ServerProcess.Kind) async throws {
     let (port, peer) = (LoopbackPorts.next(), LoopbackPorts.next())
@@ -141,7 +141,7 @@ struct StartTests {
     }
   }
 
-  @Test("systemd is told when clients can come", arguments: both)
+  @Test("systemd is notified when the server is ready for clients", arguments: both)
   func notify(_ kind: ServerProcess.Kind) async throws {
     let folder = try TemporaryDirectory()
     let socket = try NotifySocket(folder.path + "/notify")
@@ -156,7 +156,7 @@ struct StartTests {
   }
 }
 
-/// What systemd listens on.
+/// A stand-in for systemd's notification socket.
 private final class NotifySocket {
   let path: String
   private let descriptor: Int32
@@ -176,7 +176,7 @@ private final class NotifySocket {
 
   deinit { close(descriptor) }
 
-  /// What has come since the last look.
+  /// Returns the messages received since the last call.
   func receive() -> String {
     var bytes = [UInt8](repeating: 0, count: 4_096)
     let count = recv(descriptor, &bytes, bytes.count, Int32(MSG_DONTWAIT))

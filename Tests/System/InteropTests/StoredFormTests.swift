@@ -7,7 +7,7 @@ import Testing
   "Stored forms of objects",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct StoredFormTests {
-  @Test("Google's protobuf reads what is written, and what it writes is read, for every kind")
+  @Test("Google's protobuf library and Keelson read each other's encoding, for every kind")
   func independentProtobuf() async throws {
     let seed = TestSettings.seed ?? 1
     let answer = try await run(
@@ -86,7 +86,7 @@ struct StoredFormTests {
   }
 
   @Test(
-    "objects that cannot be written are refused with their place",
+    "objects that cannot be encoded are rejected with the location of the error",
     arguments: [
       (
         "apiVersion: v1\nkind: Pod\nspec: {hostNetwork: 1}\n", "",

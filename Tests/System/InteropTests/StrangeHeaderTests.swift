@@ -11,7 +11,7 @@ struct StrangeHeaderTests {
     Programs.hasPeers ? [.etcd, .underTest] : [.underTest]
 
   @Test(
-    "an authority that is no host, and spaces around values, are no reason to refuse a call",
+    "a call is accepted although :authority is not a host, or values have surrounding spaces",
     arguments: kinds)
   func served(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in

@@ -40,10 +40,10 @@ struct APIServer: Sendable {
     }
   }
 
-  /// What it has logged.
+  /// The process's log so far.
   var log: String { process.errors }
 
-  /// Runs kubectl to its end.
+  /// Runs kubectl to completion.
   func kubectl(_ words: [String], input: String = "") async throws -> Finished {
     try await run(
       try Programs.peer("bin/kubectl"), ["--kubeconfig", kubeconfig] + words, input: input,

@@ -3,17 +3,17 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// The real kubectl in the hands of people who may not do everything.
+/// The real kubectl, run by users with limited permissions.
 @Suite(
-  "people do with the Kubernetes API what roles allow them",
+  "RBAC on the Kubernetes API",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct AccessTests {
-  /// A cluster, and those who work with it.
+  /// A cluster and its users.
   private struct Office {
     let cluster: KubernetesCluster
 
-    /// Gives somebody a file for kubectl.
-    /// - Parameter path: where the file leads below the API's address.
+    /// Issues a kubeconfig for a user.
+    /// - Parameter path: the path that the kubeconfig appends to the API's address.
     func welcome(
       _ name: String, _ groups: String..., path: String = ""
     ) async throws -> Person {
@@ -29,11 +29,11 @@ struct AccessTests {
       return Person(cluster: cluster, file: file)
     }
 
-    /// Who has the administrator's file.
+    /// The user with the administrator's kubeconfig.
     var administrator: Person { Person(cluster: cluster, file: nil) }
   }
 
-  /// Somebody with a file for kubectl.
+  /// A user with a kubeconfig.
   private struct Person {
     let cluster: KubernetesCluster
     let file: String?
@@ -42,7 +42,7 @@ struct AccessTests {
       (file.map { ["--kubeconfig", $0] } ?? []) + command.split(separator: " ").map(String.init)
     }
 
-    /// Runs a command that succeeds, and tells what it prints.
+    /// Runs a command that must succeed, and returns its output.
     @discardableResult
     func can(
       _ command: String, location: SourceLocation = #_sourceLocation
@@ -52,7 +52,7 @@ struct AccessTests {
       return found.output
     }
 
-    /// Runs a command that is refused for a reason.
+    /// Runs a command that must be rejected with the given reason.
     func cannot(
       _ command: String, _ reason: String, location: SourceLocation = #_sourceLocation
     ) async throws {
@@ -63,7 +63,7 @@ struct AccessTests {
         "\(command): \(found.errors)", sourceLocation: location)
     }
 
-    /// Runs a command whose answer is that somebody has to prove anew who he is, and tells the reason.
+    /// Runs a command that must fail as unauthenticated, and returns the reason.
     func isUnknown(_ command: String) async throws -> String {
       let found = try await cluster.kubectl(words(command))
       #expect(found.code != 0, "\(command): \(found.output)")
@@ -73,7 +73,7 @@ struct AccessTests {
     func start(_ command: String) throws -> ChildProcess { try cluster.start(words(command)) }
   }
 
-  @Test("an afternoon: ann runs the shop, bob works there, and eve looks at the books")
+  @Test("ann administers a namespace, bob edits in it, and eve has read-only access")
   func afternoon() async throws {
     let office = Office(cluster: try await KubernetesCluster())
     let root = office.administrator
@@ -81,37 +81,37 @@ struct AccessTests {
     let bob = try await office.welcome("bob", "staff", "night-shift")
     let eve = try await office.welcome("eve", "auditors")
 
-    // At first they may only ask who they are.
+    // At first the users may only query their own identity.
     let groups = try await bob.can("auth whoami -o jsonpath={.status.userInfo.groups}")
     #expect(groups == #"["staff","night-shift","system:authenticated"]"#)
     try await ann.cannot("get pods -n shop", #"User "ann" cannot list resource "pods""#)
 
-    // The administrator opens the shop, and gives it to ann.
+    // The administrator creates the namespace, and makes ann its admin.
     try await root.can("create namespace shop")
     try await root.can("create rolebinding runs-it -n shop --clusterrole=admin --user=ann")
     try await root.can("create clusterrolebinding audit --clusterrole=view --group=auditors")
     #expect(try await ann.can("auth can-i create deployments -n shop") == "yes\n")
     try await ann.can("create configmap sign -n shop --from-literal=color=red")
 
-    // She lets the staff in, and cannot give more than she has.
+    // Ann grants access to the staff group, and cannot escalate beyond her own permissions.
     try await ann.can("create rolebinding staff -n shop --clusterrole=edit --group=staff")
     try await ann.cannot(
       "create rolebinding more -n shop --clusterrole=cluster-admin --user=ann",
       "attempting to grant RBAC permissions not currently held")
     try await ann.cannot("get nodes", "at the cluster scope")
 
-    // Bob paints the sign. Who comes in is not for him to say.
+    // Bob edits a ConfigMap, but cannot grant access.
     try await bob.can(#"patch configmap sign -n shop -p {"data":{"color":"blue"}}"#)
     try await bob.cannot(
       "create rolebinding friend -n shop --clusterrole=view --user=joe",
       #"cannot create resource "rolebindings""#)
 
-    // Eve sees all shops, but no secrets, and touches nothing.
+    // Eve reads all namespaces, but no secrets, and cannot write.
     #expect(try await eve.can("get configmap sign -n shop -o jsonpath={.data.color}") == "blue")
     try await eve.cannot("get secrets -A", #"cannot list resource "secrets""#)
     try await eve.cannot("delete configmap sign -n shop", "cannot delete resource")
 
-    // While she watches, the audit ends: what happens then is not for her eyes.
+    // Her access is revoked during a watch, which must not deliver later events.
     let watch = try eve.start("get configmap sign -n shop --watch -o jsonpath={.data.color};")
     defer { watch.kill() }
     #expect(try await watch.wait(seconds: 30) { $0.output == "blue;" }, "\(watch.output)")
@@ -161,7 +161,7 @@ struct AccessTests {
       ).output == "yes\nKubelets need no role for this\n")
   }
 
-  @Test("who loses a laptop is locked out at once, and let in again with another certificate")
+  @Test("a user with a lost certificate is locked out at once, and admitted again with a new one")
   func revocation() async throws {
     let office = Office(cluster: try await KubernetesCluster())
     let root = office.administrator
@@ -178,7 +178,7 @@ struct AccessTests {
     try await revoke("ann")
     let reason = try await ann.isUnknown("get configmaps -n default")
     #expect(reason.contains("the certificate of ann is revoked"), "\(reason)")
-    // Nothing changes there that the watch could tell.
+    // The watched objects do not change, so the watch has no event to deliver.
     try await watch.wait(seconds: 30)
     try FileManager.default.removeItem(atPath: try #require(ann.file))
     try await office.welcome("ann").can("get configmaps -n default")
@@ -192,7 +192,7 @@ struct AccessTests {
     #expect(try await spy.wait(seconds: 30) { !$0.output.isEmpty }, "\(spy.errors)")
     try await revoke("kubernetes-admin")
     try await spy.wait(seconds: 30)
-    // The member ends the former token, and writes another file.
+    // The member revokes the previous token, and writes a new kubeconfig.
     for (file, isLetIn) in [(["--kubeconfig", old], false), ([], true)] {
       let words = file + ["get", "nodes"]
       try await waitUntil("\(words) to be \(isLetIn ? "accepted" : "refused")") {
@@ -203,7 +203,7 @@ struct AccessTests {
     try await root.can("get nodes")
   }
 
-  @Test("keelsonctl explains a decision, and another API server has it made")
+  @Test("keelsonctl explains a decision, and another API server can delegate authorization")
   func questions() async throws {
     let office = Office(cluster: try await KubernetesCluster())
     try await office.administrator.can(
@@ -223,7 +223,7 @@ struct AccessTests {
       #expect(found.code == code && found.output.hasPrefix(text), "\(words): \(found)")
     }
 
-    // As docs/access.md has it.
+    // Follows docs/access.md.
     let path = "/apis/authorization.k8s.io/v1/subjectaccessreviews"
     let other = try await office.welcome("api-server", path: path)
     let review =
@@ -238,7 +238,7 @@ struct AccessTests {
     #expect(answer.output.contains(#""allowed":true"#), "\(answer)")
   }
 
-  @Test("etcd's clients are held to roles if they are to be, and root is not")
+  @Test("RBAC applies to etcd clients if so configured, but not to root")
   func keys() async throws {
     let cluster = try await KubernetesCluster(flags: ["--authorization-mode=registry"])
     let words = ["get", "/registry/namespaces/default", "--keys-only"]
@@ -254,7 +254,7 @@ struct AccessTests {
     #expect(try await cluster.kubectl(["create", "namespace", "shop"]).code == 0)
   }
 
-  @Test("where roles count for nothing, the administrator is alone")
+  @Test("with RBAC disabled, only the administrator has access")
   func administratorAlone() async throws {
     let cluster = try await KubernetesCluster(flags: ["--authorization-mode=AlwaysDeny"])
     let words = ["create", "clusterrolebinding", "all", "--clusterrole=view", "--user=joe"]

@@ -3,12 +3,12 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Somebody who wants to be let in asks with the real kubectl, and the audit log has it all.
+/// A user requests a client certificate with the real kubectl, and the audit log records every step.
 @Suite(
-  "a certificate is asked for, approved and used",
+  "a certificate is requested, approved and used",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct CertificateTests {
-  /// Made for this test, and of no use elsewhere.
+  /// A throwaway key, generated for this test.
   private static let key = """
     -----BEGIN PRIVATE KEY-----
     MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQgGl9+xsrBHLszzyOj
@@ -28,7 +28,9 @@ struct CertificateTests {
 
     """
 
-  @Test("jane is let in once the administrator has approved her, and the log says so")
+  @Test(
+    "jane gets access once the administrator has approved her request, and the audit log records it"
+  )
   func jane() async throws {
     let folder = try TemporaryDirectory()
     let (policy, log) = (folder.path + "/policy.yaml", folder.path + "/audit.log")
@@ -78,7 +80,7 @@ struct CertificateTests {
     #expect(try await run("--context jane get namespaces -o name").contains("namespace/default"))
     _ = try await run("create secret generic s --from-literal=k=hidden")
 
-    // The server writes a moment later.
+    // The server writes the audit log asynchronously.
     var text = ""
     let expected = #"\"devs\" of ClusterRole \"view\" to Group \"devs\""#
     try await waitUntil("the requests in the audit log: \(text.suffix(2_000))") {

@@ -2,12 +2,12 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// The programs that make a cluster of a store, as its manual starts them. Small clients say what kubelets would say.
+/// The control plane programs, started as the manual describes. Small clients simulate the kubelets.
 @Suite(
   "a kube-controller-manager and a kube-scheduler are ordinary clients",
   .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct ControlPlaneProgramTests {
-  /// A cluster whose control plane is a client of the first member, and whose users and kubelets ask the second one.
+  /// A cluster whose control plane connects to the first member, and whose users and kubelets connect to the second.
   private struct Site {
     let cluster: KubernetesCluster
     let manager: ChildProcess
@@ -19,7 +19,7 @@ struct ControlPlaneProgramTests {
       func kubeconfig(
         _ user: String, _ groups: String..., member: Int = 0
       ) async throws -> String {
-        // A colon stands between two files, where Python's client reads one.
+        // Python's client treats a colon in the path as a separator between two files.
         let name = user.replacing(":", with: "-")
         let path = "\(cluster.folder.path)/\(name).kubeconfig"
         let server = "https://127.0.0.1:\(cluster.kubePorts[member])"
@@ -44,7 +44,8 @@ struct ControlPlaneProgramTests {
           node + "=" + (try await kubeconfig("system:node:" + node, "system:nodes", member: 1)))
       }
       self.cluster = cluster
-      // The accounts of new namespaces are left to nobody, so that it is seen whether the members make them.
+      // The controller manager does not create the service accounts of new namespaces, which shows whether the members
+      // do.
       manager = try await start(
         "kube-controller-manager", "--use-service-account-credentials",
         "--root-ca-file=\(cluster.folder.path)/m0/kube/ca.crt",
@@ -53,7 +54,7 @@ struct ControlPlaneProgramTests {
       kubelets = try cluster.startPython("kubelets.py", nodes)
     }
 
-    /// Runs a command that succeeds, and tells what it prints.
+    /// Runs a command that must succeed, and returns its output.
     @discardableResult
     func kubectl(
       _ command: String, input: String = "", location: SourceLocation = #_sourceLocation
@@ -66,8 +67,8 @@ struct ControlPlaneProgramTests {
       return found.output
     }
 
-    /// What both programs have logged that shows a fault of the members. Other errors are usual: that an object was changed
-    /// by somebody else, for example.
+    /// The log lines of both programs that indicate a fault of the members. Other errors, such as update conflicts, are
+    /// normal.
     var complaints: [Substring] {
       [manager, scheduler].flatMap { $0.errors.split(separator: "\n") }.filter { line in
         ["forbidden", "Failed to watch", "missing content", "unknown field"].contains {
@@ -153,7 +154,7 @@ struct ControlPlaneProgramTests {
     """
   }.joined(separator: "---\n")
 
-  @Test("what users ask for becomes pods on nodes, also after a member was restarted")
+  @Test("workloads become pods on nodes, also after a member restart")
   func work() async throws {
     let site = try await Site()
     defer { for each in [site.manager, site.scheduler, site.kubelets] { each.kill() } }
@@ -168,7 +169,7 @@ struct ControlPlaneProgramTests {
     let claims = try await site.kubectl("get pvc -o jsonpath={.items[*].status.phase}")
     #expect(claims == "Bound Bound")
 
-    // The members leave to the kube-controller-manager what it does, and what it does not do as well.
+    // The members' controllers yield to the kube-controller-manager, even for work that it does not do.
     try await site.kubectl("create namespace left")
     try await site.cluster.restart(by: SIGTERM)
     let former = try await site.pods("app=web")
@@ -177,7 +178,7 @@ struct ControlPlaneProgramTests {
     try await site.kubectl("rollout status deployment web --timeout=50s")
     let pods = try await site.pods("app=web")
     #expect(pods.count == 5 && Set(pods.map { $0[0] }).isDisjoint(with: former.map { $0[0] }))
-    // What follows from the pods comes a moment later.
+    // State that is derived from the pods follows a moment later.
     for pod in pods {
       let slice = "endpointslices -l kubernetes.io/service-name=web"
       let path = "{.endpoints[?(@.targetRef.name==\"\(pod[0])\")].conditions.ready}"

@@ -2,9 +2,9 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// What happens to objects after the answer, without a kube-controller-manager.
+/// What happens to objects after the response, without a kube-controller-manager.
 @Suite(
-  "members finish what requests begin",
+  "the members' built-in controllers",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct ControllerTests {
   private static func owned(_ name: String, by owner: String, _ uid: String) -> String {
@@ -42,7 +42,7 @@ struct ControllerTests {
     return found.output
   }
 
-  @Test("a new cluster has its namespaces, accounts and certificates when it is ready")
+  @Test("a new cluster has its namespaces, service accounts and certificates when it is ready")
   func beginning() async throws {
     let cluster = try await KubernetesCluster()
     let namespaces = try await run(cluster, "get namespaces -o name")
@@ -60,7 +60,7 @@ struct ControllerTests {
     #expect(address == "10.96.0.1")
   }
 
-  @Test("what belongs to a deleted owner goes in the background or before it, or stays")
+  @Test("dependents of a deleted owner are deleted in the background or foreground, or orphaned")
   func dependents() async throws {
     let cluster = try await KubernetesCluster()
     for cascade in ["background", "foreground", "orphan"] {
@@ -78,7 +78,7 @@ struct ControllerTests {
     }
   }
 
-  @Test("a definition is served once it is established, and its objects go with it")
+  @Test("a CRD is served once it is established, and its custom resources are deleted with it")
   func definition() async throws {
     let cluster = try await KubernetesCluster()
     _ = try await run(cluster, "create -f -", input: Self.definition)
@@ -94,7 +94,7 @@ struct ControllerTests {
     #expect(rest.output == "")
   }
 
-  @Test("a namespace goes with all that is in it, although its leader fails meanwhile")
+  @Test("a namespace is deleted with all its content, even if the leader fails meanwhile")
   func namespaceAndLeader() async throws {
     let cluster = try await KubernetesCluster(members: 3)
     _ = try await run(cluster, "create namespace crowd")
@@ -115,7 +115,7 @@ struct ControllerTests {
     #expect(rest.output.contains("\"Count\" : 0"), "\(rest)")
   }
 
-  @Test("a quota holds although all members are asked at once, and says what is used")
+  @Test("a quota holds under concurrent requests to all members, and reports its usage")
   func quota() async throws {
     let cluster = try await KubernetesCluster(members: 3)
     _ = try await run(cluster, "create quota few --hard=secrets=5")
@@ -140,13 +140,13 @@ struct ControllerTests {
     #expect(description.contains(/\nsecrets +5 +5\n/), "\(description)")
   }
 
-  @Test("a controller that is switched off leaves its work to others")
+  @Test("a disabled controller leaves its work to others")
   func selection() async throws {
     let cluster = try await KubernetesCluster(flags: ["--kube-controllers=-namespace"])
     _ = try await run(cluster, "create namespace left")
     _ = try await run(cluster, "delete namespace left --wait=false")
     _ = try await run(cluster, "create namespace other")
-    // The account's controller is behind that of namespaces.
+    // The service account controller runs after the namespace controller.
     _ = try await run(cluster, "-n other wait --for=create serviceaccount/default --timeout=30s")
     let phase = try await run(cluster, "get namespace left -o jsonpath={.status.phase}")
     #expect(phase == "Terminating")

@@ -1,7 +1,7 @@
-/// A kind that tests have besides those of Kubernetes.
+/// A custom kind for tests.
 enum GadgetDefinition {
-  /// Its CustomResourceDefinition as YAML.
-  /// - Parameter rest: what its `spec` says besides the names: the versions at least.
+  /// Returns the CRD as YAML.
+  /// - Parameter rest: the fields of its `spec` besides the names; at least the versions.
   static func text(_ rest: String) -> String {
     """
     apiVersion: apiextensions.k8s.io/v1

@@ -30,7 +30,7 @@ struct KubectlTests {
 
     """
 
-  /// A namespace of a cluster in which somebody works.
+  /// A namespace in which the test runs kubectl.
   private struct Shop {
     let cluster: KubernetesCluster
     let manifest: String
@@ -41,8 +41,8 @@ struct KubectlTests {
       try await check("create namespace shop", prints: "namespace/shop created\n")
     }
 
-    /// Runs a command, and holds what it prints against what it should print.
-    /// - Parameter words: further arguments, which may have spaces in them.
+    /// Runs a command, and compares its output with the expected one.
+    /// - Parameter words: further arguments, which may contain spaces.
     func check(
       _ command: String, _ words: [String] = [], prints output: String, editor: String = "false",
       location: SourceLocation = #_sourceLocation
@@ -61,7 +61,7 @@ struct KubectlTests {
     }
   }
 
-  @Test("an afternoon: objects are applied, read, changed, compared, awaited and deleted")
+  @Test("objects are applied, read, changed, diffed, awaited and deleted")
   func afternoon() async throws {
     let shop = try await Shop()
     let names = ["configmap/settings", "deployment.apps/web", "service/web"]
@@ -181,7 +181,7 @@ struct KubectlTests {
     #expect(try await watch.wait(seconds: 30) { $0.output == "red;black;" }, "\(watch.output)")
   }
 
-  @Test("the administrator may do everything, and others in whose name he asks what they may")
+  @Test("the administrator may do everything, and an impersonated user only what that user may")
   func administrator() async throws {
     let cluster = try await KubernetesCluster()
     let identity = try await cluster.kubectl([

@@ -3,19 +3,19 @@ import ProcessHarness
 import Synchronization
 import TestSupport
 
-/// Members that serve the Kubernetes API beside etcd's, and the programs that people use with them.
+/// Members that serve both the Kubernetes and the etcd API, and the client programs for them.
 final class KubernetesCluster: Sendable {
-  /// For files of the test.
+  /// Holds the test's files.
   let folder: TemporaryDirectory
   private let members: Mutex<[ChildProcess]>
   private let commands: [[String]]
-  /// Where the members serve etcd's clients.
+  /// The ports of the etcd API.
   let clientPorts: [Int]
-  /// Where they serve the Kubernetes API.
+  /// The ports of the Kubernetes API.
   let kubePorts: [Int]
 
   /// Starts a cluster, and waits until all members serve.
-  /// - Parameter flags: what members are told besides.
+  /// - Parameter flags: additional flags for the members.
   init(members count: Int = 1, flags: [String] = []) async throws {
     let folder = try TemporaryDirectory()
     let ports = (0..<3 * count).map { _ in LoopbackPorts.next() }
@@ -48,13 +48,13 @@ final class KubernetesCluster: Sendable {
     guard isReady else { throw HarnessError("\(member.output)\(member.errors)") }
   }
 
-  /// Ends a member as a failure of its machine does.
+  /// Kills a member, as a machine failure would.
   func kill(member: Int) { members.withLock { $0[member] }.kill() }
 
-  /// What the member's latest process has logged.
+  /// Returns the log of the member's latest process.
   func log(member: Int = 0) -> String { members.withLock { $0[member] }.errors }
 
-  /// Ends a member with a signal, starts it again, and waits until it serves.
+  /// Stops a member with a signal, starts it again, and waits until it serves.
   /// - Parameter flags: additional flags for this start.
   /// - Parameter whileDown: runs in between.
   func restart(
@@ -73,7 +73,7 @@ final class KubernetesCluster: Sendable {
 
   deinit { members.withLock { for member in $0 { member.kill() } } }
 
-  /// What clients need to find a member, and to write their files where the test's are.
+  /// Returns the environment that points clients at a member, and at the test's folder for their files.
   private func environment(_ member: Int) -> [String: String] {
     [
       "KUBECONFIG": "\(folder.path)/m\(member)/kube/admin.kubeconfig", "HOME": folder.path,
@@ -81,8 +81,8 @@ final class KubernetesCluster: Sendable {
     ]
   }
 
-  /// Runs kubectl to its end.
-  /// - Parameter member: the one that is asked.
+  /// Runs kubectl to completion.
+  /// - Parameter member: the member that gets the request.
   func kubectl(
     _ words: [String], input: String = "", editor: String = "false", member: Int = 0
   ) async throws -> Finished {
@@ -91,20 +91,20 @@ final class KubernetesCluster: Sendable {
       environment: environment(member).merging(["KUBE_EDITOR": editor]) { $1 }, seconds: 60)
   }
 
-  /// Starts kubectl for a command that goes on.
+  /// Starts a long-running kubectl command.
   func start(_ words: [String]) throws -> ChildProcess {
     try ChildProcess(
       try Programs.peer("bin/kubectl"), words, environment: environment(0), in: folder.path)
   }
 
-  /// Starts a program in Python that is a client of Kubernetes, or is called by the members, and goes on.
+  /// Starts a long-running Python program: a Kubernetes client, or a server that the members call.
   func startPython(_ script: String, _ words: [String] = []) throws -> ChildProcess {
     try ChildProcess(
       try Programs.peer("python/bin/python3"), [Self.scripts + script] + words,
       environment: environment(0), in: folder.path)
   }
 
-  /// Runs a program in Python that is a client of Kubernetes to its end.
+  /// Runs a Python Kubernetes client to completion.
   func python(_ script: String, _ words: [String] = []) async throws -> Finished {
     try await run(
       try Programs.peer("python/bin/python3"), [Self.scripts + script] + words,
@@ -113,7 +113,7 @@ final class KubernetesCluster: Sendable {
 
   private static let scripts = Programs.packageRoot + "/Tests/Support/Scripts/"
 
-  /// Runs `etcdctl` or `keelsonctl`, which come through etcd's door.
+  /// Runs `etcdctl` or `keelsonctl` against the etcd API.
   func control(
     _ program: String, _ words: [String], input: String = "", member: Int = 0
   ) async throws -> Finished {
@@ -123,7 +123,7 @@ final class KubernetesCluster: Sendable {
       environment: ["ETCDCTL_API": "3"], seconds: 60)
   }
 
-  /// The place of the member that leads.
+  /// Returns the index of the leader.
   func leader() async throws -> Int {
     try await TestSupport.eventually("a leader") { try await currentLeader() }
   }
@@ -143,7 +143,7 @@ final class KubernetesCluster: Sendable {
     return nil
   }
 
-  /// Writes a file of the test, and tells where it is.
+  /// Writes a file for the test, and returns its path.
   func write(_ name: String, _ text: String, isProgram: Bool = false) throws -> String {
     let path = folder.path + "/" + name
     try Data(text.utf8).write(to: URL(filePath: path))

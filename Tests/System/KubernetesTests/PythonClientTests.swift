@@ -8,7 +8,7 @@ import Testing
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct PythonClientTests {
   @Test(
-    "objects are made, read, changed, listed in parts, watched and deleted",
+    "objects are created, read, updated, listed in pages, watched and deleted",
     arguments: ["kubernetes_objects.py", "kubernetes_dynamic.py"])
   func objects(_ script: String) async throws {
     let cluster = try await KubernetesCluster()
@@ -16,7 +16,7 @@ struct PythonClientTests {
     #expect(outcome.code == 0, "\(outcome.errors)")
   }
 
-  @Test("an informer misses nothing while the server stops, fails and forgets what has been")
+  @Test("an informer misses nothing while the server stops, crashes and compacts its history")
   func informer() async throws {
     let cluster = try await KubernetesCluster()
     let informer = try cluster.startPython("kubernetes_informer.py")
@@ -36,7 +36,7 @@ struct PythonClientTests {
     let wasTold = try await informer.wait(seconds: 60) { $0.output.hasSuffix("everything\n") }
     #expect(wasTold, "\(informer.errors)")
 
-    // What happens while the program sleeps is no longer known when it wakes up.
+    // The changes made while the program is paused have been compacted when it resumes.
     informer.signal(SIGSTOP)
     try await cluster.restart(by: SIGKILL)
     let names = (0..<7).map { "n\($0)" }

@@ -2,9 +2,9 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// Both doors of a member lead to the same objects.
+/// Both APIs of a member serve the same objects.
 @Suite(
-  "etcd's clients and those of Kubernetes share a store",
+  "etcd clients and Kubernetes clients share a store",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct SameStoreTests {
   private static func configuration(_ name: String, _ data: [String: String]) throws -> String {
@@ -22,7 +22,7 @@ struct SameStoreTests {
     let shared = try Self.configuration("shared", ["a": "0", "b": "0"])
     #expect(try await cluster.kubectl(["create", "-f", "-"], input: shared).code == 0)
 
-    // Each door has a field of the shared object, and objects of its own.
+    // Each API writes one field of the shared object, and objects of its own.
     async let throughKubernetes: Void = {
       for number in 1...10 {
         let own = try Self.configuration("kubectl-\(number)", ["n": "\(number)"])
@@ -72,7 +72,7 @@ struct SameStoreTests {
     return outcome.output.split(separator: "\n").first ?? ""
   }
 
-  /// A deployment as a program shows it, with the owners of its fields.
+  /// Returns a deployment as a program prints it, with its managedFields.
   private static func deployment(
     _ name: String, by program: String, _ cluster: KubernetesCluster
   ) async throws -> NSMutableDictionary {
@@ -85,7 +85,7 @@ struct SameStoreTests {
     return try #require(object as? NSMutableDictionary, "\(outcome)")
   }
 
-  @Test("an object that both programs apply and change is the same, whoever begins")
+  @Test("an object that both programs apply and change is the same, whichever goes first")
   func turns() async throws {
     let cluster = try await KubernetesCluster()
     #expect(try await cluster.kubectl(["create", "namespace", "shop"]).code == 0)
@@ -109,7 +109,7 @@ struct SameStoreTests {
       let old = manifest(name, image: "i:1", labels: "a: one, b: two")
       #expect(try await Self.apply(old, by: programs[0], cluster) == "\(title) created")
       #expect(try await Self.apply(old, by: programs[1], cluster) == "\(title) unchanged")
-      // Somebody else's fields stay, and those that the manifest gives up go away.
+      // Another manager's fields stay, and those dropped from the manifest are removed.
       let words = ["-n", "shop", "scale", "deployment", name, "--replicas=3"]
       #expect(try await cluster.kubectl(words).code == 0)
       let new = manifest(name, image: "i:2", labels: "a: one")
@@ -120,7 +120,7 @@ struct SameStoreTests {
       var metadata = try #require(end["metadata"] as? [String: Any])
       #expect(metadata["labels"] as? [String: String] == ["a": "one"])
       #expect((end["spec"] as? NSDictionary)?["replicas"] as? Int == 3)
-      // What is another object's anyway.
+      // These fields differ between any two objects.
       for field in ["name", "uid", "resourceVersion", "creationTimestamp", "annotations"] {
         metadata[field] = nil
       }
@@ -133,7 +133,7 @@ struct SameStoreTests {
     #expect(ends[0] == ends[1])
   }
 
-  @Test("whoever watches through one door hears what is done through the other")
+  @Test("a watch on one API sees writes made through the other")
   func watched() async throws {
     let cluster = try await KubernetesCluster()
     #expect(try await cluster.kubectl(["create", "namespace", "shop"]).code == 0)
@@ -154,7 +154,7 @@ struct SameStoreTests {
     #expect(try await watch.wait(seconds: 30) { $0.output.hasSuffix(told) }, "\(watch.output)")
   }
 
-  @Test("services that are created at three members at once get addresses and ports of their own")
+  @Test("services created at three members concurrently get unique ClusterIPs and NodePorts")
   func addresses() async throws {
     let cluster = try await KubernetesCluster(members: 3)
     #expect(try await cluster.kubectl(["create", "namespace", "shop"]).code == 0)
@@ -182,7 +182,7 @@ struct SameStoreTests {
     #expect(Set(pairs.map(\.last)).count == 60)
   }
 
-  @Test("services that both programs create at once get addresses of their own")
+  @Test("services that both programs create concurrently get unique ClusterIPs")
   func sharedAddresses() async throws {
     let cluster = try await KubernetesCluster()
     #expect(try await cluster.kubectl(["create", "namespace", "shop"]).code == 0)

@@ -3,7 +3,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// A real kube-apiserver and the members below it, which serve the same objects.
+/// A real kube-apiserver and the members that are its store, which serve the same objects.
 @Suite(
   "a kube-apiserver and the members of its store",
   .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
@@ -17,7 +17,7 @@ struct SharedServerTests {
     }.joined(separator: "\n---\n")
   }
 
-  @Test("give each service an address and a port of its own, and let go of them together")
+  @Test("allocate a unique ClusterIP and NodePort to each service, and see each other's releases")
   func addresses() async throws {
     let cluster = try await KubernetesCluster()
     let server = try await APIServer(on: cluster)
@@ -37,7 +37,8 @@ struct SharedServerTests {
     #expect(Set(pairs.map(\.first)).count == 45)
     #expect(Set(pairs.map(\.last)).count == 45)
 
-    // What one has given back, the other gives out at once. Of ports it hears later, as from another kube-apiserver.
+    // A ClusterIP that one releases, the other can allocate at once. It learns of NodePorts later, as from another
+    // kube-apiserver.
     let old = try #require(pairs.first)
     let words = ["-n", "shop", "delete", "services", "--all"]
     #expect(try await cluster.kubectl(words).code == 0)
@@ -49,7 +50,7 @@ struct SharedServerTests {
     #expect(outcome.code == 0, "\(outcome.errors)")
     let names = ["get", "ipaddresses", "-o", "jsonpath={.items[*].metadata.name}"]
     let addresses = try await server.kubectl(names).output.split(separator: " ")
-    // The kube-apiserver may just have repaired one that it had heard of too late.
+    // The kube-apiserver may just have repaired an allocation that it learned of too late.
     #expect(addresses.contains(old[0]) && addresses.count < 10, "\(addresses)")
   }
 
@@ -76,7 +77,7 @@ struct SharedServerTests {
     func gadget(_ name: String) -> String {
       "{apiVersion: shop.example/v1, kind: Gadget, metadata: {name: \(name), namespace: shop}, spec: {}}"
     }
-    // It may know of the kind a moment later than of its definition.
+    // The server may serve the kind a moment later than its CRD.
     var errors = ""
     try await waitUntil("the kube-apiserver to create a gadget: \(errors)") {
       let created = try await server.kubectl(["create", "-f", "-"], input: gadget("one"))
@@ -89,7 +90,7 @@ struct SharedServerTests {
     let second = try await cluster.kubectl(["create", "-f", "-"], input: gadget("two"))
     #expect(second.code == 0, "\(second.errors)")
     let words = ["-n", "shop", "get", "gadgets", "-o", "json", "--show-managed-fields"]
-    // It connects again within seconds.
+    // The kube-apiserver reconnects within seconds.
     let there: Finished = try await eventually("the kube-apiserver to reconnect", seconds: 60) {
       let listed = try await server.kubectl(words)
       return listed.output.contains(#""name": "two""#) ? listed : nil

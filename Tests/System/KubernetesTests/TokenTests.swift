@@ -2,12 +2,12 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// Programs that come with the token of a service account, by a real kubectl.
+/// Authentication with service account tokens, through a real kubectl.
 @Suite(
-  "service accounts prove who they are with tokens",
+  "service accounts authenticate with tokens",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct TokenTests {
-  /// Runs kubectl with a token and nothing else that says who asks.
+  /// Runs kubectl with a token as its only credential.
   private static func run(
     _ cluster: KubernetesCluster, member: Int, _ token: String, _ words: String...
   ) async throws -> Finished {
@@ -20,7 +20,7 @@ struct TokenTests {
       ] + words, member: member)
   }
 
-  @Test("at each member, over a restart and a new key, until the account is gone")
+  @Test("at each member, across a restart and a key rotation, until the account is deleted")
   func life() async throws {
     let cluster = try await KubernetesCluster(members: 2)
     func check(_ words: String..., location: SourceLocation = #_sourceLocation) async throws

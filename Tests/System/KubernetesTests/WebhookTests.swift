@@ -2,18 +2,18 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// Programs of users that are asked about objects, and a real kubectl.
+/// Admission and conversion webhooks, with a real kubectl.
 @Suite(
-  "webhooks decide about objects",
+  "admission and conversion webhooks",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct WebhookTests {
-  /// A cluster with the namespace `shop`, and a program that answers members.
+  /// A cluster with the namespace `shop`, and a webhook server.
   private struct Shop {
     let cluster: KubernetesCluster
     let program: ChildProcess
-    /// Where the program listens.
+    /// The webhook server's port.
     let port: String
-    /// Its certificate.
+    /// The webhook server's certificate.
     let bundle: String
 
     init() async throws {
@@ -27,9 +27,9 @@ struct WebhookTests {
       try await check("create namespace shop", prints: "namespace/shop created\n")
     }
 
-    /// Has a webhook asked about new objects of the namespace.
-    /// - Parameter client: where it is, in YAML.
-    /// - Parameter more: a further member of the webhook.
+    /// Registers a webhook for new objects in the namespace.
+    /// - Parameter client: its client configuration, in YAML.
+    /// - Parameter more: an additional field of the webhook.
     func register(
       _ name: String, about resource: String, at client: String, _ more: String = "",
       changes: Bool = false
@@ -53,7 +53,7 @@ struct WebhookTests {
         prints: "\(kind.lowercased()).admissionregistration.k8s.io/\(name) created\n")
     }
 
-    /// Runs a command, and holds what it prints against what it should print.
+    /// Runs a command, and compares its output with the expected one.
     func check(
       _ command: String, _ words: [String] = [], input: String = "", prints output: String,
       warns warning: String = "", location: SourceLocation = #_sourceLocation
@@ -64,7 +64,7 @@ struct WebhookTests {
       #expect(found.errors == warning, "\(command)", sourceLocation: location)
     }
 
-    /// Runs a command that is refused, and tells why.
+    /// Runs a command that must be rejected, and returns the error message.
     func refusal(_ command: String) async throws -> String {
       let found = try await run(command)
       #expect(found.code == 1, "\(command): \(found.output)")
@@ -78,13 +78,13 @@ struct WebhookTests {
     }
   }
 
-  @Test("an afternoon: one adds a label, one denies, one is down, and one is slow")
+  @Test("one adds a label, one denies, one is down, and one is slow")
   func afternoon() async throws {
     let shop = try await Shop()
     defer { shop.program.kill() }
     let program = "https://127.0.0.1:\(shop.port)"
 
-    // The first one stands behind a service.
+    // The first webhook is addressed through a service.
     try await shop.check(
       "create service externalname hook --external-name localhost", prints: "service/hook created\n"
     )
@@ -109,7 +109,7 @@ struct WebhookTests {
     try await patience(shop, program)
   }
 
-  @Test("one converts objects between the versions that clients speak")
+  @Test("one converts objects between the versions that clients request")
   func conversion() async throws {
     let shop = try await Shop()
     defer { shop.program.kill() }
@@ -144,7 +144,7 @@ struct WebhookTests {
       "get gadgets.v1.shop.example -o jsonpath={.items[0].spec.size}", prints: "5 ml")
   }
 
-  /// Nobody listens where a webhook should be.
+  /// Tests a webhook whose address has no listener.
   private func failures(_ shop: Shop) async throws {
     let address = "127.0.0.1:\(LoopbackPorts.next())"
     try await shop.register("down", about: "secrets", at: "url: \"https://\(address)\"")
@@ -162,7 +162,7 @@ struct WebhookTests {
       "create secret generic key --from-literal=a=b", prints: "secret/key created\n")
   }
 
-  /// Others go on while a webhook thinks, and nobody waits for ever.
+  /// Tests that a slow webhook does not block other requests, and times out.
   private func patience(_ shop: Shop, _ program: String) async throws {
     try await shop.register(
       "patient", about: "serviceaccounts", at: "url: \"\(program)/patient\"", "timeoutSeconds: 30")

@@ -2,7 +2,7 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// A text that is kept beside the tests; KEELSON_REWRITE=1 writes it anew.
+/// A golden file next to the tests. KEELSON_REWRITE=1 rewrites it.
 struct Golden {
   private let path: String
 
@@ -10,7 +10,7 @@ struct Golden {
     path = Programs.packageRoot + "/Tests/System/SecurityTests/Golden/" + name
   }
 
-  /// What was kept.
+  /// The content of the file.
   var stored: String { get throws { try String(contentsOfFile: path, encoding: .utf8) } }
 
   /// Compares, and names the lines that differ.

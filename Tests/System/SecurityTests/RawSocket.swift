@@ -6,7 +6,7 @@ final class RawSocket: @unchecked Sendable {
   let descriptor: Int32
 
   /// Connects to a loopback port.
-  /// - Parameter receiveBuffer: how much the kernel takes in without being read; nil for its default.
+  /// - Parameter receiveBuffer: the size of the kernel's receive buffer; nil for the default.
   init(port: Int, receiveBuffer: Int32? = nil) throws {
     descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     if var receiveBuffer {
@@ -23,7 +23,7 @@ final class RawSocket: @unchecked Sendable {
       }
     }
     if !isConnected { throw HarnessError("cannot connect to \(port): errno \(errno)") }
-    // Whatever is waited for comes within this time, or the test fails.
+    // The test fails if expected data does not arrive within this timeout.
     var patience = timeval(tv_sec: 30, tv_usec: 0)
     setsockopt(
       descriptor, SOL_SOCKET, SO_RCVTIMEO, &patience, socklen_t(MemoryLayout<timeval>.size))
@@ -31,15 +31,15 @@ final class RawSocket: @unchecked Sendable {
 
   deinit { close(descriptor) }
 
-  /// Sends text; what the other end does not take is lost.
+  /// Sends a string. Bytes that the peer does not accept are dropped.
   func write(_ text: String) { write(Array(text.utf8)) }
 
-  /// Sends bytes; what the other end does not take is lost.
+  /// Sends bytes. Those that the peer does not accept are dropped.
   func write(_ bytes: [UInt8]) {
     _ = send(descriptor, bytes, bytes.count, Int32(MSG_NOSIGNAL))
   }
 
-  /// Reads once; nil at the end, or if nothing came for 30 seconds.
+  /// Reads once. Returns nil at end of stream, or after 30 seconds without data.
   func read() -> [UInt8]? {
     var buffer = [UInt8](repeating: 0, count: 65_536)
     let count = recv(descriptor, &buffer, buffer.count, 0)

@@ -1,7 +1,8 @@
 import Foundation
 import ProcessHarness
 
-/// A throw-away authority whose certificates and keys `openssl` makes, so that ours are held against another's.
+/// A throwaway CA whose certificates and keys `openssl` generates, so that our code is tested against an independent
+/// implementation.
 final class TestAuthority: Sendable {
   let folder: TemporaryDirectory
 
@@ -11,13 +12,12 @@ final class TestAuthority: Sendable {
       ["req", "-x509"] + newKey("ca") + ["-out", path("ca.pem"), "-subj", "/CN=ca", "-days", "30"])
   }
 
-  /// Where a file lies: `ca.pem`, `NAME.pem`, `NAME.key`.
+  /// Returns the path of a file: `ca.pem`, `NAME.pem` or `NAME.key`.
   func path(_ name: String) -> String { folder.path + "/" + name }
 
-  /// Makes `NAME.pem` and `NAME.key`.
-  /// - Parameters:
-  ///   - subject: as openssl takes it; by default the name as common name.
-  ///   - names: the alternative names.
+  /// Issues `NAME.pem` and `NAME.key`.
+  /// - Parameter subject: in openssl's syntax; by default the name as the common name.
+  /// - Parameter names: the subject alternative names.
   func issue(
     _ name: String, subject: String? = nil, names: String = "DNS:localhost,IP:127.0.0.1",
     days: Int = 30, serial: Int? = nil, by authority: String = "ca"
@@ -36,7 +36,7 @@ final class TestAuthority: Sendable {
       ] + (serial.map { ["-set_serial", "\($0)"] } ?? ["-CAcreateserial"]))
   }
 
-  /// Makes `NAME.pem` and `NAME.key` for a client, good for some seconds from now.
+  /// Issues `NAME.pem` and `NAME.key` for a client, valid for `seconds` from now.
   func issue(_ name: String, seconds: Int) async throws {
     try await openssl(
       ["req"] + newKey(name) + ["-out", path(name + ".csr"), "-subj", "/CN=\(name)"])
@@ -52,7 +52,7 @@ final class TestAuthority: Sendable {
     ])
   }
 
-  /// Makes `NAME.pem` and `NAME.key`, an authority below `ca.pem`.
+  /// Issues `NAME.pem` and `NAME.key` for an intermediate CA below `ca.pem`.
   func issueIntermediate(_ name: String) async throws {
     try await openssl(
       ["req"] + newKey(name) + ["-out", path(name + ".csr"), "-subj", "/CN=\(name)"])
@@ -65,7 +65,7 @@ final class TestAuthority: Sendable {
     ])
   }
 
-  /// What `openssl ca` needs to know of the authority: `ca.cnf` and `index.txt`.
+  /// Writes the files that `openssl ca` needs: `ca.cnf` and `index.txt`.
   func writeSettings() async throws {
     let settings = """
       [ca]
@@ -111,7 +111,7 @@ final class TestAuthority: Sendable {
     try await openssl(["pkey", "-in", path(name + ".key"), "-pubout", "-out", path(name + ".pub")])
   }
 
-  /// A token as RS256 has it, signed by `openssl` with a key of `tokenKey`.
+  /// Returns an RS256 token, signed by `openssl` with a key from `tokenKey`.
   func token(user: String, revision: UInt64, expires: Int, key: String) async throws -> String {
     func encoded(_ data: Data) -> String {
       data.base64EncodedString().replacing("+", with: "-").replacing("/", with: "_")

@@ -3,7 +3,7 @@ import HTTPTransport
 import ProcessHarness
 import TestSupport
 
-/// A headless Chromium, driven as W3C's WebDriver has it. It speaks with loopback alone.
+/// A headless Chromium, driven through W3C WebDriver. It connects only to loopback.
 final class Browser: Sendable {
   private static let program = "/usr/bin/chromedriver"
   static let isInstalled = FileManager.default.isExecutableFile(atPath: program)
@@ -50,7 +50,7 @@ final class Browser: Sendable {
     await browser.close()
   }
 
-  /// Ends the browser, and then what drives it.
+  /// Closes the browser, and then stops its driver.
   func close() async {
     _ = try? await ask("DELETE", "", nil)
     driver.kill()
@@ -78,11 +78,11 @@ final class Browser: Sendable {
     return told?["value"]
   }
 
-  // MARK: What a person does and sees
+  // MARK: User actions
 
   func open(_ url: String) async throws { _ = try await ask("POST", "/url", ["url": url]) }
 
-  /// How wide the window is, and which colours its owner likes.
+  /// Sets the window width and the preferred colour scheme.
   func show(width: Int, isDark: Bool = false) async throws {
     try await tell(
       "Emulation.setDeviceMetricsOverride",
@@ -95,7 +95,7 @@ final class Browser: Sendable {
     _ = try await ask("POST", "/goog/cdp/execute", ["cmd": command, "params": parameters])
   }
 
-  /// The result of a function's body in the page.
+  /// Runs a function body in the page, and returns its result.
   func value<Value>(_ script: String, as: Value.Type = Value.self) async throws -> Value {
     let result = try await ask("POST", "/execute/sync", ["script": script, "args": [Any]()])
     guard let value = result as? Value else {
@@ -104,13 +104,14 @@ final class Browser: Sendable {
     return value
   }
 
-  /// Everything that can be read.
+  /// The visible text of the page.
   var text: String {
     get async throws { try await value("return document.body.innerText") }
   }
 
-  /// Waits until a text can be read.
-  /// - Parameter refreshing: whether to make the overview page update itself, which it does only every five seconds.
+  /// Waits until the page shows `text`.
+  /// - Parameter refreshing: whether to force updates of the overview page, which updates itself only every five
+  ///   seconds.
   func waits(for text: String, refreshing: Bool = false, seconds: Double = 60) async throws {
     var shown = ""
     try await waitUntil("the page to say \(text):\n\(shown)", seconds: seconds) {
@@ -133,7 +134,7 @@ final class Browser: Sendable {
     _ = try await ask("POST", "/element/\(element)/value", ["text": text])
   }
 
-  /// A picture of the window, for whoever wants to look: `KEELSON_PICTURES` names a folder for it.
+  /// Saves a screenshot to the folder that `KEELSON_PICTURES` names, if it is set.
   func keepPicture(_ name: String) async throws {
     guard let folder = ProcessInfo.processInfo.environment["KEELSON_PICTURES"] else { return }
     let size = try await value("return document.documentElement.scrollHeight", as: Int.self)

@@ -3,13 +3,13 @@ import HTTPTransport
 import ProcessHarness
 import Testing
 
-/// What a person sees who opens the client port in a browser.
+/// The page that a browser shows at the client port.
 @Suite(
-  "the page for people", .serialized,
+  "the overview page", .serialized,
   .enabled(if: Browser.isInstalled, "there is no chromedriver: run `make test` on Debian"))
 struct OverviewPageTests {
   @Test(
-    "shows three members, which of them is down, and that nobody answers; it goes on by itself",
+    "shows three members, which one is down, and that none responds, and updates itself",
     .timeLimit(.minutes(3)))
   func members() async throws {
     let cluster = try TestCluster()
@@ -46,7 +46,7 @@ struct OverviewPageTests {
     }
   }
 
-  /// Texts that stand out too little from what is behind them: less than 4.5 to 1, as WCAG counts.
+  /// A script that finds text whose WCAG contrast ratio is below 4.5 to 1.
   private static let faintTexts = """
     const pen = document.createElement('canvas').getContext('2d');
     const mixed = colors => {
@@ -67,8 +67,8 @@ struct OverviewPageTests {
     return faint;
     """
 
-  /// Looks at the page on a desk and on a phone, by day and by night: it fits, and can be read.
-  /// - Parameter texts: what it has to say, besides the titles of its plots.
+  /// Checks that the page fits and is legible at desktop and phone widths, in light and dark mode.
+  /// - Parameter texts: the expected strings, besides the titles of the plots.
   private func look(at browser: Browser, _ name: String, for texts: [String]) async throws {
     for (width, isDark) in [(1_280, false), (1_280, true), (390, false), (390, true)] {
       let view = "\(name)-\(width)-\(isDark ? "dark" : "light")"
@@ -87,7 +87,7 @@ struct OverviewPageTests {
   }
 
   @Test(
-    "shows the size of the store, watches and slow requests, and takes a name for what it is")
+    "shows the store size, watches and slow requests, and does not interpret HTML in a name")
   func looks() async throws {
     let name = "<b>m1</b><script>alert(1)</script>"
     // Every request is slow.
@@ -128,7 +128,7 @@ struct OverviewPageTests {
     }
   }
 
-  @Test("asks for a login where the etcd API does, and keeps it for as long as the tab is open")
+  @Test("requires a login if the etcd API does, and keeps it while the tab is open")
   func login() async throws {
     try await withServer(.keelson) { server in
       let control = try Programs.ours("keelsonctl")
@@ -140,7 +140,7 @@ struct OverviewPageTests {
         try await browser.show(width: 390, isDark: true)
         try await browser.open("http://\(server.endpoint)/")
         try await browser.waits(for: "Log in to see")
-        // What /metrics shows is there without.
+        // The data from /metrics is shown without a login.
         try await browser.waits(for: "All is well")
         #expect(try await !browser.text.contains("http://"))
         try await browser.keepPicture("login")
@@ -228,7 +228,7 @@ struct OverviewPageTests {
     }
   }
 
-  @Test("is for browsers: programs are told what they always were")
+  @Test("is served only to browsers: other clients get the same response as before")
   func programs() async throws {
     try await withServer(.keelson) { server in
       for (accepted, status) in [("text/html,*/*;q=0.8", 200), ("*/*", 404)] {

@@ -6,15 +6,15 @@ import ProcessHarness
 import Synchronization
 import TestSupport
 
-/// One request to a member's Kubernetes API, on a connection of its own. What comes back can be read while it comes.
+/// One request to a member's Kubernetes API, on its own connection. The response can be read while it streams.
 final class HTTPCall: Sendable {
-  /// What has come back so far.
+  /// The response received so far.
   struct Answer: Sendable {
     var status = 0
     var headers = HTTPHeaders()
     var body: [UInt8] = []
     var hasEnded = false
-    /// Why nothing more comes, if that is not the end.
+    /// The error, if the response ended prematurely.
     var failure: String?
   }
 
@@ -22,7 +22,7 @@ final class HTTPCall: Sendable {
   private let channel: any Channel
 
   /// Connects, and sends the request.
-  /// - Parameter headers: all but the host and the length of the body.
+  /// - Parameter headers: all headers except the host and the content length.
   init(
     _ method: String, _ path: String, headers: HTTPHeaders, body: [UInt8], port: Int,
     _ context: NIOSSLContext
@@ -66,9 +66,9 @@ final class HTTPCall: Sendable {
     }
   }
 
-  /// Waits until the answer has come whole, or is enough, or the time is over.
-  /// - Returns: what has come by then.
-  /// - Throws: if the connection ends before the answer.
+  /// Waits until the response is complete, `isEnough` accepts it, or the timeout expires.
+  /// - Returns: the response received so far.
+  /// - Throws: if the connection closes before the response.
   func wait(seconds: Double, until isEnough: (Answer) -> Bool = { _ in false }) async throws
     -> Answer
   {
@@ -82,7 +82,7 @@ final class HTTPCall: Sendable {
   }
 }
 
-/// Hands on what a server answers, and why it ends.
+/// Forwards a server's response, and the reason why it ended.
 private final class ResponseHandler: ChannelInboundHandler {
   typealias InboundIn = HTTPClientResponsePart
 

@@ -1,12 +1,12 @@
 import KubernetesRecordings
 
-/// Something that a member answers otherwise than a kube-apiserver did.
+/// A known difference between the responses of a member and of kube-apiserver.
 struct KnownDifference {
-  /// Where it shows.
+  /// Where the difference appears.
   struct Place: Hashable {
-    /// How the exchange's method and target begin, or its title.
+    /// A prefix of the exchange's method and target, or of its title.
     var exchange: String
-    /// How the path of the difference begins; an asterisk stands for any name or number.
+    /// A prefix of the difference's path. An asterisk matches any name or number.
     var path: String
 
     init(_ exchange: String, _ path: String) {
@@ -23,17 +23,17 @@ struct KnownDifference {
     }
   }
 
-  /// A request whose answer shows it, where no recording does.
+  /// A request that demonstrates a difference that no recording shows.
   struct Example {
     var method = "GET"
     var path: String
-    /// `PORT` stands for the member's own.
+    /// `PORT` stands for the member's port.
     var body = ""
-    /// Who asks; empty for the administrator.
+    /// The requesting user; empty for the administrator.
     var user = ""
-    /// What the answer says.
+    /// The value in the member's response.
     var ours: String
-    /// What a kube-apiserver's answer says there.
+    /// The value in kube-apiserver's response.
     var theirs: String
   }
 
@@ -43,7 +43,7 @@ struct KnownDifference {
   var inUpdates: [Place] = []
   var examples: [Example] = []
 
-  /// What is so on purpose, in the words of docs/kubernetes-api.md.
+  /// The deliberate differences, worded as in docs/kubernetes-api.md.
   static let deliberate = [
     KnownDifference(
       what: "a new CustomResourceDefinition is established at once",
@@ -154,7 +154,7 @@ struct KnownDifference {
       }),
   ]
 
-  /// What comes of gaps in the recordings.
+  /// The differences caused by gaps in the recordings.
   static let ofRecordings = [
     KnownDifference(
       what: "a refusal shows the whole object, and with it who wrote which fields",
@@ -163,7 +163,7 @@ struct KnownDifference {
   ]
 }
 
-/// Holds differences against those that are known, and finds out which of these there are no more.
+/// Matches differences against the known ones, and finds the known ones that no longer occur.
 struct DifferenceJudge {
   private let places: Set<KnownDifference.Place>
   private(set) var unused: Set<KnownDifference.Place>
@@ -174,7 +174,7 @@ struct DifferenceJudge {
     unused = self.places
   }
 
-  /// The differences that nobody knows of.
+  /// Returns the differences that are not known.
   /// - Parameter exchange: its title, and its method with its target.
   mutating func unknown(
     _ differences: [ResponseDifference], in exchange: [String]

@@ -4,7 +4,7 @@ import KubernetesRecordings
 @testable import APIMachinery
 @testable import Documents
 
-/// What an exchange tells about the store that was behind the recorded server.
+/// What an exchange reveals about the recorded server's store.
 extension RecordedExchange {
   /// A parameter of the query, decoded; nil if there is none.
   func parameter(_ name: String) -> String? {
@@ -19,43 +19,43 @@ extension RecordedExchange {
 
   var isWatch: Bool { line["events"] != nil || parameter("watch") != nil }
 
-  /// Whether it can have changed the store.
+  /// Whether the request may have changed the store.
   var mayWrite: Bool {
     ["POST", "PUT", "PATCH", "DELETE"].contains(method) && status < 300
       && parameter("dryRun") == nil && !path.hasPrefix("/apis/authentication.k8s.io/")
       && !path.hasPrefix("/apis/authorization.k8s.io/") && !path.hasSuffix("/token")
   }
 
-  /// The objects of the answer that lie in the store as they are shown.
+  /// The objects in the response that are stored exactly as shown.
   var storedObjects: [Value] {
     if method == "DELETE" || parameter("dryRun") != nil { return [] }
     let removed = Set(removedObjects)
     return objects.filter { !removed.contains($0) }
   }
 
-  /// The objects that a watch saw go.
+  /// The objects that a watch reported as deleted.
   var removedObjects: [Value] {
     (line["events"]?.elements ?? []).filter { $0["type"]?.text == "DELETED" }.compactMap {
       $0["object"]?.value
     }
   }
 
-  /// Whether it removed the object that it names, at once.
+  /// Whether the request deleted the named object immediately.
   var removesObject: Bool {
     method == "DELETE" && mayWrite && answer?[path: "metadata", "deletionTimestamp"] == nil
   }
 
-  /// Where the recorded server says that it is.
+  /// The address that the recorded server advertises.
   var serverAddress: String? {
     body?["serverAddressByClientCIDRs"]?.elements?.first?["serverAddress"]?.text
   }
 
-  /// Whether the store had forgotten what was asked for.
+  /// Whether the requested revision had been compacted.
   var findsHistoryGone: Bool {
     status == 410 || line["events"]?.elements?.first?["object"]?["code"]?.value == 410
   }
 
-  /// The revision that a refusal names as the present one, or as the oldest that there is.
+  /// The revision that an error names as the current or the oldest available one.
   var currentRevision: Int64? {
     let event = line["events"]?.elements?.first?["object"]
     let message = (body ?? event)?["message"]?.text ?? ""
@@ -63,7 +63,7 @@ extension RecordedExchange {
     return message.split { !$0.isNumber }.compactMap { Int64($0) }.last
   }
 
-  /// The revisions that the store has when a watch begins, and when its last event is written.
+  /// Returns the store's revisions from the start of a watch to its last event.
   func watchedRevisions(after revision: Int64) -> ClosedRange<Int64> {
     let events = (line["events"]?.elements ?? []).compactMap { $0["object"]?.value }
     let last = max(revision, events.compactMap(\.revision).max() ?? currentRevision ?? 0)
@@ -74,7 +74,7 @@ extension RecordedExchange {
     return max(revision, first.revision ?? 0)...last
   }
 
-  /// The identifiers of all objects that the answer shows, whole or in part.
+  /// The UIDs of all objects that the response shows, in whole or in part.
   var mentionedObjects: Set<String> {
     var found: Set<String> = []
     func look(_ value: Value) {
@@ -91,7 +91,7 @@ extension RecordedExchange {
     return found
   }
 
-  /// Whether the path leads to an object itself.
+  /// Returns whether the path names this object itself.
   func names(_ object: Value, _ kinds: ResourceTable) -> Bool {
     guard let path = RecordedPath(path), path.name != nil,
       let resident = ReplayPlan.Resident(object, kinds)
@@ -99,7 +99,7 @@ extension RecordedExchange {
     return path.leads(to: resident)
   }
 
-  /// Whether the answer would have been another one if an object had been there.
+  /// Returns whether the response would have differed if the object had existed.
   func lacks(_ object: ReplayPlan.Resident) -> Bool {
     guard let place = RecordedPath(path), place.leads(to: object) else { return false }
     if status == 404 { return place.name == object.name && place.part == nil }
@@ -120,6 +120,6 @@ extension RecordedExchange {
 }
 
 extension Value {
-  /// The revision at which an object, or the state that a list shows, was written.
+  /// The revision of an object or a list.
   var revision: Int64? { self[path: "metadata", "resourceVersion"]?.text.flatMap { Int64($0) } }
 }

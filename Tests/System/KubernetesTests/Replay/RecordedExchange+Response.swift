@@ -4,9 +4,9 @@ import Primitives
 @testable import Documents
 @testable import Serialization
 
-/// Answers as documents, whatever their form.
+/// Responses as documents, whatever their encoding.
 extension RecordedExchange {
-  /// The recorded answer; nil if there is nothing to compare.
+  /// The recorded response; nil if there is nothing to compare.
   var comparedAnswer: OrderedValue? {
     if let events = line["events"]?.elements { return Self.withoutLaterBookmarks(events) }
     if let encoded = line["base64"]?.text { return Base64.decoded(encoded).flatMap(compared) }
@@ -21,7 +21,7 @@ extension RecordedExchange {
     return body
   }
 
-  /// The same of an answer that was found; nil if it is no such document.
+  /// Converts an actual response like `comparedAnswer`; nil if it is not such a document.
   func compared(_ found: Bytes) -> OrderedValue? {
     if line["events"] != nil {
       let lines = found.split(separator: UInt8(ascii: "\n"))
@@ -37,7 +37,7 @@ extension RecordedExchange {
     return line["see"]?.text.map { name in document.map { Self.outline(of: $0, name) } } ?? document
   }
 
-  /// Bookmarks come by the clock, but for the one that ends the first state.
+  /// Drops bookmarks, which depend on timing, except the one that ends the initial events.
   private static func withoutLaterBookmarks(_ events: [OrderedValue]) -> OrderedValue {
     let kept = events.enumerated().filter { place, event in
       let metadata = event["object"]?["metadata"]
@@ -46,7 +46,8 @@ extension RecordedExchange {
     return .array(kept.map(\.element))
   }
 
-  /// The events of a watch in protobuf. Each has its length before it, then its kind, and the object as it is stored.
+  /// Decodes the events of a protobuf watch. Each has a length prefix, then its type, and the object in its storage
+  /// encoding.
   private static func events(inProtobuf bytes: Bytes) -> OrderedValue? {
     var events: [OrderedValue] = []
     var rest = bytes[...]
@@ -67,8 +68,8 @@ extension RecordedExchange {
     return .array(events)
   }
 
-  /// What is compared of a document about the API. One was kept for all times, so that groups that clients define may be
-  /// missing there; OpenAPI's hold many words, and tests of their own compare them.
+  /// Returns the compared part of a discovery or OpenAPI document. Only one version was recorded, so groups of CRDs may
+  /// be missing from it. OpenAPI documents are large, and separate tests compare them.
   private static func outline(of document: OrderedValue, _ name: String) -> OrderedValue {
     if name.contains("openapi") { return .scalar(.null) }
     return .object(

@@ -1,14 +1,14 @@
-/// What a path of the Kubernetes API leads to.
+/// A parsed Kubernetes API path.
 struct RecordedPath {
   var group = ""
-  /// Nil: in none, or in all.
+  /// Nil for a cluster-scoped resource, or for all namespaces.
   var namespace: String?
   var plural: String
   var name: String?
-  /// Such as `status`.
+  /// The subresource, such as `status`.
   var part: String?
 
-  /// Reads a path without its query; nil if it leads to no objects.
+  /// Parses a path without its query; nil if it is not a resource path.
   init?(_ path: String) {
     var words = path.split(separator: "/").map(String.init)[...]
     switch words.popFirst() {
@@ -28,7 +28,7 @@ struct RecordedPath {
     part = words.popFirst()
   }
 
-  /// Whether it names an object, or a collection that the object is in.
+  /// Returns whether the path names the object, or a collection that contains it.
   func leads(to object: ReplayPlan.Resident) -> Bool {
     plural == object.type.plural && group == object.type.group
       && (namespace == nil || namespace == object.namespace)

@@ -3,9 +3,9 @@ import Primitives
 
 @testable import Documents
 
-/// What is to be known of the recorded sessions besides what they say.
+/// Facts about the recorded sessions that the recordings do not contain.
 enum RecordedSessions {
-  /// What other programs of the recorded cluster wrote without that an answer shows it, by revision.
+  /// Returns the writes of other programs in the recorded cluster that no response shows, by revision.
   static func unseen() throws -> [Int64: [Value]] {
     try texts.mapValues { text in
       let limits = DocumentLimits()

@@ -5,39 +5,39 @@ import Primitives
 @testable import Documents
 @testable import Serialization
 
-/// What others wrote between the exchanges of a recording, at the revisions at which they did: with it an exchange finds
-/// the same objects as there, and its own changes get the same revisions.
+/// The writes that other clients made between the exchanges of a recording, at their original revisions. Replaying them
+/// lets each exchange find the same objects, and gives its own writes the same revisions.
 struct ReplayPlan {
-  /// A record that others wrote, or removed.
+  /// A record that another client wrote or deleted.
   struct Change {
     var key: Bytes
     var value: Bytes?
   }
 
-  /// What others did, by revision. Of many revisions nothing is known but that they went by.
+  /// The changes by other clients, by revision. The content of many revisions is unknown.
   private(set) var changes: [Int64: [Change]] = [:]
-  /// The revision of the store before all.
+  /// The store's revision before the first exchange.
   let firstRevision: Int64
-  /// The revision that the store has when an exchange begins.
+  /// The store's revision at the start of each exchange.
   private(set) var starts: [Int64] = []
 
   private let kinds: ResourceTable
   private let transposed: Transposition
   /// The last exchange that shows an object, by the object's uid.
   private var lastShown: [String: Int] = [:]
-  /// The revision that the store has when an exchange has ended.
+  /// The store's revision at the end of each exchange.
   private var ends: [Int64] = []
-  /// Revisions that exchanges make themselves.
+  /// The revisions that the exchanges create themselves.
   private var own: Set<Int64> = []
-  /// Up to which revision the store has forgotten what was, once exchanges find that.
+  /// The compacted revision, which applies once an exchange observes the compaction.
   private let forgotten: Int64
-  /// Objects that are there, by their uid.
+  /// The existing objects, by UID.
   private var residents: [String: Resident] = [:]
 
-  /// - Parameters:
-  ///   - first: the revision of the store before all.
-  ///   - unseen: what others wrote although no answer shows it, by revision: new objects, or members of those that are there.
-  ///   - port: of the server, in place of the recorded one's.
+  /// - Parameter first: the store's revision before the first exchange.
+  /// - Parameter unseen: writes of other clients that no response shows, by revision: new objects, or fields of
+  ///   existing ones.
+  /// - Parameter port: the server's port, which replaces the recorded one.
   init(
     _ exchanges: [RecordedExchange], after first: Int64, unseen: [Int64: [Value]], port: Int
   ) throws {
@@ -77,7 +77,7 @@ struct ReplayPlan {
     }
   }
 
-  /// An object with members that others added to it, if it is there.
+  /// Returns the object, if it exists, merged with the fields that other clients added.
   private func merged(_ addition: Value) -> Value {
     guard let key = Resident(addition, kinds)?.key,
       let resident = residents.values.first(where: { $0.key == key })
@@ -85,7 +85,8 @@ struct ReplayPlan {
     return resident.object.merging(addition)
   }
 
-  /// A change of an object may show that others had written it since it was last seen: its state, and who wrote that.
+  /// Adds the writes that an update reveals other clients to have made since the object was last seen: its status, and
+  /// the manager of that.
   private mutating func addWhatOthersWrote(
     before exchange: RecordedExchange, _ revision: Int64
   ) throws {
@@ -114,7 +115,7 @@ struct ReplayPlan {
     changes[revision, default: []].append(Change(key: record.key, value: record.value))
   }
 
-  /// The revisions of the store when an exchange begins and ends.
+  /// Returns the store's revisions at the start and end of an exchange.
   private func span(of exchange: RecordedExchange, after revision: Int64) -> ClosedRange<Int64> {
     let revision = exchange.findsHistoryGone ? max(revision, forgotten) : revision
     if exchange.isWatch { return exchange.watchedRevisions(after: revision) }
@@ -126,14 +127,14 @@ struct ReplayPlan {
     if let shown, exchange.answer?["items"] == nil {
       return shown > revision ? shown - 1...shown : revision...revision
     }
-    // Objects of a collection go one after the other; an answer that shows no object is about one that went.
+    // The objects of a collection are deleted one by one. A response without an object refers to a deleted one.
     let start = max(revision, shown ?? 0)
     return start...start + Int64(exchange.answer?["items"]?.elements?.count ?? 1)
   }
 
   // MARK: Removals
 
-  /// An object that is there for a while.
+  /// An object that exists for part of the recording.
   struct Resident {
     var uid: String
     var type: ResourceType
@@ -155,7 +156,7 @@ struct ReplayPlan {
     var key: Bytes { type.key(namespace: namespace, name: name) }
   }
 
-  /// Has others remove objects that an answer lacks although it would have shown them, and that no later one shows.
+  /// Plans deletions of the objects that a response would have shown but lacks, and that no later response shows.
   private mutating func removeWhatIsGone(
     _ exchange: RecordedExchange, _ place: Int, _ span: inout ClosedRange<Int64>
   ) {
@@ -164,7 +165,7 @@ struct ReplayPlan {
         continue
       }
       residents[resident.uid] = nil
-      // Of the revisions in between nothing is known, or one more has gone by.
+      // Uses a revision in between whose content is unknown, or else one more revision.
       let free = (ends[last]...max(ends[last], span.lowerBound)).dropFirst().last {
         !own.contains($0)
       }
@@ -189,14 +190,14 @@ struct ReplayPlan {
 }
 
 extension ResourceTable {
-  /// The type of an object; nil if no such objects are stored.
+  /// Returns an object's resource type; nil if such objects are not stored.
   fileprivate func type(of object: Value) -> ResourceType? {
     type(apiVersion: object.text("apiVersion"), kind: object.text("kind"))
   }
 }
 
 extension Value {
-  /// The value with the members of another one in place of its own, map by map.
+  /// Returns the value with the fields of `other` merged in, recursively for maps.
   fileprivate func merging(_ other: Value) -> Value {
     guard case .object(var object) = self, case .object(let others) = other else { return other }
     for member in others.members {

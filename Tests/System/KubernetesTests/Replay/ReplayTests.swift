@@ -8,12 +8,12 @@ import Testing
 
 @testable import Documents
 
-/// Requests that were sent to a kube-apiserver, sent to a member.
+/// Replays recorded kube-apiserver requests against a member.
 ///
 /// `KEELSON_TEST_DATA=FOLDER make check FILTER=ReplayTests` replays recordings that are not part of the project.
-@Suite("A member answers as a kube-apiserver does", .serialized)
+@Suite("A member responds as kube-apiserver does", .serialized)
 struct ReplayTests {
-  /// A member whose controllers leave to the recording what they would write.
+  /// Starts a member whose controllers leave their writes to the recording.
   private static func member() async throws -> (KubernetesCluster, ReplayedMember) {
     let folder = try TemporaryDirectory()
     defer { withExtendedLifetime(folder) {} }
@@ -24,7 +24,7 @@ struct ReplayTests {
     let member = try await ReplayedMember(
       clientPort: cluster.clientPorts[0], port: cluster.kubePorts[0],
       folder: cluster.folder.path + "/m0/kube")
-    // Else the first token would take a revision more.
+    // Otherwise the first token would use an extra revision.
     #expect(try await cluster.control("keelsonctl", ["kube", "rotate-token-key"]).code == 0)
     try await member.waitForAggregatedRoles()
     return (cluster, member)
@@ -49,7 +49,7 @@ struct ReplayTests {
     return (held, judge.unused)
   }
 
-  /// A member gave these answers itself: a change of them is noticed where there are no recordings.
+  /// A member produced these responses itself, so they detect regressions where no recordings are available.
   @Test("to requests of every sort")
   func samples() async throws {
     let file = Programs.packageRoot + "/Tests/System/KubernetesTests/Exchanges/market.jsonl"
@@ -60,7 +60,9 @@ struct ReplayTests {
 
   private static let needsRecordings = Comment(rawValue: TestSettings.dataReason)
 
-  @Test("to all of recorded sessions", .enabled(if: Recordings.folder != nil, needsRecordings))
+  @Test(
+    "to all requests of the recorded sessions",
+    .enabled(if: Recordings.folder != nil, needsRecordings))
   func sessions() async throws {
     let exchanges = try RecordedExchange.all()
     let (held, unused) = try await Self.replay(exchanges, unseen: try RecordedSessions.unseen())
@@ -85,7 +87,7 @@ struct ReplayTests {
     #expect(judge.unused.isEmpty, "these differences are no more")
   }
 
-  @Test("but for what these requests show")
+  @Test("except for the differences that these requests show")
   func examples() async throws {
     let (cluster, member) = try await Self.member()
     defer { cluster.kill(member: 0) }
@@ -103,7 +105,7 @@ struct ReplayTests {
     }
   }
 
-  @Test("but for what the documents say, and nothing else, with the same reasons")
+  @Test("except for exactly the documented differences, with the documented reasons")
   func documents() throws {
     let page = try String(
       contentsOfFile: Programs.packageRoot + "/docs/kubernetes-api.md", encoding: .utf8)

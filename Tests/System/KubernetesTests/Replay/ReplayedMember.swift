@@ -8,17 +8,17 @@ import TestSupport
 
 @testable import Documents
 
-/// A member, by both of its doors.
+/// A member, accessed through both the etcd API and the Kubernetes API.
 struct ReplayedMember: Sendable {
-  /// Its store, past the Kubernetes API.
+  /// Direct access to the store, bypassing the Kubernetes API.
   let store: ReplayedStore
-  /// Where it serves the Kubernetes API.
+  /// The port of the Kubernetes API.
   let port: Int
   private let context: NIOSSLContext
-  /// With the administrator's certificate.
+  /// A TLS context with the administrator's certificate.
   private let certifiedContext: NIOSSLContext
 
-  /// - Parameter folder: where the member keeps its authority's certificate and the administrator's.
+  /// - Parameter folder: where the member keeps its CA certificate and the administrator's certificate.
   init(clientPort: Int, port: Int, folder: String) async throws {
     store = try await ReplayedStore(port: clientPort)
     self.port = port
@@ -39,7 +39,7 @@ struct ReplayedMember: Sendable {
     certifiedContext = try NIOSSLContext(configuration: configuration)
   }
 
-  /// The users of the recordings and their tokens, as a file that a server reads.
+  /// The token file with the users of the recordings.
   static let users = """
     admin-token,admin,admin,"system:masters"
     dev-token,dev,dev,"devs"
@@ -49,11 +49,11 @@ struct ReplayedMember: Sendable {
 
   private static let tokens = ["": "admin-token", "dev": "dev-token", "viewer": "viewer-token"]
 
-  /// Who has the administrator's certificate, and no token.
+  /// The user that has the administrator's certificate and no token.
   static let certified = "certified"
 
   /// Sends a request.
-  /// - Parameter user: who asks; empty for the administrator, and a name that is not known for nobody.
+  /// - Parameter user: the requesting user; empty for the administrator. An unknown name is anonymous.
   func call(
     _ method: String, _ path: String, headers: HTTPHeaders = [:], body: Bytes = [],
     as user: String = ""
@@ -81,15 +81,15 @@ struct ReplayedMember: Sendable {
     }
   }
 
-  /// What comes back to a request of the administrator.
+  /// The response to an administrator's request.
   struct Answer {
     var status: Int
     var warnings: [String]
-    /// Null if it is no JSON.
+    /// Null if the body is not JSON.
     var object: Value
   }
 
-  /// Sends a document, and waits for what comes back.
+  /// Sends a document, and waits for the response.
   func answer(
     to method: String, _ path: String, _ body: Value? = nil,
     contentType: String = "application/json"

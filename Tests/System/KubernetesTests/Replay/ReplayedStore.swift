@@ -4,18 +4,18 @@ import Primitives
 import ProcessHarness
 import SwiftProtobuf
 
-/// The store of a member, written past its Kubernetes API, as other members and programs write it.
+/// Writes directly to a member's store, bypassing its Kubernetes API, as other members and programs do.
 struct ReplayedStore: Sendable {
   let client: WireClient
 
   init(port: Int) async throws { client = try await WireClient(port: port) }
 
-  /// The present revision.
+  /// Returns the current revision.
   func revision() async throws -> Int64 {
     try await client.range(.with { $0.key = Data("/".utf8) }).header.revision
   }
 
-  /// Makes one revision, even if what is to be removed is gone already.
+  /// Creates exactly one revision, even if the key to delete no longer exists.
   @discardableResult
   func write(_ changes: [ReplayPlan.Change]) async throws -> Int64 {
     let something = ReplayPlan.Change(key: Bytes("/elsewhere".utf8), value: [])
@@ -38,7 +38,7 @@ struct ReplayedStore: Sendable {
     return answer.header.revision
   }
 
-  /// Forgets what was before a revision.
+  /// Compacts the history before a revision.
   func compact(before revision: Int64) async throws {
     _ = try await client.call(
       "KV/Compact", Etcdserverpb_CompactionRequest.with { $0.revision = revision },

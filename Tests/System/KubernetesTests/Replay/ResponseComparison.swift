@@ -3,11 +3,11 @@ import Primitives
 
 @testable import Documents
 
-/// Where an answer is another one than was recorded.
+/// A difference between a response and the recorded one.
 struct ResponseDifference: Hashable, CustomStringConvertible {
-  /// Names of members and places in lists, such as `items.0.spec`.
+  /// Field names and list indexes, such as `items.0.spec`.
   var path: String
-  /// Nil: there is nothing.
+  /// Nil if the value is absent.
   var recorded: String?
   var found: String?
 
@@ -16,12 +16,12 @@ struct ResponseDifference: Hashable, CustomStringConvertible {
   }
 }
 
-/// Compares answers, and learns what stands here for what was drawn at random there.
+/// Compares responses, and learns which actual values correspond to the recording's random ones.
 struct ResponseComparison {
-  /// What was recorded, by what is found in its place: uids, addresses of services, names with a random end.
+  /// The recorded values, keyed by their actual counterparts: UIDs, ClusterIPs, and generated names.
   private var names: [String: String]
   private var recorded: Set<String> = []
-  /// What was written up to this revision got the server's own ones.
+  /// Objects written up to this revision have values that the server generated itself.
   private let firstRevision: Int64
 
   init(names: [String: String] = [:], firstRevision: Int64 = 0) {
@@ -29,7 +29,7 @@ struct ResponseComparison {
     self.firstRevision = firstRevision
   }
 
-  /// All differences between two documents, members out of order included.
+  /// Returns all differences between two documents, including the order of fields.
   mutating func differences(
     _ wanted: OrderedValue, _ found: OrderedValue, at path: String = ""
   ) -> [ResponseDifference] {
@@ -78,7 +78,7 @@ struct ResponseComparison {
     }
   }
 
-  /// By what lists are ordered whose own order is that of times, or of bindings; nil for all others.
+  /// Returns a sort key for lists that are ordered by time or by binding; nil for all others.
   private static func order(at path: String) -> ((OrderedValue) -> String)? {
     if path.hasSuffix("managedFields") {
       return { entry in
@@ -93,10 +93,10 @@ struct ResponseComparison {
     scalar.text ?? scalar.value.integerValue.map(String.init)
   }
 
-  /// Whether two texts say the same, but for what is another one each time.
+  /// Returns whether two strings are equal, ignoring the parts that vary between runs.
   private mutating func isSame(_ wanted: String, _ found: String, at path: String) -> Bool {
     if names[found] == wanted { return true }
-    // Some texts hold the server's address.
+    // Some strings contain the server's address.
     if names.contains(where: {
       $0.key.contains(":") && found.replacing($0.key, with: $0.value) == wanted
     }) {
@@ -105,7 +105,7 @@ struct ResponseComparison {
     if wanted.wholeMatch(of: Self.time) != nil, found.wholeMatch(of: Self.time) != nil {
       return true
     }
-    // Of several bindings that allow something either names any one.
+    // If several bindings allow a request, either server may name any of them.
     let reason = "RBAC: allowed by "
     if wanted.hasPrefix(reason), found.hasPrefix(reason) { return true }
     let words = path.split(separator: ".")
@@ -124,12 +124,12 @@ struct ResponseComparison {
     return Recordings.masked(wanted) == Recordings.masked(found)
   }
 
-  /// What was recorded, text or protobuf, with the uids that objects have here.
+  /// Replaces the UIDs in recorded text or protobuf with the actual ones.
   func replaced(_ recorded: Bytes) -> Bytes {
     Self.exchangingUIDs(of: recorded, by: Dictionary(uids.map { ($1, $0) }) { first, _ in first })
   }
 
-  /// What was found, with the uids that objects had there.
+  /// Replaces the UIDs in an actual response with the recorded ones.
   func restored(_ found: Bytes) -> Bytes { Self.exchangingUIDs(of: found, by: uids) }
 
   private var uids: [Bytes: Bytes] {
@@ -155,7 +155,7 @@ struct ResponseComparison {
     return result
   }
 
-  /// Members whose values a server draws at random.
+  /// Fields whose values a server chooses at random.
   private static let drawn = ["uid", "clusterIP", "clusterIPs", "nodePort", "token"]
 
   nonisolated(unsafe) private static let time = /[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z/

@@ -7,21 +7,21 @@ import TestSupport
 
 @testable import Documents
 
-/// Sends recorded requests to a member, and compares what it answers.
+/// Sends recorded requests to a member, and compares its responses.
 struct SessionReplay {
   private let member: ReplayedMember
   private var comparison = ResponseComparison()
-  /// The last revision of which all has been done that others did.
+  /// The revision up to which the other clients' writes have been replayed.
   private var done: Int64 = 0
-  /// Whether the store has been told to forget what was.
+  /// Whether the store has been compacted.
   private var hasForgotten = false
-  /// By path: what the member calls the present state of a document.
+  /// The member's current ETag of each document, by path.
   private var tags: [String: String] = [:]
 
   init(_ member: ReplayedMember) { self.member = member }
 
-  /// Replays exchanges, each of which finds what the earlier ones and others have left.
-  /// - Parameter note: takes each exchange with its differences.
+  /// Replays exchanges in order, each on the state that earlier exchanges and other clients left.
+  /// - Parameter note: receives each exchange with its differences.
   mutating func replay(
     _ exchanges: [RecordedExchange], unseen: [Int64: [Value]],
     note: (RecordedExchange, [ResponseDifference]) -> Void
@@ -60,7 +60,8 @@ struct SessionReplay {
 
   private static let ownService = "/api/v1/namespaces/default/services/kubernetes"
 
-  /// The member makes this service again at once: before the next request, or its revision would come at any time.
+  /// The member re-creates this service at once. Waits for that before the next request, or its revision would be
+  /// unpredictable.
   private func waitForOwnService(_ user: String) async throws {
     try await waitUntil("the service to be created again") {
       let call = try await member.call("GET", Self.ownService, headers: [:], body: [], as: user)
@@ -68,7 +69,7 @@ struct SessionReplay {
     }
   }
 
-  /// Writes what others wrote up to a revision.
+  /// Replays the other clients' writes up to a revision.
   private mutating func advance(to wanted: Int64, _ plan: ReplayPlan) async throws -> Int64 {
     var revision = try await member.store.revision()
     done = max(done, plan.firstRevision)
@@ -83,7 +84,7 @@ struct SessionReplay {
     return revision
   }
 
-  /// What a member that serves this machine alone writes into the service `kubernetes`.
+  /// The port that a member listening only on loopback writes into the service `kubernetes`.
   private static let usualPort = 6443
 
   // MARK: Requests
@@ -94,7 +95,7 @@ struct SessionReplay {
     where name != "If-None-Match" {
       headers.add(name: name, value: value)
     }
-    // The recording does not show all ways to say so.
+    // The recording does not show every form of a conditional request.
     if exchange.status == 304, let tag = tags[exchange.path] {
       headers.add(name: "If-None-Match", value: tag)
     }
@@ -108,7 +109,7 @@ struct SessionReplay {
       as: exchange.user)
   }
 
-  // MARK: Answers
+  // MARK: Responses
 
   private mutating func differences(
     _ exchange: RecordedExchange, _ plan: ReplayPlan
@@ -153,7 +154,7 @@ struct SessionReplay {
     return comparison.differences(wanted, ours)
   }
 
-  /// Lets happen what a watch has to tell, and waits until it has told that.
+  /// Makes the changes that a watch should report, and waits until it has reported them.
   private mutating func watched(
     _ exchange: RecordedExchange, _ call: HTTPCall, _ plan: ReplayPlan
   ) async throws -> HTTPCall.Answer {

@@ -2,14 +2,14 @@ import Foundation
 
 @testable import Documents
 
-/// Makes recorded objects those of another server at another time: events are kept for an hour, who changed an object last is
-/// named last, and a server writes its own port into the service `kubernetes`.
+/// Adapts recorded objects to another server and time. This is needed because events expire after an hour, the latest
+/// field manager is listed last, and a server writes its own port into the service `kubernetes`.
 struct Transposition {
   private var seconds: TimeInterval = 0
   private let ports: [Int64: Int64]
 
-  /// Has the latest time of the objects' metadata be a moment ago.
-  /// - Parameter ports: those of the recorded server, with what stands for them.
+  /// Shifts times so that the latest one in the objects' metadata is a moment ago.
+  /// - Parameter ports: maps the recorded server's ports to their replacements.
   init(_ objects: [Value], ports: [Int64: Int64]) {
     self.ports = ports
     var latest = Date.distantPast
@@ -25,7 +25,7 @@ struct Transposition {
     seconds = (Date.now.timeIntervalSince(latest) - 1).rounded(.down)
   }
 
-  /// The value with present times, and with the other ports.
+  /// Returns the value with shifted times and replaced ports.
   func callAsFunction(_ value: Value) -> Value {
     switch value {
     case .string(let text):
@@ -40,7 +40,7 @@ struct Transposition {
     }
   }
 
-  /// A time with what follows its seconds; nil if the text is none.
+  /// Parses a timestamp and the suffix after its seconds; nil if the string is not a timestamp.
   private static func time(_ text: String) -> (time: Date, fraction: Substring)? {
     guard text.utf8.count >= 20, text.utf8.last == UInt8(ascii: "Z"),
       let time = try? Date(text.prefix(19) + "Z", strategy: .iso8601)

@@ -7,9 +7,9 @@ import ProcessHarness
 @testable import Documents
 @testable import Serialization
 
-/// Changes objects of a member as they were changed elsewhere, and compares what becomes of them.
+/// Replays recorded updates against a member, and compares the results.
 ///
-/// Of each object the recording has the state before, which is put into the store; identities and times are masked.
+/// The recording has each object's previous state, which is put into the store first. UIDs and times are masked.
 struct UpdateReplay {
   let member: ReplayedMember
   private static let kinds: ResourceTable = {
@@ -22,7 +22,7 @@ struct UpdateReplay {
     try OrderedValue(yaml: Bytes(definitionText.utf8), limits: DocumentLimits()).value
   }
 
-  /// Makes the kind that the recorded changes use besides those of Kubernetes.
+  /// Creates the CRD that the recorded changes use.
   static func prepare(_ member: ReplayedMember) async throws {
     let path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
     let answer = try await member.answer(to: "POST", path, try definition())
@@ -38,7 +38,7 @@ struct UpdateReplay {
       revision = try await member.store.write([change])
     }
     let version = name.hasSuffix("old version") ? revision - 1 : revision
-    // Of kubectl's commands the requests are sent again that changed something.
+    // For kubectl commands, only the mutating requests are replayed.
     let requests = recording["sent"]?.elements ?? [recording["request"] ?? .null]
     var found: [ResponseDifference] = []
     for request in requests.map({ $0.unmasked(version: version) }) {
@@ -109,7 +109,7 @@ struct UpdateReplay {
     return found
   }
 
-  /// - Parameter refused: a `Status`, without what refusals share.
+  /// - Parameter refused: a `Status`, without the fields that all errors share.
   private static func refusalDifferences(_ refused: Value, _ found: Value) -> [ResponseDifference] {
     var all: [ResponseDifference] = []
     func causes(_ value: Value) -> [String] {
@@ -126,14 +126,14 @@ struct UpdateReplay {
     compare("reason", wanted.text("reason"), found.text("reason"))
     compare("causes", "\(causes(wanted))", "\(causes(found))")
     let messages = [wanted, found].map { Recordings.masked($0.text("message")) }
-    // Go goes through its maps in another order each time, and so come several complaints.
+    // Go iterates over maps in random order, so multiple causes come in any order.
     if causes(wanted).count < 2 || messages[0].utf8.count != messages[1].utf8.count {
       compare("message", messages[0], messages[1])
     }
     return all
   }
 
-  /// Compares what lies in the store afterwards, and whether it has been written.
+  /// Compares the stored object afterwards, and whether it was written.
   private func state(_ recording: Value, since revision: Int64) async throws -> [ResponseDifference]
   {
     let after = recording["after"] ?? recording["before"] ?? .null
@@ -153,7 +153,7 @@ struct UpdateReplay {
     if let wanted = recording["written"]?.boolValue, wanted != isWritten {
       all.append(.init(path: "written", recorded: "\(wanted)", found: "\(isWritten)"))
     }
-    // Who wrote what is recorded only where something is applied.
+    // managedFields are recorded only for apply requests.
     let isFull = after["metadata"]?["managedFields"] != nil
     let difference =
       isFull

@@ -3,35 +3,35 @@ import Foundation
 import HTTPTransport
 import SwiftProtobuf
 
-/// One line of the table: a call about a certain range, which every kind of caller makes.
+/// One row of the table: a call on a certain range, which every kind of caller makes.
 struct AuthorizationRow: Sendable {
-  /// How the answer tells whether the call was permitted.
+  /// How the response shows whether the call was permitted.
   enum Shape: Sendable {
-    /// One answer.
+    /// A single response.
     case unary
     /// The first message of a stream, or its status.
     case stream
-    /// The same, where the client goes on sending.
+    /// Like `stream`, but the client keeps its side open.
     case conversation
-    /// A watch: refused in a message.
+    /// A watch, which is denied in a response message.
     case watch
   }
 
-  /// What a call that was permitted may have spoilt for the next caller.
+  /// The state that must be restored for the next caller after a permitted call.
   enum Repair: Sendable {
     case nothing, keys, seats, alarms, authentication
   }
 
-  /// The call without its package, and what it is about.
+  /// The method without its package, and the range that it accesses.
   let name: String
   let method: String
   let shape: Shape
   let repair: Repair
   /// Why etcd 3.5.1 may decide otherwise; nil where it must decide the same.
   let difference: String?
-  /// Whether etcd 3.5.1 has the call.
+  /// Whether etcd 3.5.1 implements the method.
   let isKnownToEtcd: Bool
-  /// What this caller asks for; the number differs from call to call.
+  /// Builds this caller's request. The number is unique for each call.
   let request: @Sendable (_ user: String, _ number: Int) -> any Message
 
   init(

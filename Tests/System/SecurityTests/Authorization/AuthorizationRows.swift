@@ -2,7 +2,7 @@ import EtcdProtocol
 import Foundation
 import SwiftProtobuf
 
-/// Every call of the API, about every kind of range that decides.
+/// Every method of the API, on every kind of range that affects authorization.
 enum AuthorizationRows {
   static let all: [AuthorizationRow] =
     ranges + puts + transactions + leases + recipes + cluster + users + roles + switches
@@ -192,7 +192,7 @@ enum AuthorizationRows {
       let seat = V3electionpb_LeaderKey.with {
         $0.name = Data((place + "seat").utf8)
         $0.key = Data((place + "seat/" + String(lease, radix: 16)).utf8)
-        // Nobody's: whoever may look is told that it does not lead, and nothing changes.
+        // No candidate has this revision, so an authorized caller gets a not-leader error, and nothing changes.
         $0.rev = 1
         $0.lease = lease
       }
@@ -242,7 +242,7 @@ enum AuthorizationRows {
       Etcdserverpb_MemberListRequest()
     },
     AuthorizationRow("Cluster/MemberAdd", "") { _, _ in
-      // Taken already, so that none is added.
+      // The URL is already in use, so no member is added.
       Etcdserverpb_MemberAddRequest.with { $0.peerUrls = [AuthorizationServer.peerURL] }
     },
     AuthorizationRow("Cluster/MemberRemove", "") { _, _ in
@@ -318,7 +318,7 @@ enum AuthorizationRows {
     },
   ]
 
-  // MARK: Users and roles: whoever is permitted is told that there is no such thing, and nothing changes
+  // MARK: Users and roles (authorized callers get a not-found error, and nothing changes)
 
   private static let users: [AuthorizationRow] = [
     AuthorizationRow("Auth/UserAdd", "") { _, _ in

@@ -1,19 +1,19 @@
-import TestSupport
 import EtcdProtocol
 import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 
-/// A real server with users of every kind, and those who call it.
+/// A real server with users of every kind, and their clients.
 final class AuthorizationServer {
-  /// Who calls: the heading of a column of the table.
+  /// The identity of a caller, which is a column of the table.
   enum Caller: Hashable {
     /// By a token of a user that exists.
     case user(String)
     /// By a client certificate with this common name.
     case certificate(String)
-    /// Without any proof, or with a token that is no good.
+    /// Without credentials, or with an invalid token.
     case anonymous, outdated, expired, forged
 
     var heading: String {
@@ -35,7 +35,7 @@ final class AuthorizationServer {
     }
   }
 
-  /// The users beside root; each has one role, of its name.
+  /// The users besides root. Each has one role with the same name.
   static let users: [(name: String, kind: Authpb_Permission.TypeEnum, key: String, end: String)] = [
     ("read", .read, "k", "m"), ("write", .write, "k", "m"), ("both", .readwrite, "k", "m"),
     ("point", .readwrite, "k", ""), ("prefix", .readwrite, "/p/", "/p0"),
@@ -54,10 +54,10 @@ final class AuthorizationServer {
       .certificate("read"), .certificate("stranger"),
     ]
 
-  /// The peer address that the member has: the same for each, so that the rows can name it.
+  /// The member's peer URL. It is the same for every server, so that the rows can name it.
   static let peerURL = "http://127.0.0.1:23980"
 
-  /// Where elections are held, and the leases of their leaders.
+  /// The election names, and the leases of their leaders.
   private static let seats: [(place: String, lease: Int64)] = [("k", 7), ("z", 9), ("/p/", 8)]
 
   /// The certificates and keys that a server and its callers need.
@@ -92,7 +92,7 @@ final class AuthorizationServer {
         "--unsafe-no-fsync", "--log-level", kind == .etcd ? "fatal" : "info",
       ])
     if kind == .etcd {
-      // It is not told of readiness at that level: the port answers for it.
+      // Readiness is not logged at this level, so the test waits for the port instead.
       try server.launch()
     } else {
       try await server.start()
@@ -182,7 +182,7 @@ final class AuthorizationServer {
     return answer.token
   }
 
-  /// Logs everybody in again if users or roles have changed, because signed tokens have ended then.
+  /// Logs all users in again if users or roles have changed, because that invalidates signed tokens.
   private func renewTokens() async throws {
     let root = try await logIn("root")
     let status: Etcdserverpb_AuthStatusResponse = try await plain.call(
@@ -201,7 +201,7 @@ final class AuthorizationServer {
 
   private func repair(_ repair: AuthorizationRow.Repair) async throws {
     switch repair {
-    // What was permitted may have been a change of users or roles, after which no signed token counts.
+    // A permitted call may have changed users or roles, which invalidates signed tokens.
     case .nothing: try await renewTokens()
     case .keys:
       for (lease, key) in [(4, ""), (5, "k"), (6, "z")] as [(Int64, String)] {
@@ -209,7 +209,7 @@ final class AuthorizationServer {
           $0.id = lease
           $0.ttl = 36_000
         }
-        // It is there unless it was revoked.
+        // The lease still exists unless it was revoked.
         try? await must("Lease/LeaseGrant", grant, root)
         if !key.isEmpty {
           try await must("KV/Put", AuthorizationRows.put(key, lease: lease), root)
@@ -235,7 +235,7 @@ final class AuthorizationServer {
 
   // MARK: Calls
 
-  /// What each caller is told, in the order of `callers`.
+  /// Returns each caller's outcome, in the order of `callers`.
   func outcomes(of row: AuthorizationRow) async throws -> [Outcome] {
     var outcomes: [Outcome] = []
     try await repair(row.repair == .authentication ? .nothing : row.repair)
@@ -268,7 +268,7 @@ final class AuthorizationServer {
       }
       return .permitted
     } catch {
-      // That the caller is no user is told by etcd in words that are also about other users.
+      // For an unknown caller, etcd returns the same error as for a request about an unknown user.
       let isStranger = caller == .certificate("stranger") && error.message.hasSuffix("not found")
       return isStranger ? .denied : Outcome(error)
     }
@@ -276,14 +276,14 @@ final class AuthorizationServer {
 
   // MARK: Single calls
 
-  /// Calls a method as somebody.
+  /// Calls a method as the given caller.
   func call<Answer: Message>(
     _ method: String, _ request: any Message, as caller: Caller, giving: Answer.Type = Answer.self
   ) async throws -> Answer {
     try await plain.call(method, request, headers: headers(of: caller))
   }
 
-  /// Opens watches as somebody.
+  /// Opens a watch stream as the given caller.
   func watches(as caller: Caller) async throws -> WatchCall {
     WatchCall(stream: try await plain.stream("Watch/Watch", headers: headers(of: caller)))
   }
@@ -307,19 +307,19 @@ final class AuthorizationServer {
   typealias Bytes = [UInt8]
 }
 
-/// What became of a call, as far as permission is concerned.
+/// The authorization outcome of a call.
 enum Outcome: Hashable, CustomStringConvertible {
-  /// It was carried out, or refused for what it says.
+  /// The call was executed, or rejected for its content.
   case permitted
-  /// The caller may not.
+  /// The caller lacks permission.
   case denied
   /// The caller must log in.
   case anonymous
-  /// The token is no good.
+  /// The token is invalid.
   case badToken
   /// The token is from before a change of users and roles.
   case oldToken
-  /// Anything that no table should show.
+  /// Any other outcome, which no table should show.
   case other(String)
 
   init(_ status: CallStatus) {

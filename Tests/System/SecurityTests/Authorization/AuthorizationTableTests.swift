@@ -1,12 +1,13 @@
-import TestSupport
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
-/// Every call as every kind of caller about every kind of range, against a table that is read by people.
+/// Makes every call as every kind of caller on every kind of range, and compares the outcomes with a human-readable
+/// table.
 @Suite("the authorisation table", .serialized)
 struct AuthorizationTableTests {
-  @Test("who may call what is what the table says")
+  @Test("every call is permitted or denied as the table says")
   func table() async throws {
     let server = try await AuthorizationServer(.keelson, try await AuthorizationServer.authority())
     let table = try await AuthorizationTable(server, AuthorizationRows.all)
@@ -14,7 +15,7 @@ struct AuthorizationTableTests {
   }
 
   @Test(
-    "etcd decides the same, but for the differences that have a name",
+    "etcd decides the same, except for the listed differences",
     .enabled(if: TestSettings.isLong, "\(TestSettings.longReason)"),
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
   func etcd() async throws {
@@ -26,7 +27,7 @@ struct AuthorizationTableTests {
   }
 }
 
-/// Outcomes by row and caller, and how they are written down.
+/// Outcomes by row and caller, and their text format.
 struct AuthorizationTable {
   private var lines: [String: [String]] = [:]
   private var order: [String] = []
@@ -39,7 +40,7 @@ struct AuthorizationTable {
     }
   }
 
-  /// Reads what `text` has written.
+  /// Parses the format of `text`.
   init(text: String) throws {
     for line in text.split(separator: "\n").dropFirst(Self.preface.count + 1) {
       let cells = line.dropFirst(Self.nameWidth).split(separator: " ").map(String.init)
@@ -78,7 +79,7 @@ struct AuthorizationTable {
     return (Self.preface + [head] + rows).joined(separator: "\n") + "\n"
   }
 
-  /// Where this table decides otherwise, under the reasons that the rows give.
+  /// Returns where this table differs from `other`, grouped by the reasons that the rows give.
   func differences(from other: AuthorizationTable, _ rows: [AuthorizationRow]) -> String {
     var text =
       "# Where etcd 3.5.1 answers another thing than Keelson: CALL: CALLER ETCD/KEELSON ...\n"

@@ -5,8 +5,8 @@ import ProcessHarness
 import SwiftProtobuf
 import Testing
 
-/// What etcd let pass until 2026, one test for each advisory; those about TLS are among the tests of TLS.
-@Suite("holes that etcd had", .serialized)
+/// Vulnerabilities that etcd had until 2026, one test per advisory. Those about TLS are with the TLS tests.
+@Suite("known etcd vulnerabilities", .serialized)
 struct HoleTests {
   private typealias Rows = AuthorizationRows
   private typealias Caller = AuthorizationServer.Caller
@@ -38,7 +38,7 @@ struct HoleTests {
       }, throws: { ($0 as? CallStatus)?.code == .permissionDenied })
   }
 
-  @Test("CVE-2026-33413: no maintenance call goes without permission")
+  @Test("CVE-2026-33413: every maintenance call requires permission")
   func unguardedCalls() async throws {
     let server = try await Self.server()
     let calls: [(String, any Message)] = [
@@ -77,7 +77,7 @@ struct HoleTests {
     #expect(try await Self.value("z", server) == before)
   }
 
-  @Test("CVE-2026-44283: prev_kv and lease of a Put count inside a transaction too")
+  @Test("CVE-2026-44283: prev_kv and lease of a Put are authorized inside a transaction too")
   func putsInTransactions() async throws {
     let server = try await Self.server()
     let lease: Etcdserverpb_LeaseGrantResponse = try await server.call(
@@ -94,7 +94,7 @@ struct HoleTests {
     #expect(try await Self.value("k", server) == before)
   }
 
-  @Test("GHSA-xg4h-6gfc-h4m8: a grant on one key lets a watch see that key, and none behind it")
+  @Test("GHSA-xg4h-6gfc-h4m8: a grant on one key lets a watch see that key, and none after it")
   func watchOfOneKey() async throws {
     let server = try await Self.server()
     for end in ["\0", "l", "k\0\0"] {

@@ -4,8 +4,8 @@ import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
 
-/// A member where people log in by password: root, who may do everything, and others, who may read and write all keys.
-/// The password of each is the name.
+/// A member with password authentication. Root may do everything, and the other users may read and write all keys. Each
+/// password equals the user name.
 final class LoginServer: Sendable {
   let server: ServerProcess
   let client: WireClient
@@ -42,7 +42,7 @@ final class LoginServer: Sendable {
 
   deinit { server.kill() }
 
-  /// Calls a method whose answer does not matter.
+  /// Calls a method, and ignores its response.
   func must(_ method: String, _ request: any Message, _ token: String? = nil) async throws {
     _ = try await client.connection.unary(
       method.hasPrefix("/") ? method : "/etcdserverpb." + method, headers: Self.headers(token),
@@ -74,7 +74,7 @@ final class LoginServer: Sendable {
     try await must("KV/Put", AuthorizationRows.put(key), try await logIn(user))
   }
 
-  /// What somebody who waits for a lock holds then.
+  /// Waits for a lock as `user`, and returns the acquired lock.
   func lock(_ name: String, as user: String, seconds: Int64) async throws -> Data {
     let token = try await logIn(user)
     let lease: Etcdserverpb_LeaseGrantResponse = try await client.call(

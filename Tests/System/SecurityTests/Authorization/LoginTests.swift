@@ -1,13 +1,13 @@
-import TestSupport
 import EtcdProtocol
 import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
 import Synchronization
+import TestSupport
 import Testing
 
-/// What a login gives, how long it counts, and what others can do about it.
+/// The validity and lifetime of login tokens, and the effect of other clients on logins.
 @Suite("logins", .serialized)
 struct LoginTests {
   private static let cheap = ["--bcrypt-cost", "4"]
@@ -19,7 +19,7 @@ struct LoginTests {
     return (authority, ["--auth-token", option] + cheap)
   }
 
-  @Test("a signed token from before a change of users is refused everywhere, not for keys alone")
+  @Test("a signed token from before a change of users is rejected by all methods, not only KV")
   func outdatedTokens() async throws {
     let (authority, flags) = try await Self.signed()
     let server = try await LoginServer(["ann"], flags: flags)
@@ -41,7 +41,7 @@ struct LoginTests {
     }
     let snapshot = try await server.client.stream(
       "Maintenance/Snapshot", headers: LoginServer.headers(old))
-    // The refusal may come before the request has gone out.
+    // The rejection may arrive before the request has been sent.
     await #expect(throws: CallStatus.self) {
       try await snapshot.send(try Etcdserverpb_SnapshotRequest().serializedBytes())
       snapshot.halfClose()
@@ -53,7 +53,7 @@ struct LoginTests {
   }
 
   @Test(
-    "watches end with the password that they were opened with, and others' go on",
+    "a password change ends that user's watches, and other users' watches continue",
     arguments: [false, true])
   func watches(areSigned: Bool) async throws {
     let (authority, signed) = try await Self.signed()
@@ -74,7 +74,7 @@ struct LoginTests {
     withExtendedLifetime(authority) {}
   }
 
-  @Test("who waits for a lock beyond the time of a token leaves no ghost in the line")
+  @Test("a lock waiter whose token expires leaves no stale entry in the queue")
   func ghosts() async throws {
     let server = try await LoginServer(
       ["ann", "bob", "cid"], flags: Self.cheap + ["--auth-token-ttl", "2"])
@@ -91,7 +91,7 @@ struct LoginTests {
     _ = try await server.lock("l", as: "cid", seconds: 10)
   }
 
-  @Test("whoever tries hundreds of passwords keeps nobody else from logging in")
+  @Test("hundreds of password guesses do not block other users' logins")
   func flood() async throws {
     let server = try await LoginServer(["ann", "bob"])
     let port = server.server.clientPort

@@ -2,10 +2,10 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// What lies in folders that others may write or read.
-@Suite("files among those of others", .serialized)
+/// Files in directories that other users can read or write.
+@Suite("files in shared directories", .serialized)
 struct FileTests {
-  @Test("snapshot save follows no link, and writes to nobody's file")
+  @Test("snapshot save follows no symlink, and writes to no other user's file")
   func snapshots() async throws {
     try await withServer(.keelson) { server in
       let folder = server.folder.path
@@ -27,7 +27,7 @@ struct FileTests {
     }
   }
 
-  @Test("a data directory that everybody may open is warned of, once", arguments: [0o700, 0o755])
+  @Test("a world-accessible data directory causes one warning", arguments: [0o700, 0o755])
   func dataDirectory(mode: Int) async throws {
     let folder = try TemporaryDirectory()
     let data = folder.path + "/data"

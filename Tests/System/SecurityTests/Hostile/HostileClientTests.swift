@@ -1,12 +1,12 @@
-import TestSupport
 import EtcdProtocol
 import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
-/// Clients that mean ill or are broken: what they cost is bounded, and others are served.
+/// Malicious or broken clients use bounded resources, and other clients are still served.
 @Suite("hostile clients", .serialized)
 struct HostileClientTests {
   private static let mebibyte = 1_048_576
@@ -19,7 +19,7 @@ struct HostileClientTests {
     return answer.count == 1
   }
 
-  /// Bytes of the server that lie in memory.
+  /// Returns the server's resident memory in bytes.
   private static func residentBytes(_ server: ServerProcess) throws -> Int {
     let pid = try #require(server.process).pid
     let status = try String(contentsOfFile: "/proc/\(pid)/status", encoding: .utf8)
@@ -29,7 +29,7 @@ struct HostileClientTests {
   }
 
   @Test(
-    "what is no JSON, no base64 or no request gets an answer from the gateway, and nothing else")
+    "invalid JSON, base64 or requests get a response from the gateway, and have no other effect")
   func malformedBodies() async throws {
     try await withServer(.keelson) { server in
       let deep = 200_000
@@ -49,7 +49,7 @@ struct HostileClientTests {
           socket.write(
             "POST /v3/\(path) HTTP/1.1\r\nHost: h\r\nConnection: close\r\n"
               + "Content-Length: \(body.utf8.count)\r\n\r\n" + body)
-          // A stream of watches waits for a request that it can read.
+          // A watch stream waits for a request that it can parse.
           if path == "watch" { continue }
           let first = socket.read() ?? []
           #expect(
@@ -71,7 +71,7 @@ struct HostileClientTests {
   }
 
   @Test(
-    "10,000 idle connections, and 300 that send a request byte by byte, cost little and hold up nobody"
+    "10,000 idle connections, and 300 that send a request byte by byte, cost little and block no client"
   )
   func manyConnections() async throws {
     let count = min(10_000, Self.raiseDescriptors(to: 12_000) - 1_000)
@@ -95,7 +95,7 @@ struct HostileClientTests {
       }
       #expect(try await Self.isServed(server.clientPort))
       let grown = try Self.residentBytes(server) - before
-      // Of each: two buffers of a few kilobytes, and for a third of them a session of HTTP/2.
+      // Each connection costs two buffers of a few kilobytes, and a third of them an HTTP/2 session.
       #expect(grown < (64 << 20) + count * 24_576, "\(grown / Self.mebibyte) MiB")
       idle = []
       #expect(try await Self.isServed(server.clientPort))
@@ -103,7 +103,7 @@ struct HostileClientTests {
   }
 
   @Test(
-    "a client that sends a byte now and then is cut off when its time is over, and others are not")
+    "a client that trickles bytes is disconnected at its deadline, and others are not")
   func slowLoris() async throws {
     try await withServer(.keelson, flags: ["--http-request-timeout", "2s"]) { server in
       let heads = [
@@ -117,7 +117,7 @@ struct HostileClientTests {
           return socket
         }
       }
-      // Bytes that come in time do not buy more of it.
+      // Bytes that arrive in time do not extend the deadline.
       var open = sockets
       try await waitUntil("the server to close \(open.count) of \(sockets.count) connections") {
         open = open.filter { !$0.isClosed }
@@ -128,8 +128,8 @@ struct HostileClientTests {
     }
   }
 
-  /// Lets this process, and the servers that it starts, have more files open, if it may.
-  /// - Returns: how many it may have.
+  /// Raises the open file limit of this process and the servers that it starts, if permitted.
+  /// - Returns: the resulting limit.
   private static func raiseDescriptors(to count: Int) -> Int {
     var limit = rlimit()
     getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
@@ -167,7 +167,7 @@ struct HostileClientTests {
   }
 
   @Test(
-    "a client that never reads costs a bounded piece of memory",
+    "a client that never reads costs a bounded amount of memory",
     arguments: ["gRPC watch", "gateway watch", "gateway snapshot"])
   func neverReads(_ kind: String) async throws {
     try await withServer(.keelson, flags: ["--unsafe-no-fsync"]) { server in
@@ -193,7 +193,7 @@ struct HostileClientTests {
       try await load()
       #expect(try await Self.isServed(server.clientPort))
       let grown = try Self.residentBytes(server) - before
-      // The load itself leaves some 100 MiB of history; 20 clients that were waited for would cost 1,000.
+      // The load itself leaves about 100 MiB of history. Buffering for 20 clients would cost 1,000 MiB.
       #expect(grown < 320 * Self.mebibyte, "\(kind): \(grown / Self.mebibyte) MiB")
       withExtendedLifetime(silent) {}
     }
@@ -221,14 +221,14 @@ struct HostileClientTests {
   }
 }
 
-/// Bytes of HTTP/2 as a client sends them that looks after nothing (RFC 9113).
+/// Raw HTTP/2 bytes of a client that ignores the server's frames (RFC 9113).
 enum HostileHTTP2 {
   /// The preface, with settings that let the server send as much as it likes.
   static let preface: [UInt8] =
     Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
     + frame(4, 0, 0, [0, 4, 0x7f, 0xff, 0xff, 0xff]) + frame(8, 0, 0, [0x7f, 0xfe, 0, 0])
 
-  /// A watch of every key, whose answers nobody will read.
+  /// A watch of every key, whose responses are never read.
   static let watchOfEverything: [UInt8] = {
     let request = Etcdserverpb_WatchRequest.with {
       $0.createRequest = .with {

@@ -1,13 +1,13 @@
 import Foundation
 import ProcessHarness
 
-/// A group of processes to which the kernel gives only so much memory (cgroups(7)).
+/// A cgroup with a memory limit (cgroups(7)).
 struct MemoryGroup {
-  /// The names of a version's files.
+  /// The file names of one cgroup version.
   private struct Version {
     var root: String
     var limit: String
-    /// Where a line `oom_kill N` says how many processes were ended for their memory.
+    /// The file whose line `oom_kill N` counts the processes killed for lack of memory.
     var events: String
     var peak: String
   }
@@ -27,13 +27,12 @@ struct MemoryGroup {
       : nil
   }()
 
-  /// Whether this process may make one.
+  /// Whether this process may create a cgroup.
   static let isAllowed = getuid() == 0 && version.map { access($0.root, W_OK) == 0 } ?? false
 
   private let version: Version
   private let folder: String
 
-  /// Makes a group.
   init(bytes: Int) throws {
     guard let version = Self.version else { throw HarnessError("there are no memory groups") }
     self.version = version
@@ -42,24 +41,24 @@ struct MemoryGroup {
     try "\(bytes)".write(toFile: "\(folder)/\(version.limit)", atomically: false, encoding: .utf8)
   }
 
-  /// The words before a program and its arguments that start it here.
+  /// The command prefix that runs a program in the cgroup.
   var entering: [String] {
     ["/bin/sh", "-c", "echo $$ > \(folder)/cgroup.procs && exec \"$@\"", "sh"]
   }
 
-  /// Processes that were ended because the group had no memory left.
+  /// Returns the number of OOM kills in the cgroup.
   func kills() throws -> Int {
     let events = try String(contentsOfFile: "\(folder)/\(version.events)", encoding: .utf8)
     let line = events.split(separator: "\n").first { $0.hasPrefix("oom_kill ") }
     return line.flatMap { Int($0.dropFirst("oom_kill ".count)) } ?? 0
   }
 
-  /// The most that the group had, with what the kernel keeps of its files; nil where the kernel does not say.
+  /// The cgroup's peak memory, including the page cache; nil if the kernel does not report it.
   var peakBytes: Int? {
     let text = try? String(contentsOfFile: "\(folder)/\(version.peak)", encoding: .utf8)
     return text.flatMap { Int($0.trimmingCharacters(in: .whitespacesAndNewlines)) }
   }
 
-  /// Removes it, once no process is left in it.
+  /// Removes the cgroup, which must have no processes left.
   func remove() { rmdir(folder) }
 }

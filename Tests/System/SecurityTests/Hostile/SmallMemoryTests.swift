@@ -1,10 +1,10 @@
-import TestSupport
 import EtcdProtocol
 import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite(
@@ -48,7 +48,7 @@ struct SmallMemoryTests {
   }
 }
 
-/// Clients of one server, up to a moment.
+/// The clients of one server, which run until a deadline.
 private final class Crowd: Sendable {
   private let port: Int
   private let end: ContinuousClock.Instant
@@ -65,7 +65,7 @@ private final class Crowd: Sendable {
     counts.withLock { "\($0.rounds) rounds of heavy clients, \($0.refusals) of them cut short" }
   }
 
-  /// Does something again and again; that a heavy client is refused or cut off is what it has to live with.
+  /// Repeats `body`. It is acceptable for a heavy client to be rejected or disconnected.
   func repeating(_ body: (Crowd) async throws -> Void) async {
     while !isOver {
       do {
@@ -78,8 +78,8 @@ private final class Crowd: Sendable {
     }
   }
 
-  /// A small client, which must be served each time.
-  /// - Returns: how often it was.
+  /// Runs a light client, whose every request must succeed.
+  /// - Returns: the number of successful requests.
   func live() async throws -> Int {
     let client = try await WireClient(port: port)
     var served = 0
@@ -118,7 +118,7 @@ private final class Crowd: Sendable {
     await client.connection.close()
   }
 
-  /// Everything in pages of up to 50 MB.
+  /// Lists all keys in pages of up to 50 MB.
   func list() async throws {
     let client = try await WireClient(port: port)
     for writer in 0..<4 where !isOver {
@@ -128,7 +128,7 @@ private final class Crowd: Sendable {
     await client.connection.close()
   }
 
-  /// Asks for everything many times over, and reads none of it for two seconds.
+  /// Requests all keys many times, and reads no response for two seconds.
   func ask() async throws {
     let client = try await WireClient(port: port)
     var streams: [ClientStream] = []

@@ -1,4 +1,3 @@
-import TestSupport
 import Access
 import EtcdProtocol
 import Foundation
@@ -8,19 +7,20 @@ import Raft
 import ReplicaCore
 import SwiftProtobuf
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Member
 @testable import PeerTransport
 @testable import Primitives
 
-/// A member whose port for other members is served under TLS, by the authority that signs clients' certificates too.
+/// A member whose peer port uses TLS, with the same CA that signs client certificates.
 private final class PeerPort: Sendable {
   let authority: TestAuthority
   let server: ServerProcess
 
   init() async throws {
-    // What a member has, what a user has, and what another machine of the same owner has.
+    // Certificates for a member, a user, and another machine of the same owner.
     authority = try await TestAuthority()
     try await authority.issue("member", names: "IP:127.0.0.1")
     try await authority.issue("ann", names: "")
@@ -60,7 +60,7 @@ private final class PeerPort: Sendable {
   }
 }
 
-/// Who speaks to the port, and as whom.
+/// A client of the peer port, and its identity.
 private struct Caller {
   let name: String
   let certificate: String?
@@ -68,9 +68,9 @@ private struct Caller {
   let from: MemberID
 }
 
-@Suite("The port of the members", .serialized)
+@Suite("The peer port", .serialized)
 struct PeerPortTests {
-  /// What a call's end says, up to its first variable part.
+  /// Returns a call's status message, up to its first variable part.
   private static func words(_ text: String) -> String {
     if text.contains("CERTIFICATE_REQUIRED") { return "no certificate" }
     return text.split(separator: " ").prefix(9).map { word in
@@ -105,7 +105,7 @@ struct PeerPortTests {
     }
   }
 
-  /// Opens a stream, with a greeting before it or without, and says how that ends if it does at once.
+  /// Opens a stream, with or without a preceding handshake, and returns its status if it ends at once.
   private static func open(
     _ path: String, _ caller: Caller, _ port: PeerPort, _ to: MemberID, greets: Bool
   ) async -> String {
@@ -140,7 +140,7 @@ struct PeerPortTests {
   }
 
   @Test(
-    "takes members of the cluster by their certificates, and nobody else", .timeLimit(.minutes(2)))
+    "accepts only members of the cluster, by their certificates", .timeLimit(.minutes(2)))
   func table() async throws {
     let port = try await PeerPort()
     let list: Etcdserverpb_MemberListResponse = try await port.call(
@@ -189,7 +189,7 @@ struct PeerPortTests {
   }
 
   @Test(
-    "carries out nothing that a member asks for in its own name and not for a user",
+    "executes no request that a member makes in its own name instead of for a user",
     .timeLimit(.minutes(1)))
   func forwardedCommand() async throws {
     let port = try await PeerPort()

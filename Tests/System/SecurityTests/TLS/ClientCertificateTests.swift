@@ -4,10 +4,10 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Who is let in by certificate, against real processes and openssl as the client.
+/// Client certificate authentication, tested against real processes with openssl as the client.
 @Suite("client certificates", .serialized)
 struct ClientCertificateTests {
-  @Test("whoever has no certificate of the authority is not served")
+  @Test("a client without a certificate from the CA is not served")
   func authority() async throws {
     let authority = try await TestAuthority.with(["server", "ann"])
     let server = try await SecureServer(
@@ -26,7 +26,7 @@ struct ClientCertificateTests {
     #expect(!SecureServer.isHealthy(try await server.health(as: "other")))
   }
 
-  @Test("keelsonctl says what a connection misses: TLS, a certificate, or a file")
+  @Test("keelsonctl reports what a connection lacks: TLS, a certificate, or a file")
   func reasons() async throws {
     let authority = try await TestAuthority.with(["server"])
     let server = try await SecureServer(
@@ -47,7 +47,7 @@ struct ClientCertificateTests {
     #expect(missing.contains("none.pem: no such file or directory"), "\(missing)")
   }
 
-  @Test("a certificate that has ended, or is another authority's, is named on both sides")
+  @Test("a certificate that has expired, or is from another CA, is reported on both sides")
   func bothSides() async throws {
     let (authority, other) = (try await TestAuthority(), try await TestAuthority())
     try await authority.issue("server")
@@ -79,7 +79,7 @@ struct ClientCertificateTests {
     #expect(
       late.contains(/refuses the certificate .*late.pem, which expired on 20\d\d-/), "\(late)")
     try await waits(for: "127.0.0.1: the certificate of late expired on ", in: server)
-    // The client does not know the server, and the server sees that.
+    // The client does not trust the server, and the server notices that.
     let stranger = try await errors(server, other, "stranger")
     #expect(
       stranger.contains("its certificate is not trusted: it was signed by another \"ca\""),
@@ -123,7 +123,7 @@ struct ClientCertificateTests {
           try await server.health(as: "bad", [version, "-sess_in", file])), "\(version)")
     }
     #expect(server.server.log.contains("certificate of bad is revoked"))
-    // A session that goes on is no way around, and no obstacle for those who may.
+    // Session resumption neither bypasses revocation nor hinders valid clients.
     let resumed = try await server.health(
       as: "good", ["-tls1_2", "-sess_in", session + "-tls1_2good"])
     #expect(SecureServer.isHealthy(resumed))
@@ -137,7 +137,7 @@ struct ClientCertificateTests {
     #expect(SecureServer.isHealthy(try await server.health(as: "good")))
   }
 
-  @Test("only certificates that name an allowed host are let in")
+  @Test("only certificates that name an allowed host are accepted")
   func hostNames() async throws {
     let authority = try await TestAuthority.with(["server"])
     try await authority.issue("right", names: "DNS:right.example")
@@ -150,7 +150,7 @@ struct ClientCertificateTests {
     #expect(!SecureServer.isHealthy(try await server.health(as: "wrong")))
   }
 
-  @Test("a certificate that ends, or is for servers alone, lets nobody in")
+  @Test("a certificate that has expired, or is only for servers, is rejected")
   func purposes() async throws {
     let authority = try await TestAuthority.with(["server"])
     try await authority.issue("late", days: -1)
@@ -160,7 +160,7 @@ struct ClientCertificateTests {
   }
 
   @Test(
-    "a certificate that has ended ends its sessions; one behind an intermediate goes on in them")
+    "an expired certificate cannot resume its sessions; one from an intermediate CA can")
   func resumption() async throws {
     let authority = try await TestAuthority.with(["server"])
     try await authority.issueIntermediate("middle")
@@ -193,7 +193,8 @@ struct ClientCertificateTests {
     #expect(server.server.log.contains("the certificate of short expired on "))
   }
 
-  @Test("a connection ends when a list names its certificate, and without any other that comes")
+  @Test(
+    "a connection is closed when a CRL lists its certificate, even if no new connection arrives")
   func openConnections() async throws {
     let authority = try await TestAuthority.with(["server", "good", "bad"])
     try await authority.revoke([])
@@ -216,7 +217,7 @@ struct ClientCertificateTests {
       server.server.log.contains("an open connection is ended")
     }
     try await waitUntil("the client to notice") { (try? await bad.put("k", "3")) == nil }
-    // A list that has ended lets nobody in, and ends nobody.
+    // An expired CRL rejects all new connections, and closes no open one.
     try await authority.revoke([], hasEnded: true)
     // A new connection makes the server read the list. It then checks open connections in the background.
     #expect(!SecureServer.isHealthy(try await server.health(as: "good")))

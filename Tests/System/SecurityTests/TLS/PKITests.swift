@@ -7,7 +7,7 @@ import Testing
   "keelsonctl pki", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
   .serialized)
 struct PKITests {
-  @Test("a member, its users and etcdctl meet by certificates of keelsonctl pki")
+  @Test("a member, its users and etcdctl connect with certificates from keelsonctl pki")
   func endToEnd() async throws {
     let folder = try TemporaryDirectory()
     let directory = folder.path + "/pki"
@@ -78,7 +78,7 @@ struct PKITests {
       #expect(try await control("put /ann/a 1", as: "ann").output == "OK\n")
       #expect(try await control("get z", as: "ann").errors.contains("permission denied"))
       #expect(try await control("get z", as: "root").output == "z\n1\n")
-      // The gateway knows no certificates' names: without a token nobody has logged in.
+      // The gateway ignores certificate names, so a request without a token is unauthenticated.
       let gateway = try await run(
         "/usr/bin/curl",
         [

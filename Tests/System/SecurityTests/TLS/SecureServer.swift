@@ -3,14 +3,14 @@ import HTTPTransport
 import ProcessHarness
 import Testing
 
-/// A member of ours that serves TLS, and those who speak to it.
+/// A Keelson member that serves TLS, and its clients.
 final class SecureServer: Sendable {
   let authority: TestAuthority
   let server: ServerProcess
   let port: Int
 
   /// Starts a member.
-  /// - Parameter flags: beside the addresses; by default the authority's certificate `server`.
+  /// - Parameter flags: the flags besides the addresses; by default those for the CA's certificate `server`.
   init(
     _ authority: TestAuthority, _ kind: ServerProcess.Kind = .keelson, flags: [String] = [],
     certificate: [String]? = nil, dataDirectory: String? = nil
@@ -30,12 +30,12 @@ final class SecureServer: Sendable {
 
   deinit { server.kill() }
 
-  /// The flags with which clients must show a certificate of the authority.
+  /// Returns the flags that require a client certificate from the CA.
   static func clientCertificates(_ authority: TestAuthority) -> [String] {
     ["--trusted-ca-file", authority.path("ca.pem"), "--client-cert-auth"]
   }
 
-  /// What `/health` says over a connection that `openssl` makes, with what openssl says of the connection.
+  /// Requests `/health` with `openssl`, and returns the response with openssl's connection details.
   func health(as client: String? = nil, _ arguments: [String] = []) async throws -> String {
     var words = ["s_client", "-connect", "127.0.0.1:\(port)", "-ign_eof"]
     if let client {
@@ -61,14 +61,14 @@ final class SecureServer: Sendable {
 }
 
 extension TestAuthority {
-  /// An authority with certificates of these names.
+  /// Creates a CA and issues certificates with these names.
   static func with(_ names: [String]) async throws -> TestAuthority {
     let authority = try await TestAuthority()
     for name in names { try await authority.issue(name) }
     return authority
   }
 
-  /// Writes `revoked.pem`, the list of the certificates that are revoked.
+  /// Writes the CRL `revoked.pem`.
   /// - Parameter isBinary: whether it is DER, which is what etcd reads.
   func revoke(_ names: [String], hasEnded: Bool = false, isBinary: Bool = false) async throws {
     try await writeSettings()
@@ -86,7 +86,7 @@ extension TestAuthority {
         "crl", "-in", path("revoked.new"), "-outform", "DER", "-out", path("revoked.new"),
       ])
     }
-    // By renaming, as tools that renew files do, so that no half is ever read.
+    // Renames the file into place, as renewal tools do, so that no partial file is ever read.
     guard rename(path("revoked.new"), path("revoked.pem")) == 0 else {
       throw HarnessError("cannot rename the revocation list")
     }

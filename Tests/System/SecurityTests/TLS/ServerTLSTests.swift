@@ -5,7 +5,7 @@ import ProcessHarness
 import SwiftProtobuf
 import Testing
 
-/// What a member under TLS shows and accepts, against openssl as the client.
+/// What a member offers and accepts under TLS, tested with openssl as the client.
 @Suite("TLS of the client port", .serialized)
 struct ServerTLSTests {
   @Test("versions and suites are those that the flags allow")
@@ -33,7 +33,7 @@ struct ServerTLSTests {
     #expect(!SecureServer.isHealthy(try await older.health(["-tls1_3"])))
   }
 
-  @Test("plain text on a port of TLS is not answered, whatever it asks for")
+  @Test("a plaintext request on a TLS port gets no response, whatever it requests")
   func noDowngrade() async throws {
     let authority = try await TestAuthority.with(["server"])
     let server = try await SecureServer(authority)
@@ -47,7 +47,7 @@ struct ServerTLSTests {
       let answer = String(decoding: socket.readToEnd(), as: UTF8.self)
       #expect(!answer.contains("HTTP/") && !answer.contains("health"), "\(answer)")
     }
-    // And on a plain port, an upgrade is not taken up either: HTTP/1.1 answers, or nothing.
+    // On a plaintext port an upgrade is ignored too: the response is HTTP/1.1, or there is none.
     try await withServer(.keelson) { plain in
       let socket = try RawSocket(port: plain.clientPort)
       socket.write(
@@ -57,7 +57,7 @@ struct ServerTLSTests {
     }
   }
 
-  @Test("renewed certificates are shown without a restart, and halves of a renewal are not")
+  @Test("renewed certificates are served without a restart, and incomplete renewals are not")
   func renewal() async throws {
     let authority = try await TestAuthority.with(["server", "renewed"])
     let server = try await SecureServer(authority)
@@ -67,14 +67,14 @@ struct ServerTLSTests {
         throw HarnessError("cannot rename")
       }
     }
-    // A certificate without its key: the old pair goes on.
+    // With a new certificate but the old key, the old pair stays in use.
     try move("pem")
     #expect(try await server.health().contains("subject=CN = server"))
     try move("key")
     #expect(try await server.health().contains("subject=CN = renewed"))
   }
 
-  @Test("--auto-tls makes a certificate at the first start, and keeps it")
+  @Test("--auto-tls generates a certificate at the first start, and keeps it")
   func automatic() async throws {
     let authority = try await TestAuthority()
     let folder = try TemporaryDirectory()
@@ -95,7 +95,7 @@ struct ServerTLSTests {
     #expect(mode == 0o600)
   }
 
-  @Test("addresses for HTTP alone leave gRPC alone to the others; sockets of Unix serve as well")
+  @Test("with HTTP-only addresses the others serve only gRPC; Unix sockets serve as well")
   func otherAddresses() async throws {
     let folder = try TemporaryDirectory()
     let (plain, http) = (LoopbackPorts.next(), LoopbackPorts.next())

@@ -7,7 +7,7 @@ import Testing
   "signed tokens", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
   .serialized)
 struct SignedTokenTests {
-  /// A method, and how openssl makes a key for it; nil: the key is a secret.
+  /// Each signing method, and the openssl arguments that generate its key; nil for a shared secret.
   private static let methods: [(name: String, key: [String]?)] = [
     ("RS256", ["RSA", "-pkeyopt", "rsa_keygen_bits:2048"]),
     ("PS384", ["RSA", "-pkeyopt", "rsa_keygen_bits:2048"]),
@@ -41,7 +41,7 @@ struct SignedTokenTests {
     }
   }
 
-  /// Asks the gateway, which shows the token that it gives, and takes one.
+  /// Sends a request to the gateway, which exposes the tokens that it issues and accepts one in a header.
   private static func post(
     _ server: ServerProcess, _ path: String, _ body: String, token: String? = nil
   ) async throws -> String {
@@ -59,7 +59,7 @@ struct SignedTokenTests {
     return try #require(fields?["token"] as? String, "\(answer)")
   }
 
-  @Test("each family signs and checks, and etcd takes our tokens as we take etcd's")
+  @Test("each algorithm family signs and verifies, and etcd and Keelson accept each other's tokens")
   func families() async throws {
     let authority = try await TestAuthority()
     for method in Self.methods {
@@ -67,7 +67,7 @@ struct SignedTokenTests {
         "--auth-token", try await Self.option(method, authority), "--bcrypt-cost", "4",
       ]
       let ours = try ServerProcess(.keelson, flags: flags)
-      // etcd 3.5.1 knows no EdDSA.
+      // etcd 3.5.1 does not support EdDSA.
       let theirs = method.name == "EdDSA" ? ours : try ServerProcess(.etcd, flags: flags)
       defer {
         ours.kill()
