@@ -13,10 +13,10 @@ import Testing
 @testable import EtcdAPI
 @testable import Member
 
-/// Who may call what: every method against a running member, as every kind of caller.
+/// Authorization of every method on a running member, for every kind of caller.
 @Suite("Authorisation")
 struct AuthorizationTests {
-  /// The users, as `name: permissions`; each has a role of its own. All but `nobody` know `k`.
+  /// The users, as `name: permissions`. Each has its own role. All but `nobody` have a permission on `k`.
   static let users: [(name: String, permissions: [(KeyPermission.Kind, String, String)])] = [
     ("reader", [(.read, "k", "m")]), ("writer", [(.write, "k", "m")]),
     ("both", [(.readWrite, "k", "m")]), ("point", [(.readWrite, "k", "")]),
@@ -41,14 +41,14 @@ struct AuthorizationTests {
   }
   static func encoded(_ message: some Message) -> Bytes { try! message.serializedBytes() }
 
-  @Test("no method is without a line in the table of policies")
+  @Test("every method has a row in the policy table")
   func everyMethodHasAPolicy() async throws {
     let server = try await AuthServer()
     for path in server.paths { #expect(MethodPermissions.table[path] != nil, "\(path)") }
     await server.stop()
   }
 
-  @Test("no policy is without lines in the table of who may call what")
+  @Test("every policy has rows in the golden authorization table")
   func everyPolicyIsTested() throws {
     let golden = URL(filePath: #filePath).deletingLastPathComponent()
       .appending(path: "../../System/SecurityTests/Golden/authorization.txt")
@@ -62,7 +62,7 @@ struct AuthorizationTests {
     }
   }
 
-  @Test("a stranger's key on a lease does not take it away from whom it was granted to")
+  @Test("another user's key on a lease does not take the lease away from its owner")
   func ownedLease() async throws {
     let server = try await AuthServer()
     try await server.addUsers(Self.users)
@@ -91,7 +91,7 @@ struct AuthorizationTests {
   }
 
   @Test(
-    "what makes anybody any user of the Kubernetes API is for root, once it is there",
+    "keys that allow impersonating any Kubernetes user are restricted to root, once they exist",
     arguments: ["authority", "token-keys"])
   func rootKeys(secret: String) async throws {
     let server = try await AuthServer()
@@ -108,7 +108,7 @@ struct AuthorizationTests {
     let own = "/keelson/kubernetes/"
     #expect(await server.call("KV/Range", range("\0", "\0"), all).code == .ok)
     let authority = Self.encoded(Self.put(own + secret))
-    // Members would take it for theirs.
+    // Members would adopt the value as their own.
     #expect(await server.call("KV/Put", authority, all).code == .permissionDenied)
     #expect(await server.call("KV/Put", authority, root).code == .ok)
     for (key, end, code) in [
@@ -123,7 +123,7 @@ struct AuthorizationTests {
     await server.stop()
   }
 
-  @Test("a watch of all keys ends before the first of those that are for root")
+  @Test("a watch of all keys ends before the first key that is restricted to root")
   func watchOfRootKeys() async throws {
     let server = try await AuthServer()
     try await server.addUsers(Self.users)
@@ -152,7 +152,8 @@ struct AuthorizationTests {
     await server.stop()
   }
 
-  @Test("a login is refused in the same words for a wrong password, for none, and for nobody")
+  @Test(
+    "a login fails with the same message for a wrong password, no password, and an unknown user")
   func refusedLogins() async throws {
     let server = try await AuthServer()
     try await server.addUsers([("both", [])])
@@ -176,7 +177,7 @@ struct AuthorizationTests {
     await server.stop()
   }
 
-  @Test("a watch ends with the password of its token, though it is looked at while that changes")
+  @Test("a watch ends when its token's password changes, even if it is checked during the change")
   func watchDuringChange() async throws {
     let server = try await AuthServer()
     try await server.addUsers(Self.users)
@@ -212,7 +213,7 @@ struct AuthorizationTests {
     await server.stop()
   }
 
-  @Test("a watch of one key's grant sees that key alone, and ends when the grant is taken back")
+  @Test("a watch under a single-key grant sees only that key, and ends when the grant is revoked")
   func watches() async throws {
     let server = try await AuthServer()
     try await server.addUsers(Self.users)
@@ -253,7 +254,7 @@ struct AuthorizationTests {
   }
 }
 
-/// A member with its services on a loopback port, whose tokens' time the test tells.
+/// A member with its services on a loopback port, whose token clock the test controls.
 final class AuthServer: Sendable {
   let clock = SimulatedClock()
   let paths: [String]
@@ -290,7 +291,7 @@ final class AuthServer: Sendable {
     try? FileManager.default.removeItem(atPath: folder)
   }
 
-  /// Has something done whenever users or roles have changed, before anybody is told.
+  /// Runs `body` whenever users or roles have changed, before observers are notified.
   func beforeChangesAreTold(_ body: @escaping @Sendable () -> Void) {
     let observer = member.shared.accessObserver.withLock { $0 }
     member.observeAccess { notice in

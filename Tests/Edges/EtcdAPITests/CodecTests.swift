@@ -99,7 +99,7 @@ struct CodecTests {
     }
   }
 
-  /// Whether a transaction may be answered with what a member has.
+  /// Returns whether a transaction may be served from a member's local state.
   static func isSerializable(_ request: Etcdserverpb_TxnRequest) -> Bool {
     let answers = (request.success + request.failure).compactMap { step -> Bool? in
       switch step.request {
@@ -217,7 +217,7 @@ struct CodecTests {
 
   @Test("the rest of a transaction that is too long is not read")
   func length() throws {
-    // What follows the operations that it may have is no protobuf.
+    // The bytes after the permitted number of operations are not valid protobuf.
     let condition: Bytes = [0x0A, 3, 0x1A, 1, 1]
     let put: Bytes = [0x12, 5, 0x12, 3, 0x0A, 1, 2]
     for operation in [condition, put, [0x1A] + put.dropFirst()] {
@@ -230,7 +230,7 @@ struct CodecTests {
         try TransactionOperation.decode(bytes, in: 0..<bytes.count, limit: 3)
       }
     }
-    // One in it has what it leaves over.
+    // A nested transaction gets the rest of the limit.
     let nested = [0x12, 16, 0x22, 14] + put + put
     #expect(throws: Never.self) {
       try TransactionOperation.decode(nested, in: 0..<nested.count, limit: 3)
@@ -259,7 +259,7 @@ struct CodecTests {
     #expect(message.lease == record.lease.rawValue)
   }
 
-  @Test("answers decode as the generated messages", arguments: 0..<100)
+  @Test("responses decode as the generated messages", arguments: 0..<100)
   func responses(seed: UInt64) throws {
     var numbers = SplitMix64(seed: seed)
     let header = ResponseHeader(cluster: .max, member: 5, revision: 1 << 40, term: 3)
@@ -299,7 +299,7 @@ struct CodecTests {
   }
 }
 
-@Suite("What a request must fulfil")
+@Suite("Request validation")
 struct RequestCheckTests {
   static func put(_ key: String) -> TransactionOperation.Step {
     .put(PutOperation(key: Bytes(key.utf8), value: []))
@@ -337,7 +337,7 @@ struct RequestCheckTests {
     #expect(Self.check([Self.nested(success: [Self.delete("a")]), Self.put("a")]) == .duplicateKey)
   }
 
-  @Test("writes that can't meet are fine")
+  @Test("writes that cannot conflict are accepted")
   func distinct() {
     #expect(Self.check([Self.put("a"), Self.put("b"), Self.delete("c")]) == nil)
     #expect(Self.check([Self.delete("a", "c"), Self.delete("b")]) == nil)
@@ -349,7 +349,7 @@ struct RequestCheckTests {
       ]) == nil)
   }
 
-  @Test("operations are counted per list, nested ones against what is left")
+  @Test("operations are counted per list, and nested ones against the remaining limit")
   func counts() {
     let many = (0..<129).map { Self.put("k\($0)") }
     #expect(Self.check(many) == .tooManyOperations)
@@ -359,7 +359,7 @@ struct RequestCheckTests {
     #expect(Self.check((0..<28).map { Self.put("o\($0)") } + [inner]) == .tooManyOperations)
   }
 
-  @Test("keys are required, and what is to be ignored may not be given")
+  @Test("keys are required, and an ignored value or lease must not be set")
   func fields() {
     #expect(Self.check([Self.put("")]) == .emptyKey)
     var put = PutOperation(key: [1], value: [2])

@@ -1,14 +1,14 @@
-import ReplicaCore
 import EtcdProtocol
 import Foundation
 import HTTPTransport
 import Primitives
+import ReplicaCore
 import SwiftProtobuf
 import Testing
 
 @testable import EtcdAPI
 
-@Suite("the JSON gateway's parts")
+@Suite("the components of the JSON gateway")
 struct GatewayTests {
   private func values(_ text: String) -> [String] {
     var values = JSONValueSplitter(Bytes(text.utf8))
@@ -21,7 +21,7 @@ struct GatewayTests {
     }
   }
 
-  @Test("a body is cut where its values end, whatever stands in their strings")
+  @Test("a body is split where its values end, whatever their strings contain")
   func cutting() {
     #expect(values("") == [])
     #expect(values(" \n\t ") == [])
@@ -32,7 +32,7 @@ struct GatewayTests {
     #expect(values("[1]") == ["! the request is not a JSON object"])
   }
 
-  @Test("names, numbers and enums are taken in each spelling, and told in one")
+  @Test("names, numbers and enums are accepted in every spelling, and returned in one")
   func spellings() throws {
     let texts = [
       #"{"key":"YQ==","range_end":"Yg==","limit":"5","sort_order":"DESCEND","keys_only":true}"#,
@@ -46,7 +46,7 @@ struct GatewayTests {
     }
   }
 
-  @Test("escapes that say nothing are read, line ends in base64 left out, and other text is kept")
+  @Test("redundant escapes are decoded, line ends in base64 are dropped, and other text is kept")
   func escapes() throws {
     func plain(_ text: String) -> String {
       String(
@@ -72,7 +72,7 @@ struct GatewayTests {
     #expect(try V3lockpb_LockRequest(serializedBytes: lock).name == Data("abc".utf8))
   }
 
-  @Test("the fields that are read as base64 are those of the requests' definitions")
+  @Test("the fields that are decoded as base64 match the requests' protobuf definitions")
   func bytesFields() throws {
     let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(
       path: "../../../Sources/Wire/EtcdProtocol/proto")
@@ -97,7 +97,7 @@ struct GatewayTests {
     }
   }
 
-  @Test("numbers that etcd never leaves out are told where they are zero, and others are not")
+  @Test("numbers that etcd never omits are returned when they are zero, and others are not")
   func zeros() throws {
     let form = try #require(GatewayMethod.all.first { $0.path == "/v3/maintenance/status" })
     func told(_ status: Etcdserverpb_StatusResponse) throws -> String {
@@ -115,7 +115,7 @@ struct GatewayTests {
     #expect(try told(status).hasSuffix(#""dbSizeInUse":"0"}"#))
   }
 
-  @Test("a stream's errors have a code, and who gives up is told 499")
+  @Test("a stream's errors have a code, and a cancelled request gets 499")
   func streamErrors() {
     let status = CallStatus(.cancelled, #"a "b""#)
     #expect(status.httpStatus.code == 499)
@@ -124,7 +124,7 @@ struct GatewayTests {
     #expect(line.hasSuffix(#""message":"a \"b\"","http_status":"Client Closed Request"}}"# + "\n"))
   }
 
-  @Test("transactions within transactions are read as deep as the API allows, and no deeper")
+  @Test("nested transactions are decoded as deep as the API allows, and no deeper")
   func depth() throws {
     func nested(_ depth: Int) -> Bytes {
       let open = #"{"success":[{"request_txn":"#
@@ -153,7 +153,7 @@ struct GatewayTests {
   }
 
   @Test(
-    "the host's name is what a request is addressed to, without its port",
+    "the host name is the request's host without its port",
     arguments: [
       ("a.example", "a.example"), ("a.example:2379", "a.example"), ("[::1]:2379", "::1"),
       ("::1", "::1"), ("", ""),

@@ -3,9 +3,9 @@ import Testing
 
 @testable import EtcdAPI
 
-@Suite("Tokens that were made void")
+@Suite("Invalidated tokens")
 struct InvalidatedTokensTests {
-  @Test("count for whoever got them later, and for no other user")
+  @Test("exclude tokens that were issued later, and those of other users")
   func users() {
     let tokens = InvalidatedTokens()
     tokens.note(.none)
@@ -18,7 +18,7 @@ struct InvalidatedTokensTests {
     #expect(tokens.includes(tokensOf: "b", since: 1) && !tokens.includes(tokensOf: "b", since: 2))
   }
 
-  @Test("stay void when more users follow than are remembered")
+  @Test("stay invalid when more users follow than are tracked")
   func manyUsers() {
     let tokens = InvalidatedTokens()
     tokens.note(.of("first"))

@@ -10,8 +10,8 @@ import Testing
 
 @testable import EtcdAPI
 
-/// Holds writes whose answers are read afterwards to what they answer when everything is done at once.
-@Suite("What writes report of many keys", .timeLimit(.minutes(2)))
+/// Compares writes whose responses are read after the apply with the responses of immediate reads.
+@Suite("The response of a write over many keys", .timeLimit(.minutes(2)))
 struct LateReadTests {
   private static let keys = 1_200
   private static let all = KeyRange(Bytes("k".utf8), end: Bytes("l".utf8))
@@ -66,7 +66,7 @@ struct LateReadTests {
     }
   }
 
-  @Test("is what they would report at once, whatever is written meanwhile")
+  @Test("equals that of an immediate read, whatever is written meanwhile")
   func equality() async throws {
     for (number, command) in Self.commands.enumerated() {
       let (plain, late) = (try await AuthServer(), try await AuthServer())
@@ -75,7 +75,7 @@ struct LateReadTests {
       let expected = Self.text(try await Self.carryOut(.store(command), plain.member))
       let reads = try #require(try LateReads(of: .store(command), in: late.member.store))
       let result = try await Self.carryOut(reads.command, late.member)
-      // What it deleted or wrote is overwritten, and the tombstones are written down.
+      // Overwrites the keys that the command deleted or wrote, which materializes the tombstones.
       try await Self.fill(late.member)
       #expect(
         Self.text(try reads.complete(result, from: late.member.store)) == expected, "\(number)")
@@ -119,7 +119,7 @@ struct LateReadTests {
     return .transaction(transaction)
   }
 
-  @Test("is so for transactions of all kinds, though keys change before and after them")
+  @Test("does so for transactions of all kinds, although keys change before and after them")
   func equalityOfRandomOnes() async throws {
     var n = SplitMix64(seed: 11)
     let (plain, late) = (try await AuthServer(), try await AuthServer())
@@ -148,7 +148,7 @@ struct LateReadTests {
     for server in [plain, late] { await server.stop() }
   }
 
-  @Test("is read for the client alone: the log has members count")
+  @Test("is read only for the client: the log entry makes members only count")
   func log() async throws {
     let server = try await AuthServer()
     try await Self.fill(server.member)
@@ -167,7 +167,7 @@ struct LateReadTests {
     await server.stop()
   }
 
-  @Test("comes whole over the network")
+  @Test("arrives complete over the network")
   func door() async throws {
     let server = try await AuthServer()
     try await Self.fill(server.member)
@@ -185,7 +185,7 @@ struct LateReadTests {
     await server.stop()
   }
 
-  @Test("is lost once it is compacted, unless nothing was written since somebody looked")
+  @Test("is lost once it is compacted, unless nothing was written since the read was planned")
   func compacted() async throws {
     let server = try await AuthServer()
     let store = server.member.store

@@ -37,7 +37,7 @@ struct LeaseListTests {
     return root
   }
 
-  @Test("are whole, and for those alone who may read each of the keys")
+  @Test("are complete, and only for users who may read each of the keys")
   func lists() async throws {
     let server = try await AuthServer()
     let root = try await Self.fill(server)
@@ -66,16 +66,16 @@ struct LeaseListTests {
     await server.stop()
   }
 
-  @Test("somebody else's lease with many keys is renewed by those who may write each of them")
+  @Test("another user's lease with many keys can be renewed by users who may write each of them")
   func renewals() async throws {
     let server = try await AuthServer()
     _ = try await Self.fill(server)
-    // The lease would end while others read for minutes.
+    // A renewal must not wait for reader threads: the lease would expire during reads that take minutes.
     let end = ReaderThreadUseTests.takeReaders(of: server.member)
     for (user, isAllowed) in [("both", true), ("point", false)] {
       let stream = try await server.open(
         "Lease/LeaseKeepAlive", ["token": try await server.logIn(user)])
-      // Nothing can be sent behind a renewal that is refused.
+      // Nothing can be sent after a rejected renewal.
       for id in isAllowed ? [9, 77, 9] : [9] as [Int64] {
         let request = Etcdserverpb_LeaseKeepAliveRequest.with { $0.id = id }
         try await stream.send(AuthorizationTests.encoded(request))
@@ -94,7 +94,7 @@ struct LeaseListTests {
     await server.stop()
   }
 
-  @Test("have a bound in memory, all together")
+  @Test("share a total memory limit")
   func memory() {
     let memory = LeaseResponseBudget(limit: 1_000_000)
     func fill() -> (LeaseListResponse, isWhole: Bool) {

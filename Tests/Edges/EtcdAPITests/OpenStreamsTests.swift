@@ -4,9 +4,9 @@ import Testing
 
 @testable import EtcdAPI
 
-@Suite("streams that are open")
+@Suite("open streams")
 struct OpenStreamsTests {
-  @Test("are known until they end, by whichever side, and are ended by a server that stops")
+  @Test("are tracked until either side ends them, and are ended by a server that stops")
   func ends() async throws {
     let streams = OpenStreams()
     var configuration = ServerConfiguration()

@@ -40,7 +40,7 @@ struct ReadTransactionAPITests {
     }
   }
 
-  @Test("are no entries of the log, and see what was written before")
+  @Test("create no log entries, and see earlier writes")
   func noEntries() async throws {
     let server = try await AuthServer()
     try await Self.fill(server, keys: 1)
@@ -54,12 +54,12 @@ struct ReadTransactionAPITests {
       #expect(answer.responses[0].responseRange.kvs.first?.value == Data("v".utf8))
       #expect(answer.responses[1].responseTxn.responses[0].responseRange.count == 1)
     }
-    // A new member writes a few of its own.
+    // A new member writes a few entries of its own.
     #expect(server.member.store.appliedIndex.rawValue < before.rawValue + 50)
     await server.stop()
   }
 
-  @Test("may be long, but not look at more keys than there is time and memory for")
+  @Test("may be long, but may not visit more keys than the time and memory limits allow")
   func long() async throws {
     let server = try await AuthServer()
     let keys = 8_000
@@ -94,7 +94,7 @@ struct ReadTransactionAPITests {
     await server.stop()
   }
 
-  @Test("are not carried out for clients that have gone before it is their turn")
+  @Test("are not executed for clients that disconnect while they are queued")
   func abandoned() async throws {
     let server = try await AuthServer()
     try await Self.fill(server, keys: 1_100)
@@ -107,7 +107,7 @@ struct ReadTransactionAPITests {
     try await stream.send(
       try Etcdserverpb_TxnRequest.with { $0.success = [Self.range("k", "l")] }.serializedBytes())
     stream.halfClose()
-    // What comes later on the connection is answered later.
+    // A later request on the connection gets its response later.
     #expect(
       await server.call("KV/Put", AuthorizationTests.encoded(AuthorizationTests.put("a"))) == .ok)
     stream.cancel()
@@ -115,7 +115,7 @@ struct ReadTransactionAPITests {
       await server.call("KV/Put", AuthorizationTests.encoded(AuthorizationTests.put("a"))) == .ok)
     let ranges = store.statistics.ranges
     for _ in 0..<4 { hasGone.signal() }
-    // What still waits is done before.
+    // Stopping first drains the queued work.
     await server.stop()
     #expect(store.statistics.ranges == ranges)
   }

@@ -1,4 +1,3 @@
-import TestSupport
 import EtcdProtocol
 import Foundation
 import HTTPTransport
@@ -8,13 +7,14 @@ import Primitives
 import ReplicaCore
 import SwiftProtobuf
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import EtcdAPI
 
 @Suite("Reads on reader threads", .timeLimit(.minutes(2)))
 struct ReaderThreadUseTests {
-  /// Writes keys below `k/`, past the bounds for requests.
+  /// Writes keys below `k/`, bypassing the request limits.
   private static func fill(_ member: Member, keys: Int) async {
     for first in stride(from: 0, to: keys, by: 20_000) {
       var transaction = TransactionOperation()
@@ -30,7 +30,8 @@ struct ReaderThreadUseTests {
     }
   }
 
-  /// Takes all threads that reads of seconds may have, or all of the member's, until the answer is signalled for each.
+  /// Blocks all threads for long reads, or all of the member's reader threads, until the returned semaphore is
+  /// signalled once for each.
   static func takeReaders(of member: Member, all: Bool = false) -> DispatchSemaphore {
     let (begun, end) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
     for number in 0..<(all ? 4 : 3) {
@@ -49,7 +50,7 @@ struct ReaderThreadUseTests {
       await server.call("KV/Put", AuthorizationTests.encoded(AuthorizationTests.put(key))) == .ok)
   }
 
-  @Test("leave a thread to others where a stream counts very many keys of the past")
+  @Test("leave a thread free while a stream counts very many keys at a past revision")
   func streamOfThePast() async throws {
     let server = try await AuthServer()
     let keys = APIContext.longRangeKeys + 1
@@ -65,7 +66,7 @@ struct ReaderThreadUseTests {
     }
     try await stream.send(try request.serializedBytes())
     stream.halfClose()
-    // What comes later on the connection is answered later, and one thread does the pieces of streams in their order.
+    // A later request on the connection gets its response later, and one thread handles the chunks of streams in order.
     await Self.put(server, "b")
     let short = DispatchSemaphore(value: 0)
     #expect(server.member.runBulkRead { short.signal() })
@@ -78,7 +79,7 @@ struct ReaderThreadUseTests {
     await server.stop()
   }
 
-  @Test("leave a thread to others where much is turned into JSON")
+  @Test("leave a thread free while a large response is converted to JSON")
   func longJSON() async throws {
     let server = try await AuthServer()
     let put = Etcdserverpb_PutRequest.with {
@@ -103,7 +104,7 @@ struct ReaderThreadUseTests {
     await server.stop()
   }
 
-  @Test("are not followed by a deletion that its client has given up while it waited for them")
+  @Test("are not followed by a deletion that its client cancelled while it waited for them")
   func abandonedDeletion() async throws {
     let server = try await AuthServer()
     let member = server.member
@@ -118,7 +119,7 @@ struct ReaderThreadUseTests {
     await Self.put(server, "k/later")
     deletion.cancel()
     await Self.put(server, "a")
-    // One thread does one after the other.
+    // One thread runs the jobs in order.
     end.signal()
     let behind = DispatchSemaphore(value: 0)
     #expect(member.runRead { behind.signal() })
@@ -130,7 +131,7 @@ struct ReaderThreadUseTests {
     await server.stop()
   }
 
-  @Test("are refused, and not carried out, when the server stops before it is their turn")
+  @Test("are rejected, and not executed, if the server stops while they are queued")
   func stop() async throws {
     let server = try await AuthServer()
     let member = server.member

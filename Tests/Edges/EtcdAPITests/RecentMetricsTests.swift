@@ -6,7 +6,7 @@ import Testing
 
 @testable import EtcdAPI
 
-@Suite("what the page for people is made of")
+@Suite("the data of the overview page")
 struct RecentMetricsTests {
   private func columns(_ recent: RecentMetrics, after time: Int64 = 0) throws -> [String: Any] {
     let text = recent.text(after: time)
@@ -45,7 +45,7 @@ struct RecentMetricsTests {
     #expect(try columns(recent, after: 2_000)["latest"] as? Int == 2_000)
   }
 
-  @Test("the oldest sample goes first, and a clock that goes back begins anew")
+  @Test("the oldest sample is evicted first, and a backward clock step restarts the series")
   func bounds() throws {
     let recent = RecentMetrics(MetricRegistry())
     recent.add("gone 1", at: 1)
@@ -65,7 +65,7 @@ struct RecentMetricsTests {
   }
 
   @Test(
-    "the server's own page may use it whatever --cors says, but no name that a stranger may have given it",
+    "the server's own page may use it regardless of --cors, but not under a rebound host name",
     arguments: [
       ("http://127.0.0.1:2379", "127.0.0.1:2379", false, true),
       ("http://[::1]:2379", "[::1]:2379", false, true),

@@ -7,7 +7,7 @@ import Testing
 
 @Suite("a slow request in the log")
 struct SlowRequestTests {
-  @Test("is named by its key, range, limit and revision if it is a read")
+  @Test("shows its key, range, limit and revision if it is a read")
   func reads() {
     var read = RangeOperation(KeyRange(Bytes("a\n\"".utf8)))
     #expect(RequestSummary.describe(read) == #"key:"a\n\"""#)
@@ -17,7 +17,7 @@ struct SlowRequestTests {
     #expect(RequestSummary.describe(read) == #"key:"a" range_end:"b" limit:500 revision:7"#)
   }
 
-  @Test("is named by what it changes if it is a write, but never by a value")
+  @Test("shows what it changes if it is a write, but never a value")
   func writes() {
     func words(_ change: StoreCommand) -> String? { RequestSummary.describe(.store(change)) }
     let key = Bytes("pods/a".utf8)
@@ -46,7 +46,7 @@ struct SlowRequestTests {
     #expect(words.utf8.count < 2_000 && words.hasPrefix("key:\"") && words.hasSuffix("…"))
   }
 
-  @Test("has steps that add up, also where two threads' looks at the clock do not ascend")
+  @Test("has steps that add up, even if the timestamps of two threads are out of order")
   func steps() {
     let steps = APIContext.steps(
       from: 1_000, [(.receive, 1_200), (.queue, 1_150), (.log, 5_000), (.answer, 5_100)])

@@ -7,7 +7,7 @@ import Testing
 @testable import HTTPTransport
 @testable import MVCC
 
-@Suite("an answer that is written in pieces")
+@Suite("a response that is written in chunks")
 struct StreamedResponseTests {
   private func records(_ n: inout SplitMix64) -> [Record] {
     let largest = [0, 10, 300, 40_000][Int.random(in: 0..<4, using: &n)]
@@ -45,7 +45,7 @@ struct StreamedResponseTests {
     return TransactionResult(succeeded: n.flag(), steps: steps, revision: Revision(99))
   }
 
-  @Test("equals the one that is written at once, however it is cut")
+  @Test("equals the one that is written at once, however it is split")
   func equality() {
     for seed in 0..<UInt64(TestSettings.size(20, long: 60)) {
       var n = SplitMix64(seed: seed)
@@ -98,7 +98,7 @@ struct StreamedResponseTests {
     }
   }
 
-  @Test("holds the memory that is counted for its records, as long as it is there")
+  @Test("holds the memory reservation for its records as long as it exists")
   func memory() {
     weak var memory: MemoryShare?
     func make() -> StreamedResponse {
@@ -116,7 +116,7 @@ struct StreamedResponseTests {
     #expect(memory == nil)
   }
 
-  @Test("leaves what nobody reads any more to another thread, if it is much")
+  @Test("frees a large amount of unread data on another thread")
   func release() {
     let runs = Mutex(0)
     for count in [10, 10_000] {

@@ -9,9 +9,9 @@ import Testing
 
 @testable import EtcdAPI
 
-@Suite("Calls whose rules change after they were let in", .timeLimit(.minutes(1)))
+@Suite("Calls whose authorization rules change after they were admitted", .timeLimit(.minutes(1)))
 struct UndecidedCallTests {
-  /// Rules that are known as far as a call asks, but for a change that has come since.
+  /// Rules that are current enough for a call, but have changed since.
   private final class LateRules: KeyAuthorizerSource {
     let isRead = Atomic<Bool>(true)
 
@@ -36,7 +36,7 @@ struct UndecidedCallTests {
     func allows(_ use: KeyUse, of keys: KeyRange) -> Bool? { isReady ? true : nil }
   }
 
-  @Test("a range waits until they are read", arguments: ["KV/Range", "KV/RangeStream"])
+  @Test("a range waits until the rules have been read", arguments: ["KV/Range", "KV/RangeStream"])
   func range(method: String) async throws {
     let rules = LateRules()
     let server = try await AuthServer(rules: rules)
@@ -54,7 +54,7 @@ struct UndecidedCallTests {
     await server.stop()
   }
 
-  @Test("a watch has the present ones read, and does not ask for older ones again and again")
+  @Test("a watch has the current rules read, and does not keep requesting older ones")
   func watch() async throws {
     let rules = LateRules()
     let server = try await AuthServer(rules: rules)

@@ -1,11 +1,11 @@
-import TestSupport
 import Foundation
 import HTTPTransport
 import KeelsonClient
 import ProcessHarness
+import TestSupport
 import Testing
 
-/// What a client does when something breaks, with real processes of Keelson and of etcd.
+/// How a client handles failures, with real Keelson and etcd processes.
 @Suite("when a server fails", .serialized, .timeLimit(.minutes(3)))
 struct FailureTests {
   static let kinds = ServerProcess.Kind.all
@@ -21,7 +21,8 @@ struct FailureTests {
   }
 
   @Test(
-    "a member that hangs is left within the time of a call, and no lease is lost", arguments: kinds)
+    "the client fails over from a hung member within a call's timeout, and no lease is lost",
+    arguments: kinds)
   func hungMember(_ kind: ServerProcess.Kind) async throws {
     let members = try await Members(kind, 3)
     let client = try client(members.endpoints, timeout: .seconds(4))
@@ -34,7 +35,7 @@ struct FailureTests {
     let begin = ContinuousClock.now
     for _ in 0..<20 { #expect(try await client.get("k")?.valueText == "1") }
     try await client.put("k", "2")
-    // Longer than the lease lives, and than a renewal takes to find another member.
+    // Longer than the lease's TTL, and than a renewal takes to find another member.
     try await Task.sleep(until: begin + .seconds(4), clock: .continuous)
     #expect(try await client.timeToLive(of: lease).exists)
     // A new client meets the hung member first, which accepts its connection.
@@ -46,7 +47,9 @@ struct FailureTests {
     await other.shutdown()
   }
 
-  @Test("a keep-alive whose server dies before the first answer says so in time", arguments: kinds)
+  @Test(
+    "a keep-alive whose server dies before the first response reports that in time",
+    arguments: kinds)
   func deadBeforeFirstAnswer(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
       let client = try client([server.endpoint], timeout: .seconds(5))
@@ -66,7 +69,7 @@ struct FailureTests {
     members.kill(1)
     try await withServer(kind) { healthy in
       let writer = try client([healthy.endpoint])
-      // The other two: one that lives and has no leader, and the store that stands for the rest of its cluster.
+      // Two endpoints: a live member without a leader, and a store that stands in for the rest of its cluster.
       let client = try client([members.endpoints[0], healthy.endpoint], timeout: .seconds(5))
       let first = try await writer.put("k", "1").header.revision
       let seen = Task {
@@ -104,7 +107,7 @@ struct FailureTests {
     }
   }
 
-  @Test("a login whose server is heard and does not answer it ends with the call")
+  @Test("a login that a reachable server never responds to ends with the call")
   func silentLogin() async throws {
     var configuration = ServerConfiguration()
     configuration.calls.register("/etcdserverpb.Auth/Authenticate") { call in
@@ -124,7 +127,7 @@ struct FailureTests {
     await server.shutdown()
   }
 
-  @Test("a write that is given up says whether it may have been carried out", arguments: kinds)
+  @Test("an abandoned write reports whether it may have been applied", arguments: kinds)
   func outcomes(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
       let client = try client([server.endpoint])
@@ -152,7 +155,7 @@ struct FailureTests {
     }
   }
 
-  @Test("who waits for a lock is told at once that the own lease is gone", arguments: kinds)
+  @Test("a lock waiter learns at once that its lease is gone", arguments: kinds)
   func waiterWithoutLease(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
       let client = try client([server.endpoint])
@@ -166,13 +169,13 @@ struct FailureTests {
       try await client.revokeLease(second)
       let told = await #expect(throws: KeelsonError.self) { try await waiting.value }
       #expect(told?.code == .leaseNotFound)
-      // The first still holds it.
+      // The first client still holds the lock.
       #expect(try await client.range(RangeRequest(.prefix("l/"))).count == 1)
       await client.shutdown()
     }
   }
 
-  @Test("watches beyond what a connection takes leave room for calls")
+  @Test("watches beyond a connection's stream limit leave room for calls")
   func manyWatches() async throws {
     try await withServer(.keelson, flags: ["--max-concurrent-streams", "32"]) { server in
       let client = try client([server.endpoint])
@@ -194,7 +197,7 @@ struct FailureTests {
           if left == 0 { break }
         }
         try await client.put("k", "1")
-        // Each has its event.
+        // Each watch gets its event.
         try await group.waitForAll()
       }
       await client.shutdown()
@@ -225,7 +228,7 @@ struct FailureTests {
     }
   }
 
-  @Test("two tasks on one watch, or on one lease's renewals, do each other no harm")
+  @Test("two tasks on one watch, or on one lease's renewals, do not interfere")
   func sharedSequences() async throws {
     try await withServer(.keelson) { server in
       let client = try client([server.endpoint])

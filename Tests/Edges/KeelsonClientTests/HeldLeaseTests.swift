@@ -1,7 +1,7 @@
-import TestSupport
 import Foundation
 import KeelsonClient
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// Locks, leaderships and leases that are held while a body runs.
@@ -9,7 +9,7 @@ import Testing
 struct HeldLeaseTests {
   static let kinds = ServerProcess.Kind.all
 
-  @Test("a lock is held by one at a time, with rising tokens, and given back", arguments: kinds)
+  @Test("a lock has one holder at a time, has increasing tokens, and is released", arguments: kinds)
   func lock(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
       let client = try StoreClient(Configuration(endpoints: [server.endpoint]))
@@ -35,7 +35,7 @@ struct HeldLeaseTests {
       #expect(seen.count == 6 && seen == seen.sorted())
       #expect(try await client.range(RangeRequest(.prefix("/locks/"))).count == 0)
       #expect(try await client.leases().leases.isEmpty)
-      // What the body throws comes out, and the lock is free.
+      // The body's error propagates, and the lock is released.
       await #expect(throws: CocoaError.self) {
         try await client.withLock("/locks/a") { _ in throw CocoaError(.userCancelled) }
       }
@@ -48,17 +48,17 @@ struct HeldLeaseTests {
   func loss(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
       let client = try StoreClient(Configuration(endpoints: [server.endpoint]))
-      // Revoked by somebody else.
+      // Another client revokes the lease.
       let revoked = await #expect(throws: KeelsonError.self) {
         try await client.withLock("a", seconds: 2) { lock in
           try await client.revokeLease(lock.place.lease)
-          // Whatever the body makes of it.
+          // The error is thrown even if the body ignores the cancellation.
           try? await Task.sleep(for: .seconds(60))
           #expect(Task.isCancelled)
         }
       }
       #expect(revoked?.code == .leaseNotFound)
-      // Its key is deleted while the lease lives, which lets the next one in.
+      // The lock's key is deleted while the lease lives, which admits the next waiter.
       let deleted = await #expect(throws: KeelsonError.self) {
         try await client.withLock("a", seconds: 60) { lock in
           try await client.delete(.key(lock.place.key))
@@ -68,7 +68,7 @@ struct HeldLeaseTests {
       }
       #expect(deleted?.code == .leaseNotFound)
       #expect(try await client.leases().leases.isEmpty)
-      // No server answers any more.
+      // No server responds any more.
       let silent = await #expect(throws: KeelsonError.self) {
         try await client.withLease(seconds: 2) { _ in
           try await server.process?.pause()
@@ -82,7 +82,7 @@ struct HeldLeaseTests {
     }
   }
 
-  @Test("who waits too long, or is cancelled, leaves the line", arguments: kinds)
+  @Test("a waiter that times out, or is cancelled, leaves the queue", arguments: kinds)
   func patience(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
       let client = try StoreClient(Configuration(endpoints: [server.endpoint]))

@@ -1,7 +1,7 @@
-import TestSupport
 import KeelsonClient
-import Testing
 import TestPeers
+import TestSupport
+import Testing
 
 /// Leases against a real etcd.
 @Suite(
@@ -35,7 +35,7 @@ struct LeaseTests {
     await client.shutdown()
   }
 
-  @Test("renewals go on in the background, across a restart, and end with the lease")
+  @Test("renewals continue in the background, across a restart, and end with the lease")
   func keepAlive() async throws {
     let etcd = try RealEtcd()
     let client = try StoreClient(Configuration(endpoints: [etcd.endpoint]))

@@ -3,7 +3,7 @@ import ProcessHarness
 
 /// A cluster of real members, ours or etcd's, that can be stopped one by one.
 final class Members: Sendable {
-  /// Where clients reach each.
+  /// The members' client endpoints.
   let endpoints: [String]
   private let processes: [ChildProcess]
   private let folder: TemporaryDirectory
@@ -46,10 +46,10 @@ final class Members: Sendable {
 
   deinit { for process in processes { process.kill() } }
 
-  /// Stops a member as a debugger would: its system goes on accepting connections.
+  /// Pauses a member as a debugger would: its kernel keeps accepting connections.
   func stop(_ place: Int) async throws { try await processes[place].pause() }
 
-  /// Lets it go on.
+  /// Resumes a paused member.
   func resume(_ place: Int) { processes[place].signal(SIGCONT) }
 
   /// Kills a member.

@@ -3,7 +3,7 @@ import KeelsonClient
 import ProcessHarness
 import Testing
 
-/// The library beside Foundation, as most programs have it.
+/// Imports the library together with Foundation, as most programs do.
 @Suite("names")
 struct NameTests {
   @Test("of the standard library and of Foundation keep their meaning beside the client's")
@@ -19,7 +19,7 @@ struct NameTests {
     #expect(released == steps)
   }
 
-  @Test("that programs were written with go on working")
+  @Test("that existing programs use keep working")
   func released() async throws {
     try await withServer(.keelson) { server in
       let client = try ReleasedNames.configured(server.endpoint)

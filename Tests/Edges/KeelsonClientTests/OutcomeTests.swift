@@ -4,10 +4,10 @@ import ProcessHarness
 import Synchronization
 import Testing
 
-/// What a client says and does when answers are late, too long, or come for a call that is over.
+/// How a client handles responses that are late, too long, or for a call that has finished.
 @Suite("outcomes", .serialized, .timeLimit(.minutes(1)))
 struct OutcomeTests {
-  /// Runs a body with a client of a server that answers as it is told.
+  /// Runs a body with a client of a mock server that responds as specified.
   private func withAnswers(
     _ methods: [String: @Sendable (ServerCall, Bytes) -> Void],
     _ adjust: (inout KeelsonClient.Configuration) -> Void = { _ in },
@@ -30,7 +30,7 @@ struct OutcomeTests {
     await server.shutdown()
   }
 
-  @Test("a write whose answer is too long for the client may have been carried out")
+  @Test("a write whose response is too long for the client may have been applied")
   func longAnswer() async throws {
     try await withServer(.keelson) { server in
       var configuration = KeelsonClient.Configuration(endpoints: [server.endpoint])
@@ -46,7 +46,7 @@ struct OutcomeTests {
     }
   }
 
-  @Test("an attempt that was refused does not hide an earlier one that may have been carried out")
+  @Test("a rejected attempt does not hide an earlier one that may have been applied")
   func earlierAttempt() async throws {
     let attempts = Shared(0)
     let answer = { @Sendable (call: ServerCall, _: Bytes) in
@@ -68,7 +68,7 @@ struct OutcomeTests {
     }
   }
 
-  @Test("a lease that is granted after its task was cancelled is ended")
+  @Test("a lease that is granted after its task was cancelled is revoked")
   func lateGrant() async throws {
     let asked = AsyncStream<ServerCall>.makeStream()
     let revoked = AsyncStream<Bytes>.makeStream()
@@ -93,7 +93,7 @@ struct OutcomeTests {
     }
   }
 
-  @Test("a call with more time than a login has waits for the next login")
+  @Test("a call with a longer timeout than a login waits for the next login")
   func secondLogin() async throws {
     let logins = Shared(0)
     try await withAnswers(

@@ -1,11 +1,11 @@
-import TestSupport
 import KeelsonClient
 import Primitives
 import ProcessHarness
 import Synchronization
+import TestSupport
 import Testing
 
-/// Recipes against Keelson and against etcd: both must do.
+/// Recipes, which must work against both Keelson and etcd.
 @Suite("recipes", .serialized, .timeLimit(.minutes(3)))
 struct RecipeTests {
   static let kinds: [ServerProcess.Kind] = Programs.hasPeers ? [.keelson, .etcd] : [.keelson]
@@ -65,7 +65,7 @@ struct RecipeTests {
   func serializable(_ kind: ServerProcess.Kind) async throws {
     try await withClients(kind, 2) { clients in
       for round in 0..<10 {
-        // Each of two may go off duty while the other is on: never both.
+        // Each of two may go off duty while the other is on duty, but never both.
         for name in ["a", "b"] { try await clients[0].put("duty\(round)/\(name)", "on") }
         _ = try await together(clients, tasks: 2) { client, task in
           try await client.atomically { transaction in
@@ -78,7 +78,7 @@ struct RecipeTests {
         }
         #expect(try await clients[0].range(RangeRequest(.prefix("duty\(round)/"))).count == 1)
       }
-      // Eight want one of five seats.
+      // Eight tasks compete for five seats.
       let seated = try await together(clients, tasks: 8) { client, task in
         try await client.atomically { transaction in
           let taken = try await transaction.range(.prefix("seats/"))
@@ -93,7 +93,7 @@ struct RecipeTests {
   }
 
   @Test(
-    "a software transaction reads one revision, sees its own writes, and is run anew when it is too old"
+    "a software transaction reads one revision, sees its own writes, and is retried when it is too old"
   )
   func snapshot() async throws {
     try await withClients(.keelson, 2) { clients in
@@ -138,7 +138,7 @@ struct RecipeTests {
   }
 
   @Test(
-    "a barrier keeps everybody until it is released, by its holder or with its lease",
+    "a barrier blocks all waiters until it is released, by its holder or with its lease",
     arguments: kinds)
   func barrier(_ kind: ServerProcess.Kind) async throws {
     try await withClients(kind, 2) { clients in
@@ -167,7 +167,8 @@ struct RecipeTests {
   }
 
   @Test(
-    "a double barrier begins with all of its participants and ends with the last", arguments: kinds)
+    "a double barrier opens when all participants have entered, and ends when the last leaves",
+    arguments: kinds)
   func doubleBarrier(_ kind: ServerProcess.Kind) async throws {
     try await withClients(kind, 3) { clients in
       var rounds: Set<Revision> = []
@@ -178,7 +179,7 @@ struct RecipeTests {
           let pass = try await client.enterBarrier("start", participants: 3, lease: lease)
           inside.withLock { $0 += 1 }
           try await client.leaveBarrier(pass)
-          // Whoever has left knows that all have been in.
+          // A participant can leave only after all have entered.
           #expect(inside.withLock { $0 } == 3)
           return pass
         }
@@ -187,7 +188,7 @@ struct RecipeTests {
         #expect(try await clients[0].range(RangeRequest(.prefix("start"))).count == 0)
       }
       #expect(rounds.count == 2)
-      // One of two is gone with its lease: the other leaves all the same, and so the next round begins.
+      // One of two participants loses its lease. The other can still leave, so the next round starts.
       let leases = [
         try await clients[0].grantLease(seconds: 60).lease,
         try await clients[1].grantLease(seconds: 60).lease,
@@ -201,7 +202,7 @@ struct RecipeTests {
       try await clients[1].revokeLease(leases[1])
       try await left
       #expect(try await clients[2].range(RangeRequest(.prefix("start"))).count == 0)
-      // Who gives up is gone, and a participant too many is told.
+      // A participant that cancels is removed, and one too many gets an error.
       let lonely = try await clients[0].grantLease(seconds: 60).lease
       let first = clients[0]
       let waiting = Task {
@@ -222,7 +223,7 @@ struct RecipeTests {
   }
 
   @Test(
-    "instances of a service come and go with their leases, and whoever discovers it sees them",
+    "service instances appear and disappear with their leases, and discovery reports that",
     arguments: kinds)
   func discovery(_ kind: ServerProcess.Kind) async throws {
     try await withClients(kind, 2) { clients in

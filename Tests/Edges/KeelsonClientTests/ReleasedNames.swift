@@ -1,7 +1,7 @@
 import KeelsonClient
 
-/// Uses every public name that programs may have been written with, as programs do. Where this no longer compiles, theirs
-/// do not either. Nothing here is to be changed, only added to; it must not import Foundation, which has an `Operation`.
+/// Uses every released public name as programs do. If this no longer compiles, neither do they. Only add to this file,
+/// and never change it. It must not import Foundation, which has an `Operation`.
 struct ReleasedNames {
   let client: StoreClient
 
@@ -113,7 +113,7 @@ struct ReleasedNames {
     return []
   }
 
-  /// A lock as it was written before there was a call for it.
+  /// Takes a lock as programs did before the library had a call for it.
   func lock(_ name: String) async throws(KeelsonError) -> QueuePlace {
     let grant: LeaseGrantResponse = try await client.grantLease(seconds: 10, lease: .none)
     _ = (grant.header, grant.ttlSeconds)
@@ -175,7 +175,7 @@ struct ReleasedNames {
     try await client.deleteUser("ann")
   }
 
-  /// What a test does not do to its server.
+  /// Calls that a test does not run against its server.
   func maintenance(_ path: String) async throws(KeelsonError) {
     try await client.enableAuth()
     try await client.disableAuth()

@@ -1,7 +1,7 @@
 import Foundation
 import KeelsonClient
-import Testing
 import TestPeers
+import Testing
 
 /// The client against a real etcd.
 @Suite("the client", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized)
@@ -56,7 +56,7 @@ struct StoreClientTests {
     await client.shutdown()
   }
 
-  @Test("errors of the server have a code and its exact text")
+  @Test("server errors have a code and the server's exact message")
   func errors() async throws {
     let etcd = try RealEtcd()
     let client = try client(etcd.endpoint)
@@ -92,7 +92,7 @@ struct StoreClientTests {
     await #expect(throws: KeelsonError.self) { try await client.get("a") }
   }
 
-  @Test("an endpoint that refuses is left for one that answers")
+  @Test("the client fails over from an endpoint that refuses connections to one that responds")
   func failover() async throws {
     let etcd = try RealEtcd()
     let client = try client("127.0.0.1:1", etcd.endpoint)
@@ -101,7 +101,7 @@ struct StoreClientTests {
     await client.shutdown()
   }
 
-  @Test("without any endpoint the failure names them and says that nothing was sent")
+  @Test("if no endpoint is reachable, the error names them and says that nothing was sent")
   func refused() async throws {
     var configuration = Configuration(endpoints: ["127.0.0.1:1", "http://127.0.0.1:2"])
     configuration.waitsForConnection = false
@@ -134,7 +134,7 @@ struct StoreClientTests {
     await client.shutdown()
   }
 
-  @Test("endpoints that cannot be read are refused at once")
+  @Test("malformed endpoints are rejected at once")
   func endpoints() {
     for endpoint in ["", "host", "host:", "host:0", "host:70000", "ftp://h:1", "h:1/path", "unix:"]
     {
@@ -150,7 +150,7 @@ struct StoreClientTests {
     #expect(throws: KeelsonError.self) { try StoreClient(Configuration(endpoints: [])) }
   }
 
-  @Test("a cancelled task gives its call up")
+  @Test("cancelling a task cancels its call")
   func cancellation() async throws {
     var configuration = Configuration(endpoints: ["127.0.0.1:1"])
     configuration.requestTimeout = nil

@@ -1,8 +1,8 @@
 import KeelsonClient
-import Testing
 import TestPeers
+import Testing
 
-/// Encrypted connections to a real etcd that wants client certificates.
+/// Encrypted connections to a real etcd that requires client certificates.
 @Suite("TLS", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized)
 struct TLSTests {
   private func client(
@@ -14,7 +14,7 @@ struct TLSTests {
   }
 
   @Test(
-    "certificates on both sides let a client in; what does not fit is told so that it can be mended"
+    "mutual TLS admits a client, and mismatches give actionable errors"
   )
   func both() async throws {
     let certificates = try Certificates()

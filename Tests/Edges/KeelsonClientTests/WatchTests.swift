@@ -1,14 +1,14 @@
-import TestSupport
 import KeelsonClient
-import Testing
 import TestPeers
+import TestSupport
+import Testing
 
 /// Watches against a real etcd.
 @Suite(
   "watches", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized,
   .timeLimit(.minutes(2)))
 struct WatchTests {
-  @Test("a watch from a revision delivers every event once, with the record before")
+  @Test("a watch from a revision delivers every event once, with the previous record")
   func history() async throws {
     let etcd = try RealEtcd()
     let client = try StoreClient(Configuration(endpoints: [etcd.endpoint]))
@@ -29,7 +29,7 @@ struct WatchTests {
     await client.shutdown()
   }
 
-  @Test("a watch goes on after its server was killed, without a gap and without a duplicate")
+  @Test("a watch resumes after its server was killed, without gaps or duplicates")
   func resume() async throws {
     let etcd = try RealEtcd()
     let client = try StoreClient(Configuration(endpoints: [etcd.endpoint]))
@@ -62,7 +62,7 @@ struct WatchTests {
     await client.shutdown()
   }
 
-  @Test("a compacted revision ends a watch with the oldest one that is left")
+  @Test("a compacted revision ends a watch with the oldest available revision")
   func compacted() async throws {
     let etcd = try RealEtcd()
     let client = try StoreClient(Configuration(endpoints: [etcd.endpoint]))
@@ -76,7 +76,7 @@ struct WatchTests {
     await client.shutdown()
   }
 
-  @Test("progress comes by itself and when it is asked for")
+  @Test("progress is reported periodically and on request")
   func progress() async throws {
     let etcd = try RealEtcd()
     let client = try StoreClient(Configuration(endpoints: [etcd.endpoint]))
@@ -100,7 +100,7 @@ struct WatchTests {
     await client.shutdown()
   }
 
-  @Test("a response larger than a message comes in parts and is put together")
+  @Test("a response larger than a message is fragmented and reassembled")
   func fragments() async throws {
     let etcd = try RealEtcd()
     let client = try StoreClient(Configuration(endpoints: [etcd.endpoint]))

@@ -7,7 +7,7 @@ import Testing
 @testable import Documents
 
 /// The access matrix of each API, as a golden table. `KEELSON_REWRITE=1` regenerates it.
-@Suite("The matrix of access")
+@Suite("The access matrix")
 struct AccessMatrixTests {
   private static let askers = [
     TestUser(name: "root", groups: ["system:masters"]), TestUser(name: "ann"),
@@ -86,7 +86,7 @@ struct AccessMatrixTests {
     return line
   }
 
-  @Test("is what its page says")
+  @Test("matches its golden file")
   func matrix() async throws {
     let server = try await TestServer()
     var kinds = ResourceTable.kubernetes
@@ -103,7 +103,7 @@ struct AccessMatrixTests {
         return question
       }
     }
-    // What is there already is not made.
+    // Creates the objects first, so that the checks of create requests create nothing.
     try await checks.occupy(questions)
     var cells: [[String]] = questions.map { _ in [] }
     for asker in Self.askers {

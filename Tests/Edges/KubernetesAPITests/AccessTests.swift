@@ -6,7 +6,7 @@ import Testing
 
 @testable import KubernetesAPI
 
-@Suite("Who may do what with objects", .serialized)
+@Suite("Authorization of object requests", .serialized)
 struct AccessTests {
   private static let path = "/api/v1/namespaces/shop/configmaps"
   private static let roles = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop"
@@ -35,7 +35,7 @@ struct AccessTests {
     Int(answer.head.split(separator: " ").dropFirst().first ?? "") ?? 0
   }
 
-  @Test("follows from roles at once, and only for those who are meant")
+  @Test("follows roles at once, and only for their subjects")
   func roles() async throws {
     let server = try await Self.start()
     try await server.create("one")
@@ -59,7 +59,7 @@ struct AccessTests {
     await server.stop()
   }
 
-  @Test("follows from roles that etcd's clients write, though watches are told late")
+  @Test("follows roles that etcd clients write, although watches are notified late")
   func lateWatches() async throws {
     let server = try await Self.start()
     let hot = KeyRange(Bytes("/hot".utf8))
@@ -96,7 +96,7 @@ struct AccessTests {
     await server.stop()
   }
 
-  @Test("is told to an administrator who asks before anybody else does")
+  @Test("is reported correctly to an administrator whose review is the first request")
   func review() async throws {
     let server = try await Self.start()
     let answer = try await server.text(
@@ -107,17 +107,17 @@ struct AccessTests {
     await server.stop()
   }
 
-  @Test("is decided anew by the roles that there are, though a watch waits for a later revision")
+  @Test("is rechecked against the current roles, although a watch waits for a future revision")
   func laterRevision() async throws {
     let server = try await Self.start()
-    // It is looked at two seconds before its end.
+    // The watch is rechecked two seconds before its timeout.
     let watch = Self.path + "?watch=1&timeoutSeconds=3&resourceVersion=1000000"
     let answer = try await server.ask("GET", watch, as: "ann")
     #expect(answer.status == 200 && answer.body.isEmpty, "\(answer.text)")
     await server.stop()
   }
 
-  @Test("holds for requests in somebody else's name")
+  @Test("applies to impersonated requests")
   func impersonation() async throws {
     let server = try await Self.start()
     func ask(_ name: String, as user: String? = nil) async throws -> Int {
@@ -130,7 +130,7 @@ struct AccessTests {
     await server.stop()
   }
 
-  @Test("gives who has not said who he is nothing in another name either, whatever roles say")
+  @Test("gives anonymous users nothing, even with impersonation and whatever roles say")
   func anonymousImpersonation() async throws {
     let server = try await Self.start()
     try await server.allowEverything(to: "User", "system:anonymous")
@@ -141,7 +141,7 @@ struct AccessTests {
     await server.stop()
   }
 
-  @Test("leaves the parts of the pages about health to those whom roles let")
+  @Test("restricts the individual health checks to users whose roles allow them")
   func health() async throws {
     let server = try await Self.start()
     #expect(Self.status(try await server.ask("GET", "/livez", as: "ann")) == 200)
@@ -151,7 +151,7 @@ struct AccessTests {
     await server.stop()
   }
 
-  @Test("ends a watch whose token counts no longer, though there is nothing to tell")
+  @Test("ends an idle watch whose token is no longer valid")
   func replacedToken() async throws {
     var known: AuthenticationOptions?
     let server = try await TestServer { known = $0 }
@@ -190,7 +190,7 @@ struct AccessTests {
     try await server.carryOut(.transaction(write))
   }
 
-  @Test("ends a watch at its time, though roles had to be read for its last change")
+  @Test("ends a watch at its timeout, although roles had to be read for its last change")
   func watchEnd() async throws {
     let server = try await Self.start()
     let revision = try await server.create("one")
@@ -205,7 +205,7 @@ struct AccessTests {
     await server.stop()
   }
 
-  @Test("has a watch wait while too many others have roles read, rather than end")
+  @Test("makes a watch wait, rather than end, while too many others wait for roles to be read")
   func busyReaders() async throws {
     let server = try await Self.start()
     let revision = try await server.create("one")
@@ -222,7 +222,7 @@ struct AccessTests {
     await server.stop()
   }
 
-  @Test("lets policies take objects of a new kind as parameters, for those who may read them")
+  @Test("lets policies take objects of a new kind as parameters, for users who may read them")
   func newKind() async throws {
     let server = try await Self.start()
     let group = "rbac.authorization.k8s.io"
@@ -235,7 +235,7 @@ struct AccessTests {
       "POST", "/apis/\(group)/v1/clusterrolebindings",
       #"{"metadata":{"name":"a"},"roleRef":{"apiGroup":"\#(group)","kind":"ClusterRole","name":"a"},"#
         + #""subjects":[{"apiGroup":"\#(group)","kind":"User","name":"ann"}]}"#)
-    // From here on nothing has to be read for her but the kind.
+    // From here on, only the kind has to be read for ann.
     #expect(Self.status(try await server.ask("GET", Self.path, as: "ann")) == 200)
     let definition = try await server.ask(
       "POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",

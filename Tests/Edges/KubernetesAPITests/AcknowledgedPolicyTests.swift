@@ -9,7 +9,7 @@ import Testing
 struct AcknowledgedPolicyTests {
   private static let group = "/apis/admissionregistration.k8s.io/v1/"
 
-  @Test("holds for writes through a member that had not heard of it when they came")
+  @Test("applies to writes through a member that had not seen it when they arrived")
   func laggingMember() async throws {
     let cluster = try await LaggingCluster()
     let leader = try await TestServer(member: cluster.leader)
@@ -43,10 +43,10 @@ struct AcknowledgedPolicyTests {
     cluster.stop()
   }
 
-  @Test("counts at once, however long it takes to tell all watches")
+  @Test("applies at once, however long it takes to notify all watches")
   func watches() async throws {
     let server = try await TestServer()
-    // Watches are told after the answer.
+    // Watches are notified after the response.
     let stream = server.member.watches.openStream {}
     for _ in 0..<50_000 { _ = stream.create(WatchRequest(KeyRange(Bytes("/hot".utf8)))) }
     let index = AdmissionPolicyCache(server.member.store)
@@ -68,7 +68,7 @@ struct AcknowledgedPolicyTests {
     await server.stop()
   }
 
-  @Test("counts for the next pod if it limits what pods use")
+  @Test("applies to the next pod if it limits the resources of pods")
   func limits() async throws {
     let server = try await TestServer()
     func create(_ path: String, _ object: String) async throws -> Answer {

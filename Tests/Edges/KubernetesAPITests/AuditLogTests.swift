@@ -29,7 +29,7 @@ struct AuditLogTests {
     AuditLog(try policy(rules), to: try #require(LogFile(path)), log: onNotice)
   }
 
-  /// The number of a metric.
+  /// Returns the value of a metric.
   private static func count(_ name: String, of log: AuditLog?) -> String {
     let registry = MetricRegistry()
     AuditLog.register(log, in: registry)
@@ -37,7 +37,7 @@ struct AuditLogTests {
       .flatMap { $0.split(separator: " ").last.map(String.init) } ?? ""
   }
 
-  @Test("tells of each request who sent it, what he wanted, and what allowed or refused it")
+  @Test("records each request's sender, its action, and what allowed or denied it")
   func events() async throws {
     let folder = try TemporaryDirectory()
     let path = folder.path + "/audit.log"
@@ -85,12 +85,12 @@ struct AuditLogTests {
     #expect(sent?["propagationPolicy"] as? String == "Orphan")
     #expect(find("ResponseComplete", "get", "system:anonymous", code: 200) != nil)
     #expect(answer.head.lowercased().contains("audit-id: "))
-    // Each request came, but for the one whose sender nobody knows.
+    // Each request has an event for its arrival, except the unauthenticated one.
     #expect(events.count { $0["stage"] as? String == "RequestReceived" } == 7)
     #expect(Self.count("apiserver_audit_event_total", of: log) == "\(events.count)")
   }
 
-  @Test("that its disk does not take harms nobody, and is counted and told")
+  @Test("fails no request if the disk rejects writes, and counts and reports the failure")
   func fullDisk() async throws {
     let notices = Mutex<[MemberNotice]>([])
     let log = try Self.log("/dev/full") { notice in notices.withLock { $0.append(notice) } }
@@ -104,7 +104,7 @@ struct AuditLogTests {
     #expect(Self.count("apiserver_audit_event_total", of: log) == "0")
   }
 
-  @Test("drops and counts what comes while too much waits to be written")
+  @Test("drops and counts events while too many wait to be written")
   func bound() throws {
     let folder = try TemporaryDirectory()
     let log = try Self.log(folder.path + "/audit.log")
@@ -113,7 +113,7 @@ struct AuditLogTests {
         "id", RequestAttributes(method: "GET", path: "/api/v1/namespaces/a/pods", .init("")),
         target: "/", by: nil, from: [], userAgent: "", at: 1, log.policy))
     record.setRequestBody(.string(String(repeating: "x", count: 1 << 20)))
-    // Nobody writes yet.
+    // The writer has not started yet.
     for _ in 0..<20 { log.add(record, .responseComplete) }
     let lost = try #require(Int(Self.count("apiserver_audit_error_total", of: log)))
     #expect(lost == 20 - KubernetesLimits.auditQueueBytes / record.byteCount)
@@ -124,7 +124,7 @@ struct AuditLogTests {
     #expect(Self.count("apiserver_audit_error_total", of: log) == "\(lost + 1)")
   }
 
-  @Test("is not there: answers tell requests apart all the same")
+  @Test("is disabled: responses still have an audit ID for each request")
   func off() async throws {
     let server = try await TestServer()
     func id(_ given: String = "") async throws -> String {
@@ -140,7 +140,7 @@ struct AuditLogTests {
     await server.stop()
   }
 
-  @Test("tells of the calls of etcd's clients which keys they were about, and nothing of values")
+  @Test("records the keys of etcd API calls, but no values")
   func calls() async throws {
     let folder = try TemporaryDirectory()
     let path = folder.path + "/audit.log"
@@ -162,7 +162,7 @@ struct AuditLogTests {
     #expect(try await boss.may("KV/Put", put("/registry/secrets/shop/s")))
     #expect(!(try await ann.may("KV/Put", put("/registry/example.com/boats/shop/b"))))
     #expect(try await ann.may("KV/Put", put("/own key")))
-    // What else it does does not hide what a transaction reads.
+    // A transaction's other operations do not hide its reads.
     let all = Etcdserverpb_RangeRequest.with {
       $0.key = Data([0])
       $0.rangeEnd = Data([0])

@@ -10,8 +10,8 @@ import Testing
 
 @Suite("Client certificates")
 struct ClientCertificateTests {
-  /// The certificate of a user in DER.
-  /// - Parameter begin: when it begins at the earliest.
+  /// Returns a user's certificate in DER.
+  /// - Parameter begin: the earliest start of its validity.
   static func certificate(
     of name: String, in groups: [String] = [], seconds: Int64, from begin: Int64 = 0
   ) throws -> Bytes {
@@ -26,14 +26,14 @@ struct ClientCertificateTests {
     return Bytes(try #require(Data(base64Encoded: text)))
   }
 
-  /// A request on a connection that has shown a certificate.
+  /// Returns a request on a connection that has presented a certificate.
   private static func request(with certificate: Bytes) -> HTTPRequest {
     HTTPRequest(
       method: "GET", path: "/api",
       peer: PeerIdentity(remoteAddress: "", certificates: [certificate]))
   }
 
-  @Test("count until they end, however long their connection lasts")
+  @Test("are valid until they expire, however long their connection lasts")
   func end() async throws {
     let server = try await TestServer()
     let clients = server.api.context.authenticator
@@ -50,22 +50,22 @@ struct ClientCertificateTests {
         && lines[0].hasPrefix(
           "a client certificate is refused: the certificate of ann has ended: renew it"),
       "\(lines)")
-    // Who sends a token besides goes on with that.
+    // A client that also sends a token falls back to that.
     request.headers = [("authorization", "Bearer \(TestServer.token)")]
     #expect(try clients.sender(of: request, at: now + 3_700)?.name == "admin")
     await server.stop()
   }
 
-  @Test("end the watches that began with them, though there is nothing to tell")
+  @Test("end the idle watches that they authenticated when they expire")
   func watch() async throws {
-    // Watches are looked at each minute, and two seconds before they end by themselves.
+    // Watches are rechecked every minute, and two seconds before their timeout.
     for seconds: Int64 in [3, 10, 30, 90] {
       let server = try await TestServer(
         certificate: Self.certificate(of: "ann", in: ["system:masters"], seconds: 60 + seconds))
       let answer = try await server.ask(
         "GET", "/api/v1/configmaps?watch=1&timeoutSeconds=\(seconds + 3)", isAnonymous: true)
       await server.stop()
-      // On a busy machine the certificate may end before the watch begins.
+      // On a busy machine the certificate may expire before the watch starts.
       if answer.status == 401 { continue }
       #expect(
         answer.status == 200 && answer.text.contains("the certificate of ann has ended"),
@@ -75,7 +75,7 @@ struct ClientCertificateTests {
     Issue.record("no watch began in time")
   }
 
-  @Test("of a user are revoked together, and those that are made after that count")
+  @Test("of a user are revoked together, and those issued afterwards are valid")
   func revocation() async throws {
     let server = try await TestServer()
     let clients = server.api.context.authenticator
@@ -93,7 +93,7 @@ struct ClientCertificateTests {
       String(decoding: StoredRevocations.key, as: UTF8.self),
       String(decoding: revocations.encoded, as: UTF8.self))
 
-    // What was revoked has to be read first, which no event loop does.
+    // The revocations have to be read first, which never happens on an event loop.
     #expect(try clients.sender(of: old) == nil)
     let found = await withCheckedContinuation { continuation in
       clients.findSender(of: old) { continuation.resume(returning: $0) }
@@ -113,7 +113,7 @@ struct ClientCertificateTests {
     await server.stop()
   }
 
-  /// Revokes the certificates that a user has, in place of all that were revoked before.
+  /// Revokes a user's certificates, replacing all earlier revocations.
   private static func revoke(_ user: String, on server: TestServer) async throws {
     var revocations = StoredRevocations()
     let hasRoom = revocations.revoke(user, at: Int64(Date().timeIntervalSince1970) + 60)
@@ -123,20 +123,20 @@ struct ClientCertificateTests {
       String(decoding: revocations.encoded, as: UTF8.self))
   }
 
-  @Test("still count for a request that is worked on while those of somebody else are revoked")
+  @Test("stay valid for a request in flight while those of another user are revoked")
   func otherRevocation() async throws {
     let server = try await TestServer()
     let clients = server.api.context.authenticator
     let request = Self.request(with: try Self.certificate(of: "ann", seconds: 3_600))
     let ann = try #require(try clients.sender(of: request))
     try await Self.revoke("bob", on: server)
-    // What was revoked has to be read first.
+    // The revocations have to be read first.
     #expect(try !clients.reverify(request, from: ann, isFinalAttempt: false))
     #expect(try clients.reverify(request, from: ann, isFinalAttempt: true))
     await server.stop()
   }
 
-  @Test("that are revoked do not matter to whoever is known by a token of the same name")
+  @Test("that are revoked do not affect a user of the same name who authenticates with a token")
   func token() async throws {
     let server = try await TestServer()
     let clients = server.api.context.authenticator
@@ -144,7 +144,7 @@ struct ClientCertificateTests {
     request.headers = [("authorization", "Bearer ann-token")]
     let certified = try #require(try clients.sender(of: request))
     try await Self.revoke("ann", on: server)
-    // What the certificate allowed has ended all the same.
+    // A request that the certificate authenticated is still rejected.
     #expect(throws: APIError.self) {
       try clients.reverify(request, from: certified, isFinalAttempt: true)
     }

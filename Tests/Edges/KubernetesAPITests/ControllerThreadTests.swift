@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Controllers of a member", .serialized)
 struct ControllerThreadTests {
-  @Test("make what every cluster has, and nothing if they were stopped before they began")
+  @Test("create the default objects, and nothing if they were stopped before they started")
   func stop() async throws {
     let server = try await TestServer()
     try await server.startControllers()
@@ -19,7 +19,7 @@ struct ControllerThreadTests {
     await stopped.stop()
   }
 
-  @Test("tell when a kube-controller-manager does their work, and when it does so no more")
+  @Test("report when a kube-controller-manager takes over their work, and when it stops")
   func others() async throws {
     let server = try await TestServer()
     try await server.startControllers()
@@ -39,10 +39,10 @@ struct ControllerThreadTests {
     await server.stop()
   }
 
-  @Test("go on while one of them waits for a write")
+  @Test("continue while one of them waits for a write")
   func slowWrite() async throws {
     let server = try await TestServer()
-    // The service that each cluster has waits for whoever has the turn.
+    // The creation of the `kubernetes` service waits for this lock.
     let isTaken = server.api.context.serviceLock.lock {}
     #expect(isTaken)
     async let start: Void = server.startControllers()

@@ -21,7 +21,7 @@ struct ControllerWritesTests {
         kinds: .kubernetes, at: .now))
   }
 
-  @Test("come one after the other, deletions together, and those of others meanwhile")
+  @Test("run sequentially, deletions together, and concurrently with those of other controllers")
   func order() throws {
     var begun: [String] = []
     var ends: [() -> Void] = []
@@ -50,7 +50,7 @@ struct ControllerWritesTests {
     #expect(begun.count == 5 && writes.controllers.isEmpty)
   }
 
-  @Test("that end at once, however many they are, need no more memory")
+  @Test("that complete synchronously need no more memory, however many there are")
   func atOnce() throws {
     var count = 0
     let writes = ControllerWrites { _, completion in

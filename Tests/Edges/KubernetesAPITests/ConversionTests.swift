@@ -1,9 +1,9 @@
-import TestSupport
 import Foundation
 import MVCC
 import Member
 import Primitives
 import Telemetry
+import TestSupport
 import Testing
 
 @testable import KubernetesAPI
@@ -41,7 +41,7 @@ struct ConversionTests {
     answer.matches(of: /"size":"([^"]+)"/).map { String($0.1) }
   }
 
-  @Test("are read in the version that is asked for, one by one and as lists")
+  @Test("are read in the requested version, singly and as lists")
   func reading() async throws {
     let (server, webhook) = try await Self.start(cups: 5)
     let cup = try await server.ask("GET", Self.old + "/c3")
@@ -62,7 +62,7 @@ struct ConversionTests {
     let odd = try await server.text("GET", Self.old + "?labelSelector=n%3D1")
     #expect(Self.sizes(odd) == ["1 ml", "3 ml"])
 
-    // Who reads what is stored needs nobody.
+    // Reads in the storage version call no webhook.
     _ = webhook.takeCounts()
     #expect(try await server.text("GET", Self.new).contains(#""spec":{"amount":4}"#))
     #expect(try await server.text("GET", Self.new + "/c3").contains(#""spec":{"amount":3}"#))
@@ -71,7 +71,7 @@ struct ConversionTests {
     await server.stop()
   }
 
-  @Test("are watched in the version that is asked for, by many for the price of one")
+  @Test("are watched in the requested version, with one conversion for many watches")
   func watches() async throws {
     let (server, webhook) = try await Self.start(cups: 1)
     let path =
@@ -91,13 +91,13 @@ struct ConversionTests {
         events.map { "\($0.1) \($0.2)" } == ["ADDED 0 ml", "MODIFIED 7 ml", "DELETED 7 ml"],
         "\(answer)")
     }
-    // What is gone was converted when it changed, whoever is told of both together.
+    // The deleted object was converted when it changed, even for a watch that gets both events together.
     #expect(webhook.takeCounts() == [1])
     await webhook.stop()
     await server.stop()
   }
 
-  @Test("are written in the version that is spoken, and stored in one")
+  @Test("are written in the request's version, and stored in one version")
   func writing() async throws {
     let (server, webhook) = try await Self.start(cups: 0)
     let created = try await server.ask(
@@ -149,7 +149,7 @@ struct ConversionTests {
     await server.stop()
   }
 
-  @Test("are an error where a webhook fails late, and never a part of a list")
+  @Test("are an error if a webhook fails late, and never a partial list")
   func lateFailures() async throws {
     let (server, webhook) = try await Self.start(cups: 0)
     for number in 0..<5 { try await Self.put(number, note: Self.longNote, on: server) }
@@ -169,7 +169,7 @@ struct ConversionTests {
     await server.stop()
   }
 
-  @Test("are an error to those alone who watch the one that cannot be converted")
+  @Test("are an error only for watches of the object that cannot be converted")
   func bystanders() async throws {
     let (server, webhook) = try await Self.start(cups: 2)
     let watch = Self.old + "?watch=1&resourceVersion=\(server.member.store.currentRevision)"
@@ -179,7 +179,7 @@ struct ConversionTests {
     let all = try await server.watch(watch)
     try await waitUntil("a call of the webhook") { webhook.hasWaiting }
     #expect(webhook.takeCounts() == [2])
-    // It waits for a cup that is converted together with the other one.
+    // This watch waits for a cup that is converted together with the other one.
     let one = try await server.watch(watch + "&fieldSelector=metadata.name%3Dc1")
     // Nothing shows that it has joined the conversion. If it joins later, the result is the same.
     try await Task.sleep(for: .milliseconds(200))
@@ -191,7 +191,7 @@ struct ConversionTests {
     await server.stop()
   }
 
-  @Test("are not converted for a client that has gone")
+  @Test("are not converted for a client that has disconnected")
   func abandonment() async throws {
     let (server, webhook) = try await Self.start(cups: 0)
     for number in 0..<10 { try await Self.put(number, note: Self.longNote, on: server) }
@@ -210,7 +210,7 @@ struct ConversionTests {
     await server.stop()
   }
 
-  @Test("are told by the definition that there is, whoever was told by another one")
+  @Test("are sent according to the current CRD, even if another watch got them under an older one")
   func definitions() async throws {
     let (server, webhook) = try await Self.start(cups: 1)
     func watch(since revision: Revision) async throws -> OpenWatch {
@@ -227,7 +227,7 @@ struct ConversionTests {
       headers: "Content-Type: application/merge-patch+json\r\n")
     #expect(changed.status == 200, "\(changed.text)")
     try await Self.put(0, amount: 8, on: server)
-    // It ends, and its client watches on.
+    // The watch ends, and its client resumes.
     #expect(try await open.textToEnd() == "")
     let told = try await watch(since: first).text(through: #""amount":8"#)
     #expect(told.matches(of: /"amount":([0-9])/).map(\.1) == ["7", "8"], "\(told)")
@@ -235,7 +235,7 @@ struct ConversionTests {
     await server.stop()
   }
 
-  @Test("are counted in kube-apiserver's metrics by what came of them")
+  @Test("are counted in kube-apiserver's metrics by their result")
   func metrics() async throws {
     let metrics = RequestMetrics()
     let (server, webhook) = try await Self.start(cups: 1, metrics: metrics)
@@ -263,7 +263,7 @@ struct ConversionTests {
     }
   }
 
-  @Test("take no room from changes that need a webhook")
+  @Test("use a separate budget for reads, so that writes can still call a webhook")
   func bounds() async throws {
     let (server, webhook) = try await Self.start(cups: 1)
     let hog = server.api.context.readWebhooks.share()
@@ -277,7 +277,7 @@ struct ConversionTests {
     await server.stop()
   }
 
-  @Test("do not keep a watch from its end while a webhook thinks")
+  @Test("do not delay the end of a watch while a webhook is slow")
   func end() async throws {
     let (server, webhook) = try await Self.start(cups: 1)
     let revision = server.member.store.currentRevision
@@ -293,12 +293,12 @@ struct ConversionTests {
     await server.stop()
   }
 
-  @Test("hold up nobody else while a webhook thinks")
+  @Test("block no other request while a webhook is slow")
   func patience() async throws {
     let (server, webhook) = try await Self.start(cups: 1)
     webhook.become(.waiting)
     async let cups = withThrowingTaskGroup(of: Int.self) { group in
-      // More than there are threads that read.
+      // More requests than there are reader threads.
       for path in ["", "/c0", "", "/c0", "", "/c0"] {
         group.addTask { try await server.ask("GET", Self.old + path).status }
       }

@@ -7,15 +7,15 @@ import Synchronization
 
 @testable import Documents
 
-/// A webhook that converts cups: in v1 their size is a text, in v2 an amount.
+/// A webhook that converts cups. Their size is a string in v1, and an amount in v2.
 final class CupWebhook: HTTPHandler {
   enum Mood: Equatable {
     case working, refusing, confused
-    /// Refuses whatever comes together with the cup c0.
+    /// Rejects every request that includes the cup c0.
     case picky
-    /// Answers when it is told to, also to go on waiting.
+    /// Holds requests until the next call of `become`, which may also keep it waiting.
     case waiting
-    /// Works for so many more requests, and refuses then.
+    /// Serves this many more requests, and then rejects them.
     case tiring(Int)
   }
 
@@ -41,7 +41,7 @@ final class CupWebhook: HTTPHandler {
     try CertificateDirectory(folder.path + "/tls").replace(pair, "cups.crt", "cups.key")
   }
 
-  /// Begins, and makes the kind.
+  /// Starts the webhook, and creates the CRD.
   func start(for api: TestServer) async throws {
     var configuration = ServerConfiguration()
     configuration.http = self
@@ -74,7 +74,7 @@ final class CupWebhook: HTTPHandler {
 
   func stop() async { await server.shutdown(graceSeconds: 0) }
 
-  /// Changes how it answers, also those who wait.
+  /// Changes how the webhook responds, also to waiting requests.
   func become(_ mood: Mood) {
     let waiting = state.withLock { state in
       state.mood = mood

@@ -7,15 +7,15 @@ import Testing
 @testable import KubernetesAPI
 @testable import Requests
 
-@Suite("Documents that are kept")
+@Suite("Cached documents")
 struct DocumentCacheTests {
-  /// Work that the test does when it wants.
+  /// Queued work that the test runs when it chooses.
   private final class Work: Sendable {
     private let bodies = Mutex<[@Sendable () -> Void]>([])
     private let answers = Mutex<[String]>([])
 
     var count: Int { bodies.withLock { $0.count } }
-    /// What those got who asked: the mark of a document, or why there is none.
+    /// The result for each caller: a document's ETag, or the error.
     var all: [String] { answers.withLock { $0 } }
 
     func add(_ body: @escaping @Sendable () -> Void) -> Bool {
@@ -40,7 +40,7 @@ struct DocumentCacheTests {
     }
   }
 
-  @Test("count with what clients said to get them, which may be long")
+  @Test("count the size of the Accept headers in their keys, which may be long")
   func headers() {
     let cache = DocumentCache(serverAddress: "127.0.0.1:6443") { body in
       body()
@@ -54,7 +54,7 @@ struct DocumentCacheTests {
     #expect(cache.byteCount > 100 * length)
   }
 
-  @Test("are made once for all who want them, one at a time, and again when definitions change")
+  @Test("are built once for all callers, one at a time, and again when CRDs change")
   func sharing() throws {
     let work = Work()
     let cache = DocumentCache(serverAddress: "127.0.0.1:6443") { work.add($0) }
@@ -79,7 +79,7 @@ struct DocumentCacheTests {
     #expect(work.all.count == 6 && work.all[4] != work.all[5])
   }
 
-  @Test("are refused to all who wait when there is no thread for them")
+  @Test("fail for all waiting callers when no thread is available")
   func refusal() {
     let work = Work()
     let threads = Mutex(1)
@@ -98,7 +98,7 @@ struct DocumentCacheTests {
     #expect(work.count == 1)
   }
 
-  @Test("change with a schema from which nothing else follows", .timeLimit(.minutes(1)))
+  @Test("change when only a CRD's schema changes", .timeLimit(.minutes(1)))
   func schema() async throws {
     let server = try await TestServer()
     for property in ["first", "second"] {
@@ -112,7 +112,7 @@ struct DocumentCacheTests {
   }
 }
 
-/// Definitions for tests.
+/// CRDs for tests.
 enum Definitions {
   static func text(property: String) -> String {
     """

@@ -7,12 +7,12 @@ import ProcessHarness
 import SwiftProtobuf
 import Testing
 
-@Suite("Roles on the keys of objects", .serialized)
+@Suite("RBAC on the etcd keys of objects", .serialized)
 struct KeyAccessTests {
   private static let access = "rbac.authorization.k8s.io"
   private static let maps = "/registry/configmaps/"
 
-  /// A server on which ann may do some things with the config maps of a namespace.
+  /// Starts a server on which ann has some permissions on the config maps of a namespace.
   private static func start(
     _ verbs: String..., resources: String = #""configmaps""#
   ) async throws -> (TestServer, EtcdEndpoint) {
@@ -39,7 +39,7 @@ struct KeyAccessTests {
     }
   }
 
-  /// A ConfigMap as it lies in the store, or another object.
+  /// Returns a ConfigMap, or another object, in its stored form.
   private static func object(
     _ name: String, _ namespace: String = "shop", version: String = "v1", kind: String = "ConfigMap"
   ) -> String {
@@ -76,7 +76,7 @@ struct KeyAccessTests {
   }
 
   @Test(
-    "what is about several resources takes the right to all, and other keys are nobody's affair")
+    "a range over several resources needs permission for all, and other keys are unrestricted")
   func ranges() async throws {
     let (server, endpoint) = try await Self.start("get", "list", "watch")
     let ann = try await endpoint.connect("ann")
@@ -101,7 +101,7 @@ struct KeyAccessTests {
     await Self.stop(server, endpoint)
   }
 
-  @Test("a transaction is held to all that it might do, in both branches and in those within")
+  @Test("a transaction is authorized for all that it might do, in both branches and in nested ones")
   func transactions() async throws {
     let (server, endpoint) = try await Self.start("create")
     let ann = try await endpoint.connect("ann")
@@ -109,7 +109,7 @@ struct KeyAccessTests {
     func may(_ fill: (inout Etcdserverpb_TxnRequest) -> Void) async throws -> Bool {
       try await ann.may("KV/Txn", Etcdserverpb_TxnRequest.with(fill))
     }
-    // Without a condition it may replace what is there.
+    // An unconditional put may replace an existing object.
     #expect(!(try await ann.may("KV/Put", Self.put(key))))
     #expect(!(try await may { $0.success = [Self.step(Self.put(key))] }))
     #expect(
@@ -145,7 +145,7 @@ struct KeyAccessTests {
     await Self.stop(server, endpoint)
   }
 
-  @Test("what a lease would delete takes the right to delete")
+  @Test("keys that a lease would delete need the delete permission")
   func leases() async throws {
     let (server, endpoint) = try await Self.start("create", "update")
     let ann = try await endpoint.connect("ann")
@@ -175,7 +175,7 @@ struct KeyAccessTests {
     await Self.stop(server, endpoint)
   }
 
-  @Test("a lease is kept alive by a client whose first call that is")
+  @Test("a lease can be kept alive by a client's first call")
   func keepAlive() async throws {
     let (server, endpoint) = try await Self.start("delete")
     let lease = LeaseID(7)
@@ -183,7 +183,7 @@ struct KeyAccessTests {
     var put = PutOperation(key: Bytes((Self.maps + "shop/a").utf8), value: [])
     put.lease = lease
     try await server.carryOut(.put(put))
-    // Nobody has asked what roles say yet.
+    // The roles have not been read yet.
     let ann = try await endpoint.connect("ann")
     let stream = try await ann.connection.openStream("/etcdserverpb.Lease/LeaseKeepAlive")
     try await stream.send(
@@ -194,7 +194,7 @@ struct KeyAccessTests {
     await Self.stop(server, endpoint)
   }
 
-  @Test("nobody gets rights by writing roles as they are stored, or objects that pass for others")
+  @Test("no user gains permissions by writing raw roles, or objects that pose as others")
   func values() async throws {
     let (server, endpoint) = try await Self.start(
       "create", "update", resources: #""configmaps","roles","rolebindings""#)
@@ -208,9 +208,9 @@ struct KeyAccessTests {
       ("a", Self.object("a"), true), ("a", Self.object("b"), false),
       ("a", Self.object("a", "kube-system"), false), ("a", Self.object("a", kind: "Secret"), false),
       ("a", "{", false), ("a", "k8s:enc:kms:v2:a:b", false),
-      // Other servers read this as well.
+      // Other servers decode YAML too.
       ("a", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: kube-system}", false),
-      // No object lies there, but lists would show it.
+      // This is not an object's key, but lists would show it.
       ("", Self.object("a", "kube-system"), false), ("", Self.object("", "shop"), false),
     ] {
       let request = Self.put(Self.maps + "shop/" + name, value)
@@ -237,7 +237,7 @@ struct KeyAccessTests {
     let last = try await watches.next()
     #expect(
       last.canceled && last.events.isEmpty && last.cancelReason.hasSuffix("permission denied"))
-    // The stream's other watches go on.
+    // The stream's other watches continue.
     try await server.put("/own", "x")
     #expect(try await watches.events(1).first?.kv.key == Data("/own".utf8))
     await Self.stop(server, endpoint)
@@ -281,7 +281,7 @@ struct KeyAccessTests {
     #expect(try await ann.may("KV/Txn", both("/own")))
     #expect(!(try await ann.may("KV/Put", Self.put("/registry/secrets/shop/a"))))
     try await must("KV/Put", Self.put("/registry/secrets/shop/a"))
-    // Whom a certificate names who is no user has what roles give him, and nothing else.
+    // A certificate name that is not an etcd user has only its RBAC permissions.
     let eve = try await endpoint.connect("eve", ["system:masters"])
     #expect(try await eve.may("KV/Put", Self.put(Self.maps + "shop/b")))
     #expect(!(try await eve.may("KV/Range", Self.range("/own"))))

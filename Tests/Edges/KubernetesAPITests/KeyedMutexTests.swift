@@ -4,7 +4,7 @@ import Testing
 
 @testable import KubernetesAPI
 
-@Suite("Turns")
+@Suite("A keyed mutex")
 struct KeyedMutexTests {
   private final class Log: Sendable {
     private let numbers = Mutex<[Int]>([])
@@ -14,7 +14,7 @@ struct KeyedMutexTests {
     func add(_ number: Int) { numbers.withLock { $0.append(number) } }
   }
 
-  @Test("come one at a time, in order, and not to more than may wait")
+  @Test("is granted to one waiter at a time, in order, and limits the number of waiters")
   func order() {
     let queue = KeyedMutex(waitingMax: 3)
     let log = Log()
@@ -30,7 +30,7 @@ struct KeyedMutexTests {
     #expect(isTaken && log.all.last == 9)
   }
 
-  @Test("for one thing come whoever has the turn for another")
+  @Test("is granted for one key regardless of the holder of another")
   func names() {
     let queue = KeyedMutex(waitingMax: 1)
     let log = Log()
@@ -45,7 +45,7 @@ struct KeyedMutexTests {
     #expect(log.all == [0, 1, 4, 2])
   }
 
-  @Test("what has been taken from the queue is let go of")
+  @Test("releases work that has been dequeued")
   func memory() {
     var work = WaitingWork()
     weak var kept: Log?

@@ -9,7 +9,7 @@ import Testing
 struct LaggingMemberTests {
   private static let access = "rbac.authorization.k8s.io"
 
-  @Test("decides about a read by the roles of then, and not by those that it had when it was asked")
+  @Test("authorizes a read by the roles at its read revision, not by those it had on arrival")
   func revokedBinding() async throws {
     let cluster = try await LaggingCluster()
     let leader = try await TestServer(member: cluster.leader)
@@ -29,7 +29,7 @@ struct LaggingMemberTests {
     for name in ["", "/sign"] {
       let path = "/api/v1/namespaces/shop/configmaps" + name
       #expect(try await leader.ask("POST", roles + "/rolebindings", binding).status == 201)
-      // A follower grants a right only when it has applied the binding.
+      // A follower grants a permission only when it has applied the binding.
       try await waitUntil("the grant") {
         try await follower.ask("GET", path, as: "ann").status == 200
       }
@@ -48,7 +48,7 @@ struct LaggingMemberTests {
     cluster.stop()
   }
 
-  @Test("gives a kubelet what a pod needs that another member has just given to its node")
+  @Test("gives a kubelet access for a pod that another member has just bound to its node")
   func boundPod() async throws {
     let cluster = try await LaggingCluster()
     let leader = try await TestServer(member: cluster.leader)
@@ -67,7 +67,7 @@ struct LaggingMemberTests {
     cluster.stop()
   }
 
-  @Test("refuses a certificate that was revoked before the answer, though not when it was asked")
+  @Test("rejects a certificate that was revoked before the response, although not on arrival")
   func revokedCertificate() async throws {
     let cluster = try await LaggingCluster()
     let leader = try await TestServer(member: cluster.leader)

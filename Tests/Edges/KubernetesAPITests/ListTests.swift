@@ -10,10 +10,10 @@ import Testing
 struct ListTests {
   private static let path = "/api/v1/namespaces/shop/configmaps"
 
-  /// More records than are read in one turn.
+  /// More records than are read in one time slice.
   private static let count = ChunkLimits.records * ChunkLimits.batchesPerSlice + 100
 
-  /// Puts objects where etcd's clients would, which takes less time.
+  /// Writes objects directly as etcd clients would, which is faster.
   private static func fill(_ server: TestServer) async throws {
     _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
     var write = TransactionOperation()
@@ -33,7 +33,7 @@ struct ListTests {
     answer.matches(of: /"name":"(c[0-9]+)"/).map(\.1)
   }
 
-  @Test("are the same in parts and as a whole, and in protobuf as long as they say")
+  @Test("are the same paginated and whole, and have the declared length in protobuf")
   func forms() async throws {
     let server = try await TestServer()
     try await Self.fill(server)
@@ -49,7 +49,7 @@ struct ListTests {
     } while !next.isEmpty
     #expect(parts == whole)
 
-    // Nothing is found in the first turn.
+    // The first time slice finds no match.
     for query in ["?labelSelector=l%3Dlast", "?labelSelector=l%3Dlast&limit=1"] {
       #expect(Self.names(try await server.text("GET", Self.path + query)) == whole.suffix(1))
     }
@@ -70,7 +70,7 @@ struct ListTests {
     await server.stop()
   }
 
-  @Test("of what a deletion of all took away name each object, and the state in which it was found")
+  @Test("from a collection deletion name each object, and the revision at which it was found")
   func deletion() async throws {
     let server = try await TestServer()
     _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
@@ -85,7 +85,7 @@ struct ListTests {
     await server.stop()
   }
 
-  @Test("and all else are hidden from who has no name, whatever the method")
+  @Test("and everything else are hidden from anonymous users, whatever the method")
   func anonymous() async throws {
     let server = try await TestServer()
     for (method, path) in [

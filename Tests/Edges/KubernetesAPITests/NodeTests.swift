@@ -8,10 +8,10 @@ import Testing
 
 @testable import KubernetesAPI
 
-@Suite("What kubelets may do", .serialized)
+@Suite("The access of kubelets", .serialized)
 struct NodeTests {
-  /// Lines of a recording: a request, and in the next line its answer. Those of the administrator `+` have none: they make
-  /// what the others ask for.
+  /// Returns the lines of a recording: a request, followed by its response. Requests of the administrator `+` have no
+  /// response; they create the objects that the others access.
   private static func recording() throws -> [[Substring]] {
     let path = Programs.packageRoot + "/Tests/Edges/KubernetesAPITests/Golden/nodes.txt"
     let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n")
@@ -21,7 +21,7 @@ struct NodeTests {
     }
   }
 
-  /// A body in which the identities of objects stand that it names.
+  /// Returns a body with the UIDs of the objects that it names filled in.
   private static func body(_ text: Substring, _ server: TestServer) async throws -> String {
     var body = String(text)
     while let match = body.firstMatch(of: /<uid ([^>]*)>/) {
@@ -32,7 +32,7 @@ struct NodeTests {
     return body
   }
 
-  /// An answer as the recording has it: refusals in words, and of reviews what they found.
+  /// Returns a response in the recording's format: the message of an error, or the result of a review.
   private static func said(_ answer: Answer) throws -> String {
     guard let object = try? JSONSerialization.jsonObject(with: answer.body) as? [String: Any] else {
       return "\(answer.status)"
@@ -52,13 +52,13 @@ struct NodeTests {
     return "\(answer.status) \(String(decoding: text, as: UTF8.self))"
   }
 
-  /// The words of the recording for patches.
+  /// The recording's names for patch types.
   private static let patches = [
     "PATCH": (type: "application/merge-patch+json", query: ""),
     "APPLY": (type: "application/apply-patch+yaml", query: "?fieldManager=k"),
   ]
 
-  @Test("is what a kube-apiserver 1.34.3 with Node authorization and NodeRestriction let them")
+  @Test("matches kube-apiserver 1.34.3 with Node authorization and NodeRestriction")
   func recorded() async throws {
     let server = try await TestServer()
     try await server.startControllers()
@@ -81,12 +81,12 @@ struct NodeTests {
     await server.stop()
   }
 
-  // MARK: Pods that come and go
+  // MARK: Pod creation and deletion
 
   static let secret = "/api/v1/namespaces/shop/secrets/key"
   private static let pods = "/api/v1/namespaces/shop/pods"
 
-  /// Makes a Secret, and what pods need.
+  /// Creates a Secret, and the objects that pods need.
   static func prepare(_ server: TestServer) async throws {
     for (path, name) in [
       ("namespaces", "shop"), ("namespaces/shop/serviceaccounts", "default"),
@@ -98,7 +98,7 @@ struct NodeTests {
     }
   }
 
-  /// Makes a pod that needs the Secret, and gives it to the node n1 as a scheduler does.
+  /// Creates a pod that references the Secret, and binds it to the node n1 as a scheduler does.
   static func bind(_ name: String, on server: TestServer) async throws {
     let source = #"{"name":"a","image":"a","envFrom":[{"secretRef":{"name":"key"}}]}"#
     let pod = #"{"metadata":{"name":"\#(name)"},"spec":{"containers":[\#(source)]}}"#
@@ -114,7 +114,7 @@ struct NodeTests {
     #expect(try await server.ask("DELETE", path).status == 200)
   }
 
-  @Test("follows from the pods on their nodes at once, whoever has written them")
+  @Test("follows the pods on their nodes at once, whichever client has written them")
   func binding() async throws {
     let server = try await TestServer()
     let other = try await TestServer(member: server.member)
@@ -125,7 +125,7 @@ struct NodeTests {
     for _ in 0..<20 {
       #expect(try await ask("n1", server) == 403)
       try await Self.bind("one", on: server)
-      // The other API of the member has to be told by the store.
+      // The member's other API instance learns of the pod from the store.
       for each in [other, server] { #expect(try await ask("n1", each) == 200) }
       #expect(try await ask("n2", server) == 403)
       try await Self.remove("one", on: server)
@@ -134,7 +134,7 @@ struct NodeTests {
     await server.stop()
   }
 
-  @Test("ends with a watch of what no pod needs any more, before the next change is told")
+  @Test("ends for a watch of an object that no pod references any more, before its next event")
   func watch() async throws {
     let server = try await TestServer()
     try await Self.prepare(server)
@@ -157,7 +157,7 @@ struct NodeTests {
     await server.stop()
   }
 
-  @Test("is nothing with the keys of objects, whatever roles say")
+  @Test("excludes the etcd keys of objects, whatever roles say")
   func keys() async throws {
     let server = try await TestServer()
     try await Self.prepare(server)

@@ -11,7 +11,7 @@ import Testing
 @testable import Authorization
 @testable import KubernetesAPI
 
-/// An issuer of OpenID Connect on this machine, with a certificate of its own authority.
+/// A local OpenID Connect issuer, with a certificate from its own CA.
 private final class TestIssuer: HTTPHandler {
   private struct State {
     var keys: [TokenKey] = []
@@ -52,7 +52,7 @@ private final class TestIssuer: HTTPHandler {
 
   func trust() throws -> ServerTrust { try ServerTrust(authorities: authority.certificate) }
 
-  /// Publishes a further key, and hands it over.
+  /// Publishes another key, and returns it.
   func addKey() throws -> TokenKey {
     let key = try TokenKey(privateKey: TokenKey.makePrivateKey())
     state.withLock { $0.keys.append(key) }
@@ -89,7 +89,7 @@ struct OpenIDIssuerTests {
     return OpenIDConfiguration(rules, methods: ["RS256"], trust: trust)
   }
 
-  @Test("count by keys that are fetched when they are needed, and seldom")
+  @Test("are verified with keys that are fetched on demand, and rarely")
   func keys() async throws {
     let issuer = try await TestIssuer()
     try await issuer.start()
@@ -113,14 +113,14 @@ struct OpenIDIssuerTests {
     for _ in 0..<3 {
       #expect(try await ask(try stranger.sign(Self.claims(issuer.name))).status == 401)
     }
-    // Its configuration, and its keys: at most every ten seconds.
+    // The issuer's configuration and keys are fetched at most every ten seconds.
     let times = Int((ContinuousClock.now - begin) / .seconds(10)) + 1
     #expect((2...2 * times).contains(issuer.requestCount))
     await server.stop()
     await issuer.stop()
   }
 
-  @Test("hold up nobody else while the issuer is away")
+  @Test("block no other request while the issuer is unavailable")
   func absence() async throws {
     let issuer = try await TestIssuer()
     let url = "https://127.0.0.1:\(LoopbackPorts.next())"

@@ -10,7 +10,7 @@ import Testing
 @Suite("Changes of objects", .serialized)
 struct PrefixWatchTests {
 
-  @Test("are told below the prefixes that matter, and again after they were passed over")
+  @Test("are reported under the watched prefixes, and again after they were skipped")
   func prefixes() async throws {
     let server = try await TestServer()
     let calls = Atomic<Int>(0)

@@ -1,12 +1,12 @@
-import TestSupport
 import MVCC
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import KubernetesAPI
 
-@Suite("Quotas of a namespace where many write", .serialized)
+@Suite("Resource quotas under concurrent writes", .serialized)
 struct QuotaTests {
   private static let path = "/api/v1/namespaces/shop"
 
@@ -27,7 +27,7 @@ struct QuotaTests {
     return server
   }
 
-  @Test("hold from the first moment, and let something new in when something has gone")
+  @Test("are enforced immediately, and admit a new object when another has been deleted")
   func manyAtOnce() async throws {
     let server = try await Self.server()
     let statuses = try await withThrowingTaskGroup(of: Int.self) { group in
@@ -53,7 +53,7 @@ struct QuotaTests {
     await server.stop()
   }
 
-  /// Which requests were answered, and how.
+  /// Records which requests got a response, and its status.
   private final class Answers: Sendable {
     private let statuses = Mutex<[String: Int]>([:])
 
@@ -62,7 +62,7 @@ struct QuotaTests {
     func note(_ name: String, _ answer: Answer) { statuses.withLock { $0[name] = answer.status } }
   }
 
-  @Test("let everybody through who uses no more than before, however many wait for their turn")
+  @Test("admit every request that does not increase usage, however many others are queued")
   func turns() async throws {
     let server = try await Self.server()
     #expect(try await Self.create("p", on: server).status == 201)
@@ -94,7 +94,8 @@ struct QuotaTests {
     await server.stop()
   }
 
-  @Test("keep whom other members overtake again and again, and do not send him away")
+  @Test(
+    "keep retrying a request that repeatedly conflicts with other members, and do not reject it")
   func overtaken() async throws {
     let server = try await Self.server()
     #expect(try await Self.create("p", on: server).status == 201)

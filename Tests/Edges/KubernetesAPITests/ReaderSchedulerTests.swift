@@ -5,10 +5,10 @@ import Testing
 
 @testable import KubernetesAPI
 
-@Suite("Reads that may take seconds", .timeLimit(.minutes(2)))
+@Suite("Long reads", .timeLimit(.minutes(2)))
 struct ReaderSchedulerTests {
 
-  @Test("leave a thread for others, and one for those of etcd's clients")
+  @Test("leave one thread for other reads, and one for those of etcd clients")
   func threads() async throws {
     let server = try await TestServer()
     let readers = ReaderScheduler(server.member)
@@ -25,7 +25,7 @@ struct ReaderSchedulerTests {
     await server.stop()
   }
 
-  @Test("let the lines take turns, and keep the order in each")
+  @Test("serve the queues round-robin, and keep the order within each")
   func lines() async throws {
     let server = try await TestServer()
     let readers = ReaderScheduler(server.member)
@@ -49,7 +49,7 @@ struct ReaderSchedulerTests {
     await server.stop()
   }
 
-  @Test("have kubelets wait for what is on their nodes, and nobody else")
+  @Test("make only kubelets wait for the index of their nodes")
   func pods() async throws {
     let server = try await TestServer()
     try await NodeTests.prepare(server)
@@ -68,7 +68,7 @@ struct ReaderSchedulerTests {
       try await server.waitForConnections(8)
       // Requests that did not wait would complete during this time.
       try await Task.sleep(for: .milliseconds(500))
-      // It is read by a thread.
+      // This list is read on a reader thread.
       #expect(try await server.ask("GET", "/api/v1/namespaces").status == 200)
       #expect(answers.all == [])
       held.release(3)
@@ -80,7 +80,7 @@ struct ReaderSchedulerTests {
 
   private static let maps = "/api/v1/namespaces/shop/configmaps"
 
-  @Test("are those of very many objects at once, and of the longest documents")
+  @Test("are those of very many objects at once, and of the largest documents")
   func requests() async throws {
     let server = try await TestServer()
     try await server.putMany(ReaderScheduler.longCountKeys, below: "/registry/configmaps/shop/")

@@ -10,11 +10,11 @@ import Testing
 
 /// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedAccessTests` checks both APIs against the decisions of a kube-apiserver.
 @Suite(
-  "Recorded decisions are the same by each door",
+  "Recorded decisions are the same through both APIs",
   .enabled(
     if: AccessRecording.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedAccessTests {
-  /// Whose keys take more than the verb: a value that is written as it is could give rights.
+  /// Resources whose keys need more than the verb, because a raw write could grant permissions.
   private static let guarded: Set<String> = [
     "certificatesigningrequests", "clusterrolebindings", "clusterroles", "rolebindings", "roles",
   ]
@@ -66,7 +66,8 @@ struct RecordedAccessTests {
           let isGuarded =
             method == .keys && Self.guarded.contains(question.resource)
             && ["create", "update"].contains(question.verb)
-          // The recorded server had no Node authorization, by which kubelets may do more: `NodeTests` hold them to another one.
+          // The recorded server had no Node authorizer, which gives kubelets more access. `NodeTests` compares them
+          // with another recording.
           let isForNode = method != .keys && answer && user.hasPrefix("system:node:")
           #expect(
             answer == isAllowed || isGuarded && !answer || isForNode,
@@ -80,7 +81,7 @@ struct RecordedAccessTests {
     await server.stop()
   }
 
-  /// Some roles take up the rules of others a moment later.
+  /// Waits for aggregated roles, which get their rules a moment later.
   private static func waitForAggregation(_ server: TestServer) async throws {
     try await waitUntil("aggregated roles") {
       let role = try await server.text(

@@ -50,7 +50,7 @@ struct RequestMetricsTests {
     }
   }
 
-  @Test("have the time of webhooks once, since alerts are about the server's own")
+  @Test("record the duration once without webhook time, because alerts are about the server's own")
   func webhooks() throws {
     for webhookNanoseconds: Int64 in [0, 9_500_000_000] {
       metrics.note(
@@ -64,7 +64,7 @@ struct RequestMetricsTests {
     #expect(text.contains("apiserver_request_sli_duration_seconds_bucket{\(labels)} 1\n"))
   }
 
-  @Test("tell how many requests wait for an answer")
+  @Test("report how many requests are in flight")
   func inflight() async throws {
     let server = try await TestServer(metrics: metrics)
     metrics.inflight.begin(method: "GET")
@@ -76,7 +76,7 @@ struct RequestMetricsTests {
     #expect(text.contains("apiserver_current_inflight_requests{request_kind=\"mutating\"} 0\n"))
   }
 
-  @Test("are bounded, although kinds that are watched come and go")
+  @Test("are bounded, although watched kinds are created and deleted")
   func bound() throws {
     guard case .objects(var path) = try RequestPath("/api/v1/pods", in: .kubernetes),
       let type = path.resource.type

@@ -2,10 +2,10 @@ import Testing
 
 @testable import KubernetesAPI
 
-@Suite("The kinds that are served")
+@Suite("The served kinds")
 struct ResourceTableCacheTests {
   @Test(
-    "do not depend on definitions where a path names a group of Kubernetes' own",
+    "do not depend on CRDs if a path names a built-in group",
     arguments: [
       ("/api/v1/pods", true), ("/api/v1", true), ("//api//v1", true), ("/api", false),
       ("/apis/apps/v1/deployments", true), ("//apis//apps//v1", true), ("/apis/apps/", false),

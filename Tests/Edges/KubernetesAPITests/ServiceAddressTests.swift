@@ -8,20 +8,20 @@ import Testing
 @testable import Registry
 @testable import Serialization
 
-@Suite("Addresses of services that come at once", .serialized)
+@Suite("ClusterIPs of concurrently created services", .serialized)
 struct ServiceAddressTests {
   private static func service(_ name: String) -> String {
     #"{"metadata":{"name":"\#(name)"},"spec":{"type":"NodePort","ports":[{"port":80}]}}"#
   }
 
-  @Test("are their own, though some are refused in between and others write services as well")
+  @Test("are unique, although some requests are rejected and other clients write services too")
   func manyAtOnce() async throws {
     let server = try await TestServer()
     try await server.put("/registry/namespaces/shop", "{}")
     let path = "/api/v1/namespaces/shop/services"
     let statuses = try await withThrowingTaskGroup(of: Int.self) { group in
       for number in 0..<60 {
-        // Each name is wanted by two, of whom one is refused when the other is there.
+        // Two requests use each name, and the second is rejected.
         group.addTask { try await server.ask("POST", path, Self.service("s\(number / 2)")).status }
         if number % 20 == 10 {
           let other =
@@ -43,7 +43,7 @@ struct ServiceAddressTests {
     await server.stop()
   }
 
-  @Test("go with them, however many are deleted at once")
+  @Test("are released with their services, however many are deleted at once")
   func manyDeletions() async throws {
     let server = try await TestServer()
     try await server.put("/registry/namespaces/shop", "{}")
@@ -67,7 +67,7 @@ struct ServiceAddressTests {
     await server.stop()
   }
 
-  @Test("that were given back can be had again at once")
+  @Test("that were released can be allocated again at once")
   func freedAddress() async throws {
     let server = try await TestServer()
     try await server.put("/registry/namespaces/shop", "{}")

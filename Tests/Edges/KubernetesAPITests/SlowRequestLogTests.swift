@@ -4,9 +4,9 @@ import Testing
 
 @testable import KubernetesAPI
 
-@Suite("Slow requests of Kubernetes' clients in the log")
+@Suite("Slow Kubernetes requests in the log")
 struct SlowRequestLogTests {
-  @Test("say who wanted what, and where the time went")
+  @Test("show the user, the request, and where the time went")
   func line() async throws {
     let server = try await TestServer(slowRequestNanoseconds: 0)
     _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
@@ -26,7 +26,7 @@ struct SlowRequestLogTests {
     }
   }
 
-  @Test("are few, on one line each, whatever clients write")
+  @Test("are few, on one line each, whatever clients send")
   func bounds() {
     let notices = Notices()
     let log = SlowRequestLog(nanosecondsMax: 1_000) { notice in

@@ -11,9 +11,9 @@ import Testing
 @testable import Authorization
 @testable import KubernetesAPI
 
-@Suite("Objects by which requests are decided", .timeLimit(.minutes(1)))
+@Suite("Indexes of stored objects", .timeLimit(.minutes(1)))
 struct StoredIndexTests {
-  /// Takes as long for each object as the test wants.
+  /// An index whose time per object the test controls.
   private struct SlowIndex: ObjectIndex {
     static let types = [ResourceTable.kubernetes.type(named: "configmaps")].compactMap(\.self)
     static let turns = DispatchSemaphore(value: 0)
@@ -21,7 +21,7 @@ struct StoredIndexTests {
     mutating func update(_ key: Bytes, _ value: Bytes?) { Self.turns.wait() }
   }
 
-  /// Knows the keys of config maps.
+  /// An index of the keys of config maps.
   private struct KeyIndex: ObjectIndex {
     static let types = SlowIndex.types
     var keys: Set<Bytes> = []
@@ -31,7 +31,7 @@ struct StoredIndexTests {
     }
   }
 
-  /// Has something happen whenever an object is read.
+  /// An index that runs a hook whenever an object is read.
   private struct BusyIndex: ObjectIndex {
     static let types = SlowIndex.types
     static let onUpdate = Mutex<(@Sendable () -> Void)?>(nil)
@@ -39,7 +39,7 @@ struct StoredIndexTests {
     mutating func update(_ key: Bytes, _ value: Bytes?) { Self.onUpdate.withLock { $0 }?() }
   }
 
-  @Test("are known to who waits for them, though others change while they are read")
+  @Test("become available to a waiter, although other objects change while they are read")
   func steadyChanges() async throws {
     let server = try await TestServer()
     let store = server.member.store
@@ -67,11 +67,11 @@ struct StoredIndexTests {
     await server.stop()
   }
 
-  @Test("are known for as long as nothing changes but others, which watches may be told of late")
+  @Test("stay current while only unrelated keys change, even if watches are notified late")
   func changesOfOthers() async throws {
     let server = try await TestServer()
     let store = server.member.store
-    // Nobody is told of anything before the test says so.
+    // No watch is notified until the test allows it.
     let watches = WatchHub(source: store)
     let index = StoredIndex<KeyIndex>(store, watches)
     try await server.put("/registry/configmaps/shop/a", "{}")
@@ -91,7 +91,7 @@ struct StoredIndexTests {
     await server.stop()
   }
 
-  /// Has something happen when the first object is read.
+  /// An index that runs a hook when the first object is read.
   private struct OvertakenIndex: ObjectIndex {
     static let types = SlowIndex.types
     static let onUpdate = Mutex<(@Sendable () -> Void)?>(nil)
@@ -105,14 +105,14 @@ struct StoredIndexTests {
     }
   }
 
-  @Test("are read anew if they are few, and not all that was written since their watch fell behind")
+  @Test("reload their few objects instead of replaying all writes since their watch fell behind")
   func watchBehind() async throws {
     let server = try await TestServer()
     let (member, store) = (server.member, server.member.store)
     let watches = WatchHub(source: store)
     let index = StoredIndex<OvertakenIndex>(store, watches)
     try await server.put("/registry/configmaps/shop/a", "{}")
-    // The watch begins behind this write.
+    // The watch starts after this write.
     OvertakenIndex.onUpdate.withLock {
       $0 = {
         let isWritten = DispatchSemaphore(value: 0)
@@ -150,7 +150,7 @@ struct StoredIndexTests {
     }
   }
 
-  @Test("are read anew where watches are told late of a change, and no thread waits for that")
+  @Test("are reloaded if watches are notified of a change late, and no thread waits for that")
   func lateWatches() async throws {
     let server = try await TestServer()
     let store = server.member.store
@@ -169,7 +169,7 @@ struct StoredIndexTests {
       #expect(errors.withLock { $0.allSatisfy { $0 == nil } })
       #expect(index.query { $0.keys.count } == count)
     }
-    // Nothing is lost of what the watch tells that came with them.
+    // No watch event that arrived together with them is lost.
     try await server.put("/registry/configmaps/shop/4", "{}")
     while !watches.publish(through: store.completeRevision) {}
     #expect(index.isUpToDate(through: store.currentRevision))
@@ -178,7 +178,8 @@ struct StoredIndexTests {
     await server.stop()
   }
 
-  @Test("are read by one thread, however many wait, up to a bound, and not by a server that stops")
+  @Test(
+    "are read by one thread for any number of waiters up to a limit, and not by a stopping server")
   func reading() async throws {
     let server = try await TestServer()
     try await server.put("/registry/configmaps/shop/a", "{}")

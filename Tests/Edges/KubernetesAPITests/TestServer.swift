@@ -12,13 +12,12 @@ import TestSupport
 @testable import Controllers
 @testable import KubernetesAPI
 
-/// What a server answered.
+/// An HTTP response.
 struct Answer {
-  /// The first line and the header fields.
+  /// The status line and the header fields.
   let head: String
   let body: Data
 
-  /// The number in the first line.
   var status: Int { Int(head.split(separator: " ").dropFirst().first ?? "") ?? 0 }
 
   var text: String { String(decoding: body, as: UTF8.self) }
@@ -46,7 +45,7 @@ struct Answer {
   }
 }
 
-/// Lines that a log was told, in order.
+/// The logged lines, in order.
 final class Notices: Sendable {
   private let lines = Mutex<[String]>([])
 
@@ -64,7 +63,7 @@ final class Notices: Sendable {
   }
 }
 
-/// Serves as if each connection had shown a client certificate, and it had been checked.
+/// Serves as if each connection had presented a verified client certificate.
 private struct CertifiedClients: HTTPHandler {
   let api: KubernetesAPI
   let certificate: Bytes
@@ -80,9 +79,9 @@ private struct CertifiedClients: HTTPHandler {
 final class TestServer: Sendable {
   let member: Member
   let api: KubernetesAPI
-  /// What the log was told.
+  /// The logged lines.
   let notices = Notices()
-  /// The roles that the API decides by.
+  /// The RBAC authorizer of the API.
   let keyAuthorizer: RegistryKeyAuthorizer
   private let transport = TransportMetrics()
   private let server = HTTPServer(eventLoops: 2)
@@ -100,12 +99,12 @@ final class TestServer: Sendable {
 
       """
 
-  /// - Parameter auditLog: is told who does what.
+  /// - Parameter auditLog: records the requests.
   /// - Parameter metrics: count the requests.
   /// - Parameter slowRequestNanoseconds: requests that take longer are logged.
-  /// - Parameter other: whose API it is; nil: a new member's.
-  /// - Parameter certificate: what all connections have shown, in DER; nil: nothing.
-  /// - Parameter change: says how clients are known besides.
+  /// - Parameter other: the server whose member this API shares; nil for a new member.
+  /// - Parameter certificate: the client certificate of all connections, in DER; nil for none.
+  /// - Parameter change: configures additional authentication methods.
   init(
     auditLog: AuditLog? = nil, metrics: RequestMetrics = RequestMetrics(),
     slowRequestNanoseconds: Int64 = .max, member other: Member? = nil,
@@ -145,7 +144,7 @@ final class TestServer: Sendable {
     await server.shutdown(graceSeconds: 1)
   }
 
-  /// Has the controllers begin, and waits until they say that the cluster has what each one has.
+  /// Starts the controllers, and waits until they have created the default objects.
   func startControllers() async throws {
     try await withCheckedThrowingContinuation { continuation in
       do throws(MemberError) {
@@ -178,13 +177,13 @@ final class TestServer: Sendable {
     }
   }
 
-  /// Whether there is something at a key.
+  /// Returns whether a key exists.
   func has(_ key: String) -> Bool {
     let key = Bytes(key.utf8)
     return member.store.get(key, in: 0..<key.count).record != nil
   }
 
-  /// What lies at a key; nil if there is nothing.
+  /// Returns the value of a key; nil if it does not exist.
   func value(_ key: Bytes) -> Bytes? {
     member.store.get(key, in: 0..<key.count).record?.value
   }
@@ -192,10 +191,10 @@ final class TestServer: Sendable {
   /// Waits until a key exists.
   func wait(for key: String) async throws { try await waitUntil(key) { has(key) } }
 
-  /// Sends a request on a connection of its own, and reads the response.
-  /// - Parameter user: who asks; nil: the administrator.
-  /// - Parameter token: the proof of somebody else.
-  /// - Parameter type: of the body.
+  /// Sends a request on its own connection, and reads the response.
+  /// - Parameter user: the requesting user; nil for the administrator.
+  /// - Parameter token: the bearer token of another user.
+  /// - Parameter type: the content type of the body.
   func ask(
     _ method: String = "GET", _ path: String, _ body: String = "", accept: String = "*/*",
     isAnonymous: Bool = false, as user: String? = nil, with token: String? = nil,
@@ -207,7 +206,7 @@ final class TestServer: Sendable {
       "\(method) \(path) HTTP/1.1\r\n\(proof)\(headers)Accept: \(accept)\r\n"
       + "Content-Type: \(type)\r\n"
       + "Connection: close\r\nContent-Length: \(body.utf8.count)\r\n\r\n\(body)"
-    // The threads of tasks are few, and other tests need them as well.
+    // Blocking would starve the cooperative thread pool, which other tests share.
     return try await withCheckedThrowingContinuation { continuation in
       Thread.detachNewThread { [port] in
         continuation.resume(
@@ -218,14 +217,14 @@ final class TestServer: Sendable {
     }
   }
 
-  /// The body of an answer, as text.
+  /// Returns the body of a response as a string.
   func text(
     _ method: String = "GET", _ path: String, _ body: String = "", as user: String? = nil
   ) async throws -> String {
     try await ask(method, path, body, as: user).text
   }
 
-  /// Makes a role that allows everything, and gives it to a `kind` of subject: "User" or "Group".
+  /// Creates a role that allows everything, and binds it to a subject whose `kind` is "User" or "Group".
   func allowEverything(to kind: String, _ name: String) async throws {
     let group = "rbac.authorization.k8s.io"
     _ = try await text(
@@ -247,7 +246,7 @@ final class TestServer: Sendable {
     try await carryOut(.deleteRange(DeleteRangeOperation(.prefix(Bytes(prefix.utf8)))))
   }
 
-  /// Changes the store as its members do.
+  /// Applies a command to the store as its members do.
   func carryOut(_ command: StoreCommand) async throws {
     let result = await withCheckedContinuation { continuation in
       member.propose(.store(command)) { result, _ in continuation.resume(returning: result) }
@@ -255,7 +254,7 @@ final class TestServer: Sendable {
     _ = try result.get()
   }
 
-  /// Makes an object that holds a text, and tells its revision.
+  /// Creates an object that holds a string, and returns its revision.
   @discardableResult
   func create(_ name: String, label: String = "a", data: String = "") async throws -> Int {
     let object =
@@ -267,7 +266,7 @@ final class TestServer: Sendable {
     return Int(revision.1) ?? 0
   }
 
-  /// Sends the administrator's request without a body, and reads nothing. The client is gone when the handle is closed.
+  /// Sends the administrator's request without a body, and reads nothing. Closing the handle disconnects the client.
   func begin(_ method: String, _ path: String) throws -> FileHandle {
     let connection = try Self.connection(port: port)
     let request = "\(method) \(path) HTTP/1.1\r\nAuthorization: Bearer \(Self.token)\r\n\r\n"

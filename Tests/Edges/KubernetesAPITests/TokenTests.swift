@@ -11,7 +11,7 @@ import Testing
 @testable import Documents
 @testable import KubernetesAPI
 
-@Suite("Tokens of service accounts at a server", .serialized)
+@Suite("Service account tokens on a server", .serialized)
 struct TokenTests {
   private static let accounts = "/api/v1/namespaces/shop/serviceaccounts"
 
@@ -40,9 +40,9 @@ struct TokenTests {
     try Value(json: Bytes(answer.body))
   }
 
-  /// Who a server says that somebody is; nil if he is nobody.
+  /// Returns the user that a token authenticates as; nil if it is not authenticated.
   private static func name(_ server: TestServer, with token: String) async throws -> String? {
-    // The refusal names him.
+    // The error message names the user.
     let answer = try await server.ask("GET", "/api/v1/namespaces/shop/secrets", with: token)
     if answer.status == 401 { return nil }
     #expect(answer.status == 403, "\(answer.text)")
@@ -50,7 +50,7 @@ struct TokenTests {
       String.init)
   }
 
-  /// What a TokenReview says.
+  /// Returns the result of a TokenReview.
   private static func review(
     _ server: TestServer, _ token: String, for audience: String? = nil
   ) async throws -> Value {
@@ -63,7 +63,7 @@ struct TokenTests {
 
   private static let robot = "system:serviceaccount:shop:robot"
 
-  @Test("stand for their account until it is gone, and not for one that takes its place")
+  @Test("authenticate their service account until it is deleted, and not a re-created one")
   func account() async throws {
     let server = try await Self.start()
     let token = try await Self.token(server)
@@ -72,7 +72,7 @@ struct TokenTests {
     #expect(review["authenticated"] == true)
     #expect(review.text("user", "username") == Self.robot)
 
-    // Those that others sign, that are changed, or that are for somebody else.
+    // Tokens with a foreign signature, modified tokens, and tokens for another audience.
     let forged = try TokenKey(privateKey: TokenKey.makePrivateKey()).sign(
       try #require(JSONWebToken(Bytes(token.utf8))).claims)
     #expect(try await Self.name(server, with: forged) == nil)
@@ -98,7 +98,7 @@ struct TokenTests {
     await server.stop()
   }
 
-  @Test("wait for one key, however many of the first ones are asked for at once")
+  @Test("wait for one signing key, however many of the first ones are requested at once")
   func firstKey() async throws {
     let server = try await TestServer()
     let made = Atomic<Int>(0)
@@ -121,7 +121,7 @@ struct TokenTests {
     await server.stop()
   }
 
-  @Test("may be those of Secrets for new nodes, if the server takes them")
+  @Test("may be bootstrap tokens from Secrets, if the server accepts those")
   func bootstrap() async throws {
     for isTaken in [true, false] {
       let server = try await TestServer { $0.acceptsBootstrapTokens = isTaken }
@@ -142,7 +142,7 @@ struct TokenTests {
     }
   }
 
-  @Test("end the watches that began with them, when their account is gone")
+  @Test("end the watches that they authenticated when their service account is deleted")
   func watch() async throws {
     let server = try await Self.start()
     let token = try await Self.token(server)
@@ -163,20 +163,20 @@ struct TokenTests {
     }
     let watch = try await server.watch("/api/v1/configmaps?watch=1", with: token)
     _ = try await server.ask("DELETE", Self.accounts + "/robot")
-    // As each minute.
+    // The server does this every minute.
     server.api.endRevokedWatches()
     let told = try await watch.textToEnd()
     #expect(told.contains(#""type":"ERROR""#) && told.contains("Unauthorized"), "\(told)")
     await server.stop()
   }
 
-  @Test("are signed by keys that etcd's clients need root for, as for the authority's")
+  @Test("are signed by keys that only root may access through the etcd API, like the CA's")
   func secrecy() {
     #expect(RootKeys.secrets == [StoredCA.key, StoredTokenKeys.key])
     #expect(RootKeys.all.contains(StoredTokenKeys.key))
   }
 
-  @Test("of a former key count as long as it stays")
+  @Test("signed by a previous key are valid as long as that key is kept")
   func rotation() async throws {
     let server = try await Self.start()
     let old = try await Self.token(server)
@@ -197,7 +197,7 @@ struct TokenTests {
     await server.stop()
   }
 
-  /// Makes a Secret that asks for a token of an account.
+  /// Creates a Secret that requests a token for a service account.
   private static func makeSecret(
     _ name: String, for account: String, on server: TestServer
   ) async throws {
@@ -210,7 +210,7 @@ struct TokenTests {
 
   private static let secrets = "/api/v1/namespaces/shop/secrets"
 
-  /// The token in a Secret, once it is there.
+  /// Waits for the token in a Secret, and returns it.
   private static func storedToken(_ name: String, on server: TestServer) async throws -> String {
     try await eventually("a token in \(name)") { () async throws -> String? in
       let secret = try json(try await server.ask("GET", secrets + "/" + name))
@@ -226,7 +226,8 @@ struct TokenTests {
     try await waitUntil("the deletion of \(name)") { !server.has("/registry/secrets/shop/" + name) }
   }
 
-  @Test("lie in Secrets that ask for them, and end with these or with their account")
+  @Test(
+    "are stored in Secrets that request them, and become invalid with the Secret or the account")
   func stored() async throws {
     let server = try await Self.start()
     try await server.startControllers()
@@ -244,7 +245,7 @@ struct TokenTests {
     _ = try await server.ask("DELETE", Self.accounts + "/robot")
     #expect(try await Self.name(server, with: other) == nil)
     try await Self.waitUntilGone("s", on: server)
-    // Nobody gets a token who makes the account later.
+    // A service account that is created later gets no token from this Secret.
     try await Self.makeSecret("early", for: "nobody", on: server)
     try await Self.waitUntilGone("early", on: server)
     await server.stop()

@@ -2,7 +2,7 @@ import Testing
 
 @Suite("Warnings")
 struct WarningTests {
-  @Test("are shortened where they would be more than clients take as headers")
+  @Test("are truncated if they would exceed the header size that clients accept")
   func bounds() async throws {
     let server = try await TestServer()
     let validations = (0..<20).map {

@@ -18,7 +18,7 @@ struct WatchTests {
     return server
   }
 
-  /// What a watch has told: the kind of each change, the object's name and its revision.
+  /// Returns a watch's events: the type of each, the object's name and its revision.
   private static func events(
     _ body: String
   ) throws -> [(kind: String, name: String, revision: Int)] {
@@ -29,7 +29,7 @@ struct WatchTests {
     }
   }
 
-  @Test("from the highest revision that there can be only wait")
+  @Test("from the highest possible revision only wait")
   func highestRevision() async throws {
     let server = try await Self.start()
     for revision in [Int.max, Int.max - 1] {
@@ -40,7 +40,7 @@ struct WatchTests {
     await server.stop()
   }
 
-  @Test("that come while the server stops are told to come again, so that clients go on from there")
+  @Test("that arrive while the server stops get Retry-After, so that clients resume from there")
   func stopping() async throws {
     let server = try await Self.start()
     server.api.endWatches()
@@ -49,7 +49,7 @@ struct WatchTests {
     await server.stop()
   }
 
-  @Test("tell of the objects that there are, unless that is not wanted")
+  @Test("send the existing objects as initial events, unless that is disabled")
   func initialEvents() async throws {
     let server = try await Self.start()
     try await server.create("one")
@@ -67,10 +67,10 @@ struct WatchTests {
     await server.stop()
   }
 
-  @Test("miss nothing and repeat nothing while objects are made, whenever they begin")
+  @Test("miss nothing and repeat nothing while objects are created, whenever they start")
   func handOver() async throws {
     let server = try await Self.start()
-    // Some are too long to be written down at once.
+    // Some objects are too large to be encoded immediately.
     let long = String(repeating: "x", count: 100_000)
     var expected: [Int] = []
     var openings: [Task<OpenWatch, any Error>] = []
@@ -92,7 +92,7 @@ struct WatchTests {
     await server.stop()
   }
 
-  @Test("with a selector hear of an object that loses its labels as gone, and of its return")
+  @Test("with a selector see an object that loses its labels as deleted, and see its return")
   func labels() async throws {
     let server = try await Self.start()
     let first = try await server.create("one")
@@ -110,12 +110,12 @@ struct WatchTests {
     await server.stop()
   }
 
-  @Test("that end within a transaction say that the client has to begin anew, whatever ends them")
+  @Test("that end within a transaction make the client start over, whatever ends them")
   func endWithinTransaction() async throws {
     var known: AuthenticationOptions?
     let server = try await Self.start { known = $0 }
     let clients = try #require(known)
-    // More than the buffers between the two take.
+    // More data than the buffers between server and client hold.
     let (count, long) = (60, String(repeating: "x", count: 500_000))
     var revision = 0
     for number in 0..<count { revision = try await server.create("c\(number)", data: long) }

@@ -14,9 +14,9 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-@Suite("Calls of webhooks")
+@Suite("Webhook calls")
 struct WebhookClientTests {
-  /// A call of a webhook that nobody serves.
+  /// Returns a call to a webhook that has no server.
   private static func call(_ server: TestServer) async throws -> WebhookCall {
     let configuration = """
       {"metadata": {"name": "w"}, "webhooks": [{"name": "a.shop.example", "sideEffects": "None",
@@ -38,7 +38,7 @@ struct WebhookClientTests {
     return try #require(try write.plan(nil).calls.first)
   }
 
-  @Test("are not made for objects that go with their definition")
+  @Test("are not made for objects that are deleted with their CRD")
   func definitions() async throws {
     let server = try await TestServer()
     try await server.startControllers()
@@ -62,7 +62,7 @@ struct WebhookClientTests {
       """
     let path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
     #expect(try await server.ask("POST", path, configuration).head.contains(" 201 "))
-    // Clients have to wait for somebody who answers.
+    // A client's deletion does need the webhook to respond.
     #expect(try await server.ask("DELETE", gadgets + "/g").head.contains(" 500 "))
     _ = try await server.ask("DELETE", definitions + "/gadgets.shop.example")
     let key = "/registry/shop.example/gadgets/g"
@@ -70,7 +70,7 @@ struct WebhookClientTests {
     await server.stop()
   }
 
-  @Test("are bounded, for each webhook too, and make room when they end")
+  @Test("are limited, in total and per webhook, and free their slot when they finish")
   func bounds() async throws {
     let server = try await TestServer()
     let call = try await Self.call(server)
@@ -113,7 +113,7 @@ struct WebhookClientTests {
     }
   }
 
-  @Test("hold so many bytes together, and whoever holds some alone gets more")
+  @Test("share a byte budget, which a sole holder may exceed")
   func bytes() {
     let budget = ByteBudget(limit: 10)
     var first: ByteBudget.Share? = ByteBudget.Share(of: budget)

@@ -7,7 +7,7 @@ import Testing
 
 @testable import PeerTransport
 
-@Suite("The wire between members")
+@Suite("The peer protocol's encoding")
 struct CodecTests {
   static let from = MemberID(0x1234)
   static let to = MemberID(.max)
@@ -59,7 +59,7 @@ struct CodecTests {
     ] + instanceMessages
   }
 
-  /// What the first protocols do not have.
+  /// The messages that the first protocol versions lack.
   static var instanceMessages: [Message] {
     [
       message(3, .admitted(MemberInstance(rawValue: 1 << 40))), message(1, .hasBegun),
@@ -70,7 +70,7 @@ struct CodecTests {
     ]
   }
 
-  @Test("every item comes back as it was sent, all in one frame")
+  @Test("every item round-trips, all in one frame")
   func roundTrip() throws {
     let items =
       Self.messages.map { PeerItem.message($0) } + [
@@ -83,7 +83,7 @@ struct CodecTests {
     #expect(try PeerFrame.decode(frame, from: Self.from, to: Self.to) == items)
   }
 
-  @Test("a member that speaks only the first protocol gets votes and questions as it knows them")
+  @Test("a member with only the first protocol version gets votes and requests in that format")
   func olderProtocol() throws {
     for (content, withoutMark) in [
       (
@@ -105,12 +105,12 @@ struct CodecTests {
         try PeerFrame.decode(frame, from: Self.from, to: Self.to) == [
           .message(Self.message(9, withoutMark))
         ])
-      // What its decoder knows of flags.
+      // The flags that the older decoder knows.
       #expect(try #require(frame.last) & ~3 == 0)
     }
   }
 
-  @Test("a member that does not know of instances is told nothing of them")
+  @Test("a member that does not support instances is sent no instance data")
   func withoutInstances() throws {
     let frame = PeerFrame.encode(Self.instanceMessages.map { .message($0) }, speaking: 2)
     #expect(try PeerFrame.decode(frame, from: Self.from, to: Self.to).isEmpty)
@@ -123,7 +123,7 @@ struct CodecTests {
       try PeerFrame.decode(old, from: Self.from, to: Self.to) == [.message(Self.message(9, plain))])
   }
 
-  @Test("what a stream carries is said by the instance that its header names")
+  @Test("a stream's messages are attributed to the instance in its header")
   func instances() throws {
     let instance = MemberInstance(rawValue: 0xAB)
     let identity = StreamIdentity(
@@ -142,14 +142,14 @@ struct CodecTests {
     #expect(message.instance == instance)
   }
 
-  @Test("a message that names a state does not travel")
+  @Test("a snapshot message is not sent in a frame")
   func snapshotStays() throws {
     let entryID = SnapshotMetadata(last: .zero, configuration: .unknown)
     let frame = PeerFrame.encode([.message(Self.message(1, .snapshot(entryID)))])
     #expect(try PeerFrame.decode(frame, from: Self.from, to: Self.to).isEmpty)
   }
 
-  @Test("a frame that ends early is an error at every place")
+  @Test("a truncated frame is an error at every offset")
   func truncation() {
     for message in Self.messages {
       let frame = PeerFrame.encode([.message(message)])
@@ -161,7 +161,7 @@ struct CodecTests {
     }
   }
 
-  @Test("a frame of a later format, of an unknown kind or with a lying count is refused")
+  @Test("a frame of a later format, of an unknown kind or with a wrong count is rejected")
   func hostile() {
     for bytes: Bytes in [
       [], [2], [1, 9], [1, 1, 99, 0], [1, 1, 3, 9, 0, 0, 0, 0, 0xFF, 0xFF, 0xFF, 0xFF, 0x0F],
@@ -173,7 +173,7 @@ struct CodecTests {
     }
   }
 
-  @Test("entries of falling terms, or of a later term than the leader's, are refused")
+  @Test("entries with decreasing terms, or a later term than the leader's, are rejected")
   func impossibleTerms() {
     for terms: [UInt64] in [[6], [8, 7], [10]] {
       let entries = terms.enumerated().map {
@@ -197,7 +197,7 @@ struct CodecTests {
     }
   }
 
-  @Test("greetings and their answers come back as they were sent")
+  @Test("handshakes and their responses round-trip")
   func greetings() throws {
     var hello = PeerHello(
       cluster: ClusterID(5), from: Self.from, to: Self.to, protocols: 1...4, version: "1.2.3")
@@ -221,7 +221,7 @@ struct CodecTests {
     #expect(StreamIdentity("1 2 x 1") == nil)
   }
 
-  @Test("parts of a state come back as they were sent; a member named twice is refused")
+  @Test("snapshot chunks round-trip; a duplicate member is rejected")
   func states() throws {
     let configuration = Configuration(voters: [MemberID(1), MemberID(2)], learners: [MemberID(3)])
     let chunk = RaftSnapshotChunk(number: 4, isLast: true, content: [1, 2, 3])
@@ -239,7 +239,7 @@ struct CodecTests {
     }
   }
 
-  @Test("addresses of members are read as they are written")
+  @Test("member addresses round-trip")
   func urls() {
     #expect(PeerURL("http://127.0.0.1:2380")?.endpoint == .tcp(host: "127.0.0.1", port: 2380))
     #expect(PeerURL("https://[::1]:2380/")?.endpoint == .tcp(host: "::1", port: 2380))

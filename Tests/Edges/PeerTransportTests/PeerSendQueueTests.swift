@@ -5,7 +5,7 @@ import Testing
 
 @testable import PeerTransport
 
-@Suite("What waits for a member")
+@Suite("A peer's send queue")
 struct PeerSendQueueTests {
   static func append(_ bytes: Int) -> Message {
     let entry = LogEntry(
@@ -27,7 +27,7 @@ struct PeerSendQueueTests {
     queue.append(method, payload, deadline: deadline) { _ in }
   }
 
-  @Test("what does not fit is refused, except when nothing else waits")
+  @Test("an item that does not fit is rejected, unless the queue is empty")
   func bound() {
     var queue = PeerSendQueue(limitBytes: 1_000)
     #expect(Self.put(5_000, into: &queue))
@@ -40,7 +40,7 @@ struct PeerSendQueueTests {
     #expect(!Self.put(400, into: &queue))
   }
 
-  @Test("a frame gathers what fits, in order, and a ping overtakes it")
+  @Test("a frame batches the items that fit, in order, and a ping overtakes it")
   func frames() {
     var queue = PeerSendQueue(limitBytes: 10_000)
     for count in [100, 200, 3_000] { #expect(Self.put(count, into: &queue)) }
@@ -56,7 +56,7 @@ struct PeerSendQueueTests {
     #expect(queue.isEmpty)
   }
 
-  @Test("a question whose time has run out is not asked any more")
+  @Test("a request that has timed out is not sent")
   func expiry() {
     var queue = PeerSendQueue(limitBytes: 10_000)
     let now = ContinuousClock.Instant.now
@@ -69,7 +69,7 @@ struct PeerSendQueueTests {
     #expect(queue.byteCount == 0)
   }
 
-  @Test("when the connection breaks, only questions that were not sent are surely unseen")
+  @Test("when the connection breaks, only unsent requests are known to be undelivered")
   func loss() {
     var queue = PeerSendQueue(limitBytes: 10_000)
     let deadline = ContinuousClock.Instant.now + .seconds(1)
@@ -84,7 +84,7 @@ struct PeerSendQueueTests {
     #expect(queue.isEmpty && queue.byteCount == 0)
   }
 
-  @Test("pauses grow up to a bound")
+  @Test("the backoff grows up to a limit")
   func backOff() {
     var backOff = ExponentialBackoff()
     var last = Duration.zero

@@ -12,7 +12,7 @@ import Testing
 
 @testable import PeerTransport
 
-@Suite("Members that talk")
+@Suite("The peer transport")
 struct PeerTransportTests {
   /// Two members that know each other.
   private func pair(
@@ -60,8 +60,8 @@ struct PeerTransportTests {
     }
   }
 
-  /// A leader says that a removal is committed only when it has applied it.
-  @Test("a member that is removed still hears what is said to it then, and no more after a while")
+  /// A leader announces that a removal is committed only after it has applied it.
+  @Test("a removed member still receives the messages sent at that time, and none after a while")
   func removalGracePeriod() async throws {
     try await pair { first, second in
       try await waitUntil("a connection") { first.transport.peers.first?.isConnected == true }
@@ -84,7 +84,7 @@ struct PeerTransportTests {
     }
   }
 
-  @Test("a leader that was removed is refused, and may still hand its leadership on")
+  @Test("a removed leader is rejected, but may still transfer its leadership")
   func lastWord() async throws {
     // The first frame after the removal ends the stream. A transport also sends pings, one of which
     // could be that frame, so this test writes the frames itself.
@@ -153,7 +153,7 @@ struct PeerTransportTests {
     }
   }
 
-  @Test("questions are answered, short and long, many at once; refusals say why")
+  @Test("short and long requests get responses, many at once; rejections have a reason")
   func calls() async throws {
     try await pair { first, second in
       await withTaskGroup(of: Void.self) { group in
@@ -174,7 +174,7 @@ struct PeerTransportTests {
     }
   }
 
-  @Test("a connection that breaks is made again; what was lost meanwhile is reported")
+  @Test("a broken connection is re-established, and the lost messages are reported")
   func reconnection() async throws {
     try await pair { first, second in
       #expect(await first.ask(second.id, .propose, [1]) == .success([1]))
@@ -197,12 +197,12 @@ struct PeerTransportTests {
     }
   }
 
-  @Test("a member that greets again and again is not connected to as often")
+  @Test("a member that repeats its handshake does not cause as many connection attempts")
   func greetings() async throws {
     let start = ContinuousClock.now
     let member = TestMember(1)
     try await member.listen()
-    // Where the other one should be, somebody else listens.
+    // Another server listens at the peer's address.
     let (server, metrics) = (HTTPServer(), TransportMetrics())
     var configuration = ServerConfiguration()
     configuration.metrics = metrics
@@ -225,7 +225,7 @@ struct PeerTransportTests {
         Issue.record("the greeting is refused")
         break
       }
-      // Time for a pause to begin that could be cut short.
+      // Leaves time for a backoff to start, which a handshake could cut short.
       try await Task.sleep(for: .milliseconds(1))
     }
     // Each of the two connections restarts its backoff at most once a second, and then makes
@@ -250,7 +250,7 @@ struct PeerTransportTests {
       var description = member.description()
       description.id = told
       if stranger.id == told {
-        // Its own address is not in its list under its own name.
+        // The member's own address is not in its member list under its own ID.
         let connection = try await ClientConnection.connect(
           to: PeerURL(description.peerURLs[0])!.endpoint)
         let hello = PeerHello(
@@ -273,7 +273,7 @@ struct PeerTransportTests {
     }
   }
 
-  @Test("members without a common protocol refuse each other and say which they speak")
+  @Test("members without a common protocol version reject each other and report their versions")
   func protocols() async throws {
     let member = TestMember(2)
     try await member.listen()
@@ -321,7 +321,7 @@ struct PeerTransportTests {
     await server.shutdown(graceSeconds: 0)
   }
 
-  @Test("a state arrives whole, and one at a time")
+  @Test("a snapshot arrives complete, and one at a time")
   func states() async throws {
     try await pair { first, second in
       #expect(await first.sendSnapshot(to: second.id, chunks: 50) == LogIndex(99))
@@ -335,7 +335,7 @@ struct PeerTransportTests {
     }
   }
 
-  @Test("a state goes on where it stood when the connection broke")
+  @Test("a snapshot transfer resumes where the connection broke")
   func resumption() async throws {
     try await pair { first, second in
       let isHalfway = Atomic<Bool>(false)
@@ -356,7 +356,7 @@ struct PeerTransportTests {
     }
   }
 
-  @Test("the members are told to whoever asks, and the rest of the port speaks as etcd's does")
+  @Test("any client can get the member list, and the rest of the port behaves like etcd's")
   func probes() async throws {
     try await pair { first, second in
       let url = second.description().peerURLs[0]
@@ -393,7 +393,7 @@ struct PeerTransportTests {
     }
   }
 
-  @Test("a certificate of another authority is refused on both sides")
+  @Test("a certificate from another CA is rejected on both sides")
   func certificates() async throws {
     let (ours, theirs) = (try Certificates(), try Certificates())
     func client(_ certificates: Certificates, trusting: Certificates) -> TLSConfiguration {
@@ -424,7 +424,7 @@ struct PeerTransportTests {
   }
 }
 
-/// Stops a thread at a place until the test lets it go.
+/// Blocks a thread until the test releases it.
 private final class Flag: Sendable {
   private let raised: Atomic<Bool>
   private let gone = DispatchSemaphore(value: 0)

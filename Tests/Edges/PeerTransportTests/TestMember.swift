@@ -8,7 +8,7 @@ import Synchronization
 
 @testable import PeerTransport
 
-/// Records what comes, and answers every question with its payload turned round.
+/// Records incoming messages, and responds to every request with its payload reversed.
 final class RecordingInbox: PeerHandler {
   struct State {
     var messages: [Message] = []
@@ -92,7 +92,7 @@ final class RecordingSink: RaftSnapshotSink {
   func abandon() { state.withLock { $0.isAbandoned = true } }
 }
 
-/// A transport with a listener before it.
+/// A transport with its listener.
 final class TestMember: Sendable {
   let id: MemberID
   let peerHandler = RecordingInbox()
@@ -121,7 +121,7 @@ final class TestMember: Sendable {
     self.server.withLock { $0 = server }
   }
 
-  /// Ends the listener and all connections to it.
+  /// Closes the listener and all connections to it.
   func goDeaf() async { await server.withLock { $0.take() }?.shutdown(graceSeconds: 0) }
 
   func description(isSecure: Bool = false) -> ClusterMember {
@@ -136,7 +136,7 @@ final class TestMember: Sendable {
     await goDeaf()
   }
 
-  /// Asks another member, and waits for what comes of it.
+  /// Sends a request to another member, and waits for the result.
   func ask(
     _ member: MemberID, _ method: PeerMethod, _ payload: Bytes, timeout: Duration = .seconds(30)
   ) async -> Result<Bytes, PeerCallError> {
@@ -147,7 +147,7 @@ final class TestMember: Sendable {
     }
   }
 
-  /// Sends a state of that many chunks.
+  /// Sends a snapshot with this many chunks.
   func sendSnapshot(
     to member: MemberID, chunks: UInt32,
     beforeChunk: @escaping @Sendable (UInt32) -> Void = { _ in }

@@ -7,7 +7,7 @@ import Testing
 @testable import Manifests
 @testable import Serialization
 
-@Suite("Cells of tables")
+@Suite("Table cells")
 struct CellTests {
   static let now: Int64 = 1_700_000_000
 
@@ -172,7 +172,7 @@ struct CellTests {
     ),
   ]
 
-  @Test("cells say what kube-apiserver's say", arguments: rows)
+  @Test("cells match those of kube-apiserver", arguments: rows)
   func cells(kind: String, yaml: String, isWide: Bool, row: [String]) throws {
     let type = try #require(ResourceTable.kubernetes.type(named: kind))
     let value = try #require(try documents(yaml).first).value
@@ -185,7 +185,7 @@ struct CellTests {
     #expect(ObjectTable(type, style: style).row(object) == row)
   }
 
-  @Test("custom resources have the columns of their definition")
+  @Test("custom resources have the columns of their CRD")
   func customResources() throws {
     var table = ResourceTable.kubernetes
     let definitions = try documents(
@@ -220,7 +220,7 @@ struct CellTests {
     #expect(ObjectTable(type, style: style).row(object).last == "true")
   }
 
-  @Test("an order has numbers by size, amounts by their meaning and texts by their bytes")
+  @Test("numbers sort numerically, quantities by value and strings bytewise")
   func order() throws {
     let type = try #require(ResourceTable.kubernetes.type(named: "cm"))
     func objects(_ values: [String]) -> [StoredObject] {

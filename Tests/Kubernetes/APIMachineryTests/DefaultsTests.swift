@@ -5,7 +5,7 @@ import Testing
 @testable import Documents
 @testable import Kinds
 
-@Suite("What an API server fills in")
+@Suite("Defaulting")
 struct DefaultsTests {
   private func filled(_ text: String) throws -> Value {
     let value = try #require(try documents(text).first).value
@@ -18,7 +18,7 @@ struct DefaultsTests {
     return filled
   }
 
-  @Test("a deployment and the pods that it makes")
+  @Test("a deployment and its pod template")
   func deployment() throws {
     let object = try filled(
       """
@@ -113,7 +113,7 @@ struct DefaultsTests {
     #expect(object["spec"]?[field].map { String(decoding: $0.json, as: UTF8.self) } == json)
   }
 
-  @Test("each entry of the table names a type and a field that there are")
+  @Test("each entry of the table names an existing type and field")
   func table() {
     for (type, entries) in zip(Schema.types, DefaultTable.byTypeIndex) {
       for entry in entries {
@@ -128,7 +128,7 @@ struct DefaultsTests {
   }
 
   @Test(
-    "amounts have one form",
+    "quantities have a canonical form",
     arguments: [
       ("0.5", "500m"), ("1000m", "1"), ("1024Mi", "1Gi"), ("1.5Gi", "1536Mi"), ("100", "100"),
       ("1e3", "1e3"), ("12E6", "12e6"), ("0", "0"), ("0Gi", "0"), ("1000Ki", "1000Ki"),
@@ -144,7 +144,7 @@ struct DefaultsTests {
   }
 
   @Test(
-    "some amounts are answered as they were written, though others that are the same are not",
+    "some quantities keep their original spelling, while equal ones do not",
     arguments: [
       ("+5", "5"), ("5.", "5"), ("1.250", "1250m"), ("1.000001", "1000001u"), ("0100Ki", "100Ki"),
       ("+12e+3", "12e3"), ("500.125E", "500125P"), ("-1.125m", "-1125u"),
@@ -154,7 +154,7 @@ struct DefaultsTests {
     #expect(Quantity.canonical(text) == text)
   }
 
-  @Test("amounts may be numbers, and lists of resources know nothing below a thousandth")
+  @Test("quantities may be numbers, and resource lists have a precision of a thousandth")
   func resourceLists() throws {
     let pod = try #require(Schema.kubernetes.type(apiVersion: "v1", kind: "Pod"))
     let overhead: Value.Object = [
@@ -169,7 +169,7 @@ struct DefaultsTests {
     #expect(filled["spec"]?["overhead"] == .object(expected))
   }
 
-  @Test("amounts are added, subtracted and rounded, also the largest")
+  @Test("quantities are added, subtracted and rounded, including the largest")
   func arithmetic() throws {
     let (none, one, largest) = (
       Quantity(0), try #require(Quantity("1Gi")),
@@ -187,7 +187,7 @@ struct DefaultsTests {
   }
 
   @Test(
-    "what is no amount",
+    "invalid quantities",
     arguments: ["", "1GB", "1 Gi", "Gi", "1e", "1e1.5", "--1", "1K", "0x1", "1.2.3", "."])
   func noQuantities(text: String) {
     #expect(Quantity(text) == nil)

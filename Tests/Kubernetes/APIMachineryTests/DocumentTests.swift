@@ -23,7 +23,7 @@ struct DocumentTests {
     #expect(try json("{\n\t\"a\": \"\\ud83d\\ude00\"\n}") == "{\"a\":\"😀\"}")
   }
 
-  @Test("every part has its place")
+  @Test("every node has its position")
   func places() throws {
     let node = try documents("a: 1\nlist:\n  - x\n  - name: y\n")[0]
     #expect(node.position == Position(line: 1, column: 1))
@@ -36,7 +36,7 @@ struct DocumentTests {
     #expect(third["a"]?["b"]?.position == Position(line: 2, column: 14))
   }
 
-  @Test("aliases and merge keys bring in what they name")
+  @Test("aliases and merge keys are resolved")
   func aliases() throws {
     #expect(
       try json("base: &b {x: 1, z: 2}\nd:\n  <<: *b\n  z: 3\nl: [*b, &t text, *t]\n")
@@ -50,7 +50,7 @@ struct DocumentTests {
   }
 
   @Test(
-    "what is no document is refused at its place",
+    "a malformed document is rejected with the position of the error",
     arguments: [
       ("a: 1\na: 2\n", "2:1: the name \"a\" occurs twice in this map"),
       ("{\"a\": 1, \"a\": 2}", "1:10: the name \"a\" occurs twice in this map"),
@@ -78,7 +78,7 @@ struct DocumentTests {
     #expect(errorMessage(text) == message)
   }
 
-  @Test("bytes that are no text are refused")
+  @Test("bytes that are not valid text are rejected")
   func encodings() {
     func message(_ bytes: Bytes) -> String? {
       var reader = DocumentReader(bytes)
@@ -98,7 +98,7 @@ struct DocumentTests {
       message(Bytes("{\"a\": \"".utf8) + [0xff] + Bytes("\"}".utf8))?.contains("UTF-8") == true)
   }
 
-  @Test("aliases that multiply are refused at the limits on what they repeat")
+  @Test("exponential aliases are rejected at the expansion limits")
   func bombs() {
     var bomb = "a0: &a0 [lol, lol, lol, lol, lol, lol, lol, lol, lol, lol]\n"
     for level in 1...60 {
@@ -147,7 +147,7 @@ struct DocumentTests {
     #expect(try documents("a: \"\(long)\"\n")[0]["a"]?.text?.utf8.count == 10_000_000)
   }
 
-  @Test("the limit is one of a document, not of a stream")
+  @Test("the limit applies to each document, not to the stream")
   func streams() throws {
     var limits = DocumentLimits()
     limits.bytes = 100_000

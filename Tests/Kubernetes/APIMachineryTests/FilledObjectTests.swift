@@ -5,10 +5,10 @@ import Testing
 @testable import Kinds
 @testable import Serialization
 
-@Suite("Objects with the defaults of their kind")
+@Suite("Defaulted objects")
 struct FilledObjectTests {
-  /// Who owns what is found out from such objects without filling them in again.
-  @Test("lack nothing that an answer has, but for what is null there", arguments: 1...10)
+  /// Field ownership is computed from such objects without defaulting them again.
+  @Test("have every field of the response form, except null ones", arguments: 1...10)
   func isComplete(seed: UInt64) {
     for (place, type) in Schema.types.enumerated() where type.kind != nil {
       var generator = ObjectGenerator(seed: seed * 10_000 + UInt64(place))
@@ -20,7 +20,7 @@ struct FilledObjectTests {
     }
   }
 
-  @Test("lie where they lay when they are filled in again", arguments: 1...4)
+  @Test("keep their storage when they are defaulted again", arguments: 1...4)
   func isKept(seed: UInt64) throws {
     for (place, type) in Schema.types.enumerated() where type.kind != nil {
       var generator = ObjectGenerator(seed: seed * 10_000 + UInt64(place))

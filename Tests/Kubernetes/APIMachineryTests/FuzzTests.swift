@@ -23,7 +23,7 @@ struct FuzzTests {
     "...\n", "!!str ", "%YAML 1.1\n", "\\u", "\u{0}", "\u{feff}", "0x", "1e999", "~", "? ",
   ]
 
-  @Test("no text, however it is mangled, breaks the reader", arguments: 1...4)
+  @Test("no mangled input breaks the reader", arguments: 1...4)
   func mutations(seed: Int) {
     var random = SplitMix64(seed: UInt64(seed))
     for _ in 0..<1500 {

@@ -6,14 +6,14 @@ import Testing
 @testable import Kinds
 @testable import Serialization
 
-@Suite("Parts that a server puts into all pods")
+@Suite("Values that the server injects into all pods")
 struct InjectedValueTests {
-  @Test("keep the rules, have all defaults, and are read and written as any others")
+  @Test("are valid, have all defaults, and are decoded and encoded like any others")
   func parts() throws {
     #expect(InjectedValue.all.count == 3)
     for part in InjectedValue.all {
       let type = SchemaType(kubernetes: part.type)
-      // Lies elsewhere, and is not known again.
+      // A copy has other storage, so it is not recognized as an injected value.
       let copy = try Value(json: part.value.json)
       let object = try #require(copy.object)
       #expect(InjectedValue.find(object, part.type) == nil)

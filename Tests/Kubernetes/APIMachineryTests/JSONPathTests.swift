@@ -19,7 +19,7 @@ struct JSONPathTests {
        "pairs": [[1, 2], [3, 4]], "m": {"one": 1, "two": {"three": [1, {"four": 5}]}}}}
     """
 
-  /// Templates, and what kubectl makes of them.
+  /// Templates, and kubectl's output for them.
   static let cases: [(String, String)] = [
     ("", ""), ("plain", "plain"), ("{.metadata.name}", "web"),
     ("{$.metadata.name}", "web"), ("{@.metadata.name}", "web"),
@@ -59,7 +59,7 @@ struct JSONPathTests {
     ("{.spec.list[0]}{.spec.list[1]}", "12"),
   ]
 
-  /// Templates that are refused, with what is wrong.
+  /// Invalid templates, with their errors.
   static let wrong: [(String, String)] = [
     ("{.spec", "unclosed action"),
     ("{.spec.list[9]}", "array index out of bounds: index 9, length 5"),
@@ -94,14 +94,14 @@ struct JSONPathTests {
     }
   }
 
-  @Test("what is wrong with a template is told", arguments: wrong)
+  @Test("template errors are reported", arguments: wrong)
   func errors(template: String, message: String) throws {
     let value = try Value(json: Bytes(Self.document.utf8))
     let error = #expect(throws: SelectionError.self) { try JSONPath(template).render(value) }
     #expect(error?.message.contains(message) == true, "\(error?.message ?? "")")
   }
 
-  @Test("columns have what their paths find")
+  @Test("columns show the values that their paths select")
   func customColumns() throws {
     let value = try Value(json: Bytes(Self.document.utf8))
     let columns = try CustomColumns(Self.columns)
@@ -121,7 +121,7 @@ struct JSONPathTests {
     }
   }
 
-  @Test("a path that multiplies what it finds is refused at a bound")
+  @Test("a path whose results multiply is rejected at a limit")
   func bound() throws {
     var value: Value = 1
     for _ in 0..<60 { value = .array([value, value]) }
@@ -142,7 +142,7 @@ struct JSONPathTests {
     let value = try Value(json: Bytes(Self.document.utf8))
     let mark = "\u{1}"
     let all = Self.cases.map(\.0)
-      // A range that is not closed would go on in the next template.
+      // An unclosed range would continue into the next template.
       .filter { !$0.hasSuffix("[*]}{.name}") }
     let answer = try Self.kubectl("jsonpath=" + all.joined(separator: mark))
     let found = answer.components(separatedBy: mark)
@@ -151,13 +151,13 @@ struct JSONPathTests {
       let own = String(decoding: try JSONPath(template).render(value), as: UTF8.self)
       #expect(own == text, "\(template)")
     }
-    // A process each: a few of those that it refuses.
+    // Each case needs a process, so only a few invalid templates are tried.
     for (template, message) in Self.wrong.prefix(8) {
       #expect(try Self.kubectl("jsonpath=" + template).contains(message), "\(template)")
     }
   }
 
-  /// What kubectl prints, be it an answer or an error.
+  /// Returns kubectl's output, whether a result or an error.
   private static func kubectl(_ format: String) throws -> String {
     let peers = try #require(ProcessInfo.processInfo.environment["KEELSON_PEERS"])
     let folder = FileManager.default.temporaryDirectory

@@ -4,9 +4,9 @@ import Testing
 
 @testable import Manifests
 
-@Suite("Differences of texts")
+@Suite("Line diffs")
 struct LineDiffTests {
-  @Test("a difference has hunks with three lines around each change")
+  @Test("a diff has hunks with three lines of context around each change")
   func hunks() {
     let old = (1...20).map(String.init).joined(separator: "\n") + "\n"
     let new = old.replacingOccurrences(of: "\n5\n", with: "\nfive\n5b\n")
@@ -78,7 +78,7 @@ struct LineDiffTests {
     }
   }
 
-  @Test("texts without anything in common are replaced as a whole, in little time")
+  @Test("texts with no common line are replaced as a whole, quickly")
   func nothingInCommon() {
     let old = (0..<5000).map { "a\($0)\n" }.joined()
     let new = (0..<5000).map { "b\($0)\n" }.joined()

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Documents
 
-@Suite("Lists and streams that are longer than a window")
+@Suite("Lists and streams that exceed the read window")
 struct ListTests {
   private func parts(_ source: any DocumentSource) throws(SyntaxError) -> [DocumentPart] {
     var reader = DocumentReader(
@@ -17,7 +17,7 @@ struct ListTests {
     try parts(MemorySource(Bytes(text.utf8)))
   }
 
-  @Test("a list is handed out object by object, in YAML and in JSON, wherever its kind stands")
+  @Test("a list is streamed object by object, in YAML and in JSON, wherever its kind field is")
   func apart() throws {
     let object = "{\"apiVersion\":\"v1\",\"kind\":\"Node\",\"metadata\":{\"name\":\"a\"}}"
     for text in [
@@ -31,14 +31,14 @@ struct ListTests {
         found.map { String(decoding: $0.node.value.json, as: UTF8.self) } == [object, object])
       #expect(found.allSatisfy { $0.list != nil })
     }
-    // Items that are no objects are a part of their document.
+    // Items that are not objects stay part of their document.
     let plain = try parts("kind: Basket\nitems:\n- {fruit: apple}\n")
     #expect(plain.count == 1 && plain[0].node["items"]?.elements?.count == 1)
     #expect(try parts("kind: List\nitems: []\n").count == 1)
     #expect(try parts("{\"kind\":\"List\",\"items\":[]}").count == 1)
   }
 
-  /// Text that is made while it is read, so that nobody can hold it.
+  /// Generates its text while it is read, so that the whole text is never in memory.
   final class EndlessSource: DocumentSource {
     private var head: Bytes
     private let part: Bytes
@@ -67,7 +67,7 @@ struct ListTests {
     }
   }
 
-  @Test("a list beyond the bound of a document is read, as each of its objects is within it")
+  @Test("a list above the document size limit is read if each of its objects is within the limit")
   func long() throws {
     let item = "apiVersion: v1\n  kind: Node\n  metadata: {name: a}\n"
     var limits = DocumentLimits()
@@ -84,7 +84,8 @@ struct ListTests {
   }
 
   @Test(
-    "documents are cut at dashes and dots, directives belong to what follows, places stay right")
+    "documents are split at dashes and dots, directives belong to the next, and positions stay right"
+  )
   func cuts() throws {
     let texts: [(String, [String])] = [
       ("a: 1\n---\nb: 2\n", ["1:1", "3:1"]), ("---\na: 1\n--- # two\nb: 2", ["2:1", "4:1"]),
@@ -106,7 +107,7 @@ struct ListTests {
     }
   }
 
-  @Test("a document with an error does not hide those behind it")
+  @Test("a document with an error does not hide the following ones")
   func recovery() throws {
     var reader = DocumentReader(
       MemorySource(Bytes("a: 1\n---\nb: [\n---\nc: \"x\n---\nd: 4\n".utf8)),
@@ -124,7 +125,7 @@ struct ListTests {
     #expect(found == ["1:1", "error in line 4", "error in line 6", "7:1"])
   }
 
-  @Test("a text of ten million characters is read, and one beyond the bound is refused")
+  @Test("a string of ten million characters is read, and one above the limit is rejected")
   func large() throws {
     let text = "a: \"" + String(repeating: "x", count: 10_000_000) + "\"\n"
     #expect(try parts(text).first?.node["a"]?.text?.utf8.count == 10_000_000)
@@ -135,7 +136,7 @@ struct ListTests {
     #expect(errorMessage(text, limits: limits)?.contains("longer than 1048576 bytes") == true)
   }
 
-  @Test("a first look finds what mentions a word, in short documents and in long ones")
+  @Test("a prescan finds the documents that mention a word, both short and long")
   func mentions() throws {
     let text =
       "kind: Pod\n---\nkind: Namespace\n---\nkind: x\n---\nn: \(String(repeating: "y", count: 300_000))\n"

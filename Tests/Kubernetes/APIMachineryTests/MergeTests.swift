@@ -5,8 +5,8 @@ import Testing
 @testable import Documents
 @testable import FieldManager
 
-/// What a manifest, what was applied last and what is stored make together.
-@Suite("Merging three versions of an object")
+/// The three-way merge of a manifest, the last applied configuration and the stored object.
+@Suite("Three-way merge")
 struct MergeTests {
   private func merged(
     _ original: String?, _ modified: String, _ current: String, kind: String = "Deployment",
@@ -21,7 +21,7 @@ struct MergeTests {
     return String(decoding: result.json, as: UTF8.self)
   }
 
-  @Test("what the manifest no longer names goes, what it never named stays")
+  @Test("fields dropped from the manifest are removed, and fields that it never set stay")
   func fields() throws {
     #expect(
       try merged(
@@ -40,7 +40,7 @@ struct MergeTests {
     "{spec: {template: {spec: {containers: [\(text)]}}}}"
   }
 
-  @Test("containers come together by their names, in the manifest's order, others' between them")
+  @Test("containers are merged by name, in the manifest's order, with other clients' in between")
   func containers() throws {
     let result = try merged(
       Self.containers("{name: a, image: x}, {name: gone, image: x}"),
@@ -68,7 +68,7 @@ struct MergeTests {
         + "{\"name\":\"u\",\"nodePort\":2,\"port\":53,\"protocol\":\"UDP\"}]}}")
   }
 
-  @Test("sets are united, and what was taken out of the manifest is taken out of the set")
+  @Test("sets are merged, and elements dropped from the manifest are removed from the set")
   func sets() throws {
     #expect(
       try merged(
@@ -90,7 +90,7 @@ struct MergeTests {
         == "{\"spec\":{\"template\":{\"spec\":{\"containers\":[{\"name\":\"a\"}]}}}}")
   }
 
-  @Test("a strategy that changes drops what belonged to the other one")
+  @Test("changing the strategy drops the fields of the previous one")
   func retainedKeys() throws {
     #expect(
       try merged(

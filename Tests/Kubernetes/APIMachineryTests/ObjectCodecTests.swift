@@ -7,7 +7,7 @@ import Testing
 @testable import Kinds
 @testable import Serialization
 
-/// A message put together by hand.
+/// A hand-built protobuf message.
 private struct Message {
   var bytes: Bytes = []
 
@@ -31,7 +31,7 @@ private struct Message {
 
   static func part(_ field: UInt64, _ message: Message) -> Bytes { part(field, message.bytes) }
 
-  /// In kube-apiserver's envelope.
+  /// Wraps the message in kube-apiserver's envelope.
   func stored(_ apiVersion: String, _ kind: String) -> Bytes {
     [0x6b, 0x38, 0x73, 0x00]
       + Message(
@@ -43,7 +43,7 @@ private struct Message {
 
 @Suite("Objects in their stored forms")
 struct ObjectCodecTests {
-  @Test("every type comes back unchanged from YAML, JSON and protobuf", arguments: 1...4)
+  @Test("every type round-trips through YAML, JSON and protobuf", arguments: 1...4)
   func roundTrips(seed: Int) throws {
     var messages = 0
     for type in Schema.types {
@@ -73,7 +73,7 @@ struct ObjectCodecTests {
     #expect(messages == 574)
   }
 
-  @Test("an object is written byte for byte as kube-apiserver's envelope and messages have it")
+  @Test("an object is encoded byte for byte as in kube-apiserver's envelope and messages")
   func exactBytes() throws {
     let value = try Value(
       json: Bytes(
@@ -94,7 +94,7 @@ struct ObjectCodecTests {
     #expect(try ObjectCodec.decode(expected).value == value)
   }
 
-  @Test("zeros that Go writes for absent fields are left out, and those that mean something stay")
+  @Test("zeros that Go writes for absent fields are omitted, and meaningful ones stay")
   func zeros() throws {
     let spec = Message(
       Message.number(1, 0),  // replicas, a pointer
@@ -120,7 +120,7 @@ struct ObjectCodecTests {
         + #""containers":[{"name":"web","resources":{}}]}}}}"#)
   }
 
-  @Test("what comes again in a message adds to what there is, or takes its place")
+  @Test("a field that occurs again in a message is merged with the earlier one, or replaces it")
   func repeatedFields() throws {
     func labels(_ key: String) -> Bytes {
       Message.part(11, Message(Message.text(1, key), Message.text(2, "1")))
@@ -141,7 +141,7 @@ struct ObjectCodecTests {
     )
   }
 
-  @Test("each byte that belongs to no character is shown as U+FFFD, as by Go")
+  @Test("each invalid UTF-8 byte is shown as U+FFFD, as in Go")
   func brokenText() throws {
     let name = Message.part(1, [0x61, 0xe2, 0x82, 0x62, 0xff])
     let decoded = try ObjectCodec.decode(
@@ -150,7 +150,7 @@ struct ObjectCodecTests {
     #expect(decoded.issues.count == 1)
   }
 
-  @Test("fields that no message has are named, each with its place")
+  @Test("unknown fields are reported, each with its path")
   func unknownFields() throws {
     let container = Message(Message.text(1, "c"), Message.text(200, "new"))
     let pod = Message(
@@ -171,7 +171,7 @@ struct ObjectCodecTests {
   }
 
   @Test(
-    "values that do not fit their fields are refused with their place",
+    "values that do not fit their fields are rejected with their path",
     arguments: [
       (#"{"spec":{"replicas":"3"}}"#, "spec.replicas: must be an integer, not a string"),
       (
@@ -205,7 +205,7 @@ struct ObjectCodecTests {
     #expect(error?.description == message)
   }
 
-  @Test("values in other forms are told apart")
+  @Test("stored values in other formats are recognized")
   func otherForms() throws {
     #expect(
       StoredValue(Bytes("k8s:enc:aescbc:v1:key1:abc".utf8)).name == "encrypted (aescbc:v1:key1)")
@@ -221,7 +221,7 @@ struct ObjectCodecTests {
     #expect(throws: CodecError("the value is CBOR")) { try ObjectCodec.decode([0xd9, 0xd9, 0xf7]) }
   }
 
-  @Test("an object inside another is read, and bytes that are no JSON are named")
+  @Test("an embedded object is decoded, and invalid JSON is reported")
   func nestedObjects() throws {
     func revision(_ data: Bytes) throws -> DecodedObject {
       try ObjectCodec.decode(
@@ -236,7 +236,7 @@ struct ObjectCodecTests {
     #expect(broken.issues.first?.path == "data")
   }
 
-  @Test("messages deeper than the bound, and damaged ones, are refused")
+  @Test("messages above the depth limit, and corrupt ones, are rejected")
   func hostileBytes() throws {
     var schema = Message(Message.text(1, "x"))
     for _ in 0..<200 { schema = Message(Message.part(28, schema)) }
@@ -249,7 +249,7 @@ struct ObjectCodecTests {
     }
     let value = Message(Message.part(1, Message(Message.text(1, "a")))).stored("v1", "Node")
     for count in 4..<value.count {
-      // Some beginnings are whole messages; none may crash.
+      // Some prefixes are complete messages. None may crash the decoder.
       _ = try? ObjectCodec.decode(Bytes(value[..<count]))
     }
     var nested = Message().stored("v1", "Node")
@@ -323,7 +323,7 @@ struct ObjectCodecTests {
     #expect(lease.value["apiVersion"] == "coordination.k8s.io/v1beta1")
   }
 
-  @Test("a definition that kube-apiserver stored as v1beta1 is shown as v1")
+  @Test("a CRD that kube-apiserver stored as v1beta1 is shown as v1")
   func servedDefinition() throws {
     let text = """
       apiVersion: apiextensions.k8s.io/v1beta1

@@ -3,17 +3,18 @@ import Primitives
 @testable import APIMachinery
 @testable import Documents
 
-/// Makes objects of any type, as the API would answer them: what Go leaves out of JSON is left out.
+/// Generates objects of any type as the API would return them, without the fields that Go omits from JSON.
 struct ObjectGenerator {
   var random: SplitMix64
-  /// How many more values the field that is being made may hold, where there is a choice.
+  /// How many more optional values the field being generated may hold.
   private var budget = 0
 
   init(seed: UInt64) { random = SplitMix64(seed: seed) }
 
   mutating func chance(_ part: Int) -> Bool { Int.random(in: 0..<part, using: &random) == 0 }
 
-  /// An object of this type, with its kind if it has one, and with all of its fields; those inside them come by chance.
+  /// Returns an object of this type, with its kind if it has one, and all of its top-level fields. Nested fields are
+  /// random.
   mutating func object(_ type: SchemaType, depth: Int = 0) -> Value {
     var members: [Value.Object.Member] = []
     for field in type.fields {
@@ -101,7 +102,7 @@ struct ObjectGenerator {
     }
   }
 
-  /// Texts that YAML and JSON write in different ways, and plain ones.
+  /// Returns a plain string, or one that YAML and JSON encode differently.
   private mutating func text() -> String {
     let odd = [
       "", " ", "yes", "0x1F", "1e3", "null", "~", "- a", "a: b", "#", "a\nb\n", "\ta", "é\u{301}",

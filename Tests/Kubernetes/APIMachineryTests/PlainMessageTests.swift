@@ -5,9 +5,9 @@ import Testing
 @testable import Documents
 @testable import Serialization
 
-@Suite("Messages that are read in one pass")
+@Suite("Messages decoded on the fast path")
 struct PlainMessageTests {
-  /// What the reader makes of an object that can complain; nil if it does.
+  /// Decodes an object with the validating decoder; nil if that reports a problem.
   private func carefully(_ bytes: Bytes, _ type: SchemaType, _ content: Range<Int>) -> Value? {
     var decoder = MessageDecoder(bytes)
     guard let object = try? decoder.object(type, in: content), decoder.issues.isEmpty else {
@@ -16,7 +16,7 @@ struct PlainMessageTests {
     return .object(object)
   }
 
-  @Test("hold the same as those that are read carefully, and damaged ones too", arguments: 1...4)
+  @Test("equal those from the validating decoder, also for corrupt messages", arguments: 1...4)
   func kinds(seed: UInt64) throws {
     var count = 0
     for (place, type) in Schema.types.enumerated() where type.hasMessage && type.kind != nil {

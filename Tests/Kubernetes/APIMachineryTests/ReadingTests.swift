@@ -11,7 +11,7 @@ import Testing
 struct ReadingTests {
   static let now: Int64 = 1_700_000_000
 
-  @Test("tables have the columns of their kind, and a line for what cannot be read")
+  @Test("tables have the columns of their kind, and a row for each unreadable object")
   func tables() throws {
     let type = try #require(ResourceTable.kubernetes.type(named: "svc"))
     let created = Timestamp.text(Self.now - 200)
@@ -86,7 +86,7 @@ struct ReadingTests {
     #expect(text.contains(" \\u{1b}[31m... "))
   }
 
-  @Test("what stands in every column of every kind is known")
+  @Test("every column of every kind has an implementation")
   func everyColumn() {
     for type in ResourceTable.kubernetes.types {
       for column in TableColumns.definitions(type) {
@@ -145,7 +145,7 @@ struct ReadingTests {
     #expect(Age.text(seconds) == text)
   }
 
-  @Test("times go both ways, and take offsets and fractions")
+  @Test("timestamps round-trip, and accept offsets and fractions")
   func times() {
     #expect(Timestamp.text(0) == "1970-01-01T00:00:00Z")
     #expect(Timestamp.text(1_709_210_096) == "2024-02-29T12:34:56Z")

@@ -4,12 +4,12 @@ import Testing
 @testable import APIMachinery
 @testable import Documents
 
-@Suite("The table of kinds")
+@Suite("The resource table")
 struct ResourceTableTests {
   let table = ResourceTable.kubernetes
 
   @Test(
-    "objects lie where kube-apiserver keeps them",
+    "objects have the same keys as in kube-apiserver",
     arguments: [
       ("v1", "Pod", "/registry/pods/ns/x"), ("v1", "Node", "/registry/minions/x"),
       ("v1", "Service", "/registry/services/specs/ns/x"),
@@ -42,7 +42,7 @@ struct ResourceTableTests {
   }
 
   @Test(
-    "words on the command line find their kind",
+    "command line arguments resolve to their kind",
     arguments: [
       ("pods", "Pod"), ("pod", "Pod"), ("po", "Pod"), ("Pod", "Pod"), ("PODS", "Pod"),
       ("deploy", "Deployment"), ("deployments.apps", "Deployment"),
@@ -69,7 +69,7 @@ struct ResourceTableTests {
     #expect(table.types.count == 68)
   }
 
-  @Test("no word means a kind in another version or group")
+  @Test("no name resolves to a kind in another version or group")
   func absent() {
     #expect(table.type(named: "deployments.v1beta1.apps") == nil)
     #expect(table.type(named: "deployments.extensions") == nil)
@@ -81,7 +81,7 @@ struct ResourceTableTests {
     #expect(table.errorMessage(word: "deploymnets").contains("did you mean deployments?"))
   }
 
-  @Test("keys that are no objects of a kind are left out")
+  @Test("keys that are not objects of a kind are skipped")
   func identities() throws {
     let pods = try #require(table.type(named: "pods"))
     for key in ["/registry/pods/x", "/registry/pods/a/b/c", "/registry/podtemplates/a/b", ""] {
@@ -90,7 +90,7 @@ struct ResourceTableTests {
     #expect(pods.identity(ofKey: Bytes("/registry/pods/a/".utf8) + [0xff]) == nil)
   }
 
-  @Test("a definition adds a kind, and cannot take over one of Kubernetes")
+  @Test("a CRD adds a kind, and cannot take over a built-in one")
   func definitions() throws {
     var table = table
     let definition = try documents(

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Scalars in YAML")
 struct ScalarTests {
-  /// What stands in YAML, and what kubectl makes of it in JSON; nil: it refuses it.
+  /// YAML input, and kubectl's JSON for it; nil if kubectl rejects it.
   static let cases: [(String, String?)] = [
     ("yes", "true"), ("Yes", "true"), ("YES", "true"), ("no", "false"), ("on", "true"),
     ("off", "false"), ("y", "true"), ("Y", "true"), ("n", "false"), ("N", "false"),
@@ -87,7 +87,7 @@ struct ScalarTests {
       let value = object["d\(index)"].map { String(decoding: $0.json, as: UTF8.self) }
       #expect(value == expected, "\(text)")
     }
-    // One process each: a few of those that it refuses.
+    // Each case needs a process, so only a few invalid ones are tried.
     for text in ["!!int x", ".inf", "{~: a}", "&x [*x]"] {
       #expect(try read(["d: \(text)"], shows: false) == nil, "\(text)")
     }

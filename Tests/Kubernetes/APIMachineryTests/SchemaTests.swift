@@ -40,7 +40,7 @@ struct SchemaTests {
         == PatchStrategy(merges: false, retainsKeys: true, mergeKey: nil))
   }
 
-  @Test("what is written of types and fields is written of such as there are, in sentences")
+  @Test("descriptions refer to existing types and fields, and are full sentences")
   func descriptions() throws {
     let descriptions = FieldDescriptions.kubernetes
     var count = 0
@@ -61,7 +61,7 @@ struct SchemaTests {
     #expect(descriptions.text(of: job) == nil && descriptions.text(of: "spec", in: job) != nil)
   }
 
-  @Test("special types are told apart")
+  @Test("special types are distinguished")
   func specialTypes() throws {
     func type(_ name: String, _ field: String) throws -> FieldType? {
       try #require(Schema.type(named: name)).field(named: field)?.type
@@ -79,7 +79,7 @@ struct SchemaTests {
     #expect(props.field(named: "maximum")?.type == .double)
   }
 
-  @Test("defaults are values, and enumerations may hold the empty text")
+  @Test("defaults are values, and enumerations may contain the empty string")
   func defaults() throws {
     let port = try #require(Schema.type(named: "io.k8s.api.core.v1.ServicePort"))
     #expect(port.field(named: "protocol")?.defaultValue == "TCP")
@@ -108,7 +108,7 @@ struct SchemaTests {
     }
   }
 
-  @Test("resources tell their versions, verbs, categories and columns")
+  @Test("resources report their versions, verbs, categories and columns")
   func resources() throws {
     let table = ResourceTable.kubernetes
     let pods = try #require(table.type(named: "po"))
@@ -168,7 +168,7 @@ struct SchemaTests {
       - {name: v0, served: false, storage: false}
     """
 
-  @Test("a stored definition makes types of its own")
+  @Test("a stored CRD defines its own types")
   func customTypes() throws {
     var table = ResourceTable.kubernetes
     let definition = try #require(try documents(Self.definition).first).value
@@ -198,7 +198,7 @@ struct SchemaTests {
     #expect(Schema.kubernetes.type(apiVersion: "harbour.example/v1", kind: "Boat") == nil)
   }
 
-  @Test("a definition in the older form, as kube-apiserver stores it, makes the same types")
+  @Test("a CRD in the older format, as kube-apiserver stores it, defines the same types")
   func olderDefinitions() throws {
     let text = """
       apiVersion: apiextensions.k8s.io/v1beta1
@@ -224,7 +224,7 @@ struct SchemaTests {
     #expect(!type.keepsUnknownFields)
   }
 
-  @Test("no definition changes what Kubernetes' own kinds are made of")
+  @Test("no CRD changes the schemas of built-in kinds")
   func protectedKinds() throws {
     var schema = Schema.kubernetes
     schema.define(

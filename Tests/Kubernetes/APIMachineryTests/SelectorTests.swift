@@ -39,7 +39,7 @@ struct SelectorTests {
   }
 
   @Test(
-    "what is no label selector is told",
+    "an invalid label selector is reported",
     arguments: [
       (",", "found ',', expected: !, identifier, or 'end of string'"), ("=a", "found '='"),
       ("a b", "found 'b', expected: in, notin, =, ==, !=, gt, lt"), ("a in b", "expected: '('"),
@@ -56,7 +56,7 @@ struct SelectorTests {
   }
 
   @Test(
-    "fields are compared as text",
+    "fields are compared as strings",
     arguments: [
       ("", true), ("metadata.name=web", true), ("metadata.name!=web", false),
       ("metadata.name==web,status.phase!=Failed", true), ("spec.replicas=3", true),
@@ -69,13 +69,13 @@ struct SelectorTests {
   }
 
   @Test(
-    "what is no field selector is told",
+    "an invalid field selector is reported",
     arguments: ["a", "=x", "a..b=c", "a=b=c", "a=\\x", "a=b\\", "!x", "a.=b"])
   func wrongFields(selector: String) {
     #expect(throws: SelectionError.self) { try FieldSelector(selector) }
   }
 
-  @Test("no text breaks a selector or a path")
+  @Test("no input breaks the selector or path parser")
   func hostile() {
     var random = SplitMix64(seed: 5)
     let parts = [

@@ -1,10 +1,9 @@
-import Testing
-
 import Documents
+import Testing
 
 @Suite("The bytewise order of strings")
 struct StringKeyTests {
-  /// Short and long ones, some of which Swift keeps otherwise than their length suggests.
+  /// Short and long strings, some of which Swift stores differently than their length suggests.
   private static let texts: [String] = {
     var texts = [
       "", "a", "ab", "ab\0", "ab\0c", "b", "é", "e\u{301}", "\u{1F600}", "\u{2028}",
@@ -55,7 +54,7 @@ struct StringKeyTests {
     }
   }
 
-  @Test("members are found whose names begin alike")
+  @Test("fields whose names share a prefix are found")
   func members() throws {
     let names = Self.texts.reduce(into: [String]()) { names, text in
       if !names.contains(where: { isSame($0, text) }) { names.append(text) }

@@ -18,7 +18,7 @@ func json(_ text: String) throws -> String {
   return nodes.map { String(decoding: $0.value.json, as: UTF8.self) }.joined(separator: " ")
 }
 
-/// Why a text cannot be read; nil if it can.
+/// Returns the parse error of a text; nil if it parses.
 func errorMessage(_ text: String, limits: DocumentLimits = DocumentLimits()) -> String? {
   do {
     _ = try documents(text, limits: limits)

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Documents
 
-@Suite("Files as people save them")
+@Suite("File encodings")
 struct UnicodeTests {
   private static let text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ä🦢}\n"
 
@@ -16,7 +16,7 @@ struct UnicodeTests {
     return bytes
   }
 
-  /// Hands bytes out in small pieces.
+  /// Returns bytes in small chunks.
   private final class SlowSource: DocumentSource {
     private var bytes: ArraySlice<UInt8>
     private let step: Int
@@ -41,19 +41,20 @@ struct UnicodeTests {
   }
 
   @Test(
-    "UTF-16 and byte-order marks, however the text is cut", arguments: [1, 2, 3, 5, 7, 64, .max])
+    "UTF-16 and byte-order marks are read, however the input is chunked",
+    arguments: [1, 2, 3, 5, 7, 64, .max])
   func encodings(step: Int) throws {
     #expect(try Self.names(Self.utf16(Self.text, isLittle: true), step: step) == ["ä🦢"])
     #expect(try Self.names(Self.utf16(Self.text, isLittle: false), step: step) == ["ä🦢"])
     let marked = Bytes("\u{feff}\(Self.text)\u{feff}---\n\u{feff}\(Self.text)".utf8)
     #expect(try Self.names(marked, step: step) == ["ä🦢", "ä🦢"])
     let json = Bytes("\u{feff}{\"metadata\": {\"name\": \"\u{feff}a\"}}".utf8)
-    // Inside of a text it is a letter like others.
+    // Inside a string, a byte-order mark is an ordinary character.
     #expect(try Self.names(json, step: step) == ["\u{feff}a"])
   }
 
   @Test(
-    "what is no UTF-16 after all is refused",
+    "invalid UTF-16 is rejected",
     arguments: [[0xff, 0xfe, 0x61], [0xff, 0xfe, 0, 0xd8]])
   func brokenText(bytes: Bytes) {
     #expect(throws: SyntaxError.self) { try Self.names(bytes) }

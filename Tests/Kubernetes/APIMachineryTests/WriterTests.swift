@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Writing documents")
 struct WriterTests {
-  /// A random value with all that is hard to write.
+  /// Returns a random value that covers the cases that are hard to encode.
   static func value(_ random: inout SplitMix64, depth: Int = 0) -> Value {
     switch Int.random(in: 0..<(depth > 4 ? 6 : 9), using: &random) {
     case 0: return .null
@@ -42,7 +42,7 @@ struct WriterTests {
       .map { _ in pieces.randomElement(using: &random)! }.joined()
   }
 
-  @Test("what is written as JSON and as YAML is read back as it was", arguments: 1...8)
+  @Test("values round-trip through JSON and YAML", arguments: 1...8)
   func roundTrips(seed: Int) throws {
     var random = SplitMix64(seed: UInt64(seed))
     for _ in 0..<400 {
@@ -93,7 +93,7 @@ struct WriterTests {
         """)
   }
 
-  @Test("members are ordered by the bytes of their names, and JSON escapes what it must")
+  @Test("fields are sorted bytewise by name, and JSON escapes what it must")
   func json() throws {
     let value = try Value(
       json: Bytes("{\"b\":\"\\u0001\\n\\\"\\\\/\",\"a\":1.0,\"é\":-0,\"Z\":1e2}".utf8))
@@ -104,7 +104,7 @@ struct WriterTests {
     #expect(try Value(json: Bytes("{\"é\":1,\"e\u{301}\":2}".utf8)).object?.count == 2)
   }
 
-  @Test("base64 goes both ways")
+  @Test("base64 round-trips")
   func base64() {
     for length in 0..<50 {
       let bytes = (0..<length).map { UInt8(truncatingIfNeeded: $0 &* 37 &+ length) }

@@ -9,11 +9,11 @@ private func sharedLists(depth: Int) -> String {
   }.replacing("x0", with: "1")
 }
 
-/// Expressions that somebody wrote to take all time, memory or stack.
+/// Expressions crafted to exhaust time, memory or the stack.
 @Suite("Hostile expressions")
 struct BudgetTests {
   @Test(
-    "end within their cost",
+    "terminate within their cost limit",
     arguments: [
       "lists.range(1000).all(a, lists.range(1000).all(b, lists.range(1000).all(c, true)))",
       "lists.range(1000000000).size() > 0",
@@ -33,9 +33,9 @@ struct BudgetTests {
     #expect(budget.units == 0)
   }
 
-  /// Steps that look cheap, each over and over with something large.
+  /// Each case repeats a cheap-looking step on a large value.
   @Test(
-    "pay for what lies behind a short step",
+    "are charged for the work behind a short step",
     arguments: [
       "int(self.zeros) == 0", "double(self.zeros) == 0.0", "self.bytes.size() > 0",
       "self.list.slice(i % 2, 1 + i % 2).size() == 1 && sets.contains(self.list, [])",

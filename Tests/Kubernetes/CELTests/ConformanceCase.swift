@@ -1,8 +1,8 @@
 import CEL
 
-/// One of the language's conformance cases.
+/// One CEL conformance case.
 struct ConformanceCase {
-  /// Why a case is about something that Kubernetes' expressions have not.
+  /// Thrown for a case about a feature that Kubernetes' CEL lacks.
   struct OutOfScope: Error {}
 
   let name: String
@@ -115,7 +115,7 @@ struct ConformanceCase {
     }
   }
 
-  /// What went wrong; nil if the case holds.
+  /// Runs the case, and returns the failure; nil if it passes.
   func run(_ timeZones: @escaping TimeZoneSource) -> String? {
     if let type {
       do {

@@ -5,12 +5,12 @@ import Testing
 
 /// Runs the language's own conformance cases (google/cel-spec, `tests/simple/testdata`).
 /// They are in the folder `cel` below `KEELSON_TEST_DATA`.
-@Suite("The language's conformance cases")
+@Suite("The CEL conformance cases")
 struct ConformanceTests {
   private static let folder = TestSettings.dataFolder("cel")
 
   @Test(
-    "hold",
+    "pass",
     .enabled(if: ConformanceTests.folder != nil, "\(TestSettings.dataReason)")
   )
   func cases() throws {

@@ -1,7 +1,7 @@
 import CEL
 import Testing
 
-/// Each case is an expression with what it gives.
+/// Each case is an expression and its result.
 @Suite("Expressions")
 struct ExpressionTests {
   @Test(
@@ -32,7 +32,7 @@ struct ExpressionTests {
   func operators(source: String, expected: String) { #expect(outcome(source) == expected) }
 
   @Test(
-    "errors that do not decide are absorbed",
+    "errors that do not affect the result are absorbed",
     arguments: [
       ("1 / 0 > 0 || true", "true"), ("1 / 0 > 0 && false", "false"), ("true || 1 / 0 > 0", "true"),
       ("1 / 0 > 0 || false", "error: division by zero"),
@@ -77,7 +77,7 @@ struct ExpressionTests {
   func optionals(source: String, expected: String) { #expect(outcome(source) == expected) }
 
   @Test(
-    "what is wrong is found before anything runs, at its place",
+    "errors are found before evaluation, with their position",
     arguments: [
       ("a + 1", "1:1: undeclared reference to 'a' (in container '')"),
       ("1 + 'a'", "1:3: found no matching overload for '_+_' applied to '(int, string)'"),
@@ -124,7 +124,7 @@ struct ExpressionTests {
         """)
   }
 
-  @Test("data is read where it is, by the names and types of its schema")
+  @Test("data is read in place, by the names and types of its schema")
   func data() throws {
     let fields: [ObjectType.Field] = [
       .init(name: "a-b", type: .double), .init(name: "when", type: .timestamp),

@@ -1,11 +1,11 @@
 import CEL
 import Testing
 
-/// Each case is an expression with what it gives.
-@Suite("Functions of expressions")
+/// Each case is an expression and its result.
+@Suite("CEL functions")
 struct FunctionTests {
   @Test(
-    "texts",
+    "strings",
     arguments: [
       ("size('aä😀') == 3 && 'aä😀'.size() == 3", "true"), ("'abcabc'.indexOf('c', 3)", "5"),
       ("'abcabc'.lastIndexOf('bc')", "4"), ("'äbc'.substring(1, 2) + 'abc'.charAt(2)", "'bc'"),
@@ -49,7 +49,7 @@ struct FunctionTests {
   func conversions(source: String, expected: String) { #expect(outcome(source) == expected) }
 
   @Test(
-    "moments and time spans",
+    "timestamps and durations",
     arguments: [
       ("timestamp('2024-03-01T00:00:00Z') - duration('24h')", "2024-02-29T00:00:00Z"),
       ("timestamp('2024-03-01T00:30:00+01:00').getHours()", "23"),
@@ -110,7 +110,7 @@ struct FunctionTests {
   func network(source: String, expected: String) { #expect(outcome(source) == expected) }
 
   @Test(
-    "amounts, versions and formats",
+    "quantities, versions and formats",
     arguments: [
       ("quantity('1.5Gi').asInteger()", "1610612736"),
       ("quantity('200M').compareTo(quantity('0.2G'))", "0"),

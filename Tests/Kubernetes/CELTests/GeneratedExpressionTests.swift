@@ -3,7 +3,7 @@ import Primitives
 import TestSupport
 import Testing
 
-/// Expressions that nobody thought of, held against `ModelTerm`.
+/// Random expressions, compared with `ModelTerm`.
 @Suite("Generated expressions")
 struct GeneratedExpressionTests {
   @Test("have the value, or the error, that the language's rules give them")
@@ -22,12 +22,12 @@ struct GeneratedExpressionTests {
         #expect(found.hasPrefix("error: "), "\(term.source); \(replay)")
       }
     }
-    // Both kinds must be there for this to say something.
+    // The test is meaningful only if both values and errors occur.
     #expect((seeds.count / 20..<seeds.count * 9 / 10).contains(errors))
   }
 }
 
-/// Makes terms of a wanted type.
+/// Generates terms of a given type.
 private struct TermMaker {
   enum Kind: CaseIterable { case int, bool, text, ints }
 

@@ -1,4 +1,4 @@
-/// An expression whose value is computed here in the plainest way, straight from the rules of the language's definition.
+/// An expression with a reference evaluator that follows the language definition directly.
 indirect enum ModelTerm {
   case int(Int64)
   case bool(Bool)
@@ -17,7 +17,7 @@ indirect enum ModelTerm {
   case contains(ModelTerm, ModelTerm)
   case macro(String, ModelTerm, name: String, ModelTerm)
 
-  /// The expression as the language writes it.
+  /// The expression in CEL syntax.
   var source: String {
     switch self {
     case .int(let number): number < 0 ? "(\(number))" : "\(number)"
@@ -119,7 +119,7 @@ indirect enum ModelTerm {
     values.contains { $0 == nil } ? nil : values.compactMap { $0 }
   }
 
-  /// The deciding value if it is there, else an error if there is one.
+  /// Returns the short-circuiting value if present, and otherwise an error if there is one.
   private static func decide(_ values: [Value?], by boolValue: Bool) -> Value? {
     if values.contains(.bool(boolValue)) { return .bool(boolValue) }
     return values.contains(nil) ? nil : .bool(!boolValue)
@@ -146,7 +146,7 @@ indirect enum ModelTerm {
     case "-": left - right
     case "*": left * right
     case "/": right == 0 ? nil : left / right
-    // The smallest number has no remainder where it has no quotient.
+    // For the minimum integer, the remainder overflows whenever the quotient does.
     default: right == 0 || (right == -1 && left == Int128(Int64.min)) ? nil : left % right
     }
   }

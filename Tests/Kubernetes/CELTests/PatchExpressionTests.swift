@@ -2,9 +2,9 @@ import Testing
 
 @testable import CEL
 
-@Suite("Expressions that make patches")
+@Suite("Expressions that produce patches")
 struct PatchExpressionTests {
-  @Test("parts of objects and steps of patches have types of their own, known only there")
+  @Test("Object and JSONPatch have their own types, which exist only in patch expressions")
   func types() throws {
     let part = try Expression(
       "Object{spec: Object.spec{?a: optional.none()}}", allowsPatchTypes: true)
@@ -21,7 +21,7 @@ struct PatchExpressionTests {
     }
   }
 
-  @Test("they are maps, without the optional fields that are not there")
+  @Test("their values are maps, without the absent optional fields")
   func values() throws {
     let text = "Object{a: 1, ?b: optional.none(), ?c: optional.of(jsonpatch.escapeKey('~/'))}"
     var budget = CostBudget()

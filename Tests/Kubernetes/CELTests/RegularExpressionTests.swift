@@ -39,7 +39,7 @@ struct RegularExpressionTests {
   }
 
   @Test(
-    "find the first match from the left, and of those the one that is preferred",
+    "find the leftmost match, and among those the preferred one",
     arguments: [
       ("'abcab'.find('b|bc')", "'b'"), ("'abc'.find('b.*?')", "'b'"), ("'aab'.find('a+')", "'aa'"),
       ("'abc'.find('x')", "''"), ("'a1b22'.findAll('[0-9]+')", "['1', '22']"),
@@ -48,11 +48,11 @@ struct RegularExpressionTests {
     ])
   func find(source: String, expected: String) { #expect(outcome(source) == expected) }
 
-  @Test("take a time that grows with the text, not with its power")
+  @Test("run in time linear in the input, not exponential")
   func linear() throws {
     let text = String(repeating: "a", count: 20_000)
     #expect(try !RegularExpression("^(a|a)*(a|a)*(a|a)*b$").matches(text))
-    // A set is one, however often it names its parts.
+    // A character class is one set, however often it repeats its parts.
     let set = "(?i)^[" + String(repeating: #"\p{Lu}Ā-Ƿ"#, count: 10_000) + "]*$"
     #expect(try RegularExpression(set).matches(String(repeating: "Ā", count: 100_000)))
   }

@@ -1,7 +1,7 @@
 import CEL
 import Testing
 
-@Suite("Rules of definitions")
+@Suite("CRD validation rules")
 struct SchemaRulesTests {
   private static let schema: TestData = [
     "type": "object",
@@ -57,7 +57,7 @@ struct SchemaRulesTests {
     }
   }
 
-  @Test("an object that keeps them has no violation")
+  @Test("an object that satisfies them has no violation")
   func valid() { #expect(violations(["size": 3, "most": 5, "labels": ["a": "b"]]).isEmpty) }
 
   @Test("a violation has the rule's message, field and reason")
@@ -70,7 +70,7 @@ struct SchemaRulesTests {
       ])
   }
 
-  @Test("what cannot be computed is a violation that says why")
+  @Test("an evaluation error is a violation with the reason")
   func errors() {
     #expect(
       violations(["size": 1]) == [
@@ -78,7 +78,7 @@ struct SchemaRulesTests {
       ])
   }
 
-  @Test("rules about the former value run when there is one, for list elements by their keys")
+  @Test("transition rules run when there is an old value, matching list elements by their keys")
   func oldSelf() {
     let old: TestData = [
       "size": 4, "most": 5, "ports": [["port": 1, "name": "a"], ["port": 2, "name": "b"]],
@@ -98,7 +98,7 @@ struct SchemaRulesTests {
         ])
   }
 
-  @Test("a violation says whether its value was the same before")
+  @Test("a violation reports whether its value is unchanged")
   func unchanged() {
     let old: TestData = ["size": 1, "most": 5, "labels": ["a": "bad"]]
     #expect(
@@ -108,7 +108,7 @@ struct SchemaRulesTests {
       ])
   }
 
-  @Test("sets of moments, bytes and fractions are equal whatever their order")
+  @Test("sets of timestamps, bytes and doubles are equal in any order")
   func sets() {
     for (type, format, values): (TestData, TestData, [TestData]) in [
       ("string", "duration", ["1s", "2s"]), ("string", "byte", ["AA==", "AQ=="]),
@@ -133,7 +133,7 @@ struct SchemaRulesTests {
     }
   }
 
-  @Test("that nothing has changed is found out once for all elements of a list")
+  @Test("an unchanged list is detected once for all its elements")
   func manyUnchanged() {
     let rules = SchemaRules(
       schema: [
@@ -180,7 +180,7 @@ struct SchemaRulesTests {
       ])
   }
 
-  @Test("a function that is missing is named")
+  @Test("an unknown function is reported by name")
   func missingFunction() {
     let schema: TestData = [
       "type": "object", "x-kubernetes-validations": [["rule": "self.kind.shout() == 'A'"]],
@@ -188,7 +188,7 @@ struct SchemaRulesTests {
     #expect(SchemaRules(schema: schema).problems.map(\.missingFunction) == ["shout"])
   }
 
-  @Test("when the budget ends, the rest is not evaluated, and the object has a violation")
+  @Test("when the budget is exhausted, evaluation stops and the object has a violation")
   func budget() {
     let schema: TestData = [
       "type": "object",

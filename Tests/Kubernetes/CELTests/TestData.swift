@@ -1,6 +1,6 @@
 import CEL
 
-/// A small tree of data, as a registry of objects has its own.
+/// A small data tree that stands in for the registry's values.
 enum TestData: DataNode, ExpressibleByDictionaryLiteral, ExpressibleByArrayLiteral,
   ExpressibleByStringLiteral, ExpressibleByIntegerLiteral, ExpressibleByBooleanLiteral,
   ExpressibleByFloatLiteral, ExpressibleByNilLiteral

@@ -5,7 +5,7 @@ struct TextProto {
   /// A field's value.
   indirect enum Value {
     case message(TextProto)
-    /// What stood between quotation marks.
+    /// A quoted string.
     case bytes([UInt8])
     /// A number or a name.
     case word(String)

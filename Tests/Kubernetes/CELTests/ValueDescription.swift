@@ -27,7 +27,7 @@ extension ExpressionValue {
   }
 }
 
-/// What an expression gives: its value, the error that it ends with, or why it is not compiled.
+/// Returns an expression's value, its evaluation error, or its compile error.
 func outcome(
   _ source: String, _ variables: [(ExpressionVariable, ExpressionValue?)] = [],
   checking: Expression.Checking = .language, timeZones: TimeZoneSource? = nil

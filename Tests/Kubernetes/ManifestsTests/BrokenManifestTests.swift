@@ -2,8 +2,8 @@ import Foundation
 import Primitives
 import Testing
 
-/// `Broken` holds a manifest in each file, and the messages that it must give in one of the same name that ends in
-/// `.expected`. `KEELSON_REWRITE=1 make check FILTER=BrokenManifestTests` writes the messages anew, for review.
+/// Each file in `Broken` holds a manifest. The file of the same name that ends in `.expected` holds its error messages.
+/// `KEELSON_REWRITE=1 make check FILTER=BrokenManifestTests` regenerates the messages, for review.
 @Suite("Broken manifests")
 struct BrokenManifestTests {
   static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
@@ -17,7 +17,7 @@ struct BrokenManifestTests {
   @Test("there are enough of them")
   func count() { #expect(Self.files.count >= 60) }
 
-  @Test("each is refused with its place", arguments: files)
+  @Test("each is rejected with the position of the error", arguments: files)
   func refused(file: String) async throws {
     let text = try String(contentsOf: Self.folder.appendingPathComponent(file), encoding: .utf8)
     let (lines, _) = try await importing(text, into: FakeStore())
@@ -35,20 +35,20 @@ struct BrokenManifestTests {
     #expect(found == expected)
   }
 
-  @Test("no name steers a terminal, and no message is endless")
+  @Test("no name injects terminal control characters, and every message is bounded")
   func hostileText() async throws {
     let (lines, _) = try await importing(
       "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: \"\\e[31mx\\n\"}\n---\napiVersion: v1\n"
         + "kind: ConfigMap\nmetadata: {name: \(String(repeating: "A", count: 100_000))}\n",
       into: FakeStore())
-    // The long name is too long, and of letters that no name has.
+    // The long name is too long, and also has invalid characters.
     #expect(lines.count == 3)
     #expect(lines[0].contains(#""\x1b[31mx\n""#))
     #expect(lines.allSatisfy { $0.utf8.count < 2100 })
   }
 
   @Test(
-    "all that is wrong with an object is said at once, in the order of the file, and it counts once"
+    "all errors of an object are reported together, in file order, and it counts once"
   )
   func several() async throws {
     let (lines, summary) = try await importing(
@@ -71,7 +71,7 @@ struct BrokenManifestTests {
     }
   }
 
-  @Test("a scalar of 10 MB is said to be too long for its object, and hides nothing")
+  @Test("a scalar of 10 MB is reported as too long for its object, and hides nothing")
   func longScalars() async throws {
     let long = String(repeating: "x", count: 10_000_000)
     let (lines, _) = try await importing(

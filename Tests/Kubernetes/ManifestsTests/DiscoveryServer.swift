@@ -5,11 +5,10 @@ import Synchronization
 @testable import Documents
 @testable import Kinds
 
-/// As much of an API server as kubectl asks for kinds: what there is, and objects that a test puts there. HTTP/1.1 on a
-/// loopback port, one request a connection.
+/// A minimal API server for kubectl. It serves discovery, and objects that a test provides, over HTTP/1.1 on a loopback
+/// port with one request per connection.
 final class DiscoveryServer: Sendable {
   private let listener: Int32
-  /// Where it serves.
   let port: Int
   private let answers: [String: Bytes]
   private let requested = Mutex<Set<String>>([])
@@ -36,10 +35,9 @@ final class DiscoveryServer: Sendable {
     Thread.detachNewThread { [self] in serve() }
   }
 
-  /// The paths that were asked for.
+  /// The paths that were requested.
   var paths: Set<String> { requested.withLock { $0 } }
 
-  /// Ends it.
   func stop() { shutdown(listener, Int32(SHUT_RDWR)) }
 
   private func serve() {
@@ -78,7 +76,7 @@ final class DiscoveryServer: Sendable {
     }
   }
 
-  /// What an API server says about its kinds: versions, groups, and the kinds of each version.
+  /// Returns the discovery documents: versions, groups, and the kinds of each version.
   private static func answers(_ table: ResourceTable) -> [String: Bytes] {
     var kinds: [String: [Value]] = [:]
     var versions: [String: [String]] = [:]

@@ -9,8 +9,8 @@ import Testing
 @testable import Registry
 @testable import Serialization
 
-/// An import goes by what other objects say, as a server does.
-@Suite("What others say of imported objects")
+/// An import applies admission that depends on other objects, as a server does.
+@Suite("Admission of imported objects")
 struct ImportAdmissionTests {
   private static let pod =
     "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {serviceAccountName: robot, containers: "
@@ -22,7 +22,7 @@ struct ImportAdmissionTests {
     + "{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: usual}, value: 7, "
     + "globalDefault: true}\n---\n"
 
-  @Test("accounts, limits and classes count wherever they stand, in a dry run as well")
+  @Test("service accounts, limit ranges and classes apply wherever they appear, also in a dry run")
   func terms() async throws {
     for isDryRun in [true, false] {
       let store = FakeStore()
@@ -46,7 +46,7 @@ struct ImportAdmissionTests {
     #expect(summary.hasSuffix(" 1 failed"))
   }
 
-  @Test("a namespace stays known, however many other objects an import has to look at")
+  @Test("a namespace stays cached, however many other objects an import has to read")
   func manyTerms() async throws {
     let store = FakeStore()
     var terms = ImportRecordCache(store, now: { 0 })
@@ -67,7 +67,7 @@ struct ImportAdmissionTests {
     #expect(missed == 0)
   }
 
-  @Test("whoever applies owns the fields, and owns them when nothing has changed")
+  @Test("the applier owns the fields, and still does when nothing has changed")
   func owners() async throws {
     let store = FakeStore()
     let key = "/registry/configmaps/default/settings"
@@ -81,7 +81,7 @@ struct ImportAdmissionTests {
     }
   }
 
-  @Test("services get addresses of their own where a server gives them out, and none elsewhere")
+  @Test("services get unique ClusterIPs if a server allocates them, and none otherwise")
   func addresses() async throws {
     var text = ""
     for number in 0..<20 {
@@ -100,14 +100,14 @@ struct ImportAdmissionTests {
     let addresses = Set(services.compactMap { $0?.text("spec", "clusterIP") })
     #expect(addresses.count == 20 && addresses.allSatisfy { $0.hasPrefix("10.7.0.") })
     #expect(Set(services.compactMap { $0?.list("spec", "ports").first?["nodePort"] }).count == 20)
-    // Others find out there what is taken.
+    // Other allocators read this record to see what is in use.
     #expect(served.keys.contains("/registry/ranges/servicenodeports"))
     let service = try unserved.object("/registry/services/specs/default/s0")
     #expect(service?[path: "spec", "clusterIP"] == nil)
     #expect(unserved.keys.count == 20)
   }
 
-  @Test("a kube-apiserver that keeps no record of addresses is understood, and not overtaken")
+  @Test("the allocations of a kube-apiserver that keeps no range record are respected")
   func notes() async throws {
     let store = FakeStore()
     let ranges =
@@ -117,7 +117,7 @@ struct ImportAdmissionTests {
       try await importing(ranges, into: store).lines == [
         "servicecidr.networking.k8s.io/kubernetes created"
       ])
-    // It gives out all addresses but one, while the plan is made.
+    // The kube-apiserver allocates all addresses but one while the write is planned.
     let notes = try (2...6).map { number in
       let address = "10.7.0.\(number)"
       let object = Value.object([
@@ -148,7 +148,7 @@ struct ImportAdmissionTests {
     #expect(store.keys.contains("/registry/ipaddresses/10.7.0.1"))
   }
 
-  @Test("services that are planned in a row hold, whoever is faster in between")
+  @Test("services that are planned in sequence succeed despite concurrent writers")
   func rows() async throws {
     let store = FakeStore()
     try store.giveAddresses(of: "10.7.0.0/24")
@@ -158,7 +158,7 @@ struct ImportAdmissionTests {
     store.state.withLock {
       $0.beforePut = { state, _ in
         guard state.puts % 9 == 0, state.puts < 100 else { return }
-        // Somebody else writes the record of what is taken, as it is.
+        // Another writer rewrites the allocation record unchanged.
         let key = ServiceAllocator.recordKeys[0]
         state.set(key, state.records[key]?.value)
       }
@@ -173,14 +173,14 @@ struct ImportAdmissionTests {
     #expect(again == "0 created, 0 configured, 60 unchanged, 0 failed")
   }
 
-  @Test("an address that another service takes meanwhile is not given twice")
+  @Test("an address that another service takes concurrently is not allocated twice")
   func races() async throws {
     let store = FakeStore()
     try store.giveAddresses(of: "10.7.0.0/29")
     func service(_ name: String) -> String {
       "{apiVersion: v1, kind: Service, metadata: {name: \(name)}, spec: {ports: [{port: 80}]}}\n---\n"
     }
-    // Somebody else takes all addresses but one, while the plan is made.
+    // Another writer takes all addresses but one while the write is planned.
     let taken = (2...6).map { number in
       Value.object([
         "apiVersion": "v1", "kind": "Service", "metadata": .object(["name": "x"]),
@@ -203,7 +203,7 @@ struct ImportAdmissionTests {
     #expect(object?[path: "spec", "clusterIP"] == "10.7.0.1")
   }
 
-  @Test("policies that are in force refuse, and so do webhooks that nobody can ask")
+  @Test("enforced policies reject objects, and so do webhooks that cannot be called")
   func policies() async throws {
     let store = FakeStore()
     let rules =
@@ -231,7 +231,7 @@ struct ImportAdmissionTests {
     #expect(try await importing(webhook, into: store).summary.hasSuffix(" 0 failed"))
     let (lines, _) = try await importing(settings.replacing("fast", with: "brisk"), into: store)
     #expect(lines.count == 1 && lines[0].contains("failed calling webhook \"w.example.com\""))
-    // What need not change needs nobody's consent.
+    // An unchanged object needs no admission.
     #expect(try await importing(settings, into: store).lines == ["configmap/settings unchanged"])
   }
 

@@ -24,7 +24,7 @@ struct ImportOptionTests {
       + "apiVersion: v1\nkind: Node\nmetadata: {name: n1, labels: {app: shop}}\n---\n"
       + "apiVersion: v1\nkind: Namespace\nmetadata: {name: old, labels: {app: shop}}\n"
     _ = try await importing(all, into: store)
-    // Somebody else's object carries the labels, but was never applied.
+    // Another client's object has the labels, but was never applied.
     let foreign = Value.object([
       "apiVersion": "v1", "kind": "ConfigMap",
       "metadata": .object([
@@ -53,7 +53,7 @@ struct ImportOptionTests {
         "/registry/configmaps/default/a", "/registry/configmaps/default/c",
         "/registry/configmaps/default/foreign", "/registry/namespaces/old",
       ])
-    // A namespace goes when its contents have gone: it is only marked.
+    // The namespace is only marked, because it is deleted after its contents.
     let namespace = try #require(try store.object("/registry/namespaces/old"))
     #expect(namespace[path: "status", "phase"] == "Terminating")
     #expect(namespace[path: "metadata", "deletionTimestamp"] != nil)
@@ -71,7 +71,7 @@ struct ImportOptionTests {
     #expect(store.keys.count == 2)
   }
 
-  @Test("the difference shows what changes, and no secret")
+  @Test("the diff shows what changes, but no secret")
   func difference() async throws {
     let store = FakeStore()
     var options = Options()
@@ -94,7 +94,7 @@ struct ImportOptionTests {
     #expect(!lines[1].contains("dHdv") && !lines[1].contains("two"))
   }
 
-  @Test("unknown fields are refused, named or left out, as was asked for")
+  @Test("unknown fields are rejected, reported or dropped, as requested")
   func modes() async throws {
     let text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndatas: {}\ndata: {b: c}\n"
     let message = "test.yaml:4:1: a ConfigMap has no field \"datas\"; did you mean data?"
@@ -121,7 +121,7 @@ struct ImportOptionTests {
     #expect(lines == ["test.yaml:4:7: data must be a map, not a list"])
   }
 
-  @Test("reports come in the order of the files, and one key's writes one after the other")
+  @Test("reports follow the order of the files, and writes to one key are sequential")
   func order() async throws {
     for concurrency in [1, 3, 64] {
       let store = FakeStore()
@@ -143,7 +143,7 @@ struct ImportOptionTests {
     }
   }
 
-  @Test("what cannot be changed is not changed")
+  @Test("immutable fields are not changed")
   func immutable() async throws {
     let store = FakeStore()
     let text =
@@ -163,7 +163,7 @@ struct ImportOptionTests {
     #expect(more.count == 1 && more[0].hasSuffix(": cannot change roleRef"), "\(more)")
   }
 
-  @Test("an object that kube-apiserver wrote is merged, and stays in its form")
+  @Test("an object that kube-apiserver wrote is merged, and keeps its encoding")
   func foreignObject() async throws {
     let store = FakeStore()
     let key = "/registry/configmaps/default/a"
@@ -188,13 +188,13 @@ struct ImportOptionTests {
     #expect(merged["data"] == .object(["ours": "2", "theirs": "1"]))
     #expect(merged[path: "metadata", "uid"] == "u")
     #expect(merged[path: "metadata", "labels", "own"] == "er")
-    // What the manifest gives up goes, what it never had stays.
+    // Fields dropped from the manifest are removed, and fields that it never had stay.
     let less = text.replacing("ours: '2'", with: "")
     #expect(try await importing(less, into: store).lines == ["configmap/a configured"])
     #expect(try store.object(key)?["data"] == .object(["theirs": "1"]))
   }
 
-  @Test("objects that are probably there are read together")
+  @Test("objects that probably exist are read in a batch")
   func readsTogether() async throws {
     let text = (0..<2_000).map { number in
       "{apiVersion: v1, kind: ConfigMap, metadata: {name: m\(number)}, data: {n: '\(number)'}}\n"

@@ -43,7 +43,7 @@ struct ImportTests {
 
     """
 
-  @Test("a new object gets what an API server fills in")
+  @Test("a new object gets the defaults and metadata that an API server fills in")
   func created() async throws {
     let store = FakeStore()
     let (lines, summary) = try await importing(Self.configMap, into: store)
@@ -69,7 +69,7 @@ struct ImportTests {
     #expect(summary == "1 created, 0 configured, 0 unchanged, 0 failed")
   }
 
-  @Test("importing again changes nothing, and a change keeps the identity")
+  @Test("importing again changes nothing, and an update keeps the UID")
   func again() async throws {
     let store = FakeStore()
     _ = try await importing(Self.configMap, into: store)
@@ -89,7 +89,7 @@ struct ImportTests {
     }
   }
 
-  @Test("built-in kinds lie in kube-apiserver's binary form, custom resources as JSON")
+  @Test("built-in kinds are stored as kube-apiserver's protobuf, custom resources as JSON")
   func forms() async throws {
     let store = FakeStore()
     _ = try await importing(
@@ -106,7 +106,7 @@ struct ImportTests {
     #expect(object[path: "metadata", "creationTimestamp"] != nil)
   }
 
-  @Test("what belongs to others stays when an object is replaced")
+  @Test("other managers' fields stay when an object is replaced")
   func others() async throws {
     let store = FakeStore()
     let text = """
@@ -143,7 +143,7 @@ struct ImportTests {
     #expect(after[path: "metadata", "uid"] == metadata["uid"])
   }
 
-  @Test("fields of the server in a manifest are not stored")
+  @Test("server-managed fields in a manifest are not stored")
   func serverFields() async throws {
     let store = FakeStore()
     _ = try await importing(
@@ -163,7 +163,7 @@ struct ImportTests {
     #expect(metadata["uid"] != "mine")
   }
 
-  @Test("a Secret's texts are folded into its data")
+  @Test("a Secret's stringData is merged into its data")
   func secrets() async throws {
     let store = FakeStore()
     _ = try await importing(
@@ -193,7 +193,7 @@ struct ImportTests {
     #expect(try await importing(text, into: store).lines == ["namespace/shop unchanged"])
   }
 
-  @Test("namespaces and definitions come first, wherever they stand")
+  @Test("namespaces and CRDs are imported first, wherever they appear")
   func order() async throws {
     let store = FakeStore()
     let (lines, _) = try await importing(
@@ -216,7 +216,7 @@ struct ImportTests {
         path: "metadata", "generation"] == 1)
   }
 
-  @Test("a kind that a definition in the store makes is known")
+  @Test("a kind that a stored CRD defines is known")
   func storedDefinitions() async throws {
     let store = FakeStore()
     for index in 0..<4 {
@@ -231,7 +231,7 @@ struct ImportTests {
     #expect(table.type(named: "thing3s")?.kind == "Thing3")
   }
 
-  @Test("lists are taken apart")
+  @Test("lists are split into their items")
   func lists() async throws {
     let store = FakeStore()
     let (lines, _) = try await importing(
@@ -256,7 +256,7 @@ struct ImportTests {
       ])
   }
 
-  @Test("what is too long for an annotation is applied without it, and a warning says so")
+  @Test("an object too large for the annotation is applied without it, with a warning")
   func untracked() async throws {
     let store = FakeStore()
     let key = "/registry/configmaps/default/a"
@@ -281,7 +281,7 @@ struct ImportTests {
     #expect(try annotations()?.count == 2)
   }
 
-  @Test("an object that others change meanwhile is tried again, until it is theirs too often")
+  @Test("a write that conflicts is retried, up to a limit")
   func races() async throws {
     let store = FakeStore()
     _ = try await importing(Self.configMap, into: store)
@@ -290,7 +290,7 @@ struct ImportTests {
       state.puts = 0
       state.beforePut = { state, key in
         guard state.puts == 2 else { return }
-        // Somebody adds a finalizer between the read and the write.
+        // Another client adds a finalizer between the read and the write.
         state.change(key) { object in
           var metadata = object["metadata"]?.object ?? Value.Object()
           metadata["finalizers"] = .array(["example.com/hold"])
@@ -317,7 +317,7 @@ struct ImportTests {
     #expect(summary == "0 created, 0 configured, 0 unchanged, 1 failed")
   }
 
-  @Test("an object that vanishes meanwhile is created again")
+  @Test("an object that is deleted concurrently is created again")
   func vanished() async throws {
     let store = FakeStore()
     _ = try await importing(Self.configMap, into: store)
@@ -330,7 +330,7 @@ struct ImportTests {
   }
 
   @Test(
-    "what cannot be read is not overwritten",
+    "an unreadable object is not overwritten",
     arguments: [
       (Bytes("k8s".utf8) + [0, 10, 2], "Kubernetes protobuf"),
       (Bytes("k8s:enc:aescbc:v1:key1:xxxx".utf8), "encrypted"), ([0xd9, 0xd9, 0xf7, 0xa0], "CBOR"),
@@ -357,7 +357,7 @@ struct ImportTests {
     #expect(summary == "1 created, 0 configured, 0 unchanged, 2 failed")
   }
 
-  @Test("a dry run tells what would happen and writes nothing")
+  @Test("a dry run reports what would happen and writes nothing")
   func dryRun() async throws {
     let store = FakeStore()
     var options = ManifestImport<FakeStore>.Options()
@@ -374,7 +374,7 @@ struct ImportTests {
     #expect(store.state.withLock(\.revision) == revision)
   }
 
-  @Test("a namespace that is asked for is the only one")
+  @Test("a namespace given as an option is the only one allowed")
   func namespaceOption() async throws {
     let store = FakeStore()
     var options = ManifestImport<FakeStore>.Options()
@@ -416,7 +416,7 @@ struct ImportTests {
     #expect(store.keys.contains("/registry/shop.example.com/coupons/shop/spring"))
   }
 
-  @Test("a store that cannot be reached ends the import, one that refuses an object does not")
+  @Test("an unreachable store aborts the import, and a rejected object does not")
   func failures() async throws {
     let store = FakeStore()
     store.state.withLock { $0.failure = StoreFailure("connection refused", isFinal: true) }

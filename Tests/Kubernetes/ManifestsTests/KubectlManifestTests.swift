@@ -4,10 +4,10 @@ import Testing
 
 @testable import Documents
 
-/// What kubectl makes of a few words must be a manifest that is accepted, for every kind that it can make. What it asks
-/// a server for, the kinds that roles are about and the objects that it exposes, a small one tells it.
+/// Every manifest that kubectl generates from arguments must be accepted, for every kind that it supports. A small
+/// server provides what kubectl requests: the kinds that roles refer to, and the objects that it exposes.
 @Suite(
-  "Manifests that kubectl makes",
+  "Manifests that kubectl generates",
   .enabled(
     if: ProcessInfo.processInfo.environment["KEELSON_PEERS"] != nil,
     "KEELSON_PEERS is not set: run `make test`"))
@@ -53,7 +53,7 @@ struct KubectlManifestTests {
     "autoscale deployment web --min=2 --max=5 --cpu=70%",
   ]
 
-  /// What `kubectl create` can make: its commands, as it lists them itself, but for tokens, which no store holds.
+  /// Compares with the subcommands that `kubectl create` lists, except for tokens, which are not stored.
   @Test("no command of kubectl create is left out")
   func complete() throws {
     let peers = try #require(ProcessInfo.processInfo.environment["KEELSON_PEERS"])
@@ -68,7 +68,7 @@ struct KubectlManifestTests {
     }
   }
 
-  /// What is exposed and scaled.
+  /// The deployment that kubectl exposes and scales.
   private static let deployment: Value = .object([
     "apiVersion": "apps/v1", "kind": "Deployment",
     "metadata": .object(["name": "web", "namespace": "default"]),

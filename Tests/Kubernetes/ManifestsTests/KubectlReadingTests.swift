@@ -7,15 +7,15 @@ import Testing
 @testable import Manifests
 @testable import Serialization
 
-/// What kubectl makes of a list that an API server hands it, beside what the registry makes of the same objects in the
-/// store. The columns of a kind are not compared: an API server, which there is none of here, fills them in.
+/// Compares kubectl's output for a list from an API server with ours for the same stored objects. The default columns
+/// of a kind are not compared, because a real API server would compute them.
 @Suite(
   "Objects as kubectl shows them",
   .enabled(
     if: ProcessInfo.processInfo.environment["KEELSON_PEERS"] != nil,
     "KEELSON_PEERS is not set: run `make test`"))
 struct KubectlReadingTests {
-  /// Amounts, numbers, texts with numbers in them, lists, maps, absent fields.
+  /// Quantities, numbers, strings with numbers in them, lists, maps, and absent fields.
   private static let objects: [Value] = [
     ("b", "10Mi", "1", "web"), ("a", "2Gi", "10", nil), ("c10", "500Ki", "9", "db"),
     ("c9", "1Gi", "x2", "web"), ("d", "100M", "x10", ""), ("é", "0", "", "long name of an app"),

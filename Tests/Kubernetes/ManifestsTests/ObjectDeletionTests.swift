@@ -11,14 +11,14 @@ import Testing
 struct ObjectDeletionTests {
   static let now: Int64 = 1_700_000_000
 
-  /// A store with one object, which need not say what it is.
+  /// Returns a store with one object, whose kind may be omitted.
   private func store(_ key: String, _ json: String) -> FakeStore {
     let store = FakeStore()
     store.state.withLock { $0.set(Bytes(key.utf8), Self.typed(json, key)) }
     return store
   }
 
-  /// An object with the kind whose objects lie there.
+  /// Returns the object with the kind that its key implies.
   private static func typed(_ json: String, _ key: String) -> Bytes {
     guard let type = ResourceTable.kubernetes.type(ofKey: Bytes(key.utf8)),
       var object = (try? Value(json: Bytes(json.utf8)))?.object
@@ -36,7 +36,7 @@ struct ObjectDeletionTests {
     try #require(ResourceTable.kubernetes.type(named: name))
   }
 
-  @Test("an object goes away, and one that is not there is said to be absent")
+  @Test("an object is deleted, and a missing one is reported as absent")
   func plain() async throws {
     let store = store("/registry/configmaps/a/b", #"{"metadata":{"name":"b"}}"#)
     var deletion = deletion(store)
@@ -49,7 +49,7 @@ struct ObjectDeletionTests {
     #expect(try await deletion.delete(type("cm"), namespace: "a", name: "b") == .absent)
   }
 
-  @Test("finalizers hold an object, which is marked once")
+  @Test("finalizers block the deletion of an object, which is marked once")
   func finalizers() async throws {
     let key = "/registry/configmaps/a/b"
     let store = store(
@@ -83,7 +83,7 @@ struct ObjectDeletionTests {
     #expect(try await importing(map("x/y"), into: store).lines == ["configmap/b unchanged"])
   }
 
-  @Test("a running pod has its time to stop, unless it is forced or has ended")
+  @Test("a running pod gets its grace period, unless deletion is forced or the pod has terminated")
   func pods() async throws {
     let key = "/registry/pods/a/b"
     let pod =
@@ -104,7 +104,7 @@ struct ObjectDeletionTests {
     #expect(try await deletion(waiting).delete(type("po"), namespace: "a", name: "b") == .deleted)
   }
 
-  @Test("a namespace is left to its controller, and the first ones stay")
+  @Test("a namespace is left to its controller, and the initial namespaces cannot be deleted")
   func namespaces() async throws {
     let store = store(
       "/registry/namespaces/a",
@@ -120,14 +120,14 @@ struct ObjectDeletionTests {
     #expect(
       try await deletion(first).delete(type("ns"), namespace: nil, name: "default")
         == .rejected("this namespace may not be deleted"))
-    // The first request only marks it, whatever holds it.
+    // The first request only marks the namespace, whatever its finalizers.
     let empty = self.store("/registry/namespaces/b", #"{"metadata":{"name":"b"}}"#)
     for outcome in [DeletionOutcome.emptying(finalizers: []), .deleted] {
       #expect(try await deletion(empty).delete(type("ns"), namespace: nil, name: "b") == outcome)
     }
   }
 
-  @Test("an object of a version that nobody serves goes unless finalizers hold it")
+  @Test("an object of an unserved version is deleted unless it has finalizers")
   func formerVersions() async throws {
     let key = "/registry/configmaps/a/b"
     for (start, outcome) in [
@@ -154,7 +154,7 @@ struct ObjectDeletionTests {
     }
   }
 
-  @Test("an object that others change meanwhile is looked at again, until it is too often")
+  @Test("a deletion that conflicts is retried, up to a limit")
   func conflicts() async throws {
     let key = "/registry/configmaps/a/b"
     let store = store(key, #"{"metadata":{"name":"b"}}"#)
@@ -182,7 +182,7 @@ struct ObjectDeletionTests {
     #expect(store.keys == [key])
   }
 
-  @Test("what cannot be read is deleted only by force")
+  @Test("an unreadable object is deleted only by force")
   func unreadable() async throws {
     let store = store("/registry/secrets/a/b", "k8s:enc:aescbc:v1:key1:xxxx")
     guard
@@ -198,7 +198,7 @@ struct ObjectDeletionTests {
     #expect(try await forced.delete(type("secrets"), namespace: "a", name: "b") == .deleted)
   }
 
-  @Test("an object in the binary form is marked in the binary form")
+  @Test("an object stored as protobuf is marked in protobuf")
   func protobuf() async throws {
     let type = try type("deploy")
     let object = try Value(

@@ -9,27 +9,27 @@ import Testing
 @testable import Manifests
 @testable import Serialization
 
-/// Manifests, and what a kube-apiserver made of each: lines of JSON with `name` and `input`, then `stored`, or `refused`
+/// Manifests, and kube-apiserver's result for each: lines of JSON with `name` and `input`, then `stored`, or `refused`
 /// with its `causes`.
 @Suite(
   "Recordings of kube-apiserver",
   .enabled(if: TestSettings.dataFolder("apiserver") != nil, "\(TestSettings.dataReason)"))
 struct RecordedObjectTests {
-  /// What differs on purpose; docs/import.md gives the reasons.
+  /// The deliberate differences. docs/import.md gives the reasons.
   private static let differences: Set = [
     "Pod/generate name",
-    // Who asks is another one here.
+    // The requesting user differs here.
     "CertificateSigningRequest/minimal", "CertificateSigningRequest/client",
     "CertificateSigningRequest/user given",
-    // What is never stored.
+    // These kinds are never stored.
     "Reviews/subject access without user", "Reviews/subject access both attributes",
     "Reviews/local access other namespace",
-    // There is one range of addresses.
+    // There is only one service CIDR.
     "Service on a dual-stack server/prefer dual stack",
     "Service on a dual-stack server/require dual stack", "Service on a dual-stack server/family 6",
-    // What controllers write.
+    // Controllers write to these.
     "APIService/minimal", "FlowSchema/minimal", "FlowSchema/rules",
-    // Objects are read in the version that is preferred.
+    // Objects are read in the preferred version.
     "HorizontalPodAutoscaler/first version", "HorizontalPodAutoscaler/first version without target",
   ]
 
@@ -43,7 +43,7 @@ struct RecordedObjectTests {
     let path = try #require(TestSettings.dataFolder("apiserver")) + "/objects.jsonl"
     return try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").compactMap {
       let line = expanded(try Value(json: Bytes($0.utf8)))
-      // Requests for parts of objects, and by others than administrators, are for a served API.
+      // Subresource requests, and requests by users other than administrators, need a served API.
       let path = line.text("path")
       guard line["input"]?.object != nil, line["user"] == nil,
         line["answer"] == nil || line["stored"] != nil,
@@ -102,7 +102,8 @@ struct RecordedObjectTests {
         apiVersion: recording.input.text("apiVersion"), kind: recording.input.text("kind")))
   }
 
-  @Test("each object is stored, or refused for the same causes, as there, but for a few")
+  @Test(
+    "each object is stored, or rejected for the same causes, as recorded, with a few exceptions")
   func outcomes() async throws {
     var count = 0
     for recording in try Self.recordings() {
@@ -117,14 +118,14 @@ struct RecordedObjectTests {
     #expect(count == 735)
   }
 
-  /// How the fate of a manifest differs from what was recorded; nil if it does not.
+  /// Returns how the outcome for a manifest differs from the recorded one; nil if it does not.
   private static func difference(of recording: Recording) async throws -> String? {
     let store = try await store(for: recording)
     let outcome = try await apply(recording.input, to: store)
     if let refusal = recording.line["strict"] ?? recording.line["refused"] {
       if outcome.errors.isEmpty { return "it is taken" }
       guard let causes = refusal["causes"]?.elements else { return nil }
-      // What a server says twice is told once.
+      // A cause that the server repeats is reported once.
       let wanted = Set(causes).filter { $0["field"] != "<nil>" }
         .map { "\($0.text("reason")) \($0.text("field"))" }
       let found = outcome.errors.map {
@@ -154,7 +155,7 @@ struct RecordedObjectTests {
       let namespace = type.isNamespaced ? wanted.text("metadata", "namespace") : nil
       let own = try await ObjectReader(noted).object(
         type, namespace: namespace, name: wanted.text("metadata", "name"))
-      // Refused on purpose, as the other test shows: there is no annotation to begin with.
+      // Rejected on purpose, as the other test shows: there is no annotation to begin with.
       guard let own else {
         #expect(Self.differences.contains(recording.name), "\(recording.name) was not stored")
         continue
@@ -181,7 +182,7 @@ struct RecordedObjectTests {
 
   // MARK: Comparison
 
-  /// A recorded object as it would lie in a store, with values in place of masks.
+  /// Returns a recorded object as it would be stored, with its masks filled in.
   private static func unmasked(_ value: Value) -> Value {
     switch value {
     case "<uid>": "11111111-2222-4333-8444-555555555555"
@@ -193,7 +194,7 @@ struct RecordedObjectTests {
     }
   }
 
-  /// An object without what is booked about it.
+  /// Returns an object without its bookkeeping metadata.
   private static func comparable(_ value: Value) -> Value {
     guard var object = value.object, var metadata = object["metadata"]?.object else { return value }
     var annotations = metadata["annotations"]?.object ?? Value.Object()
@@ -206,7 +207,7 @@ struct RecordedObjectTests {
 
   private static let masks = ["<uid>", "<time>", "<version>", "<ip>", "<port>", "<random>"]
 
-  /// The first difference; nil if there is none. A mask stands for any text or number.
+  /// Returns the first difference, or nil. A mask matches any string or number.
   private static func difference(_ wanted: Value, _ found: Value, _ path: String = "") -> String? {
     if let text = wanted.text, masks.contains(where: text.contains) {
       return found.text != nil || found.integerValue != nil ? nil : "\(path): \(found)"
@@ -229,7 +230,7 @@ struct RecordedObjectTests {
 }
 
 extension Value {
-  /// The value with each value directly inside it changed.
+  /// Returns the value with `change` applied to each direct child.
   fileprivate func mapped(_ change: (Value) -> Value) -> Value {
     switch self {
     case .array(let elements): return .array(elements.map(change))

@@ -8,10 +8,10 @@ import Testing
 @testable import Documents
 @testable import Manifests
 
-/// What an API server refuses is refused here for the same reason, named at the same field.
-@Suite("Rules of Kubernetes' own kinds")
+/// Objects that an API server rejects are rejected for the same reason, at the same field.
+@Suite("Validation of built-in kinds")
 struct RuleTests {
-  /// A manifest, and the causes that an API server names.
+  /// A manifest, and the causes that an API server reports.
   struct Case: Sendable, CustomTestStringConvertible {
     var text: String
     var causes: [String]
@@ -22,7 +22,7 @@ struct RuleTests {
       self.causes = causes
     }
 
-    /// A pod with one container, and more in its spec and in the container.
+    /// Returns a pod with one container, and additional fields in its spec and container.
     static func pod(_ spec: String, container: String = "image: i", _ causes: String...) -> Case {
       let more = spec.isEmpty ? "" : ", \(spec)"
       var result = Case(
@@ -234,7 +234,7 @@ struct RuleTests {
       "forbidden spec.conversion.conversionReviewVersions"),
   ]
 
-  /// A definition whose objects are converted in some way.
+  /// Returns a CRD with the given conversion settings.
   private static func conversion(_ members: String) -> String {
     "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: boxes.a.example}, "
       + "spec: {group: a.example, scope: Namespaced, names: {plural: boxes, kind: Box}, conversion: {\(members)}, "
@@ -247,7 +247,7 @@ struct RuleTests {
   }
 
   @Test(
-    "what is wrong with each element of a long list is said briefly",
+    "errors in every element of a long list are reported briefly",
     arguments: [
       ("scopes: [\(Array(repeating: "Any", count: 5_000).joined(separator: ", "))]", "spec.scopes"),
       (
@@ -269,7 +269,7 @@ struct RuleTests {
   }
 
   @Test(
-    "what an API server takes is taken",
+    "objects that an API server accepts are accepted",
     arguments: [
       "{apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: r}, roleRef: {kind: Role, "
         + "name: r}, subjects: [{kind: ServiceAccount, name: s}]}",
@@ -283,7 +283,7 @@ struct RuleTests {
     #expect(try await Self.causes(text) == [])
   }
 
-  @Test("what repeats in a pod is taken with a warning")
+  @Test("duplicates in a pod are accepted with a warning")
   func warnings() async throws {
     let (lines, _) = try await importing(
       """
@@ -305,7 +305,7 @@ struct RuleTests {
     #expect(lines[3] == "pod/p created")
   }
 
-  @Test("patterns and rules of a definition hold for its objects")
+  @Test("a CRD's patterns and rules apply to its objects")
   func customRules() async throws {
     let definition =
       "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: boxes.a.example}, "
@@ -328,7 +328,7 @@ struct RuleTests {
   }
 
   @Test(
-    "rules of a definition know what time it is in a zone",
+    "a CRD's rules can use time zones",
     .enabled(
       if: FileManager.default.fileExists(atPath: "/usr/share/zoneinfo/Europe/Berlin"),
       "tzdata is not installed"))
@@ -345,7 +345,7 @@ struct RuleTests {
     }
   }
 
-  @Test("limits of kinds that others add may name what they like")
+  @Test("limits for third-party types may name any resource")
   func otherLimits() async throws {
     let range = { (type: String) in
       "{apiVersion: v1, kind: LimitRange, metadata: {name: r}, spec: {limits: [{type: \(type), max: {storage: 1Gi}}]}}"
@@ -363,7 +363,7 @@ struct RuleTests {
     #expect(TimeZones.nearest("Europe/Berln") == "Europe/Berlin")
   }
 
-  @Test("addresses and ranges")
+  @Test("IP addresses and CIDRs")
   func ranges() throws {
     let wide = try #require(IPRange("10.0.0.0/8"))
     #expect(wide.isLarger(than: try #require(IPRange("10.1.0.0/16"))))

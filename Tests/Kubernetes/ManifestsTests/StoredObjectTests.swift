@@ -13,7 +13,7 @@ import Testing
 /// What kube-apiserver requires of every object that it finds in its store.
 @Suite("Stored objects")
 struct StoredObjectTests {
-  /// The smallest object of a kind, in the form in which it is stored.
+  /// Returns the minimal object of a kind, in its storage encoding.
   private static func stored(_ type: ResourceType, version: String) throws -> Bytes {
     let target = WriteTarget(
       type: type, version: version, namespace: type.isNamespaced ? "n" : nil, name: "a",
@@ -31,7 +31,7 @@ struct StoredObjectTests {
     return try target.stored(.object(object))
   }
 
-  @Test("of every kind, in every version, say what they are and have an identity")
+  @Test("of every kind, in every version, have their type and a UID")
   func kinds() throws {
     var binary = 0
     for type in ResourceTable.kubernetes.types {
@@ -42,14 +42,14 @@ struct StoredObjectTests {
         #expect(stored.issues.isEmpty, "\(title)")
         let value = stored.value
         #expect(value["kind"]?.text == type.kind, "\(title)")
-        // Definitions are read in every version; ours is the one that is served.
+        // CRDs are read in every version. Ours is the one that is served.
         let expected = type.kind == "CustomResourceDefinition" ? type.apiVersion("v1") : nil
         #expect(value["apiVersion"]?.text == expected ?? type.storageVersion, "\(title)")
         #expect(value[path: "metadata", "name"] == "a", "\(title)")
         #expect(value[path: "metadata", "namespace"]?.text == (type.isNamespaced ? "n" : nil))
         #expect(value[path: "metadata", "creationTimestamp"] == "2023-11-14T22:13:20Z", "\(title)")
         #expect(value[path: "metadata", "uid"]?.text?.utf8.count == 36, "\(title)")
-        // The store's own revision is the version: none is written into the object.
+        // The resource version is the store's revision, and is not written into the object.
         #expect(value[path: "metadata", "resourceVersion"] == nil, "\(title)")
         let isBinary = bytes.starts(with: [0x6b, 0x38, 0x73, 0])
         #expect(isBinary == type.isStoredAsProtobuf, "\(title)")
@@ -77,7 +77,8 @@ struct StoredObjectTests {
     }
   }
 
-  @Test("change their version only where no schema has other fields, and stay the same then")
+  @Test(
+    "change their version only where the schemas have the same fields, and are otherwise unchanged")
   func versions() async throws {
     for kind in StorageVersion.unchanged.sorted() {
       let type = try #require(ResourceTable.kubernetes.types.first { $0.kind == kind })
@@ -107,7 +108,7 @@ struct StoredObjectTests {
       """
     for (text, action) in [
       (policy, "created"), (policy, "unchanged"),
-      // What was applied last is kept in the manifest's own version.
+      // The last applied configuration keeps the manifest's own version.
       (policy.replacing("io/v1", with: "io/v1beta1"), "configured"),
       (policy.replacing("io/v1", with: "io/v1beta1"), "unchanged"),
       (policy.replacing("Never", with: "IfNeeded"), "configured"),
@@ -120,7 +121,7 @@ struct StoredObjectTests {
     }
   }
 
-  @Test("of custom kinds are JSON, in the version that the definition stores")
+  @Test("of custom kinds are JSON, in the CRD's storage version")
   func custom() async throws {
     let store = FakeStore()
     let definition = ImportTests.definition.replacing(
@@ -141,7 +142,7 @@ struct StoredObjectTests {
   }
 }
 
-@Suite("Imports that are broken off")
+@Suite("Interrupted imports")
 struct BrokenOffTests {
   private static let files =
     ImportTests.coupon + "---\n" + ImportTests.configMap + "---\n" + ImportTests.definition
@@ -149,7 +150,7 @@ struct BrokenOffTests {
     + "apiVersion: v1\nkind: Service\nmetadata: {name: web, namespace: late}\n"
     + "spec: {ports: [{port: 80}]}\n"
 
-  /// All objects without what differs from run to run.
+  /// Returns all objects without the fields that vary between runs.
   private static func objects(_ store: FakeStore) throws -> [String: Value] {
     var objects: [String: Value] = [:]
     for key in store.keys {
@@ -164,7 +165,7 @@ struct BrokenOffTests {
     return objects
   }
 
-  /// Lets the store fail for good at its `count`-th write.
+  /// Makes the store fail permanently at its `count`-th write.
   private static func failing(
     _ store: FakeStore, atWrite count: Int, isDone: Bool
   ) {
@@ -179,7 +180,8 @@ struct BrokenOffTests {
   }
 
   @Test(
-    "at any write, done or not, and run again end as if nothing had been", arguments: [1, 16])
+    "at any write, applied or not, have the same result as an uninterrupted one when run again",
+    arguments: [1, 16])
   func everyWrite(concurrency: Int) async throws {
     var options = ManifestImport<FakeStore>.Options()
     options.concurrency = concurrency

@@ -6,8 +6,8 @@ import Testing
 @testable import Documents
 @testable import Manifests
 
-/// What an API server makes of objects beyond their defaults, and what it lets nobody change.
-@Suite("What an API server makes of objects")
+/// How an API server prepares objects beyond defaulting, and which fields are immutable.
+@Suite("Create and update strategies")
 struct StrategyTests {
   private static func stored(_ text: String, _ key: String) async throws -> Value {
     let store = FakeStore()
@@ -27,7 +27,7 @@ struct StrategyTests {
 
     """
 
-  @Test("a job finds its own pods by its identity")
+  @Test("a job selects its pods by its UID")
   func jobs() async throws {
     let job = try await Self.stored(Self.job, "jobs/default/migrate")
     let identity = try #require(job[path: "metadata", "uid"])
@@ -58,7 +58,7 @@ struct StrategyTests {
     #expect(job[path: "spec", "podReplacementPolicy"] == "Failed")
   }
 
-  @Test("a job inside a CronJob has only what it says")
+  @Test("a job template in a CronJob gets no defaults")
   func cronJobs() async throws {
     let job = try await Self.stored(
       """
@@ -74,7 +74,7 @@ struct StrategyTests {
     #expect(spec.members.map(\.name) == ["template"])
   }
 
-  @Test("what is filled in on pods is not filled in on templates of pods")
+  @Test("pod defaults are not applied to pod templates")
   func templates() async throws {
     let pod =
       "{hostNetwork: true, containers: [{name: a, image: i, ports: [{containerPort: 80}], "
@@ -94,7 +94,7 @@ struct StrategyTests {
   }
 
   @Test(
-    "a template that an earlier release filled up is mended, one that an API server wrote is not")
+    "a template that an earlier release over-defaulted is repaired, one from an API server is not")
   func mended() async throws {
     let store = FakeStore()
     let text =
@@ -133,7 +133,7 @@ struct StrategyTests {
     #expect(try await importing(text, into: store).lines == ["deployment.apps/d unchanged"])
   }
 
-  @Test("zero values and empty lists that a manifest spells out say nothing")
+  @Test("explicit zero values and empty lists in a manifest have no effect")
   func zeros() async throws {
     let store = FakeStore()
     let plain =
@@ -147,13 +147,13 @@ struct StrategyTests {
     let revision = store.state.withLock(\.revision)
     #expect(try await importing(spelt, into: store).lines == ["deployment.apps/d unchanged"])
     #expect(store.state.withLock(\.revision) == revision)
-    // Only what is noted as applied last differs. Of a deployment changes of annotations count, too.
+    // Only the last applied configuration differs. For a deployment, annotation changes increment the generation too.
     #expect(try await importing(plain, into: store).lines == ["deployment.apps/d configured"])
     let object = try store.object("/registry/deployments/default/d")
     #expect(object?[path: "metadata", "generation"] == 2)
   }
 
-  @Test("what was applied last is noted in kubectl's own bytes")
+  @Test("the last applied configuration matches kubectl's byte for byte")
   func annotation() async throws {
     let map = try await Self.stored(
       "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: s, creationTimestamp: null}\n"
@@ -165,7 +165,7 @@ struct StrategyTests {
         + "\n")
   }
 
-  @Test("texts of custom resources are kept as they are, whatever their format")
+  @Test("strings of custom resources are kept unchanged, whatever their format")
   func customTexts() async throws {
     let definition =
       "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: calls.a.example}, "
@@ -180,7 +180,7 @@ struct StrategyTests {
   }
 
   @Test(
-    "the old way to name an ingress's class must not contradict the new one in a new ingress alone")
+    "the ingress class annotation must match the class field only in a new ingress")
   func ingressClasses() async throws {
     let ingress = { (annotations: String) in
       "{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: i, annotations: {\(annotations)}}, "
@@ -195,7 +195,7 @@ struct StrategyTests {
     #expect(lines == ["\(title) created", "\(title) configured"], "\(lines)")
   }
 
-  @Test("a service that is no longer reached from outside gives up what it had for that")
+  @Test("a service that is no longer exposed externally drops the fields for that")
   func narrowedService() async throws {
     let store = FakeStore()
     let text = { (type: String) in
@@ -203,7 +203,7 @@ struct StrategyTests {
     }
     let key = "/registry/services/specs/default/s"
     _ = try await importing(text("LoadBalancer"), into: store)
-    // As an API server would have it.
+    // Sets the fields as an API server would.
     store.state.withLock { state in
       state.change(Bytes(key.utf8)) { object in
         var spec = object["spec"]!.object!
@@ -222,7 +222,7 @@ struct StrategyTests {
     #expect(try await importing(text("NodePort"), into: store).lines == ["service/s configured"])
   }
 
-  /// An object, what changes in it, and the cause with which that is refused; nil if it may change.
+  /// An object, a change to it, and the cause with which the change is rejected; nil if it is allowed.
   static let changes: [(String, String, String, cause: String?)] = [
     ("Pod", "spec: {containers: [{name: a, image: i, command: [one]}]}", "one", "forbidden spec"),
     ("Pod", "spec: {containers: [{name: a, image: one}]}", "one", nil),
@@ -245,7 +245,7 @@ struct StrategyTests {
     ),
   ]
 
-  @Test("what may not change does not", arguments: changes.indices)
+  @Test("immutable fields cannot be changed", arguments: changes.indices)
   func changed(index: Int) async throws {
     let (kind, body, word, cause) = Self.changes[index]
     let text = "{apiVersion: v1, kind: \(kind), metadata: {name: changing}, \(body)}"

@@ -17,7 +17,7 @@ struct MemoryFile: ManifestFile {
   func open() throws(SourceError) -> any DocumentSource { MemorySource(Bytes(text.utf8)) }
 }
 
-/// A store in memory, whose writes tests may disturb.
+/// An in-memory store whose writes tests can interfere with.
 final class FakeStore: WritableObjectStore {
   struct State {
     var records: [Bytes: StoredRecord] = [:]
@@ -25,13 +25,13 @@ final class FakeStore: WritableObjectStore {
     var puts = 0
     /// Requests that read records.
     var reads = 0
-    /// Called in front of each put; may change the store as somebody else would.
+    /// Called before each put. It may change the store like a concurrent writer.
     var beforePut: @Sendable (inout State, Bytes) -> Void = { _, _ in }
     var failure: StoreFailure?
-    /// Namespaces that others find though nobody has made them.
+    /// Namespaces that count as existing although no test has created them.
     var namespaces: Set<String> = ["shop", "data", "n0", "n1", "x", "other"]
 
-    /// Changes an object as somebody else would.
+    /// Changes an object like a concurrent writer.
     mutating func change(_ key: Bytes, _ body: (inout Value.Object) -> Void) {
       guard let record = records[key], var object = StoredValue(record.value).object?.object else {
         return
@@ -54,7 +54,7 @@ final class FakeStore: WritableObjectStore {
       put(key, value)
     }
 
-    /// The same at the present revision.
+    /// Sets a record at the current revision.
     mutating func put(_ key: Bytes, _ value: Bytes?) {
       records[key] = value.map {
         StoredRecord(key: key, value: $0, modRevision: Revision(revision))
@@ -126,7 +126,7 @@ final class FakeStore: WritableObjectStore {
     return outcome
   }
 
-  /// Has services get addresses, as in a store that a server gives them out for.
+  /// Enables ClusterIP allocation, as in a store whose server allocates them.
   func giveAddresses(of range: String = "10.0.0.0/16") throws {
     let record = Value.object([
       "apiVersion": "v1", "kind": "RangeAllocation", "metadata": .emptyObject,
@@ -150,7 +150,7 @@ final class FakeStore: WritableObjectStore {
   }
 }
 
-/// Imports texts into a store; returns what was reported and how it ended.
+/// Imports manifests into a store, and returns the reported lines and the outcome.
 func importing(
   _ texts: String..., into store: FakeStore, now: Int64 = 1_700_000_000,
   options: ManifestImport<FakeStore>.Options = .init()

@@ -6,7 +6,7 @@ import Testing
 @testable import Encoding
 @testable import Requests
 
-@Suite("Documents about the API and definitions")
+@Suite("Discovery and OpenAPI documents with CRDs")
 struct APIDocumentsTests {
   private static let documents = APIDocuments(
     RequestPathTests.table, serverAddress: "127.0.0.1:1")
@@ -15,7 +15,7 @@ struct APIDocumentsTests {
     try Value(json: documents.response(document, accept: accept).body)
   }
 
-  @Test("name what definitions add")
+  @Test("list the resources that CRDs add")
   func definitions() throws {
     let groups = try Self.value(.groups)["groups"]?.elements
     #expect(groups?.last?["name"] == "shop.example")
@@ -27,7 +27,7 @@ struct APIDocumentsTests {
     #expect(throws: APIError.unknownResource) { try Self.value(.group("none.example")) }
   }
 
-  @Test("tell in OpenAPI what custom resources are made of")
+  @Test("describe the schemas of custom resources in OpenAPI")
   func openAPI() throws {
     let document = try Self.value(.openAPIv3("apis/shop.example/v1"))
     let gadget = document[path: "components", "schemas", "example.shop.v1.Gadget"]
@@ -42,7 +42,7 @@ struct APIDocumentsTests {
     #expect(definitions?["example.shop.v1.GadgetList"] != nil)
   }
 
-  @Test("have a mark that changes when they do")
+  @Test("have an ETag that changes with their content")
   func marks() throws {
     let plain = APIDocuments(.kubernetes, serverAddress: "127.0.0.1:1")
     let ours = try Self.documents.response(.groups)
@@ -60,7 +60,7 @@ struct APIDocumentsTests {
         == "BA7816BF8F01CFEA414140DE5DAE2223B00361A396177A9CB410FF61F20015AD")
   }
 
-  @Test("come in the binary form that kubectl asks for")
+  @Test("are available in the protobuf encoding that kubectl requests")
   func binary() throws {
     let accept = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf"
     let answer = try Self.documents.response(.openAPIv2, accept: accept)

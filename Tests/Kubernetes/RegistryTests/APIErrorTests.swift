@@ -4,9 +4,9 @@ import Testing
 @testable import APIMachinery
 @testable import Documents
 
-@Suite("Refusals")
+@Suite("API errors")
 struct APIErrorTests {
-  @Test("say what they are about as a kube-apiserver does")
+  @Test("describe their subject as kube-apiserver does")
   func notFound() throws {
     let type = try #require(ResourceTable.kubernetes.type(named: "deployments"))
     let status = APIError.notFound(type, "nothing").status

@@ -4,7 +4,7 @@ import Testing
 @testable import Authorization
 @testable import Documents
 
-@Suite("Explained decisions")
+@Suite("Explanations of authorization decisions")
 struct AccessExplanationTests {
   private static func index() throws -> RBACIndex {
     var index = RBACIndex()
@@ -28,7 +28,7 @@ struct AccessExplanationTests {
     return explanation.lines
   }
 
-  @Test("say what a kubelet may do for its own node, and why not for another one")
+  @Test("show what a kubelet may do for its own node, and why not for another one")
   func nodes() throws {
     var nodes = NodeIndex()
     let pod = try yaml(
@@ -48,7 +48,7 @@ struct AccessExplanationTests {
     }
   }
 
-  @Test("name the binding and the rule, or what comes near and what is missing")
+  @Test("name the binding and the rule, or the closest matches and what they lack")
   func lines() throws {
     let reader = #"RoleBinding "read/shop" of ClusterRole "reader" to Group "devs""#
     #expect(

@@ -6,11 +6,11 @@ import Testing
 @testable import Documents
 @testable import Kinds
 
-@Suite("Admission by policies")
+@Suite("Validating admission policies")
 struct AdmissionPolicyTests {
-  /// A server with a policy for config maps, and a binding.
-  /// - Parameter spec: further members of the policy's `spec`, each with a comma behind it.
-  /// - Parameter binding: the same of the binding's.
+  /// Returns a server with a policy for config maps, and a binding.
+  /// - Parameter spec: additional fields of the policy's `spec`, each followed by a comma.
+  /// - Parameter binding: additional fields of the binding's `spec`, in the same format.
   private static func server(
     _ spec: String, binding: String = "", actions: String = #""Deny""#,
     rule: String = #""apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"]"#
@@ -58,7 +58,7 @@ struct AdmissionPolicyTests {
     return message.hasPrefix(Self.prefix) ? String(message.dropFirst(Self.prefix.count)) : message
   }
 
-  @Test("a request that a validation does not hold for is denied, with its message and reason")
+  @Test("a request that fails a validation is denied, with its message and reason")
   func denial() throws {
     var server = try Self.server(
       #"""
@@ -81,7 +81,7 @@ struct AdmissionPolicyTests {
     #expect(message(server.post(Self.map("m", #""a": "y""#))) == "not y for admin")
   }
 
-  @Test("updates see both objects, deletions the old one, and parts are matched by their names")
+  @Test("updates see both objects, deletions the old one, and subresources are matched by name")
   func operations() throws {
     var server = try Self.server(
       #"""
@@ -126,7 +126,7 @@ struct AdmissionPolicyTests {
     #expect(scale(3) == 200)
   }
 
-  @Test("conditions and selectors decide whether a policy is asked at all")
+  @Test("match conditions and selectors decide whether a policy is evaluated")
   func matching() throws {
     let validation = #""validations": [{"expression": "false"}],"#
     var conditions = try Self.server(
@@ -153,7 +153,7 @@ struct AdmissionPolicyTests {
     #expect(excluded.post(elsewhere).status == 201)
   }
 
-  @Test("an object under another version is shown as the rule names it")
+  @Test("an object in another version is presented in the version that the rule names")
   func equivalents() throws {
     var server = try Self.server(
       #"""
@@ -173,7 +173,7 @@ struct AdmissionPolicyTests {
     #expect(outcome.status == 201, "\(outcome.refusal?.message ?? "")")
   }
 
-  @Test("parameters are found by name or selector, and may be missing only where that is said")
+  @Test("parameters are found by name or selector, and may be missing only if that is allowed")
   func parameters() throws {
     let policy = #"""
       "paramKind": {"apiVersion": "v1", "kind": "Secret"},
@@ -207,7 +207,7 @@ struct AdmissionPolicyTests {
     #expect(selected.post(Self.map("n", #""a": "w""#)).status == 201)
   }
 
-  @Test("variables are worked out when they are needed, and once")
+  @Test("variables are evaluated lazily, and once")
   func variables() throws {
     var server = try Self.server(
       #"""
@@ -223,7 +223,7 @@ struct AdmissionPolicyTests {
         + "no such key: missing")
   }
 
-  @Test("what has no value counts as the policy says")
+  @Test("an evaluation error follows the failure policy")
   func failures() throws {
     let validation = #""validations": [{"expression": "object.data.a == 'x'"}],"#
     var strict = try Self.server(validation)
@@ -235,7 +235,7 @@ struct AdmissionPolicyTests {
     #expect(loose.post(Self.map("n", #""a": "y""#)).status == 422)
   }
 
-  @Test("a policy ends when it costs too much")
+  @Test("evaluation stops when a policy exceeds its cost limit")
   func cost() throws {
     let loops = "[0,1,2,3,4,5,6,7,8,9].all(a, [0,1,2,3,4,5,6,7,8,9].all(b, "
     let expression = String(repeating: loops, count: 4) + "true" + String(repeating: "))", count: 4)
@@ -244,7 +244,7 @@ struct AdmissionPolicyTests {
     #expect(message(server.post(Self.map("m"))).hasPrefix("validation failed due to running out"))
   }
 
-  @Test("a denial may be a warning, or nothing that the client hears of")
+  @Test("a denial may be a warning, or invisible to the client")
   func actions() throws {
     let validation = #""validations": [{"expression": "false", "message": "no"}],"#
     var warned = try Self.server(validation, actions: #""Warn", "Audit""#)
@@ -258,7 +258,7 @@ struct AdmissionPolicyTests {
     #expect(noted.post(Self.map("m")).warnings.isEmpty)
   }
 
-  @Test("expressions that cannot be evaluated are refused with the policy")
+  @Test("a policy with invalid expressions is rejected")
   func refusals() throws {
     var server = ObjectServer()
     func errorMessage(_ spec: String) -> String {
@@ -286,7 +286,7 @@ struct AdmissionPolicyTests {
         "spec.variables[0].name: Invalid value: \"a-b\": name is not a valid CEL identifier"))
   }
 
-  @Test("a policy that another server stored, and that cannot be evaluated, counts as it says")
+  @Test("an invalid policy that another server stored follows its failure policy")
   func unknownExpressions() throws {
     for (failurePolicy, status) in [("Fail", 422), ("Ignore", 201)] {
       var server = try Self.server(#""validations": [{"expression": "true"}],"#)
@@ -298,7 +298,7 @@ struct AdmissionPolicyTests {
     }
   }
 
-  @Test("policies are not asked about policies, and no longer about anything once they are gone")
+  @Test("policies do not apply to policies, and to nothing once they are deleted")
   func removal() throws {
     var server = try Self.server(
       #""validations": [{"expression": "false"}],"#,

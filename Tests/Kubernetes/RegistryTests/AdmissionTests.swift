@@ -7,7 +7,7 @@ import Testing
 @testable import Registry
 @testable import Serialization
 
-@Suite("What namespaces and classes say of new objects")
+@Suite("Built-in admission of new objects")
 struct AdmissionTests {
   private static func pod(_ container: String = "", _ spec: String = "") -> Value {
     json(
@@ -15,7 +15,7 @@ struct AdmissionTests {
         + #""containers": [{"name": "c", "image": "i:1"\#(container)}]}}"#)
   }
 
-  @Test("a pod runs as an account, whose token it gets, unless one of them does not want that")
+  @Test("a pod gets a service account and its token, unless either opts out")
   func accounts() throws {
     var store = ObjectServer()
     let pod = store.post(Self.pod()).answer
@@ -30,7 +30,7 @@ struct AdmissionTests {
     #expect(refusal?.message.contains("serviceaccount \"x\" not found") == true)
   }
 
-  @Test("limits of a namespace are filled in, and kept")
+  @Test("a namespace's limit ranges supply defaults, and are enforced")
   func limits() throws {
     var store = ObjectServer()
     let range = json(
@@ -52,7 +52,7 @@ struct AdmissionTests {
     #expect(pod.list("spec", "containers")[0].text("resources", "limits", "cpu") == "1")
   }
 
-  @Test("a namespace holds its pods to a level of security")
+  @Test("a namespace enforces a Pod Security level on its pods")
   func security() throws {
     var store = ObjectServer()
     let namespace = json(
@@ -82,7 +82,7 @@ struct AdmissionTests {
     #expect(safe.warnings.isEmpty)
   }
 
-  @Test("services get addresses and ports that are free, until none are left")
+  @Test("services get free ClusterIPs and NodePorts until none are left")
   func allocator() throws {
     var store = ObjectServer()
     store.allocator = ServiceAllocator(ranges: ["10.1.2.0/29"], ports: 30_000...30_003)
@@ -105,7 +105,7 @@ struct AdmissionTests {
     #expect(taken.refusal?.message.contains("provided IP is already allocated") == true)
   }
 
-  @Test("what is taken is kept where a kube-apiserver keeps it, too")
+  @Test("allocations are recorded where kube-apiserver records them")
   func ranges() throws {
     var store = ObjectServer()
     store.allocator = ServiceAllocator(ranges: ["10.1.2.0/24"])
@@ -126,7 +126,7 @@ struct AdmissionTests {
     #expect(try record("serviceips")?["data"] == .string(Base64.encoded([2, 1])))
     try post("c", #""type": "NodePort", "clusterIP": "10.1.2.11""#)
     #expect(try record("servicenodeports")?["range"] == "30000-32767")
-    // The first addresses and ports are left to people.
+    // The first addresses and ports are reserved for static allocation.
     let port = try #require(store.allocator.allocatedPorts.first)
     #expect(port >= 30_086)
     try post("d", #""type": "ClusterIP""#)
@@ -141,7 +141,7 @@ struct AdmissionTests {
   }
 
   @Test(
-    "a service and the objects of its addresses come and go together",
+    "a service and its IPAddress objects are created and deleted together",
     arguments: ["DELETE", "PATCH"])
   func addressObjects(method: String) throws {
     var store = ObjectServer()
@@ -159,7 +159,7 @@ struct AdmissionTests {
     #expect(address.text("spec", "parentRef", "name") == "web")
     #expect(address.text("metadata", "labels", "ipaddress.kubernetes.io/ip-family") == "IPv4")
     #expect(ports()?.contains { $0 != 0 } == true)
-    // A service that only names another host has neither address nor port.
+    // An ExternalName service has neither a ClusterIP nor a NodePort.
     let body = #"{"spec": {"type": "ExternalName", "externalName": "a.b"}}"#
     let outcome = store.handle(
       .init(
@@ -171,7 +171,7 @@ struct AdmissionTests {
     #expect(ports()?.allSatisfy { $0 == 0 } == true)
   }
 
-  @Test("an address that another server has given out is no other service's")
+  @Test("an address that another server has allocated is not given to another service")
   func foreignAddresses() throws {
     var store = ObjectServer()
     func note(_ address: String, _ parent: String) {
@@ -188,7 +188,7 @@ struct AdmissionTests {
     note("10.0.3.6", #"{"group": "example.com", "resource": "gates", "name": "web"}"#)
     #expect(post("other", "10.0.3.4").hasSuffix("provided IP is already allocated"))
     #expect(post("web", "10.0.3.4").isEmpty)
-    // The service did not come, so the server that wanted it has given up.
+    // The service was never created, so the server that reserved the address has given up.
     store.time += 60
     #expect(post("other", "10.0.3.5").isEmpty)
     #expect(post("third", "10.0.3.6").hasSuffix("provided IP is already allocated"))
@@ -202,7 +202,7 @@ struct AdmissionTests {
 
   private static let isFull = "Internal error occurred: failed to allocate a"
 
-  @Test("a port of the nodes is one service's, whichever field names it")
+  @Test("a NodePort belongs to one service, whichever field names it")
   func nodePorts() throws {
     var store = ObjectServer()
     store.allocator = ServiceAllocator(ranges: ["10.1.2.0/24"], ports: 30_000...30_003)
@@ -234,7 +234,7 @@ struct AdmissionTests {
         + "provided port is already allocated")
     let checked = post("checked", local + #", "healthCheckNodePort": 30002"#)
     #expect(checked.status == 201, "\(checked.answer.jsonText)")
-    // It stays when nobody names it, and is no other.
+    // The port is kept when the update omits it, and cannot be changed.
     let kept = patch(#""healthCheckNodePort": null"#).answer
     #expect(kept.number("spec", "healthCheckNodePort") == 30_002)
     #expect(
@@ -246,7 +246,7 @@ struct AdmissionTests {
     #expect(post("c", plain).refusal?.message == Self.isFull + " nodePort: range is full")
   }
 
-  @Test("all addresses of a range but its ends are given out, lately used ones last")
+  @Test("all addresses of a range but its first and last are allocated, recently used ones last")
   func wholeRange() throws {
     var store = ObjectServer()
     store.allocator = ServiceAllocator(ranges: ["10.1.2.0/29"])
@@ -270,7 +270,7 @@ struct AdmissionTests {
     #expect(post("last").refusal?.message == Self.isFull + " serviceIP: range is full")
   }
 
-  @Test("a service takes nobody's address by another way to say it")
+  @Test("a service cannot take an allocated address by spelling it differently")
   func otherWays() throws {
     var store = ObjectServer()
     store.allocator = ServiceAllocator(ranges: ["fd00::/108"])
@@ -292,7 +292,7 @@ struct AdmissionTests {
     }
     // Linear work grows by a factor of 50, and quadratic work by 2,500.
     #expect(cost(20_000) / cost(400) < 400)
-    // Such a service may be there from earlier.
+    // Such a service may have been stored earlier.
     let claims = ServiceAllocations(
       json(#"{"spec": {"clusterIP": "None", "clusterIPs": \#(list)}}"#))
     #expect(claims.isEmpty)
@@ -301,7 +301,7 @@ struct AdmissionTests {
         .hasSuffix("this cluster is not configured for dual-stack services"))
   }
 
-  @Test("a service that is held back gives everything back when it goes")
+  @Test("a service with a finalizer releases all its allocations when it is finally deleted")
   func heldService() throws {
     var store = ObjectServer()
     let service = Self.service("web", #""type": "LoadBalancer", "clusterIP": "10.0.3.4""#)
@@ -311,7 +311,7 @@ struct AdmissionTests {
     #expect(store.handle(.init(method: "DELETE", path: path)).status == 200)
     let address = Bytes("/registry/ipaddresses/10.0.3.4".utf8)
     #expect(store.records[address] != nil)
-    // Cloud controllers say so with the service's status.
+    // Cloud controllers do this through the service's status.
     let outcome = store.handle(
       .init(
         method: "PATCH", path: path + "/status",
@@ -325,7 +325,7 @@ struct AdmissionTests {
     #expect(Base64.decoded(data)?.allSatisfy { $0 == 0 } == true)
   }
 
-  @Test("what a service takes is never recorded as another has recorded it")
+  @Test("the allocation records of two services are never identical")
   func distinctRecords() throws {
     var allocator = ServiceAllocator(ranges: ["10.1.2.0/24"])
     for key in allocator.rangeKeys { allocator.rangeStates[key] = .changed(at: .zero) }
@@ -339,7 +339,7 @@ struct AdmissionTests {
     #expect(records.count == 6 && Set(records.map(\.value)).count == 6)
   }
 
-  @Test("addresses are written in their one way")
+  @Test("addresses are written in canonical form")
   func addresses() {
     for text in ["10.0.0.1", "::", "::1", "fd00::", "2001:db8::1:0:0:1", "1:2:3:4:5:6:7:8"] {
       #expect(IPAddress(text)?.text == text)

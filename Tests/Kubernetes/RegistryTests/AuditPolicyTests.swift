@@ -13,7 +13,7 @@ struct AuditPolicyTests {
       Bytes("{apiVersion: audit.k8s.io/v1, kind: Policy, \(fields)rules: [\(rules)]}".utf8))
   }
 
-  /// How much a policy has noted of a request of ann's, who is in the group devs.
+  /// Returns a policy's audit level for a request by ann, who is in the group devs.
   private static func level(
     _ policy: AuditPolicy, _ method: String, _ target: String, isKnown: Bool = true
   ) -> String {
@@ -25,7 +25,7 @@ struct AuditPolicyTests {
   }
 
   @Test(
-    "has a rule be about requests, or not",
+    "matches requests against its rules",
     arguments: [
       ("users: [ann]", "GET", "/api/v1/pods", true),
       ("users: [bob]", "GET", "/api/v1/pods", false),
@@ -65,7 +65,7 @@ struct AuditPolicyTests {
     #expect(Self.level(policy, method, target) == (isAbout ? "Request" : "None"))
   }
 
-  @Test("has the first rule count that is about a request")
+  @Test("applies the first rule that matches a request")
   func order() throws {
     let policy = try Self.policy("{level: None, users: [ann]}, {level: Metadata}")
     #expect(Self.level(policy, "GET", "/api") == "None")
@@ -73,7 +73,7 @@ struct AuditPolicyTests {
   }
 
   @Test(
-    "is refused where it would not do what it says",
+    "is rejected if it would not work as written",
     arguments: [
       ("{level: RequestResponse}", "RequestResponse is not supported"),
       ("{level: All}", "one of the levels None, Metadata, Request"),

@@ -7,7 +7,7 @@ import Testing
 @testable import Documents
 @testable import Requests
 
-@Suite("An event of the audit log")
+@Suite("An audit event")
 struct AuditRecordTests {
   private static func record(
     _ method: String, _ path: String, rule: String = "level: Request", userAgent: String = "test"
@@ -28,7 +28,7 @@ struct AuditRecordTests {
     return text(lines)
   }
 
-  @Test("says who did what, from where, why it was allowed, and how it ended")
+  @Test("records who did what, from where, why it was allowed, and the result")
   func whole() throws {
     var record = try Self.record("POST", "/apis/apps/v1/namespaces/shop/deployments")
     record.setRequestObject(
@@ -54,7 +54,7 @@ struct AuditRecordTests {
   }
 
   @Test(
-    "never has what is secret, whatever the policy says",
+    "never contains secrets, whatever the policy says",
     arguments: [
       "/api/v1/namespaces/a/secrets", "/api/v1/namespaces/a/secrets/s",
       "/api/v1/namespaces/a/configmaps", "/api/v1/namespaces/a/serviceaccounts/s/token",
@@ -71,7 +71,7 @@ struct AuditRecordTests {
     #expect(!line.contains("hidden"))
   }
 
-  @Test("has as much as the rule wants")
+  @Test("has the detail that the rule's level requires")
   func levels() throws {
     let object = json(#"{"metadata":{"managedFields":[{"manager":"m"}],"name":"p"}}"#)
     for (rule, expected) in [
@@ -89,7 +89,7 @@ struct AuditRecordTests {
         .logs(.requestReceived))
   }
 
-  @Test("leaves out what is too long, and says so")
+  @Test("omits what is too long, and reports that")
   func long() throws {
     var record = try Self.record(
       "POST", "/api/v1/namespaces/a/pods", userAgent: String(repeating: "u", count: 2_000))
@@ -99,7 +99,8 @@ struct AuditRecordTests {
     #expect(line.contains(#""audit.k8s.io/truncated":"true""#) && line.contains("u...TRUNCATED"))
   }
 
-  @Test("tells of a client that went before its answer, and of a refusal before any decision")
+  @Test(
+    "records a client that disconnected before the response, and a rejection before authorization")
   func ends() throws {
     #expect(
       Self.line(try Self.record("GET", "/api")).contains(
@@ -112,7 +113,7 @@ struct AuditRecordTests {
   }
 
   @Test(
-    "names where a request comes from, the connection last",
+    "lists the source addresses of a request, the connection's last",
     arguments: [
       ("", "", "192.0.2.1:70", ["192.0.2.1"]), ("", "", "[2001:db8::1]:70", ["2001:db8::1"]),
       ("192.0.2.7, 192.0.2.8", "192.0.2.7", "192.0.2.8:70", ["192.0.2.7", "192.0.2.8"]),
@@ -126,7 +127,7 @@ struct AuditRecordTests {
 
   // MARK: Policies and webhooks
 
-  @Test("has what policies, webhooks and labels for pods want to have noted")
+  @Test("has the audit annotations of policies, webhooks and Pod Security")
   func annotations() throws {
     var server = ObjectServer()
     let group = "admissionregistration.k8s.io/v1"

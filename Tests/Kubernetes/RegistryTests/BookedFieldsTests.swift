@@ -6,9 +6,11 @@ import Testing
 @testable import FieldManager
 @testable import Kinds
 
-@Suite("Changes of fields that their manager has set before")
+@Suite("Updates of fields that their manager already owns")
 struct BookedFieldsTests {
-  @Test("are noted as if all sets of fields were read, whoever changes what", arguments: 1...4)
+  @Test(
+    "give the same managedFields as parsing all field sets, for any manager and change",
+    arguments: 1...4)
   func changes(seed: UInt64) throws {
     var count = 0
     for type in Schema.types where type.hasMessage && type.field(named: "spec") != nil {

@@ -6,13 +6,13 @@ import Testing
 @testable import Documents
 @testable import Serialization
 
-/// What a kube-apiserver 1.34 has made of the same Secrets.
-@Suite("Tokens of machines that are to become nodes")
+/// The expected results are those of kube-apiserver 1.34 for the same Secrets.
+@Suite("Bootstrap tokens")
 struct BootstrapTokenTests {
   private static let text = "abcdef.0123456789abcdef"
 
-  /// The groups that a token puts its bearer into; nil if it is nobody's.
-  /// - Parameter change: what the Secret says besides, or instead.
+  /// Returns the groups of a token's bearer; nil if the token does not authenticate.
+  /// - Parameter change: additional or replacement fields of the Secret.
   private static func groups(_ change: String = "", type: String = "bootstrap.kubernetes.io/token")
     throws -> [String]?
   {
@@ -36,14 +36,14 @@ struct BootstrapTokenTests {
     return requester?.groups
   }
 
-  @Test("have the form of an identifier and a secret")
+  @Test("consist of an ID and a secret")
   func form() {
     let others = ["", "abcdef", "abcdef.0123456789abcde", "Abcdef.0123456789abcdef", "a.b.c"]
     for text in others { #expect(BootstrapToken(text) == nil) }
   }
 
   @Test(
-    "put their bearers into groups of such machines alone",
+    "put their bearers only into bootstrapper groups",
     arguments: [
       ("", []), ("a,a", nil), ("system:bootstrappers:a:b-c", ["system:bootstrappers:a:b-c"]),
       (
@@ -60,7 +60,7 @@ struct BootstrapTokenTests {
   }
 
   @Test(
-    "count while their Secret says so",
+    "are valid while their Secret allows it",
     arguments: [
       (#""expiration": "2030-01-01T00:00:00+02:00""#, true), (#""expiration": """#, true),
       (#""expiration": "2020-01-01T00:00:00Z""#, false), (#""expiration": "2030-01-01""#, false),

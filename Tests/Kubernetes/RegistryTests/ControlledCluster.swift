@@ -11,16 +11,16 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-/// A store in memory that controllers look into.
+/// An in-memory store for controllers.
 struct MemoryStore: StoreView {
   var kinds = ResourceTable.kubernetes
   private(set) var records: [Bytes: StoredRecord] = [:]
   private var keys: [Bytes] = []
   private var revision: Int64 = 100
   private var changes: [(key: Bytes, value: Bytes?)] = []
-  /// Whether the disk is gone.
+  /// Whether to simulate a disk failure.
   var isBroken = false
-  /// Whether a controller keeps count for quotas.
+  /// Whether a controller tracks quota usage.
   var countsQuotas = true
 
   func record(_ key: Bytes) throws(StoreFailure) -> StoredRecord? {
@@ -46,7 +46,7 @@ struct MemoryStore: StoreView {
     return low
   }
 
-  /// Puts a value there; nil takes away what is there.
+  /// Sets the value of a key; nil deletes it.
   mutating func put(_ key: Bytes, _ value: Bytes?) {
     revision += 1
     changes.append((key, value))
@@ -57,13 +57,13 @@ struct MemoryStore: StoreView {
     }
   }
 
-  /// The keys of all that has changed since the last call.
+  /// Returns the keys that have changed since the last call.
   mutating func takeChanges() -> [Bytes] {
     defer { changes = [] }
     return changes.map(\.key)
   }
 
-  /// The keys of those that concern some controllers.
+  /// Returns the changed keys that are relevant to the controllers.
   mutating func takeChanges(for controllers: inout ObjectControllers) -> [Bytes] {
     defer { changes = [] }
     controllers.updateKinds(kinds)
@@ -71,7 +71,7 @@ struct MemoryStore: StoreView {
       .map(\.key)
   }
 
-  /// Plans a write, and does it.
+  /// Plans a write, and applies it.
   mutating func carryOut(_ write: WriteRequest) throws(APIError) -> Value {
     var others: [Bytes: StoredRecord] = [:]
     for need in write.requiredKeys {
@@ -102,7 +102,7 @@ struct MemoryStore: StoreView {
     return answer
   }
 
-  /// Learns the kinds of all stored definitions.
+  /// Loads the kinds of all stored CRDs.
   private mutating func readKinds() {
     let prefix = ResourceType.builtIn("customresourcedefinitions").prefix()
     let definitions = keys.filter { $0.starts(with: prefix) }
@@ -112,19 +112,19 @@ struct MemoryStore: StoreView {
   }
 }
 
-/// A cluster with one leader, whose controllers do what they decide.
+/// A cluster with one leader, which applies the writes of its controllers.
 struct ControlledCluster {
   var store = MemoryStore()
   var controllers: ObjectControllers
   /// Seconds since 1970.
   var time: Int64 = 1_767_323_045
-  /// What becomes of a write that is to be done: whether it is done.
+  /// Decides whether a controller's write is applied.
   var isDone: (ControllerWrite) -> Bool = { _ in true }
   /// What was written, as `CONTROLLER VERB KEY`, the newest last.
   private(set) var log: [String] = []
   /// Why writes were refused.
   private(set) var refusals: [String] = []
-  /// The most writes that one call decided.
+  /// The largest number of writes from one call.
   private(set) var writesMax = 0
   /// How often controllers were called.
   private(set) var calls = 0
@@ -138,7 +138,8 @@ struct ControlledCluster {
     return cluster
   }()
 
-  /// A cluster of which all controllers have made what every cluster has. Made once: that is more than a hundred objects.
+  /// A cluster in which the controllers have created all default objects. It is cached, because that is more than a
+  /// hundred objects.
   private nonisolated(unsafe) static let begun = Result {
     try ControlledCluster(beginning: .init())
   }
@@ -158,7 +159,7 @@ struct ControlledCluster {
     log = []
   }
 
-  /// Another member becomes the leader, and knows nothing but the store.
+  /// Elects another leader, which has no state but the store.
   mutating func changeLeader() {
     controllers = ObjectControllers(Self.description)
     _ = store.takeChanges()
@@ -166,11 +167,11 @@ struct ControlledCluster {
 
   var stamp: RequestStamp { RequestStamp(seconds: time, random: numbers.next()) }
 
-  /// The keys of the changes since the last call that concern a controller.
+  /// Returns the keys that have changed since the last call and are relevant to a controller.
   mutating func takeChanges() -> [Bytes] { store.takeChanges(for: &controllers) }
 
-  /// Calls the controllers once, and does what they decide.
-  /// - Returns: after how many seconds they want to be called again.
+  /// Calls the controllers once, and applies their writes.
+  /// - Returns: the seconds until they need to be called again.
   mutating func step() throws -> Int64? {
     calls += 1
     let changed = takeChanges()
@@ -187,7 +188,7 @@ struct ControlledCluster {
     return step.writes.isEmpty ? step.pauseSeconds : 0
   }
 
-  /// Lets the controllers work until nothing happens for some time.
+  /// Runs the controllers until they have been idle for some time.
   mutating func settle(seconds: Int64 = 9) throws {
     let end = time + seconds
     while let pause = try step(), time + pause <= end {
@@ -197,7 +198,7 @@ struct ControlledCluster {
     time = max(time, end)
   }
 
-  // MARK: What users do
+  // MARK: User actions
 
   private func write(
     _ verb: WriteRequest.Verb, _ object: Value, patch: ObjectPatch? = nil,
@@ -214,7 +215,7 @@ struct ControlledCluster {
       at: stamp)
   }
 
-  /// Creates an object; what it belongs to is given as objects.
+  /// Creates an object with the given owners.
   @discardableResult
   mutating func create(_ text: String, ownedBy owners: Value..., blocks: Bool = true) throws
     -> Value
@@ -250,7 +251,7 @@ struct ControlledCluster {
     _ = try store.carryOut(try write(.patch, object, patch: ObjectPatch(.merge, json(change))))
   }
 
-  /// An object as it is now; nil if it is gone.
+  /// Returns the current state of an object; nil if it has been deleted.
   func get(_ object: Value) throws -> Value? {
     let write = try write(.delete, object)
     return store.records[write.key].flatMap { record in
@@ -260,7 +261,7 @@ struct ControlledCluster {
     }
   }
 
-  /// An object by what names it.
+  /// Returns an object by its kind and name.
   func get(
     _ apiVersion: String, _ kind: String, _ name: String, in namespace: String = "default"
   ) throws -> Value? {

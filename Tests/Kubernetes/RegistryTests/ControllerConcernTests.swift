@@ -6,17 +6,17 @@ import Testing
 @testable import Registry
 @testable import Serialization
 
-@Suite("Controllers: which changes concern them")
+@Suite("Controllers: change filtering")
 struct ControllerConcernTests {
   private static let pod =
     "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: c, image: i}]}}"
 
-  /// The keys of the changes since the last call that concern somebody.
+  /// Returns the keys that have changed since the last call and are relevant to a controller.
   private static func concerning(_ cluster: inout ControlledCluster) -> [String] {
     cluster.takeChanges().map { String(decoding: $0, as: UTF8.self) }
   }
 
-  @Test("objects that belong to nobody and stay concern none, whatever changes in them")
+  @Test("objects without an owner or pending deletion wake no controller, whatever changes in them")
   func plainObjects() throws {
     var cluster = try ControlledCluster()
     let definition = try cluster.store.carryOut(
@@ -48,7 +48,7 @@ struct ControllerConcernTests {
       ])
   }
 
-  @Test("the end of an object concerns those who wait for it")
+  @Test("the deletion of an object wakes the controllers that wait for it")
   func ends() throws {
     var cluster = try ControlledCluster()
     let pod = try cluster.create(Self.pod)
@@ -62,11 +62,11 @@ struct ControllerConcernTests {
     #expect(try cluster.get(map) == nil)
   }
 
-  @Test("a value that cannot be looked into concerns those who read it")
+  @Test("a value that cannot be inspected wakes the controllers that read it")
   func damagedValues() {
     var object = Bytes("k8s\0".utf8)
     #expect(!ObjectMetadata.mayAffectDeletion(object))
-    // Compressed, cut off, no object, a name with an escape.
+    // Compressed, truncated, not an object, and a name with an escape.
     object += [0x12, 0, 0x1a, 1, 0x78]
     #expect(ObjectMetadata.mayAffectDeletion(object))
     #expect(ObjectMetadata.mayAffectDeletion(Bytes("k8s\0".utf8) + [0x12, 9, 1]))
@@ -78,7 +78,7 @@ struct ControllerConcernTests {
         Bytes(#"{"spec": {"finalizers": []}, "metadata": {}}"#.utf8)))
   }
 
-  @Test("none are left where other programs do all the work, and then nothing concerns them")
+  @Test("if other programs do all the work, no controller runs and no change is relevant")
   func otherPrograms() {
     var others = OtherControlPlane()
     others.hasControllerManager = true
@@ -90,7 +90,7 @@ struct ControllerConcernTests {
     #expect(!none.concerns(Bytes("/registry/namespaces/default".utf8)) { [] })
   }
 
-  @Test("their kinds are found by keys as everywhere, and no kind lies within another")
+  @Test("kinds are resolved from keys as everywhere else, and no kind's prefix is within another's")
   func kinds() throws {
     var kinds = ResourceTable.kubernetes
     kinds.define(Samples.definition)

@@ -8,9 +8,10 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-@Suite("Controllers: when things go wrong")
+@Suite("Controllers: failures")
 struct ControllerFaultTests {
-  /// A namespace with a family in it, a deployment that is deleted in the foreground, one that leaves its sets behind.
+  /// Sets up a namespace with owners and dependents, a deployment that is deleted in the foreground, and one that
+  /// orphans its replica sets.
   private static func story(_ cluster: inout ControlledCluster) throws -> [Bytes] {
     let namespace = try cluster.create("{apiVersion: v1, kind: Namespace, metadata: {name: team}}")
     for name in ["a", "b", "c"] {
@@ -47,7 +48,7 @@ struct ControllerFaultTests {
     }
   }
 
-  @Test("after a crash behind any write the next leader goes on")
+  @Test("after a crash following any write, the next leader continues")
   func crashes() throws {
     var isOver = false
     var writes = 0
@@ -55,7 +56,7 @@ struct ControllerFaultTests {
       var cluster = try ControlledCluster()
       let orphans = try Self.story(&cluster)
       writes += 1
-      // One write after the other is the last one that this leader does.
+      // Each write in turn is the last one that this leader makes.
       let counter = Counter(writes)
       cluster.isDone = { _ in counter.takeOne() }
       while try cluster.step() == 0, !counter.isSpent {}
@@ -68,7 +69,7 @@ struct ControllerFaultTests {
     #expect(writes > 15)
   }
 
-  @Test("two leaders at once, whose writes fail now and then, reach the same end")
+  @Test("two concurrent leaders, whose writes sometimes fail, converge on the same state")
   func twoLeaders() throws {
     for seed in 1...20 as ClosedRange<UInt64> {
       var cluster = try ControlledCluster()
@@ -76,7 +77,7 @@ struct ControllerFaultTests {
       var other = ObjectControllers(ControlledCluster.description)
       let random = Coin(seed)
       for _ in 0..<60 {
-        // Both hear of all changes.
+        // Both leaders see all changes.
         let changes = cluster.store.takeChanges()
         for round in 0..<2 {
           let step = try cluster.controllers.reconcile(
@@ -95,7 +96,7 @@ struct ControllerFaultTests {
     }
   }
 
-  @Test("a controller whose writes are under way decides nothing, and the others go on")
+  @Test("a controller with writes in flight does not reconcile, and the others continue")
   func passedOver() throws {
     var cluster = try ControlledCluster()
     try cluster.create("{apiVersion: v1, kind: Namespace, metadata: {name: team}}")
@@ -109,12 +110,12 @@ struct ControllerFaultTests {
     #expect(try decided() == ["serviceaccount"])
   }
 
-  /// Objects that belong to one another at random, and what users do with them.
+  /// Objects with random owner references, and random user actions on them.
   private struct Crowd {
     var cluster: ControlledCluster
     let random: Coin
     private(set) var objects: [Value] = []
-    /// The names of those that somebody deleted, or gave to others.
+    /// The names of the objects that a user deleted, or gave new owners.
     private(set) var touched: Set<String> = []
 
     init(_ seed: UInt64) throws {
@@ -148,7 +149,7 @@ struct ControllerFaultTests {
             #"{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "\#(name)", "#
               + #""ownerReferences": \#(Value.array(references).jsonText)}}"#))
       case 5 where objects.count > 1:
-        // Now and then two belong to one another.
+        // Sometimes two objects own each other.
         let body = Value.array([ControlledCluster.reference(to: any())]).jsonText
         try? cluster.patch(touch(), #"{"metadata": {"ownerReferences": \#(body)}}"#)
       case 6...7 where !objects.isEmpty:
@@ -159,7 +160,7 @@ struct ControllerFaultTests {
     }
   }
 
-  @Test("whatever is deleted in whichever way, those stay who have an owner, and nobody else")
+  @Test("after any deletions with any policy, exactly the objects with an owner remain")
   func randomFamilies() throws {
     for seed in TestSettings.seeds(20, long: 200) {
       let replay = TestSettings.replay(seed: seed, filter: "ControllerFaultTests/randomFamilies")
@@ -189,7 +190,7 @@ struct ControllerFaultTests {
     }
   }
 
-  @Test("ten thousand objects go in bounded steps", .timeLimit(.minutes(5)))
+  @Test("ten thousand objects are deleted in bounded steps", .timeLimit(.minutes(5)))
   func many() throws {
     var cluster = try ControlledCluster()
     let namespace = try cluster.create("{apiVersion: v1, kind: Namespace, metadata: {name: team}}")
@@ -236,7 +237,7 @@ private final class Counter: @unchecked Sendable {
   }
 }
 
-/// Falls on one side or the other, the same way for the same seed.
+/// A coin flip that is reproducible from its seed.
 private final class Coin: @unchecked Sendable {
   private var state: UInt64
 

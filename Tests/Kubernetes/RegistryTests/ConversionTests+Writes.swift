@@ -11,7 +11,7 @@ import Testing
 @testable import Serialization
 
 extension ConversionTests {
-  @Test("objects are stored in one version, and answered in the one that a request speaks")
+  @Test("objects are stored in one version, and returned in the requested one")
   func writes() throws {
     var server = Cups.server()
     let created = server.post(Cups.cup("v1", #"{"size": "3 ml", "count": 2}"#))
@@ -36,7 +36,7 @@ extension ConversionTests {
     #expect(scaled.answer["kind"] == "Scale" && scaled.answer.number("spec", "replicas") == 4)
     #expect(server.get(cup)?[path: "spec", "replicas"] == 4)
 
-    // Nothing is written for who wants what is there.
+    // An update that changes nothing is not written.
     let revision = scaled.answer[path: "metadata", "resourceVersion"]
     let same = Cups.cup("v1", #"{"size": "5 cl", "count": 4}"#)
       .withMetadata { $0["resourceVersion"] = revision }
@@ -45,7 +45,7 @@ extension ConversionTests {
     #expect(again.refusal == nil && !again.isWritten)
   }
 
-  @Test("an answer shows what is left of an object in the store, also that of a dry run")
+  @Test("a response shows the object as it would be stored, also for a dry run")
   func losses() throws {
     var server = Cups.server()
     func change(_ parameters: String, to server: inout ObjectServer) -> ObjectServer.Outcome {
@@ -68,7 +68,7 @@ extension ConversionTests {
     #expect(tried.answer[path: "metadata", "resourceVersion"] == revision)
     #expect(change("", to: &server).answer[path: "spec", "size"] == "5 cups")
 
-    // Into the store's version nothing can be converted any more.
+    // From here on, conversion to the storage version fails.
     server.conversion = { call in
       call.apiVersion.hasSuffix("v1") ? Cups.convert(call) : .none("nobody is there")
     }
@@ -83,11 +83,11 @@ extension ConversionTests {
     #expect(
       refused.refusal == .unknown("conversion webhook for shop.example/v1, Kind=Cup failed: no"))
     #expect(server.get(Cups.cup("v2", "{}")) == nil)
-    // In the version that the store has nobody is asked.
+    // A write in the storage version needs no webhook call.
     #expect(server.post(Cups.cup("v2", #"{"amount": 3}"#)).status == 201)
   }
 
-  @Test("deletions need no conversion, unless somebody is shown the object")
+  @Test("deletions need no conversion, unless the object has to be presented")
   func deletions() throws {
     for (finalizers, code) in [("", 200), (#""finalizers": ["a/b"],"#, 500)] {
       var server = Cups.server()
@@ -102,7 +102,7 @@ extension ConversionTests {
     }
   }
 
-  @Test("whoever changes metadata only leaves an object in its version")
+  @Test("a metadata-only update leaves an object in its stored version")
   func metadataOnly() throws {
     let manager = Self.manager("shop.example/v2", of: "amount")
     let metadata = #""finalizers": ["a/b"], "managedFields": [\#(manager)],"#
@@ -130,7 +130,7 @@ extension ConversionTests {
 
   // MARK: Owners
 
-  /// Somebody who says to have set a field.
+  /// Returns a managedFields entry that owns a field.
   private static func manager(_ apiVersion: String, of field: String) -> String {
     #"{"manager": "m", "operation": "Update", "apiVersion": "\#(apiVersion)", "#
       + #""fieldsType": "FieldsV1", "fieldsV1": {"f:spec": {"f:\#(field)": {}}}}"#
@@ -156,7 +156,7 @@ extension ConversionTests {
     }
   }
 
-  @Test("managers own fields by the names that these have in their versions")
+  @Test("managers own fields under the names that the fields have in their versions")
   func owners() throws {
     var server = Cups.server()
     let first = Self.apply(#"{"size": "3 ml"}"#, "v1", by: "a", to: &server)
@@ -174,7 +174,7 @@ extension ConversionTests {
       "\(forced.answer)")
   }
 
-  @Test("what a manager applied in one version goes away when it applies less in another")
+  @Test("fields that a manager applied in one version are removed when it omits them in another")
   func otherVersion() throws {
     var server = Cups.server()
     #expect(
@@ -183,7 +183,7 @@ extension ConversionTests {
     #expect(less.answer["spec"] == json(#"{"amount": 3, "unit": "ml"}"#), "\(less)")
   }
 
-  @Test("webhooks are only sent objects that say who they are")
+  @Test("webhooks are only sent objects that have a name")
   func identity() throws {
     var server = Cups.server()
     server.conversion = { call in
@@ -200,7 +200,7 @@ extension ConversionTests {
     #expect(moved.answer[path: "metadata", "labels", "a"] == "b")
   }
 
-  @Test("nobody is refused a change because of the versions that others have used")
+  @Test("no update is rejected because of the versions that other managers have used")
   func otherManagers() throws {
     var server = Cups.server()
     #expect(Self.apply(#"{"size": "3 ml"}"#, "v1", by: "a", to: &server).status == 201)
@@ -213,7 +213,7 @@ extension ConversionTests {
     #expect(patched.status == 200, "\(patched)")
     #expect(Self.owners(patched) == [#"a {"f:size":{}}"#, #"b {"f:replicas":{}}"#])
 
-    // A manager may claim to speak of another group's cups.
+    // A manager may name the API version of another group's cups.
     let other = text(Cups.definition.json).replacing("shop.example", with: "other.example")
     #expect(server.post(json(other)).refusal == nil)
     let managers = #""managedFields": [\#(Self.manager("other.example/v1", of: "more"))],"#
@@ -230,7 +230,7 @@ extension ConversionTests {
 
   // MARK: Admission
 
-  @Test("webhooks and policies see objects in the versions that they ask for")
+  @Test("webhooks and policies see objects in the versions that they request")
   func admission() throws {
     var server = Cups.server()
     let rule = #""apiGroups": ["shop.example"], "apiVersions": ["v2"], "resources": ["cups"]"#

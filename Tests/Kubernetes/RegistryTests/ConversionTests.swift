@@ -6,7 +6,7 @@ import Testing
 @testable import Documents
 @testable import Requests
 
-/// Cups: in v1 their size is one text, in v2 it has two parts.
+/// A test CRD. A cup's size is one string in v1, and two fields in v2.
 enum Cups {
   static let definition = json(
     #"""
@@ -35,7 +35,7 @@ enum Cups {
         + #""metadata": {\#(metadata) "name": "c", "namespace": "default"}, "spec": \#(spec)}"#)
   }
 
-  /// What a webhook makes of a cup.
+  /// Converts a cup as the webhook does.
   static func converted(_ cup: Value, to apiVersion: String) -> Value {
     let spec = cup["spec"] ?? .emptyObject
     var new = Value.Object()
@@ -51,7 +51,7 @@ enum Cups {
     return cup.with("apiVersion", .string(apiVersion)).with("spec", .object(new))
   }
 
-  /// An answer with some objects.
+  /// Returns a webhook response with these objects.
   static func answer(
     _ call: ConversionCall, _ objects: [Value], _ result: String = #"{"status": "Success"}"#
   ) -> WebhookResponse {
@@ -65,14 +65,14 @@ enum Cups {
         """.utf8))
   }
 
-  /// Does what it is asked for, as far as the request says it.
+  /// Converts the objects, using only the content of the request.
   static func convert(_ call: ConversionCall) -> WebhookResponse {
     let request = json(text(call.body))["request"]
     let version = request?.text("desiredAPIVersion") ?? ""
     return answer(call, (request?.list("objects") ?? []).map { converted($0, to: version) })
   }
 
-  /// A server that has the definition.
+  /// Returns a server with the CRD installed.
   static func server() -> ObjectServer {
     var server = ObjectServer()
     server.requester = .administrator("admin")
@@ -83,7 +83,7 @@ enum Cups {
   }
 }
 
-@Suite("Conversion by webhooks")
+@Suite("Conversion webhooks")
 struct ConversionTests {
   static let kinds = {
     var kinds = ResourceTable.kubernetes
@@ -95,7 +95,7 @@ struct ConversionTests {
     return type
   }()
 
-  /// The question how stored objects look in v1.
+  /// Returns a request to convert stored objects to v1.
   private static func call(_ objects: [Value]) throws -> ConversionCall {
     let conversion = try #require(RecordConversion(type, version: "v1", in: kinds))
     let batch = try conversion.batch(
@@ -110,7 +110,7 @@ struct ConversionTests {
 
   // MARK: Reviews
 
-  @Test("a webhook is sent the objects with what their version has by default")
+  @Test("a webhook is sent the objects with the defaults of their version")
   func review() throws {
     let call = try Self.call([Self.stored(), Self.stored("d")])
     let object =
@@ -125,23 +125,23 @@ struct ConversionTests {
     #expect(call.address.authority == "127.0.0.1:9")
   }
 
-  @Test("what lies there in the version that is read needs no webhook")
+  @Test("an object that is stored in the requested version needs no webhook")
   func sameVersion() throws {
     let conversion = try #require(RecordConversion(Self.type, version: "v2", in: Self.kinds))
     let stamp = RequestStamp(seconds: 0, random: 1)
     let batch = try conversion.batch(
       [Self.stored().json, Cups.cup("v1", "{}").json, Bytes("?".utf8)], at: stamp)
     #expect(batch.call?.objects.map { $0.text("apiVersion") } == ["shop.example/v1"])
-    // Older objects lack what the definition says by now.
+    // Older objects lack the defaults that the CRD has now.
     #expect(batch.replacements.map { $0 != nil } == [true, false, false])
     let filled = try Value(json: try #require(batch.replacements[0]))
     #expect(filled[path: "spec", "unit"] == "ml")
     #expect(RecordConversion(Samples.type("gadgets"), version: "v1", in: Self.kinds) == nil)
   }
 
-  // MARK: Answers
+  // MARK: Responses
 
-  @Test("an object may come back with other fields, labels and annotations, and all else stays")
+  @Test("a webhook may change fields, labels and annotations, and everything else is preserved")
   func metadata() throws {
     let call = try Self.call([Self.stored().withMetadata { $0["finalizers"] = .array(["a/b"]) }])
     let answer = Cups.converted(Self.stored(), to: "shop.example/v1").withMetadata {
@@ -164,7 +164,7 @@ struct ConversionTests {
   }
 
   private struct Nonsense: Sendable {
-    /// What the webhook answers, with CALL where the request has its own.
+    /// The webhook's response, with CALL in place of the request's UID.
     var review: String
     var failure: ConversionReply.Failure
     var message: String
@@ -173,7 +173,7 @@ struct ConversionTests {
       (self.review, self.failure, self.message) = (review, failure, message)
     }
 
-    /// An answer with one object.
+    /// Creates a response with one object.
     init(_ version: String, _ metadata: String, _ message: String) {
       self.init(
         ConversionTests.start + #", "response": {"uid": "CALL", "result": {"status": "Success"}, "#
@@ -187,7 +187,7 @@ struct ConversionTests {
     #""apiVersion": "apiextensions.k8s.io/v1", "kind": "ConversionReview""#
   private static let identity = #""name": "c", "namespace": "default", "uid": "u""#
 
-  /// Answers that do not count, and what is said of them.
+  /// Invalid responses, and their error messages.
   private static let nonsense = [
     Nonsense(start, .response, "failed: no response provided"),
     Nonsense(
@@ -223,7 +223,8 @@ struct ConversionTests {
       "metadata: invalid metadata.annotations of type []interface {} in converted object"),
   ]
 
-  @Test("answers that do not count are refused in the API's words", arguments: nonsense.indices)
+  @Test(
+    "invalid responses are rejected with kube-apiserver's messages", arguments: nonsense.indices)
   func failures(_ index: Int) throws {
     let nonsense = Self.nonsense[index]
     let call = try Self.call([Self.stored()])
@@ -236,7 +237,7 @@ struct ConversionTests {
     #expect(throws: APIError.unknown(message)) { try reply.objects.get() }
   }
 
-  @Test("a webhook that gives no answer, or a wrong label, is told of in the same way")
+  @Test("a missing response, or an invalid label, is reported in the same way")
   func silence() throws {
     let call = try Self.call([Self.stored()])
     let title = "conversion webhook for shop.example/v2, Kind=Cup "

@@ -6,7 +6,7 @@ import Testing
 @testable import Documents
 @testable import Serialization
 
-@Suite("What objects count for in quotas")
+@Suite("The quota usage of objects")
 struct CountedObjectTests {
   private static func counted(_ text: String) throws -> CountedObject {
     let object = try yaml(text)
@@ -16,7 +16,7 @@ struct CountedObjectTests {
     return CountedObject(object, type)
   }
 
-  // MARK: Amounts
+  // MARK: Quantities
 
   private static let usages: [(object: String, amounts: String)] = [
     ("{apiVersion: apps/v1, kind: Deployment}", "count/deployments.apps=1"),
@@ -149,12 +149,12 @@ struct CountedObjectTests {
     ),
   ]
 
-  @Test("is how much they use", arguments: usages)
+  @Test("is the amount of resources that they use", arguments: usages)
   func usage(object: String, amounts: String) throws {
     #expect(try Self.counted(object).amounts(at: 0).text == amounts)
   }
 
-  @Test("is little once a pod should have stopped, whether its node says so or not")
+  @Test("is small once a pod should have terminated, whether or not its node reports that")
   func lostPod() throws {
     let pod = try Self.counted(
       """
@@ -167,7 +167,7 @@ struct CountedObjectTests {
     #expect(pod.amounts(at: 16).text == "count/pods=1")
   }
 
-  @Test("is all of it for a pod that may take as long as it likes to stop")
+  @Test("stays in full for a pod with an unlimited grace period")
   func slowPod() throws {
     let pod = try Self.counted(
       """
@@ -240,7 +240,7 @@ struct CountedObjectTests {
     "scopeSelector: {matchExpressions: [{scopeName: \(expression)}]}"
   }
 
-  @Test("is nothing in quotas whose scopes they are not in", arguments: scopes)
+  @Test("is zero in quotas whose scopes they do not match", arguments: scopes)
   func scope(spec: String, names: String) throws {
     let stored = try yaml(
       "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {\(spec)}}")

@@ -27,7 +27,7 @@ struct CreatorFieldsTests {
     #expect(count > 50)
   }
 
-  @Test("are stored with an object that does not say its version, as those of controllers do not")
+  @Test("are stored with an object that has no apiVersion, like those that controllers create")
   func controllers() throws {
     let service = try #require(try ControlledCluster().get("v1", "Service", "kubernetes"))
     let fields = service.list("metadata", "managedFields").first?["fieldsV1"]

@@ -6,7 +6,7 @@ import Testing
 @testable import Controllers
 @testable import Documents
 
-@Suite("Controllers: the roles that every cluster has")
+@Suite("Controllers: default RBAC roles")
 struct DefaultRoleTests {
   private static let group = "rbac.authorization.k8s.io/v1"
 
@@ -14,7 +14,7 @@ struct DefaultRoleTests {
     try #require(try cluster.get(group, "ClusterRole", name), "\(name)")
   }
 
-  @Test("a new cluster has them, with the rules that some take from others")
+  @Test("a new cluster has them, with their aggregated rules")
   func start() throws {
     let cluster = try ControlledCluster()
     #expect(cluster.names(in: "clusterroles").count == 70)
@@ -23,7 +23,7 @@ struct DefaultRoleTests {
     let view = PolicyRule.all(of: try Self.role(cluster, "view"))
     #expect(view.contains { $0.resources.contains("pods/log") })
     #expect(!view.contains { $0.resources.contains("secrets") })
-    // What may be viewed may be edited, and what may be edited administered.
+    // `edit` includes the rules of `view`, and `admin` those of `edit`.
     for name in ["edit", "admin"] {
       let rules = PolicyRule.all(of: try Self.role(cluster, name))
       #expect(PolicyRule.missing(view, in: rules) == [], "\(name)")
@@ -34,12 +34,13 @@ struct DefaultRoleTests {
     #expect(again.log == [], "what is complete is not written again")
   }
 
-  @Test("those in namespaces are made as soon as the namespaces are there, and not tried before")
+  @Test("namespaced ones are created as soon as their namespaces exist, and not attempted before")
   func namespaces() throws {
     var store = MemoryStore()
     let numbers = SeededNumbers(seed: 1)
     var controllers = ObjectControllers(ControlledCluster.description)
-    /// Has the controllers decide once, with what has changed, and tells how many such objects they make.
+    /// Reconciles once with the pending changes, and returns the writes and how many of them are namespaced default
+    /// roles or bindings.
     func step() throws -> (writes: [ControllerWrite], count: Int) {
       let changed = store.takeChanges(for: &controllers)
       let step = try controllers.reconcile(
@@ -53,7 +54,7 @@ struct DefaultRoleTests {
     #expect(try step().count == BootstrapPolicy.items.filter { $0.namespace != nil }.count)
   }
 
-  @Test("the next leader gives back what they lack, and leaves what was added or is not to change")
+  @Test("the next leader restores what they lack, and keeps additions and those that opt out")
   func reconciliation() throws {
     var cluster = try ControlledCluster()
     let metrics = #"{"nonResourceURLs": ["/metrics"], "verbs": ["get"]}"#
@@ -82,7 +83,7 @@ struct DefaultRoleTests {
     _ = try Self.role(cluster, "system:node")
   }
 
-  @Test("a role that takes up others changes with them")
+  @Test("an aggregated role follows the roles that it selects")
   func aggregation() throws {
     var cluster = try ControlledCluster()
     try cluster.create(

@@ -8,7 +8,7 @@ import Testing
 @testable import Kinds
 @testable import Serialization
 
-@Suite("Controllers: definitions of kinds")
+@Suite("Controllers: CRDs")
 struct DefinitionControllerTests {
   private static func definition(
     _ plural: String, kind: String, _ metadata: String = "", names: String = ""
@@ -41,7 +41,7 @@ struct DefinitionControllerTests {
     "Established True InitialNamesAccepted: the initial names have been accepted",
   ]
 
-  @Test("names that are free are given, and others when they become free")
+  @Test("free names are accepted, and conflicting ones once they become free")
   func conflicts() throws {
     var cluster = try ControlledCluster()
     let first = try cluster.create(
@@ -71,7 +71,7 @@ struct DefinitionControllerTests {
     #expect(cluster.refusals == [])
   }
 
-  @Test("a definition as a server leaves it at first is established")
+  @Test("a CRD in the initial state that a server stores is established")
   func fresh() throws {
     var cluster = try ControlledCluster()
     let created = try cluster.create(Self.definition("boxes", kind: "Box"))
@@ -92,7 +92,7 @@ struct DefinitionControllerTests {
   }
 
   @Test(
-    "a definition is established as kube-apiserver does it",
+    "a CRD is established as kube-apiserver does it",
     .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
   func recorded() throws {
     let objects = try RecordedExchange.all().flatMap(\.objects).filter {
@@ -114,7 +114,7 @@ struct DefinitionControllerTests {
         found[path: "metadata", "managedFields"] ?? .null) == nil)
   }
 
-  @Test("a definition that leaves its fields open says so")
+  @Test("a CRD with a non-structural schema reports that")
   func structure() throws {
     var cluster = try ControlledCluster()
     let created = try cluster.create(Self.definition("boxes", kind: "Box"))
@@ -133,7 +133,7 @@ struct DefinitionControllerTests {
         + "properties[spec].type: Required value: must not be empty for specified object fields")
   }
 
-  @Test("the objects of a deleted definition go before it, in all namespaces")
+  @Test("the objects of a deleted CRD are deleted before it, in all namespaces")
   func deletion() throws {
     var cluster = try ControlledCluster()
     let definition = try cluster.create(
@@ -156,7 +156,7 @@ struct DefinitionControllerTests {
       Self.conditions(try cluster.get(definition)).last
         == "Terminating True InstanceDeletionInProgress: CustomResource deletion is in progress")
     try cluster.patch(held, #"{"metadata": {"finalizers": null}}"#)
-    // The kind goes with its definition, before anybody has looked at what belonged to its objects.
+    // The kind disappears with its CRD, before the dependents of its objects have been processed.
     let kinds = cluster.store.kinds
     cluster.store.kinds = .kubernetes
     _ = try cluster.step()
@@ -166,7 +166,7 @@ struct DefinitionControllerTests {
     #expect(try cluster.get(owned) == nil)
   }
 
-  @Test("a definition at the place of one of Kubernetes' kinds takes none of its objects along")
+  @Test("deleting a CRD with the key prefix of a built-in kind deletes none of that kind's objects")
   func overlap() throws {
     var cluster = try ControlledCluster()
     let group = "apiregistration.k8s.io"
@@ -274,7 +274,7 @@ struct DefinitionControllerTests {
     #expect(cluster.refusals == [])
   }
 
-  @Test("a definition that is to be deleted is marked as kube-apiserver marks it")
+  @Test("a CRD that is being deleted is marked as kube-apiserver marks it")
   func marked() {
     let marked = CRDFinalizer.marked(Samples.definition, time: "2026-01-02T03:04:05Z")
     #expect(

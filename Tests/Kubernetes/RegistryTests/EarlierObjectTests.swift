@@ -5,9 +5,9 @@ import Testing
 @testable import Documents
 @testable import Kinds
 
-@Suite("Objects that are stored already")
+@Suite("Objects that are already stored")
 struct EarlierObjectTests {
-  @Test("an amount that must not change may be written in another way")
+  @Test("an immutable quantity may be spelled differently")
   func amounts() throws {
     var store = ObjectServer()
     let pod = store.post(
@@ -25,7 +25,7 @@ struct EarlierObjectTests {
     #expect(refusal(cpu: "1.250", memory: "1073741824") == nil)
   }
 
-  @Test("a quota with scopes that fit nothing can be changed, but not made")
+  @Test("a quota with scopes that match nothing can be updated, but not created")
   func quotas() throws {
     let schema = try #require(Schema.kubernetes.type(apiVersion: "v1", kind: "ResourceQuota"))
     func quota(_ scopes: String, secrets: Int = 1) throws -> Value {
@@ -43,7 +43,7 @@ struct EarlierObjectTests {
     #expect(try isRefused(quota("Terminating"), after: old))
   }
 
-  @Test("a custom resource with a day that no month has can be changed, but not made")
+  @Test("a custom resource with an invalid date can be updated, but not created")
   func days() throws {
     var kinds = ResourceTable.kubernetes
     kinds.define(

@@ -6,11 +6,11 @@ import Testing
 @testable import Documents
 @testable import FieldManager
 
-@Suite("Rights that are handed on")
+@Suite("Privilege escalation")
 struct EscalationTests {
   private static let group = "rbac.authorization.k8s.io"
 
-  /// A server with somebody who may write roles, and read pods.
+  /// Returns a server with a user who may write roles, and read pods.
   private static func server() throws -> ObjectServer {
     var server = ObjectServer()
     for text in [
@@ -23,7 +23,7 @@ struct EscalationTests {
     return server
   }
 
-  /// What becomes of an object that somebody posts.
+  /// Posts an object as a user, and returns the error message, if any.
   private static func post(_ text: String, as name: String) throws -> String? {
     var server = try server()
     server.requester = UserInfo(name, groups: [])
@@ -31,7 +31,7 @@ struct EscalationTests {
     return server.post(try yaml(text).with("apiVersion", .string("\(group)/v1"))).refusal?.message
   }
 
-  @Test("are the own ones")
+  @Test("a role may grant only permissions that its author holds")
   func roles() throws {
     func role(_ resource: String) -> String {
       "{kind: Role, metadata: {name: r}, rules: [{apiGroups: [''], resources: [\(resource)], verbs: [get]}]}"
@@ -51,7 +51,7 @@ struct EscalationTests {
         "must have cluster-admin privileges to use the aggregationRule") ?? false)
   }
 
-  @Test("may be bound by those who have them, or may bind the role")
+  @Test("a role may be bound by users who hold its permissions, or may bind it")
   func bindings() throws {
     func binding(_ role: String) -> String {
       "{kind: RoleBinding, metadata: {name: b}, roleRef: {apiGroup: \(Self.group), kind: ClusterRole, name: \(role)}, subjects: [{apiGroup: \(Self.group), kind: User, name: ann}]}"
@@ -63,7 +63,7 @@ struct EscalationTests {
         == "rolebindings.rbac.authorization.k8s.io \"gone\" not found")
   }
 
-  @Test("are the own ones also where a policy adds to them what a role allows")
+  @Test("the check also covers permissions that a policy adds to a role")
   func mutation() throws {
     var server = try Self.server()
     for text in [
@@ -93,7 +93,7 @@ struct EscalationTests {
     #expect(server.get(role.withMetadata { $0["namespace"] = "default" }) == nil)
   }
 
-  @Test("to read objects are not got around by policies that take them as parameters")
+  @Test("a policy cannot bypass read permissions by taking objects as parameters")
   func parameters() throws {
     var server = try Self.server()
     server.requester = UserInfo("ann", groups: [])
@@ -135,7 +135,7 @@ struct EscalationTests {
       "\(other ?? "")")
   }
 
-  @Test("somebody else's name is lent to those who may have it")
+  @Test("only authorized users may impersonate another user")
   func impersonation() throws {
     var roles = RBACIndex()
     for text in [
@@ -161,7 +161,7 @@ struct EscalationTests {
     #expect(whole?.groups == ["team", "system:authenticated"] && whole?.uid == "7")
     #expect(whole?.extra.map(\.name) == ["scope"])
     #expect(throws: APIError.self) { try found("ann", "get", [("impersonate-user", "joe")]).get() }
-    // For one thing only.
+    // Constrained impersonation allows only one action.
     #expect(try found("bea", "list", [jane]).get()?.name == "jane")
     let refusal = #expect(throws: APIError.self) { try found("bea", "get", [jane]).get() }
     #expect(

@@ -40,7 +40,7 @@ struct EvictionTests {
     server.get("v1", "Pod", "p", in: "default") != nil
   }
 
-  @Test("a pod goes while its budget allows it, which counts that")
+  @Test("a pod is evicted while its disruption budget allows it, and the budget records that")
   func allowed() throws {
     var server = try Self.server(#""observedGeneration": 1, "disruptionsAllowed": 1"#)
     #expect(Self.evict(&server, #"{"dryRun": ["All"]}"#).status == 201)
@@ -55,7 +55,7 @@ struct EvictionTests {
     #expect(budget.list("status", "conditions").first?["reason"] == "InsufficientPods")
   }
 
-  @Test("a pod stays if its budget is used up, or not worked out yet")
+  @Test("a pod stays if its budget is exhausted, or not computed yet")
   func refused() throws {
     var server = try Self.server(
       #""observedGeneration": 1, "disruptionsAllowed": 0, "desiredHealthy": 2, "currentHealthy": 1"#

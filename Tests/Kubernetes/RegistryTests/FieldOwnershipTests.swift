@@ -5,7 +5,7 @@ import Testing
 @testable import Documents
 @testable import FieldManager
 
-@Suite("Owners of fields")
+@Suite("Field managers")
 struct FieldOwnershipTests {
   private static let gadgets: Schema = {
     var schema = Schema.kubernetes
@@ -27,7 +27,7 @@ struct FieldOwnershipTests {
     return schema
   }()
 
-  /// An object of which a test says the spec, and what happened to it.
+  /// An object whose spec a test sets, and the writes to it.
   private struct Story {
     var apiVersion = "v1"
     var kind = "Pod"
@@ -65,7 +65,7 @@ struct FieldOwnershipTests {
         apiVersion: apiVersion, time: now(), schema: schema)
     }
 
-    /// The refusal, if there is one.
+    /// Returns the error, if there is one.
     @discardableResult
     mutating func apply(_ text: String, by manager: String, force: Bool = false) -> String? {
       do throws(APIError) {
@@ -78,7 +78,7 @@ struct FieldOwnershipTests {
       }
     }
 
-    /// Who owns what: `MANAGER(MINUTE) FIELDS`.
+    /// The managers and their fields: `MANAGER(MINUTE) FIELDS`.
     var owners: [String] {
       (object?["metadata"]?["managedFields"]?.elements ?? []).map { entry in
         let minute = entry["time"]?.text?.split(separator: ":")[1] ?? "-"
@@ -97,7 +97,7 @@ struct FieldOwnershipTests {
     #expect(fields.titles.count == 2)
   }
 
-  @Test("are those who wrote a field last")
+  @Test("own the fields that they wrote last")
   func updates() {
     var pod = Story()
     pod.write(
@@ -116,7 +116,7 @@ struct FieldOwnershipTests {
         #"one(11) {"f:metadata":{"f:labels":{}}}"#,
         #"two(12) {"f:metadata":{"f:finalizers":{".":{},"v:\"x/y\"":{}},"f:labels":{"f:a":{},"f:b":{}}}}"#,
       ])
-    // Who only takes away owns nothing by it.
+    // Removing a field gives no ownership.
     pod.write(#"{"metadata":{"labels":{"b":"1"}}}"#, by: "three")
     #expect(
       pod.owners == [
@@ -125,7 +125,7 @@ struct FieldOwnershipTests {
       ])
   }
 
-  @Test("follow what a definition says of lists and maps")
+  @Test("follow a CRD's list and map types")
   func customResources() {
     var gadget = Story(apiVersion: "a.example/v1", kind: "Gadget")
     gadget.write(
@@ -139,7 +139,7 @@ struct FieldOwnershipTests {
       ])
   }
 
-  @Test("of a status are only those who write it on its own")
+  @Test("own status fields only by writing the status subresource")
   func status() {
     for (apiVersion, kind) in [("a.example/v1", "Gadget"), ("v1", "Pod")] {
       var object = Story(apiVersion: apiVersion, kind: kind)
@@ -156,7 +156,7 @@ struct FieldOwnershipTests {
     }
   }
 
-  @Test("are no longer booked once the list is emptied, until something is applied")
+  @Test("are no longer tracked once the list is emptied, until the next apply")
   func reset() {
     for empty in ["[]", "[{}]"] {
       var pod = Story()
@@ -174,7 +174,7 @@ struct FieldOwnershipTests {
     }
   }
 
-  @Test("are put together when there are many")
+  @Test("are merged when there are many")
   func manyManagers() {
     var pod = Story()
     var labels: [String] = []
@@ -207,7 +207,7 @@ struct FieldOwnershipTests {
       ])
   }
 
-  @Test("take away what they applied and no longer name, unless others own it")
+  @Test("remove fields that they applied and no longer set, unless other managers own them")
   func abandonedFields() {
     var gadget = Story(apiVersion: "a.example/v1", kind: "Gadget")
     gadget.write(#"{"spec":{"parts":[{"id":"x","note":"y"}]}}"#, by: "writer")
@@ -232,7 +232,7 @@ struct FieldOwnershipTests {
     #expect(gadget.spec == #"{"set":["b","x","c","d","y","a","z"]}"#)
   }
 
-  @Test("that go from kubectl's older way of applying to the newer need no force")
+  @Test("need no force to move from client-side to server-side apply")
   func lastApplied() {
     let annotation = "kubectl.kubernetes.io/last-applied-configuration"
     let applied =
@@ -321,7 +321,7 @@ struct FieldOwnershipTests {
     )
   }
 
-  @Test("may book places in lists that no list has")
+  @Test("may own list indexes that no list has")
   func places() {
     var map = Story(apiVersion: "v1", kind: "ConfigMap")
     let fields = #"{"i:-2":{},"i:\#(Int.max)":{}}"#
@@ -331,7 +331,7 @@ struct FieldOwnershipTests {
     #expect(map.owners == ["one(-) \(fields)"])
   }
 
-  @Test("of as many versions are put together in little time", .timeLimit(.minutes(1)))
+  @Test("with very many API versions are merged quickly", .timeLimit(.minutes(1)))
   func manyVersions() {
     let managers = (0..<20_000).map { number in
       #"{"manager":"m\#(number)","operation":"Update","apiVersion":"v\#(number)","#
@@ -341,11 +341,11 @@ struct FieldOwnershipTests {
     map.write(
       #"{"data":{"a":"b"},"metadata":{"managedFields":[\#(managers.joined(separator: ","))]}}"#,
       by: "one")
-    // Two of them speak the same version, and are put together.
+    // Two of them use the same version, and are merged.
     #expect(map.owners.count == 20_000)
   }
 
-  @Test("keep their times if nothing else is new")
+  @Test("keep their timestamps if nothing else has changed")
   func times() throws {
     var map = Story(apiVersion: "v1", kind: "ConfigMap")
     map.write(#"{"data":{"a":"1"}}"#, by: "one")
@@ -359,7 +359,7 @@ struct FieldOwnershipTests {
     #expect(FieldOwnership.keepingTimes(same, of: before) == before)
   }
 
-  @Test("are found in little time, however many", .timeLimit(.minutes(1)))
+  @Test("are found quickly, however many there are", .timeLimit(.minutes(1)))
   func bounds() {
     func data(_ value: Int) -> String {
       (0..<10_000).map { #""k\#($0)":"\#(value)""# }.joined(separator: ",")
@@ -384,8 +384,8 @@ extension Value {
   /// The value as JSON, to compare and to show.
   var written: String { String(decoding: json, as: UTF8.self) }
 
-  /// The value with its lists in one order, and without members that hold nothing: nobody owns an empty list, and what
-  /// is left of one that was emptied is null.
+  /// The value with its lists sorted, and without empty fields. An empty list has no owner, and a list that was emptied
+  /// becomes null.
   fileprivate var unordered: Value {
     switch self {
     case .array(let elements):

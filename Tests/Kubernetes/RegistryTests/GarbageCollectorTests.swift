@@ -7,7 +7,7 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-@Suite("Controllers: what belongs to others")
+@Suite("Controllers: garbage collection")
 struct GarbageCollectorTests {
   /// A deployment with two replica sets, of which one has pods, of which one has a config map.
   struct Family {
@@ -48,7 +48,7 @@ struct GarbageCollectorTests {
     "{apiVersion: v1, kind: ConfigMap, metadata: {name: \(name)\(metadata)}}"
   }
 
-  @Test("three levels go after their owner, and others stay")
+  @Test("three levels of dependents are deleted after their owner, and other objects stay")
   func background() throws {
     var cluster = try ControlledCluster()
     let family = try Family(in: &cluster)
@@ -63,7 +63,7 @@ struct GarbageCollectorTests {
     #expect(cluster.refusals == [])
   }
 
-  @Test("an owner that is deleted in the foreground goes last, level by level")
+  @Test("an owner that is deleted in the foreground is removed last, level by level")
   func foreground() throws {
     var cluster = try ControlledCluster()
     let family = try Family(in: &cluster)
@@ -75,7 +75,7 @@ struct GarbageCollectorTests {
     cluster.isDone = { _ in true }
     while try cluster.step() == 0 {
       let left = try family.all.map { try cluster.get($0) != nil }
-      // Whoever is gone was gone no later than its owner.
+      // A dependent is removed no later than its owner.
       if left[1] { #expect(left[3]) }
       if left[3] { #expect(left[5]) }
       last = left.indices.filter { left[$0] }
@@ -84,11 +84,11 @@ struct GarbageCollectorTests {
     #expect(cluster.refusals == [])
   }
 
-  @Test("an owner does not wait for those who do not block it, and they go after it")
+  @Test("an owner does not wait for non-blocking dependents, which are deleted after it")
   func unblocked() throws {
     var cluster = try ControlledCluster()
     let owner = try cluster.create(Self.map("owner"))
-    // Somebody else holds it back, so that it is there for longer than its owner.
+    // Another finalizer keeps the dependent for longer than its owner.
     let held = try cluster.create(
       Self.map("held", ", finalizers: [a.example/b]"), ownedBy: owner, blocks: false)
     try cluster.delete(owner, .foreground)
@@ -99,7 +99,7 @@ struct GarbageCollectorTests {
     #expect(try cluster.get(held) == nil)
   }
 
-  @Test("an owner waits for those who block it, for as long as it takes")
+  @Test("an owner waits for blocking dependents, however long they take")
   func blocked() throws {
     var cluster = try ControlledCluster()
     let owner = try cluster.create(Self.map("owner"))
@@ -113,7 +113,7 @@ struct GarbageCollectorTests {
     #expect(try cluster.get(owner) == nil)
   }
 
-  @Test("an owner waits once for who names it twice")
+  @Test("an owner waits once for a dependent that references it twice")
   func repeatedReferences() throws {
     var cluster = try ControlledCluster()
     let owner = try cluster.create(Self.map("owner"))
@@ -134,7 +134,7 @@ struct GarbageCollectorTests {
   }
 
   @Test(
-    "an object with tens of thousands of owners is noted in little time", .timeLimit(.minutes(1)))
+    "an object with tens of thousands of owners is indexed quickly", .timeLimit(.minutes(1)))
   func manyReferences() {
     var index = DependentIndex()
     func references(_ range: Range<Int>) -> [DependentIndex.Reference] {
@@ -144,7 +144,7 @@ struct GarbageCollectorTests {
     #expect(index.set(references(15_000..<45_000), of: [1]).count == 15_000)
   }
 
-  @Test("orphans forget their owner, and keep what belongs to them")
+  @Test("orphans lose their owner reference, and keep their own dependents")
   func orphan() throws {
     var cluster = try ControlledCluster()
     let family = try Family(in: &cluster)
@@ -176,7 +176,7 @@ struct GarbageCollectorTests {
     #expect(try cluster.get(both) == nil)
   }
 
-  @Test("owners are known by their identity: one that never was, or is another one by now, is gone")
+  @Test("owners are matched by UID: one that never existed, or was re-created, counts as deleted")
   func identity() throws {
     var cluster = try ControlledCluster()
     let never = json(
@@ -186,7 +186,7 @@ struct GarbageCollectorTests {
     let old = try cluster.create(Self.map("old"), ownedBy: first)
     try cluster.settle()
     #expect(try cluster.get(lost) == nil)
-    // Deleted and made anew before anybody looks.
+    // The owner is deleted and re-created before the collector runs.
     try cluster.delete(first)
     let second = try cluster.create(Self.map("owner"))
     let new = try cluster.create(Self.map("new"), ownedBy: second)
@@ -195,7 +195,7 @@ struct GarbageCollectorTests {
     #expect(try cluster.get(new) != nil && cluster.get(second) != nil)
   }
 
-  @Test("objects of the cluster own those in namespaces, but not the other way round")
+  @Test("cluster-scoped objects can own namespaced ones, but not the other way round")
   func scopes() throws {
     var cluster = try ControlledCluster()
     let node = try cluster.create("{apiVersion: v1, kind: Node, metadata: {name: n1}}")
@@ -206,7 +206,7 @@ struct GarbageCollectorTests {
     let role = try cluster.create(
       "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: r}}",
       ownedBy: map)
-    // One in another namespace is not the one that is meant.
+    // An object in another namespace does not match the reference.
     let stray = try cluster.create(
       Self.map("stray", ", namespace: kube-system"), ownedBy: map)
     try cluster.settle()
@@ -240,7 +240,7 @@ struct GarbageCollectorTests {
     #expect(try cluster.get(map) == nil)
   }
 
-  @Test("a definition that asks for the kind of another one takes away no owners")
+  @Test("a CRD that claims another CRD's kind does not make owners count as deleted")
   func contestedKinds() throws {
     for other in ["barrels", "crates"] {
       var cluster = try ControlledCluster()
@@ -272,7 +272,7 @@ struct GarbageCollectorTests {
     }
   }
 
-  @Test("two that wait for one another are let go", arguments: [false, true])
+  @Test("two objects that wait for each other are both deleted", arguments: [false, true])
   func circle(isDeletedTwice: Bool) throws {
     var cluster = try ControlledCluster()
     let first = try cluster.create(Self.map("first"))
@@ -282,13 +282,13 @@ struct GarbageCollectorTests {
     try cluster.settle()
     #expect(cluster.log == [])
     try cluster.delete(first, .foreground)
-    // It makes no difference whether somebody deletes the other one as well.
+    // It makes no difference whether the other one is deleted explicitly too.
     if isDeletedTwice { try cluster.delete(second, .foreground) }
     try cluster.settle()
     #expect(try cluster.get(first) == nil && cluster.get(second) == nil)
   }
 
-  @Test("what cannot be read is left alone, and keeps what belongs to it")
+  @Test("an unreadable object is left alone, and keeps its dependents")
   func unreadable() throws {
     var cluster = try ControlledCluster()
     let owner = try cluster.create(Self.map("owner"))
@@ -302,7 +302,7 @@ struct GarbageCollectorTests {
     #expect(try cluster.get(object) != nil)
   }
 
-  @Test("a store that cannot be read deletes nothing")
+  @Test("nothing is deleted while the store cannot be read")
   func broken() throws {
     var cluster = try ControlledCluster()
     let family = try Family(in: &cluster)

@@ -4,10 +4,10 @@ import Testing
 
 @testable import Kinds
 
-/// What a kube-controller-manager 1.34 has said of the same requests.
-@Suite("The signers of Kubernetes")
+/// The expected results are those of kube-controller-manager 1.34 for the same requests.
+@Suite("The built-in signers")
 struct KnownSignerTests {
-  /// Requests for certificates of the kubelet n1, but for `stranger`.
+  /// CSRs of the kubelet n1, except for `stranger`.
   enum Request: String {
     case plain = """
       MIGvMGMCAQAwMDEVMBMGA1UECgwMc3lzdGVtOm5vZGVzMRcwFQYDVQQDDA5zeXN0ZW06bm9kZTpuMTAqMAUGAytl
@@ -21,7 +21,7 @@ struct KnownSignerTests {
       HIICbjGHBAoAAAGHEP0AAAAAAAAAAAAAAAAAAAEwBQYDK2VwA0EAKoOwcm38BX70WMbdC2V4PRNmpwajjFHnQpQ9
       4C5Bb4HSruAPkKGPIuyLu4rArWSOTOWe05lAWCa97nejR86+AQ==
       """
-    /// With an address for mail.
+    /// With an email address.
     case mailbox = """
       MIHTMIGGAgEAMDAxFTATBgNVBAoMDHN5c3RlbTpub2RlczEXMBUGA1UEAwwOc3lzdGVtOm5vZGU6bjEwKjAFBgMr
       ZXADIQBrXjO1OBckDYmummFkcLTqVE2KfidGZz7i/aLHE20fiqAjMCEGCSqGSIb3DQEJDjEUMBIwEAYDVR0RBAkw
@@ -35,7 +35,7 @@ struct KnownSignerTests {
       EocECgAAAYYKc3BpZmZlOi8vYTAFBgMrZXADQQDmjI1KLc2/NCOGmBYUDzibTW93CA6yMI2b4bw2Jnkd56Yv5GVE
       W/NSu1svvsl7s9laOUoRV7TdLPbCb3n4FNUO
       """
-    /// With the host's name `a b`.
+    /// With the host name `a b`.
     case oddHost = """
       MIHRMIGEAgEAMDAxFTATBgNVBAoMDHN5c3RlbTpub2RlczEXMBUGA1UEAwwOc3lzdGVtOm5vZGU6bjEwKjAFBgMr
       ZXADIQBGmc7Hxa29UGKKjOT5in/TRKUkI/yxEXgPQ191P5nehaAhMB8GCSqGSIb3DQEJDjESMBAwDgYDVR0RBAcw
@@ -61,7 +61,7 @@ struct KnownSignerTests {
   }
 
   @Test(
-    "take what kubelets ask for, and say what is wrong with the rest",
+    "accept kubelets' requests, and report what is wrong with others",
     arguments: [
       (.kubelet, .plain, nil),
       (.kubelet, .hosts, "DNS subjectAltNames are not allowed"),
@@ -83,7 +83,7 @@ struct KnownSignerTests {
     }
   }
 
-  @Test("take only those usages that kubelets need, and only from kubelets")
+  @Test("accept only the usages that kubelets need, and only from kubelets")
   func usages() throws {
     for usages in [["client auth"], ["digital signature", "client auth", "server auth"]] {
       #expect(

@@ -14,7 +14,7 @@ struct ListOptionsTests {
     try ListOptions(QueryParameters(query), Samples.type(resource), version: version)
   }
 
-  @Test("say which state is meant")
+  @Test("select the resource version semantics")
   func states() throws {
     #expect(try Self.options("").consistency == .newest)
     #expect(try Self.options("resourceVersion=0").consistency == .notOlderThan(.zero))
@@ -34,7 +34,7 @@ struct ListOptionsTests {
   }
 
   @Test(
-    "are refused with the words of a kube-apiserver",
+    "are rejected with kube-apiserver's messages",
     arguments: [
       (
         "limit=99999999999999999999",
@@ -77,7 +77,7 @@ struct ListOptionsTests {
   }
 
   @Test(
-    "choose objects by labels and fields, stored in either form",
+    "select objects by labels and fields, in either storage encoding",
     arguments: [
       ("labelSelector=app%3Dweb", true), ("labelSelector=app%20notin%20(web,api)", false),
       ("labelSelector=!app", false), ("labelSelector=z%3E0,app", true),
@@ -97,13 +97,13 @@ struct ListOptionsTests {
     #expect(options.selector.matches(asJSON) == isMeant)
   }
 
-  @Test("can say that one name alone is meant")
+  @Test("can select a single name")
   func singleName() throws {
     #expect(try Self.options("fieldSelector=metadata.name%3Dp").selector.singleName == "p")
     #expect(try Self.options("fieldSelector=metadata.name!%3Dp").selector.singleName == nil)
   }
 
-  @Test("take the name of a single object from an old path")
+  @Test("take the name of a single object from a legacy path")
   func oldPath() throws {
     let request = try RequestPath("/api/v1/watch/namespaces/a/pods/p", in: RequestPathTests.table)
     guard case .objects(let path) = request else { throw APIError.unknownResource }
@@ -120,7 +120,7 @@ struct ListOptionsTests {
     }
   }
 
-  @Test("go on where another server ended, and nowhere else")
+  @Test("continue where another server stopped, and nowhere else")
   func tokens() throws {
     let prefix = Bytes("/registry/configmaps/raw/".utf8)
     let token = ContinueToken(

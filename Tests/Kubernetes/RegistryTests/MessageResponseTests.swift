@@ -7,10 +7,11 @@ import Testing
 @testable import Kinds
 @testable import Serialization
 
-/// Messages become answers in one pass, and in another way where that cannot be done: both must come to the same.
-@Suite("Answers that are made of messages")
+/// Protobuf messages are encoded as responses in one pass, with a fallback where that is not possible. Both must give
+/// the same result.
+@Suite("Responses encoded from protobuf messages")
 struct MessageResponseTests {
-  /// What the one pass makes of a message; nil if it gives up.
+  /// Encodes a message on the fast path; nil if that gives up.
   private func quickly(_ message: Bytes, _ type: Int) -> Bytes? {
     var json = MessageJSON(capacity: 64)
     do throws(TranscodingError) {
@@ -20,7 +21,7 @@ struct MessageResponseTests {
     return json.text.bytes
   }
 
-  /// The same by way of values.
+  /// Encodes a message by decoding it into a value first.
   private func carefully(_ message: Bytes, _ type: SchemaType, _ place: Int) throws -> Bytes {
     var decoder = MessageDecoder(message)
     var object = try decoder.object(type, in: message.indices)
@@ -32,7 +33,7 @@ struct MessageResponseTests {
     return text.bytes
   }
 
-  /// The same fields, of which some change their places or come again, also in messages inside.
+  /// Returns the message with some fields reordered or repeated, also in nested messages.
   private func shuffled(_ message: Bytes, _ random: inout SplitMix64) -> Bytes {
     var fields: [Bytes] = []
     var place = 0
@@ -57,7 +58,7 @@ struct MessageResponseTests {
     return Bytes(fields.joined())
   }
 
-  @Test("are the same either way, in whichever order fields come and come again", arguments: 0..<3)
+  @Test("are the same on both paths, however fields are ordered and repeated", arguments: 0..<3)
   func order(seed: UInt64) throws {
     var (quick, all) = (0, 0)
     for resource in ResourceTable.kubernetes.types {
@@ -78,11 +79,11 @@ struct MessageResponseTests {
         message = shuffled(message, &random)
       }
     }
-    // Few change nothing that the one pass minds.
+    // Only some of the shuffled messages still qualify for the fast path.
     #expect(quick > all / 4 && quick < all)
   }
 
-  @Test("are the same for parts that a server puts into all pods, of which the text is known")
+  @Test("are the same for the values injected into all pods, whose JSON is precomputed")
   func fixedParts() throws {
     let type = try #require(Schema.kubernetes.type(apiVersion: "v1", kind: "Pod"))
     let pod = Value.object([
@@ -104,7 +105,7 @@ struct MessageResponseTests {
     #expect(read.map(Value.object)?.isIdentical(to: .object(object)) == true)
   }
 
-  @Test("are refused for damaged messages either way", arguments: 0..<3)
+  @Test("fail for corrupt messages on both paths", arguments: 0..<3)
   func damage(seed: UInt64) throws {
     var answers = 0
     for resource in ResourceTable.kubernetes.types {
@@ -131,12 +132,12 @@ struct MessageResponseTests {
   }
 
   @Test(
-    "are not made quickly of what no message has",
+    "do not take the fast path for malformed messages",
     arguments: [
       [0x00, 0x00], [0x0a, 0x02, 0x00, 0x00], [0x12, 0x03, 0x98, 0x02], [0x0a, 0x7f],
       [0x0a, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f],
       [0x12, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01], [0x0b], [0x0d, 0x00],
-      // A number that is a text without anything in it, and a name that is a number.
+      // A number encoded as an empty string, and a name encoded as a number.
       [0x12, 0x02, 0x22, 0x00], [0x0a, 0x02, 0x08, 0x01],
     ] as [Bytes])
   func damagedPods(message: Bytes) throws {

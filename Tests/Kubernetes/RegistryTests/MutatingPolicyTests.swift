@@ -5,11 +5,11 @@ import Testing
 @testable import Documents
 @testable import FieldManager
 
-@Suite("Policies that change objects")
+@Suite("Mutating admission policies")
 struct MutatingPolicyTests {
-  /// A server with a policy for pods and config maps, and a binding.
-  /// - Parameter expressions: what is applied, or with `[` in front a JSON patch.
-  /// - Parameter more: further members of the policy's `spec`, each with a comma behind it.
+  /// Returns a server with a policy for pods and config maps, and a binding.
+  /// - Parameter expressions: apply configurations, or JSON patches if they start with `[`.
+  /// - Parameter more: additional fields of the policy's `spec`, each followed by a comma.
   private static func server(_ expressions: [String], _ more: String = "") throws -> ObjectServer {
     var server = ObjectServer()
     for object in [policy(expressions, more), binding] {
@@ -52,7 +52,7 @@ struct MutatingPolicyTests {
   private static let map = json(
     #"{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "m"}, "data": {"a": "1"}}"#)
 
-  @Test("fields are applied where they are missing or others, and lists are merged by their keys")
+  @Test("fields are applied where they are missing or differ, and lists are merged by their keys")
   func configuration() throws {
     var server = try Self.server([
       "Object{metadata: Object.metadata{labels: {'kind': object.kind}}}",
@@ -68,11 +68,11 @@ struct MutatingPolicyTests {
     let containers = outcome.answer.list("spec", "containers")
     #expect(containers.map { $0.text("image") } == ["i", "Pod"])
     #expect(containers.first?["imagePullPolicy"] == "Never")
-    // What has been added gets what all containers get.
+    // An added container gets the same defaults and mounts as all others.
     #expect(containers.last?.list("volumeMounts").count == 1)
   }
 
-  @Test("steps are taken one after the other, and none if a test among them fails")
+  @Test("JSON patch operations are applied in order, and none if a test among them fails")
   func steps() throws {
     var server = try Self.server([
       "[JSONPatch{op: 'add', path: '/metadata/labels', value: {'x': 'y'}}]",
@@ -87,7 +87,7 @@ struct MutatingPolicyTests {
     #expect(outcome.answer[path: "metadata", "labels"] == .object(["a/b": "c", "x": "y"]))
   }
 
-  @Test("what cannot be done is refused, or left, as the policy says")
+  @Test("a failed mutation is rejected or ignored, according to the failure policy")
   func failures() throws {
     let list =
       "Object{spec: Object.spec{containers: [Object.spec.containers{name: 'c', args: ['x']}]}}"
@@ -103,7 +103,7 @@ struct MutatingPolicyTests {
     #expect(loose.post(Self.pod).status == 201)
   }
 
-  @Test("conditions and variables count as in other policies")
+  @Test("match conditions and variables work as in other policies")
   func conditions() throws {
     var server = try Self.server(
       ["Object{metadata: Object.metadata{labels: {'n': variables.n}}}"],
@@ -116,7 +116,7 @@ struct MutatingPolicyTests {
   }
 
   @Test(
-    "expressions of other types are refused with the policy",
+    "a policy with expressions of the wrong type is rejected",
     arguments: [
       ("{'a': 1}", "must evaluate to Object but got map(string, int)"),
       ("[1]", "must evaluate to list(JSONPatch) but got list(int)"),

@@ -9,7 +9,7 @@ import Testing
 @testable import Registry
 @testable import Requests
 
-@Suite("Controllers: the life of a namespace")
+@Suite("Controllers: namespace lifecycle")
 struct NamespaceControllerTests {
   private static let namespace = "{apiVersion: v1, kind: Namespace, metadata: {name: team}}"
 
@@ -25,7 +25,8 @@ struct NamespaceControllerTests {
       })
   }
 
-  @Test("a new namespace gets its account and the certificates, again and again")
+  @Test(
+    "a new namespace gets its service account and CA certificates, which are re-created if needed")
   func content() throws {
     var cluster = try ControlledCluster()
     try cluster.create(Self.namespace)
@@ -45,7 +46,7 @@ struct NamespaceControllerTests {
     #expect(cluster.refusals == [])
   }
 
-  @Test("a namespace that is deleted is emptied, pods first, and goes when nothing is left")
+  @Test("a deleted namespace is emptied, pods first, and removed when nothing is left")
   func deletion() throws {
     var cluster = try ControlledCluster()
     let namespace = try cluster.create(Self.namespace)
@@ -88,7 +89,7 @@ struct NamespaceControllerTests {
   }
 
   @Test(
-    "a namespace goes whatever is said of what belongs to it",
+    "a namespace is deleted whatever the propagation policy",
     arguments: [WriteOptions.PropagationPolicy.foreground, .orphan])
   func policies(policy: WriteOptions.PropagationPolicy) throws {
     var cluster = try ControlledCluster()
@@ -100,7 +101,7 @@ struct NamespaceControllerTests {
     #expect(cluster.names(in: "configmaps/team") == [])
   }
 
-  @Test("the conditions name who holds a namespace back")
+  @Test("the conditions report what blocks a namespace's deletion")
   func finalizers() throws {
     var cluster = try ControlledCluster()
     let namespace = try cluster.create(Self.namespace)
@@ -126,7 +127,7 @@ struct NamespaceControllerTests {
     #expect(try cluster.get(namespace) == nil)
   }
 
-  @Test("one broken object does not keep the others, and is named")
+  @Test("one corrupt object does not block the deletion of others, and is reported")
   func broken() throws {
     var cluster = try ControlledCluster()
     let namespace = try cluster.create(Self.namespace)
@@ -147,7 +148,7 @@ struct NamespaceControllerTests {
   }
 
   @Test(
-    "the certificates are published as kube-controller-manager does it",
+    "the CA certificates are published as kube-controller-manager does it",
     .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
   func recordedCertificates() throws {
     let wanted = try #require(
@@ -165,7 +166,7 @@ struct NamespaceControllerTests {
   }
 
   @Test(
-    "an empty namespace goes as kube-controller-manager lets it go",
+    "an empty namespace is removed as kube-controller-manager does it",
     .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
   func recorded() throws {
     let exchange = try #require(
@@ -187,7 +188,7 @@ struct NamespaceControllerTests {
     #expect(Recordings.difference(masked, states.last ?? .null) == nil)
   }
 
-  @Test("an object that takes the place of a deleted one stays, though an old leader is at work")
+  @Test("an object that replaces a deleted one stays, although a stale leader is still running")
   func lateDeletion() throws {
     var cluster = try ControlledCluster()
     let namespace = try cluster.create(Self.namespace)
@@ -197,13 +198,13 @@ struct NamespaceControllerTests {
     let step = try cluster.controllers.reconcile(
       cluster.store, changed: cluster.store.takeChanges(), at: cluster.stamp)
     let write = try #require(step.writes.first { $0.write.name == "m" }).write
-    // Meanwhile the namespace has gone and come back.
+    // Meanwhile the namespace has been deleted and re-created.
     cluster.store.put(write.key, map.withMetadata { $0["uid"] = "another" }.json)
     #expect(throws: APIError.self) { try cluster.store.carryOut(write) }
     #expect(cluster.store.records[write.key] != nil)
   }
 
-  @Test("a namespace that calls itself otherwise than its key takes nothing of others along")
+  @Test("a namespace whose name differs from its key deletes no objects of another namespace")
   func otherName() throws {
     var cluster = try ControlledCluster()
     let map = try cluster.create("{apiVersion: v1, kind: ConfigMap, metadata: {name: m}}")
@@ -217,7 +218,7 @@ struct NamespaceControllerTests {
 }
 
 extension Bytes {
-  /// Whether a text occurs in them.
+  /// Returns whether the bytes contain a string.
   fileprivate func contains(_ text: String) -> Bool {
     String(decoding: self, as: UTF8.self).contains(text)
   }

@@ -6,7 +6,7 @@ import Testing
 @testable import Documents
 @testable import Serialization
 
-@Suite("What the pods on a node need")
+@Suite("The node authorizer's index")
 struct NodeIndexTests {
   private static let node = "n1"
 
@@ -15,7 +15,7 @@ struct NodeIndexTests {
     return type.key(namespace: type.isNamespaced ? "shop" : nil, name: name)
   }
 
-  /// Notes an object in each of the forms in which servers store it, and has `body` look at the index.
+  /// Indexes an object in each storage encoding, and passes the index to `body`.
   private static func each(
     _ type: String, _ name: String, _ text: String, in index: NodeIndex = NodeIndex(),
     _ body: (inout NodeIndex) throws -> Void
@@ -30,7 +30,7 @@ struct NodeIndexTests {
     }
   }
 
-  /// The part of a pod, and the object that it names.
+  /// A fragment of a pod, and the object that it references.
   private static let references = [
     ("imagePullSecrets: [{name: x}]", "secrets"),
     ("containers: [{env: [{valueFrom: {secretKeyRef: {name: x, key: k}}}]}]", "secrets"),
@@ -52,7 +52,7 @@ struct NodeIndexTests {
     ("resourceClaims: [{name: r, resourceClaimName: x}]", "resourceclaims"),
   ]
 
-  @Test("is all that they name", arguments: references)
+  @Test("has all objects that a node's pods reference", arguments: references)
   func names(part: String, type: String) throws {
     try Self.each("pods", "p", "{spec: {nodeName: n1, \(part)}}") { index in
       #expect(index.isReferenced(Self.key(type, "x"), by: "n1"))
@@ -71,7 +71,7 @@ struct NodeIndexTests {
     }
   }
 
-  @Test("includes claims that are made for a pod, and what their volumes need")
+  @Test("includes claims that are generated for a pod, and the objects that their volumes need")
   func volumes() throws {
     let template =
       "{name: v, ephemeral: {volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce]}}}}"
@@ -96,7 +96,7 @@ struct NodeIndexTests {
     }
   }
 
-  @Test("is found in linear time in a pod that names tens of thousands of objects")
+  @Test("is built in linear time for a pod that references tens of thousands of objects")
   func many() throws {
     func cost(_ count: Int) throws -> Double {
       let secrets = (0..<count).map { Value.object(["name": .string("s\($0)")]) }
@@ -141,7 +141,7 @@ struct NodeIndexTests {
     #expect(try cost(volumes: 10_000) / cost(volumes: 10) < 20)
   }
 
-  @Test("stays as long as one of them needs it")
+  @Test("keeps an object as long as one of the pods references it")
   func several() throws {
     var index = NodeIndex()
     let pod = try yaml("{spec: {nodeName: n1, serviceAccountName: x}}").json
@@ -151,12 +151,12 @@ struct NodeIndexTests {
     for key in pods { for _ in 0..<3 { index.update(key, pod) } }
     index.update(pods[0], nil)
     #expect(index.isReferenced(account, by: "n1"))
-    // One with the same name comes to another node.
+    // A pod with the same name is scheduled to another node.
     index.update(pods[1], try yaml("{spec: {nodeName: n2, serviceAccountName: x}}").json)
     #expect(!index.isReferenced(account, by: "n1") && index.isReferenced(account, by: "n2"))
   }
 
-  @Test("is told apart from what belongs to a node itself")
+  @Test("also tracks the objects that belong to a node itself")
   func own() throws {
     for type in ["volumeattachments", "resourceslices"] {
       try Self.each(type, "x", "{spec: {nodeName: n1}}") { index in

@@ -6,7 +6,7 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-@Suite("Bodies of requests")
+@Suite("Request bodies")
 struct ObjectBodyTests {
   private static let pod = GroupVersionKind(apiVersion: "v1", kind: "Pod")
 
@@ -28,7 +28,7 @@ struct ObjectBodyTests {
     }
   }
 
-  @Test("what is no character is taken as by Go's reader")
+  @Test("invalid characters are handled as by Go's decoder")
   func brokenText() throws {
     let kind = GroupVersionKind(apiVersion: "v1", kind: "ConfigMap")
     let escapes = [
@@ -46,7 +46,7 @@ struct ObjectBodyTests {
     }
   }
 
-  @Test("fields that do not exist or occur twice are refused, named or passed over")
+  @Test("unknown or duplicate fields are rejected, reported or ignored")
   func strictness() throws {
     let text = """
       {"metadata": {"name": "a"}, "spec": {"nodeNam": "n", "nodeName": "a", "nodeName": "b",
@@ -68,7 +68,7 @@ struct ObjectBodyTests {
   }
 
   @Test(
-    "values of a wrong type are told as Go's reader tells them",
+    "values of a wrong type are reported as Go's decoder reports them",
     arguments: [
       (#"{"spec": 1}"#, "cannot unmarshal number into Go struct field Pod.spec of type v1.PodSpec"),
       (
@@ -118,7 +118,7 @@ struct ObjectBodyTests {
     #expect(refusal(text).contains(message), "\(refusal(text))")
   }
 
-  @Test("whole numbers in the metadata of custom resources may be written as 1.0")
+  @Test("integers in the metadata of custom resources may be written as 1.0")
   func customMetadata() throws {
     let kind = GroupVersionKind(apiVersion: "shop.example/v1", kind: "Gadget")
     let text = #"{"metadata": {"name": "g", "generation": 1.0}, "spec": {"size": 3.0}}"#
@@ -128,7 +128,7 @@ struct ObjectBodyTests {
   }
 
   @Test(
-    "text that is no JSON is told as Go's reader tells it",
+    "invalid JSON is reported as Go's decoder reports it",
     arguments: [
       ("", "unexpected end of JSON input"), ("{\"a\":1", "unexpected end of JSON input"),
       ("x", "invalid character 'x' looking for beginning of value"),
@@ -148,7 +148,7 @@ struct ObjectBodyTests {
     #expect(refusal(text).contains(errorMessage))
   }
 
-  @Test("JSON that is sound has no complaint")
+  @Test("valid JSON causes no error")
   func sound() {
     for text in [
       "{}", "[]", " {\"a\": [1, -0.5e+3, \"\\u00e4\", null, {\"b\": {}}], \"c\": true} ",
@@ -157,7 +157,7 @@ struct ObjectBodyTests {
     }
   }
 
-  @Test("objects come as YAML and in the binary form as well")
+  @Test("objects are also accepted as YAML and protobuf")
   func forms() throws {
     let yaml = try read("metadata: {name: a}\nspec: {nodeName: n1}\n", .yaml)
     #expect(yaml.object["kind"] == "Pod")
@@ -177,7 +177,7 @@ struct ObjectBodyTests {
     #expect(refusal(#"{"kind": 1}"#).contains("Go struct field .kind of type string"))
   }
 
-  @Test("bodies beyond the bounds are refused, and long ones read in time")
+  @Test("bodies above the limits are rejected, and long ones are decoded quickly")
   func bounds() throws {
     let long = Bytes(repeating: 0x20, count: ObjectBody.bytesMax + 1)
     #expect(throws: APIError.tooLarge(bytesMax: 3_145_728)) {
@@ -192,7 +192,7 @@ struct ObjectBodyTests {
     #expect(body.object[path: "metadata", "labels"]?.object?.count == 50_000)
   }
 
-  @Test("options that nobody knows are refused")
+  @Test("unknown options are rejected")
   func options() throws {
     #expect(try WriteOptions([.init("dryRun", "All")], kind: "CreateOptions").isDryRun)
     for (name, value) in [
@@ -210,7 +210,7 @@ struct ObjectBodyTests {
         """#.utf8))
     #expect(options.gracePeriodSeconds == 5 && options.uid == "u")
     #expect(options.propagationPolicy == .foreground)
-    // Clients send them as a kind of the group that they speak with.
+    // Clients send the options as a kind of the API group that they address.
     let body = try ObjectCodec.encode(
       json(#"{"apiVersion": "v1", "kind": "DeleteOptions", "gracePeriodSeconds": 7}"#),
       as: .protobuf

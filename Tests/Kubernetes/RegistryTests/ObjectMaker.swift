@@ -1,7 +1,7 @@
 @testable import APIMachinery
 @testable import Documents
 
-/// Makes objects with most of the fields that their kinds have.
+/// Generates objects with most of the fields that their kinds have.
 struct ObjectMaker {
   private static let texts = ["", "a", "a/b", "<&>", "\"", "\u{e9}", "x.y"]
   var state: UInt64
@@ -32,7 +32,7 @@ struct ObjectMaker {
     .array([]), .array([.null]), .object(["a": .null]),
   ]
 
-  /// A value with something else at one place, which need not be of the type that belongs there, or with less.
+  /// Returns the value with one part removed or replaced, possibly by a value of the wrong type.
   mutating func changed(_ value: Value, depth: Int = 0) -> Value {
     if depth == 0 || !chance(6) {
       switch value {

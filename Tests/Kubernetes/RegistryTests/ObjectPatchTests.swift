@@ -7,7 +7,7 @@ import Testing
 
 @Suite("Patches")
 struct ObjectPatchTests {
-  /// The patched object as JSON, or the refusal's code and message.
+  /// Returns the patched object as JSON, or the error's code and message.
   private func patched(
     _ kind: ObjectPatch.Kind, _ object: String, _ patch: String, _ type: String = "Deployment"
   ) throws -> String {
@@ -23,7 +23,7 @@ struct ObjectPatchTests {
   private static let patchFailed =
     "422 the server rejected our request due to an error in our request"
 
-  @Test("that look like the object do at once what their members do one by one", arguments: 1...4)
+  @Test("that merge have the same effect as applying their fields one by one", arguments: 1...4)
   func members(seed: UInt64) throws {
     var count = 0
     for (place, type) in Schema.types.enumerated() where type.field(named: "spec") != nil {
@@ -45,7 +45,7 @@ struct ObjectPatchTests {
   }
 
   @Test(
-    "in steps change one place each",
+    "in JSON Patch format change one location per operation",
     arguments: [
       (#"[{"op":"add","path":"/b","value":1}]"#, #"{"a":[1,2,3],"b":1}"#),
       (#"[{"op":"add","path":"/a/1","value":9}]"#, #"{"a":[1,9,2,3]}"#),
@@ -69,7 +69,7 @@ struct ObjectPatchTests {
   }
 
   @Test(
-    "with a step that does not fit change nothing",
+    "with an operation that fails change nothing",
     arguments: [
       #"[{"op":"add","path":"/b/c","value":1}]"#, #"[{"op":"add","path":"/a/4","value":1}]"#,
       #"[{"op":"add","path":"/a/x","value":1}]"#, #"[{"op":"add","path":"","value":{}}]"#,
@@ -83,7 +83,7 @@ struct ObjectPatchTests {
     #expect(try patched(.json, #"{"a":[1,2,3]}"#, patch) == Self.patchFailed)
   }
 
-  @Test("of another shape are refused before anything is read")
+  @Test("of the wrong shape are rejected before anything is read")
   func shapes() throws {
     #expect(
       try patched(.json, "{}", #"["a"]"#)
@@ -101,7 +101,7 @@ struct ObjectPatchTests {
     #expect(try patched(.strategic, "{}", "true").hasPrefix("400 json: cannot unmarshal bool"))
   }
 
-  @Test("that ask for too much are refused", .timeLimit(.minutes(1)))
+  @Test("that exceed the limits are rejected", .timeLimit(.minutes(1)))
   func bounds() throws {
     func steps(_ step: String, _ count: Int) -> String {
       "[\(Array(repeating: step, count: count).joined(separator: ","))]"
@@ -112,7 +112,7 @@ struct ObjectPatchTests {
         == "413 Request entity is too large: The allowed maximum operations in a JSON patch is "
         + "10000, got 10001")
     #expect(try patched(.json, #"{"a":[]}"#, steps(step, 10_000)).utf8.count == 20_007)
-    // Each copy doubles what there is.
+    // Each copy doubles the size.
     #expect(
       try patched(
         .json, #"{"a":["b"]}"#, steps(#"{"op":"copy","from":"/a","path":"/a/-"}"#, 50))
@@ -128,7 +128,7 @@ struct ObjectPatchTests {
   }
 
   @Test(
-    "that merge look like what they change",
+    "that merge have the shape of the object that they change",
     arguments: [
       (#"{"a":{"b":1,"c":2}}"#, #"{"a":{"c":null,"d":3}}"#, #"{"a":{"b":1,"d":3}}"#),
       (#"{"a":[1,2]}"#, #"{"a":[3]}"#, #"{"a":[3]}"#),
@@ -140,7 +140,7 @@ struct ObjectPatchTests {
   }
 
   @Test(
-    "that know the schema merge lists by their elements' names",
+    "that are strategic merge lists by their elements' merge keys",
     arguments: [
       (#"[{"name":"c"}]"#, #"[{"name":"c"},{"image":"1","name":"a"},{"image":"2","name":"b"}]"#),
       (#"[{"name":"b","image":"3"}]"#, #"[{"image":"1","name":"a"},{"image":"3","name":"b"}]"#),
@@ -157,7 +157,7 @@ struct ObjectPatchTests {
   }
 
   @Test(
-    "follow the directives in them",
+    "follow their directives",
     arguments: [
       // The order of a list.
       (
@@ -171,7 +171,7 @@ struct ObjectPatchTests {
         #"{"metadata":{"finalizers":["c/c","b/b"],"$deleteFromPrimitiveList/finalizers":["a/a"]}}"#,
         #"{"metadata":{"finalizers":["c/c","b/b"]}}"#
       ),
-      // Members that exclude one another.
+      // Mutually exclusive fields.
       (
         #"{"spec":{"volumes":[{"name":"a","emptyDir":{}}]}}"#,
         #"{"spec":{"volumes":[{"name":"a","hostPath":{"path":"/"},"$retainKeys":["name","hostPath"]}]}}"#,
@@ -179,7 +179,7 @@ struct ObjectPatchTests {
       ),
       (#"{"spec":{"a":1}}"#, #"{"spec":{"$patch":"replace","b":2}}"#, #"{"spec":{"b":2}}"#),
       (#"{"spec":{"a":1}}"#, #"{"spec":{"$patch":"delete"}}"#, #"{"spec":{}}"#),
-      // Where there is nothing to work on, they do nothing.
+      // Directives on absent fields have no effect.
       (#"{}"#, #"{"spec":{"$patch":"delete"}}"#, "{}"),
       (#"{}"#, #"{"spec":{"$retainKeys":["a"],"a":1,"b":null}}"#, #"{"spec":{"a":1}}"#),
     ])
@@ -188,7 +188,7 @@ struct ObjectPatchTests {
   }
 
   @Test(
-    "with wrong directives are refused in a kube-apiserver's words",
+    "with invalid directives are rejected with kube-apiserver's messages",
     arguments: [
       (#"{"$retainKeys":["a"],"b":1}"#, "400 invalid patch format of retainKeys"),
       (#"{"$patch":"merge"}"#, "500 unknown patch type: merge in map: map[$patch:merge]"),
@@ -216,7 +216,7 @@ struct ObjectPatchTests {
         == refusal)
   }
 
-  @Test("with long lists are merged in little time", .timeLimit(.minutes(1)))
+  @Test("with long lists are merged quickly", .timeLimit(.minutes(1)))
   func longLists() throws {
     func list(_ range: Range<Int>) -> String {
       range.map { #"{"name":"n\#($0)"}"# }.joined(separator: ",")

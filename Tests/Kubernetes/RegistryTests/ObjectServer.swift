@@ -11,19 +11,18 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-/// An API that writes into a store in memory, without HTTP in front of it.
+/// The API's write path on an in-memory store, without HTTP.
 struct ObjectServer {
-  /// What a request asks for.
   struct Request {
     var method: String
-    /// With parameters, as in a URL.
+    /// The path with its query, as in a URL.
     var path: String
     var body: Bytes = []
     var contentType = ""
     var userAgent = ""
   }
 
-  /// What came of a request.
+  /// The result of a request.
   struct Outcome {
     var status = 200
     var answer = Value.null
@@ -37,29 +36,29 @@ struct ObjectServer {
   private(set) var revision: Int64 = 100
   var kinds = ResourceTable.kubernetes
   var requester = UserInfo()
-  /// Where services get their addresses.
+  /// The ClusterIP and NodePort allocator.
   var allocator = ServiceAllocator(ranges: ["10.0.0.0/16"])
-  /// Whose tokens there are.
+  /// The users, by their tokens.
   var tokens: [String: UserInfo] = [:]
-  /// How tokens are made, and for whom they are.
+  /// The settings for issuing tokens, including their audiences.
   var tokenRules = TokenRules()
-  /// Who may do what.
+  /// The RBAC roles and bindings.
   var roles = RBACIndex.usual
-  /// Whether the requester is held to them in what it hands on.
+  /// Whether the requester is checked for privilege escalation.
   var isGuarded = false
-  /// Hears what is to be noted in the audit log.
+  /// Collects the audit annotations.
   var auditAnnotations: AuditAnnotations?
-  /// The policies that are in force.
+  /// The active admission policies.
   var policies = AdmissionPolicies()
-  /// How webhooks answer.
+  /// Produces the responses of admission webhooks.
   var webhook: @Sendable (WebhookCall) -> WebhookResponse = { _ in .none("nobody is there") }
-  /// How webhooks convert objects.
+  /// Produces the responses of conversion webhooks.
   var conversion: @Sendable (ConversionCall) -> WebhookResponse = { _ in .none("nobody is there") }
-  /// Seconds since 1970; each request comes a second later.
+  /// Seconds since 1970. Each request advances it by one.
   var time: Int64 = 1_767_323_045
   private let numbers = SeededNumbers(seed: 1)
 
-  /// A store as a server has it after its start.
+  /// Creates a store with the content of a freshly started server.
   init() {
     for name in ["default", "kube-system", "kube-public"] {
       create("v1", "Namespace", name)
@@ -75,7 +74,7 @@ struct ObjectServer {
     }
   }
 
-  /// Makes an object that needs no more than a name.
+  /// Creates an object that needs only a name.
   mutating func create(
     _ apiVersion: String, _ kind: String, _ name: String, in namespace: String = ""
   ) {
@@ -104,7 +103,7 @@ struct ObjectServer {
     return handle(Request(method: "POST", path: path, body: body ?? object.json))
   }
 
-  /// Carries a request out.
+  /// Executes a request.
   mutating func handle(_ request: Request) -> Outcome {
     time += 1
     do throws(APIError) {
@@ -161,7 +160,7 @@ struct ObjectServer {
     return outcome
   }
 
-  /// Answers a question, which changes nothing.
+  /// Responds to a review, which changes nothing.
   private func answer(
     _ request: Request, _ path: ObjectPath, _ query: QueryParameters
   ) throws(APIError) -> Outcome {
@@ -183,7 +182,7 @@ struct ObjectServer {
       warnings: body.warnings)
   }
 
-  /// Answers a request for a token of a service account.
+  /// Responds to a token request for a service account.
   private func issueToken(
     _ request: Request, _ path: ObjectPath, _ query: QueryParameters
   ) throws(APIError) -> Outcome {
@@ -224,7 +223,7 @@ struct ObjectServer {
       allocator.update(address: record)
     }
     allocator.retainAddresses(at: Set(records.keys))
-    // Members look at what is taken only for requests that may take something.
+    // Members read the allocations only for requests that may allocate.
     let allocator = write.needsAllocator ? allocator : nil
     var plan = try write.plan(records[write.key], others, allocator: allocator)
     while !plan.calls.isEmpty || plan.conversion != nil {
@@ -253,7 +252,7 @@ struct ObjectServer {
     case .none: break
     }
     let answer = plan.response(at: Revision(revision))
-    // Servers answer from the bytes that they have written.
+    // Servers encode the response from the bytes that they have written.
     let (body, expected) = (
       try writer.responseBody(plan, at: Revision(revision)), try writer.responseBody(answer)
     )
@@ -263,7 +262,7 @@ struct ObjectServer {
       status: plan.status, answer: answer, warnings: plan.warnings, isWritten: plan.change != .none)
   }
 
-  /// Learns from an object what requests for others depend on.
+  /// Updates the state that other requests depend on from an object.
   private mutating func note(_ object: Value) {
     if object["kind"] == "CustomResourceDefinition" { kinds.define(object) }
     if object.text("apiVersion").hasPrefix("admissionregistration.k8s.io/") {
@@ -279,7 +278,7 @@ struct ObjectServer {
 
   // MARK: The store
 
-  /// Puts an object there as it is, at the revision that it says.
+  /// Stores an object unchanged, at its own resource version.
   mutating func put(_ object: Value) throws {
     let target = try #require(self.target(of: object))
     revision = Int64(object.text("metadata", "resourceVersion")) ?? revision + 1
@@ -288,7 +287,6 @@ struct ObjectServer {
     note(object)
   }
 
-  /// Takes the object at a key away.
   mutating func remove(_ key: Bytes) { records[key] = nil }
 
   private func target(of object: Value) -> WriteTarget? {

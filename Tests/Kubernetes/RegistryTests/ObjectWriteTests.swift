@@ -9,7 +9,7 @@ import Testing
 @testable import Registry
 @testable import Serialization
 
-@Suite("The life of an object")
+@Suite("The object lifecycle")
 struct ObjectWriteTests {
   private static func map(_ metadata: String = "", data: String = "b") -> Value {
     json(
@@ -37,7 +37,7 @@ struct ObjectWriteTests {
 
   // MARK: Creating
 
-  @Test("a new object gets an identity, a time and its defaults, and a second one is refused")
+  @Test("a new object gets a UID, a timestamp and its defaults, and a duplicate is rejected")
   func create() throws {
     var store = ObjectServer()
     let outcome = store.post(Self.deployment())
@@ -49,7 +49,7 @@ struct ObjectWriteTests {
     #expect(store.post(Self.deployment()).refusal?.reason == "AlreadyExists")
   }
 
-  @Test("a name is made up where only its beginning is given, and another one if it is taken")
+  @Test("a name is generated from generateName, and again if it is taken")
   func generateName() throws {
     let type = try #require(ResourceTable.kubernetes.type(named: "configmaps"))
     let body = json(#"{"metadata": {"generateName": "m-"}}"#)
@@ -68,7 +68,7 @@ struct ObjectWriteTests {
     #expect(!isRenamedToo)
   }
 
-  @Test("a dry run answers with the object, and writes nothing")
+  @Test("a dry run returns the object, and writes nothing")
   func dryRun() throws {
     var store = ObjectServer()
     let outcome = store.post(Self.map(), parameters: "?dryRun=All")
@@ -77,7 +77,7 @@ struct ObjectWriteTests {
     #expect(store.get("v1", "ConfigMap", "m", in: "default") == nil)
   }
 
-  @Test("nothing is made in a namespace that is missing or about to go")
+  @Test("nothing is created in a namespace that is missing or terminating")
   func namespaces() throws {
     var store = ObjectServer()
     let map = Self.map(#", "namespace": "n""#)
@@ -95,9 +95,9 @@ struct ObjectWriteTests {
     #expect(store.get("v1", "Namespace", "n", in: nil) == nil)
   }
 
-  // MARK: Changing
+  // MARK: Updating
 
-  @Test("an object is replaced by who knows its version, and only if something changes")
+  @Test("an update needs the current resource version, and is written only if something changes")
   func update() throws {
     var store = ObjectServer()
     let created = store.post(Self.map()).answer
@@ -107,7 +107,7 @@ struct ObjectWriteTests {
     #expect(first.isWritten && first.answer[path: "data", "a"] == "c")
     let second = store.handle(.init(method: "PUT", path: Self.maps, body: changed.json))
     #expect(second.refusal?.code == 409)
-    // Without a version the last one wins.
+    // Without a resource version the last write wins.
     let free = store.handle(
       .init(method: "PUT", path: Self.maps, body: Self.map(data: "d").json))
     #expect(free.isWritten && free.answer[path: "metadata", "uid"] == created["metadata"]?["uid"])
@@ -116,7 +116,7 @@ struct ObjectWriteTests {
       store.handle(.init(method: "PUT", path: Self.maps, body: other.json)).refusal?.code == 400)
   }
 
-  @Test("a lease that has gone comes back, but not for who still knows the former one")
+  @Test("an update re-creates a deleted lease, but not if it still refers to the former one")
   func replacingNothing() throws {
     var store = ObjectServer()
     let path = "/apis/coordination.k8s.io/v1/namespaces/default/leases/n"
@@ -126,7 +126,7 @@ struct ObjectWriteTests {
     #expect(store.handle(.init(method: "DELETE", path: path)).isWritten)
     let refusal = store.handle(.init(method: "PUT", path: path, body: known.json)).refusal
     #expect(refusal?.code == 409)
-    // As a kube-apiserver has it.
+    // This matches kube-apiserver.
     #expect(
       refusal?.message
         == "Operation cannot be fulfilled on leases.coordination.k8s.io \"n\": StorageError: invalid "
@@ -139,7 +139,7 @@ struct ObjectWriteTests {
     #expect(made.answer[path: "metadata", "uid"] != known[path: "metadata", "uid"])
   }
 
-  @Test("changes of the task are counted, those of labels and of the status are not")
+  @Test("spec changes increment the generation, and label and status changes do not")
   func generations() throws {
     var store = ObjectServer()
     func put(_ path: String, _ object: Value) -> Value? {
@@ -158,7 +158,7 @@ struct ObjectWriteTests {
     #expect(running.number("metadata", "generation") == 2)
   }
 
-  @Test("a workload is scaled through a part of its own")
+  @Test("a workload is scaled through its scale subresource")
   func scale() throws {
     var store = ObjectServer()
     _ = store.post(Self.deployment(replicas: 2))
@@ -170,7 +170,7 @@ struct ObjectWriteTests {
     #expect(found?.number("spec", "replicas") == 5)
   }
 
-  @Test("what a pod does changes only through the parts that are for it")
+  @Test("a pod's spec changes only through the dedicated subresources")
   func podParts() throws {
     var store = ObjectServer()
     let pod = store.post(Self.pod()).answer
@@ -191,7 +191,7 @@ struct ObjectWriteTests {
     #expect(outcome.isWritten, "\(String(describing: outcome.refusal))")
   }
 
-  @Test("a pod gets one node")
+  @Test("a pod is bound to one node")
   func binding() throws {
     var store = ObjectServer()
     _ = store.post(Self.pod())
@@ -206,7 +206,7 @@ struct ObjectWriteTests {
     #expect(store.handle(request).refusal?.code == 409)
   }
 
-  @Test("a node is for the pod that was meant, and not for another one with its name")
+  @Test("a binding applies to the intended pod, and not to another one with its name")
   func bindingPreconditions() throws {
     var store = ObjectServer()
     let pod = store.post(Self.pod()).answer
@@ -234,7 +234,7 @@ struct ObjectWriteTests {
 
   // MARK: Deleting
 
-  @Test("an object goes at once, or when its last finalizer is gone")
+  @Test("an object is deleted at once, or when its last finalizer is removed")
   func finalizers() throws {
     var store = ObjectServer()
     let delete = ObjectServer.Request(method: "DELETE", path: Self.maps)
@@ -255,7 +255,7 @@ struct ObjectWriteTests {
     #expect(store.get("v1", "ConfigMap", "m", in: "default") == nil)
   }
 
-  @Test("policies for dependents become finalizers, and replace one another")
+  @Test("propagation policies become finalizers, and replace one another")
   func policies() throws {
     var store = ObjectServer()
     _ = store.post(Self.deployment())
@@ -269,7 +269,7 @@ struct ObjectWriteTests {
     #expect(store.get("apps/v1", "Deployment", "web", in: "default") == nil)
   }
 
-  @Test("a running pod has time to stop, and may get less")
+  @Test("a running pod has a grace period, which can be shortened")
   func grace() throws {
     var store = ObjectServer()
     _ = store.post(Self.pod(#""nodeName": "n", "terminationGracePeriodSeconds": 60, "#))
@@ -285,7 +285,7 @@ struct ObjectWriteTests {
     #expect(store.get("v1", "Pod", "p", in: "default") == nil)
   }
 
-  @Test("a pod that wants forever to stop gets until the end of time, and may get less")
+  @Test("an unlimited grace period is capped at the latest possible time, and can be shortened")
   func endlessGrace() throws {
     for pod in [
       Self.pod(#""nodeName": "n", "terminationGracePeriodSeconds": \#(Int64.max), "#),
@@ -303,9 +303,9 @@ struct ObjectWriteTests {
     }
   }
 
-  // MARK: What others have stored
+  // MARK: Objects stored by other servers
 
-  @Test("an object keeps what holds a namespace back, whoever replaces it")
+  @Test("a namespace keeps its spec's finalizers through updates and patches")
   func namespaceFinalizers() throws {
     var store = ObjectServer()
     store.create("v1", "Namespace", "n")
@@ -347,7 +347,7 @@ struct ObjectWriteTests {
   }
 
   @Test(
-    "a scaler that goes by other things than processors does so after a change in its old version")
+    "an autoscaler with non-CPU metrics keeps them after an update in its old version")
   func scalerVersions() throws {
     var store = ObjectServer()
     let metric = json(
@@ -379,7 +379,7 @@ struct ObjectWriteTests {
     }
   }
 
-  @Test("an owner that is named twice counts once")
+  @Test("a duplicate owner reference counts once")
   func repeatedOwners() {
     var store = ObjectServer()
     func owner(_ uid: String) -> String {
@@ -397,9 +397,9 @@ struct ObjectWriteTests {
     #expect(!patched.isWritten && patched.warnings.count == 1)
   }
 
-  // MARK: Bounds
+  // MARK: Limits
 
-  @Test("of many mistakes some are told")
+  @Test("only some of very many errors are reported")
   func manyMistakes() {
     var store = ObjectServer()
     let containers = String(repeating: "{},", count: 9_999) + "{}"

@@ -4,7 +4,7 @@ import Testing
 @testable import APIMachinery
 @testable import Authorization
 
-@Suite("Whom the tokens of an OpenID Connect issuer stand for")
+@Suite("The user of an OpenID Connect token")
 struct OpenIDRulesTests {
   private static let usual =
     #""iss": "https://id.example", "aud": ["kube", "b"], "exp": 2000, "sub": "7", "email": "a@b.c""#
@@ -18,7 +18,7 @@ struct OpenIDRulesTests {
     return try rules.user(of: Bytes("{\(usual)\(claims)}".utf8), at: seconds).requester
   }
 
-  @Test("follows from the claims, with prefixes as kube-apiserver puts them")
+  @Test("follows from the claims, with the same prefixes as in kube-apiserver")
   func names() throws {
     #expect(try Self.user().name == "https://id.example#7")
     #expect(try Self.user { $0.userPrefix = "" }.name == "7")
@@ -37,7 +37,7 @@ struct OpenIDRulesTests {
     #expect(throws: OpenIDRules.ValidationError.self) { try Self.user(#", "roles": [1]"#, groups) }
   }
 
-  @Test("is nobody where a claim is missing or another one")
+  @Test("is not authenticated if a claim is missing or differs")
   func refusals() throws {
     let changes: [(inout OpenIDRules) -> Void] = [
       { $0.issuer = "https://other.example" }, { $0.client = "other" }, { $0.userClaim = "name" },

@@ -39,7 +39,7 @@ struct PatchedObjectTests {
 
   // MARK: Bodies
 
-  @Test("come in the form that their media type names")
+  @Test("have the format that their media type names")
   func mediaTypes() throws {
     func refusal(_ type: String, _ body: String = "{}", isCustom: Bool = false) -> String {
       do throws(APIError) {
@@ -65,7 +65,7 @@ struct PatchedObjectTests {
     #expect(refusal(ObjectPatch.Kind.json.rawValue, long).hasPrefix("413 "))
   }
 
-  @Test("are held to the kind as the object that they make")
+  @Test("are validated against the schema as the object that they produce")
   func validation() {
     var server = Self.server()
     let unknown = #"{"spec": {"replica": 3, "paused": true, "paused": true}}"#
@@ -85,7 +85,7 @@ struct PatchedObjectTests {
       Self.patch(&server, #"{"spec": {"replicas": "x"}}"#, .strategic).refusal?.message
         == #" "" is invalid: patch: Invalid value: "map[spec:map[replicas:x]]": unrecognized type: int32"#
     )
-    // Maps that the patch goes into come in the order of their names, others in that of the structures.
+    // Maps that the patch touches are ordered by name, and others in the order of the Go structs.
     let wrong = Self.patch(&server, #"{"spec": {"selector": {"matchLabels": 1}}}"#).refusal
     #expect(wrong?.message.contains(#""{\"apiVersion\":\"apps/v1\",\"kind\":"#) == true)
     #expect(wrong?.message.contains(#"\"metadata\":{\"name\":\"web\",\"namespace\""#) == true)
@@ -95,7 +95,7 @@ struct PatchedObjectTests {
           + "LabelSelector.spec.selector.matchLabels of type map[string]string") == true)
   }
 
-  @Test("may name a place that is too deep where it does not matter")
+  @Test("may have a path that is too deep in a field that is not used")
   func depth() {
     var server = Self.server()
     let deep = String(repeating: "/a", count: 1_000_000)
@@ -116,7 +116,7 @@ struct PatchedObjectTests {
     #expect(Self.patch(&server, "{}", .merge, Self.map).refusal?.code == 404)
   }
 
-  @Test("write nothing where they change nothing")
+  @Test("write nothing if they change nothing")
   func unchanged() {
     var server = Self.server()
     #expect(!Self.patch(&server, #"{"spec": {"replicas": 2}}"#).isWritten)
@@ -135,12 +135,12 @@ struct PatchedObjectTests {
     }
   }
 
-  @Test("book who changed what, under the name of the manager or of the program")
+  @Test("record field ownership under the name of the field manager or the user agent")
   func owners() throws {
     var server = Self.server()
     let object = try #require(server.get(Self.deployment))
     #expect(Self.owners(object) == ["maker Update "])
-    // What the server adds belongs to nobody.
+    // Fields that the server adds have no owner.
     #expect(
       object.list("metadata", "managedFields")[0][path: "fieldsV1", "f:metadata"] == nil)
     let outcome = server.handle(
@@ -149,13 +149,13 @@ struct PatchedObjectTests {
         body: Bytes(#"{"status":{"replicas":1}}"#.utf8),
         contentType: ObjectPatch.Kind.merge.rawValue, userAgent: "watcher/v1 (linux)"))
     #expect(Self.owners(outcome.answer) == ["maker Update ", "watcher Update status"])
-    // An empty list ends the bookkeeping.
+    // An empty list stops the tracking.
     let reset = Self.patch(&server, #"{"metadata": {"managedFields": []}}"#)
     #expect(Self.owners(reset.answer) == [])
     #expect(Self.owners(Self.patch(&server, #"{"spec": {"replicas": 5}}"#).answer) == [])
   }
 
-  @Test("that apply a configuration make the object, and ask before they take fields from others")
+  @Test("that apply a configuration create the object, and conflict on other managers' fields")
   func applies() {
     var server = Self.server()
     func apply(_ data: String, _ parameters: String) -> ObjectServer.Outcome {
@@ -182,7 +182,7 @@ struct PatchedObjectTests {
     #expect(twice("").warnings == [#"error strict decoding YAML: duplicate field "metadata""#])
   }
 
-  @Test("that apply a number of replicas book it for the object")
+  @Test("that apply a replica count record its ownership on the object")
   func appliesScale() {
     var server = Self.server()
     func apply(_ parameters: String) -> ObjectServer.Outcome {
@@ -201,9 +201,9 @@ struct PatchedObjectTests {
     #expect(object?[path: "spec", "replicas"] == 7)
   }
 
-  // MARK: Parts
+  // MARK: Subresources
 
-  @Test("of a custom resource's scale go where its definition says")
+  @Test("of a custom resource's scale go to the path that its CRD names")
   func customScale() throws {
     var server = ObjectServer()
     let definition = json(
@@ -237,7 +237,7 @@ struct PatchedObjectTests {
         == json(#"{"replicas": 6}"#))
   }
 
-  @Test("of a status may change labels, which are looked at as well")
+  @Test("of a status may change labels, which are validated too")
   func statusMetadata() {
     var server = ObjectServer()
     server.create("v1", "Node", "n")

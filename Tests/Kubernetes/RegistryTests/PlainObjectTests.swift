@@ -7,15 +7,15 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-@Suite("Objects that are read in one pass")
+@Suite("Objects decoded on the fast path")
 struct PlainObjectTests {
-  /// What the reader makes of a text that can complain; nil if it does.
+  /// Decodes JSON with the validating decoder; nil if that reports a problem.
   private func carefully(_ text: Bytes, as kind: GroupVersionKind) -> Value? {
     let body = try? ObjectBody(validating: text, .json, as: kind, kinds: .kubernetes, .warn)
     return body.flatMap { $0.warnings.isEmpty ? $0.object : nil }
   }
 
-  @Test("are the same as those that are read carefully", arguments: 0..<4)
+  @Test("equal those from the validating decoder", arguments: 0..<4)
   func kinds(seed: UInt64) throws {
     var count = 0
     for type in Schema.types {
@@ -29,7 +29,7 @@ struct PlainObjectTests {
     #expect(count > 50)
   }
 
-  @Test("are the same in the binary form", arguments: 0..<4)
+  @Test("are the same in protobuf", arguments: 0..<4)
   func binary(seed: UInt64) throws {
     var count = 0
     for type in Schema.types where type.hasMessage {
@@ -68,7 +68,7 @@ struct PlainObjectTests {
   }
 
   @Test(
-    "may be written in any order, with space, nulls and escapes",
+    "may have any field order, whitespace, nulls and escapes",
     arguments: [
       #" { "metadata" : { "name" : "a" , "creationTimestamp" : null } , "kind" : "Pod" } "#,
       #"{"spec":{"nodeName":"a\n\t\"\u00e9\\\/","hostNetwork":true,"priority":-7,"containers":[]}}"#,
@@ -85,7 +85,7 @@ struct PlainObjectTests {
   }
 
   @Test(
-    "have nothing about them that somebody might complain of, or that means something else",
+    "exclude input that could be invalid or needs special handling",
     arguments: [
       "", "{", "[]", "null", "{}}", "{} x", #"{"a":1}"#, #"{"spec":{"a":1}}"#, #"{"spec":[]}"#,
       #"{"spec":{},"spec":{}}"#, #"{"spec":null,"spec":{}}"#, #"{"kind":"Node"}"#, #"{"kind":""}"#,

@@ -10,12 +10,12 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-@Suite("Quotas: whom they keep waiting")
+@Suite("Quotas delay")
 struct QuotaDelayTests {
   private static let pods = ResourceType.builtIn("pods")
   private static let pod = #"{"metadata": {"name": "p"}, "spec": {"activeDeadlineSeconds": 9}}"#
 
-  /// Changes of objects that are there or not, and whether quotas may have a say.
+  /// Changes to existing and missing objects, and whether quotas may apply to them.
   private static let changes:
     [(
       verb: WriteRequest.Verb, type: String, part: String?, patch: ObjectPatch.Kind?, body: String,
@@ -40,7 +40,7 @@ struct QuotaDelayTests {
       (.patch, "services", nil, .merge, "{}", true, true),
     ]
 
-  @Test("only those who may use more of something")
+  @Test("only requests that may increase usage")
   func changes() throws {
     for change in Self.changes {
       var options = WriteOptions()
@@ -103,7 +103,7 @@ struct QuotaDelayTests {
     #expect(QuotaController.delay(releasesQuota: false, size: 1_000_000) == 50)
   }
 
-  @Test("no request until a large namespace has been counted: until then a new quota does not hold")
+  @Test("no request while a large namespace is counted: until then a new quota is not enforced")
   func largeNamespace() throws {
     var cluster = try Self.cluster(pods: 10_001)
     try cluster.create(Self.quota)
@@ -114,7 +114,7 @@ struct QuotaDelayTests {
     #expect(throws: APIError.self) { try cluster.create(Self.pod("b")) }
   }
 
-  @Test("nobody whom they are not about")
+  @Test("no request that they do not apply to")
   func others() throws {
     var cluster = try ControlledCluster()
     try cluster.create(Self.quota)

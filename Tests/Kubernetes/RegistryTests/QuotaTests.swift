@@ -9,7 +9,7 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-@Suite("Quotas of a namespace")
+@Suite("Resource quotas")
 struct QuotaTests {
   private static func pod(_ name: String, _ containers: String = "{name: c, image: i}") -> String {
     "{apiVersion: v1, kind: Pod, metadata: {name: \(name)}, spec: {containers: [\(containers)]}}"
@@ -19,9 +19,9 @@ struct QuotaTests {
     "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {\(spec)}}"
   }
 
-  // MARK: What is refused
+  // MARK: Rejections
 
-  /// What a request is told that is refused; empty if it is not.
+  /// Returns the error message of a rejected request; empty if it is accepted.
   private static func refusal(_ request: () throws -> Void) throws -> String {
     do { try request() } catch let error as APIError {
       #expect(error.code == 403 && error.reason == "Forbidden")
@@ -111,10 +111,10 @@ struct QuotaTests {
     """
   }
 
-  @Test("refuse what does not fit, as kube-apiserver does", arguments: refused)
+  @Test("reject what exceeds them, as kube-apiserver does", arguments: refused)
   func refusals(hard: String, objects: [String], message: String) throws {
     var cluster = try ControlledCluster()
-    // It holds from the first moment, and when its status has been written.
+    // The quota is enforced immediately, and also after its status has been written.
     for isSettled in [false, true] {
       let quota = try cluster.create(Self.quota("hard: {\(hard)}"))
       if isSettled { try cluster.settle() }
@@ -123,12 +123,12 @@ struct QuotaTests {
       let refusal = try Self.refusal { try cluster.create(objects.last ?? "") }
       #expect(refusal == message)
       for object in made + [quota] { try cluster.delete(object) }
-      // What protects claims lets them go.
+      // The PVC protection controller releases the claims.
       try cluster.settle()
     }
   }
 
-  @Test("a change that uses more has to fit as well, and one that does not is always possible")
+  @Test("an update that increases usage must fit too, and one that does not is always allowed")
   func changes() throws {
     var cluster = try ControlledCluster()
     let service = try cluster.create(
@@ -148,7 +148,7 @@ struct QuotaTests {
     #expect(refusal == message)
   }
 
-  @Test("a pod that is to get more has to fit as well, and a dry run takes nothing")
+  @Test("a pod that is resized upwards must fit too, and a dry run uses no quota")
   func resize() throws {
     var cluster = try ControlledCluster()
     func pod(_ name: String) throws -> Value {
@@ -190,7 +190,7 @@ struct QuotaTests {
     #expect(try Self.used(cluster) == "requests.cpu=900m")
   }
 
-  @Test("are about the same objects as long as they are there, and about what these can use")
+  @Test("have immutable scopes, and limit only resources that objects in those scopes can use")
   func scopes() throws {
     var cluster = try ControlledCluster()
     func errorMessage(_ request: () throws -> Void) -> String {
@@ -220,7 +220,7 @@ struct QuotaTests {
     #expect(creation.hasSuffix(message))
   }
 
-  @Test("what a volume has got counts, and is not refused any more")
+  @Test("the storage allocated to a volume counts, and is not rejected afterwards")
   func grownVolume() throws {
     var cluster = try ControlledCluster()
     try cluster.create(Self.quota("hard: {requests.storage: 3Gi}"))
@@ -236,7 +236,7 @@ struct QuotaTests {
     #expect(refusal.hasSuffix("used: requests.storage=4Gi, limited: requests.storage=3Gi"))
   }
 
-  @Test("without a controller that counts, they hold as far as somebody has counted")
+  @Test("without a quota controller, they are enforced as far as usage has been recorded")
   func uncounted() throws {
     var cluster = try ControlledCluster(ControllerSelection("-resourcequota"))
     cluster.store.countsQuotas = false
@@ -259,15 +259,15 @@ struct QuotaTests {
     #expect(try cluster.get(quota)?[path: "status", "used", "pods"] == "2")
   }
 
-  // MARK: Who counts
+  // MARK: Usage tracking
 
-  /// What a quota says that is used.
+  /// Returns the usage in a quota's status.
   private static func used(_ cluster: ControlledCluster) throws -> String {
     let quota = try cluster.get("v1", "ResourceQuota", "q")
     return ResourceList(quota?[path: "status", "used"]).text
   }
 
-  @Test("say what is used, and soon what is not any more")
+  @Test("report their usage, and promptly reflect released resources")
   func controller() throws {
     var cluster = try ControlledCluster()
     var pods: [Value] = []
@@ -296,7 +296,7 @@ struct QuotaTests {
     try cluster.settle(seconds: 1)
     #expect(try Self.used(cluster) == "count/gadgets.shop.example=0,count/pods=2,pods=1")
 
-    // Somebody writes past the API.
+    // Writes to the store directly, bypassing the API.
     let key = Bytes("/registry/pods/default/c".utf8)
     cluster.store.put(Bytes("/registry/pods/default/d".utf8), cluster.store.records[key]?.value)
     try cluster.settle()
@@ -310,7 +310,7 @@ struct QuotaTests {
     #expect(try Self.used(cluster) == "count/gadgets.shop.example=0,pods=2,secrets=0")
   }
 
-  @Test("what is created just before the others are counted is not forgotten")
+  @Test("an object created concurrently with a recount is not missed")
   func race() throws {
     var cluster = try ControlledCluster()
     try cluster.create(Self.quota("hard: {pods: '9'}"))
@@ -323,7 +323,7 @@ struct QuotaTests {
     #expect(try Self.used(cluster) == "pods=1")
   }
 
-  @Test("changes in other namespaces concern none of them, and in their own few do")
+  @Test("changes in other namespaces affect none of them, and few changes in their own do")
   func concern() throws {
     var cluster = try ControlledCluster()
     try cluster.create(

@@ -11,10 +11,10 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-/// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedAccessTests` decides what a kube-apiserver decided.
+/// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedAccessTests` replays kube-apiserver's authorization decisions.
 @Suite("Recorded decisions", .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedAccessTests {
-  /// A cluster with the recorded roles, and those who ask.
+  /// A cluster with the recorded roles and users.
   private struct Stage {
     var cluster: ControlledCluster
     var index = RBACIndex()
@@ -42,7 +42,7 @@ struct RecordedAccessTests {
       for (key, record) in cluster.store.records { index.update(key, record.value) }
     }
 
-    /// Tries to write a role or a binding. Only changes last: what was made was deleted again.
+    /// Tries to write a role or a binding. Only updates persist, because the recording deleted what it created.
     mutating func carryOut(
       _ attempt: Value, _ requester: UserInfo
     ) throws(APIError) {
@@ -68,7 +68,7 @@ struct RecordedAccessTests {
     }
   }
 
-  @Test("are the same, with their reasons, and so is what becomes of attempts to gain rights")
+  @Test("are the same, with their reasons, and so are the results of escalation attempts")
   func decisions() throws {
     let lines = try Recordings.lines("access.jsonl").map(\.value)
     var stage = try Stage(lines)
@@ -94,7 +94,7 @@ struct RecordedAccessTests {
     #expect(attempts == 68)
   }
 
-  /// Holds the verbs of a line against what is decided, and tells how many there are.
+  /// Compares the verbs of a line with the actual decisions, and returns their count.
   private static func check(
     _ line: Value, _ requester: UserInfo, _ index: RBACIndex
   ) -> Int {
@@ -111,7 +111,7 @@ struct RecordedAccessTests {
               namespace: line.text("namespace"))
           #expect(
             index.allows(request, to: requester) == isAllowed, "\(requester.name): \(request)")
-          // Of several bindings that allow something the recording names any one.
+          // If several bindings allow a request, the recording names any one of them.
           let reasons = isAllowed ? index.reasons(for: request, of: requester) : []
           #expect(
             reasons.contains(reason) || reason == index.reason(for: request, of: requester),

@@ -10,7 +10,8 @@ import Testing
 @testable import Requests
 
 @Suite(
-  "Documents about the API", .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
+  "Discovery and OpenAPI documents",
+  .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedDiscoveryTests {
   static let documents = APIDocuments(.kubernetes, serverAddress: "127.0.0.1:33002")
 
@@ -19,7 +20,7 @@ struct RecordedDiscoveryTests {
       .filter(isMeant).sorted()
   }
 
-  @Test("name the same resources in the same order")
+  @Test("list the same resources in the same order")
   func discovery() throws {
     let aggregated =
       "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json"
@@ -48,12 +49,12 @@ struct RecordedDiscoveryTests {
     #expect(held > 20)
   }
 
-  /// Documents about what other parts of a server do.
+  /// Documents about other components of a server.
   static let exceptions = [
     "openapi-v3-.well-known-openid-configuration", "openapi-v3-openid-v1-jwks",
   ]
 
-  @Test("tell in OpenAPI what objects are made of and what can be done with them")
+  @Test("describe the schemas and operations of objects in OpenAPI")
   func openAPI() throws {
     var (documents, paths, schemas) = (0, 0, 0)
     var others: [String] = []
@@ -112,9 +113,9 @@ struct RecordedDiscoveryTests {
     path.hasPrefix("/.well-known") || path.hasPrefix(".well-known") || path.contains("openid")
   }
 
-  /// A part of a document without what is not compared: prose and defaults; what the schema does not know, which is the
-  /// allowed texts of a list's elements and which fields exclude one another; in the older form what clients may send.
-  /// - Parameter shared: parameters that a document has in one place.
+  /// Strips a part of a document of what is not compared: descriptions and defaults; enums of list elements and
+  /// mutually exclusive fields, which the schema lacks; and, in the older format, what clients may send.
+  /// - Parameter shared: the parameters that the document defines once for all paths.
   private static func compared(_ value: Value, _ shared: Value.Object) -> Value {
     let prefix = "#/parameters/"
     if let name = value["$ref"]?.text, name.hasPrefix(prefix),
@@ -125,9 +126,9 @@ struct RecordedDiscoveryTests {
     switch value {
     case .array(let elements):
       let parts = elements.map { compared($0, shared) }.filter { $0["name"] != "shardSelector" }
-      // The order of names says nothing.
+      // The order of names is irrelevant.
       return .array(parts.sorted { $0.json.lexicographicallyPrecedes($1.json) })
-    // Where nothing else is said, a reference may stand alone.
+    // A reference without other attributes may stand alone.
     case .object(let object)
     where object.count == (object["description"] == nil ? 1 : 2)
       && object["allOf"]?.elements?.count == 1:
@@ -143,7 +144,7 @@ struct RecordedDiscoveryTests {
           members.append(.init(member.name, .object(element)))
           continue
         }
-        // Options belong to each group anew.
+        // Every group has its own copy of the options.
         if member.name == "x-kubernetes-group-version-kind", let kinds = member.value.elements,
           kinds.contains(where: { ["DeleteOptions", "WatchEvent"].contains($0["kind"]?.text) })
         {

@@ -10,11 +10,11 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-/// Answers recorded requests from the objects that the recorded answers hold.
+/// Serves recorded requests from the objects in the recorded responses.
 struct ReadingServer {
   let table: ResourceTable
 
-  /// What has to be the same.
+  /// The parts of a response that must match.
   struct Answer {
     var status: Int
     var contentType: String
@@ -32,7 +32,7 @@ struct ReadingServer {
           .response(document, accept: exchange.headers["Accept"] ?? "")
         return Answer(status: 200, contentType: answer.contentType, body: answer.body)
       case .other:
-        // Whoever serves no other path there says so in plain text.
+        // An unknown path gets a plain text response.
         return Answer(
           status: 404, contentType: "text/plain; charset=utf-8",
           body: Bytes("404 page not found\n".utf8))
@@ -86,7 +86,7 @@ struct ReadingServer {
     return Revision(Int64(message.split(separator: " ").last ?? "") ?? 0)
   }
 
-  /// What lay in the store, if this came out of it.
+  /// Returns the stored record that an object in a response came from.
   private func record(_ object: Value, _ type: ResourceType) throws -> StoredRecord {
     try StoredRecord(answered: object, type)
   }
@@ -96,7 +96,7 @@ struct ReadingServer {
       return try writer.responseBody(record(yaml(text), writer.type))
     }
     if let encoded = exchange.line["base64"]?.text, let bytes = Base64.decoded(encoded) {
-      // The stored message differs only in its revision, which is put in anew.
+      // The stored message differs only in its resource version, which is set again.
       let object = try ObjectCodec.decode(bytes).value
       var stored = try record(object, writer.type)
       stored.value = bytes
@@ -160,7 +160,7 @@ struct ReadingServer {
       }
     }
     if let encoded = exchange.line["base64"]?.text, let bytes = Base64.decoded(encoded) {
-      // One event: behind its length the kind, and the object as it would be answered alone.
+      // One event: its length, its type, and the object as it would be returned alone.
       guard
         let start = bytes.indices.first(where: { bytes[$0...].starts(with: StorageEnvelope.prefix) }
         )
@@ -175,10 +175,10 @@ struct ReadingServer {
 }
 
 @Suite(
-  "Recorded requests that read",
+  "Recorded read requests",
   .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedReadingTests {
-  /// Exchanges whose answers have another reason to differ.
+  /// Exchanges whose responses differ for another reason.
   static let exceptions = [
     "compressed, large": "the recording has no body",
     "impersonate a group alone": "who asks is checked before what is asked",
@@ -193,10 +193,10 @@ struct RecordedReadingTests {
     "path /readyz/etcd": "a probe",
   ]
 
-  /// Parts that are made of objects when they are asked for: RecordedWriteTests has the objects.
+  /// Subresources that are derived from objects on request. RecordedWriteTests has those objects.
   static let parts = ["/scale"]
 
-  @Test("are answered as they were")
+  @Test("get the recorded responses")
   func exchanges() throws {
     let exchanges = try RecordedExchange.all()
     let server = ReadingServer(table: .recorded(exchanges))
@@ -243,8 +243,8 @@ struct RecordedReadingTests {
       return Recordings.difference(String(decoding: answer.body, as: UTF8.self), text)
     }
     if let encoded = exchange.line["base64"]?.text, let theirs = Base64.decoded(encoded) {
-      // A single stored object comes back with its own bytes. Lists and refusals are encoded anew here, without the
-      // empty fields that Go writes: the same to every reader.
+      // A single stored object is returned with its own bytes. Lists and errors are re-encoded here, without the empty
+      // fields that Go writes, which is equivalent for every decoder.
       if let left = try? ObjectCodec.decode(answer.body),
         let right = try? ObjectCodec.decode(theirs),
         left.value["kind"]?.text?.hasSuffix("List") == true || left.value["kind"] == "Status"

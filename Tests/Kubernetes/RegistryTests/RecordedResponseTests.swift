@@ -10,16 +10,16 @@ import Testing
 @testable import Serialization
 
 @Suite(
-  "Objects as an API server answered them",
+  "Objects as an API server returned them",
   .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedResponseTests {
-  /// What the recordings mask, with something of the kind.
+  /// The recordings' masks, with a replacement of the right type.
   static let masks = [
     "<time>": "2026-01-02T03:04:05Z", "<version>": "7", "<ip>": "10.0.0.1",
     "\"<port>\"": "30000",
   ]
 
-  /// Objects whose answer has another form.
+  /// Objects whose response has another form.
   static let exceptions: [String: String] = [:]
 
   @Test("come out of the store with the same fields in the same order")

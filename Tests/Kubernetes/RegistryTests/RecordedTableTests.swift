@@ -17,7 +17,7 @@ struct RecordedTableTests {
       "ages count whole seconds; those of times with microseconds may be one more"
   ]
 
-  /// Every object that was answered whole, by its identity and version.
+  /// Returns every object that a response contained in full, by UID and version.
   private static func objects(_ exchanges: [RecordedExchange]) -> [String: Value] {
     var objects: [String: Value] = [:]
     for object in exchanges.flatMap(\.objects) {
@@ -53,7 +53,7 @@ struct RecordedTableTests {
           continue
         }
         known.append((row, try StoredRecord(answered: object, type)))
-        // The clock of then: what the ages were counted up to.
+        // Derives the time of the recording from the ages.
         for cell in row["cells"]?.elements ?? [] {
           if let text = cell.text, text.hasSuffix("s"), let age = Int64(text.dropLast()),
             let start = Timestamp.seconds(metadata.text("creationTimestamp"))
@@ -95,7 +95,7 @@ struct RecordedTableTests {
     #expect(held > 10 && rows > 10)
   }
 
-  /// A table without prose.
+  /// Returns a table without its descriptions.
   private static func text(_ table: OrderedValue, rows: [OrderedValue]) -> String {
     let columns = (table["columnDefinitions"]?.elements ?? []).map { column in
       (column.members ?? []).filter { $0.name != "description" }

@@ -14,14 +14,14 @@ import Testing
 
 /// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedWriteTests` replays what a kube-apiserver did.
 @Suite(
-  "Recorded requests that write",
+  "Recorded write requests",
   .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedWriteTests {
-  /// Holds outcomes against what is expected of them.
+  /// Compares outcomes with the recorded ones.
   private struct Judge {
-    /// Names of recordings that cannot hold, with the reason.
+    /// The names of recordings that cannot match, with the reason.
     var exceptions: [String: String]
-    /// How many hold.
+    /// The number of matching recordings.
     private(set) var count = 0
     private var used: Set<String> = []
 
@@ -33,7 +33,7 @@ struct RecordedWriteTests {
         count += 1
         return
       }
-      // Of several requests under one name some may hold.
+      // Of several requests under one name, some may match.
       if exceptions[name] == nil { Issue.record("\(name): \(difference)") }
       used.insert(name)
     }
@@ -68,7 +68,7 @@ struct RecordedWriteTests {
     ]
   }()
 
-  @Test("objects are stored, or refused, as there")
+  @Test("objects are stored, or rejected, as recorded")
   func created() throws {
     var judge = Judge(Self.notCreated)
     var last: (given: Value?, server: ObjectServer)?
@@ -81,7 +81,7 @@ struct RecordedWriteTests {
       if name.contains("dual-stack") {
         server.allocator = ServiceAllocator(ranges: ["10.0.0.0/16", "fd00::/108"])
       }
-      // Parts of an object were written one after the other.
+      // The subresources of an object were written in sequence.
       if name.hasPrefix("Binding/"), let last, last.given == recording["given"] {
         server = last.server
       } else {
@@ -127,7 +127,7 @@ struct RecordedWriteTests {
     return Recordings.difference(stored, found?.withoutManagers ?? .null)
   }
 
-  // MARK: Changing and deleting
+  // MARK: Updating and deleting
 
   private static let notChanged: [String: String] = {
     let meanwhile = "a controller had written the object since it was last shown"
@@ -150,7 +150,7 @@ struct RecordedWriteTests {
     ]
   }()
 
-  /// Refusals that end with the difference between two of Go's own structures, which nobody else has: it is not compared.
+  /// Errors that end with a diff of two Go structs. Only kube-apiserver has those structs, so the diff is not compared.
   private static let endsWithStructures: Set<String> = [
     "Pod/command may not", "Pod/strategic env may not", "Pod/node may not be set",
     "Pod/grace period may not change", "Pod/resources need resize",
@@ -159,7 +159,7 @@ struct RecordedWriteTests {
     "PersistentVolumeClaim/class", "PersistentVolume/source may not",
   ]
 
-  @Test("objects are changed, replaced, applied and deleted as there")
+  @Test("objects are patched, replaced, applied and deleted as recorded")
   func changed() throws {
     var judge = Judge(Self.notChanged)
     for line in try Recordings.lines("updates.jsonl") {
@@ -169,7 +169,7 @@ struct RecordedWriteTests {
     server.requester = Self.requester
     server.create("v1", "Namespace", "raw")
     for exchange in try RecordedExchange.all() {
-      // Who may do what is decided before.
+      // Authorization happens at an earlier stage.
       if !exchange.user.isEmpty, exchange.status == 403 { continue }
       server.requester = exchange.user.isEmpty ? Self.requester : Self.developer
       if ["POST", "PUT", "PATCH", "DELETE"].contains(exchange.method) {
@@ -183,7 +183,7 @@ struct RecordedWriteTests {
     #expect(judge.count == 320)
   }
 
-  /// A definition of the kind that the recordings use.
+  /// The CRD that the recordings use.
   private static let gadgets = json(
     """
     {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
@@ -205,7 +205,7 @@ struct RecordedWriteTests {
     if let before { try server.put(before) }
     let name = recording.text("name")
     let version = server.revision - (name.hasSuffix("old version") ? 1 : 0)
-    // Of kubectl's commands the requests are replayed that it sent.
+    // For kubectl commands, the requests that it sent are replayed.
     let requests = recording["sent"]?.elements ?? [recording["request"] ?? .null]
     var isWritten = false
     for request in requests.map({ $0.unmasked(version: version) }) {
@@ -237,7 +237,7 @@ struct RecordedWriteTests {
     let after = recording["after"] ?? recording["before"] ?? .null
     let found = server.get(after)
     if recording["gone"] == true { return found == nil ? nil : "it is still there" }
-    // Managers are recorded only where something is applied.
+    // managedFields are recorded only for apply requests.
     return after["metadata"]?["managedFields"] == nil
       ? Recordings.difference(after, found?.withoutManagers ?? .null)
       : Recordings.difference(after.withSortedManagers, found?.withSortedManagers ?? .null)
@@ -245,7 +245,7 @@ struct RecordedWriteTests {
 
   // MARK: Sessions
 
-  /// Answers a request, and compares every byte but those that are others each time.
+  /// Serves a request, and compares every byte except those that vary between runs.
   private static func difference(
     of exchange: RecordedExchange, in server: inout ObjectServer
   ) -> String? {
@@ -302,7 +302,7 @@ struct RecordedWriteTests {
       Recordings.masked(String(decoding: exchange.body?.goJSON ?? [], as: UTF8.self)))
   }
 
-  /// Compares a part of an object that is made of it when somebody asks.
+  /// Compares a subresource that is derived from the object on request.
   private static func difference(
     ofPart exchange: RecordedExchange, in server: ObjectServer
   ) throws -> String? {
@@ -317,7 +317,7 @@ struct RecordedWriteTests {
       String(decoding: answer.dropLast(), as: UTF8.self), exchange.body?.jsonText ?? "")
   }
 
-  /// Brings the store to what the recorded server had after an exchange: others wrote there as well.
+  /// Brings the store to the recorded server's state after an exchange, because other clients wrote there too.
   private static func follow(
     _ exchange: RecordedExchange, in server: inout ObjectServer
   ) throws {
@@ -328,7 +328,7 @@ struct RecordedWriteTests {
       server.remove(type.key(namespace: path.namespace, name: name))
     }
     for object in exchange.objects where object["kind"] != "Scale" {
-      // The answer to a deletion is what was.
+      // The response to a deletion is the previous state.
       if exchange.method == "DELETE", server.get(object) == nil { continue }
       if exchange.query["dryRun"] == nil { try server.put(object) }
     }

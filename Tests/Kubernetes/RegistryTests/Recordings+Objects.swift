@@ -5,7 +5,7 @@ import KubernetesRecordings
 @testable import Requests
 
 extension Recordings {
-  /// How a refusal differs from what was recorded.
+  /// Returns how an error differs from the recorded one.
   static func difference(refusal wanted: Value, _ found: APIError?) -> String? {
     guard let found else { return "it is taken" }
     if wanted.number("code") != Int64(found.code) { return "\(found.code): \(found.message)" }
@@ -18,7 +18,7 @@ extension Recordings {
     }
     let (ours, theirs) = (masked(found.message), masked(wanted.text("message")))
     if ours == theirs, causes == wantedCauses { return nil }
-    // Go goes through its maps in another order each time.
+    // Go iterates over maps in random order.
     if causes.count > 1, causes.sorted() == wantedCauses.sorted(),
       ours.utf8.count == theirs.utf8.count
     {
@@ -29,6 +29,5 @@ extension Recordings {
 }
 
 extension RecordedExchange {
-  /// What the path is followed by.
   var query: QueryParameters { QueryParameters(queryText) }
 }

@@ -7,7 +7,7 @@ import Testing
 @testable import Documents
 @testable import Requests
 
-@Suite("Who may not do something is told")
+@Suite("Request attributes for authorization")
 struct RequestAttributesTests {
   private static func message(_ method: String, _ target: String) -> String {
     let parts = target.split(separator: "?", maxSplits: 1).map(String.init)
@@ -16,7 +16,7 @@ struct RequestAttributesTests {
     return AuthorizationAttributes(attributes).forbidden(for: "ann").message
   }
 
-  @Test("what a path means to roles does not depend on whether something is served there")
+  @Test("the attributes of a path do not depend on whether it is served")
   func servedPaths() throws {
     var count = 0
     for path in [
@@ -45,7 +45,7 @@ struct RequestAttributesTests {
     #expect(count > 40)
   }
 
-  @Test("what it was, whether or not there is such a thing")
+  @Test("a denial describes the request, whether or not the resource exists")
   func messages() {
     let user = #"User "ann" cannot "#
     for (method, target, expected) in [
@@ -80,7 +80,7 @@ struct RequestAttributesTests {
   }
 
   @Test(
-    "the same as by kube-apiserver",
+    "a denial has the same message as kube-apiserver's",
     .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
   func recorded() throws {
     var count = 0
@@ -98,7 +98,7 @@ struct RequestAttributesTests {
   }
 
   @Test(
-    "that it is public, if any user may get it",
+    "a path is public if any user may get it",
     .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
   func publicPaths() throws {
     var count = 0

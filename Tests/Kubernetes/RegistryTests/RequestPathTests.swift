@@ -24,7 +24,7 @@ struct RequestPathTests {
   }
 
   @Test(
-    "name a resource, a namespace, an object and a part of it",
+    "name a resource, a namespace, an object and a subresource",
     arguments: [
       ("/api/v1/pods", "pods", nil, nil, nil),
       ("/api/v1/namespaces/a/pods", "pods", "a", nil, nil),
@@ -52,7 +52,7 @@ struct RequestPathTests {
     #expect(!objects.isWatch)
   }
 
-  @Test("may mean a watch by themselves")
+  @Test("may request a watch by themselves")
   func watches() throws {
     let one = try Self.objects("/api/v1/watch/namespaces/a/pods/p")
     #expect(one.isWatch && one.namespace == "a" && one.name == "p")
@@ -63,7 +63,7 @@ struct RequestPathTests {
     }
   }
 
-  @Test("may mean documents")
+  @Test("may name discovery and other documents")
   func documents() throws {
     #expect(try Self.path("/") == .document(.paths))
     #expect(try Self.path("/api/") == .document(.coreVersions))
@@ -78,7 +78,7 @@ struct RequestPathTests {
   }
 
   @Test(
-    "that try to mean another place are refused",
+    "that attempt traversal are rejected",
     arguments: [
       "/api/v1/namespaces/a/secrets/..%2f..%2fb%2fsecrets%2fs", "/api/v1/namespaces/a/secrets/..",
       "/api/v1/namespaces/../secrets/s", "/api/v1/namespaces/a%2Fb/secrets", "//api/v1/secrets",
@@ -97,7 +97,7 @@ struct RequestPathTests {
     }
   }
 
-  @Test("allow the methods that the resource has")
+  @Test("allow the methods that the resource supports")
   func methods() throws {
     let all = try Self.objects("/api/v1/pods")
     #expect(try all.verb(method: "GET") == .list)
@@ -115,7 +115,7 @@ struct RequestPathTests {
     #expect(throws: APIError.unknownResource) { try binding.verb(method: "PUT") }
   }
 
-  @Test("keep what is meant for a server behind the API")
+  @Test("keep the proxied remainder unchanged")
   func proxied() throws {
     let path = try Self.objects("/api/v1/namespaces/a/services/s/proxy/x/%2e%2e//y/")
     #expect(path.proxiedPath == "x/%2e%2e//y/")

@@ -8,7 +8,7 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-@Suite("Answers about objects")
+@Suite("Object responses")
 struct ResponseEncoderTests {
   private static func writer(
     _ resource: String, version: String = "v1", _ form: ResponseFormat = ResponseFormat(.json),
@@ -17,7 +17,7 @@ struct ResponseEncoderTests {
     ResponseEncoder(Samples.type(resource), version: version, form: form, now: now)
   }
 
-  @Test("have the fields of Go's structs in their order, and the revision")
+  @Test("have the fields of Go's structs in their order, and the resource version")
   func pod() throws {
     let answer = try Self.writer("pods").responseBody(Samples.record(Samples.pod))
     #expect(
@@ -38,7 +38,7 @@ struct ResponseEncoderTests {
     #expect(try output.bytes + [0x0a] == writer.responseBody(record))
   }
 
-  @Test("have what their definition says by default since they were written")
+  @Test("have the defaults that their CRD has gained since they were written")
   func defaults() throws {
     let schema = json(
       #"{"type":"object","properties":{"spec":{"type":"object","properties":{"color":{"type":"string"},"#
@@ -59,7 +59,7 @@ struct ResponseEncoderTests {
         + #""resourceVersion":"7"},"spec":{"color":"red","size":4}}"# + "\n")
   }
 
-  @Test("leave out no zero of a field that may hold values of several kinds")
+  @Test("omit no zero in a field that may hold values of several types")
   func meantZeros() throws {
     let definition = Samples.definition.with(
       path: ["spec", "versions"],
@@ -99,7 +99,7 @@ struct ResponseEncoderTests {
         + #""spec":{},"status":{"allowed":true}}"# + "\n")
   }
 
-  @Test("say the kind of a list once, and that of an object within another one")
+  @Test("state the kind once for a list, and also for an embedded object")
   func kinds() {
     let list = json(
       #"{"apiVersion":"v1","kind":"ComponentStatusList","items":[{"metadata":{"name":"disk"}}]}"#)
@@ -117,7 +117,7 @@ struct ResponseEncoderTests {
         #"[{"kind":"PersistentVolumeClaim","apiVersion":"v1","metadata":{"name":"disk"}"#))
   }
 
-  @Test("that are no objects of the kind are the same in every shape")
+  @Test("that are not objects of the kind are the same in every representation")
   func others() throws {
     var form = ResponseFormat(.json)
     form.shape = .table(apiVersion: "meta.k8s.io/v1")
@@ -128,7 +128,7 @@ struct ResponseEncoderTests {
     #expect(table.list("rows")[0].list("cells").first == "p")
   }
 
-  @Test("are text for people also where names occur twice, or much lies inside one another")
+  @Test("are valid YAML even with duplicate names or deep nesting")
   func oddities() throws {
     var record = try Samples.record(Samples.gadget)
     let deep = String(repeating: "[", count: 95) + String(repeating: "]", count: 95)
@@ -149,13 +149,13 @@ struct ResponseEncoderTests {
       let answer = try Self.writer("gadgets.shop.example", version: version).responseBody(record)
       #expect(text(answer) == #"{"apiVersion":"shop.example/\#(version)","# + expected)
     }
-    // What a browser takes for the end of a line is escaped, as elsewhere.
+    // Characters that a browser treats as line ends are escaped, as elsewhere.
     var broken = record
     broken.value = Bytes(#"{"metadata":{},"apiVersion":"","spec":"\#u{2028}é\#u{2029}"}"#.utf8)
     #expect(
       text(try Self.writer("gadgets.shop.example").responseBody(broken)).contains(
         #""\u2028é\u2029""#))
-    // Space between the parts, another revision and another order are no hindrance.
+    // Whitespace, another resource version and another field order are tolerated.
     var other = record
     other.value = Bytes(
       #"{"kind":"Gadget","metadata":{"uid":"u", "resourceVersion":"1","namespace":"a","name":"g","labels":{"app":"web"}},"apiVersion":"shop.example/v1","spec":{"size":3,"color":"red"}}"#
@@ -175,7 +175,7 @@ struct ResponseEncoderTests {
     #expect(try object.value == Value(json: Self.writer("pods").responseBody(record)))
   }
 
-  @Test("are told in the version that is asked for")
+  @Test("are returned in the requested version")
   func versions() throws {
     let record = try Samples.record(
       #"""
@@ -216,20 +216,20 @@ struct ResponseEncoderTests {
     #expect(try writer.responseBody(other) == writer.responseBody(record))
   }
 
-  @Test("are refused for what cannot be read")
+  @Test("fail for unreadable records")
   func damage() throws {
     var record = try Samples.record(Samples.pod)
     for length in 0..<record.value.count {
       var cut = record
       cut.value = Bytes(record.value.prefix(length))
       do {
-        // What is cut off between two fields is an object with fewer of them.
+        // A message truncated between two fields is an object with fewer fields.
         _ = try Value(json: Self.writer("pods").responseBody(cut))
       } catch let error as APIError {
         #expect(error.code == 500)
       }
     }
-    // Bytes that have changed are JSON or a refusal, and no end of the program.
+    // Corrupted bytes produce JSON or an error, and never a crash.
     var random: UInt64 = 0x9e37_79b9_7f4a_7c15
     let writer = Self.writer("pods")
     var answers = 0
@@ -250,7 +250,7 @@ struct ResponseEncoderTests {
     #expect(throws: APIError.self) { try Self.writer("pods").responseBody(record) }
   }
 
-  @Test("come one after the other in lists")
+  @Test("are concatenated in lists")
   func lists() throws {
     let record = try Samples.record(Samples.gadget)
     let page = ListPage(revision: Revision(9), remaining: 1)
@@ -288,7 +288,7 @@ struct ResponseEncoderTests {
     )
   }
 
-  @Test("are the same in a list as each by itself, whichever parts several have")
+  @Test("are the same in a list as individually, whichever parts the objects share")
   func alike() throws {
     let spec = #"""
       "spec":{"nodeName":"n1","containers":[{"name":"c","image":"a/b","env":[{"name":"A","value":"1"}]},
@@ -297,7 +297,7 @@ struct ResponseEncoderTests {
       """#
     let records = try (0..<12).map { number in
       let name = ["p", "q", "r"][number % 3]
-      // Every fourth one is another.
+      // Every fourth object differs.
       let rest = number % 4 == 3 ? #""status":{"phase":"Running"}"# : spec
       let object = #"{"apiVersion":"v1","kind":"Pod","metadata":{"name":"\#(name)"},\#(rest)}"#
       return try Samples.record(object, revision: Int64(number % 5 + 9))
@@ -314,7 +314,7 @@ struct ResponseEncoderTests {
     #expect(text(output) == items.joined(separator: ","))
   }
 
-  @Test("have texts as Go escapes them, wherever they lie")
+  @Test("escape strings as Go does, at any offset")
   func texts() {
     for text in [
       "", "plain", "\"quoted\" \\ and so on", "a<b>&c", "\u{1}\t\n\r\u{8}\u{c}\u{1f}\u{7f}",
@@ -352,12 +352,12 @@ struct ResponseEncoderTests {
     }
   }
 
-  @Test("pass sets of fields on as they are, and nothing that only looks like one")
+  @Test("pass field sets through unchanged, but nothing that only looks like one")
   func fieldSets() {
     func isPlain(_ text: String) -> Bool {
       let bytes = Bytes(text.utf8) + Bytes(repeating: 0x7d, count: 9)
       let isPlain = FieldSetJSON.isPlain(bytes.span, in: 0..<text.utf8.count)
-      // What was found out once is not looked at again.
+      // The second call uses the cached result.
       for _ in 0..<2 {
         #expect(FieldSetCache.shared.include(bytes.span, in: 0..<text.utf8.count) == isPlain)
       }
@@ -388,7 +388,7 @@ struct ResponseEncoderTests {
         + #""rows":[{"cells":["g",3,"red"],"object":null}]}"# + "\n")
   }
 
-  @Test("come as events of a watch")
+  @Test("can be watch events")
   func events() throws {
     let writer = Self.writer("pods")
     var output: Bytes = []
@@ -403,7 +403,7 @@ struct ResponseEncoderTests {
   }
 
   @Test(
-    "say how far a watch is in the form that was asked for",
+    "include bookmarks in the requested format",
     arguments: ["pods", "gadgets.shop.example"])
   func bookmarks(_ resource: String) throws {
     func bookmark(_ encoding: ObjectEncoding, _ shape: ResponseFormat.Shape) -> Bytes {

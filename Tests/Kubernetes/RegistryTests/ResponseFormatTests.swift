@@ -5,7 +5,7 @@ import Testing
 @testable import Encoding
 @testable import Requests
 
-@Suite("Forms of answers")
+@Suite("Response formats")
 struct ResponseFormatTests {
   private static func form(
     _ accept: String, _ query: String = "", for target: ResponseFormat.Target = .object,
@@ -14,7 +14,7 @@ struct ResponseFormatTests {
     try ResponseFormat(accept: accept, QueryParameters(query), for: target, isCustom: isCustom)
   }
 
-  @Test("are those that a client wants most")
+  @Test("follow the client's highest preference")
   func choices() throws {
     #expect(try Self.form("").encoding == .json)
     #expect(try Self.form("*/*").encoding == .json)
@@ -23,12 +23,12 @@ struct ResponseFormatTests {
     let binary = "application/vnd.kubernetes.protobuf,application/json"
     #expect(try Self.form(binary).encoding == .protobuf)
     #expect(try Self.form(binary, isCustom: true).encoding == .json)
-    // What cannot be had in the first form may be had in the second.
+    // If the first format is not available, the second may be.
     let table = "application/vnd.kubernetes.protobuf;as=Table;g=meta.k8s.io;v=v1, application/json"
     #expect(try Self.form(table) == ResponseFormat(.json))
   }
 
-  @Test("may show objects in another shape")
+  @Test("may show objects in another representation")
   func shapes() throws {
     let table = "application/json;as=Table;v=v1;g=meta.k8s.io"
     #expect(try Self.form(table).shape == .table(apiVersion: "meta.k8s.io/v1"))
@@ -47,7 +47,7 @@ struct ResponseFormatTests {
       try Self.form("application/json;stream=watch", for: .watch).contentType == "application/json")
   }
 
-  @Test("are laid out for people who ask for it")
+  @Test("are pretty-printed on request")
   func pretty() throws {
     #expect(try Self.form("", "pretty=true").isPretty)
     #expect(try Self.form("application/json;pretty=1").isPretty)

@@ -6,7 +6,7 @@ import Testing
 @testable import Documents
 @testable import Requests
 
-@Suite("Questions about identities and rights")
+@Suite("Authentication and authorization reviews")
 struct ReviewTests {
   private static func server(_ groups: String...) -> ObjectServer {
     var server = ObjectServer()
@@ -41,7 +41,7 @@ struct ReviewTests {
         "exactly one of nonResourceAttributes or resourceAttributes must be specified"))
   }
 
-  @Test("another API server may ask in the older form, and is answered in it")
+  @Test("another API server may use the older version, and gets the response in it")
   func formerReview() throws {
     let resource = try #require(
       ResourceTable.kubernetes.served(
@@ -58,7 +58,7 @@ struct ReviewTests {
     #expect(LegacyReview(Bytes(new.utf8), for: resource) == nil)
   }
 
-  @Test("a token tells whose it is")
+  @Test("a token review returns the token's user")
   func token() {
     var server = Self.server()
     server.tokens = ["secret": server.requester]

@@ -7,7 +7,7 @@ import Testing
 @testable import Documents
 
 extension RBACIndex {
-  /// The roles and bindings that every cluster has, but for the rules of those that take up others.
+  /// The default roles and bindings, without aggregated rules.
   static let usual: RBACIndex = {
     var index = RBACIndex()
     // In the order in which a kube-apiserver listed what it allows.
@@ -21,7 +21,7 @@ extension RBACIndex {
     return index
   }()
 
-  /// Takes note of an object that a test writes as YAML.
+  /// Indexes an object given as YAML.
   mutating func apply(_ text: String) throws {
     let object = try yaml(text)
     let type = try #require(
@@ -31,7 +31,7 @@ extension RBACIndex {
   }
 }
 
-@Suite("Decisions by roles")
+@Suite("RBAC decisions")
 struct RoleIndexTests {
   private static func user(_ name: String, _ groups: String...) -> UserInfo {
     UserInfo(name, groups: groups)
@@ -55,7 +55,7 @@ struct RoleIndexTests {
     return index
   }
 
-  /// Subject, request and answer: a verb with resource, namespace and name, or with a path.
+  /// Subject, request and decision. A request is a verb with resource, namespace and name, or with a path.
   private static let table = """
     ann    get /metrics                 yes
     ann    get /metrics/slis            no
@@ -114,7 +114,7 @@ struct RoleIndexTests {
     #expect(try Self.index().allows(request, to: requester) == (words.last == "yes"))
   }
 
-  @Test("change with one object, and say which role is missing")
+  @Test("change with one object, and report which role is missing")
   func changes() throws {
     var index = try Self.index()
     let request = AuthorizationAttributes("get", "pods", name: "a", namespace: "shop")
@@ -135,7 +135,7 @@ struct RoleIndexTests {
     let binding = ResourceType.builtIn("rolebindings").key(namespace: "shop", name: "read")
     index.update(binding, nil)
     #expect(!index.allows(request, to: dev) && index.reason(for: request, of: dev) == "")
-    // The same binding for somebody else takes the place of the old one.
+    // The same binding for another subject replaces the old one.
     for name in ["one", "two"] {
       try index.apply(
         "{kind: RoleBinding, metadata: {name: read, namespace: shop}, roleRef: {kind: ClusterRole, name: reader}, subjects: [{kind: User, name: \(name)}]}"
@@ -145,7 +145,7 @@ struct RoleIndexTests {
     #expect(index.allows(request, to: Self.user("two")))
   }
 
-  @Test("tell names apart that only look alike")
+  @Test("distinguish names that only look alike")
   func names() throws {
     var index = try Self.index()
     try index.apply(

@@ -7,7 +7,7 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-@Suite("Tokens of service accounts")
+@Suite("Service account tokens")
 struct ServiceAccountTokenTests {
   private static let path = "/api/v1/namespaces/default/serviceaccounts/robot/token"
 
@@ -27,7 +27,7 @@ struct ServiceAccountTokenTests {
     return server
   }
 
-  /// The claims of a token that is asked for, with the answer.
+  /// Requests a token, and returns its claims with the response.
   private static func ask(
     _ server: ObjectServer, _ spec: String, _ rules: TokenRules = TokenRules()
   ) throws -> (claims: ServiceAccountClaims, answer: Value, warnings: [String]) {
@@ -55,7 +55,7 @@ struct ServiceAccountTokenTests {
       about: claims.requiredKeys.map { server.records[$0] }, at: seconds, end: &end)
   }
 
-  @Test("say what kube-apiserver writes")
+  @Test("have the claims that kube-apiserver writes")
   func claims() throws {
     let server = try Self.server()
     var claims = try Self.ask(server, "{}").claims
@@ -77,7 +77,7 @@ struct ServiceAccountTokenTests {
     #expect(claims.errorMessage(at: 1_800_003_600) == nil)
     #expect(claims.errorMessage(at: 1_800_003_661) == "service account token has expired")
     #expect(claims.errorMessage(at: 1_799_999_000) == "service account token is not valid yet")
-    // What cannot be read binds nobody.
+    // Claims with a malformed binding are rejected.
     let odd = text(claims.json).replacing(
       #""serviceaccount":"#, with: #""pod":{},"serviceaccount":"#)
     #expect(ServiceAccountClaims(Bytes(odd.utf8)) == nil)
@@ -85,14 +85,14 @@ struct ServiceAccountTokenTests {
     #expect(ServiceAccountClaims(Bytes(other.utf8)) == nil)
   }
 
-  @Test("end with their account, and with what they are bound to")
+  @Test("become invalid with their service account, and with their bound object")
   func bonds() throws {
     var server = try Self.server()
     server.create("v1", "Secret", "s")
     let bound = #"{"expirationSeconds": 3607, "boundObjectRef": {"kind": "Pod", "name": "p"}}"#
     let pod = try Self.ask(server, bound)
     #expect(pod.claims.pod == .init(name: "p", uid: "pod-uid") && pod.claims.node?.name == "n1")
-    // Programs that do not read their token again have a year.
+    // Programs that do not reload their token get a year.
     #expect(pod.claims.renewal == 1_800_003_607 && pod.claims.end == 1_800_000_000 + 31_536_000)
     #expect(pod.answer.text("status", "expirationTimestamp") == Timestamp.text(1_800_003_607))
     let names = pod.claims.requester.extra.map { $0.name.split(separator: "/").last ?? "" }
@@ -107,7 +107,7 @@ struct ServiceAccountTokenTests {
       #expect(
         Self.errorMessage(about: claims, in: other) == "service account token has been invalidated")
     }
-    // A pod that is to go may end its work.
+    // A terminating pod may finish its work.
     let key = try #require(pod.claims.requiredKeys.last)
     let record = try #require(server.records[key])
     let leaving = try #require(StoredValue(record.value).object).withMetadata {
@@ -125,7 +125,7 @@ struct ServiceAccountTokenTests {
       Self.errorMessage(about: node, in: server)?.hasPrefix("service account UID") ?? false)
   }
 
-  @Test("that lie in a Secret count as long as it holds them")
+  @Test("that are stored in a Secret are valid as long as it holds them")
   func stored() throws {
     var server = try Self.server()
     let account = try Self.ask(server, "{}").claims.account
@@ -160,7 +160,7 @@ struct ServiceAccountTokenTests {
     #expect(errorMessage("u") == "service account token does not match its secret")
   }
 
-  @Test("last as long as the rules allow, and are refused in the API's words")
+  @Test("last as long as the settings allow, and are rejected with kube-apiserver's messages")
   func rules() throws {
     let server = try Self.server()
     var rules = TokenRules()

@@ -8,9 +8,9 @@ import Testing
 @testable import Kinds
 @testable import Registry
 
-@Suite("Requests for certificates")
+@Suite("Certificate signing requests")
 struct SigningRequestTests {
-  /// Jane's, who wants to be in the group devs.
+  /// Jane's request, for the group devs.
   static let jane = """
     -----BEGIN CERTIFICATE REQUEST-----
     MIHYMIGAAgEAMB4xDTALBgNVBAoMBGRldnMxDTALBgNVBAMMBGphbmUwWTATBgcq
@@ -20,7 +20,7 @@ struct SigningRequestTests {
     IpBipN2F0cMt+wIomvldF9pXTx3rTYC72ee8
     -----END CERTIFICATE REQUEST-----
     """
-  /// Eve's, who wants to be in system:masters.
+  /// Eve's request, for the group system:masters.
   static let eve = """
     -----BEGIN CERTIFICATE REQUEST-----
     MIHxMIGZAgEAMDcxDjAMBgNVBAoMBXN0YWZmMRcwFQYDVQQKDA5zeXN0ZW06bWFz
@@ -47,9 +47,9 @@ struct SigningRequestTests {
     .object(["type": .string(type), "status": "True", "reason": "r"])
   }
 
-  // MARK: What may be written
+  // MARK: Validation
 
-  /// What becomes of a request that somebody has put in place of a part.
+  /// Puts a CSR to a subresource, and returns the outcome.
   private static func put(
     _ part: String, _ status: Value, on server: inout ObjectServer
   ) throws -> String? {
@@ -62,7 +62,7 @@ struct SigningRequestTests {
     return outcome.refusal?.message
   }
 
-  @Test("are refused where the text is none, or would make an administrator")
+  @Test("are rejected if the request is malformed, or would create an administrator")
   func creation() throws {
     var server = ObjectServer()
     func refusal(_ text: String, signer: String = BuiltInSigner.user.rawValue) throws -> String {
@@ -74,7 +74,7 @@ struct SigningRequestTests {
         + "kubernetes.io/kube-apiserver-client signer with system:masters group is not allowed")
     let broken = Self.jane.replacing("MBGphbmUw", with: "MBGphbmYw")
     #expect(try refusal(broken).contains("spec.request: Invalid value: "))
-    // Others decide themselves whom they make what.
+    // Other signers decide for themselves which identities they issue.
     #expect(try refusal(Self.eve, signer: "example.com/s") == "")
   }
 
@@ -137,7 +137,7 @@ struct SigningRequestTests {
     }
   }
 
-  @Test("are approved through their own part alone, by those who may")
+  @Test("are approved only through their subresource, by authorized users")
   func decisions() throws {
     var server = ObjectServer()
     _ = server.post(try yaml(Self.request(Self.jane)))
@@ -172,7 +172,7 @@ struct SigningRequestTests {
           "status.certificate: Invalid value") ?? false)
   }
 
-  @Test("have what is said of them written by signers alone")
+  @Test("have their status written only by signers")
   func signers() throws {
     var server = ObjectServer()
     _ = server.post(try yaml(Self.request(Self.jane)))
@@ -188,9 +188,9 @@ struct SigningRequestTests {
         ?? false)
   }
 
-  // MARK: What becomes of them
+  // MARK: Signing and cleanup
 
-  /// A cluster that signs with an authority of its own.
+  /// Returns a cluster that signs with its own CA.
   private static func cluster() throws -> ControlledCluster {
     let authority = try CertificateIssuer.makeCA(
       commonName: "ca", validSeconds: 10 * 365 * 86_400)
@@ -203,7 +203,7 @@ struct SigningRequestTests {
     return cluster
   }
 
-  /// Decides about a request as `kubectl certificate` does.
+  /// Approves or denies a request as `kubectl certificate` does.
   private static func decide(
     _ type: String, _ request: Value, in cluster: inout ControlledCluster
   ) throws {
@@ -216,7 +216,7 @@ struct SigningRequestTests {
         kinds: .kubernetes, at: cluster.stamp))
   }
 
-  @Test("are signed once somebody has approved them, for the time that they name")
+  @Test("are signed once approved, for the requested duration")
   func signing() throws {
     var cluster = try Self.cluster()
     let request = try cluster.create(Self.request(Self.jane, more: "expirationSeconds: 7200,"))
@@ -232,14 +232,15 @@ struct SigningRequestTests {
     #expect(
       SigningRequest(try #require(try cluster.get(request))).certificate == signed.certificate)
     #expect(cluster.refusals == [])
-    // An hour later nobody needs it any more.
+    // An hour later the request is no longer needed.
     try cluster.settle(seconds: 3_400)
     #expect(try cluster.get(request) != nil)
     try cluster.settle(seconds: 200)
     #expect(try cluster.get(request) == nil)
   }
 
-  @Test("of kubelets are signed too: for clients of this API, and for servers with their hosts")
+  @Test(
+    "of kubelets are signed too: client certificates, and serving certificates with their hosts")
   func kubelets() throws {
     for (signer, sent, usages) in [
       (BuiltInSigner.kubelet, KnownSignerTests.Request.plain, "digital signature, client auth"),
@@ -258,7 +259,7 @@ struct SigningRequestTests {
   }
 
   @Test(
-    "fail where they ask for what clients do not need",
+    "fail if they request something that clients do not need",
     arguments: [
       ("server auth, client auth", "invalid usage for client certificate: server auth"),
       ("digital signature", "missing required usage for client certificate: client auth"),
@@ -292,7 +293,7 @@ struct SigningRequestTests {
     #expect(failed.has("Failed") && failed.certificate.isEmpty)
   }
 
-  @Test("that are denied, pending or for others are not signed, and go in their time")
+  @Test("that are denied, pending or for other signers are not signed, and are cleaned up in time")
   func others() throws {
     for (signer, decision, seconds) in [
       (BuiltInSigner.user.rawValue, "Denied", 3_600), (BuiltInSigner.user.rawValue, nil, 86_400),

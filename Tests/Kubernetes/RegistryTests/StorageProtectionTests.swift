@@ -3,7 +3,7 @@ import Testing
 
 @testable import Documents
 
-@Suite("Controllers: storage that is in use")
+@Suite("Controllers: storage protection")
 struct StorageProtectionTests {
   private static let claim = """
     apiVersion: v1
@@ -25,7 +25,7 @@ struct StorageProtectionTests {
     """
   }
 
-  @Test("a claim goes when the last pod on a node goes that has it, whoever leads then")
+  @Test("a claim is deleted with the last scheduled pod that uses it, whichever member leads then")
   func claims() throws {
     var cluster = try ControlledCluster()
     let claim = try cluster.create(Self.claim)
@@ -46,7 +46,7 @@ struct StorageProtectionTests {
     #expect(cluster.refusals == [])
   }
 
-  @Test("claims and volumes that nobody has go at once, and keep what others hold them by")
+  @Test("unused claims and volumes are released at once, and keep their other finalizers")
   func unused() throws {
     var cluster = try ControlledCluster()
     let claim = try cluster.create(Self.claim)

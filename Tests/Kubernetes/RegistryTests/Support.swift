@@ -5,7 +5,7 @@ import Primitives
 @testable import Documents
 @testable import Serialization
 
-/// A value that a test writes as JSON.
+/// Parses a JSON literal of a test.
 func json(_ text: String) -> Value {
   do {
     return try Value(json: Bytes(text.utf8))
@@ -14,7 +14,7 @@ func json(_ text: String) -> Value {
   }
 }
 
-/// Bytes that should be text.
+/// Decodes bytes as UTF-8.
 func text(_ bytes: Bytes) -> String { String(decoding: bytes, as: UTF8.self) }
 
 /// The value of a document in YAML.

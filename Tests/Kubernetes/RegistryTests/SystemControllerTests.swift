@@ -9,9 +9,9 @@ import Testing
 @testable import Registry
 @testable import Serialization
 
-@Suite("Controllers: what every cluster has")
+@Suite("Controllers: system objects")
 struct SystemControllerTests {
-  @Test("a new cluster has its namespaces, classes and the service that leads to it")
+  @Test("a new cluster has its namespaces, classes and the kubernetes service")
   func start() throws {
     let cluster = try ControlledCluster()
     let names = ["default", "kube-node-lease", "kube-public", "kube-system"]
@@ -32,7 +32,7 @@ struct SystemControllerTests {
     #expect(identities.count == cluster.store.records.count)
   }
 
-  @Test("the service comes back, and leads where the members are")
+  @Test("the service is re-created, and points to the members")
   func heal() throws {
     var cluster = try ControlledCluster()
     let service = try #require(try cluster.get("v1", "Service", "kubernetes"))
@@ -55,7 +55,7 @@ struct SystemControllerTests {
     #expect(cluster.log == log, "what is right is not written again")
   }
 
-  @Test("programs with a port of their own learn who signs the certificates of clients")
+  @Test("extension API servers get the client CA")
   func clientAuthority() throws {
     var cluster = try ControlledCluster()
     let map = try #require(
@@ -67,7 +67,7 @@ struct SystemControllerTests {
           "client-ca-file": certificates,
           "requestheader-client-ca-file": .string(ControlledCluster.description.proxyCertificates),
         ]))
-    // What others say there of their own servers stays.
+    // Entries that other servers have added stay.
     try cluster.patch(
       map, #"{"data": {"client-ca-file": "", "requestheader-client-ca-file": "another"}}"#)
     try cluster.settle()
@@ -77,7 +77,7 @@ struct SystemControllerTests {
   }
 
   @Test(
-    "what a kube-apiserver and a kube-controller-manager do is left to them while they hold their leases"
+    "the work of kube-apiserver and kube-controller-manager is left to them while they hold their leases"
   )
   func others() throws {
     var cluster = try ControlledCluster()
@@ -141,13 +141,13 @@ struct SystemControllerTests {
       let others = try leases.poll(in: cluster.store, at: cluster.time + second)
       held.append(others.hasControllerManager)
     }
-    // Who looks for the first time has nothing but the clocks.
+    // At the first observation only the clocks are available.
     #expect(held[2...34].allSatisfy { $0 })
     #expect(!held[35...].contains(true))
   }
 
   @Test(
-    "the service is the one that kube-apiserver makes",
+    "the service matches the one that kube-apiserver creates",
     .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
   func recorded() throws {
     let wanted = try #require(
@@ -169,7 +169,7 @@ struct SystemControllerTests {
     }
   }
 
-  @Test("a key tells the kind of its object")
+  @Test("a key determines the kind of its object")
   func keys() {
     var kinds = ResourceTable.kubernetes
     kinds.define(Samples.definition)
@@ -185,7 +185,7 @@ struct SystemControllerTests {
 
   // MARK: Time
 
-  @Test("events end an hour after their last change, whoever leads")
+  @Test("events expire an hour after their last change, whichever member leads")
   func events() throws {
     var cluster = try ControlledCluster()
     func event(_ name: String) throws -> Value {
@@ -210,7 +210,7 @@ struct SystemControllerTests {
     #expect(try cluster.get(second) == nil)
   }
 
-  @Test("a job that is done goes when it said it would")
+  @Test("a finished job is deleted after its TTL")
   func finishedJobs() throws {
     var cluster = try ControlledCluster()
     let job = try cluster.create(
@@ -245,7 +245,7 @@ struct SystemControllerTests {
 
   // MARK: The flag
 
-  @Test("controllers are switched off by their names")
+  @Test("controllers are disabled by name")
   func selection() throws {
     var cluster = try ControlledCluster(ControllerSelection("-garbagecollector"))
     let owner = try cluster.create("{apiVersion: v1, kind: ConfigMap, metadata: {name: owner}}")

@@ -5,9 +5,9 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-@Suite("Addresses of webhooks")
+@Suite("Webhook addresses")
 struct WebhookAddressTests {
-  /// Where a webhook is, or why it is nowhere.
+  /// Returns a webhook's resolved address, or the error.
   private static func place(_ address: WebhookAddress, _ records: [StoredRecord] = []) -> String {
     do throws(WebhookFailure) {
       let place = try address.resolve(records, random: 7)
@@ -15,7 +15,7 @@ struct WebhookAddressTests {
     } catch { return error.message }
   }
 
-  @Test("a URL leads to its host")
+  @Test("a URL resolves to its host")
   func urls() {
     let number = WebhookAddress(json(#"{"url": "https://[::1]:8443/a b"}"#))
     #expect(number.authority == "[::1]:8443" && number.serverName == nil)
@@ -26,7 +26,7 @@ struct WebhookAddressTests {
     #expect(Self.place(name) == "hook.example 443")
   }
 
-  @Test("a service leads to an endpoint that is ready, or to the host outside that it names")
+  @Test("a service resolves to a ready endpoint, or to its external name")
   func services() throws {
     let address = WebhookAddress(
       json(#"{"service": {"namespace": "shop", "name": "hook", "path": "/x", "port": 443}}"#))

@@ -11,9 +11,9 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-/// What webhooks answer, and what becomes of it.
+/// Webhook responses, and their effects.
 extension WebhookTests {
-  @Test("a container that a webhook adds gets what all containers get")
+  @Test("a container that a webhook adds gets the same defaults and mounts as all others")
   func patch() throws {
     let webhooks = Webhooks([
       "a": Self.patch(
@@ -44,7 +44,7 @@ extension WebhookTests {
     #expect(side?.list("volumeMounts").count == 1)
   }
 
-  @Test("a pod gets the account and the runtime class that a webhook names")
+  @Test("a pod gets the service account and the runtime class that a webhook sets")
   func classes() throws {
     let webhooks = Webhooks([
       "a": Self.patch(
@@ -74,7 +74,7 @@ extension WebhookTests {
     #expect(outcome.answer[path: "spec", "nodeSelector", "is"] == "fast")
   }
 
-  @Test("nobody hands on more through a webhook than the own rights")
+  @Test("a webhook's mutation cannot escalate beyond the requester's permissions")
   func escalation() throws {
     let webhooks = Webhooks([
       "a": Self.patch(
@@ -96,7 +96,7 @@ extension WebhookTests {
     #expect(refusal?.contains("not currently held") == true, "\(refusal ?? "")")
   }
 
-  @Test("who wants to see what others change is asked again, once")
+  @Test("a webhook that requests reinvocation is called again after later mutations, once")
   func reinvocation() throws {
     let webhooks = Webhooks([
       "b": Self.patch(#"[{"op": "add", "path": "/data/b", "value": "2"}]"#),
@@ -136,7 +136,7 @@ extension WebhookTests {
     #expect(stored?[path: "spec", "replicas"] == 2)
   }
 
-  @Test("a denial is told in the webhook's words, with its code and its warnings")
+  @Test("a denial has the webhook's message, code and warnings")
   func denial() throws {
     let webhooks = Webhooks([
       "a": #""allowed": false, "warnings": ["be careful"]"#,
@@ -162,7 +162,7 @@ extension WebhookTests {
     #expect(try denied("d").warnings == ["it is late"])
   }
 
-  /// Answers that do not count, with what is said of them.
+  /// Invalid responses, with their error messages.
   private static let broken: [(answer: WebhookResponse, errorMessage: String)] = [
     (
       .none("Post \"x\": context deadline exceeded"),
@@ -187,7 +187,7 @@ extension WebhookTests {
     ),
   ]
 
-  @Test("an answer that does not count ends the request, or lets it pass", arguments: 0..<5)
+  @Test("an invalid response fails the request, or is ignored", arguments: 0..<5)
   func failures(_ index: Int) throws {
     let (answer, errorMessage) = Self.broken[index]
     for policy in ["Fail", "Ignore"] {
@@ -206,7 +206,7 @@ extension WebhookTests {
   }
 
   @Test(
-    "an answer must be to the question, and of the right form",
+    "a response must match the request, and be well formed",
     arguments: [
       (#""uid": "x", "allowed": true"#, true, "expected response.uid="),
       (#""allowed": true, "patch": "W10=""#, true, "webhook returned response.patch but not"),
@@ -237,7 +237,7 @@ extension WebhookTests {
     #expect(message.contains("received invalid webhook response: \(errorMessage)"), "\(message)")
   }
 
-  @Test("a patch that does not fit says where, and no webhook names an object")
+  @Test("a patch that does not apply reports where, and no webhook can name an object")
   func misfits() throws {
     func message(_ steps: String) throws -> String? {
       let webhooks = Webhooks(["a": Self.patch(steps)])
@@ -254,10 +254,10 @@ extension WebhookTests {
         == "Internal error occurred: policies and webhooks may not name an object, such as \"n\"")
   }
 
-  @Test("who does something else besides is not asked what would happen")
+  @Test("a webhook with side effects is not called for a dry run")
   func dryRun() throws {
     let webhooks = Webhooks()
-    // Such a configuration comes from older releases alone.
+    // Only older releases can have stored such a configuration.
     let configuration = Self.configuration("w", [Self.webhook("a")])
     let old = json(configuration.jsonText.replacing("\"None\"", with: "\"Some\""))
     var server = ObjectServer()
@@ -270,7 +270,7 @@ extension WebhookTests {
     #expect(server.post(Self.map("m")).status == 201)
   }
 
-  @Test("controllers say who they are, and a server asks nobody about what it removes itself")
+  @Test("controllers identify themselves, and the server's own removals call no webhook")
   func controllers() throws {
     var server = try Self.server([Self.configuration("w", [Self.webhook("a")])])
     server.webhook = { Self.answer($0, #""allowed": true"#) }
@@ -293,7 +293,7 @@ extension WebhookTests {
         == "system:kube-controller-manager")
   }
 
-  @Test("an answer counts until the object is another one")
+  @Test("a response is reused until the object changes")
   func changes() throws {
     var server = try Self.server([Self.configuration("w", [Self.webhook("a")])])
     server.webhook = { Self.answer($0, #""allowed": true"#) }

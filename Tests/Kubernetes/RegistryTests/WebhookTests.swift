@@ -8,17 +8,17 @@ import Testing
 @testable import FieldManager
 @testable import Requests
 
-@Suite("Admission by webhooks")
+@Suite("Admission webhooks")
 struct WebhookTests {
-  /// Answers as tests say, and keeps what was asked.
+  /// Responds as a test specifies, and records the calls.
   final class Webhooks: Sendable {
     private let state = Mutex<(asked: [String], bodies: [String])>(([], []))
     private let answers: [String: String]
 
-    /// - Parameter answers: members of the responses, by the webhooks' names; the others give their consent.
+    /// - Parameter answers: the fields of the responses, by webhook name. All other webhooks allow the request.
     init(_ answers: [String: String] = [:]) { self.answers = answers }
 
-    /// Who was asked since the last time.
+    /// Returns the webhooks that were called since the previous call of this method.
     func takeAsked() -> [String] {
       state.withLock { state in
         defer { state.asked = [] }
@@ -38,7 +38,7 @@ struct WebhookTests {
     }
   }
 
-  /// A response with the call's identity.
+  /// Returns a response with the call's UID.
   static func answer(_ call: WebhookCall, _ members: String) -> WebhookResponse {
     .response(
       status: 200, isText: false,
@@ -56,8 +56,8 @@ struct WebhookTests {
   static let maps =
     #""apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"]"#
 
-  /// A webhook of a configuration.
-  /// - Parameter more: further members, each with a comma behind it.
+  /// Returns a webhook for a configuration.
+  /// - Parameter more: additional fields, each followed by a comma.
   static func webhook(
     _ name: String, _ more: String = "", operations: String = #""*""#, rule: String = maps,
     versions: String = #""v1""#
@@ -103,9 +103,9 @@ struct WebhookTests {
 
   static let path = "/api/v1/namespaces/default/configmaps"
 
-  // MARK: Who is asked
+  // MARK: Matching
 
-  @Test("rules, selectors and conditions decide who is asked")
+  @Test("rules, selectors and match conditions decide which webhooks are called")
   func selection() throws {
     let webhooks = Webhooks()
     let shop = #""matchLabels": {"kubernetes.io/metadata.name": "kube-public"}"#
@@ -131,7 +131,9 @@ struct WebhookTests {
     #expect(webhooks.takeAsked() == ["all", "updates"])
   }
 
-  @Test("an object under another version is shown as the rule names it, unless that must be exact")
+  @Test(
+    "an object in another version is presented in the rule's version, unless the match must be exact"
+  )
   func equivalents() throws {
     let webhooks = Webhooks()
     let rule = #""apiGroups": ["autoscaling"], "apiVersions": ["v1"], "resources": ["*"]"#
@@ -155,7 +157,7 @@ struct WebhookTests {
     #expect(request?[path: "requestKind", "version"] == "v2")
   }
 
-  @Test("those that change objects come first, one by one, and nobody sees configurations")
+  @Test("mutating webhooks run first, one by one, and no webhook sees webhook configurations")
   func order() throws {
     let webhooks = Webhooks(["c": Self.patch(#"[{"op": "remove", "path": "/data"}]"#)])
     let everything = #""apiGroups": ["*"], "apiVersions": ["*"], "resources": ["*"]"#
@@ -168,14 +170,14 @@ struct WebhookTests {
     #expect(webhooks.takeAsked() == [])
     #expect(server.post(Self.map("m")).answer["data"] == nil)
     #expect(webhooks.takeAsked() == ["d", "c", "b", "e"])
-    // The object's own rules lie between the two kinds.
+    // Built-in validation runs between mutating and validating webhooks.
     #expect(server.post(Self.map("no name")).status == 422)
     #expect(webhooks.takeAsked() == ["d", "c", "b"])
   }
 
   // MARK: Reviews
 
-  @Test("a review says what is to happen as kube-apiserver does")
+  @Test("a review describes the request as kube-apiserver does")
   func review() throws {
     let webhooks = Webhooks()
     var server = try Self.server(
@@ -206,7 +208,8 @@ struct WebhookTests {
       "\(body)")
   }
 
-  @Test("who may change a new object does not see what the server gives it afterwards")
+  @Test(
+    "a mutating webhook does not see the fields that the server adds to a new object afterwards")
   func newObject() throws {
     let webhooks = Webhooks()
     var server = try Self.server(

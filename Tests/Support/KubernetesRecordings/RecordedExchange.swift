@@ -3,25 +3,25 @@ package import Documents
 package import Primitives
 internal import Serialization
 
-/// A request to a server of the Kubernetes API, with its answer.
+/// A request to a Kubernetes API server, with its response.
 package struct RecordedExchange: Sendable {
-  /// What the recording calls it, or the command that it belongs to.
+  /// The recording's name for the exchange, or the command that it belongs to.
   package var title: String
-  /// Who asked; empty for the administrator.
+  /// The requesting user; empty for the administrator.
   package var user: String
   package var method: String
   /// The path without the query.
   package var path: String
-  /// What follows the path, without the question mark.
+  /// The query string, without the question mark.
   package var queryText: String
   package var headers: [String: String] = [:]
   package var status: Int
-  /// The members of the recording.
+  /// The fields of the recording.
   package var line: OrderedValue
 
   package var body: OrderedValue? { line["body"] }
 
-  /// All of the path and the query.
+  /// The path with the query.
   package var target: String { line["path"]?.text ?? "" }
 
   package init(_ line: OrderedValue, title: String, user: String) {
@@ -41,7 +41,7 @@ package struct RecordedExchange: Sendable {
     try all(in: Recordings.lines("sessions.jsonl"))
   }
 
-  /// The exchanges of sessions: a line is a single one, or a command with all of its own.
+  /// Returns the exchanges of sessions. A line is a single exchange, or a command with all its exchanges.
   package static func all(in lines: [OrderedValue]) -> [RecordedExchange] {
     lines.flatMap { line -> [RecordedExchange] in
       let user = line["user"]?.text ?? ""
@@ -62,7 +62,7 @@ package struct RecordedExchange: Sendable {
     return sent.text.map { Bytes($0.utf8) } ?? sent.json
   }
 
-  /// The answer as a value, whatever its form; nil if it is none.
+  /// The response as a value, whatever its encoding; nil if it is not a document.
   package var answer: Value? {
     if let encoded = line["base64"]?.text, let bytes = Base64.decoded(encoded) {
       return try? ObjectCodec.decode(bytes).value
@@ -70,7 +70,7 @@ package struct RecordedExchange: Sendable {
     return body?.value
   }
 
-  /// All whole objects that the answer holds.
+  /// All complete objects in the response.
   package var objects: [Value] {
     let events = (line["events"]?.elements ?? []).compactMap { $0["object"]?.value }
     return (events + [answer].compactMap(\.self)).flatMap(Self.elements).filter { object in
@@ -80,7 +80,7 @@ package struct RecordedExchange: Sendable {
     }
   }
 
-  /// The objects of a list, which do not say themselves what they are; or what is no list.
+  /// Returns the items of a list, which lack their own kind, or the response itself if it is not a list.
   private static func elements(of answer: Value) -> [Value] {
     let kind = answer.text("kind")
     guard kind.hasSuffix("List"), let items = answer["items"]?.elements else { return [answer] }
@@ -94,7 +94,7 @@ package struct RecordedExchange: Sendable {
 }
 
 extension ResourceTable {
-  /// Kubernetes' kinds, and those of the definitions that clients made in the sessions.
+  /// Returns the built-in kinds, and those of the CRDs that clients created in the sessions.
   package static func recorded(_ exchanges: [RecordedExchange]) -> ResourceTable {
     var table = ResourceTable.kubernetes
     for exchange in exchanges {

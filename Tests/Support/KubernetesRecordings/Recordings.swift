@@ -3,12 +3,12 @@ import Foundation
 package import Primitives
 import TestSupport
 
-/// What a kube-apiserver did, recorded; the folder is named by the environment.
+/// Recordings of a kube-apiserver, in a folder that the environment names.
 package enum Recordings {
-  /// Nil if there are none, so that tests of them are skipped.
+  /// Nil if there are no recordings. Their tests are then skipped.
   package static let folder = TestSettings.dataFolder("apiserver")
 
-  /// The lines of a file, each a document whose members are in the order of the file.
+  /// Returns the lines of a file, each as a document that preserves field order.
   package static func lines(_ name: String, replacing masks: [String: String] = [:]) throws
     -> [OrderedValue]
   {
@@ -16,7 +16,7 @@ package enum Recordings {
     return try lines(at: folder + "/" + name, replacing: masks)
   }
 
-  /// The same of any file.
+  /// Like `lines(_:replacing:)`, for a file at any path.
   package static func lines(at path: String, replacing masks: [String: String] = [:]) throws
     -> [OrderedValue]
   {
@@ -39,7 +39,7 @@ package enum Recordings {
     }
   }
 
-  /// A document, unpacked if need be.
+  /// Reads a document, and decompresses it if necessary.
   package static func document(_ name: String) throws -> OrderedValue {
     let path = (folder ?? "") + "/" + name
     guard name.hasSuffix(".gz") else {
@@ -56,14 +56,14 @@ package enum Recordings {
     return try ordered(Bytes(data))
   }
 
-  /// JSON with its members in their order.
+  /// Parses JSON, preserving field order.
   package static func ordered(_ json: Bytes) throws -> OrderedValue {
     try OrderedValue(json: json, limits: DocumentLimits())
   }
 
   // MARK: Comparison
 
-  /// Where two texts begin to differ, with what stands around; nil if they are the same.
+  /// Returns the first difference between two strings, with context; nil if they are equal.
   package static func difference(_ ours: String, _ theirs: String) -> String? {
     if ours == theirs { return nil }
     let shared = zip(ours.utf8, theirs.utf8).prefix { $0 == $1 }.count
@@ -75,7 +75,7 @@ package enum Recordings {
 
   private static let masks = ["<uid>", "<time>", "<version>", "<ip>", "<port>", "<random>"]
 
-  /// The first difference; nil if there is none. A mask stands for any text or number.
+  /// Returns the first difference, or nil. A mask matches any string or number.
   package static func difference(_ wanted: Value, _ found: Value, _ path: String = "") -> String? {
     if let text = wanted.text, masks.contains(where: text.contains) {
       return found.text != nil || found.integerValue != nil ? nil : "\(path): \(found)"
@@ -96,7 +96,7 @@ package enum Recordings {
     }
   }
 
-  /// A text without what is another one each time: identifiers, times, revisions, and whatever a server chooses.
+  /// Masks what varies between runs: UIDs, times, revisions, and other values that a server chooses.
   package static func masked(_ text: String) -> String {
     text.replacing(
       #/[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/#, with: "<uid>"

@@ -4,7 +4,7 @@ import Primitives
 package import Serialization
 
 extension StoredRecord {
-  /// An object that was answered, as it lies in the store.
+  /// Creates the stored record of an object from a response.
   package init(answered object: Value, _ type: ResourceType) throws {
     let namespace = type.isNamespaced ? object.text("metadata", "namespace") : nil
     var stored = object.object ?? Value.Object()

@@ -1,12 +1,12 @@
 package import Documents
 
 extension Value {
-  /// The object without who set which fields.
+  /// The object without its managedFields.
   package var withoutManagers: Value {
     changed("metadata") { $0["managedFields"] = nil }
   }
 
-  /// The object with its managers in the order of their texts: their own is that of times, which are masked.
+  /// The object with its managedFields sorted as strings. They are normally ordered by time, which is masked.
   package var withSortedManagers: Value {
     let managers = list("metadata", "managedFields").sorted {
       ($0.text("manager"), $0.text("operation")) < ($1.text("manager"), $1.text("operation"))
@@ -14,7 +14,7 @@ extension Value {
     return changed("metadata") { $0["managedFields"] = .array(managers) }
   }
 
-  /// A refusal without the difference of structures that it ends with.
+  /// A `Status` without the struct diff that ends its messages.
   package var withoutStructures: Value {
     func cut(_ value: Value) -> Value {
       let text = value.text("message")
@@ -24,7 +24,8 @@ extension Value {
     return cut(self).changed { $0["causes"] = .array(list("causes").map(cut)) }
   }
 
-  /// The value with other members, in itself or in the map that it has under a name; the same if that is no map.
+  /// Returns the value with changed fields, at the top level or in the map under `name`. The value is unchanged if that
+  /// is not a map.
   private func changed(_ name: String? = nil, _ change: (inout Value.Object) -> Void) -> Value {
     guard case .object(var object) = self else { return self }
     if let name {
@@ -36,8 +37,8 @@ extension Value {
     return .object(object)
   }
 
-  /// A recorded value with something in place of masks.
-  /// - Parameter version: what stands for `<version>`; nil leaves it out.
+  /// Returns a recorded value with its masks filled in.
+  /// - Parameter version: replaces `<version>`; nil omits it.
   package func unmasked(version: Int64?) -> Value {
     switch self {
     case "<port>": return 30_500

@@ -1,24 +1,24 @@
 import Foundation
 
-/// How a member of a cluster is away.
+/// The ways in which a cluster member can be unavailable.
 public enum Absence: CaseIterable, Sendable {
   /// Its process was killed.
   case down
-  /// Its process is stopped: connections open, and nobody answers.
+  /// Its process is paused: connections are accepted, but get no response.
   case paused
-  /// Its packets vanish, while it runs.
+  /// It runs, but its packets are dropped.
   case cutOff
 
-  /// Those that this machine can bring about.
+  /// The cases that this machine supports.
   public static let possible = allCases.filter { $0 != .cutOff || Network.isAvailable }
 
-  /// Where members have to be for it; nil if they can be anywhere.
+  /// Returns the network that the members need for this case; nil if they need none.
   public func network(count: Int) throws -> Network? {
     self == .cutOff ? try Network(count: count) : nil
   }
 
-  /// Makes a member be away.
-  /// - Parameter place: the member's in the network.
+  /// Makes a member unavailable.
+  /// - Parameter place: the member's index in the network.
   public func begin(_ process: ChildProcess?, at place: Int, of network: Network?) async throws {
     switch self {
     case .down:
@@ -29,7 +29,7 @@ public enum Absence: CaseIterable, Sendable {
     }
   }
 
-  /// Brings it back.
+  /// Makes the member available again.
   /// - Parameter start: starts a member that was killed.
   public func end(
     _ process: ChildProcess?, at place: Int, of network: Network?, start: () throws -> Void

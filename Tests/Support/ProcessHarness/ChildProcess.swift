@@ -2,9 +2,9 @@ public import Foundation
 import Synchronization
 import TestSupport
 
-/// A program that runs; its output goes to files, so that nothing it prints can block it.
+/// A running program. Its output goes to files, so that printing never blocks it.
 public final class ChildProcess: Sendable {
-  /// The process's number, also after it ended.
+  /// The process ID, also after the process has exited.
   public let pid: pid_t
   private let outputPath: String
   private let errorPath: String
@@ -31,7 +31,7 @@ public final class ChildProcess: Sendable {
     var attributes = posix_spawnattr_t()
     posix_spawnattr_init(&attributes)
     defer { posix_spawnattr_destroy(&attributes) }
-    // A test runner may hold signals back, which a program would inherit.
+    // A test runner may block signals, and the program would inherit that mask.
     var signals = sigset_t()
     sigemptyset(&signals)
     posix_spawnattr_setsigmask(&attributes, &signals)
@@ -51,8 +51,8 @@ public final class ChildProcess: Sendable {
     RunningChildren.add(pid)
   }
 
-  /// Keeps this process's files and connections out of the programs that it starts: a connection that a
-  /// second process holds does not close with the first.
+  /// Keeps child processes from inheriting this process's descriptors. An inherited connection would stay open after
+  /// this process closes it.
   private static func keepDescriptors() {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd")) ?? []
     for descriptor in names.compactMap({ Int32($0) }) where descriptor > 2 {
@@ -64,11 +64,11 @@ public final class ChildProcess: Sendable {
     if !hasEnded { kill() }
   }
 
-  /// What it printed so far.
+  /// The standard output so far.
   public var output: String { Self.text(outputPath) }
-  /// The same as bytes, for what is no text.
+  /// The standard output as bytes, for binary data.
   public var outputBytes: Data { Self.bytes(outputPath) }
-  /// What it printed so far on standard error.
+  /// The standard error so far.
   public var errors: String { Self.text(errorPath) }
 
   private static func text(_ path: String) -> String {
@@ -79,10 +79,10 @@ public final class ChildProcess: Sendable {
     (try? Data(contentsOf: URL(filePath: path))) ?? Data()
   }
 
-  /// Whether it ended.
+  /// Whether the process has exited.
   public var hasEnded: Bool { exitCode != nil }
 
-  /// Its exit code, or 128 and the number of the signal that ended it; nil while it runs.
+  /// The exit code, or 128 plus the number of the terminating signal; nil while the process runs.
   public var exitCode: Int32? {
     ending.withLock { code in
       if code == nil { code = Self.reap(pid, WNOHANG) }
@@ -98,15 +98,15 @@ public final class ChildProcess: Sendable {
     return signal == 0 ? (status >> 8) & 0xff : 128 + signal
   }
 
-  /// Sends a signal, unless it has ended.
+  /// Sends a signal, unless the process has exited.
   public func signal(_ number: Int32) {
     ending.withLock { code in
       if code == nil { Glibc.kill(pid, number) }
     }
   }
 
-  /// Stops it until it gets SIGCONT, and waits until none of its threads runs: one that has not been told yet may still
-  /// answer others.
+  /// Pauses the process until it gets SIGCONT, and waits until all its threads have stopped. A thread that still runs
+  /// could respond to requests.
   public func pause() async throws {
     signal(SIGSTOP)
     let tasks = "/proc/\(pid)/task"
@@ -121,7 +121,7 @@ public final class ChildProcess: Sendable {
     }
   }
 
-  /// The variables that it was started with, or that the script had which became it: `NAME=VALUE`.
+  /// The initial environment of the process, or of the script that it replaced, as `NAME=VALUE`.
   public var variables: [String] {
     get throws {
       try Data(contentsOf: URL(filePath: "/proc/\(pid)/environ")).split(separator: 0).map {
@@ -130,7 +130,7 @@ public final class ChildProcess: Sendable {
     }
   }
 
-  /// Ends it at once, and returns when it is gone.
+  /// Kills the process, and returns when it has exited.
   public func kill() {
     ending.withLock { code in
       guard code == nil else { return }
@@ -139,7 +139,7 @@ public final class ChildProcess: Sendable {
     }
   }
 
-  /// Waits until it ends.
+  /// Waits for the process to exit.
   /// - Throws: if it still runs after `seconds`; it is killed then.
   @discardableResult
   public func wait(seconds: Double) async throws -> Int32 {
@@ -149,7 +149,7 @@ public final class ChildProcess: Sendable {
     throw HarnessError("still running after \(seconds) s; it printed: \(output)\(errors)")
   }
 
-  /// Waits until `condition` holds, or it ended, or the time is over; says whether the condition holds.
+  /// Waits until `condition` holds, the process exits, or the timeout expires. Returns whether the condition holds.
   public func wait(seconds: Double, until condition: (ChildProcess) -> Bool) async throws -> Bool {
     let start = ContinuousClock.now
     while !condition(self) {
@@ -162,7 +162,7 @@ public final class ChildProcess: Sendable {
   }
 }
 
-/// What still runs, so that nothing outlives the tests.
+/// Tracks running child processes, so that none outlives the tests.
 private enum RunningChildren {
   private static let pids = Mutex<Set<pid_t>?>(nil)
 
@@ -185,17 +185,16 @@ private enum RunningChildren {
   }
 }
 
-/// What a program that ended left behind.
+/// The output and exit code of a finished program.
 public struct Finished: Sendable, Hashable {
-  /// What it printed.
+  /// The standard output.
   public var output: String
-  /// What it printed on standard error.
+  /// The standard error.
   public var errors: String
-  /// Its exit code.
   public var code: Int32
 }
 
-/// Runs a program to its end.
+/// Runs a program to completion.
 /// - Throws: if it cannot be started, or still runs after `seconds`.
 public func run(
   _ program: String, _ arguments: [String], input: String = "",

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Numbers that no two callers share.
+/// A thread-safe source of unique numbers.
 final class Counter: Sendable {
   private let value: Atomic<UInt16>
 

@@ -1,20 +1,20 @@
 import Foundation
 import TestSupport
 
-/// Where the members of a test are: all at the loopback address, or each in a network namespace of its own, whose
-/// cable can be pulled.
+/// The network of a test's members. Either all use the loopback address, or each has its own network namespace, whose
+/// link can be cut.
 public final class Network: Sendable {
   private let bridge: String
   private let spaces: [String]
   private let subnet: String
-  /// What the names of namespaces and cables start with; unique on this machine.
+  /// The name prefix of the namespaces and links, unique on this machine.
   private let stem: String
   private static let counter = Counter(start: 0)
 
-  /// Whether this process may make network namespaces.
+  /// Whether this process may create network namespaces.
   public static let isAvailable: Bool = (try? Network(count: 1)) != nil
 
-  /// Makes a bridge, and a namespace for each member at it.
+  /// Creates a bridge, and attaches one namespace per member to it.
   public init(count: Int) throws {
     let serial = Int(Self.counter.next())
     let number = try Self.addBridge(from: Int(getpid()) + serial)
@@ -70,19 +70,19 @@ public final class Network: Sendable {
 
   private func cable(_ place: Int) -> String { "\(stem)\(Array("abcdefghij")[place])" }
 
-  /// What members' addresses begin with; the rest is the member's place, one digit.
+  /// The prefix of the members' addresses. The rest is the member's index, one digit.
   public var hosts: String { "\(subnet).1" }
 
   /// The address of a member.
   public func host(_ place: Int) -> String { "\(hosts)\(place)" }
 
-  /// What starts a program at a member's place.
+  /// Returns the command prefix that runs a program in a member's namespace.
   public func wrapper(_ place: Int) -> [String] { [Self.program, "netns", "exec", spaces[place]] }
 
-  /// Pulls a member's cable: packets vanish, and nobody is told.
+  /// Takes a member's link down, so that its packets are dropped silently.
   public func cut(_ place: Int) throws { try Self.ip("link", "set", cable(place), "down") }
 
-  /// Puts it back.
+  /// Brings a member's link up again.
   public func mend(_ place: Int) throws { try Self.ip("link", "set", cable(place), "up") }
 
   /// Drops the packets that a member sends to `others`, and only those. Clients still reach every member.

@@ -1,10 +1,10 @@
 import Foundation
 
-/// Finds the programs that tests start: ours, and the peers that they are held against.
+/// Finds the programs that tests start: ours, and the third-party peers that they are compared with.
 public enum Programs {
   private static let variables = ProcessInfo.processInfo.environment
 
-  /// Whether somebody prepared peers; without, the tests that need them are disabled.
+  /// Whether the peers are installed. If not, the tests that need them are disabled.
   public static let hasPeers = variables["KEELSON_PEERS"] != nil
 
   /// Why a test that needs peers is disabled.
@@ -43,11 +43,10 @@ public enum Programs {
   }
 }
 
-/// What went wrong with a process that a test started.
+/// A failure of a process that a test started.
 public struct HarnessError: Error, CustomStringConvertible {
-  /// What a person can act on.
+  /// An actionable message.
   public let description: String
 
-  /// Describes a failure.
   public init(_ description: String) { self.description = description }
 }

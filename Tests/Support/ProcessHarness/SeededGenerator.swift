@@ -1,13 +1,11 @@
 import Primitives
 import TestSupport
 
-/// Random numbers that a seed repeats.
+/// A reproducible random number generator.
 public struct SeededGenerator: RandomNumberGenerator, Sendable {
-  /// What the numbers follow from.
   public let seed: UInt64
   private var numbers: SplitMix64
 
-  /// Begins at a seed.
   public init(seed: UInt64) {
     self.seed = seed
     numbers = SplitMix64(seed: seed)
@@ -18,11 +16,10 @@ public struct SeededGenerator: RandomNumberGenerator, Sendable {
     SeededGenerator(seed: TestSettings.seed ?? seed)
   }
 
-  /// How to run a test again with these numbers.
+  /// Returns the command that repeats a test with this seed.
   public func replay(_ filter: String) -> String {
     TestSettings.replay(seed: seed, filter: filter)
   }
 
-  /// The next number.
   public mutating func next() -> UInt64 { numbers.next() }
 }

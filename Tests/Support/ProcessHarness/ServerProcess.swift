@@ -1,32 +1,26 @@
 import Foundation
 import Synchronization
 
-/// A member of etcd or Keelson on loopback ports of its own, that can be killed and started again.
+/// An etcd or Keelson member on its own loopback ports, which can be killed and restarted.
 public final class ServerProcess: Sendable {
-  /// Which server.
   public enum Kind: Sendable {
-    /// The peer.
     case etcd
-    /// Ours.
     case keelson
   }
 
-  /// Which server.
   public let kind: Kind
-  /// Where its data is.
   public let dataDirectory: String
-  /// The port of its clients.
   public let clientPort: Int
-  /// The port it names for its peers.
+  /// The advertised peer port.
   public let peerPort: Int
   /// The port for probes and metrics.
   public let metricsPort: Int
-  /// The folder for whatever belongs to this server; removed with it.
+  /// The folder for this server's files, which is removed with the server.
   public let folder: TemporaryDirectory
   private let flags: [String]
   private let current = Mutex<ChildProcess?>(nil)
 
-  /// Describes a server; nothing runs yet.
+  /// Configures a server without starting it.
   public init(
     _ kind: Kind, flags: [String] = [], dataDirectory: String? = nil, name: String = "m1"
   ) throws {
@@ -51,16 +45,16 @@ public final class ServerProcess: Sendable {
 
   deinit { current.withLock { $0?.kill() } }
 
-  /// Where clients connect.
+  /// The client endpoint.
   public var endpoint: String { "127.0.0.1:\(clientPort)" }
 
-  /// The process that runs now or ran last.
+  /// The current or most recent process.
   public var process: ChildProcess? { current.withLock { $0 } }
 
-  /// What the process that runs now or ran last wrote to its log.
+  /// The log of the current or most recent process.
   public var log: String { process.map { $0.output + $0.errors } ?? "" }
 
-  /// Starts it without waiting until it serves.
+  /// Starts the server without waiting until it serves.
   /// - Parameter wrapper: a program, with its arguments, that starts the server.
   @discardableResult
   public func launch(wrapper: [String] = []) throws -> ChildProcess {
@@ -75,13 +69,13 @@ public final class ServerProcess: Sendable {
     return child
   }
 
-  /// Starts it and waits until it serves.
+  /// Starts the server and waits until it serves.
   public func start(wrapper: [String] = [], seconds: Double = 30) async throws {
     let child = try launch(wrapper: wrapper)
     try await waitUntilReady(child, seconds: seconds)
   }
 
-  /// Waits for the line that says that clients can come.
+  /// Waits for the log line that reports readiness.
   public func waitUntilReady(_ child: ChildProcess, seconds: Double = 30) async throws {
     let isReady = try await child.wait(seconds: seconds) {
       ($0.errors + $0.output).contains("ready to serve client requests")
@@ -92,7 +86,7 @@ public final class ServerProcess: Sendable {
     }
   }
 
-  /// Asks it to stop, and waits until it has.
+  /// Stops the server gracefully, and waits until it has exited.
   /// - Returns: its exit code.
   @discardableResult
   public func stop(seconds: Double = 30) async throws -> Int32 {
@@ -101,10 +95,10 @@ public final class ServerProcess: Sendable {
     return try await process.wait(seconds: seconds)
   }
 
-  /// Kills it: nothing is flushed or said.
+  /// Kills the server, so that nothing is flushed or logged.
   public func kill() { process?.kill() }
 
-  /// Runs a program of the peers, or `keelsonctl`, against it.
+  /// Runs a peer program, or `keelsonctl`, against the server.
   public func control(
     _ arguments: [String], program: String? = nil, input: String = "", seconds: Double = 30
   ) async throws -> Finished {
@@ -114,7 +108,7 @@ public final class ServerProcess: Sendable {
   }
 }
 
-/// Starts a server, and ends it whatever happens in `body`.
+/// Starts a server, and stops it whatever happens in `body`.
 public func withServer<Result>(
   _ kind: ServerProcess.Kind, flags: [String] = [],
   _ body: (ServerProcess) async throws -> Result
@@ -126,8 +120,8 @@ public func withServer<Result>(
 }
 
 extension ServerProcess.Kind {
-  /// What tests of one server start: ours, unless `KEELSON_SERVER_UNDER_TEST` is `etcd`, with which one sees
-  /// whether a test asks for more than etcd gives.
+  /// The server that single-server tests start: Keelson, unless `KEELSON_SERVER_UNDER_TEST` is `etcd`. That setting
+  /// shows whether a test expects more than etcd provides.
   public static let underTest: Self =
     ProcessInfo.processInfo.environment["KEELSON_SERVER_UNDER_TEST"] == "etcd" ? .etcd : .keelson
 }

@@ -9,20 +9,20 @@ public struct SteppedClock: Sendable {
 
   private let file: String
 
-  /// Creates a clock that shows the right time. Its setting is a file in `folder`.
+  /// Creates a clock at the real time. Its offset is stored in a file in `folder`.
   public init(in folder: String) throws {
     file = folder + "/wall-clock"
     try set(secondsAhead: 0)
   }
 
-  /// Sets the clock; the process sees it at its next look.
+  /// Sets the clock. The process sees the change the next time it reads the clock.
   public func set(secondsAhead seconds: Int) throws {
     try Data((seconds < 0 ? "\(seconds)" : "+\(seconds)").utf8)
       .write(to: URL(filePath: file), options: .atomic)
   }
 
-  /// Starts a program under this clock. `env` comes in twice: in the first program that it is loaded into the library
-  /// moves the environment, and Swift finds a program's arguments beside its environment.
+  /// The command prefix that runs a program under this clock. `env` appears twice, because the library moves the
+  /// environment of the first program that loads it, and Swift finds a program's arguments next to its environment.
   public var wrapper: [String] {
     [
       "/usr/bin/env", "LD_PRELOAD=\(Self.library ?? "")", "FAKETIME_TIMESTAMP_FILE=\(file)",

@@ -1,11 +1,10 @@
 import Foundation
 
-/// A directory that disappears with its last owner.
+/// A directory that is removed when its last reference is released.
 public final class TemporaryDirectory: Sendable {
   /// The absolute path.
   public let path: String
 
-  /// Makes an empty directory.
   public init() throws {
     let parent = ProcessInfo.processInfo.environment["TMPDIR"] ?? "/tmp"
     var template = Array((parent + "/keelson-test-XXXXXX").utf8CString)

@@ -4,9 +4,8 @@ public import HTTPTransport
 internal import NIOCore
 public import SwiftProtobuf
 
-/// One HTTP/2 connection that speaks the API's messages as they are on the wire.
+/// One HTTP/2 connection that exchanges the API's raw protobuf messages.
 public struct WireClient: Sendable {
-  /// The connection.
   public let connection: ClientConnection
 
   /// Connects to a server's client port.
@@ -21,8 +20,8 @@ public struct WireClient: Sendable {
       to: .tcp(host: host, port: port), configuration: configuration)
   }
 
-  /// Calls a method of the package `etcdserverpb`, or one that begins with a slash.
-  /// - Parameter seconds: after which it fails; nil waits for as long as it takes.
+  /// Calls a method of the package `etcdserverpb`, or one whose path starts with a slash.
+  /// - Parameter seconds: the timeout; nil for none.
   public func call<Answer: Message>(
     _ method: String, _ request: any Message, headers: Headers = [], seconds: Int64? = nil,
     as: Answer.Type = Answer.self
@@ -74,31 +73,30 @@ public struct WireClient: Sendable {
 
 /// A stream of watches.
 public struct WatchCall: Sendable {
-  /// The call below it.
+  /// The underlying call.
   public let stream: ClientStream
 
-  /// Takes a stream of `Watch/Watch`.
+  /// Wraps a stream of `Watch/Watch`.
   public init(stream: ClientStream) { self.stream = stream }
 
-  /// Asks for a watch.
+  /// Sends a create request.
   public func create(_ fill: (inout Etcdserverpb_WatchCreateRequest) -> Void) async throws {
     var request = Etcdserverpb_WatchCreateRequest()
     fill(&request)
     try await send(.with { $0.createRequest = request })
   }
 
-  /// Asks how far the stream is.
+  /// Sends a progress request.
   public func requestProgress() async throws {
     try await send(.with { $0.progressRequest = Etcdserverpb_WatchProgressRequest() })
   }
 
-  /// Sends a request.
   public func send(_ request: Etcdserverpb_WatchRequest) async throws {
     try await stream.send(try request.serializedBytes())
   }
 
-  /// The next response.
-  /// - Throws: if none came within `seconds`, or the stream ended.
+  /// Returns the next response.
+  /// - Throws: if none arrives within `seconds`, or the stream ends.
   public func next(seconds: Double = 20) async throws -> Etcdserverpb_WatchResponse {
     let stream = stream
     let timer = Task {
@@ -112,7 +110,7 @@ public struct WatchCall: Sendable {
     return try Etcdserverpb_WatchResponse(serializedBytes: message)
   }
 
-  /// The next responses that carry events, until `count` events came.
+  /// Reads responses until `count` events have arrived, and returns the events.
   public func events(_ count: Int, seconds: Double = 20) async throws -> [Mvccpb_Event] {
     var events: [Mvccpb_Event] = []
     while events.count < count { events += try await next(seconds: seconds).events }

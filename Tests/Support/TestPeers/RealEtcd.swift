@@ -1,8 +1,8 @@
-import TestSupport
-import Synchronization
 import Foundation
+import Synchronization
+import TestSupport
 
-/// A real etcd with a data directory of its own, for tests that hold our programs against it.
+/// A real etcd with its own data directory, for tests that compare our programs with it.
 ///
 /// The programs come from the folder that `KEELSON_PEERS` names.
 public final class RealEtcd: @unchecked Sendable {
@@ -21,16 +21,16 @@ public final class RealEtcd: @unchecked Sendable {
   /// Why a test that needs etcd is skipped.
   public static let missingReason = "KEELSON_PEERS names no folder with etcd: run `make test`"
 
-  /// Where clients reach it.
+  /// The client endpoint.
   public let endpoint: String
-  /// A folder for the test's files; gone after the test.
+  /// A folder for the test's files, removed after the test.
   public let folder: String
   private let port: Int
   private var process: pid_t?
   private let certificates: Certificates?
 
-  /// Starts a server and waits until it answers.
-  /// - Parameter certificates: with them it speaks TLS, and wants a certificate of their authority.
+  /// Starts a server and waits until it responds.
+  /// - Parameter certificates: if set, the server uses TLS and requires a client certificate from their CA.
   public init(certificates: Certificates? = nil) throws {
     port = try TCPPort.unused()
     self.certificates = certificates
@@ -45,7 +45,7 @@ public final class RealEtcd: @unchecked Sendable {
     try? FileManager.default.removeItem(atPath: folder)
   }
 
-  /// Starts the server, again after `kill`, and waits until it answers.
+  /// Starts the server, also after `kill`, and waits until it responds.
   public func start() throws {
     let peerPort = try TCPPort.unused()
     let client = (certificates == nil ? "http" : "https") + "://\(endpoint)"
@@ -82,7 +82,7 @@ public final class RealEtcd: @unchecked Sendable {
     }
   }
 
-  /// Ends the server at once.
+  /// Kills the server.
   public func kill() {
     guard let process else { return }
     Foundation.kill(process, SIGKILL)
@@ -94,7 +94,6 @@ public final class RealEtcd: @unchecked Sendable {
 
 /// Why a peer cannot be used.
 public struct TestPeerError: Error, CustomStringConvertible {
-  /// What is wrong.
   public let description: String
 
   init(_ description: String) { self.description = description }
@@ -102,8 +101,8 @@ public struct TestPeerError: Error, CustomStringConvertible {
 
 /// Ports for tests.
 enum TCPPort {
-  /// Ports are handed out in turn, so that no test gets one that another has not bound yet. Each
-  /// process starts at a different one.
+  /// Ports are allocated round-robin, so that no test gets one that another has not bound yet. Each process starts at a
+  /// different one.
   private static let counter = Atomic<Int>(Int(getpid()) * 37)
 
   /// A port from 22000 to 22999 that is free now.

@@ -3,16 +3,15 @@ import TestSupport
 
 /// Runs programs from tests, whose threads may have signals blocked that the programs need.
 public enum Tool {
-  /// What a program left behind.
+  /// The exit status and output of a program.
   public struct Outcome: Equatable, Sendable {
-    /// The exit status; 128 and the signal's number if a signal ended it, 124 if it took too long.
+    /// The exit status: 128 plus the signal number after a signal, and 124 after a timeout.
     public var status: Int32
     /// Standard output.
     public var output: String
     /// Standard error.
     public var errors: String
 
-    /// Describes an end.
     public init(status: Int32, output: String, errors: String) {
       self.status = status
       self.output = output
@@ -59,7 +58,7 @@ public enum Tool {
     return process
   }
 
-  /// Runs a program to its end, at most `seconds` long.
+  /// Runs a program to completion, for at most `seconds`.
   public static func run(
     _ arguments: [String], environment: [String: String] = [:], input: [UInt8] = [],
     seconds: Double = 30
@@ -72,7 +71,7 @@ public enum Tool {
     }
   }
 
-  /// A program that runs.
+  /// A running program.
   public final class Running {
     private let folder = NSTemporaryDirectory() + "keelson-run-\(UUID().uuidString)"
     private let process: pid_t
@@ -90,17 +89,17 @@ public enum Tool {
 
     deinit { try? FileManager.default.removeItem(atPath: folder) }
 
-    /// What it has written to standard output.
+    /// The standard output so far.
     public var output: String { text(folder + "/out") }
 
-    /// Waits for the end, at most `seconds` long, then ends it.
+    /// Waits for the program to exit, and kills it after `seconds`.
     public func finish(seconds: Double) -> Outcome {
       let status = wait(for: process, seconds: seconds)
       return Outcome(status: status, output: output, errors: text(folder + "/err"))
     }
   }
 
-  /// Waits for a program's end; after `seconds` it is ended.
+  /// Waits for a process to exit, and kills it after `seconds`.
   public static func wait(for process: pid_t, seconds: Double) -> Int32 {
     var status: Int32 = 0
     do {

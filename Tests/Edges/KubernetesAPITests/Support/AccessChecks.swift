@@ -5,15 +5,15 @@ import ProcessHarness
 @testable import APIMachinery
 @testable import Documents
 
-/// A server that is asked in each way that there is whether somebody may do something.
+/// Checks a user's authorization on a server through every available method.
 struct AccessChecks {
-  /// The ways, by the letters that tables have for them.
+  /// The methods, with the letters that the tables use.
   enum Method: Character, CaseIterable, Sendable {
     /// A request to the Kubernetes API.
     case api = "A"
     /// A SubjectAccessReview.
     case review = "R"
-    /// The same as another API server asks it.
+    /// A SubjectAccessReview as another API server's webhook authorizer sends it.
     case webhook = "W"
     /// etcd's API, with the objects' keys.
     case keys = "K"
@@ -30,7 +30,7 @@ struct AccessChecks {
     etcd = try await EtcdEndpoint(server)
   }
 
-  /// Makes an object by the API.
+  /// Creates an object through the API.
   static func make(_ server: TestServer, _ object: Value) async throws {
     let kind = object["kind"]?.text ?? ""
     let version = object["apiVersion"]?.text ?? ""
@@ -45,7 +45,7 @@ struct AccessChecks {
     if answer.contains(#""kind":"Status""#) { throw HarnessError(answer) }
   }
 
-  /// What each door answers to one's questions; nil where it has no form for one.
+  /// Returns each method's decision for each request; nil where the method cannot express the request.
   func decisions(
     about asker: TestUser, _ questions: [AccessRequest]
   ) async throws -> [[Method: Bool]] {
@@ -66,13 +66,13 @@ struct AccessChecks {
     for (place, answer) in zip(places, answers) {
       if place.method != .api {
         decisions[place.question][place.method] = answer.body.contains(#""allowed":true"#)
-        // Each answer has the form of its question.
+        // Each response has the API version of its request.
         let isFormer = answer.body.contains(#""apiVersion":"authorization.k8s.io/v1beta1""#)
         if answer.status != 201 || isFormer != (place.method == .webhook) {
           throw HarnessError("\(answer)")
         }
       } else if answer.status != 405 {
-        // Who may ask for what there is not is told that.
+        // An authorized request for a missing object gets a status other than 403.
         decisions[place.question][.api] = answer.status != 403
       }
     }
@@ -85,7 +85,8 @@ struct AccessChecks {
     return decisions
   }
 
-  /// Puts something where questions about new objects look for it, so that nothing is made. Not before the API has been asked.
+  /// Fills the keys that checks of create requests use, so that those create nothing. Call this only after the API
+  /// checks.
   func occupy(_ questions: [AccessRequest]) async throws {
     for question in Set(questions) where question.verb == "create" && question.name.isEmpty {
       guard let type = question.type(in: kinds),

@@ -4,9 +4,9 @@ import TestSupport
 
 @testable import Documents
 
-/// What a kube-apiserver allowed and refused, recorded; the folder is named by the environment.
+/// Recorded authorization decisions of a kube-apiserver, in a folder that the environment names.
 enum AccessRecording {
-  /// Nil if there is none.
+  /// Nil if there is no recording.
   static let folder = TestSettings.dataFolder("apiserver")
 
   static func lines() throws -> [Value] {

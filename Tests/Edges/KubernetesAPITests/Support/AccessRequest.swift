@@ -7,7 +7,7 @@ import SwiftProtobuf
 @testable import APIMachinery
 @testable import Documents
 
-/// Somebody who asks a server.
+/// A user that sends requests to a server.
 struct TestUser: Hashable, Sendable {
   var name: String
   var groups: [String] = []
@@ -15,7 +15,7 @@ struct TestUser: Hashable, Sendable {
   var isAnonymous: Bool { name == "system:anonymous" }
 }
 
-/// Whether somebody may do something, in the forms in which each door can be asked.
+/// An authorization check, which can be expressed for each API.
 struct AccessRequest: Hashable, Sendable {
   var verb: String
   var group = ""
@@ -23,15 +23,16 @@ struct AccessRequest: Hashable, Sendable {
   var subresource = ""
   var name = ""
   var namespace = ""
-  /// In place of a resource.
+  /// The path of a non-resource request.
   var path: String?
 
-  /// What no object is called, where a request has to name one.
+  /// The name of no object, for requests that need a name.
   static let nobody = "zz-none"
 
   // MARK: The Kubernetes API
 
-  /// A request that changes nothing, and is refused in other words where it is allowed; nil if the API has none for it.
+  /// Returns a request that changes nothing, and fails with another error if it is authorized; nil if the API has no
+  /// such request.
   func request(as asker: TestUser) -> PlainRequest? {
     let headers =
       asker.groups.map { "Impersonate-Group: \($0)" } + [
@@ -57,7 +58,7 @@ struct AccessRequest: Hashable, Sendable {
     case "create" where !isWhole: (method, place) = ("POST", object)
     case "create" where name.isEmpty: (method, place) = ("POST", target)
     case "list" where isWhole: (method, place) = ("GET", target + "?limit=1" + selector)
-    // No such revision can be watched from, so that the answer has an end.
+    // The resource version is invalid, so the watch does not stay open.
     case "watch" where isWhole:
       (method, place) = ("GET", target + "?watch=1&resourceVersion=x" + selector)
     case "deletecollection" where isWhole && name.isEmpty:
@@ -69,7 +70,8 @@ struct AccessRequest: Hashable, Sendable {
 
   // MARK: Reviews
 
-  /// The question as a SubjectAccessReview; in the form that an API server has for its webhook, or in the present one.
+  /// Returns the check as a SubjectAccessReview, in the version that an API server sends to its webhook, or in the
+  /// current one.
   func review(of asker: TestUser, forWebhook: Bool) -> PlainRequest {
     func object(_ members: KeyValuePairs<String, String>) -> Value {
       var object = Value.Object()
@@ -99,7 +101,7 @@ struct AccessRequest: Hashable, Sendable {
 
   // MARK: Keys
 
-  /// Where the objects lie; nil if it has no form there.
+  /// Returns the stored resource type; nil if the check cannot be expressed on keys.
   /// - Parameter kinds: the kinds that are stored.
   func type(in kinds: ResourceTable) -> ResourceType? {
     guard path == nil, subresource.isEmpty, verb != "patch",
@@ -109,7 +111,7 @@ struct AccessRequest: Hashable, Sendable {
     return type
   }
 
-  /// Whether a client of etcd may do it; nil if it has no form there. Nothing changes.
+  /// Returns whether an etcd client is authorized; nil if the check cannot be expressed on keys. It changes nothing.
   func isAllowed(_ client: WireClient, _ type: ResourceType) async throws -> Bool? {
     let isEverywhere = type.isNamespaced && namespace.isEmpty
     let place = type.prefix(namespace: namespace.isEmpty ? nil : namespace)
@@ -142,7 +144,7 @@ struct AccessRequest: Hashable, Sendable {
     }
   }
 
-  /// The object that the question is about, as it lies in the store.
+  /// Returns the object of the check, in its stored form.
   private func object(_ type: ResourceType) -> Data {
     var metadata: Value.Object = ["name": .string(name.isEmpty ? Self.nobody : name)]
     if type.isNamespaced { metadata["namespace"] = .string(namespace) }
@@ -153,7 +155,7 @@ struct AccessRequest: Hashable, Sendable {
       ]).json)
   }
 
-  /// A transaction whose condition does not hold: of a new key, because the key is there.
+  /// Sends a transaction whose condition fails. For a new key it fails because the key exists.
   private func mayPut(
     _ client: WireClient, _ key: Data, _ value: Data, at revision: Int64
   ) async throws -> Bool {

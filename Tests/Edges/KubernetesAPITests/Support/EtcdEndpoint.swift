@@ -11,7 +11,7 @@ import ProcessHarness
 import SwiftProtobuf
 import Telemetry
 
-/// The door of etcd's clients to a test's member, where roles decide about the keys of objects, for people with certificates.
+/// The etcd API of a test's member, with client certificates and RBAC on the keys of objects.
 final class EtcdEndpoint {
   private let server = HTTPServer(eventLoops: 1)
   private let folder: TemporaryDirectory
@@ -19,7 +19,7 @@ final class EtcdEndpoint {
   private let port: Int
   private static let seconds: Int64 = 3_600
 
-  /// - Parameter audit: is told who calls what; nil: nobody is.
+  /// - Parameter audit: the log that records the calls; nil for none.
   init(_ test: TestServer, audit: AuditLog? = nil) async throws {
     folder = try TemporaryDirectory()
     authority = try CertificateIssuer.makeCA(
@@ -54,7 +54,7 @@ final class EtcdEndpoint {
     try Data(pair.privateKey).write(to: URL(filePath: path + ".key"))
   }
 
-  /// Connects somebody who is in some groups; nil: somebody without a certificate.
+  /// Connects as a user in the given groups; a nil name connects without a certificate.
   func connect(_ name: String?, _ groups: [String] = []) async throws -> WireClient {
     var tls = TLSConfiguration.client(authorityFile: folder.path + "/ca.pem")
     if let name {
@@ -79,7 +79,7 @@ extension WireClient {
         "/etcdserverpb." + method, message: (try? request.serializedBytes()) ?? [])
       return true
     } catch {
-      // A call without any proof has no user.
+      // A call without credentials has no user.
       if error.code == .permissionDenied || error.message.hasSuffix("user name is empty") {
         return false
       }

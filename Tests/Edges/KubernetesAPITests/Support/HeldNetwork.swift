@@ -6,7 +6,7 @@ import ReplicaCore
 import Synchronization
 import TestSupport
 
-/// Three members of one process, one of which may be left behind: what it is sent waits.
+/// Three members in one process. One can be made to lag by holding back its incoming messages.
 final class LaggingCluster {
   private let network = HeldNetwork()
   private let folder: TemporaryDirectory
@@ -41,12 +41,12 @@ final class LaggingCluster {
     (self.members, self.leader, self.follower) = (members, leader, follower)
   }
 
-  /// Leaves the follower behind, or lets it catch up.
+  /// Holds back the follower's messages, or lets it catch up.
   func hold(_ isHeld: Bool) {
     if isHeld { network.hold(follower.id) } else { network.release() }
   }
 
-  /// Waits until the follower has sent the leader a read or a proposal since it was left behind.
+  /// Waits until the follower has sent the leader a read or a proposal since it was held.
   func waitForRequestOfFollower() async throws {
     try await waitUntil("a request from the follower") { network.hasRequest }
   }
@@ -54,7 +54,7 @@ final class LaggingCluster {
   func stop() { for member in members { member.stop() } }
 }
 
-/// Members that reach each other by calls. What is sent to one of them can be held back.
+/// An in-process network of members, which can hold back the messages to one of them.
 private final class HeldNetwork: Sendable {
   private struct State {
     var handlers: [MemberID: any PeerHandler] = [:]
@@ -79,7 +79,7 @@ private final class HeldNetwork: Sendable {
     state.withLock { if $0.held == member { $0.hasRequest = true } }
   }
 
-  /// Hands over what waits, and then what comes.
+  /// Delivers the held messages, and stops holding new ones.
   func release() {
     while true {
       let (messages, handler) = state.withLock { state in
@@ -110,7 +110,7 @@ private final class HeldNetwork: Sendable {
   }
 }
 
-/// One member's way to the others.
+/// One member's link to the others.
 private final class HeldLink: PeerMessenger {
   private let network: HeldNetwork
   private let member: MemberID

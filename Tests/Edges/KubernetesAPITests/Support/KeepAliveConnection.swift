@@ -1,14 +1,14 @@
 import Foundation
 import ProcessHarness
 
-/// A request of HTTP, and whether it was refused for what its sender may do.
+/// An HTTP request, used to check whether its sender is authorized.
 struct PlainRequest: Sendable {
   var method = "GET"
   var path: String
   var headers: [String] = []
   var body = ""
 
-  /// As it is sent on a connection that goes on.
+  /// The request as it is sent on a keep-alive connection.
   var text: String {
     (["\(method) \(path) HTTP/1.1"] + headers + ["Content-Length: \(body.utf8.count)", "", body])
       .joined(separator: "\r\n")
@@ -35,11 +35,11 @@ struct KeepAliveConnection {
     guard result == 0 else { throw HarnessError("cannot connect: \(errno)") }
   }
 
-  /// Sends requests, and tells the status and the body of each answer.
+  /// Sends requests, and returns the status and the body of each response.
   static func answers(
     to requests: [PlainRequest], port: Int
   ) async throws -> [(status: Int, body: String)] {
-    // The threads of tasks are few, and other tests need them as well.
+    // Blocking would starve the cooperative thread pool, which other tests share.
     try await withCheckedThrowingContinuation { continuation in
       Thread.detachNewThread {
         continuation.resume(
