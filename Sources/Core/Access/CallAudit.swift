@@ -4,7 +4,7 @@ public import Primitives
 public struct AuditedCall: Sendable {
   /// The gRPC method, as `/package.Service/Method`.
   public var path: String
-  /// The keys, leases, users and so on that the request refers to, in request order.
+  /// The names and IDs of the keys, leases, users and other objects in the request, in request order.
   public var names: [(field: String, text: Bytes)] = []
   /// The operations and their key ranges, in request order.
   public var uses: [(use: KeyUse, keys: KeyRange)] = []

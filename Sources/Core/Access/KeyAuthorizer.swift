@@ -21,7 +21,7 @@ public enum KeyUse: Hashable, Sendable {
   }
 }
 
-/// Authorizes one caller's access to a key range that is governed by other rules than etcd permissions.
+/// An external authorizer, such as Kubernetes RBAC, that replaces etcd permissions for one caller in one key range.
 public protocol KeyAuthorizer: Sendable {
   /// The key range that this authorizer governs.
   var keys: KeyRange { get }

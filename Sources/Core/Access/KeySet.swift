@@ -26,7 +26,7 @@ public struct KeySet: Hashable, Sendable {
 
   public var isEmpty: Bool { intervals.isEmpty }
 
-  /// Cost: O(log n) comparisons.
+  /// Returns whether any of the ranges contains `key`. Cost: O(log n) comparisons.
   public func contains(_ key: Bytes) -> Bool {
     guard let index = index(of: key) else { return false }
     return intervals[index].end.map { isOrdered(key, before: $0) } ?? true
@@ -41,7 +41,7 @@ public struct KeySet: Hashable, Sendable {
     return !range.isOpen && !isOrdered(end, before: range.end)
   }
 
-  /// Adds the keys of another set. Cost: linear in both.
+  /// Adds the keys of another set. Cost: linear in the size of both sets.
   public mutating func formUnion(_ other: KeySet) {
     if other.intervals.isEmpty { return }
     var (left, right) = (intervals[...], other.intervals[...])

@@ -36,7 +36,7 @@ public struct MaintenancePermission: OptionSet, Hashable, Sendable {
       }
     )
 
-  /// Returns the right that a key permission grants. Only the reserved keys grant any.
+  /// Returns the maintenance right that a key permission grants. Only permissions on the reserved keys grant one.
   static func given(by permission: KeyPermission) -> MaintenancePermission {
     guard permission.keys.isSingleKey, let entry = byKey[permission.keys.key] else { return [] }
     let isAllowed = entry.changes ? permission.kind.allowsWrite : permission.kind.allowsRead

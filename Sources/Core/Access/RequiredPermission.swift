@@ -2,7 +2,7 @@ public import Primitives
 
 /// A client that has authenticated with a password, a token or a certificate.
 public struct Caller: Hashable, Sendable {
-  /// A user that does not exist has no permissions.
+  /// The user name. A user that does not exist has no permissions.
   public var user: AccessName
   /// The auth revision at which the credentials were valid: the current one if they were just verified, or the one
   /// embedded in a token.

@@ -10,7 +10,7 @@ public enum RootKeys {
   /// Which operations on these keys require root, regardless of other roles.
   public enum Protection: Sendable {
     case none
-    /// Writes. A client that planted a CA before the members created theirs would know its private key.
+    /// Only root may write the keys. A client that stored a CA before the members did would know its private key.
     case writing
     case all
 

@@ -2,14 +2,14 @@ internal import Primitives
 
 /// A caller with a snapshot of its permissions, so that checks need no lock.
 public struct Subject: Sendable {
-  /// Nil if the client is unauthenticated.
+  /// The authenticated caller, or nil if the client is unauthenticated.
   public let caller: Caller?
   private let grants: EffectivePermissions?
   /// The auth revision of the snapshot, or nil while authentication is disabled.
   private let revision: AuthRevision?
   /// Which operations on `RootKeys` require root. Checks during log apply do not use this protection.
   public var rootKeys = RootKeys.Protection.none
-  /// Replaces etcd permissions for its key range.
+  /// The external authorizer, which replaces etcd permissions in its key range.
   private var authority: (any KeyAuthorizer)?
 
   init(caller: Caller?, grants: EffectivePermissions?, revision: AuthRevision?) {

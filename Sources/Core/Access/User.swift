@@ -2,9 +2,9 @@ public import Primitives
 
 public struct User: Hashable, Sendable {
   public let name: AccessName
-  /// Opaque to this module. Nil for users that authenticate only with a certificate.
+  /// The password hash, opaque to this module. Nil for users that authenticate only with a certificate.
   public var passwordHash: Bytes?
-  /// Sorted, without duplicates.
+  /// The user's roles, sorted and without duplicates.
   public private(set) var roles: [AccessName]
 
   public init(name: AccessName, passwordHash: Bytes?, roles: [AccessName] = []) {

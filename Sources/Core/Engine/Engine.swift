@@ -52,7 +52,7 @@ public struct EngineBatch: Sendable {
 
   public var isEmpty: Bool { entries.isEmpty }
 
-  /// Bytes of keys and values in the batch.
+  /// The total size in bytes of the batch's keys and values.
   public var byteCount: Int { bytes.count - entries.count }
 
   /// The changes, in the order in which they take effect. Cost: an allocation for each key and value.

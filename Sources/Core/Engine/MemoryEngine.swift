@@ -70,7 +70,7 @@ public final class MemoryEngine: Engine {
     completeFlush()
   }
 
-  /// Only runs fault injection: the memory of deleted keys is already free.
+  /// Does nothing except inject faults, because the memory of deleted keys is already free.
   public func reclaim(_ table: Table, from: Bytes?, to: Bytes?) throws(EngineError) {
     try call(.reclaim) { _ in }
   }
@@ -96,7 +96,7 @@ public final class MemoryEngine: Engine {
 
   // MARK: Simulation controls
 
-  /// Batches that a crash may lose.
+  /// The number of batches that a crash may lose.
   public var unflushedBatches: Int { state.withLock { $0.unflushed.count } }
 
   /// Starts a flush of everything applied so far, which becomes durable with `completeFlush`. Extends a flush that is

@@ -3,11 +3,11 @@ internal import CRocksFlush
 internal import Primitives
 
 enum RocksOpenMode {
-  /// For writing; a missing database is created.
+  /// Opens the database for writing, and creates it if it is missing.
   case create
-  /// An existing database, without any change to its files.
+  /// Opens an existing database without changing its files.
   case readOnly
-  /// An existing database, for writing.
+  /// Opens an existing database for writing.
   case readWrite
 }
 

@@ -27,7 +27,7 @@ public final class RocksEngine: Engine {
     public var fileBytes = 16 << 20
     /// The size of level 1 beyond which it is compacted into level 2. The default is never reached in practice.
     public var levelBytes = 64 << 30
-    /// Threads for flushes and compactions.
+    /// The number of threads for flushes and compactions.
     public var backgroundJobs = 2
     public var compression = Compression.none
 
@@ -36,7 +36,7 @@ public final class RocksEngine: Engine {
   }
 
   public struct Statistics: Hashable, Sendable {
-    /// Calls of `flush` that completed.
+    /// The number of completed calls of `flush`.
     public var flushes = 0
     /// The total time that callers of `flush` waited.
     public var flushSeconds = 0.0
@@ -45,7 +45,7 @@ public final class RocksEngine: Engine {
     public var level0Files = 0
     /// RocksDB's estimate of the bytes that compaction still has to rewrite.
     public var pendingCompactionBytes: Int64 = 0
-    /// Errors of background flushes and compactions.
+    /// The number of errors in background flushes and compactions.
     public var backgroundErrors = 0
   }
 
@@ -206,7 +206,7 @@ public final class RocksEngine: Engine {
     return size ?? 0
   }
 
-  /// Cost: a few microseconds.
+  /// The flush and compaction statistics. Cost: a few microseconds.
   public var statistics: Statistics {
     var statistics = counters.withLock { $0 }
     try? unsafe handle.use { (database, _) throws(EngineError) in

@@ -11,7 +11,7 @@ internal import Synchronization
 @safe
 final class RocksHandle: @unchecked Sendable {
   private let lock: UnsafeMutablePointer<pthread_rwlock_t>
-  /// Nil once closed. Modified only under the write lock.
+  /// The open database, or nil once it is closed. Modified only under the write lock.
   private var database: RocksDatabase?
   private let settings: RocksSettings
   private let pins = Mutex<[ObjectIdentifier: PinnedState]>([:])
@@ -62,7 +62,7 @@ final class RocksHandle: @unchecked Sendable {
     return try unsafe body(database, settings)
   }
 
-  /// Pins the current state until `release` or `close`. No write may run during this call.
+  /// Pins a point-in-time view of the database until `release` or `close`. No write may run during this call.
   func pin(_ directory: String) throws(EngineError) -> PinnedState {
     try unsafe use { (database, _) throws(EngineError) in
       let pin = try unsafe PinnedState(database, directory)
@@ -71,7 +71,7 @@ final class RocksHandle: @unchecked Sendable {
     }
   }
 
-  /// Releases a pinned state. Does nothing if the database has been closed.
+  /// Releases a view that `pin` returned. Does nothing if the database has been closed.
   func release(_ pin: PinnedState) {
     unsafe pthread_rwlock_rdlock(lock)
     defer { unsafe pthread_rwlock_unlock(lock) }

@@ -106,7 +106,7 @@ func prefixed(_ table: Table, _ key: Bytes, _ scratch: inout Bytes) -> Bytes {
   return scratch
 }
 
-/// Passes bytes as C characters.
+/// Calls `body` with the bytes as a `CChar` buffer, for the C API.
 func withCharacters<Output>(
   _ bytes: Bytes, _ body: (UnsafePointer<CChar>?, Int) -> Output
 ) -> Output {
@@ -115,7 +115,7 @@ func withCharacters<Output>(
   }
 }
 
-/// Copies C characters.
+/// Copies a `CChar` buffer into a byte array.
 func copied(_ start: UnsafePointer<CChar>?, _ count: Int) -> Bytes {
   unsafe Bytes(unsafeUninitializedCapacity: count) { buffer, initialized in
     if count > 0, let start = unsafe start, let target = buffer.baseAddress {

@@ -25,7 +25,7 @@ final class RocksSettings: @unchecked Sendable {
     unsafe cache = rocksdb_cache_create_lru(chosen.blockCacheBytes)
     unsafe options = try Self.databaseOptions(chosen, cache)
     unsafe stateOptions = try Self.databaseOptions(chosen, cache)
-    // Applied indexes and leases are small, and mostly overwrite each other.
+    // This column family needs only a small memtable: applied indexes and leases are small, and mostly overwritten.
     unsafe rocksdb_options_set_write_buffer_size(
       stateOptions, min(chosen.memtableBytes, Self.stateMemtableBytes))
     unsafe write = rocksdb_writeoptions_create()
@@ -63,8 +63,8 @@ final class RocksSettings: @unchecked Sendable {
       let options = unsafe rocksdb_options_create()
     else { throw .failed(detail: "RocksDB could not create options") }
     defer { unsafe rocksdb_options_destroy(base) }
-    // These options can be set only from a string. The first leaves it to the caller when to flush. The second makes
-    // RocksDB wait for each `bytes_per_sync` on a slow disk, so that the log's fsync finds no long I/O queue.
+    // These options can be set only from a string. The first disables the flush on close. The second makes RocksDB wait
+    // for each `bytes_per_sync` on a slow disk, so that the log's fsync finds no long I/O queue.
     var message: UnsafeMutablePointer<CChar>?
     unsafe rocksdb_get_options_from_string(
       base, "avoid_flush_during_shutdown=true;strict_bytes_per_sync=true", options, &message)

@@ -59,12 +59,12 @@ final class PinnedState: @unchecked Sendable {
   private let state: OpaquePointer
   private let lock = Mutex<Void>(())
 
-  /// Pins the current state. The column families are consistent only if no write runs during this call.
+  /// Creates the iterators. The column families are consistent only if no write runs during this call.
   init(_ database: RocksDatabase, _ directory: String) throws(EngineError) {
     let options = unsafe RocksSettings.makeReadOptions()
     // A scan would evict frequently read blocks from the cache.
     unsafe rocksdb_readoptions_set_fill_cache(options, 0)
-    // Delete obsolete files on a background thread, not on the thread that releases this state.
+    // Delete obsolete files on a background thread, not on the thread that destroys the iterators.
     unsafe rocksdb_readoptions_set_background_purge_on_iterator_cleanup(options, 1)
     let records = unsafe rocksdb_create_iterator_cf(
       database.pointer, options, database.family(.records))
@@ -78,7 +78,7 @@ final class PinnedState: @unchecked Sendable {
     unsafe self.state = state
   }
 
-  /// Destroys the iterators. The state must not be read afterwards.
+  /// Destroys the iterators. No read may follow.
   func end() {
     unsafe rocksdb_iter_destroy(records)
     unsafe rocksdb_iter_destroy(state)

@@ -14,7 +14,7 @@ struct SortedTable: Sendable {
   private static let chunkLength = 128
   private var chunks: [Chunk] = []
 
-  /// Bytes of keys and values.
+  /// The total size in bytes of the keys and values.
   private(set) var byteCount: Int64 = 0
 
   /// One reclaim unit for each chunk.

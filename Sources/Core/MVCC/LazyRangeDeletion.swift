@@ -13,27 +13,27 @@ final class LazyRangeDeletion: @unchecked Sendable {
     let keys: KeyIndex.DeletedKeys
     /// The sub-revision of the first key's tombstone.
     let firstSubRevision: Int64
-    /// The events, from when the tombstones are created until they are enqueued. Otherwise nil.
+    /// The watch events of these tombstones. Nil before they are created, and after they are enqueued.
     var changes: [WatchEvent]?
   }
 
-  /// The gaps reserved for this deletion in the compaction queues.
+  /// The placeholders that are reserved for this deletion's tombstones in the compaction queues.
   struct Gaps {
     let superseded: PlaceholderQueue<StoreState.Superseded>.Gap
     let tombstones: PlaceholderQueue<Record>.Gap
   }
 
-  /// The revision of its transaction.
+  /// The revision of the transaction that deleted the keys.
   let revision: Revision
   /// The ID by which index leaves refer to this deletion.
   let number: UInt32
   let gaps: Gaps
   /// The key index of the revoked lease, if any. Freeing it is slow, so it is deferred until this object is released.
   let leased: LeaseTable.Index?
-  /// The gap reserved in the recent changes, set when the transaction commits.
+  /// The placeholder for this deletion's events in `RecentRecords`, set when the transaction commits.
   fileprivate(set) var recentGap: RecentRecords.Gap?
   fileprivate(set) var parts: [Part]
-  /// The first part that is not yet enqueued.
+  /// The index of the first leaf whose tombstones are not yet enqueued.
   fileprivate(set) var next = 0
   /// The enqueued tombstones, for the engine. A chunked queue grows without copying its elements.
   fileprivate(set) var records = ChunkedQueue<Record>()
@@ -92,7 +92,7 @@ extension StoreState {
     return count
   }
 
-  /// Appends the committing transaction's events to the recent changes, reserving gaps for its pending tombstones.
+  /// Appends the committing transaction's events to `recent`, with placeholders for its pending tombstones.
   mutating func reserveDeletionGaps(in recent: RecentRecords) {
     var start = 0
     for (position, deletion) in started {

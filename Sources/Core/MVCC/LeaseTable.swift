@@ -11,7 +11,7 @@ struct LeaseTable: Sendable {
 
   /// The keys of one lease.
   private enum Keys: Sendable {
-    /// The iteration order of the set must never be observable.
+    /// A small set of keys. Its iteration order is not deterministic, so it must never be observable.
     case few(Set<Bytes>)
     case many(Index)
   }

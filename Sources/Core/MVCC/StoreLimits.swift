@@ -2,19 +2,20 @@
 public enum StoreLimits {
   /// The longest TTL of a lease. A longer one fails with OutOfRange.
   public static let leaseSeconds: Int64 = 9_000_000_000
-  /// The cache of recent records that all watches share. Slower watches read history from the engine.
+  /// The size of the cache of recent records that all watches share. Slower watches read history from the engine.
   public static let recentRecordBytes = 32 * 1024 * 1024
-  /// Watches on one stream. Another one is cancelled with a reason.
+  /// The maximum number of watches on one stream. Further ones are canceled with a reason.
   public static let watchesPerStream = 100_000
-  /// Events in one response of a watch that asked for fragments.
+  /// The maximum size of the events in one response, for watches that requested fragmentation.
   public static let watchFragmentBytes = 1_572_864
-  /// Compacted versions that are still in files; in a large store, half the size of the other versions. Above it, files
-  /// are rewritten.
+  /// The size of compacted versions in the engine above which its files are rewritten. In a large store, the threshold
+  /// is half the size of the uncompacted versions.
   public static let droppedBytes: Int64 = 64 * 1024 * 1024
-  /// The number of those versions; in a store with more keys, the number of keys. Each costs 16 bytes of memory.
+  /// The number of compacted versions, at 16 bytes of memory each, that triggers a purge if it also exceeds the key
+  /// count.
   public static let droppedVersions = 1_000_000
-  /// Records that a read collects before it yields to the writer.
+  /// The number of records that a read collects before it yields to the writer.
   public static let rangeSliceRecords = 1_000
-  /// Keys that one command deletes synchronously. For more, the tombstones are written in the background.
+  /// The maximum number of keys that a command deletes eagerly. Larger deletions write tombstones in the background.
   public static let keysDeletedAtOnce = 1_000
 }

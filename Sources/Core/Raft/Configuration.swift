@@ -6,7 +6,7 @@ public struct Configuration: Hashable, Sendable {
   public let voters: [MemberID]
   /// The non-voting members, which only receive the log, in ascending order.
   public let learners: [MemberID]
-  /// The recorded instance of each member. Responses from other instances of that member are ignored.
+  /// The recorded data directory ID of each member. Responses with another ID are ignored.
   public let instances: [MemberID: MemberInstance]
 
   /// The configuration of a joining member that has not yet received one.
@@ -23,14 +23,14 @@ public struct Configuration: Hashable, Sendable {
       "a member appears twice in voters \(voters) and learners \(learners)")
   }
 
-  /// How many voters make a majority.
+  /// The number of voters that form a majority.
   public var quorum: Int { voters.count / 2 + 1 }
 
   public var members: [MemberID] { voters + learners }
 
   public func isVoter(_ member: MemberID) -> Bool { voters.contains(member) }
 
-  /// Returns whether an instance of a member is current, meaning that no other instance is recorded for it.
+  /// Returns whether `instance` is the member's recorded data directory ID, or none is recorded.
   public func counts(_ instance: MemberInstance, of member: MemberID) -> Bool {
     if instances.isEmpty { return true }
     return instances[member].map { $0 == instance } ?? true
@@ -51,7 +51,7 @@ public struct Configuration: Hashable, Sendable {
     return descending[quorum - 1]
   }
 
-  /// Whether a majority of the voters fulfils a condition.
+  /// Returns whether a majority of the voters satisfies a condition.
   public func hasQuorum(_ condition: (MemberID) -> Bool) -> Bool {
     voters.count(where: condition) >= quorum
   }

@@ -18,7 +18,7 @@ public enum Event: Sendable {
   case reconfigured(Configuration)
   /// A linearizable read, which must see every write that any member has acknowledged before it.
   case read(ReadID)
-  /// Transfer leadership to another voter, if this member leads. Naming this member aborts a transfer.
+  /// Transfer leadership to another voter, if this member is the leader. Naming this member aborts a transfer.
   case transfer(to: MemberID)
   /// The entries that a `load` effect requested, in order, or as many of them as fit.
   case loaded(for: MemberID, [LogEntry])
@@ -34,8 +34,8 @@ public enum Event: Sendable {
   case removalKnown(by: MemberID)
   /// The demotion of a member reported by `memberLostState` has been applied.
   case demoted(MemberID, MemberInstance)
-  /// The instance reported by `memberLostState` has been recorded and applied as the member's first. With two voters,
-  /// it is enough that the other has never participated.
+  /// The data directory ID reported by `memberLostState` has been recorded as the member's first, and that entry is
+  /// applied. With two voters, it is enough that the other has never voted or acknowledged entries.
   case admitted(MemberID, MemberInstance)
 }
 
@@ -56,7 +56,7 @@ public struct ProposedEntry: Hashable, Sendable {
 /// A message that depends on durable state (a vote, a vote request or an append response) is held in the node until
 /// `persisted` reports that state, and only then appears in `send`. A crash loses the message together with the state.
 public enum Effect: Hashable, Sendable {
-  /// Send at once, in any order.
+  /// Send these messages immediately, in any order.
   case send([Message])
   /// Make this durable, after all earlier `persist` effects, and report it with `persisted`. Later effects need not
   /// wait.
@@ -80,8 +80,7 @@ public enum Effect: Hashable, Sendable {
   /// A member may have lost its durable state. If it has participated before, demote it to a learner and report
   /// `demoted`. Otherwise record its instance and report `admitted`. The effect repeats until then.
   case memberLostState(MemberID, MemberInstance)
-  /// A member runs on an instance that a newer one has replaced, and has been notified. Each leader emits this once per
-  /// instance.
+  /// A member runs on an outdated data directory, and has been notified. Each leader emits this once per directory.
   case superseded(MemberID, MemberInstance)
   /// This member has lost durable state. The node stops, and the member must be reinitialized as a recovering member.
   case lostOwnState(StateLoss)
@@ -94,10 +93,10 @@ public enum Effect: Hashable, Sendable {
 public enum StateLoss: Hashable, Sendable, CustomStringConvertible {
   /// The log lacks an entry that the member has acknowledged, so the data is an older copy.
   case lostEntry(EntryID, last: EntryID)
-  /// A newer instance of the member has replaced this one.
+  /// The cluster has recorded a newer data directory for this member.
   case superseded
 
-  /// The finding, as a clause for a log message.
+  /// The cause, as a clause for a log message.
   public var description: String {
     switch self {
     case .lostEntry(let entry, let last):

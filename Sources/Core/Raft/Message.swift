@@ -23,21 +23,22 @@ public struct Message: Hashable, Sendable {
     case readResponse(ReadContext, index: LogIndex)
     /// Tells the transferee to start an election now (TimeoutNow), which completes a leadership transfer.
     case campaignNow
-    /// Tells the leader of an earlier term that there is a newer term.
+    /// Notifies the leader of an earlier term that there is a newer term.
     case deposed
-    /// A recovering member's response to any message from a leader: earlier instances may have voted or acknowledged
-    /// entries, so this one's vote must not count.
+    /// A recovering member's response to any message from a leader. The member may have forgotten votes or acknowledged
+    /// entries, so its vote must not count.
     case lostState(MemberInstance)
     /// Tells a recovering member that it was demoted as of that index, and can install a snapshot.
     case demoted(MemberInstance, at: LogIndex)
-    /// Tells a recovering member that no earlier instance of it is recorded, so it may participate.
+    /// Notifies a recovering member that no earlier data directory is recorded for it, so it may vote and accept
+    /// entries.
     case admitted(MemberInstance)
     /// Announces an initial member that has neither voted nor acknowledged entries. Unless `isNormal`, the sender is
     /// still waiting for the other members' responses.
     case bootstrap(isNormal: Bool)
     /// Tells a member without data that the cluster is already bootstrapped, so it must wait for a leader.
     case hasBegun
-    /// Tells a member that its instance had been replaced by another, as of the sender's applied index.
+    /// Notifies a member that a newer data directory is recorded for it, as of the sender's applied index.
     case superseded(MemberInstance, at: LogIndex)
     /// Sent by a removed leader: the entry that removes it is committed.
     case removalNotice(EntryID)
@@ -48,7 +49,7 @@ public struct Message: Hashable, Sendable {
   }
 
   public var from: MemberID
-  /// May be the sender itself.
+  /// The recipient, which may be the sender itself.
   public var to: MemberID
   /// The sender's term. Pre-vote requests and granted pre-votes carry the term of the proposed election instead.
   public var term: Term
@@ -131,7 +132,7 @@ public enum AppendResponse: Hashable, Sendable {
 
 /// The number of a heartbeat round that confirms reads. It increases within a term.
 public struct HeartbeatRound: RawRepresentable, Hashable, Comparable, Sendable {
-  /// Starts at 1. Round 0 confirms nothing.
+  /// The round number, starting at 1. Round 0 confirms nothing.
   public var rawValue: UInt64
 
   public init(rawValue: UInt64) { self.rawValue = rawValue }
@@ -144,12 +145,12 @@ public struct HeartbeatRound: RawRepresentable, Hashable, Comparable, Sendable {
 /// The random ID of a member's data directory, chosen when the directory is created or reinitialized. A changed ID
 /// shows that the member has lost its votes and log (ADR 15).
 public struct MemberInstance: RawRepresentable, Hashable, Sendable, CustomStringConvertible {
-  /// 0 means unknown.
+  /// The ID, or 0 if it is unknown.
   public var rawValue: UInt64
 
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 
-  /// The instance of a member that has not reported one.
+  /// The placeholder for a member that has not reported its data directory ID.
   public static let unknown = MemberInstance(rawValue: 0)
 
   /// Sixteen hexadecimal digits.

@@ -1,19 +1,18 @@
 /// The limits of replication.
 public enum RaftLimits {
-  /// Entries in one message to a follower. A larger entry is sent alone.
+  /// The maximum size of the entries in one message to a follower. A larger entry is sent alone.
   public static let raftAppendBytes = 1_048_576
-  /// Unacknowledged append messages to one follower. Further entries wait in the log.
+  /// The maximum number of unacknowledged append messages per follower. Further entries wait in the log.
   public static let raftInFlightMessages = 256
-  /// Unacknowledged entries to one follower. Further entries wait in the log.
+  /// The maximum size of unacknowledged entries per follower. Further entries wait in the log.
   public static let raftInFlightBytes = 16 * 1024 * 1024
-  /// Entries that a leader has appended but not committed. Further proposals are refused.
+  /// The maximum size of a leader's uncommitted entries. Further proposals are rejected.
   public static let raftUncommittedBytes = 64 * 1024 * 1024
-  /// Durable entries that stay in memory: on a leader for its followers, on a follower until they are applied. Older
-  /// ones are read from the log.
+  /// The maximum size of durable entries cached in memory: on a leader for its followers, on a follower until they are
+  /// applied. Older ones are read from the log.
   public static let raftWindowBytes = 16 * 1024 * 1024
-  /// Entries that a leader reads from the log at once for a lagging follower. It stops with four times as much in
-  /// flight.
+  /// The maximum size of one log read for a lagging follower. Reading pauses while four times as much is in flight.
   public static let raftLoadBytes = 262_144
-  /// Reads that wait for a quorum to confirm the leader. More are refused.
+  /// The maximum number of reads that wait for a quorum to confirm the leader. More are rejected.
   public static let raftWaitingReads = 10_000
 }

@@ -5,7 +5,7 @@ public struct RaftSettings: Hashable, Sendable {
   /// The minimum election timeout. The actual timeout is random in `electionTicks..<2 * electionTicks`. A member that
   /// has heard from a leader within this time also rejects vote requests.
   public var electionTicks: Int
-  /// Ticks between two heartbeats of a leader.
+  /// The number of ticks between a leader's heartbeats.
   public var heartbeatTicks: Int
   /// The maximum payload per append message. A larger entry is sent alone.
   public var appendBytes: Int

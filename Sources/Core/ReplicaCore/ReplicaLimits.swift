@@ -1,28 +1,27 @@
 /// The limits of the replica.
 public enum ReplicaLimits {
-  /// Levels of nested transactions. More fail with InvalidArgument.
+  /// The maximum nesting depth of transactions. Deeper ones fail with InvalidArgument.
   public static let transactionDepth = 16
   /// The default of `--quota-backend-bytes`. Exceeding it raises the NOSPACE alarm.
   public static let quotaBytes: Int64 = 2 * 1024 * 1024 * 1024
-  /// Proposals that wait for the replica thread. More fail with ResourceExhausted.
+  /// The maximum number of proposals that wait for the replica thread. More fail with ResourceExhausted.
   public static let queuedProposals = 5_000
-  /// Log that is kept behind the engine's durable state for followers that were down: 30 s of 8,000 puts/s of 1 KiB. A
-  /// follower that needs older entries gets a snapshot. Each entry costs 16 bytes of memory.
+  /// The size of flushed log that is kept for followers that were down: 30 s of 8,000 puts/s of 1 KiB. A follower that
+  /// needs older entries gets a snapshot. Each entry costs 16 bytes of memory.
   public static let logBytesForFollowers = 256 * 1024 * 1024
-  /// Entries that a leader keeps for a follower that is receiving a snapshot. Beyond that, the follower needs another
-  /// one.
+  /// The maximum number of entries kept for a follower that is receiving a snapshot. Beyond it, another one is needed.
   public static let entriesHeldForState: UInt64 = 2_000_000
-  /// The size of those entries, rounded to whole segments: two minutes of 8,000 puts/s of 1 KiB.
+  /// The maximum size of log kept during a snapshot transfer, in whole segments: two minutes of 8,000 puts/s of 1 KiB.
   public static let bytesHeldForState = 1024 * 1024 * 1024
-  /// Log that a follower has not applied because its engine is behind, rounded to whole segments. At the limit it
-  /// accepts no entries, and the leader resends them.
+  /// The maximum size of log that a follower with a lagging engine leaves unapplied, rounded to whole segments. At the
+  /// limit it accepts no entries, and the leader resends them.
   public static let unappliedLogBytes = 1024 * 1024 * 1024
-  /// One chunk of a snapshot for another member.
+  /// The size of one chunk of a snapshot that is sent to another member.
   public static let stateChunkBytes = 262_144
-  /// IDs of removed members that a cluster stores. At the limit, the oldest is dropped.
+  /// The maximum number of removed members' IDs that a cluster stores. At the limit, the oldest is dropped.
   public static let removedMembers = 1_000
-  /// Peers whose introductions a member remembers. At the limit, the oldest is dropped.
+  /// The maximum number of peers whose handshake data a member caches. At the limit, the oldest is dropped.
   public static let introducedPeers = 64
-  /// Peer URLs that are taken from one introduction. Further ones are ignored.
+  /// The maximum number of peer URLs accepted from one handshake. Further ones are ignored.
   public static let introducedURLs = 16
 }

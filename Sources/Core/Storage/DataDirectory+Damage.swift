@@ -21,7 +21,7 @@ extension DataDirectory {
   /// The directory that holds the corrupt engine and log until a snapshot is installed.
   var damagedPath: String { memberPath + "/" + Self.damagedName }
 
-  /// The name to which that directory is renamed before it is deleted.
+  /// The temporary name of the `damaged` directory while it is being deleted.
   private var obsoletePath: String { memberPath + "/damaged.old" }
 
   // MARK: The member list
@@ -99,7 +99,7 @@ extension DataDirectory {
     try files.createDirectory(damagedLogPath)
     for name in try files.list(logPath) where name != Self.damagedName {
       let newPath = "\(damagedLogPath)/\(name)"
-      // A file that is already there is older, and has more data.
+      // Keep a file that an earlier repair has moved there: it is older, and has more data.
       let hasOlder = try files.exists(newPath)
       if isDone || hasOlder {
         try files.remove("\(logPath)/\(name)")
@@ -110,7 +110,7 @@ extension DataDirectory {
     try files.synchronizeDirectory(damagedLogPath)
     try files.synchronizeDirectory(logPath)
     if isDone { return }
-    // If `engine.current` is lost, the data is in one of the others.
+    // Keep the other engine directories too: if `engine.current` is lost, one of them has the data.
     for name in try engines.directoryNames() where name != current {
       try files.rename(engines.path(name), to: "\(damagedPath)/other-\(name)")
     }
@@ -134,7 +134,7 @@ extension DataDirectory {
       try files.synchronizeDirectory(memberPath)
       try removeObsolete()
     } catch {
-      // The next start tries again.
+      // Ignore the error. The next start retries the deletion.
     }
   }
 
@@ -151,7 +151,7 @@ extension DataDirectory {
   /// After a replica has opened or installed a snapshot, deletes obsolete corrupt data and saves the member list.
   public func note(startOf replica: Replica) {
     if !replica.isRecovering { removeDamaged() }
-    // A disk that is full must not keep a member from starting.
+    // Ignore errors, because a full disk must not prevent the member from starting.
     try? saveCluster(replica.cluster)
   }
 

@@ -7,10 +7,10 @@ internal import ReplicaCore
 extension DataDirectory {
   static let instanceName = "instance"
 
-  /// Reads the ID. A missing or damaged file is written again.
+  /// Returns the ID of the data directory, and rewrites its file if that is missing or corrupt.
   ///
-  /// Log and engine still hold the member's votes and acknowledged entries, so it keeps the ID in its member list. The
-  /// directory of an earlier release has none, and gets a new one.
+  /// The log and the engine still hold the member's votes and acknowledged entries, so the ID is then restored from the
+  /// saved member list. A directory of an earlier release has none, and gets a new ID.
   public func instance() throws(StorageError) -> MemberInstance {
     if let instance = try readInstance() { return instance }
     let recorded = try identity().flatMap { savedCluster()?.member($0.member)?.instance }

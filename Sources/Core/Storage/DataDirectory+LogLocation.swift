@@ -22,14 +22,14 @@ extension DataDirectory {
         reason: "this member keeps its log in a separate directory; start it with its --wal-dir. "
           + "If you have moved the log to \(logPath), remove \(marker)")
     }
-    // An interrupted repair may have moved all files.
+    // Also accept an interrupted repair, which may have moved all log files aside.
     if try logNames().contains(where: { ScannedLog.isLogFile($0) || $0 == Self.damagedName }) {
       return
     }
     throw .damaged(reason: "there is no log in \(logPath); \(Self.separateLogAdvice)")
   }
 
-  /// The remedy for a separate log that is missing, or does not fit the engine.
+  /// The operator advice for a separate log that is missing, or does not match the engine.
   static let separateLogAdvice =
     "check --wal-dir, and that its volume is mounted. If the log is lost: " + replacementAdvice
 
@@ -41,7 +41,7 @@ extension DataDirectory {
     }
   }
 
-  /// Records durably that the member in a directory has a separate log, if it has one.
+  /// Durably creates the `separate-log` marker file in `directory`, if the log is outside the data directory.
   func markSeparateLog(in directory: String) throws(FileError) {
     let marker = directory + "/" + Self.separateLogName
     guard separateLog != nil, try !files.exists(marker) else { return }

@@ -29,7 +29,7 @@ public struct DataDirectory: Sendable {
       self.member = member
     }
 
-    /// Three lines: the format, the cluster, the member.
+    /// The contents of `member/version`: one line each for the format version, the cluster ID and the member ID.
     var text: String { "keelson-member \(DataDirectory.formatVersion)\n\(cluster)\n\(member)\n" }
   }
 
@@ -38,11 +38,11 @@ public struct DataDirectory: Sendable {
   public let separateLog: String?
   public let files: any FileSystem
   let engineStore: any EngineFactory
-  /// The source of instance IDs and log checksum salts.
+  /// The random source for data directory IDs and log checksum salts.
   let entropy: any Entropy
   private let layout: LogConfiguration
 
-  /// Does not access the file system.
+  /// Creates the value without accessing the file system.
   ///
   /// - Parameter layout: the configuration of new log files. Its salt is replaced with a random one.
   public init(
@@ -109,7 +109,7 @@ public struct DataDirectory: Sendable {
     return Identity(cluster: ClusterID(rawValue: cluster), member: MemberID(member))
   }
 
-  /// The error for a `member` without a version file.
+  /// The error for a `member` directory without a version file.
   private var missingVersionError: StorageError {
     let content = (try? files.list(memberPath)) ?? []
     if content.contains("snap") { return .ofEtcd(directory: path) }

@@ -14,7 +14,7 @@ public struct EngineDirectories: Sendable {
   let memberPath: String
   let files: any FileSystem
 
-  /// The name of the directory in use.
+  /// Returns the name of the engine directory in use.
   public func currentName() throws(StorageError) -> String { try read(Self.current) ?? "engine" }
 
   /// Returns the directory of a received snapshot that is not in use yet, but to which the log may already have been
@@ -69,7 +69,7 @@ public struct EngineDirectories: Sendable {
     }
   }
 
-  /// The names of all engine directories, in use or not.
+  /// Returns the names of all engine directories, in use or not.
   func directoryNames() throws(FileError) -> [String] {
     try files.list(memberPath).filter(Self.isDirectoryName)
   }
@@ -96,7 +96,7 @@ public struct EngineDirectories: Sendable {
       if case .notFound = error { return nil }
       throw .file(reason: "\(error)")
     }
-    // A damaged file counts as a missing one. The start then finds no engine that fits the log.
+    // Treat a corrupt file as missing. Startup then reports that no engine matches the log.
     let name = String(decoding: bytes.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
     return Self.isDirectoryName(name) ? name : nil
   }

@@ -48,7 +48,7 @@ public final class MemoryEngineFactory: EngineFactory {
     }
   }
 
-  /// The engine that was last opened in a directory; nil if there was none.
+  /// Returns the engine that was last opened in a directory, or nil if there was none.
   public func last(in path: String) -> MemoryEngine? {
     guard let number = try? number(path) else { return nil }
     return engines.withLock { $0[number] }

@@ -8,9 +8,9 @@ public enum StorageError: Error, Hashable, Sendable {
   case newerFormat(directory: String, version: Int)
   /// Another process uses the directory.
   case locked(directory: String)
-  /// The directory holds something that must not be overwritten.
+  /// The directory holds data that must not be overwritten.
   case notEmpty(directory: String)
-  /// The directory is etcd's.
+  /// The directory is an etcd data directory.
   case ofEtcd(directory: String)
   /// Stored data is corrupt. `reason` names the file.
   case damaged(reason: String)

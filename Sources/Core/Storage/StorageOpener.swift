@@ -53,7 +53,7 @@ public struct StorageOpener {
   /// Why an attempt to open has failed.
   private struct Failure: Error {
     var refusal: StorageError
-    /// Nil if a repair would not help, or might destroy data.
+    /// The corruption to repair. Nil if a repair would not help, or might destroy data.
     var damage: Damage?
     /// The membership according to the engine, if that is intact.
     var cluster: ClusterState?
@@ -105,7 +105,7 @@ public struct StorageOpener {
     try directory.resumeReinitialization()
     let (store, log) = try openOrRepair()
     try directory.engines.removeLeftovers()
-    // A full disk must not keep a member from starting.
+    // Ignore errors, because a full disk must not prevent the member from starting.
     try? directory.markSeparateLog(in: directory.memberPath)
     return OpenedStorage(store: store, log: log, instance: try directory.instance())
   }
@@ -139,7 +139,7 @@ public struct StorageOpener {
     var engine = try loadEngine(current)
     do throws(Failure) {
       let (log, firstIndex) = try takeLog(pendingLog.take())
-      // The log starts after the snapshot that has arrived, so its installation had passed the point of no return.
+      // The log was already reset to a received snapshot, so finish installing that snapshot.
       if firstIndex > engine.store.appliedIndex.next, let arrived {
         engine.store.engine.close()
         engine = try loadEngine(arrived)
@@ -164,7 +164,7 @@ public struct StorageOpener {
     } catch {
       throw Failure(error, directory: directory.path)
     }
-    // An empty directory must not pass for a log without entries.
+    // A missing log is an error. It must not be mistaken for a log without entries.
     throw Failure(
       .damaged(
         reason:
@@ -192,7 +192,7 @@ public struct StorageOpener {
       failure = Failure(error, directory: directory.path)
     }
     if directory.separateLog == nil { throw failure }
-    // It may be the log of another member, which a repair would delete.
+    // Do not repair: a separate log may belong to another member, and a repair would delete it.
     throw Failure(.damaged(reason: "\(mismatch); \(DataDirectory.separateLogAdvice)"))
   }
 
@@ -233,8 +233,7 @@ public struct StorageOpener {
     try directory.reinitialize(cluster)
   }
 
-  /// Loads an engine, retrying once after a read error. A transient error has lost nothing; a repeated one is
-  /// corruption.
+  /// Loads an engine, retrying once after a read error. Only a repeated error counts as corruption.
   private func loadEngine(_ name: String) throws(Failure) -> LoadedEngine {
     let path = directory.engines.path(name)
     let missing: String?
@@ -271,7 +270,7 @@ public struct StorageOpener {
     }
   }
 
-  /// The membership; nil if the engine waits for a snapshot, or a later release has written it.
+  /// Returns the engine's cluster state, or nil if the engine waits for a snapshot or a later release wrote it.
   private static func cluster(
     in engine: any Engine, at path: String
   ) throws(EngineError) -> ClusterState? {

@@ -9,18 +9,18 @@ struct EntryPosition: Hashable {
 
 /// The entries in one segment, excluding those that a later truncation dropped.
 struct EntryRange: Hashable {
-  /// The first entry, if there are any.
+  /// The index of the first entry, if there is one.
   var firstIndex = LogIndex(1)
   /// One position for each entry, in order.
   var positions: [EntryPosition] = []
 
-  /// The entry after the last.
+  /// The index after the last entry.
   var endIndex: LogIndex { LogIndex(firstIndex.rawValue + UInt64(positions.count)) }
 }
 
 /// The in-memory index of the log, at 16 bytes per entry.
 struct EntryLocations: Hashable {
-  /// The entry before the first one kept.
+  /// The index just before the log's first entry.
   private(set) var base: LogIndex
   private(set) var baseTerm: Term
   private(set) var lastIndex: LogIndex
@@ -39,7 +39,7 @@ struct EntryLocations: Hashable {
     lastTerm = baseTerm
   }
 
-  /// Starts the range of the next segment.
+  /// Starts an empty list of entry positions for the next segment.
   mutating func beginRange() { ranges.append(EntryRange()) }
 
   /// Adds the next entry to the last range.
@@ -52,7 +52,7 @@ struct EntryLocations: Hashable {
     ranges[range].positions.append(position)
   }
 
-  /// Moves the last range's entries into the previous range, adding `offset` to their offsets.
+  /// Moves the write buffer's entries to the last segment, adding `offset` to their file offsets.
   mutating func mergeLastRange(at offset: Int) {
     let last = ranges.count - 1
     if ranges[last].positions.isEmpty { return }
@@ -65,7 +65,7 @@ struct EntryLocations: Hashable {
     ranges[last].positions.removeAll(keepingCapacity: true)
   }
 
-  /// Inserts a range for a new segment, before the write buffer's range.
+  /// Inserts an empty `EntryRange` for a new segment, before the one for the write buffer.
   mutating func insertRange() { ranges.insert(EntryRange(), at: ranges.count - 1) }
 
   /// Drops the entries from `index` on; `previousTerm` is the term of the entry before.
@@ -89,7 +89,7 @@ struct EntryLocations: Hashable {
     }
   }
 
-  /// Drops the first range if all its entries are at or before `index`. Returns whether it did.
+  /// Drops the first segment's entries if all are at or before `index`. Returns whether it did.
   mutating func dropFirstRange(through index: LogIndex) -> Bool {
     guard let first = ranges.first else { return false }
     if let last = first.positions.last {
@@ -104,7 +104,7 @@ struct EntryLocations: Hashable {
     return true
   }
 
-  /// Returns the range and position of an entry.
+  /// Returns an entry's position, and the index in `ranges` of its segment.
   func find(_ index: LogIndex) -> (range: Int, position: EntryPosition)? {
     guard index > base, index <= lastIndex else { return nil }
     for range in ranges.indices.reversed() where !ranges[range].positions.isEmpty {
@@ -116,14 +116,14 @@ struct EntryLocations: Hashable {
     return nil
   }
 
-  /// Returns the term of an entry or of the base, or nil for any other index.
+  /// Returns the term of an entry in the log or just before it (`base`), or nil for any other index.
   func term(at index: LogIndex) -> Term? {
     if index == base { return baseTerm }
     if index == lastIndex { return lastTerm }
     return find(index)?.position.term
   }
 
-  /// Replays a segment's complete batches into the last range. Returns the offset and reason of any inconsistency.
+  /// Adds the entries of a segment's complete batches. Returns the offset and reason of any inconsistency.
   mutating func replay(
     _ bytes: UnsafeRawBufferPointer, through end: Int, seed: UInt32, verifying: Bool = true
   ) -> (offset: Int, reason: String)? {

@@ -1,6 +1,6 @@
 package import Primitives
 
-/// An attack on an unsalted log, for simulated clients to attempt.
+/// A value that imitates log records. Simulated clients store it to test that checksum salts prevent misparsing.
 package enum ForgedRecord {
   /// A value that contains valid records of a far later batch, wherever it lands in the first segment of an unsalted
   /// log.

@@ -57,7 +57,7 @@ public struct TornTail: Hashable, Sendable {
 
 /// The state of a log after it was opened.
 public struct LogRecovery: Hashable, Sendable {
-  /// The first entry kept; one past the last if there is none.
+  /// The index of the log's first entry, or `lastIndex + 1` if the log is empty.
   public var firstIndex: LogIndex
   public var lastIndex: LogIndex
   public var hardState: HardState

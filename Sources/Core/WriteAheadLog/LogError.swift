@@ -17,7 +17,7 @@ public enum LogError: Error, Hashable, Sendable {
   case failed(earlier: String)
   /// The requested entry has been truncated from the front of the log.
   case dropped(LogIndex, firstKept: LogIndex)
-  /// A log was to be created in a directory that has one.
+  /// The directory for a new log already contains a log.
   case notEmpty(directory: String)
 }
 

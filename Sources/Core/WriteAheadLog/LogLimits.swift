@@ -1,5 +1,5 @@
 /// The limits of the write-ahead log.
 public enum LogLimits {
-  /// The size of one log write. A larger batch is split.
+  /// The maximum size of one log write. A larger batch is split.
   public static let logBatchBytes = 8 * 1024 * 1024
 }

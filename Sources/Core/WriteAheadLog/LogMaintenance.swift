@@ -21,7 +21,7 @@ public struct SyncMarkWrite: Sendable {
   let mark: SyncMark
   let file: SyncMarkFile
 
-  /// Writes the mark, unless the log has written a later one in the meantime.
+  /// Writes the sync mark, unless the log has written a later one in the meantime.
   ///
   /// Failures are ignored: the log itself is intact, and any earlier mark remains valid.
   public func run() { try? file.write(mark) }

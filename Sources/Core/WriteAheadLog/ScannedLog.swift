@@ -31,7 +31,7 @@ public struct ScannedLog: Sendable {
     Segment.sequence(ofName: name) != nil || name == SyncMarkFile.name
   }
 
-  /// The first entry kept, or one past the last if there is none; nil if the directory holds no segment.
+  /// The index of the log's first entry, or one past the last if it is empty. Nil if the directory has no segment.
   public var firstIndex: LogIndex? { recovery.segments.isEmpty ? nil : recovery.contents.base.next }
 
   /// Throws `damaged` if the log ends before its own commit index, or before an entry that is known to have been

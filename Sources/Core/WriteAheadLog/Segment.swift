@@ -24,10 +24,10 @@ struct Segment {
   static let spareSuffix = ".spare"
   static let newSuffix = ".new"
 
-  /// The name of a segment's file.
+  /// Returns the file name of a segment.
   static func name(_ sequence: UInt64) -> String { hexadecimal(sequence) + nameSuffix }
 
-  /// The sequence number in a segment's name, or nil for any other file.
+  /// Parses the sequence number in a segment's file name. Returns nil for any other file.
   static func sequence(ofName name: String) -> UInt64? {
     guard name.hasSuffix(nameSuffix) else { return nil }
     let digits = name.dropLast(nameSuffix.count)
@@ -63,7 +63,7 @@ struct SegmentDirectory {
     lock = try fileSystem.lock(directory: path)
   }
 
-  /// The sequence numbers of the segments, in order.
+  /// Returns the sequence numbers of the segments, in order.
   func sequences() throws(FileError) -> [UInt64] {
     try fileSystem.list(path).compactMap { Segment.sequence(ofName: $0) }.sorted()
   }

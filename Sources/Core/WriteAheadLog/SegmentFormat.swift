@@ -116,7 +116,7 @@ struct RecordHeader: Hashable {
   }
 
   var payloadChecksum: UInt32
-  /// Bytes of the payload, without padding.
+  /// The payload size in bytes, without padding.
   var length: UInt32
   /// The number of the batch that the record belongs to, from 1 in each segment.
   var batch: UInt32
@@ -127,13 +127,13 @@ struct RecordHeader: Hashable {
   /// Whether the record is the last of its batch.
   var endsBatch: Bool
 
-  /// Bytes of the record, with padding.
+  /// The record size in bytes, including the header and padding.
   var recordBytes: Int { Self.byteCount + Self.padded(Int(length)) }
 
-  /// A payload's length with its padding.
+  /// Rounds a payload length up to a multiple of eight.
   static func padded(_ length: Int) -> Int { (length + 7) & ~7 }
 
-  /// Reads the header at `offset`, or nil if there is no valid one of this generation.
+  /// Reads the record header at `offset`. Returns nil if it is invalid, or left over from a recycled segment.
   @inline(__always)
   static func read(
     _ bytes: UnsafeRawBufferPointer, at offset: Int, seed: UInt32, verifying: Bool = true
@@ -154,7 +154,7 @@ struct RecordHeader: Hashable {
       endsBatch: bytes[offset + 34] != 0)
   }
 
-  /// Whether the payload, with its padding, lies within `bytes` and matches its checksum.
+  /// Returns whether the padded payload lies within `bytes` and matches its checksum.
   func payloadMatches(
     _ bytes: UnsafeRawBufferPointer, at offset: Int, seed: UInt32, verifying: Bool = true
   ) -> Bool {

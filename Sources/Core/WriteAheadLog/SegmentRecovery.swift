@@ -8,7 +8,7 @@ struct SegmentRecovery {
   private(set) var segments: [Segment] = []
   private(set) var contents = EntryLocations(base: .zero, baseTerm: .zero, hardState: HardState())
   private(set) var tornTail: TornTail?
-  /// Where the last batch of the last segment begins.
+  /// The start offset of the last batch in the last segment.
   private var lastBatch = SegmentHeader.byteCount
   /// The segments that a later reset made obsolete.
   private var superseded: [UInt64] = []
@@ -69,7 +69,7 @@ struct SegmentRecovery {
       ? try file.readWithoutZeroes(Int(size)) : try file.readSegment(Int(size), at: 0)
     var scan = self.scan(bytes, header, next: next)
     if scan.rest != .nothing, bytes.count < size {
-      // A record may end in zeroes that were not read.
+      // Reread the whole file: a record may end in the trailing zeroes that the first read skipped.
       bytes = try file.readSegment(Int(size), at: 0)
       scan = self.scan(bytes, header, next: next)
     }

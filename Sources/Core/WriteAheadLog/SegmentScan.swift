@@ -62,7 +62,7 @@ struct SegmentScan: Hashable {
     var lastByte = bad
     var offset = bad
     while offset + 8 <= bytes.count {
-      // Skip zeroes, which are most of the rest. A header with two zero checksums is too unlikely to matter.
+      // Skip zeroes, which fill most of the remaining file. A valid header with two zero checksums is negligibly rare.
       let next = unsafe Self.skipZeroes(bytes, from: offset)
       if next > offset {
         offset = next
@@ -90,14 +90,14 @@ struct SegmentScan: Hashable {
     for last in offset..<max(offset, bytes.count) where unsafe bytes[last] != 0 {
       lastByte = last + 1
     }
-    // In a recycled file, bytes that are not a record of this generation belong to the older segment.
+    // In a recycled file, bytes outside this segment's records are left over from the older segment, and are not torn.
     let until = isRecycled ? found : max(found, lastByte)
     if until > end { rest = .torn(until: until) }
   }
 
   #if DEBUG || PLANTED_BUGS
-    /// The planted bug: treats anything that matches 12 bits of a header checksum as a later write. A full match would
-    /// be too rare in small segments.
+    /// Implements the planted bug `trustedHeader`: anything that matches 12 bits of a header checksum counts as a later
+    /// write. A full match would be too rare in small segments.
     private mutating func trustHeader(
       _ bytes: UnsafeRawBufferPointer, from bad: Int, seed: UInt32
     ) -> Bool {

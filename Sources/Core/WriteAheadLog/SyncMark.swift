@@ -6,13 +6,13 @@ internal import Primitives
 /// are little-endian. A mark that is unreadable or has a later format is ignored.
 struct SyncMark: Hashable, Sendable {
   static let byteCount = 256
-  /// The maximum number of segment salts in a mark.
+  /// The maximum number of segment salts in a sync mark.
   static let saltsMax = 16
   private static let magic: UInt64 = 0x4B52_414D_4C45_454B  // "KEELMARK"
   private static let formatVersion: UInt32 = 1
   private static let checksumOffset = 252
 
-  /// Increases with each mark, to identify the latest one in the file.
+  /// A sequence number that identifies the latest sync mark in the file.
   var number: UInt64
   /// The sequence number of the last segment.
   var sequence: UInt64
@@ -26,7 +26,7 @@ struct SyncMark: Hashable, Sendable {
   /// since each log restarts its sequence numbers.
   var salts: [UInt64]
 
-  /// Creates a mark for the last batch of `segments`.
+  /// Creates a sync mark for the last batch of `segments`.
   init(number: UInt64, segments: [Segment], hardState: HardState) {
     let last = segments[segments.count - 1]
     self.number = number
@@ -37,12 +37,12 @@ struct SyncMark: Hashable, Sendable {
     salts = segments.suffix(Self.saltsMax).reversed().map(\.header.salt)
   }
 
-  /// Returns whether this mark matches the last batch of `segments` and this hard state.
+  /// Returns whether this sync mark matches the last batch of `segments` and this hard state.
   func names(_ segments: [Segment], _ hardState: HardState) -> Bool {
     self == SyncMark(number: number, segments: segments, hardState: hardState)
   }
 
-  /// Returns whether this mark belongs to the log with these segments. Unsalted segments, which predate marks, never
+  /// Returns whether this sync mark belongs to the log with these segments. Unsalted segments of earlier releases never
   /// match.
   func isOf(_ segments: [Segment]) -> Bool {
     segments.contains { segment in
@@ -71,7 +71,7 @@ struct SyncMark: Hashable, Sendable {
     return writer.bytes
   }
 
-  /// Decodes a mark. Returns nil if the bytes are not a valid one.
+  /// Decodes a sync mark. Returns nil if the bytes are invalid.
   init?(_ bytes: Bytes) {
     guard bytes.count == Self.byteCount else { return nil }
     var reader = ByteReader(bytes)

@@ -8,7 +8,7 @@ final class SyncMarkFile: Sendable {
   private struct State {
     var file: (any File)?
     var last: SyncMark?
-    /// The slot of the last mark, 0 or 1.
+    /// The slot that holds the latest sync mark, 0 or 1.
     var slot = 0
   }
 
@@ -18,11 +18,11 @@ final class SyncMarkFile: Sendable {
 
   private let directory: String
   private let fileSystem: any FileSystem
-  /// Holds the directory lock until a pending mark is written, even if the log is closed earlier.
+  /// Holds the directory lock until a pending sync mark is written, even if the log is closed earlier.
   private let lock: any DirectoryLock
   private let state: Mutex<State>
 
-  /// Reads the marks in a log directory without changing anything. An unreadable mark is ignored.
+  /// Reads the sync marks in a log directory without changing anything. An unreadable one is ignored.
   init(_ log: SegmentDirectory) throws(FileError) {
     directory = log.path
     fileSystem = log.fileSystem
@@ -44,7 +44,7 @@ final class SyncMarkFile: Sendable {
     state = Mutex(found)
   }
 
-  /// Removes the marks of an earlier log; durable with the next sync of the directory.
+  /// Removes the sync mark file of an earlier log. The next sync of the directory makes that durable.
   static func remove(from log: SegmentDirectory) throws(FileError) {
     do throws(FileError) {
       try log.fileSystem.remove(log.pathOf(name))
@@ -55,7 +55,7 @@ final class SyncMarkFile: Sendable {
 
   var last: SyncMark? { state.withLock { $0.last } }
 
-  /// Durably writes a mark, unless a later one exists. The data that it covers must already be synced.
+  /// Durably writes a sync mark, unless a later one exists. The data that it covers must already be synced.
   func write(_ mark: SyncMark) throws(FileError) {
     try state.withLock { state throws(FileError) in
       if let last = state.last, last.number >= mark.number { return }

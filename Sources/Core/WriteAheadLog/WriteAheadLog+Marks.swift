@@ -3,20 +3,20 @@ internal import Primitives
 
 /// Sync marks, which let startup distinguish bit rot in the last batch from a torn write.
 extension WriteAheadLog {
-  /// Whether any synced data is not yet covered by a mark.
+  /// Whether the log has been synced beyond its last sync mark.
   public var hasUnmarkedSync: Bool { !isMarked && keepsMarks }
 
-  /// Returns a task that writes a mark for all synced data, to run on any thread. Nil if that mark is written or
-  /// pending.
+  /// Returns a task that writes a sync mark, to run on any thread, or nil if the mark is up to date or pending.
   ///
-  /// `sync` itself marks only changes of term or vote. Call this only occasionally, because it costs an extra fsync.
+  /// `sync` itself writes one only for a new term or vote. Call this only occasionally, because it costs an extra
+  /// fsync.
   public func beginMark() -> SyncMarkWrite? {
     if failure != nil || !hasUnmarkedSync { return nil }
     return SyncMarkWrite(mark: takeMark(), file: markFile)
   }
 
-  /// An unsalted segment of an earlier release cannot be told apart from another log's, so marks start with the next
-  /// segment.
+  /// Whether sync marks are written. They start with the first salted segment, because an unsalted one of an earlier
+  /// release cannot be distinguished from another log's.
   private var keepsMarks: Bool {
     directory.configuration.keepsMarks && segments[segments.count - 1].header.salt != 0
   }
@@ -30,7 +30,7 @@ extension WriteAheadLog {
   }
 
   #if DEBUG || PLANTED_BUGS
-    /// The planted bug `earlyMark`: marks the buffered batch before it is synced.
+    /// Implements the planted bug `earlyMark`: writes the sync mark before the batch is synced.
     func markEarly(_ state: HardState) throws(FileError) {
       var ahead = segments
       ahead[ahead.count - 1].end += buffer.count
@@ -41,8 +41,8 @@ extension WriteAheadLog {
     }
   #endif
 
-  /// Updates the mark state after a sync. A new term or vote is marked immediately, because they are rare and a lost
-  /// vote could elect two leaders.
+  /// Records a sync. A new term or vote gets a sync mark immediately, because they are rare and a lost vote could elect
+  /// two leaders.
   func noteSync() throws(FileError) {
     isMarked = false
     let state = durable.hardState
@@ -51,7 +51,7 @@ extension WriteAheadLog {
     do throws(FileError) {
       try markFile.write(takeMark())
     } catch {
-      // On a full disk the log continues in its preallocated space, and a later mark may succeed.
+      // On a full disk the log continues in its preallocated space, and a later sync mark may succeed.
       guard case .noSpace = error else { throw error }
       isMarked = false
     }

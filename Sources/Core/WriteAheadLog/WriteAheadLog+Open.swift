@@ -58,7 +58,7 @@ extension WriteAheadLog {
         path: path, fileSystem: fileSystem, configuration: configuration)
       if try directory.sequences().isEmpty {
         try directory.cleanUp()
-        // Any existing marks belong to a deleted log.
+        // Any existing sync marks belong to a deleted log.
         try SyncMarkFile.remove(from: directory)
         return try begin(
           directory, SyncMarkFile(directory), after: index, term: term, hardState: hardState)

@@ -34,10 +34,10 @@ extension WriteAheadLog {
     return entries
   }
 
-  /// Returns the term of an entry or of the base, or nil for any other index.
+  /// Returns the term of an entry in the log or just before it (`base`), or nil for any other index.
   public func term(at index: LogIndex) -> Term? { contents.term(at: index) }
 
-  /// The entry before the first one kept, and its term.
+  /// The index and term of the entry just before the log's first entry.
   public var base: (index: LogIndex, term: Term) { (contents.base, contents.baseTerm) }
 
   /// Returns the index to pass to `truncatePrefix` to keep the newest `bytes` of records, rounded up to whole segments.
@@ -109,7 +109,7 @@ private struct EntryRun {
 
   init(range: Int) { self.range = range }
 
-  /// Adds an entry; false if it is too far away.
+  /// Adds an entry. Returns false if its record is too far from the others.
   mutating func take(_ position: EntryPosition, range: Int) -> Bool {
     let offset = Int(position.offset)
     let recordEnd = offset + RecordHeader.byteCount + RecordHeader.padded(Int(position.length))

@@ -11,7 +11,7 @@ public import Primitives
 public final class WriteAheadLog {
   /// The segments in order; the last one is written to.
   var segments: [Segment]
-  /// The index of the durable entries, with the buffered ones in its last range.
+  /// The file positions of the durable entries, followed by those of the buffered ones.
   var contents: EntryLocations
   var directory: SegmentDirectory
   let buffer = RecordBuffer()
@@ -20,7 +20,7 @@ public final class WriteAheadLog {
   /// The last entry, its term and the hard state, as of the last sync.
   private(set) var durable: (index: LogIndex, term: Term, hardState: HardState)
   let markFile: SyncMarkFile
-  /// The last mark that was written, or is about to be.
+  /// The last sync mark that was written or scheduled.
   var lastMark: SyncMark?
   /// Whether `lastMark` covers all synced data.
   var isMarked: Bool
@@ -49,9 +49,9 @@ public final class WriteAheadLog {
     self.contents.beginRange()
   }
 
-  /// The first entry kept; one past the last if there is none.
+  /// The index of the first entry, or `lastIndex + 1` if the log is empty.
   public var firstIndex: LogIndex { contents.base.next }
-  /// The last entry, buffered or durable; one before the first if there is none.
+  /// The index of the last entry, buffered or durable, or `firstIndex - 1` if the log is empty.
   public var lastIndex: LogIndex { contents.lastIndex }
   /// The last entry as of the last sync.
   public var durableIndex: LogIndex { durable.index }
@@ -196,7 +196,7 @@ public final class WriteAheadLog {
   /// The active segment always stays, so the log may still start before `index`. Durable on return.
   public func truncatePrefix(through index: LogIndex) throws(LogError) {
     try checkUsable()
-    // Sync a buffered truncation first: it has removed entries from the index that recovery would still need.
+    // Sync a buffered suffix truncation first: until it is durable, recovery still needs the entries that it dropped.
     if hasTruncation { try writeBuffer() }
     while segments.count > 1, contents.dropFirstRange(through: index) {
       let dropped = segments.removeFirst()
@@ -208,9 +208,8 @@ public final class WriteAheadLog {
     }
   }
 
-  /// Drops everything except the hard state, and continues after a snapshot whose last entry is `index`.
-  ///
-  /// Durable on return, the buffered hard state too.
+  /// Drops everything except the hard state, and continues after a snapshot whose last entry is `index`. The reset and
+  /// any buffered hard state are durable on return.
   public func reset(to index: LogIndex, term: Term) throws(LogError) {
     try checkUsable()
     let last = segments[segments.count - 1]

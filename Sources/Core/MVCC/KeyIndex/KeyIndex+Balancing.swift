@@ -5,7 +5,7 @@ extension KeyIndex {
   /// The separators that bound a node's keys. Nil at the edges of the tree.
   typealias Fences = (low: Separator?, high: Separator?)
 
-  /// Returns the fences of the node at `level` of the recorded path. Level 0 is the root.
+  /// Returns the separators that bound the keys of the node at `level` of the last search path. Level 0 is the root.
   private func fences(level: Int) -> Fences {
     var fences: Fences = (nil, nil)
     for above in stride(from: level - 1, through: 0, by: -1) {
@@ -33,7 +33,7 @@ extension KeyIndex {
 
   // MARK: Growing
 
-  /// Splits the full leaf at the end of the recorded path, and inserts a record at `slot` of the original leaf.
+  /// Splits the full leaf at the end of the last search path, and inserts a record at `slot` of the original leaf.
   mutating func splitLeaf(
     _ leaf: Node, adding reference: Unmanaged<Record.Storage>, key: UnsafeRawBufferPointer,
     isLive: Bool, at slot: Int
@@ -59,7 +59,7 @@ extension KeyIndex {
     link(right, behind: separator, level: height)
   }
 
-  /// Links a new right sibling of the node at `level` of the recorded path into the parent, splitting parents as
+  /// Adds a new right sibling of the node at `level` of the last search path to the parent, splitting parents as
   /// needed.
   private mutating func link(_ node: Node, behind separator: Separator, level: Int) {
     var right = node
@@ -100,7 +100,7 @@ extension KeyIndex {
 
   // MARK: Shrinking
 
-  /// Restores the minimum size of the nodes on the recorded path, from `level` up to the root.
+  /// Rebalances the underfull nodes on the last search path, from `level` up to the root.
   mutating func refill(level: Int) {
     for above in stride(from: level - 1, through: 0, by: -1) {
       let step = unsafe path[above]
@@ -178,8 +178,8 @@ extension KeyIndex.Node {
     return best.point
   }
 
-  /// Moves records between two adjacent leaves until the left one has `leftCount`. The heads are moved too, and remain
-  /// valid only if both leaves have the same prefix.
+  /// Moves records between two adjacent leaves until the left one has `leftCount`. Their cached key bytes (`heads`)
+  /// move too, and remain valid only if both leaves have the same prefix.
   fileprivate static func partition(_ left: Self, _ right: Self, leftCount: Int) {
     let total = left.count + right.count
     let moved = abs(leftCount - left.count)
@@ -215,7 +215,7 @@ extension KeyIndex.Node {
 }
 
 extension KeyIndex {
-  /// The contents of one or two inner nodes during redistribution. `refit` recomputes the heads.
+  /// A temporary copy of the separators and children of one or two inner nodes, for redistributing them.
   struct InnerContent {
     private(set) var separators: [Separator] = []
     private(set) var children: [Node] = []

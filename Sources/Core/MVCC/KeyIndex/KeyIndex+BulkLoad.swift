@@ -10,7 +10,7 @@ extension KeyIndex {
   /// Like `bulkLoad(sorted:)`, for the concatenation of several arrays.
   mutating func bulkLoad(parts: [[Record]]) {
     invariant(keyCount == 0, "a bulk load into an index of \(keyCount) keys")
-    // Each part gets its own leaves, so a small part would produce an underfull leaf.
+    // Each array gets its own leaves, so a short array would produce an underfull leaf.
     let isSmall = parts.contains { $0.count < KeyIndex.loadedMax }
     let parts = isSmall ? [parts.flatMap { $0 }] : parts
     if parts.allSatisfy(\.isEmpty) { return }

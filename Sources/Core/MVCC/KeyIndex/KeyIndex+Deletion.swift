@@ -3,7 +3,7 @@ import Primitives
 /// Lazy range deletion, at a few nanoseconds per key: keys are marked as deleted at once, and their tombstones are
 /// written later, one leaf at a time.
 extension KeyIndex {
-  /// The keys that one deletion deleted in a leaf.
+  /// The keys that one lazy range deletion deleted in a leaf.
   @safe
   struct DeletedKeys {
     let leaf: Node
@@ -84,7 +84,7 @@ extension KeyIndex {
     return found
   }
 
-  /// Deletes the given slots of the leaf at the end of the recorded path.
+  /// Marks the given slots as deleted in the leaf at the end of the last search path.
   private mutating func markDeleted(
     _ leaf: Node, _ slots: UInt64, _ found: inout [DeletedKeys], _ deletion: UInt32
   ) {

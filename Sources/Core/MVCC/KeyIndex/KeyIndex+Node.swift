@@ -3,8 +3,8 @@ import Primitives
 extension KeyIndex {
   /// A pointer to a tree node in a slab. It is valid as long as the tree links to the node.
   ///
-  /// Layout: a header of one cache line, the heads of the keys, and then the record references of a leaf, or the
-  /// separators, children and live-key counts of an inner node.
+  /// Layout: a header of one cache line, eight-byte excerpts of the keys (`heads`), and then the record references of a
+  /// leaf, or the separators, children and live-key counts of an inner node.
   @safe
   struct Node: Equatable {
     static let leafSlots = 64
@@ -16,8 +16,8 @@ extension KeyIndex {
     /// Two siblings with at most this many keys or children in total are merged.
     static let mergedMax = 48
 
-    /// The number of 8-byte heads per separator. 32 bytes rarely tie, which avoids dereferencing the separator. A leaf
-    /// has one head per key.
+    /// The number of 8-byte words of each separator that an inner node caches. 32 bytes rarely tie, so a search seldom
+    /// dereferences the separator. A leaf caches one word per key.
     static let innerColumns = 4
 
     private static let columnBytes = 64 * 8
@@ -77,15 +77,15 @@ extension KeyIndex {
       nonmutating set { unsafe header.pointee.count = Int32(newValue) }
     }
 
-    /// The length of the prefix that all keys of the node share. Heads start after it.
+    /// The length of the prefix that all keys of the node share. The cached key bytes (`heads`) start after it.
     @inline(__always)
     var prefix: Int {
       get { Int(unsafe header.pointee.prefix) }
       nonmutating set { unsafe header.pointee.prefix = Int32(newValue) }
     }
 
-    /// Whether a search must compare the prefix. True at the edges of the tree, where a fence is missing; elsewhere the
-    /// fences guarantee that it matches.
+    /// Whether a search must compare the node's common key prefix. True at the edges of the tree; elsewhere the
+    /// separators that bound the node guarantee a match.
     @inline(__always)
     var checksPrefix: Bool {
       get { unsafe header.pointee.checksPrefix }
@@ -117,10 +117,10 @@ extension KeyIndex {
       nonmutating set { unsafe header.pointee.deleted = newValue }
     }
 
-    /// Identifies a pending deletion, and the index of this leaf among its parts.
+    /// Identifies a lazy range deletion, and this leaf's index in that deletion's list of leaves.
     typealias DeletionPart = (number: UInt32, part: UInt32)
 
-    /// The latest deletion with pending tombstones in this leaf. Its part links to the previous one.
+    /// The latest deletion with pending tombstones in this leaf. Earlier ones are linked from it.
     var deletion: DeletionPart {
       get { unsafe (header.pointee.deletion, header.pointee.part) }
       nonmutating set {
@@ -141,18 +141,19 @@ extension KeyIndex {
       nonmutating set { unsafe header.pointee.previous = newValue?.base }
     }
 
-    /// The number of columns of heads.
+    /// The number of 8-byte words that the node caches of each key.
     @inline(__always)
     var columns: Int { isLeaf ? 1 : Node.innerColumns }
 
-    /// The heads of the keys: eight bytes of each key as an integer. Column 0 starts right after the prefix.
+    /// Eight bytes of each key as an integer, for fast comparisons. Column 0 has the bytes right after the common
+    /// prefix.
     @inline(__always)
     func heads(_ column: Int) -> UnsafeMutablePointer<UInt64> {
       unsafe (base + Node.headsOffset + column * Node.columnBytes)
         .assumingMemoryBound(to: UInt64.self)
     }
 
-    /// Writes the heads of a slot's key.
+    /// Caches the bytes of `key` that follow the node's common prefix, in `heads` at `slot`.
     @inline(__always)
     func setHeads(of key: UnsafeRawBufferPointer, at slot: Int) {
       for column in 0..<columns {
@@ -160,7 +161,7 @@ extension KeyIndex {
       }
     }
 
-    /// Moves the heads of the slots from `slot` on by `distance` slots.
+    /// Shifts the cached key bytes from `slot` on by `distance` slots.
     private func moveHeads(from slot: Int, by distance: Int) {
       for column in 0..<columns {
         let heads = unsafe heads(column) + slot
@@ -174,7 +175,7 @@ extension KeyIndex {
       unsafe (base + Node.recordsOffset).assumingMemoryBound(to: Unmanaged<Record.Storage>.self)
     }
 
-    /// A one-byte hash of each key in a leaf. When heads tie, it finds a key without reading the other keys.
+    /// A one-byte hash of each key in a leaf. It finds a key among those with equal `heads` without reading them all.
     @inline(__always)
     var tags: UnsafeMutablePointer<UInt8> {
       unsafe (base + Node.tagsOffset).assumingMemoryBound(to: UInt8.self)
@@ -200,7 +201,7 @@ extension KeyIndex {
 
     // MARK: Slots
 
-    /// The key of a slot, in the memory of its record or separator.
+    /// Returns the key at `slot`, borrowed from its record or separator.
     @inline(__always)
     func key(at slot: Int) -> UnsafeRawBufferPointer {
       if isLeaf {
@@ -211,7 +212,7 @@ extension KeyIndex {
       return unsafe separators[slot].bytes
     }
 
-    /// The record of a leaf's slot, retained.
+    /// Returns a strong reference to the record at a leaf's `slot`.
     @inline(__always)
     func record(at slot: Int) -> Record {
       Record(storage: unsafe records[slot].takeUnretainedValue())
@@ -225,7 +226,7 @@ extension KeyIndex {
       live = isLive ? live | bit : live & ~bit
     }
 
-    /// The number of live records before a leaf's slot.
+    /// Returns the number of live records before a leaf's `slot`.
     func liveCount(before slot: Int) -> Int {
       (live & Node.bits(below: slot)).nonzeroBitCount
     }
@@ -238,7 +239,7 @@ extension KeyIndex {
       return total
     }
 
-    /// A mask of the `count` lowest bits.
+    /// Returns a mask of the `count` lowest bits.
     static func bits(below count: Int) -> UInt64 { ~(~0 << UInt64(count)) }
 
     /// Inserts a record into a leaf that is not full. The leaf takes ownership of the reference.

@@ -130,7 +130,7 @@ extension KeyIndex {
 
   // MARK: Counting
 
-  /// The number of live keys in `keys`. Cost: O(log n).
+  /// Returns the number of live keys in `keys`. Cost: O(log n).
   func liveCount(in keys: KeyRange) -> Int {
     if keys.isSingleKey {
       return unsafe keys.key.withUnsafeBytes { key in
@@ -143,7 +143,7 @@ extension KeyIndex {
     return max(0, (keys.isOpen ? liveCount : liveCount(before: keys.end)) - before)
   }
 
-  /// The number of live keys before `key`. Cost: O(log n).
+  /// Returns the number of live keys before `key`. Cost: O(log n).
   func liveCount(before key: Bytes) -> Int {
     unsafe key.withUnsafeBytes { key in
       var node = root

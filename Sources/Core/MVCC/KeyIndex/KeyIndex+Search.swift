@@ -2,7 +2,7 @@ import Primitives
 
 extension KeyIndex.Node {
   /// Returns the eight bytes of `key` after its first `prefix` bytes as a zero-padded big-endian integer. A smaller
-  /// head implies a smaller key, but equal heads do not imply equal keys.
+  /// result implies a smaller key, but equal results do not imply equal keys.
   @inline(__always)
   static func head(of key: UnsafeRawBufferPointer, behind prefix: Int) -> UInt64 {
     if key.count >= prefix + 8 {
@@ -47,8 +47,8 @@ extension KeyIndex.Node {
     return position
   }
 
-  /// Returns the first slot in `range` whose head in `column` is not less than `head`, or the end of the range. The
-  /// search is branchless, to avoid mispredictions.
+  /// Returns the first slot in `range` whose cached key bytes in `column` are not less than `head`, or the end of the
+  /// range. The search is branchless, to avoid mispredictions.
   @inline(__always)
   private func lowerBound(_ head: UInt64, in column: Int, _ range: Range<Int>) -> Int {
     let heads = unsafe self.heads(column)
@@ -102,7 +102,7 @@ extension KeyIndex.Node {
     return (slot, false)
   }
 
-  /// The slot of a leaf that holds `key`, among slots whose heads tie, or nil if none does.
+  /// Finds `key` by its one-byte hash among leaf slots with equal cached key bytes. Returns its slot, or nil.
   private func tagged(_ key: UnsafeRawBufferPointer, in range: Range<Int>) -> Int? {
     let tag = unsafe KeyIndex.Node.tag(of: key)
     for slot in range where unsafe tags[slot] == tag {
@@ -111,8 +111,8 @@ extension KeyIndex.Node {
     return nil
   }
 
-  /// Compares two keys with equal prefixes and heads by their remaining bytes. A key that ends within the heads is a
-  /// prefix of the other key, and sorts first.
+  /// Compares the remaining bytes of two keys whose prefixes and cached bytes are equal. A key that ends within the
+  /// cached bytes is a prefix of the other key, and sorts first.
   @inline(__always)
   private func compareTied(
     _ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer, behindHeads: Int
@@ -132,7 +132,7 @@ extension KeyIndex.Node {
 
   // MARK: Prefixes
 
-  /// Shortens the prefix to the part that `key` shares, unless the fences already guarantee it.
+  /// Shortens the node's common prefix to the part that `key` shares. Needed only at the edges of the tree.
   @inline(__always)
   func fitPrefix(to key: UnsafeRawBufferPointer) {
     guard checksPrefix, prefix > 0 else { return }
@@ -147,10 +147,10 @@ extension KeyIndex.Node {
     }
   }
 
-  /// Sets the prefix to the common prefix of the node's fences, or at the edge of the tree, of its keys.
+  /// Sets the node's prefix to the common prefix of its bounding separators or, at the edge of the tree, of its keys.
   ///
-  /// Pass `keepingHeads` if the heads are valid for the current prefix. The keys are then reread only if heads tie or
-  /// the prefix is too long.
+  /// Pass `keepingHeads` if the cached key bytes are valid for the current prefix. The keys are then reread only if
+  /// those bytes tie or the prefix is too long.
   func refit(low: KeyIndex.Separator?, high: KeyIndex.Separator?, keepingHeads: Bool) {
     var bytes = 0
     if let low, let high {

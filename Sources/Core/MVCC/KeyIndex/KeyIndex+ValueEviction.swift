@@ -49,7 +49,7 @@ extension KeyIndex {
       guard old.lacksValue, old.revision == record.revision else { return nil }
       var whole = record
       if record.previous !== old.previous {
-        // A record with a different history was read before a snapshot replaced the store's state.
+        // If the record has another `KeyHistory`, it was read before a snapshot was installed, and is stale.
         guard record.previous == nil, let history = old.previous else { return nil }
         whole = record.following(history)
       }

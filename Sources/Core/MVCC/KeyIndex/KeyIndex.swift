@@ -28,11 +28,11 @@ struct KeyIndex: ~Copyable {
   var keyCount = 0
   /// The number of keys whose newest record is a live version.
   var liveCount = 0
-  /// Bytes of all separators.
+  /// The total size in bytes of all separators.
   var separatorBytes = 0
   var leaves = Slab(nodeBytes: Node.leafBytes)
   var inners = Slab(nodeBytes: Node.innerBytes)
-  /// The recorded path: the `height` steps of the last descent for a mutation.
+  /// The last search path: the `height` steps from the root to the leaf that is being mutated.
   let path: UnsafeMutablePointer<Step>
 
   init() {
@@ -73,14 +73,14 @@ struct KeyIndex: ~Copyable {
     return position.found ? leaf.record(at: position.slot) : nil
   }
 
-  /// The newest record of `key` if it is live.
+  /// Returns the newest record of `key`, unless it is a tombstone.
   func live(_ key: UnsafeRawBufferPointer) -> Record? {
     let leaf = unsafe leaf(of: key)
     let position = unsafe leaf.search(key)
     return position.found && leaf.isLive(position.slot) ? leaf.record(at: position.slot) : nil
   }
 
-  /// The only leaf that may hold `key`.
+  /// Returns the leaf whose key range covers `key`.
   @inline(__always)
   func leaf(of key: UnsafeRawBufferPointer) -> Node {
     var node = root
@@ -156,7 +156,7 @@ struct KeyIndex: ~Copyable {
     return Record(storage: unsafe old.takeRetainedValue())
   }
 
-  /// Adjusts the live-key counts along the recorded path.
+  /// Adjusts the live-key counts of the nodes on the last search path.
   mutating func adjustLiveCounts(by change: Int) {
     liveCount += change
     for level in 0..<height {

@@ -18,7 +18,7 @@ final class LoadedChunks: Sendable {
   }
 
   private struct Chunk: Sendable {
-    /// Indexed by partition. A share is empty once it has been taken.
+    /// The chunk's records for each key partition. `take` empties an element.
     var shares: [Share]
     var first: SubRevision?
     var last: SubRevision?
@@ -50,7 +50,7 @@ final class LoadedChunks: Sendable {
   ///
   /// - Parameters:
   ///   - minEvictedBytes: the minimum size of a value that is left in the engine.
-  ///   - atOnce: the number of chunks per wave.
+  ///   - atOnce: the number of chunks that are loaded together.
   init(
     _ engine: any Engine, through last: Revision, leavingValuesFrom minEvictedBytes: Int,
     atOnce: Int
@@ -109,7 +109,7 @@ final class LoadedChunks: Sendable {
     stride(from: 0, to: count, by: atOnce).map { $0..<min(count, $0 + atOnce) }
   }
 
-  /// Returns the last revision of a wave. Throws if a chunk failed, or if the revisions do not ascend after `last`.
+  /// Returns the last revision in a group of chunks. Throws if one failed, or if revisions do not ascend after `last`.
   func check(_ wave: Range<Int>, after last: SubRevision?) throws(EngineError) -> SubRevision? {
     let ends = results.withLock { results in
       wave.map { number in
@@ -126,7 +126,7 @@ final class LoadedChunks: Sendable {
     return last
   }
 
-  /// Takes a wave's records for one partition, in chunk order. Thread-safe. Call it once per partition, after `check`.
+  /// Removes and returns one partition's records from a group of chunks, in order. Thread-safe. Call it after `check`.
   func take(part: Int, of wave: Range<Int>) -> [Share] {
     results.withLock { results in
       wave.map { number in

@@ -6,12 +6,12 @@ public import Primitives
 /// A restore leaves a gap of a billion revisions or more. Equal parts of `1...current` would put nearly all records
 /// into one part.
 public struct OccupiedRevisions: Sendable {
-  /// Gaps of twice this size are always found; shorter ones may count as occupied.
+  /// The probe distance in revisions. Gaps of twice this size are always found; shorter ones may count as occupied.
   private static let gap: Int64 = 1 << 26
 
   private var ranges: [ClosedRange<Int64>] = []
 
-  /// Finds the ranges up to a revision. Cost: about 30 seeks for each range, and none in a young store.
+  /// Finds the occupied ranges up to `last`. Cost: about 30 seeks for each range, and none if `last` is below `gap`.
   public init(_ engine: any Engine, through last: Revision) throws(EngineError) {
     if last.rawValue < Self.gap {
       ranges = [0...max(0, last.rawValue)]
@@ -45,7 +45,7 @@ public struct OccupiedRevisions: Sendable {
     }
   }
 
-  /// Ascending engine keys that divide the records into parts of equally many revisions.
+  /// Returns ascending engine keys that divide the records into parts of equally many revisions.
   ///
   /// There are at most `maxParts` parts, each of at least `minRevisions`. The result has one key fewer than parts.
   public func boundaries(maxParts: Int64, minRevisions: Int64) -> [Bytes] {

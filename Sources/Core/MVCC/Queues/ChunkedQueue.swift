@@ -1,13 +1,11 @@
 internal import Primitives
 
-/// A first-in, first-out queue with indices from 0 for the oldest element.
-///
-/// It grows and shrinks by chunks, so that no single call moves what the queue holds.
+/// A FIFO queue, indexed from 0 for the oldest element. It grows and shrinks by chunks, so elements never move.
 struct ChunkedQueue<Element: Sendable>: Sendable {
   private static var chunkLength: Int { 1_024 }
 
   private var chunks: [[Element?]] = []
-  /// Elements that have been taken from the first chunk.
+  /// The number of elements that have been dequeued from the first chunk.
   private var head = 0
   private(set) var count = 0
 
@@ -49,7 +47,7 @@ struct ChunkedQueue<Element: Sendable>: Sendable {
     return element
   }
 
-  /// The first position whose element does not satisfy `isBefore`, in a queue that is sorted by it.
+  /// Returns the first position whose element does not satisfy `isBefore`. The queue must be partitioned by it.
   func partition(_ isBefore: (Element) -> Bool) -> Int {
     var low = 0
     var high = count

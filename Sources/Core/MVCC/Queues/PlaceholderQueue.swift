@@ -78,7 +78,7 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
 
   // MARK: Searching, in a queue that is sorted
 
-  /// The first element that does not satisfy `isBefore`.
+  /// Returns the first element that does not satisfy `isBefore`.
   func first(notBefore isBefore: (Element) -> Bool) -> Element? {
     var found: Element?
     forEach(notBefore: isBefore) {

@@ -10,12 +10,12 @@ internal import Primitives
 /// Therefore a tombstone must not be purged from the engine before the versions that it deleted, or the key would
 /// reappear. Those versions were dropped earlier and have lower revisions.
 struct CompactedVersions: Sendable {
-  /// Versions of one interval that are purged from the engine together.
+  /// A batch of compacted versions from one revision interval that are purged from the engine together.
   struct Share: Sendable {
     /// The interval's revisions are `first..<end`.
     fileprivate let first: Int64
     let end: Int64
-    /// The logical time at which the first of these versions was dropped.
+    /// The value of the logical clock `time` when compaction dropped the first of these versions.
     fileprivate let since: Int
     fileprivate let byteCount: Int64
     fileprivate let versions: [KeyHistory.Version]
@@ -32,25 +32,25 @@ struct CompactedVersions: Sendable {
     }
   }
 
-  /// A dropped tombstone and the logical time at which it was dropped.
+  /// A compacted tombstone, and the value of the logical clock `time` when it was dropped.
   fileprivate struct Tombstone: Sendable {
     let version: KeyHistory.Version
     let time: Int
   }
 
   private struct Interval: Sendable {
-    /// The first revision. The interval extends to the start of the next one.
+    /// The interval's first revision. The interval extends to the start of the next one.
     let first: Int64
     /// The approximate size of the interval in the engine.
     var bytes: Int64 = 0
     /// The versions that await purging, excluding tombstones.
     var versions: [KeyHistory.Version] = []
     var versionBytes: Int64 = 0
-    /// The logical time at which the first of `versions` was dropped.
+    /// The value of the logical clock `time` when the first of `versions` was dropped.
     var since = Int.max
     var tombstones: [Tombstone] = []
     var tombstoneBytes: Int64 = 0
-    /// The logical times at which the first and last of `tombstones` were dropped.
+    /// The values of the logical clock `time` when the first and last of `tombstones` were dropped.
     var tombstoneTimes = (first: Int.max, last: -1)
 
     var isEmpty: Bool { versions.isEmpty && tombstones.isEmpty }
@@ -77,9 +77,9 @@ struct CompactedVersions: Sendable {
 
   /// The target minimum size of an interval. Small intervals are merged up to twice this size.
   private let intervalBytes: Int64
-  /// Sorted by revision. New writes go into the last interval.
+  /// The revision intervals, in order. New writes go into the last one.
   private var intervals = [Interval(first: 0)]
-  /// The logical time: the number of shares taken so far.
+  /// A logical clock that orders dropped versions. It advances each time a batch is removed for purging.
   private var time = 0
   /// The number of versions that await purging.
   private(set) var count = 0
@@ -153,7 +153,7 @@ struct CompactedVersions: Sendable {
 
   // MARK: Choosing what to purge
 
-  /// Takes the share that reclaims the most space per rewritten byte.
+  /// Removes and returns the batch whose purge reclaims the most space per rewritten byte.
   mutating func takeMostWorthwhile() -> Share? {
     var oldest: Int?
     var worst = (index: 0, worth: 0.0)
@@ -171,12 +171,12 @@ struct CompactedVersions: Sendable {
       if worth > worst.worth { worst = (index, worth) }
     }
     guard let oldest else { return nil }
-    // If no interval is worthwhile, tombstones are blocked by a few older versions, so purge the oldest interval.
+    // If no interval is worth purging, a few older versions block the tombstones, so purge the oldest interval.
     let share = take(worst.worth < 0.125 ? oldest : worst.index)
     return share.count == 0 ? take(oldest) : share
   }
 
-  /// Takes the pending versions of the first interval that extends beyond `revision`.
+  /// Removes and returns the purgeable versions of the first interval that extends beyond `revision`.
   mutating func takeNext(after revision: Int64) -> Share? {
     for index in intervals.indices {
       if end(of: index) <= revision || intervals[index].isEmpty { continue }
@@ -190,8 +190,9 @@ struct CompactedVersions: Sendable {
     index + 1 < intervals.count ? intervals[index + 1].first : .max
   }
 
-  /// Takes the versions of one interval that may be purged. The store lock is held, so tombstones are examined
-  /// individually only if some, but not all, are blocked.
+  /// Removes and returns the purgeable versions of one interval. A tombstone must wait while earlier intervals have
+  /// versions that were dropped no later than it. The store lock is held, so tombstones are examined one by one only if
+  /// some, but not all, must wait.
   private mutating func take(_ index: Int) -> Share {
     let blocked = intervals[..<index].reduce(Int.max) { min($0, $1.since) }
     var interval = Interval(first: intervals[index].first)
@@ -220,7 +221,7 @@ struct CompactedVersions: Sendable {
     return share
   }
 
-  /// Restores a share after the engine failed to purge it, even if part of it was purged.
+  /// Requeues a batch after the engine failed to purge it, even if part of it was purged.
   mutating func putBack(_ share: Share) {
     let index = index(of: share.first)
     share.forEach { insert($0, at: index, since: $0.isTombstone ? time : share.since) }

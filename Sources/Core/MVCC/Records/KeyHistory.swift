@@ -10,7 +10,7 @@ public final class KeyHistory: @unchecked Sendable {
     let main: Int64
     /// The sub-revision, with the top bit set for a tombstone.
     private let packed: UInt32
-    /// The size of the stored form.
+    /// The size of the encoded record.
     let byteCount: Int32
 
     init(_ record: Record) {
@@ -33,7 +33,7 @@ public final class KeyHistory: @unchecked Sendable {
 
   private var versions: [Version] = []
   private var head = 0
-  /// The number of tombstones that compaction removed from the front before their successors were compacted.
+  /// The number of tombstones that `removeTombstone` removed early. `removeSuperseded` skips as many calls.
   private var skips = 0
 
   init() {}

@@ -9,16 +9,16 @@ final class RecentRecords: Sendable {
 
   private struct State: Sendable {
     var events = PlaceholderQueue<WatchEvent>()
-    /// The revisions that lack some of their changes, in order.
+    /// The revisions whose tombstone events are still being created, in order.
     var incomplete: [Revision] = []
     var byteCount = 0
     /// The size of the versions that the changes replaced.
     var replacedBytes = 0
     /// No change at or after this revision has been evicted.
     var completeFrom: Revision
-    /// The engine has everything up to this revision.
+    /// The revision up to which all changes have been written to the engine.
     var engineRevision: Revision
-    /// Watches, if there are any, have been notified of everything up to this revision.
+    /// The revision up to which events have been published to watches, if there are any.
     var published = Revision(.max)
 
     /// Accounts for the size of an added event, or of a removed one if `sign` is -1.
@@ -28,7 +28,7 @@ final class RecentRecords: Sendable {
       replacedBytes += sign * replaced
     }
 
-    /// Returns whether no gap is open at or before `revision`.
+    /// Returns whether all events up to `revision` have been appended, with no placeholder left open.
     func isComplete(through revision: Revision) -> Bool {
       incomplete.first.map { revision < $0 } ?? true
     }
@@ -47,8 +47,8 @@ final class RecentRecords: Sendable {
   private let released = Atomic<Int>(0)
   private let pause: @Sendable () -> Void
 
-  /// Creates an empty buffer after `revision`, which the engine has. Long operations call `pause` if the lock is
-  /// contended.
+  /// Creates an empty buffer for the changes after `revision`, which must be in the engine. Long operations call
+  /// `pause` if the lock is contended.
   init(after revision: Revision, maxBytes: Int, pause: @escaping @Sendable () -> Void = {}) {
     self.maxBytes = maxBytes
     self.pause = pause
@@ -58,7 +58,7 @@ final class RecentRecords: Sendable {
   /// The approximate memory usage.
   var byteCount: Int { state.withLock { $0.byteCount } }
 
-  /// Bytes of replaced versions that are still held.
+  /// The size in bytes of the replaced versions that the buffered events retain.
   var replacedBytes: Int { state.withLock { $0.replacedBytes } }
 
   /// No change at or after this revision has been evicted.
@@ -75,7 +75,7 @@ final class RecentRecords: Sendable {
     }
   }
 
-  /// Reserves a gap for more events of the current transaction. Until `close`, this and later revisions cannot be read.
+  /// Reserves a placeholder for more events of the current transaction. Until `close`, reads stop before this revision.
   func openGap(at revision: Revision) -> Gap {
     state.withLock { state in
       state.incomplete.append(revision)
@@ -83,7 +83,7 @@ final class RecentRecords: Sendable {
     }
   }
 
-  /// Appends events inside a reserved gap.
+  /// Appends events at a reserved placeholder.
   func append(_ events: [WatchEvent], in gap: Gap) {
     state.withLock { state in
       for event in events {
@@ -93,7 +93,7 @@ final class RecentRecords: Sendable {
     }
   }
 
-  /// Marks a gap as complete.
+  /// Marks a placeholder as completely filled.
   func close(_ gap: Gap, at revision: Revision) {
     state.withLock { state in
       state.events.close(gap)
@@ -103,14 +103,14 @@ final class RecentRecords: Sendable {
     }
   }
 
-  /// Discards all changes. The store continues after `revision`, which the engine has.
+  /// Discards all buffered changes, and continues after `revision`, which must be in the engine.
   func restart(after revision: Revision) {
     state.withLock {
       $0 = State(completeFrom: revision.next, engineRevision: revision, published: $0.published)
     }
   }
 
-  /// Sends watches that need earlier revisions to the store's history, which knows the compaction floor.
+  /// Treats events before `revision` as evicted, so that watches read them from the history, which checks compaction.
   func markIncomplete(before revision: Revision) { state.withLock { $0.completeFrom = revision } }
 
   /// Records that the engine has `revision`, and evicts events beyond the size limit. `shouldContinue` is called, with no lock
@@ -182,7 +182,7 @@ final class RecentRecords: Sendable {
     }
   }
 
-  /// The number of unwanted events to skip linearly before falling back to a binary search.
+  /// The number of non-matching events to skip linearly before falling back to a binary search.
   private static let maxSkipped = 8
 
   /// Appends the events for a prefix of `positions`. They are usually adjacent, so one search finds many.
@@ -277,7 +277,7 @@ final class RecentRecords: Sendable {
     var delta = 0
     var next: Revision? = after.next
     var left = maxChanges
-    // Work in slices, so that the writer is never blocked for long.
+    // Release the lock between batches, so that the writer is never blocked for long.
     while let from = next {
       next = nil
       let isPresent = state.withLockForSlice(pause: pause) { state in

@@ -19,7 +19,7 @@ public struct Record: @unchecked Sendable {
 
   /// The fields of a record, decoded once.
   public struct Header: Sendable {
-    /// The write that made this version.
+    /// The revision of the write that created this version.
     public let revision: SubRevision
     /// The revision at which the key was created. 0 in a tombstone.
     public let createRevision: Revision
@@ -111,7 +111,7 @@ public struct Record: @unchecked Sendable {
 
   /// Decodes a stored record. A record with version 0 is a tombstone.
   ///
-  /// - Throws: `DecodingError` if the bytes are no encoded `mvccpb.KeyValue`, or one of another revision.
+  /// - Throws: `DecodingError` if the bytes are not a valid `mvccpb.KeyValue`, or belong to another revision.
   public static func decode(revision: SubRevision, stored: Bytes) throws(DecodingError) -> Record {
     let result = unsafe stored.withUnsafeBytes { (stored) -> Result<Record, DecodingError> in
       do throws(DecodingError) {
@@ -172,7 +172,7 @@ public struct Record: @unchecked Sendable {
     return self
   }
 
-  /// Allocates a record from its header and stored form.
+  /// Allocates a record from its header and its encoded `mvccpb.KeyValue`.
   private static func allocate(_ header: Header, _ stored: Bytes) -> Record {
     let buffer = Storage.create(minimumCapacity: stored.count) { _ in header }
     unsafe buffer.withUnsafeMutablePointerToElements { unsafe copy(stored, to: $0) }
@@ -237,7 +237,7 @@ public struct Record: @unchecked Sendable {
   /// Whether both are the same version in the same memory.
   public static func === (left: Record, right: Record) -> Bool { left.storage === right.storage }
 
-  /// The write that made this version.
+  /// The revision of the write that created this version.
   public var revision: SubRevision { unsafe field { unsafe $0.pointee.revision } }
   /// The revision at which the key was created. 0 in a tombstone.
   public var createRevision: Revision { unsafe field { unsafe $0.pointee.createRevision } }
@@ -245,15 +245,15 @@ public struct Record: @unchecked Sendable {
   public var version: Int64 { unsafe field { unsafe $0.pointee.version } }
   public var lease: LeaseID { unsafe field { unsafe $0.pointee.lease } }
   public var isTombstone: Bool { unsafe field { unsafe $0.pointee.isTombstone } }
-  /// The number of bytes of the stored form.
+  /// The size in bytes of the encoded `mvccpb.KeyValue`.
   public var byteCount: Int { Int(unsafe field { unsafe $0.pointee.byteCount }) }
   public var valueCount: Int { Int(unsafe field { unsafe $0.pointee.valueCount }) }
 
-  /// The key, copied out.
+  /// A copy of the key.
   public var key: Bytes { unsafe withKey { unsafe Bytes($0) } }
-  /// The value, copied out.
+  /// A copy of the value.
   public var value: Bytes { unsafe withValue { unsafe Bytes($0) } }
-  /// The stored form, copied out.
+  /// A copy of the encoded `mvccpb.KeyValue`.
   public var stored: Bytes { unsafe withStored { unsafe Bytes($0) } }
 
   @inline(__always)
@@ -291,7 +291,7 @@ public struct Record: @unchecked Sendable {
 
   // MARK: Value eviction
 
-  /// The approximate memory usage of a record, excluding its stored form.
+  /// The approximate memory usage of a record, excluding its encoded bytes.
   private static let overhead = 112
 
   /// Whether the value has been evicted to the engine. Accessing an evicted value traps.

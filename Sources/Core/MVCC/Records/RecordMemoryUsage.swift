@@ -2,7 +2,7 @@ internal import Primitives
 
 /// The memory usage of the newest records of all keys.
 struct RecordMemoryUsage: Equatable, Sendable {
-  /// Approximate, and excluding the index.
+  /// The approximate size of the records in memory, excluding the key index.
   private(set) var bytes = 0
   /// The number of records whose value has been evicted.
   private(set) var withoutValue = 0

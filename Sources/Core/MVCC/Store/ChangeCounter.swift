@@ -5,7 +5,7 @@ internal import Synchronization
 /// store.
 public final class ChangeCounter: Sendable {
   private let prefixes: [Bytes]
-  /// The common prefix of all `prefixes`, and the byte that follows it in each. Most keys are ruled out by these.
+  /// The common prefix of all `prefixes`. Together with the byte after it, it rules out most keys cheaply.
   private let start: Bytes
   private let nextBytes: [UInt8?]
   private let changes = Atomic<Int64>(0)
@@ -18,7 +18,7 @@ public final class ChangeCounter: Sendable {
     nextBytes = prefixes.map { $0.dropFirst(start.count).first }
   }
 
-  /// Increases before any change becomes visible, and sometimes spuriously. Lock-free.
+  /// The number of changes. It increases before any change becomes visible, and sometimes spuriously. Lock-free.
   public var count: Int64 { changes.load(ordering: .acquiring) }
 
   /// Counts an operation that may have changed any key.

@@ -1,7 +1,7 @@
 internal import Synchronization
 
 extension Mutex where Value: ~Copyable {
-  /// The number of try-lock attempts before a slice blocks on the lock.
+  /// The number of try-lock attempts before `withLockForSlice` blocks on the lock.
   private static var attempts: Int { 20 }
 
   /// Runs one slice of a long operation under the lock, yielding to other waiters for a bounded number of attempts.

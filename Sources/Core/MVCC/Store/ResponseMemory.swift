@@ -41,7 +41,7 @@ public final class MemoryShare: Sendable {
 
   deinit { _ = change(to: 0) }
 
-  /// The bytes that the response has read from the engine.
+  /// The number of bytes that have been read from the engine for the response.
   var bytes: Int { count.load(ordering: .relaxed) }
 
   /// Reserves more memory, before it is used.

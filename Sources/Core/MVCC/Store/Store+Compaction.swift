@@ -7,9 +7,9 @@ internal import Synchronization
 /// the number dropped. `purge` deletes them from the engine later. A crash loses nothing, because the next start finds
 /// the remaining versions again.
 extension Store {
-  /// The revision to compact so that about `bytes` of history remain; nil if there is no more than that.
+  /// Returns the revision to compact so that about `bytes` of history remain, or nil if the history is small enough.
   ///
-  /// The estimate takes all old versions to be of equal size, so callers ask again after the compaction. Cost: O(1).
+  /// The estimate assumes that old versions have equal sizes, so call this again after the compaction. Cost: O(1).
   public func compactionRevision(keepingHistoryBytes bytes: Int64) -> Revision? {
     state.withLock { state in
       let history = state.logicalBytes - state.newest.liveBytes

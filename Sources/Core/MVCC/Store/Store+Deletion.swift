@@ -36,7 +36,7 @@ extension StoreState {
     return part
   }
 
-  /// The last sealed revision before the first pending deletion.
+  /// The last revision of a finished batch that precedes all lazy range deletions with pending tombstones.
   var completeRevision: Revision {
     guard let first = deletions.first else { return publishedRevision }
     return min(publishedRevision, Revision(first.revision.rawValue - 1))

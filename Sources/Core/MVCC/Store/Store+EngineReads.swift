@@ -40,7 +40,8 @@ private struct CommandNeeds {
     missing = []
   }
 
-  /// Adds the versions that the command needs to `missing`, as far as they can be determined yet.
+  /// Adds the versions that the command needs to `missing`. A branch that depends on a missing value waits for a later
+  /// call.
   mutating func note(_ command: StoreCommand, _ state: borrowing StoreState) {
     switch command {
     case .put(let put): note(put, state)
@@ -93,7 +94,7 @@ private struct CommandNeeds {
 
   private mutating func note(_ range: RangeOperation, _ state: borrowing StoreState) {
     let pin = range.revision.rawValue > 0 ? range.revision : state.revision
-    // An unreadable revision is rejected later, and a count needs no versions.
+    // Prefetch nothing: a future or compacted revision is rejected later, and a count needs no versions.
     if range.countOnly || pin > state.revision || pin.rawValue < state.floor { return }
     let plan = RangePlan(range)
     let late = pin == state.revision ? state.start(of: plan, in: range.keys) : nil

@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// Writing in-memory changes to the engine.
 extension Store {
-  /// Makes a read-only engine writable, once the caller has accepted what was loaded from it.
+  /// Makes a read-only engine writable. Call it once the loaded data has been validated.
   public func enableWrites() throws(StoreError) {
     do throws(EngineError) {
       try engine.enableWrites()
@@ -116,7 +116,7 @@ extension Store {
     recent.setWritten(revision) { configuration.canReleaseMore(heldBytes) }
   }
 
-  /// Resumes evicting older values after `canReleaseMore` paused it.
+  /// Resumes freeing replaced values after `StoreConfiguration.canReleaseMore` paused that.
   public func releaseValues() {
     recent.setWritten(.zero) { configuration.canReleaseMore(heldBytes) }
   }

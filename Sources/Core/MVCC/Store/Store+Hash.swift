@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// Hashes over history, by which members are compared.
 extension Store {
-  /// The revisions that one hash attempt is pinned to.
+  /// The revisions that stay fixed during one attempt to compute the hash.
   private struct HashPin {
     let target: Revision
     let present: Revision
@@ -21,13 +21,13 @@ extension Store {
   public func hashKV(at revision: Revision = .zero) throws(StoreError) -> StoreHash {
     for _ in 0..<8 {
       if let hash = try attemptHash(at: revision) { return hash }
-      // After a jump, the hash needs the engine to be up to date. The engine thread reports write errors.
+      // After a revision bump, the engine must be up to date for a retry. The engine thread reports write errors.
       try? writeToEngine()
     }
     throw .compacted
   }
 
-  /// Returns nil if a concurrent compaction, deletion or engine write invalidated the attempt.
+  /// Computes the hash. Returns nil if a concurrent compaction, deletion or engine write invalidated the attempt.
   private func attemptHash(at revision: Revision) throws(StoreError) -> StoreHash? {
     completeDeletions()
     let started = try state.withLock { (state) throws(StoreError) -> HashPin? in
@@ -42,7 +42,7 @@ extension Store {
     let unwritten = recent.slice(
       from: pin.engineRevision.next, through: pin.target, maxEvents: .max)
     guard let unwritten else { return nil }
-    // If no key is live, etcd hashes what its compaction left behind.
+    // If no key is live, etcd hashes the versions that were newest at the compacted revision.
     if try count(KeyRange([0], end: [0]), at: pin.target) == 0 { pin.keep = Revision(pin.floor) }
     var crc = CRC32C.checksum(Bytes("key".utf8))
     crc = try hashEngine(pin, crc)

@@ -22,7 +22,7 @@ extension Store: WatchSource {
   /// Allows recent events up to `revision` to be evicted.
   public func notePublished(through revision: Revision) { recent.setPublished(revision) }
 
-  /// The recent changes at some positions: see `WatchSource`.
+  /// Returns the recent events at `positions`. See `WatchSource`.
   public func recentEvents(at positions: ArraySlice<SubRevision>) -> [WatchEvent]? {
     recent.events(at: positions)
   }
@@ -63,7 +63,7 @@ extension Store: WatchSource {
     }
   }
 
-  /// Throws unless compaction may have dropped a version that a later revision replaced.
+  /// Reports a missing version as corruption, unless `later`, the revision that replaced it, has been compacted.
   private func checkDropped(_ version: SubRevision, by later: Revision) throws(StoreError) {
     if later.rawValue > state.withLock({ $0.floor }) { throw .missing(version) }
   }
@@ -134,7 +134,7 @@ extension Store: WatchSource {
 }
 
 extension StoreState {
-  /// The version that a record superseded, unless compaction has dropped it.
+  /// Returns the version that a record superseded, unless compaction has dropped it.
   fileprivate func predecessor(of record: Record) -> KeyHistory.Version? {
     unsafe record.withKey { key in
       unsafe index.newest(key)?.previous?.newest(before: record.revision)

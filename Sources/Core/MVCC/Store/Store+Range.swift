@@ -16,14 +16,14 @@ extension Store {
     if operation.isPlainGet { return try get(operation) }
     for _ in 0..<Self.attempts where operation.revision.rawValue <= 0 {
       do throws(StoreError) { return try readRange(operation) } catch {
-        // The pinned revision was compacted during the read, so retry at the new current revision.
+        // The revision being read was compacted meanwhile, so retry at the new current revision.
         if error != .compacted { throw error }
       }
     }
     return try readRange(operation)
   }
 
-  /// How often a read of the current revision is retried after a concurrent compaction.
+  /// The maximum number of retries when compactions interrupt a read of the current revision.
   static let attempts = 3
   /// The approximate number of bytes that a read fetches from the engine at once.
   static let fetchedBytes = 16 * 1024 * 1024
@@ -136,13 +136,13 @@ extension Store {
       if operation.countOnly, isPresent { return 1 }
       let live = state.index.liveCount(in: operation.keys)
       if isPresent { return mayWait ? 1_001 + min(wanted, live) : min(wanted, live) }
-      // An older revision may have to be counted, and be fetched from the engine. Keys may have been deleted since.
+      // A read at an older revision may count the whole range, including keys deleted since, and may read the engine.
       let deleted = operation.keys.isSingleKey ? 0 : state.index.keyCount - state.index.liveCount
       return 1_001 + live + deleted
     }
   }
 
-  /// Continues a read with its next slice, reacquiring the lock.
+  /// Reacquires the lock, and reads the next part of the range into `slice`.
   func advance(
     _ slice: inout RangeSlice, from: Bytes, to: Bytes?, at pin: Revision, maxRecords: Int,
     maxBytes: Int = .max, wantsValues: Bool
@@ -323,7 +323,7 @@ extension Store {
     var present: [Record] = []
     for ((position, revision), record) in zip(slice.missing, found) {
       guard let record else {
-        // Only compaction removes records, and it raises the floor first.
+        // Only compaction removes records, and it raises the compaction floor first.
         if state.withLock({ $0.floor }) > pin.rawValue { throw .compacted }
         throw .missing(revision)
       }
@@ -364,7 +364,7 @@ extension Record {
 }
 
 extension StoreError {
-  /// The error for a version that should exist but does not.
+  /// Returns the error for a version that should exist but does not.
   static func missing(_ revision: SubRevision) -> StoreError {
     .corrupt(detail: "the record of revision \(revision) is missing")
   }

@@ -26,7 +26,7 @@ extension Store {
         result?.revision = pin
         return result
       } catch {
-        // If the pinned revision was compacted during the read, retry at the new current revision.
+        // If the revision being read was compacted meanwhile, retry at the new current revision.
         let isOvertaken = error == .compacted && state.withLock { $0.floor } > pin.rawValue
         if !isOvertaken || attempt == Self.attempts { throw error }
         attempt += 1
@@ -34,7 +34,7 @@ extension Store {
     }
   }
 
-  /// Executes the transaction if it fits in one slice and does not need the engine. Otherwise returns nil.
+  /// Executes a short transaction under one lock acquisition. Returns nil if it is too long or needs the engine.
   private func readAtOnce(
     _ transaction: TransactionOperation
   ) throws(StoreError) -> TransactionResult? {
@@ -46,7 +46,7 @@ extension Store {
   }
 }
 
-/// Executes a read-only transaction in slices, all at one revision.
+/// Executes a read-only transaction at one revision, releasing the store lock periodically.
 private struct SlicedTransaction {
   let store: Store
   let pin: Revision

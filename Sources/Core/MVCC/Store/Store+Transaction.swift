@@ -1,8 +1,7 @@
 internal import Primitives
 internal import Synchronization
 
-/// Transactions: which branches run is decided, and everything that could fail is checked, before anything is
-/// written.
+/// Write transactions. Comparisons are evaluated, and everything that could fail is checked, before the first write.
 extension Store {
   /// The decisions and reads that precede a transaction's writes.
   private struct Plan {
@@ -97,7 +96,7 @@ extension Store {
       case .range(let range):
         rangeCount.add(1, ordering: .relaxed)
         if range.revision <= .zero {
-          // Only newest versions are read, so nothing can fail any more.
+          // This reads only the newest versions, so it cannot fail halfway through the transaction.
           results.append(.range(try read(range, at: state.effectiveRevision, state)))
         } else {
           var past = plan.takePastRead()
@@ -141,7 +140,7 @@ extension Comparison {
     return isKnown || !holds ? holds : nil
   }
 
-  /// Whether the condition holds for a live key.
+  /// Returns whether the comparison holds for a live key.
   func holds(for record: Record) -> Bool {
     switch target {
     case .version(let number): relates(record.version, number)
@@ -156,8 +155,8 @@ extension Comparison {
     }
   }
 
-  /// Whether the condition holds where no live key is in its range: as for a key whose numbers are all zero, and
-  /// never for values.
+  /// Whether the comparison holds for a range without live keys. Numeric fields count as zero, and value comparisons
+  /// fail.
   var holdsForNothing: Bool {
     switch target {
     case .version(let number), .createRevision(let number), .modRevision(let number),

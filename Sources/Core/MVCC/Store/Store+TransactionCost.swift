@@ -62,8 +62,8 @@ extension Store {
   /// Returns whether the data that a command reads from the engine fits the response memory budget. Every member reads
   /// that data to apply the command, and again on replay, so an oversized command would crash them all.
   ///
-  /// - Parameter mayTakeLong: if false, only one slice of each range is examined. Otherwise up to every key is.
-  /// - Returns: nil if the examined slices do not decide it.
+  /// - Parameter mayTakeLong: whether to examine every key, instead of only the first keys of each range.
+  /// - Returns: nil if the examined keys are not enough to decide.
   public func hasMemory(for command: StoreCommand, mayTakeLong: Bool = true) -> Bool? {
     if !command.mayNeedEngine(hasValuesInEngine) { return true }
     let maximum = min(configuration.responseMemoryBytes, ProtocolLimits.answerBytes)

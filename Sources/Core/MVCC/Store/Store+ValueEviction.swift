@@ -7,9 +7,9 @@ internal import Synchronization
 /// The key's record in the index then has no value. A reader fetches the version from the engine, like an older one.
 /// Compaction can have removed it only if the key was written again.
 extension Store {
-  /// The number of records that one slice examines or replaces.
+  /// The number of records that are examined or replaced per lock acquisition.
   private static let sliceRecords = 256
-  /// Revisions that one slice of `loadValues` reads.
+  /// The number of revisions that `loadValues` reads in one scan.
   private static let sliceRevisions: Int64 = 8_192
   /// Records more revisions apart than this are read individually: a point read costs as much as scanning this many.
   private static let scanGap: Int64 = 32
@@ -209,9 +209,9 @@ struct ValueEviction: Sendable {
   /// The key to resume from.
   private(set) var next: Bytes = []
   private var isInProgress = false
-  /// Whether the current sweep has evicted anything.
+  /// Whether the current pass over the keys has evicted any value.
   private var hasReleased = false
-  /// The memory usage below which no sweep starts, because the last one found nothing to evict.
+  /// The memory usage below which eviction does not start, because the last pass found nothing to evict.
   private var floor = 0
 
   /// Returns whether eviction should run.
@@ -221,8 +221,7 @@ struct ValueEviction: Sendable {
     return isInProgress || bytes > max(budget, floor)
   }
 
-  /// Records a slice's result, and returns whether to continue: until there is headroom, or a whole sweep evicts
-  /// nothing.
+  /// Records the result of one eviction step. Returns false once there is headroom, or a whole pass evicted nothing.
   mutating func note(_ next: Bytes?, released: Int, _ bytes: Int, _ budget: Int) -> Bool {
     hasReleased = hasReleased || released > 0
     self.next = next ?? []

@@ -13,7 +13,7 @@ extension Store {
     return write(operation, &state)
   }
 
-  /// A put whose conditions have been checked.
+  /// Executes a put that has already been validated.
   func write(_ operation: PutOperation, _ state: inout StoreState) -> PutResult {
     var value = operation.value
     var lease = operation.lease

@@ -8,7 +8,7 @@ internal import Synchronization
 /// number of threads read. Writes go to memory first. The engine follows in batches, each with the applied index of its
 /// last log entry, so that log replay resumes there after a crash. Anything that the engine lacks is in memory.
 public final class Store: Sendable {
-  /// Cost: takes a lock.
+  /// The engine in use, which changes when a snapshot is installed. Cost: a lock.
   public var engine: any Engine { currentEngine.withLock { $0 } }
   public let configuration: StoreConfiguration
   public let loadStatistics: LoadStatistics
@@ -62,10 +62,10 @@ public final class Store: Sendable {
   /// The revision of the last command that was applied, even if its batch is not finished.
   public var appliedRevision: Revision { state.withLock { $0.revision } }
 
-  /// The compaction floor: reads below it are refused; 0 before the first compaction.
+  /// The compaction floor, below which reads are rejected. 0 before the first compaction.
   public var compactedRevision: Revision { Revision(max(0, state.withLock { $0.floor })) }
 
-  /// The floor up to which history has been dropped from memory and engine; 0 before the first compaction.
+  /// The revision up to which compaction has removed history from memory and the engine. 0 before the first compaction.
   public var finishedCompactRevision: Revision {
     Revision(max(0, state.withLock { $0.finishedFloor }))
   }
@@ -76,7 +76,7 @@ public final class Store: Sendable {
   /// The index of the last log entry that has been written to the engine.
   public var engineIndex: LogIndex { state.withLock { $0.engineIndex } }
 
-  /// Bytes of all versions that compaction has not dropped, engine keys included.
+  /// The size in bytes of all uncompacted versions, including their engine keys.
   public var logicalBytes: Int64 { state.withLock { $0.logicalBytes } }
 
   /// The part of `logicalBytes` that no compaction can drop: the current versions of existing keys.
@@ -199,7 +199,7 @@ public final class Store: Sendable {
     }
   }
 
-  /// Jumps ahead to a revision and compacts there, so that reads and watches from any earlier revision fail with
+  /// Bumps the revision to `revision` and compacts there, so that reads and watches from any earlier revision fail with
   /// `compacted`. Does nothing if the store has reached the revision. Like `apply`, it is part of the open batch.
   public func jump(to revision: Revision) {
     state.withLock { state in

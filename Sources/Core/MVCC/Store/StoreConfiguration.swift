@@ -14,7 +14,7 @@ public struct StoreConfiguration: Sendable {
   public var droppedBytes = StoreLimits.droppedBytes
   /// A purge is due when the number of compacted versions in the engine exceeds both this and the number of live keys.
   public var droppedVersions = StoreLimits.droppedVersions
-  /// Versions that one slice of compaction drops.
+  /// The maximum number of versions that one call of `Store.compactSlice` drops.
   public var compactionSliceVersions = 250
   /// The approximate size of one engine batch.
   public var engineBatchBytes = 4 * 1024 * 1024
@@ -60,12 +60,12 @@ public struct StoreConfiguration: Sendable {
   public init() {}
 }
 
-/// Counts of the data found in the engine when the store was opened.
+/// Statistics about the data that the engine held when the store was opened.
 public struct LoadStatistics: Hashable, Sendable {
   public var records = 0
   /// The stored size of the records.
   public var recordBytes: Int64 = 0
-  /// Includes deleted keys whose tombstones are not yet compacted.
+  /// The number of keys, including deleted ones whose tombstones are not yet compacted.
   public var keys = 0
   public var leases = 0
 
@@ -74,10 +74,10 @@ public struct LoadStatistics: Hashable, Sendable {
 
 /// The store's current sizes, and operation counts since it was opened.
 public struct StoreStatistics: Hashable, Sendable {
-  /// Live keys.
+  /// The number of live keys.
   public var keys = 0
   public var leases = 0
-  /// Older versions that compaction has not dropped.
+  /// The number of superseded versions that are not yet compacted.
   public var olderVersions = 0
   /// The size of all uncompacted versions, including engine keys. The quota applies to this number.
   public var logicalBytes: Int64 = 0
@@ -90,14 +90,14 @@ public struct StoreStatistics: Hashable, Sendable {
   public var memoryBytes = 0
   /// The number of keys whose current value is evicted.
   public var valuesInEngine = 0
-  /// Keys written, in transactions or alone.
+  /// The number of keys written, including in transactions.
   public var puts: Int64 = 0
-  /// Keys deleted.
+  /// The number of keys deleted.
   public var deletes: Int64 = 0
-  /// Ranges read, in transactions or alone.
+  /// The number of range reads, including in transactions.
   public var ranges: Int64 = 0
   public var transactions: Int64 = 0
-  /// Versions that compaction dropped.
+  /// The number of versions that compaction has dropped.
   public var compactedVersions: Int64 = 0
 
   public init() {}
@@ -122,7 +122,7 @@ public struct Lease: Hashable, Sendable {
 
 /// The result of etcd's HashKV.
 public struct StoreHash: Hashable, Sendable {
-  /// CRC-32C.
+  /// The CRC-32C of the history.
   public var hash: UInt32
   /// The revision up to which history was hashed.
   public var hashRevision: Revision

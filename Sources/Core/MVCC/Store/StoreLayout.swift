@@ -8,16 +8,16 @@ public import Primitives
 /// - `meta`: the keys below. Other keys belong to the store's owner.
 public enum StoreLayout {
   public static let formatVersion: UInt64 = 1
-  /// `meta`: the layout's version, u64 big-endian.
+  /// The `meta` key of the layout's version, a big-endian u64.
   public static let formatKey = Bytes("mvcc/format".utf8)
-  /// `meta`: applied index (u64) and current revision (i64), big-endian.
+  /// The `meta` key of the applied index (u64) and the current revision (i64), both big-endian.
   public static let appliedKey = Bytes("mvcc/applied".utf8)
-  /// `meta`: the compaction floor, i64 big-endian; absent before the first compaction.
+  /// The `meta` key of the compacted revision, a big-endian i64. Absent before the first compaction.
   public static let scheduledCompactionKey = Bytes("mvcc/compact-scheduled".utf8)
-  /// `meta`: the floor up to which history is gone, i64 big-endian.
+  /// The `meta` key of the revision up to which compaction has finished, a big-endian i64.
   public static let finishedCompactionKey = Bytes("mvcc/compact-finished".utf8)
 
-  /// The engine's key of a record.
+  /// Returns the engine key of a record.
   public static func recordKey(_ revision: SubRevision) -> Bytes {
     var writer = ByteWriter(capacity: 12)
     writer.appendBigEndian(revision.main.rawValue)
@@ -51,7 +51,7 @@ public enum StoreLayout {
     Int64(stored + (revision.sub == 0 ? 8 : 12))
   }
 
-  /// The engine's key of a lease.
+  /// Returns the engine key of a lease.
   public static func leaseKey(_ lease: LeaseID) -> Bytes { bigEndian(lease.rawValue) }
 
   /// Encodes a lease as a `leasepb.Lease`. The owner, if any, goes into a field that etcd does not define.
@@ -83,7 +83,7 @@ public enum StoreLayout {
     return lease
   }
 
-  /// The value under `appliedKey`.
+  /// Encodes the value that is stored under `appliedKey`.
   public static func encodeApplied(_ index: LogIndex, _ revision: Revision) -> Bytes {
     var writer = ByteWriter(capacity: 16)
     writer.appendBigEndian(index.rawValue)

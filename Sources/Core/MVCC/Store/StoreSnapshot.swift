@@ -12,7 +12,7 @@ public final class StoreSnapshot: Sendable {
   public let revision: Revision
   /// The compaction floor; 0 before the first compaction.
   public let compactedRevision: Revision
-  /// The floor up to which history is gone; 0 before the first compaction.
+  /// The revision up to which compaction has finished. 0 before the first compaction.
   public let finishedCompactRevision: Revision
 
   public init(_ engine: any EngineSnapshot) throws(EngineError) {

@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// The result of one slice of a range read.
+/// The part of a range that was read under one acquisition of the store lock.
 struct RangeSlice: Sendable {
   /// Sorted by key. The records listed in `missing` are placeholders.
   var records: [Record] = []
@@ -20,7 +20,7 @@ struct RangeSlice: Sendable {
 }
 
 extension StoreState {
-  /// The revision that a read is pinned to.
+  /// Resolves a requested revision, where 0 means the current one. Throws if it is compacted or in the future.
   func pin(_ revision: Revision) throws(StoreError) -> Revision {
     if revision > self.revision { throw .futureRevision }
     let pin = revision.rawValue <= 0 ? self.revision : revision

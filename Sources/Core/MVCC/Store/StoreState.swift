@@ -32,23 +32,23 @@ struct StoreState: ~Copyable {
   var leases: LeaseTable
   /// The last write's revision.
   var revision = Revision(1)
-  /// The compaction floor: reads below it are refused; -1 before the first compaction.
+  /// The compaction floor, below which reads are rejected. -1 before the first compaction.
   var floor: Int64 = -1
   /// The compaction floor as of the last sealed batch. Background compaction may drop versions up to it.
   var sealedFloor: Int64 = -1
-  /// The floor up to which history is gone.
+  /// The revision up to which compaction has finished.
   var finishedFloor: Int64 = -1
   /// The applied index as of the last sealed batch.
   var appliedIndex = LogIndex.zero
-  /// The highest entry applied, sealed or not.
+  /// The index of the last applied log entry, even if its batch is not finished.
   var lastCommand = LogIndex.zero
   /// The revision of the last sealed batch.
   var publishedRevision = Revision(1)
-  /// The revision up to which the engine has everything.
+  /// The revision up to which all changes have been written to the engine.
   var engineRevision = Revision(1)
-  /// The applied index that the engine has.
+  /// The index of the last log entry that has been written to the engine.
   var engineIndex = LogIndex.zero
-  /// What was applied since the last sealed batch.
+  /// The changes applied since the last batch was finished.
   var open = SealedBatch()
   /// The sealed batches that await writing to the engine, in order.
   var queue: [SealedBatch] = []

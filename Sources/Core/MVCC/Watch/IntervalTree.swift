@@ -13,7 +13,7 @@ struct IntervalTree: Sendable {
   /// A key in the buffer.
   private struct Bound: Sendable {
     var start: Int
-    /// Negative means unbounded, which sorts after every key.
+    /// The key's length. Negative means unbounded, which sorts after every key.
     var count: Int
   }
 

@@ -15,15 +15,15 @@ struct WatchReference: Sendable {
 /// The state of one watch.
 struct Watch: Sendable {
   enum Phase: Sendable {
-    /// The watch is being registered. Notifications only advance `target`.
+    /// The watch is being registered. New events are not queued, and only advance `target`.
     case starting
     /// The watch is notified of every event, and its unsent events are in `queue`.
     case synced
-    /// The watch missed events and is catching up in slices. Notifications only advance `target`.
+    /// The watch missed events and is catching up from history. New events are not queued, and only advance `target`.
     case behind
   }
 
-  /// Whether the slot is occupied.
+  /// Whether this slot of the stream holds a watch.
   var isLive = false
   /// The number of times the slot has been reused.
   var generation: UInt32 = 0
@@ -35,7 +35,7 @@ struct Watch: Sendable {
   var phase = Phase.starting
   /// The first requested revision.
   var first = Revision(.max)
-  /// Events below this revision were already sent, read or filtered out. Catch-up resumes here.
+  /// The revision at which catch-up resumes. Earlier events were already sent, read or filtered out.
   var next = Revision.zero
   /// The highest revision that an unsynced watch was notified of. It must catch up this far to become synced.
   var target = Revision.zero
@@ -43,7 +43,7 @@ struct Watch: Sendable {
   var queue = FIFOQueue<SubRevision>()
   /// Events that were read during catch-up. They are sent before `queue`.
   var fetched = FIFOQueue<WatchEvent>()
-  /// The revision up to which nothing is missing once `fetched` has been sent.
+  /// The revision up to which the client has all events once `fetched` has been sent.
   var fetchedThrough = Revision.zero
   /// Whether the watch is in the stream's `ready` list.
   var isListedReady = false
@@ -73,15 +73,15 @@ struct WatchLimits: Sendable {
   /// The maximum number of events to move while holding the stream lock or on the client's thread. `readHistory` moves
   /// larger amounts in slices.
   var movedAtOnce = 4_096
-  /// The number of events per catch-up slice.
+  /// The maximum number of events in one catch-up read.
   var sliceEvents = 1024
-  /// The target size of a history slice. Each slice's length is estimated from the previous slice.
+  /// The target size of one catch-up read. Its number of events is estimated from the previous read.
   var sliceBytes = 1024 * 1024
-  /// The number of slices that one `readHistory` call reads before it yields.
+  /// The number of catch-up reads that one `readHistory` call makes before it yields.
   var slicesPerRead = 64
   /// The maximum number of unsynced watches that `next` catches up inline. With more, `readHistory` does it.
   var inlineWatches = 256
-  /// The number of queued positions of one watch that are looked up together.
+  /// The number of a watch's queued events that are looked up in the store at once.
   var lookup = 256
   /// The maximum size of a response fragment, for watches that requested fragmentation.
   var fragmentBytes = StoreLimits.watchFragmentBytes

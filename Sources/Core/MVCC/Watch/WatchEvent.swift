@@ -15,7 +15,7 @@ public struct WatchEvent: Sendable {
   /// Whether the previous version's value is evicted. `WatchSource.historyEvents` loads it.
   var lacksPreviousValue: Bool { previous?.lacksValue ?? false }
 
-  /// The write that the event reports.
+  /// The revision of the write that the event reports.
   public var revision: SubRevision { record.revision }
 
   /// Appends the event as an `mvccpb.Event`: its type, `kv` and `prev_kv`, from the stored bytes.
@@ -56,7 +56,7 @@ public struct WatchEvent: Sendable {
     return record.byteCount + 1 + ByteWriter.varintLength(revision)
   }
 
-  /// Bytes of a length-delimited field whose number is below 16.
+  /// Returns the encoded size of a length-delimited protobuf field whose number is below 16.
   private static func fieldByteCount(_ content: Int) -> Int {
     1 + ByteWriter.varintLength(UInt64(content)) + content
   }

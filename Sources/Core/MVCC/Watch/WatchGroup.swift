@@ -1,8 +1,8 @@
 internal import Primitives
 internal import Synchronization
 
-/// The watch streams served by one thread. A publication wakes that thread once for all of them, and an event that many
-/// of them receive is looked up once. Long fan-outs are split into time slices, with other work in between.
+/// The watch streams served by one thread. New events wake that thread once for all streams, and an event that many of
+/// them receive is looked up once. Long fan-outs are split into time slices, with other work in between.
 public final class WatchGroup: @unchecked Sendable {
   /// Wraps the closure, because a bare closure in a generic collection needs an extra heap allocation.
   private struct Client: Sendable {
@@ -75,7 +75,7 @@ public final class WatchGroup: @unchecked Sendable {
       clients[index].pull()
       index += 1
     }
-    // Do not retain the event: the next one may not come for a long time.
+    // Clear the cached event, or it would stay in memory until the next one, which may take long.
     lastEvent.forget()
     return index
   }

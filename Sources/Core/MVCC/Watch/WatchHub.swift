@@ -118,7 +118,7 @@ public final class WatchHub: Sendable {
     state.withLock { $0.matcher.insert(range, target) }
   }
 
-  /// Removes registrations in small batches, so that a publication never waits long for the lock.
+  /// Removes registrations in small batches, so that `publish` never waits long for the lock.
   func unregister(_ tokens: [RangeMatcher<WatchReference>.Token]) {
     var rest = tokens[...]
     while !rest.isEmpty {
@@ -130,7 +130,7 @@ public final class WatchHub: Sendable {
     }
   }
 
-  /// Registers a stream to be checked after each publication for whether it can report progress.
+  /// Registers a stream that has a pending progress request, which is rechecked after each `publish`.
   func awaitProgress(_ stream: WatchStream) {
     state.withLock { $0.awaitingProgress.append(stream) }
   }
@@ -223,7 +223,7 @@ public final class WatchHub: Sendable {
   }
 
   /// Queues events for the matching watches and adds their streams to `touched`. Returns how many events were processed
-  /// before the steps ran out.
+  /// within the work limit.
   private func notify(
     _ events: [WatchEvent], _ stepsLeft: inout Int, _ touched: inout [WatchStream]
   ) -> Int {
@@ -264,7 +264,7 @@ public final class WatchHub: Sendable {
     return index
   }
 
-  /// Sends every watch into catch-up, because a batch was too large for the recent records.
+  /// Makes every watch catch up from history, because the events to publish did not fit in the recent records.
   private func fallBehind(from: Revision, through revision: Revision) -> [WatchStream] {
     let streams = state.withLock { $0.streams.compactMap { $0 } }
     return streams.filter { $0.fallBehind(from: from, through: revision) }

@@ -2,7 +2,7 @@ public import Primitives
 
 /// A client's request to create a watch.
 public struct WatchRequest: Hashable, Sendable {
-  /// A range whose end is not after its key is rejected.
+  /// The keys to watch. A range whose end is not after its key is rejected.
   public var keys: KeyRange
   /// The first revision to deliver, which may be in the future. 0 means the revision after the current one.
   public var startRevision: Revision = .zero
@@ -10,9 +10,9 @@ public struct WatchRequest: Hashable, Sendable {
   public var noDelete = false
   /// Whether events include the previous version (`prev_kv`).
   public var previous = false
-  /// Reports progress while the watch is idle.
+  /// Whether to send progress notifications while the watch is idle.
   public var progressNotify = false
-  /// Splits responses beyond `StoreLimits.watchFragmentBytes`.
+  /// Whether to split responses that are larger than `StoreLimits.watchFragmentBytes`.
   public var fragment = false
   /// The client-chosen watch ID. If 0, the stream assigns one.
   public var watchID: Int64 = 0
@@ -21,9 +21,9 @@ public struct WatchRequest: Hashable, Sendable {
 }
 
 public enum WatchCreationResult: Hashable, Sendable {
-  /// `revision` is the store's current revision, for the response header.
+  /// The watch was created. `revision` is the store's current revision, for the response header.
   case created(watchID: Int64, revision: Revision)
-  /// etcd responds with both `created` and `canceled` set, watch ID -1 and the reason.
+  /// The watch was rejected. As in etcd, the response has `created` and `canceled` set, watch ID -1 and the reason.
   case refused(reason: String, revision: Revision)
 }
 
@@ -31,8 +31,8 @@ public enum WatchCreationResult: Hashable, Sendable {
 public enum WatchOutput: Sendable {
   /// Nothing to send. `onReady` is called when there is more.
   case none
-  /// Events of one watch, in whole transactions unless `isFragment` says that the rest follows immediately. With this
-  /// output, or with the last of its fragments, the watch has been sent every event up to `revision`.
+  /// Events of one watch, in whole transactions unless `isFragment` is set, in which case the rest follows immediately.
+  /// With this output, or with the last of its fragments, the watch has been sent every event up to `revision`.
   case events(watchID: Int64, revision: Revision, events: [WatchEvent], isFragment: Bool)
   /// Every event up to `revision` has been sent for this watch or, with ID -1, for all watches of the stream.
   case progress(watchID: Int64, revision: Revision)
@@ -47,19 +47,19 @@ public enum WatchOutput: Sendable {
 public struct WatchStatistics: Hashable, Sendable {
   public var streams = 0
   public var watches = 0
-  /// Unsynced watches, which must catch up before they receive new events.
+  /// The number of unsynced watches, which must catch up before they receive new events.
   public var slowWatches = 0
-  /// Events that wait to be pulled, counted once for each watch.
+  /// The number of unsent events, counted once for each watch.
   public var pendingEvents = 0
-  /// Events handed to clients, counted once for each watch.
+  /// The number of events delivered to clients, counted once for each watch.
   public var deliveredEvents: UInt64 = 0
-  /// Reads of the engine's history.
+  /// The number of history reads from the engine.
   public var historyReads: UInt64 = 0
-  /// Catch-up reads that were served from the recent records.
+  /// The number of catch-up reads that were served from the recent records.
   public var recentReads: UInt64 = 0
   /// The number of times a watch fell behind because its stream was pulled too slowly.
   public var fallenBehind: UInt64 = 0
-  /// Watches that were canceled because their events were compacted.
+  /// The number of watches that were canceled because their events were compacted.
   public var compactedWatches: UInt64 = 0
 
   public init() {}

@@ -12,7 +12,7 @@ public protocol WatchSource: AnyObject, Sendable {
   /// The revision below which history has been dropped; 0 if none was.
   var compactedRevision: Revision { get }
 
-  /// Tells the source that all events up to `revision` have been published. Later ones should stay in memory.
+  /// Notifies the source that all events up to `revision` have been published. Later ones should stay in memory.
   func notePublished(through revision: Revision)
 
   /// Returns the recent events of `from...through` in order, in whole transactions, stopping once there are at least
@@ -57,7 +57,7 @@ extension WatchSource {
 public struct WatchEventSlice: Sendable {
   /// The events, in order; transactions are whole.
   public var events: [WatchEvent]
-  /// The revision up to which nothing is missing.
+  /// The revision up to which `events` is complete.
   public var through: Revision
 
   public init(events: [WatchEvent], through: Revision) {

@@ -132,8 +132,8 @@ public final class WatchStream: Sendable {
     return true
   }
 
-  /// Reads slices until there is output or the slice limit is reached. Returns false on reaching a transaction of more
-  /// than `longest` events.
+  /// Reads batches of history until there is output, or `WatchLimits.slicesPerRead` is reached. Returns false on
+  /// reaching a transaction of more than `longest` events.
   private func readSlices(longest: Int) -> Bool {
     if longest < .max, state.withLock({ $0.wantsLongResponse }) { return false }
     if makeLongResponse() { return true }
@@ -149,10 +149,10 @@ public final class WatchStream: Sendable {
   }
 
   private enum SliceOutcome {
-    /// The slice produced no output, so read the next one before waking the client.
+    /// No watch matched the events that were read, so read more before waking the client.
     case noOutput
     case done
-    /// The slice was not read, because a transaction in it has too many events.
+    /// Nothing was read, because a transaction has too many events.
     case isTooLong
   }
 
@@ -220,7 +220,7 @@ public final class WatchStream: Sendable {
 
   // MARK: For the hub
 
-  /// Queues events. Returns whether they are the stream's first in this publication.
+  /// Queues events for their watches. Returns true the first time that the current `publish` affects this stream.
   func notify(_ matches: ArraySlice<WatchMatch>) -> Bool {
     state.withLock { state in
       let wasTouched = state.isTouched
@@ -232,8 +232,8 @@ public final class WatchStream: Sendable {
     }
   }
 
-  /// Sends the watches into catch-up for revisions that could not be published. Returns whether this is the stream's
-  /// first change in this publication.
+  /// Makes the watches catch up on revisions that could not be published. Returns true the first time that the current
+  /// `publish` affects this stream.
   func fallBehind(from revision: Revision, through target: Revision) -> Bool {
     state.withLock { state in
       let wasTouched = state.isTouched
@@ -242,7 +242,7 @@ public final class WatchStream: Sendable {
     }
   }
 
-  /// Wakes the client to pull the queued events. Unless the publication has finished, another call follows.
+  /// Wakes the client to pull the queued events. `isFinished` is false if the hub has more events to publish.
   /// - Returns: the group that the hub must wake after it has processed all streams, if any.
   func endPublication(isFinished: Bool) -> WatchGroup? {
     let wakes = state.withLock { state in

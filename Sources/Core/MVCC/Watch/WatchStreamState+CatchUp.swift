@@ -2,7 +2,7 @@ internal import Primitives
 
 /// Catch-up: reading missed events for unsynced watches.
 extension WatchStreamState {
-  /// The unsynced watches that one read serves, as of its start.
+  /// The plan of one history read: the watches that were unsynced when it started, and what they need.
   struct CatchUp: Sendable {
     var handles: [WatchHandle]
     /// The key range of each watch. Empty if `interests` already covers these watches.
@@ -11,12 +11,12 @@ extension WatchStreamState {
     var interests: Interests?
     /// The lowest revision that any of the watches is missing.
     var from: Revision
-    /// How many events to read at most.
+    /// The maximum number of events to read.
     var length: Int
     /// Whether any of the watches requested previous versions.
     var wantsPrevious: Bool
 
-    /// Returns whether a slice has all the previous values that the watches need.
+    /// Returns whether the events include all the previous values that the watches need.
     func isComplete(_ slice: WatchEventSlice) -> Bool {
       !wantsPrevious || !slice.events.contains(where: \.lacksPreviousValue)
     }
@@ -53,7 +53,7 @@ extension WatchStreamState {
   mutating func catchUp() -> CatchUp? {
     pruneBehind()
     guard !behind.isEmpty else { return nil }
-    // A stale matcher moves into the plan too, so that it is not freed under the lock.
+    // The plan retains even an outdated range matcher, so that the matcher is not freed under the lock.
     defer { interests = nil }
     let isGathered = interests?.handles == behind
     return CatchUp(
@@ -73,7 +73,7 @@ extension WatchStreamState {
     return lowest
   }
 
-  /// Reads one slice inline, if it is in memory and few watches are unsynced. Returns whether it did.
+  /// Reads one batch of missed events inline, if it is in memory and few watches are unsynced. Returns whether it did.
   mutating func catchUpFromRecent(_ source: any WatchSource) -> Bool {
     guard history == .idle, !behind.isEmpty, behind.count <= bounds.inlineWatches else {
       return false
@@ -92,8 +92,8 @@ extension WatchStreamState {
     return true
   }
 
-  /// Delivers a slice to the plan's watches. A watch that has reached its `target` becomes synced, because it will be
-  /// notified of all later events.
+  /// Delivers the events that were read to the plan's watches. A watch that has reached its `target` becomes synced,
+  /// because it will be notified of all later events.
   mutating func apply(
     _ slice: WatchEventSlice, to plan: CatchUp, finds: ArraySlice<(WatchHandle, Int)>
   ) {
@@ -142,7 +142,7 @@ extension WatchStreamState {
     return slots[slot].phase == .behind
   }
 
-  /// Chooses the next slice's length so that it has about `sliceBytes`, if its events are like this one's.
+  /// Chooses the number of events for the next history read, to get about `sliceBytes` if event sizes stay the same.
   private mutating func adaptSliceLength(to slice: WatchEventSlice) {
     // Use a sample: a transaction may have a million events, and the stream lock is held.
     let some = slice.events.prefix(bounds.sliceEvents)

@@ -3,10 +3,10 @@ internal import Primitives
 /// A very large transaction must be sent as one response, which is slow to build. So a thread that may block builds it,
 /// without holding the stream lock.
 extension WatchStreamState {
-  /// Whether no long response is requested, being built, or waiting to be sent.
+  /// Whether no response for a very large transaction is requested, being built, or waiting to be sent.
   var hasNoLongResponse: Bool { if case .none = longResponse { true } else { false } }
 
-  /// Whether a long response is waiting for `readHistory` to build it.
+  /// Whether the response for a very large transaction is waiting for `readHistory` to build it.
   var wantsLongResponse: Bool { if case .wanted = longResponse { true } else { false } }
 
   /// Returns whether a watch's next response must be built by `readHistory`, and requests that if possible.
@@ -14,7 +14,7 @@ extension WatchStreamState {
     switch longResponse {
     case .wanted(handle), .inProgress(handle): return true
     case .none: break
-    // Only one long response is built at a time.
+    // Only one response for a very large transaction is built at a time.
     case .wanted, .inProgress, .made: return beginsLong(slots[slot].fetched)
     }
     guard beginsLong(slots[slot].fetched) else { return false }
@@ -28,7 +28,7 @@ extension WatchStreamState {
     return waiting[waiting.startIndex + bounds.movedAtOnce].revision.main == first.revision.main
   }
 
-  /// Takes the fetched events of the watch that requested a long response.
+  /// Removes and returns the fetched events of the watch whose large response is to be built.
   mutating func beginLongResponse() -> (handle: WatchHandle, events: FIFOQueue<WatchEvent>)? {
     guard case .wanted(let handle) = longResponse, let slot = live(handle) else { return nil }
     longResponse = .inProgress(handle)
@@ -55,7 +55,7 @@ extension WatchStreamState {
         events: events))
   }
 
-  /// Takes the long response if it is ready to be sent.
+  /// Removes and returns the response that `readHistory` built, if it is ready.
   mutating func takeLongResponse() -> LongResponse? {
     guard case .made(let response) = longResponse else { return nil }
     longResponse = .none
@@ -63,7 +63,7 @@ extension WatchStreamState {
     return response
   }
 
-  /// Discards the long response of a canceled watch.
+  /// Discards the large response that is pending for a canceled watch.
   mutating func dropLongResponse(to handle: WatchHandle) {
     switch longResponse {
     case .wanted(handle), .inProgress(handle): longResponse = .none

@@ -82,7 +82,7 @@ extension WatchStreamState {
     sentThrough = max(sentThrough, revision)
   }
 
-  /// Takes events that were read during catch-up.
+  /// Dequeues events that were read during catch-up.
   private mutating func takeFetched(_ slot: Int, _ maxBytes: Int) -> (
     events: ArraySlice<WatchEvent>, revision: Revision
   )? {
@@ -97,7 +97,7 @@ extension WatchStreamState {
     )
   }
 
-  /// Takes published events from a watch's queue. If they have been evicted, the watch falls behind.
+  /// Dequeues a watch's published events. If they have been evicted from memory, the watch becomes unsynced.
   private mutating func takeQueued(
     _ slot: Int, _ maxBytes: Int, _ published: Revision, _ source: any WatchSource
   ) -> (events: ArraySlice<WatchEvent>, revision: Revision)? {
@@ -172,7 +172,8 @@ extension WatchStreamState {
     return count
   }
 
-  /// Returns how many positions are published and make up whole transactions. The last transaction may exceed `bound`.
+  /// Counts the leading positions that form whole published transactions, stopping at the first boundary from `bound`
+  /// on.
   private static func wholeTransactions(
     _ positions: ArraySlice<SubRevision>, atMost bound: Int, published: Revision
   ) -> Int {

@@ -26,7 +26,7 @@ struct WatchStreamState: Sendable {
     var events: [WatchEvent]
   }
 
-  /// The progress of a long response. Until it is sent, its watch sends nothing else.
+  /// The state of the response for a very large transaction. Until it is sent, its watch sends nothing else.
   enum LongResponseState: Sendable {
     case none
     /// Waiting for `readHistory` to build it.
@@ -61,13 +61,13 @@ struct WatchStreamState: Sendable {
   var sentThrough = Revision.zero
 
   var history = HistoryRead.idle
-  /// The last slice's range matcher, if the next slice can reuse it.
+  /// The range matcher of the last catch-up read, if the next read can reuse it.
   var interests: Interests?
-  /// The length of the next slice of history.
+  /// The number of events for the next catch-up read.
   var sliceLength: Int
-  /// Whether the client has been told that there is nothing to pull, and waits to be woken.
+  /// Whether the client has found no more output, and waits for `onReady`.
   var isArmed = true
-  /// Whether the current publication has queued anything on this stream.
+  /// Whether the hub has queued anything on this stream for the revisions that it is publishing.
   var isTouched = false
   var isClosed = false
   var pendingPositions = 0

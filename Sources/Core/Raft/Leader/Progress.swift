@@ -14,11 +14,11 @@ struct Progress: Sendable {
 
   /// The recovery of a member that has lost its durable state.
   struct Recovery: Sendable {
-    /// The instance that started without state.
+    /// The ID of the member's new, empty data directory.
     let instance: MemberInstance
     /// An index at or after the member's demotion, once the leader has applied that.
     var demotedAt: LogIndex?
-    /// Whether the member was admitted as a first instance, without a demotion.
+    /// Whether the member was admitted without a demotion, because this is its first data directory.
     var isAdmitted = false
     /// Whether the member had acknowledged entries to this leader before it lost its state.
     var hasForgottenEntries = false
@@ -46,11 +46,11 @@ struct Progress: Sendable {
   private var wasActive = true
   /// The last heartbeat round that the follower confirmed, for linearizable reads.
   var round = HeartbeatRound(rawValue: 0)
-  /// The instance that sent the last heartbeat response.
+  /// The data directory ID in the follower's last heartbeat response.
   var instance = MemberInstance.unknown
-  /// The last instance that was notified that it has been replaced.
+  /// The last outdated data directory ID that the follower was notified about.
   var superseded: MemberInstance?
-  /// The recovery of the last instance that reported lost state.
+  /// The follower's most recent recovery from lost state, if any.
   var recovery: Recovery?
 
   init(member: MemberID, nextIndex: LogIndex, isActive: Bool) {
@@ -126,7 +126,7 @@ struct Progress: Sendable {
   /// Whether the member has reported lost state, and has neither been admitted nor installed a snapshot since.
   var isRecovering: Bool { recovery.map { !$0.isFinished && !$0.isAdmitted } ?? false }
 
-  /// Returns whether this leader has admitted an instance.
+  /// Returns whether this leader has admitted the follower with this data directory ID.
   func hasAdmitted(_ instance: MemberInstance) -> Bool {
     recovery.map { $0.isAdmitted && $0.instance == instance } ?? false
   }

@@ -12,11 +12,10 @@ public struct EntryID: Hashable, Sendable, CustomStringConvertible {
     self.term = term
   }
 
-  /// Before the first entry.
+  /// The position before the first entry.
   public static let zero = EntryID(index: .zero, term: .zero)
 
-  /// Whether a log that ends here is at least as up-to-date as one that ends at `other` (section
-  /// 5.4.1).
+  /// Returns whether a log that ends here is at least as up-to-date as one that ends at `other` (section 5.4.1).
   public func isUpToDate(with other: EntryID) -> Bool {
     term != other.term ? term > other.term : index >= other.index
   }

@@ -1,16 +1,16 @@
 internal import Primitives
 
-/// A node's view of its log: the terms of all entries, a window of the latest entries, and the durable, committed and
-/// applied indexes.
+/// A node's view of its log: the terms of all entries, an in-memory window of the latest entries, and the durable,
+/// committed and applied indexes.
 ///
-/// Invariant: applied ≤ handed to the state machine ≤ min(committed, durable).
+/// Invariant: `lastApplied` ≤ `handedToApply` ≤ min(`commitIndex`, `stableIndex`).
 struct RaftLog: Sendable {
   private(set) var terms: TermRuns
   /// The last durable entry.
   private(set) var stableIndex: LogIndex
   /// The highest entry known to be committed.
   private(set) var commitIndex: LogIndex
-  /// The last entry handed to the state machine.
+  /// The last entry that was passed to the state machine in an `apply` effect.
   var handedToApply: LogIndex
   /// The last entry that the state machine has applied.
   private(set) var lastApplied: LogIndex
@@ -18,7 +18,7 @@ struct RaftLog: Sendable {
   private(set) var unappliedMembership: [LogIndex]
   /// The entries from `windowFirst` to the end of the log, which include all that are not yet durable.
   private(set) var window: [LogEntry] = []
-  /// The payload size of the window.
+  /// The total payload size of the entries in `window`.
   private(set) var windowBytes = 0
 
   init(_ start: RaftNode.Start) {
@@ -37,7 +37,7 @@ struct RaftLog: Sendable {
     guard let term = terms.term(at: commitIndex) else { return .zero }
     return EntryID(index: commitIndex, term: term)
   }
-  /// The first entry in the window; one past the last if it is empty.
+  /// The index of the first entry in memory, or `lastIndex + 1` if there is none.
   var windowFirst: LogIndex { LogIndex(lastIndex.rawValue + 1 - UInt64(window.count)) }
 
   /// Whether a membership change is committed but not yet applied.
@@ -49,7 +49,7 @@ struct RaftLog: Sendable {
   /// The index of the last membership change that is committed but not yet applied.
   var committedMembership: LogIndex? { unappliedMembership.last { $0 <= commitIndex } }
 
-  /// The entries of a range that lies in the window.
+  /// Returns the entries of a range, which must be in memory.
   func entries(_ range: ClosedRange<LogIndex>) -> ArraySlice<LogEntry> {
     let first = windowFirst
     invariant(

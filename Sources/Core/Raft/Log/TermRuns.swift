@@ -33,14 +33,14 @@ public struct TermRuns: Hashable, Sendable {
     }
   }
 
-  /// Returns the term of an entry or of the base, or nil for any other index.
+  /// Returns the term of an entry in the log or just before it (`base`), or nil for any other index.
   public func term(at index: LogIndex) -> Term? {
     if index > lastIndex || index < base.index { return nil }
     guard let slot = slot(of: index) else { return base.term }
     return runs[slot].term
   }
 
-  /// Returns whether the log contains this entry, or has it as its base.
+  /// Returns whether this entry is in the log, or is the one just before it (`base`).
   public func contains(_ entryID: EntryID) -> Bool { term(at: entryID.index) == entryID.term }
 
   /// Drops the entries from `index` on.
@@ -61,7 +61,7 @@ public struct TermRuns: Hashable, Sendable {
     } else if let slot {
       runs.removeFirst(slot)
       runs[0].first = max(runs[0].first, index.next)
-      // The run of the dropped entry may have ended with it.
+      // Remove the first run if all of its entries were dropped.
       if runs.count > 1, runs[1].first == runs[0].first { runs.removeFirst() }
     }
   }

@@ -1,10 +1,10 @@
 public import Primitives
 
-/// An initial member's view of the bootstrap.
+/// The bootstrap state of one of the cluster's initial members.
 struct Bootstrap: Sendable {
-  /// Whether this is an initial member whose state is still the bootstrap state.
+  /// Whether this is one of the cluster's initial members, and it has applied nothing since the bootstrap.
   var isInitialMember = false
-  /// The other initial members that are known to be new too.
+  /// The other initial members that have reported an empty data directory too.
   var others: [MemberID] = []
   /// Whether the cluster was bootstrapped without this member, which must then wait for a leader.
   var hasBegun = false
@@ -36,7 +36,7 @@ extension RaftNode {
     bootstrap.isInitialMember && log.last == log.terms.base && currentTerm == log.last.term
   }
 
-  /// The instances of the followers that have responded to this leader, excluding recovering ones.
+  /// The data directory IDs of the followers that have responded to this leader, excluding recovering ones.
   public var followerInstances: [(member: MemberID, instance: MemberInstance)] {
     progress.filter { $0.instance != .unknown && !$0.isRecovering }.map { ($0.member, $0.instance) }
   }
@@ -51,13 +51,12 @@ extension RaftNode {
       take(initialMember: sender, isNormal: isNormal)
     case .hasBegun:
       bootstrap.hasBegun = true
-      // Raising the term makes this durable: after a restart, it shows that the cluster exists. No leader has a lower
-      // term.
+      // Raise the term, so that after a restart it shows that the cluster exists. No leader has a lower term than that.
       if recoveryStatus == .bootstrapping, currentTerm == log.terms.base.term {
         currentTerm = currentTerm.next
       }
     case .superseded(let instance, let index):
-      // The message may be stale, from before this instance was recorded.
+      // The message may be stale, from before this member's data directory ID was recorded.
       let isStale = log.lastApplied >= index && configuration.counts(self.instance, of: id)
       if instance == self.instance, recoveryStatus == .normal, !isStale {
         stopAfterStateLoss(.superseded, &effects)
@@ -93,14 +92,14 @@ extension RaftNode {
       // new.
       votedFor = id
     } else if !isNormal {
-      // The message may be stale, from a member that now participates. The leader's next heartbeat settles that.
+      // The message may be stale, from a member that has since bootstrapped. The leader's next heartbeat corrects it.
       send(isNew ? .bootstrap(isNormal: true) : .hasBegun, to: sender)
     }
   }
 
   // MARK: Instances
 
-  /// Returns whether a message is valid. Responses from a replaced instance are not.
+  /// Returns whether a message is valid. Responses from an outdated data directory are not.
   func counts(_ message: Message) -> Bool {
     switch message.content {
     case .voteResponse, .appendResponse, .heartbeatResponse, .readRequest:
@@ -109,7 +108,7 @@ extension RaftNode {
     }
   }
 
-  /// Notifies the sender that its instance has been replaced. Only a leader that has applied all entries of earlier
+  /// Notifies the sender that its data directory is outdated. Only a leader that has applied all entries of earlier
   /// terms can be sure of that.
   mutating func supersede(_ message: Message, _ effects: inout [Effect]) {
     guard role == .leader, log.lastApplied >= termStart else { return }

@@ -19,7 +19,7 @@ extension RaftNode {
         // A leader cannot serve until it has applied all committed entries, so a lagging member skips every other
         // election.
         skipsElection = isBehind && !skipsElection
-        // Even without campaigning, forget the leader, or this member would keep rejecting other candidates.
+        // Clear the leader even without campaigning, or this member would keep rejecting other candidates.
         if !canCampaign || skipsElection {
           becomeFollower(term: currentTerm, leader: .none, &effects)
         }
@@ -182,7 +182,7 @@ extension RaftNode {
     return true
   }
 
-  /// Tells a leader or candidate of an earlier term about the current term. Other stale messages are dropped.
+  /// Sends the current term to a leader or candidate of an earlier term. Other stale messages are dropped.
   private mutating func respondToEarlierTerm(_ message: Message) {
     switch message.content {
     case .append, .heartbeat, .snapshot: send(.deposed, to: message.from)
@@ -251,8 +251,8 @@ extension RaftNode {
 
   // MARK: Roles
 
-  /// Follows the leader of the current term. Returns false if this member leads the same term, which means that a
-  /// member voted twice. It then steps down.
+  /// Follows the leader of the current term. Returns false, and steps down, if this member is leader of the same term,
+  /// which means that a member voted twice.
   mutating func follow(_ leader: MemberID, _ effects: inout [Effect]) -> Bool {
     if role == .leader {
       effects.append(.contradiction(with: leader, at: lastIndex))
@@ -296,7 +296,7 @@ extension RaftNode {
     progress = configuration.members.sorted().filter { $0 != id }.map {
       Progress(member: $0, nextIndex: lastIndex.next, isActive: true)
     }
-    // Entries of earlier terms are committed only below one of its own (section 5.4.2 of the paper).
+    // Entries of earlier terms commit only with an entry of this term, so append a no-op (section 5.4.2 of the paper).
     propose([ProposedEntry(kind: .empty, payload: [])])
   }
 }

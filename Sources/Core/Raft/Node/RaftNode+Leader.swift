@@ -60,7 +60,7 @@ extension RaftNode {
     }
   }
 
-  /// Sends one message with entries; false if there is nothing to send, or entries must be loaded first.
+  /// Sends one append message. Returns false if there is nothing to send, or entries must be loaded first.
   private mutating func sendOnce(to slot: Int, evenIfEmpty: Bool) -> Bool {
     let next = progress[slot].nextIndex
     let before = LogIndex(next.rawValue - 1)
@@ -79,7 +79,7 @@ extension RaftNode {
     return !entries.isEmpty
   }
 
-  /// Returns as many entries from the window as fit in one message.
+  /// Returns as many in-memory entries from `next` on as fit in one message.
   private func batch(from next: LogIndex) -> [LogEntry] {
     var bytes = 0
     var count = 0
@@ -102,8 +102,8 @@ extension RaftNode {
       through: entries.last?.index ?? previous.index, bytes: bytes, isEmpty: entries.isEmpty)
   }
 
-  /// Requests entries that are only on disk, unless much is already in flight. A lagging follower must not make the
-  /// leader read a whole flow-control window in one step.
+  /// Requests a read of entries that are only on disk, unless `loadedBytes` are already in flight. A lagging follower
+  /// must not make the leader read a whole flow-control window in one step.
   private mutating func requestLoad(for slot: Int, from next: LogIndex) {
     if progress[slot].isLoading || progress[slot].inFlight.bytes >= settings.loadedBytes {
       return
@@ -221,14 +221,14 @@ extension RaftNode {
     progress[slot].isActive = true
     progress[slot].hasProbe = false
     progress[slot].round = max(progress[slot].round, round)
-    // Free one slot, or a window full of lost messages would never reopen.
+    // Drop the oldest in-flight append, or a flow-control window full of lost messages would never reopen.
     if progress[slot].state == .replicate, isThrottled(slot) {
       progress[slot].inFlight.removeFirst()
     }
     if progress[slot].matchIndex < lastIndex || progress[slot].state == .probe {
       sendEntries(to: slot, evenIfEmpty: true)
     }
-    // The transferee may have been too far behind to campaign the last time.
+    // Resend TimeoutNow: the transferee may have been too far behind to campaign the last time.
     if member == transferee, progress[slot].matchIndex == lastIndex {
       send(.campaignNow, to: member)
     }
@@ -246,7 +246,7 @@ extension RaftNode {
 
   mutating func sendHeartbeats() {
     for member in progress {
-      // The term of a truncated entry is unknown, so no acknowledged entry can be named.
+      // If the last acknowledged entry was truncated, its term is unknown, so the heartbeat omits it.
       let term = log.terms.term(at: member.matchIndex)
       let acknowledged = term.map { EntryID(index: member.matchIndex, term: $0) } ?? .zero
       send(

@@ -12,7 +12,7 @@ extension RaftNode {
     configuration = new
     guard role == .leader else {
       // The member may have committed its removal as leader, and stepped down or restarted before applying it. Its vote
-      // for itself is the only durable sign that it led.
+      // for itself is the only durable sign that it was the leader.
       if isRemoved, votedFor == id { beginRemovalNotice() }
       if role != .follower, !new.isVoter(id) {
         becomeFollower(term: currentTerm, leader: .none, &effects)

@@ -36,7 +36,7 @@ extension RaftNode {
     beginRound(into: &effects)
   }
 
-  /// Starts the next round if reads are waiting, no round is in progress, and an entry of this term is committed.
+  /// Starts a heartbeat round if reads are waiting, none is in progress, and an entry of this term is committed.
   mutating func beginRound(into effects: inout [Effect]) {
     guard role == .leader, commitIndex >= termStart, !rounds.isInProgress, !rounds.waiting.isEmpty
     else { return }
@@ -45,7 +45,7 @@ extension RaftNode {
     sendHeartbeats()
   }
 
-  /// Finishes the current round if a quorum has confirmed it.
+  /// Finishes the current heartbeat round if a quorum has confirmed it.
   mutating func confirm(_ round: HeartbeatRound, into effects: inout [Effect]) {
     guard rounds.isInProgress, round >= rounds.number else { return }
     let isConfirmed = configuration.hasQuorum { member in
@@ -74,7 +74,7 @@ extension RaftNode {
     sendRequest()
   }
 
-  /// Sends the current request. Without a leader, it is retried on later ticks until it times out.
+  /// Sends the current ReadIndex request. Without a leader, it is retried on later ticks until it times out.
   private mutating func sendRequest() {
     if leader == .none { return }
     send(.readRequest(forwarded.context, confirms: recoveryStatus == .normal), to: leader)

@@ -23,7 +23,7 @@ extension RaftNode {
     case .admitted(instance):
       guard follow(message.from, &effects) else { return }
       recoveryStatus = .normal
-      // An earlier instance may have voted in this term, so record a vote for the winner.
+      // The member may have voted in this term before it lost its data, so record a vote for the winner.
       votedFor = message.from
     case .demoted(instance, let index): minSnapshotIndex = min(minSnapshotIndex ?? index, index)
     case .snapshot(let metadata):
@@ -48,10 +48,10 @@ extension RaftNode {
   ) {
     guard role == .leader, let slot = slot(of: member) else { return }
     if progress[slot].hasAdmitted(instance) {
-      // The member may have restarted before it persisted anything.
+      // Repeat the admission: the member may have restarted before it persisted anything.
       if progress[slot].matchIndex == .zero { return send(.admitted(instance), to: member) }
-      // The member has acknowledged entries, so this report is stale, unless it sends nothing else any more. In that
-      // case its disk was rolled back to its initial state.
+      // The member has acknowledged entries since its admission, so this report is stale. But if it has stopped
+      // responding otherwise, its disk was rolled back to its initial state.
       guard progress[slot].isSilent else { return }
       progress[slot].recovery = Progress.Recovery(instance: instance, hasForgottenEntries: true)
     }
@@ -59,15 +59,15 @@ extension RaftNode {
     effects.append(.memberLostState(member, instance))
   }
 
-  /// Returns whether an instance has reported lost state to this leader, and has neither been admitted nor installed a
-  /// snapshot since.
+  /// Returns whether a member has reported lost state to this leader with this data directory ID, and has neither been
+  /// admitted nor installed a snapshot since.
   public func isRecovering(_ member: MemberID, in instance: MemberInstance) -> Bool {
     progress.contains {
       $0.member == member && $0.isRecovering && $0.recovery?.instance == instance
     }
   }
 
-  /// Returns whether a recovering instance has been neither admitted nor notified of its demotion.
+  /// Returns whether a recovering member has been neither admitted nor notified of its demotion.
   public func awaitsDecision(_ member: MemberID, in instance: MemberInstance) -> Bool {
     isRecovering(member, in: instance)
       && progress.contains { $0.member == member && $0.recovery?.demotedAt == nil }
@@ -79,7 +79,7 @@ extension RaftNode {
     progress.contains { $0.member == member && $0.recovery?.hasForgottenEntries == true }
   }
 
-  /// Admits a member whose instance has been recorded as its first.
+  /// Lets a member vote and accept entries, once its first data directory ID has been recorded.
   mutating func admit(_ member: MemberID, _ instance: MemberInstance) {
     if canAdmitAsCandidate(member) { return send(.admitted(instance), to: member) }
     guard role == .leader, let slot = slot(of: member), isRecovering(member, in: instance)

@@ -4,7 +4,7 @@ internal import Primitives
 struct RemovalNotice: Sendable {
   /// The last committed entry when the leader stepped down. Its removal is at or before this entry.
   let committed: EntryID
-  /// The voter with the longest log, which should lead next. Nil if the member had already stepped down.
+  /// The voter with the longest log, which should be the next leader. Nil if the member had already stepped down.
   let successor: MemberID?
   /// The members that have acknowledged the notice.
   var acknowledgedBy: [MemberID] = []

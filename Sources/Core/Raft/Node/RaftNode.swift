@@ -20,7 +20,7 @@ public struct RaftNode: Sendable {
   /// Whether a member is known to have all of its earlier votes and acknowledged entries.
   public enum RecoveryStatus: Hashable, Sendable {
     case normal
-    /// An earlier instance may have voted or acknowledged entries. The member waits for a leader to decide.
+    /// The member may have forgotten votes or acknowledged entries, and waits for a leader to admit or demote it.
     case recovering
     /// Like `recovering`, but the cluster may not exist yet, so a majority of new initial members is also enough.
     case bootstrapping
@@ -38,7 +38,7 @@ public struct RaftNode: Sendable {
     /// The ID of this member's data directory.
     public var instance: MemberInstance
     public var recoveryStatus: RecoveryStatus
-    /// Whether this is an initial member whose state is still the bootstrap state.
+    /// Whether this is one of the cluster's initial members, and it has applied nothing since the bootstrap.
     public var isInitialMember: Bool
 
     /// The default arguments describe a member with no state.
@@ -77,16 +77,16 @@ public struct RaftNode: Sendable {
   var electionElapsed = 0
   var electionTimeout = 0
   var votes = VoteCount()
-  /// Whether the member skipped the last election because it was behind with applying.
+  /// Whether the member skipped the last election because it had unapplied committed entries.
   var skipsElection = false
-  /// The last term that this member is known to have led.
+  /// The last term in which this member is known to have been the leader.
   var lastLedTerm: Term?
 
   // Leader state.
   var heartbeatElapsed = 0
-  /// The other members, in ascending order.
+  /// The replication progress of the other members, sorted by member ID.
   var progress: [Progress] = []
-  /// The first entry of the term that this member leads.
+  /// The index of the first entry that this member appended as leader of the current term.
   public internal(set) var termStart = LogIndex.zero
   /// The proposed entries that are not yet committed.
   var uncommitted = InFlight()
@@ -145,7 +145,7 @@ public struct RaftNode: Sendable {
     bootstrap.hasBegun = currentTerm > start.terms.base.term
     persistedHardState = start.hardState
     persistedThrough = start.terms.lastIndex
-    // With at most two voters, a vote for itself means that the other member did not lead this term.
+    // With at most two voters, a vote for itself means that the other member was not the leader of this term.
     if votedFor == id, currentTerm == lastTerm, configuration.voters.count <= 2 {
       lastLedTerm = lastTerm
     }
@@ -204,8 +204,8 @@ public struct RaftNode: Sendable {
     role == .leader && commitIndex >= termStart ? termStart : nil
   }
 
-  /// Whether proposals are accepted: the member leads, no leadership transfer is in progress, and the uncommitted
-  /// entries are within their size limit.
+  /// Whether proposals are accepted: the member is the leader, no leadership transfer is in progress, and the
+  /// uncommitted entries are within their size limit.
   public var acceptsProposals: Bool {
     role == .leader && transferee == .none && uncommitted.bytes < settings.uncommittedBytes
   }
@@ -225,7 +225,7 @@ public struct RaftNode: Sendable {
     return needed.next
   }
 
-  /// The replication progress of each other member, while this member leads.
+  /// The replication progress of each other member, while this member is the leader.
   public var followers: [(member: MemberID, matchIndex: LogIndex, isActive: Bool)] {
     progress.map { ($0.member, $0.matchIndex, $0.isActive) }
   }
@@ -278,8 +278,8 @@ public struct RaftNode: Sendable {
       currentTerm != persistedHardState.term || votedFor != persistedHardState.votedFor
     let learnsVoters = log.committedMembership.map { $0 > persistedHardState.commit } ?? false
     if isNewTerm || learnsVoters || votersPersist != nil {
-      // Hold all messages until the term and vote are durable. The same goes for the commit of a membership change: a
-      // member that learns of its removal leaves, and could not repeat that information.
+      // Hold all messages until the term, the vote and the commit of any membership change are durable. A member that
+      // learns of its removal exits, so it could not repeat that information after this member crashed.
       heldMessages.append(contentsOf: sends)
       sends.removeAll(keepingCapacity: true)
     }

@@ -8,9 +8,9 @@ internal import Raft
 /// order. Integers are varints, and byte strings are length-prefixed. Version 1 has no author. Version 3 is an
 /// envelope: the forwarding member, its request number, and a payload of one of the other versions.
 extension Command {
-  /// The version of an entry without an author.
+  /// The format version of an entry that does not record who proposed it.
   static let codecVersion: UInt8 = 1
-  /// The version of an entry that names its author.
+  /// The format version of an entry that records the user or member that proposed it.
   static let authoredVersion: UInt8 = 2
 
   private enum Kind: UInt8 {
@@ -46,7 +46,7 @@ extension Command {
     case userWithDecidedKeys
   }
 
-  /// Encodes the command and its author. Cost: one presized allocation, and a copy of the keys and values.
+  /// Encodes the command with the user or member that proposed it. Cost: one allocation, and a copy of keys and values.
   public func encoded(by author: CommandAuthor = .unknown) -> Bytes {
     var writer = ByteWriter(capacity: sizeHint + (author.caller?.sizeHint ?? 0))
     switch author {
@@ -161,14 +161,14 @@ extension Command {
     }
   }
 
-  /// Decodes a command, discarding its author.
+  /// Decodes a command, discarding the identity of its proposer.
   ///
   /// - Throws: `DecodingError` for any bytes that are not a command of a known version.
   public static func decode(_ payload: Bytes) throws(DecodingError) -> Command {
     try decodeAuthored(payload).command
   }
 
-  /// Decodes a command and its author.
+  /// Decodes a command, and the user or member that proposed it.
   ///
   /// - Throws: `DecodingError` for any bytes that are not a command of a known version.
   public static func decodeAuthored(

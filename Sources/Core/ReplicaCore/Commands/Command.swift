@@ -12,7 +12,7 @@ public enum Command: Hashable, Sendable {
   case alarm(AlarmAction, MemberID, AlarmKind)
   /// Records a member's name, client URLs and supported feature level.
   case memberAttributes(MemberID, name: String, clientURLs: [String], level: FeatureLevel)
-  /// Records the instance of a member that has never participated, or that the member now participates.
+  /// Records a member's first data directory ID or, with `takesPart`, that it has started to vote and accept entries.
   case memberInstance(MemberID, MemberInstance, takesPart: Bool)
   /// Updates a member's peer URLs.
   case memberPeerURLs(MemberID, [String])
@@ -24,12 +24,12 @@ public enum Command: Hashable, Sendable {
   case membership(MembershipChange)
   /// Revokes a lease that the leader of `term` found expired. Does nothing if the entry has a different term.
   case leaseExpire(LeaseID, term: Term)
-  /// Records the leader's wall clock for the revisions that follow. From the level `timelines` on.
+  /// Records the leader's wall clock time for the revisions that follow. Requires feature level `timelines`.
   case timeMark(WallTime)
-  /// Gives the store a new identity, and jumps to a revision if that is ahead. From the level `timelines` on.
+  /// Assigns a new timeline ID, and bumps the revision if the given one is higher. Requires feature level `timelines`.
   case startTimeline(TimelineID, at: Revision)
   /// A transaction that is a step of a deletion, such as the removal of a finalizer. A full store accepts its puts, or
-  /// such objects could never be deleted. From the level `timelines` on.
+  /// such objects could never be deleted. Requires feature level `timelines`.
   case cleanup(TransactionOperation)
 }
 
@@ -40,7 +40,7 @@ public enum MembershipChange: Hashable, Sendable {
   case remove(MemberID)
   /// Promotes a learner to a voter.
   case promote(MemberID)
-  /// Temporarily demotes a voter that may have lost its votes and log before its current instance.
+  /// Temporarily demotes a voter whose new data directory may lack its earlier votes and log.
   case demote(MemberID, MemberInstance)
 }
 
@@ -55,7 +55,7 @@ public enum CommandResult: Sendable {
   case tokenIssued(Bytes)
   /// The lease was revoked, or no longer existed.
   case leaseExpired
-  /// The time or the timeline was recorded.
+  /// A time mark or a new timeline ID was recorded.
   case historyUpdated
 }
 
@@ -67,7 +67,7 @@ public enum AlarmAction: UInt8, Hashable, Sendable {
 public enum AlarmKind: UInt8, CaseIterable, Hashable, Sendable {
   /// The quota is exhausted. Puts, transactions with a put, and lease grants are rejected.
   case noSpace = 1
-  /// Members disagree about the data: every write is refused.
+  /// The members' data is inconsistent. Every write is rejected.
   case corrupt = 2
 }
 

@@ -3,7 +3,7 @@ public import Primitives
 /// The header of a command that a follower forwarded to the leader. It identifies the member that responds to the
 /// client after applying the entry, and that member's request number. Numbers are not reused across restarts.
 public struct Envelope: Hashable, Sendable {
-  /// The version byte of a payload that begins with an envelope.
+  /// The format version byte that starts the payload of a forwarded command.
   static let version: UInt8 = 3
 
   /// The member that received the client's request.
@@ -26,7 +26,7 @@ public struct Envelope: Hashable, Sendable {
     return writer.bytes
   }
 
-  /// The envelope that a payload begins with, or nil.
+  /// Returns the forwarding header at the start of a payload, or nil if there is none.
   public static func of(_ payload: Bytes) -> Envelope? {
     guard payload.first == version else { return nil }
     var reader = ByteReader(payload)
@@ -34,7 +34,7 @@ public struct Envelope: Hashable, Sendable {
     return try? Envelope(from: &reader)
   }
 
-  /// Reads what follows the version byte.
+  /// Decodes the fields after the version byte.
   init(from reader: inout ByteReader) throws(DecodingError) {
     origin = MemberID(try reader.readVarint())
     number = try reader.readVarint()

@@ -9,7 +9,7 @@ public enum ProposalError: Error, Hashable, Sendable {
   case noLeader
   /// Too many proposals are pending; nothing was done.
   case tooManyRequests
-  /// The encoded command is longer than a request may be; nothing was done.
+  /// The encoded command exceeds the request size limit; nothing was done.
   case requestTooLarge
   /// The quota is exhausted, or the NOSPACE alarm is active; nothing was done.
   case noSpace
@@ -22,19 +22,19 @@ public enum ProposalError: Error, Hashable, Sendable {
   case leaderChanged
   /// The connection to the leader was lost while the proposal was in flight. It may have been applied, or may still be.
   case connectionLost
-  /// The member does not lead, and only a leader can do this; nothing was done.
+  /// The operation requires the leader, and this member is not the leader; nothing was done.
   case notLeader
   /// The target of a leadership transfer is not a voter, or did not take over in time.
   case badTransferee
   case memberNotFound
-  /// The author lacks permission, or the change to users or roles is invalid.
+  /// The caller lacks permission, or the change to users or roles is invalid.
   case access(AccessError)
   case memberExists
   /// The change would leave no voter, promote a voter, or reuse the ID of a removed member.
   case invalidMembership
   /// A member has one of these peer URLs already.
   case peerURLExists
-  /// The member to promote is no learner.
+  /// The member to promote is not a learner.
   case notLearner
   /// The learner has not caught up with the leader yet.
   case learnerNotReady

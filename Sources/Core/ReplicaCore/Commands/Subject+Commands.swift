@@ -180,7 +180,7 @@ private struct WriteConditions {
 }
 
 extension Command {
-  /// Whether the command needs a user or the member as its author while authentication is enabled.
+  /// Whether the command must come from an authenticated user or the member itself while authentication is enabled.
   var needsAuthor: Bool {
     switch self {
     case .store(.checkpointLeases), .alarm, .memberAttributes, .memberInstance, .leaseExpire,

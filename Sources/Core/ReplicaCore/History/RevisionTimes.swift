@@ -14,22 +14,22 @@ public struct RevisionTimes: Hashable, Sendable {
     var end: WallTime
   }
 
-  /// How long a time mark is valid: the leader writes a new one before any later write.
+  /// How long a time mark covers new revisions. The leader logs a new mark before any later write.
   static let resolutionNanoseconds: Int64 = 100_000_000
-  /// At this many spans, old ones are merged. Constant writes reach it after 109 minutes without a compaction.
+  /// The number of time spans at which old ones are merged. Constant writes reach it in 109 minutes without compaction.
   static let spansMax = 65_536
-  /// A merged span is at most this fraction of its age long. That leaves fewer than 30,000 spans for a year.
+  /// The minimum ratio of a merged time span's age to its length. It leaves fewer than 30,000 spans for a year.
   private static let agePerLength: Int64 = 1_024
   /// How long a clock that went backwards must persist before earlier times are corrected to match it.
   private static let clockProbation = Duration.seconds(3_600)
   private static let keyPrefix = Bytes("replica/time/".utf8)
 
-  /// Ascending by revision and by time. A span at revision 0 holds everything from before the first mark.
+  /// The time spans, in order of revision and time. One at revision 0 covers everything before the first time mark.
   private(set) var spans: [Span] = []
 
   public init() {}
 
-  /// Reads the table of an engine.
+  /// Loads the revision times that are stored in an engine.
   init(_ engine: any Engine) throws(ReplicaError) {
     var isDamaged = false
     do throws(EngineError) {
@@ -47,9 +47,9 @@ public struct RevisionTimes: Hashable, Sendable {
     if isDamaged { throw .unreadableClusterState }
   }
 
-  /// The newest revision known to be written by `time`, given the store's `current` one. Cost: O(log n).
+  /// Returns the newest revision known to be written by `time`, given the store's `current` one. Cost: O(log n).
   ///
-  /// The result may be compacted. It is nil if `time` is before the first mark.
+  /// The result may be compacted. It is nil if `time` precedes all recorded times.
   public func revision(at time: WallTime, current: Revision) -> Revision? {
     if spans.isEmpty { return nil }
     let later = firstSpan { $0.end > time }
@@ -58,14 +58,14 @@ public struct RevisionTimes: Hashable, Sendable {
     return revision > .zero ? min(revision, current) : nil
   }
 
-  /// The earliest time for which `revision(at:current:)` includes a revision; nil if no mark precedes it, or if it is
-  /// compacted. Cost: O(log n).
+  /// Returns the earliest time for which `revision(at:current:)` includes a revision, or nil if the revision is
+  /// compacted or precedes all recorded times. Cost: O(log n).
   public func time(of revision: Revision) -> WallTime? {
     let next = firstSpan { $0.first > revision }
     return next > 0 && spans[next - 1].first > .zero ? spans[next - 1].end : nil
   }
 
-  /// The index of the first span that satisfies a condition which, once true, stays true.
+  /// Returns the index of the first span that satisfies a condition, which must hold for all later spans too.
   private func firstSpan(where holds: (Span) -> Bool) -> Int {
     var (low, high) = (0, spans.count)
     while low < high {
@@ -75,7 +75,7 @@ public struct RevisionTimes: Hashable, Sendable {
     return low
   }
 
-  /// Whether a write at `now` needs a new mark.
+  /// Returns whether a write at `now` needs a new time mark in the log.
   static func needsMark(at now: WallTime, last: WallTime?) -> Bool {
     guard let last else { return true }
     return now < last || now.nanoseconds - resolutionNanoseconds >= last.nanoseconds
@@ -89,8 +89,8 @@ public struct RevisionTimes: Hashable, Sendable {
     let time = WallTime(nanoseconds: min(max(0, time.nanoseconds), latest))
     if spans.isEmpty { append(Span(first: .zero, start: time, end: time), &batch) }
     if let last = spans.last, last.end.nanoseconds - time.nanoseconds > Self.resolutionNanoseconds {
-      // Either this clock is behind, or an earlier one was ahead. During the probation period, new revisions join the
-      // last span, whose start records when the period began.
+      // Either this clock is behind, or an earlier one was ahead. Until `clockProbation` has passed, new revisions join
+      // the last span, whose `start` records when the clock went backwards.
       if time.earlier(by: Self.clockProbation) < last.start {
         if time < last.start {
           spans.removeLast()
@@ -99,9 +99,9 @@ public struct RevisionTimes: Hashable, Sendable {
         return
       }
     }
-    // A span without revisions is overwritten below.
+    // Replace the last span if it has no revisions. The new one has the same engine key.
     if spans.last?.first == revision.next { spans.removeLast() }
-    // Earlier revisions cannot be younger than this mark, or they would never expire.
+    // Clamp the times of earlier revisions to `time`, or they would never be old enough to compact.
     let future = firstSpan { $0.end > time }
     if future < spans.count {
       let merged = Span(
@@ -122,7 +122,7 @@ public struct RevisionTimes: Hashable, Sendable {
     spans.removeFirst(count)
   }
 
-  /// Merges neighbours, so that the precision of a time is proportional to its age.
+  /// Merges adjacent spans, so that the resolution of a recorded time is proportional to its age.
   private mutating func thin(now: WallTime, _ batch: inout EngineBatch) {
     var rest = spans[...]
     spans = []

@@ -9,18 +9,18 @@ public final class StoreHistory: Sendable {
   /// When this process applied revisions, by its monotonic clock. Revisions from before its start have the time zero.
   let appliedTimes = Mutex(RevisionTimes())
 
-  /// The identity of the store's history; nil until the cluster has reached the feature level `timelines`.
+  /// The random ID of the store's history. Nil until the cluster has reached feature level `timelines`.
   public var timeline: TimelineID? { id.withLock { $0 } }
 
-  /// See `RevisionTimes.revision(at:current:)`.
+  /// Returns the newest revision known to be written by `time`. See `RevisionTimes.revision(at:current:)`.
   public func revision(at time: WallTime, current: Revision) -> Revision? {
     times.withLock { $0.revision(at: time, current: current) }
   }
 
-  /// The newest revision that is at least `age` old; nil if there is none.
+  /// Returns the newest revision that is at least `age` old, or nil if there is none.
   ///
-  /// A wrong clock, here or on a leader, can make revisions look old. Those that this process has applied itself must
-  /// be old by its monotonic clock too.
+  /// A wrong wall clock, here or on a leader, can make revisions look old. So revisions that this process has applied
+  /// must be old by its monotonic clock too.
   public func revision(
     olderThan age: Duration, wallTime: WallTime, now: MonotonicTime, current: Revision
   ) -> Revision? {
@@ -33,12 +33,12 @@ public final class StoreHistory: Sendable {
     }
   }
 
-  /// See `RevisionTimes.time(of:)`.
+  /// Returns when a revision was written. See `RevisionTimes.time(of:)`.
   public func time(of revision: Revision) -> WallTime? { times.withLock { $0.time(of: revision) } }
 }
 
 extension WallTime {
-  /// Lets a `RevisionTimes` table hold monotonic times.
+  /// Converts a monotonic time, so that `RevisionTimes` can store it.
   init(sinceClockStart time: MonotonicTime) {
     self.init(nanoseconds: Int64(clamping: time.nanoseconds))
   }

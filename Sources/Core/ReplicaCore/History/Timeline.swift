@@ -1,16 +1,16 @@
 internal import Engine
 internal import Primitives
 
-/// The identity of the store's history, and whether a new one is due.
+/// The random ID of the store's history, and whether a restore requires a new one.
 ///
 /// It is stored in the engine's meta table and not under a key, because snapshot files must not copy it.
 struct Timeline: Hashable, Sendable {
   private static let idKey = Bytes("replica/timeline".utf8)
   private static let forkKey = Bytes("replica/fork".utf8)
 
-  /// Nil until a leader has started a timeline.
+  /// The timeline ID, or nil until a leader has assigned one.
   var id: TimelineID?
-  /// Set by a restore and by `--force-new-cluster`: the last log entry of the history that is left behind.
+  /// The last log entry of the old history, after a restore or `--force-new-cluster`.
   ///
   /// Clients may have seen revisions that this store lacks, so it serves nothing until a later entry has started a new
   /// timeline at a higher revision.
@@ -25,7 +25,7 @@ struct Timeline: Hashable, Sendable {
   mutating func start(_ id: TimelineID, at index: LogIndex, into batch: inout EngineBatch) {
     self.id = id
     Self.put(id.rawValue, key: Self.idKey, into: &batch)
-    // A replayed entry from before the fork belongs to the old history.
+    // An entry that is replayed from before `forkIndex` belongs to the old history, so a new timeline is still needed.
     guard let forkIndex, index > forkIndex else { return }
     self.forkIndex = nil
     batch.delete(.meta, key: Self.forkKey)

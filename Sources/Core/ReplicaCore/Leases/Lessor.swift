@@ -30,7 +30,7 @@ struct Lessor {
     var checkpointedSeconds: Int64
     /// The number of in-flight proposals that clear the checkpoint, one per renewal.
     var removals = 0
-    /// Whether its expiry has been proposed.
+    /// Whether the lease's expiry has been proposed.
     var isExpiring = false
     /// The time of the lease's valid entry in the expiry queue. Its other entries there are stale.
     var queuedFor: MonotonicTime
@@ -45,7 +45,7 @@ struct Lessor {
   static let maxExpiring = 250
   /// The number of checkpoints per batch.
   static let checkpointBatch = 1_000
-  /// The minimum pause after a full batch, which gives 10,000 checkpoints per second.
+  /// The minimum pause after a full batch, which limits checkpoints to 10,000 per second.
   static let checkpointPause = Duration.milliseconds(100)
   /// The maximum number of queue entries examined per call, because renewals leave stale entries.
   private static let maxExamined = 10_000
@@ -234,7 +234,7 @@ struct Lessor {
       leases.values[index].checkpointedSeconds = remaining
       checkpoints.append(LeaseCheckpoint(lease: id, remainingSeconds: remaining))
     }
-    // The dictionary's order differs from run to run.
+    // Sort for determinism: the dictionary's order differs from run to run.
     return checkpoints.sorted { $0.lease < $1.lease }
   }
 

@@ -49,7 +49,7 @@ public final class SharedLessor: Sendable {
   /// Sets whether leases may be renewed without the replica.
   func setRenewsAtOnce(_ isAllowed: Bool) { state.withLock { $0.renewsAtOnce = isAllowed } }
 
-  /// Discards all timers when this member stops leading.
+  /// Discards all lease timers when this member loses leadership.
   func reset() {
     state.withLock { $0 = State(clock: Lessor(checkpointInterval: checkpointInterval)) }
   }

@@ -3,19 +3,19 @@ public import Primitives
 public import Raft
 internal import Synchronization
 
-/// Delays a bootstrap until members with data have had the time to stop it.
+/// Delays a bootstrap, so that members of an existing cluster have time to prevent it.
 ///
-/// To Raft, a majority of initial members without data is enough. But they may have new disks while the cluster runs on
-/// with members that joined later, or another initial member may be starting with restored data. So their `bootstrap`
-/// messages wait here: always for `delay`, for `missingMemberTimeout` if an initial member is missing, and for as long as one of them
-/// belongs to another cluster.
+/// Raft bootstraps once a majority of the initial members have no data. But they may have new disks while the cluster
+/// runs on with members that joined later, or another initial member may be starting with restored data. So their
+/// `bootstrap` messages are held: always for `delay`, for `missingMemberTimeout` if an initial member is missing, and
+/// for as long as one of them belongs to another cluster.
 public final class BootstrapGate: Sendable {
   private struct State {
     /// The last `bootstrap` message of each member.
     var messages: [MemberID: Message] = [:]
     /// Members that were found to belong to another cluster.
     var mismatched: Set<MemberID> = []
-    /// Since when there have been enough members for a bootstrap.
+    /// When a majority of the initial members first requested a bootstrap.
     var majoritySince: MonotonicTime?
   }
 
@@ -26,8 +26,8 @@ public final class BootstrapGate: Sendable {
   private let state = Mutex(State())
 
   /// - Parameters:
-  ///   - others: the other initial members; none if the cluster has been bootstrapped.
-  ///   - delay: longer than the pause after which a running member connects again.
+  ///   - others: the other initial members. Empty if the cluster has been bootstrapped.
+  ///   - delay: the minimum wait, which must exceed the reconnect interval of a running member.
   ///   - missingMemberTimeout: how long a majority waits for the remaining initial members.
   public init(
     awaiting others: [MemberID], delay: Duration, missingMemberTimeout: Duration = .seconds(5)
@@ -41,7 +41,7 @@ public final class BootstrapGate: Sendable {
   /// Returns whether this member and `count` others form a majority of the initial members.
   private func isMajority(_ count: Int) -> Bool { 2 * (count + 1) > others.count + 1 }
 
-  /// Returns the messages that need not wait, and those that have waited long enough.
+  /// Returns the messages to deliver to Raft, holding back `bootstrap` messages until the delay has passed.
   public func pass(_ messages: [Message], at now: @autoclosure () -> MonotonicTime) -> [Message] {
     if isOpen.load(ordering: .acquiring) { return messages }
     return state.withLock { state in
@@ -51,10 +51,10 @@ public final class BootstrapGate: Sendable {
         case .bootstrap where others.contains(message.from) && !isOpen.load(ordering: .relaxed):
           state.messages[message.from] = message
           state.mismatched.remove(message.from)
-          // While there are too few, Raft reports which members are missing.
+          // Without a majority Raft cannot bootstrap, so deliver the message. Raft then reports who is missing.
           if !isMajority(state.messages.count), state.mismatched.isEmpty { passed.append(message) }
         case .hasBegun, .append, .heartbeat, .snapshot:
-          // The cluster exists already.
+          // The cluster already exists, so stop holding messages.
           isOpen.store(true, ordering: .releasing)
           passed.append(message)
         default: passed.append(message)
@@ -72,7 +72,7 @@ public final class BootstrapGate: Sendable {
   }
 
   /// Records that a member belongs to another cluster.
-  /// - Returns: whether that is new, and prevents this member's bootstrap.
+  /// - Returns: true if the mismatch is new and blocks this member's bootstrap.
   public func noteClusterMismatch(of member: MemberID) -> Bool {
     if isOpen.load(ordering: .acquiring) || !others.contains(member) { return false }
     return state.withLock { state in

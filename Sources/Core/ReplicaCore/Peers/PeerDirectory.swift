@@ -6,16 +6,16 @@ public import Raft
 /// The member list alone cannot decide this. It is out of date on a member that was down or has a new disk, and it is
 /// the same in two clusters that were bootstrapped with the same flags.
 public struct PeerDirectory: Sendable {
-  /// The largest message between members, which is the most that gRPC can frame. It must not depend on a flag: a
-  /// follower that refuses one of the leader's entries never gets the later ones.
+  /// The maximum size of a message between members, which is gRPC's framing limit. It must not depend on a flag: a
+  /// follower that rejects one of the leader's entries never gets the later ones.
   public static let messageBytesMax = Int(UInt32.max)
 
-  /// What this member tells the others about itself.
+  /// The handshake data that this member sends to its peers.
   public private(set) var introduction: PeerIntroduction
-  /// Peers whose data has another history, in the order in which they were found.
+  /// The peers whose data comes from another bootstrap or restore, in order of discovery.
   public private(set) var conflicts: [MemberID] = []
 
-  /// Whether clients have certificates of the peers' CA. Then only a proof of membership overrides the member list.
+  /// Whether client certificates come from the peers' CA. If so, a peer that is not listed must prove its membership.
   public var sharesCAWithClients = false
 
   private let advertisedURLs: [String]
@@ -23,7 +23,7 @@ public struct PeerDirectory: Sendable {
   private let contacts: [ClusterMember]
   private var cluster: ClusterState
   private var removed: Set<MemberID> = []
-  /// The latest introduction of each accepted peer, oldest first.
+  /// The latest handshake data of each accepted peer, oldest first.
   private var introduced: [PeerIntroduction] = []
 
   #if DEBUG || PLANTED_BUGS
@@ -31,9 +31,7 @@ public struct PeerDirectory: Sendable {
     package var plantedBug: PlantedBug?
   #endif
 
-  /// Creates the directory of a member.
-  ///
-  /// - Parameter advertisedURLs: the peer URLs in its flags, which may be newer than its member list.
+  /// - Parameter advertisedURLs: the peer URLs in this member's flags, which may be newer than its member list.
   public init(
     member: MemberID, instance: MemberInstance, advertisedURLs: [String], cluster: ClusterState,
     timeline: TimelineID?, contacts: [ClusterMember] = []
@@ -45,7 +43,7 @@ public struct PeerDirectory: Sendable {
     update(cluster, timeline: timeline)
   }
 
-  /// Adopts the replicated state that the member has applied.
+  /// Updates the member list and the timeline ID from the applied state.
   public mutating func update(_ cluster: ClusterState, timeline: TimelineID?) {
     self.cluster = cluster
     removed = Set(cluster.removed)
@@ -61,7 +59,7 @@ public struct PeerDirectory: Sendable {
 
   // MARK: Admission
 
-  /// Decides on a peer that connects or introduces itself again, and remembers where it is.
+  /// Decides whether to accept a peer's handshake, and records the URLs of an accepted peer.
   ///
   /// - Parameter hasLeader: a member with a leader learns of new members from the log, so it accepts no others.
   public mutating func admit(_ peer: PeerIntroduction, hasLeader: Bool) -> PeerVerdict {
@@ -75,11 +73,12 @@ public struct PeerDirectory: Sendable {
     return verdict
   }
 
-  /// Decides on further traffic from a peer. Cost: a search of the member list.
+  /// Decides whether to accept further traffic from a peer. Cost: a search of the member list.
   public func verdict(on peer: PeerIntroduction) -> PeerVerdict {
     let isVerified = sharesHistory(with: peer)
     let isForeign = !isVerified && peer.hasHistory
-    // A removal counts only in its own history, which `--force-new-cluster` continues under a new timeline.
+    // A removal applies only to a peer with the same history, which `--force-new-cluster` keeps despite a new timeline
+    // ID.
     if removed.contains(peer.member), !isForeign || sharesInstance(with: peer) { return .removed }
     if isForeign { return .otherHistory }
     guard isListed(peer.member) || introduced.contains(where: { $0.member == peer.member }) else {
@@ -88,13 +87,13 @@ public struct PeerDirectory: Sendable {
     return isVerified ? .accepted : .unverified
   }
 
-  /// Records that a member has refused this one because their histories differ.
+  /// Records that a member's data comes from another bootstrap or restore than this member's.
   public mutating func noteConflict(with member: MemberID) {
     if conflicts.contains(member) || conflicts.count >= ReplicaLimits.introducedPeers { return }
     conflicts.append(member)
   }
 
-  /// The message that stops this member's bootstrap, if a peer shows that the cluster exists already.
+  /// Returns the message that stops this member's bootstrap, if a peer shows that the cluster already exists.
   public func bootstrapVeto(from peer: PeerIntroduction) -> Message? {
     guard isNew, peer.hasHistory || !isListed(peer.member) else { return nil }
     return Message(
@@ -110,15 +109,15 @@ public struct PeerDirectory: Sendable {
     return trusts(peer, hasLeader: hasLeader) ? Self.merge(known, peer.peerURLs) : known
   }
 
-  /// Whether the member's data belongs to no history yet. Clusters at the first feature level record none, so their
-  /// members never count as new.
+  /// Whether the member has recorded neither a timeline ID nor data directory IDs yet. Clusters below feature level
+  /// `instances` never record them, so their members do not count as new.
   private var isNew: Bool {
     !introduction.hasHistory && (cluster.members.isEmpty || cluster.level >= .instances)
   }
 
   private func isListed(_ member: MemberID) -> Bool { cluster.members.contains { $0.id == member } }
 
-  /// Whether to trust the ID and URLs that the peer advertises, where the member list differs.
+  /// Returns whether to trust the ID and URLs that a peer advertises, where they differ from the member list.
   private func trusts(_ peer: PeerIntroduction, hasLeader: Bool) -> Bool {
     #if DEBUG || PLANTED_BUGS
       if plantedBug == .blindBootstrap, isNew, !cluster.members.isEmpty { return false }
@@ -130,13 +129,13 @@ public struct PeerDirectory: Sendable {
 
   private func provesMembership(_ peer: PeerIntroduction) -> Bool {
     if sharesInstance(with: peer) || isVouchedFor(peer) { return true }
-    // Just after a bootstrap, a member may have the timeline but no instances yet.
+    // Just after a bootstrap, a member may have recorded the timeline ID but no data directory IDs yet.
     return !sharesCAWithClients && introduction.recordedInstances == [] && peer.timeline != nil
       && peer.timeline == introduction.timeline
   }
 
-  /// Whether a listed member has recorded the peer's instance. A member that runs on an old disk image may know no
-  /// current instance itself.
+  /// Returns whether another member has recorded the peer's data directory ID. This member's own records may be
+  /// outdated, if it runs on an old disk image.
   private func isVouchedFor(_ peer: PeerIntroduction) -> Bool {
     peer.hasHistory && peer.instance != .unknown
       && introduced.contains {
@@ -145,11 +144,11 @@ public struct PeerDirectory: Sendable {
       }
   }
 
-  /// Whether the peer may overwrite this member's data.
+  /// Returns whether the peer's data has the same origin as this member's, so that the peer may act as its leader.
   private func sharesHistory(with peer: PeerIntroduction) -> Bool {
     if let timeline = introduction.timeline, let other = peer.timeline { return timeline == other }
     if !introduction.hasHistory || sharesInstance(with: peer) { return true }
-    // During a rolling upgrade, an earlier release cannot show more than that it is in the member list.
+    // During a rolling upgrade, accept a peer of an earlier release, whose handshake has no IDs to compare.
     return peer.recordedInstances == nil && introduction.timeline == nil
   }
 
@@ -170,7 +169,7 @@ public struct PeerDirectory: Sendable {
 
   // MARK: Routes
 
-  /// The members to connect to, by ascending ID. The URLs that a member has named itself follow those in the member list.
+  /// The members to connect to, sorted by ID. URLs from a member's handshake follow those from the member list.
   public var routes: [ClusterMember] {
     var routes = cluster.members.isEmpty ? contacts : cluster.members
     for peer in introduced {

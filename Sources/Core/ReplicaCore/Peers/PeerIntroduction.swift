@@ -1,18 +1,18 @@
 public import Primitives
 public import Raft
 
-/// What a member tells another one about itself, when it connects and whenever this changes.
+/// The handshake data that a member sends to a peer when it connects, and whenever the data changes.
 public struct PeerIntroduction: Hashable, Sendable {
   public var member: MemberID
   /// The ID of the sender's data directory.
   public var instance: MemberInstance
-  /// The history that the sender's data belongs to; nil if it has applied none.
+  /// The ID of the history that the sender's data belongs to, or nil if it has none yet.
   public var timeline: TimelineID?
   /// The sender's peer URLs, which may be newer than the receiver's member list.
   public var peerURLs: [String]
-  /// The instances in the sender's member list; nil if its release does not send them.
+  /// The data directory IDs in the sender's member list, or nil if its release does not send them.
   ///
-  /// Clients never see instances, so knowing one proves membership. The timeline is public, and proves nothing.
+  /// Clients never see these IDs, so knowing one proves membership. The timeline ID is public, and proves nothing.
   public var recordedInstances: [MemberInstance]?
 
   /// The default arguments match what an earlier release sends.
@@ -37,23 +37,22 @@ public enum PeerVerdict: Hashable, Sendable {
   case accepted
   /// The sender has not shown yet that it shares this member's history, so it may not act as a leader.
   case unverified
-  /// Refused: the sender was removed from the cluster.
+  /// Rejected: the sender was removed from the cluster.
   case removed
-  /// Refused: the sender is not in the member list, and has not proved that it was added.
+  /// Rejected: the sender is not in the member list, and has not proved that it was added.
   case unknownMember
-  /// Refused: the sender's data comes from another bootstrap or restore under the same cluster ID.
+  /// Rejected: the sender's data comes from another bootstrap or restore under the same cluster ID.
   case otherHistory
 
-  /// Whether the connection is refused.
+  /// Whether the connection is rejected.
   public var isRefusal: Bool { self != .accepted && self != .unverified }
 
-  /// Whether a message of the sender is passed to Raft.
+  /// Returns whether a message from the sender may be passed to Raft.
   public func allows(_ message: Message) -> Bool {
     switch self {
     case .accepted: true
     case .unverified: !message.content.isFromLeader
-    // A removed leader's last act is to hand over leadership. Without it, the others would wait for an election
-    // timeout.
+    // A removed leader may still transfer leadership, or the others would wait for an election timeout.
     case .removed: message.content == .campaignNow
     case .unknownMember, .otherHistory: false
     }
@@ -61,7 +60,7 @@ public enum PeerVerdict: Hashable, Sendable {
 }
 
 extension Message.Content {
-  /// Whether the message has a leader's authority over the receiver's log or data.
+  /// Whether the message needs the trust given to a leader, because it controls the receiver's log, data or role.
   fileprivate var isFromLeader: Bool {
     switch self {
     case .append, .heartbeat, .snapshot, .readResponse, .campaignNow, .demoted, .admitted,

@@ -8,7 +8,7 @@ internal import WriteAheadLog
 
 /// Applying committed entries to the replicated state.
 extension Replica {
-  /// Bytes of entries that the start-up replay reads at once.
+  /// The maximum size of the entries that the startup replay reads at once.
   private static let replayBytes = 4 * 1024 * 1024
 
   /// Applies the unapplied entries up to `through`. This leader's own proposals are already decoded. Other entries come
@@ -45,8 +45,8 @@ extension Replica {
     stepRaft(.applied(through: node.lastApplied), into: &effects)
   }
 
-  /// Whether the writes that the engine lacks, which are held in memory, exceed their limit. A serving leader applies
-  /// backpressure before writes enter the log instead.
+  /// Whether the in-memory backlog of writes for the engine exceeds its limit. A serving leader applies backpressure
+  /// before writes enter the log instead.
   private var isEngineBehind: Bool {
     !isServing && store.unwrittenBytes > configuration.unwrittenBytes
   }
@@ -234,7 +234,7 @@ extension Replica {
     return result
   }
 
-  /// Updates the lease timers to match the store.
+  /// Updates the lease timers after a store command was applied.
   private func follow(_ change: StoreCommand, _ result: StoreResult) {
     switch (change, result) {
     case (.grantLease, .leaseGranted(let lease, let seconds, _)):

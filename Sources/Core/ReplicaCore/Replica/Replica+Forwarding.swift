@@ -6,7 +6,7 @@ internal import Raft
 public struct ForwardedProposal: Hashable, Sendable {
   /// The number that identifies the proposal in `ReplicaEvent.forwardRefused`.
   public var number: UInt64
-  /// The payload to append: the command and its author, in an envelope.
+  /// The log entry's payload: the encoded command, prefixed with this member's ID and the request number.
   public var payload: Bytes
 
   public init(number: UInt64, payload: Bytes) {
@@ -54,7 +54,7 @@ struct ForwardedRequests {
 /// Forwarding proposals to the leader. The follower responds once it has applied the entry itself, so that its client
 /// can read its own write there.
 extension Replica {
-  /// The leader to forward to, if forwarding is enabled and another member leads.
+  /// The leader to forward to, if forwarding is enabled and another member is the leader.
   private var otherLeader: MemberID? {
     guard configuration.forwardTimeout != nil, node.leader != .none,
       node.leader != configuration.member

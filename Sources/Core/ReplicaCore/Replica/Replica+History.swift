@@ -7,15 +7,15 @@ internal import Synchronization
 
 /// Timelines and time marks (ADR 17).
 extension Replica {
-  /// The revisions that a fork skips if the clock cannot be right.
+  /// The revision bump after a restore if the wall clock is implausible.
   private static let fallbackJump: Int64 = 1_000_000_000
-  /// September 2020 in microseconds. An earlier clock was never set.
+  /// September 2020 in microseconds of Unix time. A clock that shows an earlier time is assumed to be unset.
   private static let plausibleTimeMin: Int64 = 1_600_000_000_000_000
 
-  /// Proposes a new timeline if this member leads and the store has none or was forked.
+  /// Proposes a new timeline ID if this member is the leader, and the store has none or was restored.
   ///
-  /// This runs at the end of the step in which the leader starts to serve, and clients' writes wait until the entry
-  /// is applied. So a member that has a write in its log also knows, even after a crash, to which timeline it belongs.
+  /// This runs at the end of the step in which the leader starts to serve, and client writes wait until the entry is
+  /// applied. So a member that has a write in its log can determine that write's timeline, even after a crash.
   func proposeTimeline(into effects: inout [ReplicaEffect]) {
     guard timeline.id == nil || timeline.forkIndex != nil, isServing, !hasTimelineProposal,
       cluster.level >= .timelines, node.acceptsProposals, let wallTime
@@ -26,9 +26,8 @@ extension Replica {
     _ = propose([.startTimeline(id, at: revision)], into: &effects)
   }
 
-  /// No store makes a million revisions a second, so the time in microseconds is above all earlier timelines.
-  ///
-  /// A margin on top would put the store ahead of the clock, and a restore soon afterwards would go back.
+  /// Returns the first revision after a restore: the time in microseconds. That exceeds every earlier revision, because
+  /// no store creates a million per second. An added margin would let a second restore move the revision backwards.
   private func forkRevision(at time: WallTime) -> Revision {
     let (current, clock) = (store.currentRevision.rawValue, time.nanoseconds / 1_000)
     if clock > max(current, Self.plausibleTimeMin) { return Revision(clock) }
@@ -46,7 +45,7 @@ extension Replica {
     history.id.withLock { $0 = id }
   }
 
-  /// The time mark that must precede a batch of commands, if any.
+  /// Returns the time mark that must be logged before a batch of commands, if one is due.
   func takeTimeMark(before commands: some Sequence<Command>) -> Command? {
     guard let wallTime, RevisionTimes.needsMark(at: wallTime, last: lastTimeMark),
       cluster.level >= .timelines, commands.contains(where: \.mayMakeRevision)
@@ -58,7 +57,7 @@ extension Replica {
   func applyTimeMark(_ time: WallTime) {
     let revision = store.appliedRevision
     history.times.withLock { times in
-      // Local estimates differ between members, so they must not become part of the replicated table.
+      // Discard this member's estimated times: they differ between members, and must not mix with replicated ones.
       if !hasReplicatedTimes { times = RevisionTimes() }
       times.mark(time, after: revision, into: &batch)
     }
@@ -76,7 +75,7 @@ extension Replica {
       if $0.spans.isEmpty { $0.mark(WallTime(nanoseconds: 0), after: revision, into: &unused) }
       $0.mark(time, after: revision, into: &unused)
     }
-    // Until the cluster writes time marks, this member's own clock stands in.
+    // Until the log has time marks, estimate the times of revisions from this member's wall clock.
     if !hasReplicatedTimes, let wallTime {
       history.times.withLock { $0.mark(wallTime, after: revision, into: &unused) }
     }

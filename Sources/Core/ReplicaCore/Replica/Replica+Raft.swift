@@ -53,7 +53,7 @@ extension Replica {
       if !effects.isEmpty, !mayBeRemovingItself { beforeSync?(&effects) }
       if execute(persist, into: &effects) { stepNode(.persisted(persist.number), into: &effects) }
     case .apply(let through):
-      // Entries after those already waiting must wait too.
+      // Entries are applied in order, so new ones must queue behind those that are already waiting.
       let mustWait = hasWaitingEntries && through > applyLimit
       applyLimit = through
       if mustWait { return }
@@ -146,7 +146,7 @@ extension Replica {
   /// point: after a crash, the next start completes the switch.
   private func installSnapshot(_ metadata: SnapshotMetadata, into effects: inout [ReplicaEffect]) {
     do throws(LogError) {
-      // Record a vote for the leader, because an earlier instance may already have voted in this term.
+      // Record a vote for the leader, because the member may have voted in this term before it lost its data.
       var state = log.hardState
       if state.term == node.currentTerm, state.votedFor == .none { state.votedFor = node.leader }
       try log.setHardState(state)

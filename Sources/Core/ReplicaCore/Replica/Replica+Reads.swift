@@ -36,7 +36,7 @@ struct PendingReads {
     confirmed.append((index, deadline, remove(reads)))
   }
 
-  /// Takes the requests whose entry has not been applied in time.
+  /// Removes and returns the requests whose read index was not applied in time.
   mutating func takeOverdue(at now: MonotonicTime) -> [Purpose] {
     if confirmed.isEmpty { return [] }
     let purposes = confirmed.filter { $0.deadline <= now }.flatMap(\.purposes)
@@ -49,7 +49,7 @@ struct PendingReads {
     reads.compactMap { waiting.removeValue(forKey: $0) }
   }
 
-  /// Takes the requests that may be served when `applied` is applied, in the order of their confirmation.
+  /// Removes and returns the requests whose read index is at most `applied`, in order of confirmation.
   mutating func takeServable(applied: LogIndex) -> [Purpose] {
     if confirmed.isEmpty { return [] }
     let purposes = confirmed.filter { $0.index <= applied }.flatMap(\.purposes)
@@ -76,7 +76,7 @@ extension Replica {
 
   /// Serves the confirmed reads whose index has been applied.
   func completeReads(into effects: inout [ReplicaEffect]) {
-    // The revision is about to jump, and clients may have seen a higher one than the current one.
+    // After a restore, reads wait for the revision bump: clients may have seen a higher revision than the current one.
     if timeline.forkIndex != nil { return }
     for purpose in reads.takeServable(applied: node.lastApplied) {
       switch purpose {

@@ -6,7 +6,7 @@ public enum DamageRepair: Hashable, Sendable {
   /// A quorum of other members has the data. The member restarts with an empty log and an engine initialized by
   /// `ClusterTable.bootstrap(joining:as:into:)`, and receives a snapshot.
   case recoverFromPeers
-  /// No quorum is sure to have the data. The member must not start, and an operator must intervene.
+  /// The other members may not have the data. The member must not start, and an operator must intervene.
   case refuse(String)
 
   /// Chooses the repair for a member. `cluster` is nil if the member list is unreadable too.
@@ -105,7 +105,7 @@ extension Replica {
     !member.isLearner && cluster.voters.count == 2
   }
 
-  /// Records the instances of participating members: all of them after a bootstrap or an upgrade, and each new member.
+  /// Records the data directory IDs of active members: all after a bootstrap or an upgrade, and then each new member's.
   private func recordInstances(into effects: inout [ReplicaEffect]) {
     guard cluster.level >= .instances else { return }
     let heard = [(configuration.member, configuration.instance)] + node.followerInstances
@@ -130,7 +130,7 @@ extension Replica {
   }
 }
 
-/// An instance record that this leader has proposed.
+/// A proposal by this leader to record a member's data directory ID.
 struct Recording: Equatable {
   var member: MemberID
   var instance: MemberInstance

@@ -23,7 +23,7 @@ extension Replica {
       append(origin, Proposal(id: id, command: command, by: author, payload: payload))
     }
 
-    /// Adds a command of the leader's own in front of all others.
+    /// Inserts a command that the leader generated at the front of the batch.
     mutating func prepend(_ command: Command) {
       append(.own, command, by: .member)
       entries.insert(entries.removeLast(), at: 0)
@@ -43,7 +43,7 @@ extension Replica {
 
   /// The approximate overhead that a put adds to the quota, besides its key and value.
   private static let recordOverheadBytes: Int64 = 32
-  /// Bytes that cleanup transactions may add even if the quota is small.
+  /// The minimum number of bytes that cleanup transactions may add to a full store.
   private static let cleanupBytesMin: Int64 = 16 << 20
 
   func take(_ requests: [ReplicaRequest], into effects: inout [ReplicaEffect]) {
@@ -150,8 +150,8 @@ extension Replica {
     return nil
   }
 
-  /// Whether a command adds a learner too many. A leader proposes a membership change only when it has applied all earlier
-  /// ones, so it sees the members that the entry will be applied to.
+  /// Returns whether a command would exceed the learner limit. The member list is current, because a leader proposes a
+  /// membership change only after it has applied all earlier ones.
   private func exceedsLearnerLimit(_ command: Command) -> Bool {
     guard case .membership(.add(let member)) = command, member.isLearner else { return false }
     return cluster.members.count(where: \.isLearner) >= configuration.learnersMax
@@ -250,7 +250,7 @@ extension Replica {
 
   // MARK: The quota
 
-  /// Bytes that count towards the quota.
+  /// The number of bytes that count towards the quota.
   private var usedBytes: Int64 {
     configuration.quotaCountsHistory ? store.logicalBytes : store.liveBytes
   }
@@ -273,8 +273,8 @@ extension Replica {
     admission.append(.own, command)
   }
 
-  /// Returns whether a store of `bytes` keeps the alarm after rejecting a request of that size. It does until the
-  /// request would fit and usage is at least 2% below the quota, so that the alarm does not flap. A request of more
+  /// Returns whether a store of `bytes` needs the NOSPACE alarm after rejecting a request of that size. It does until
+  /// the request would fit and usage is at least 2% below the quota, so that the alarm does not flap. A request of more
   /// than half the quota is rejected without an alarm if the store is less than half full.
   private func isFull(for request: Int64, with bytes: Int64) -> Bool {
     let quota = configuration.quotaBytes
@@ -283,7 +283,7 @@ extension Replica {
 
   private func proposeQuotaClearing(into effects: inout [ReplicaEffect]) {
     guard alarms.noSpace, isServing, !hasFailed, !hasQuotaProposal, node.acceptsProposals,
-      // An earlier leader may have raised it.
+      // The alarm may carry another member's ID, if an earlier leader raised it.
       let alarm = cluster.alarms.first(where: {
         $0.kind == .noSpace && cluster.member($0.member) != nil
       })

@@ -4,9 +4,9 @@ internal import WriteAheadLog
 
 /// The shutdown progress of a removed member.
 struct SelfRemoval: Sendable {
-  /// Ticks since it applied the change that removed it.
+  /// The number of ticks since the member applied its own removal.
   var ticks = 0
-  /// Whether the owner has been told that the member may stop.
+  /// Whether the `retired` effect has been emitted, which allows the member to stop.
   var isFinished = false
 }
 
@@ -14,9 +14,10 @@ struct SelfRemoval: Sendable {
 /// committed. Until then they may need its vote. A removed leader runs until the remaining quorum has persisted the
 /// removal, or until a longer timeout.
 extension Replica {
-  /// The election timeouts to keep running for. An election starts within two, and its votes carry the commit index.
+  /// How many election timeouts a removed member keeps running. An election starts within two, and its votes carry the
+  /// commit index.
   private static let lingerTimeouts = 3
-  /// The election timeouts to keep running for as a removed leader whose notice is unacknowledged.
+  /// How many election timeouts a removed leader keeps running if no quorum acknowledges its removal.
   private static let leaderLingerTimeouts = 10
 
   func depart(into effects: inout [ReplicaEffect]) {
@@ -40,7 +41,7 @@ extension Replica {
 /// of the leader's term is committed once both have it on disk. The leader therefore syncs the removal before it sends
 /// it, with a commit index that covers it. Once the other voter has acknowledged it, the leader may stop.
 extension Replica {
-  /// Whether this member leads two voters and has an unapplied membership change, which may be its removal.
+  /// Whether this member is the leader of two voters and has an unapplied membership change, which may be its removal.
   var mayBeRemovingItself: Bool {
     node.hasUnappliedMembership && node.role == .leader && node.configuration.voters.count == 2
   }

@@ -48,11 +48,11 @@ public final class Replica {
   }
   /// The replicated users and roles.
   public let access: AccessStore
-  /// The replicated timeline and times of revisions.
+  /// The replicated timeline ID, and the times at which revisions were written.
   public let history: StoreHistory
-  /// The wall clock, which the owner sets before each step. Without it, the replica records no times and no timeline.
+  /// The wall clock time, which the owner sets before each step. If nil, no time marks or timeline IDs are proposed.
   public var wallTime: WallTime?
-  /// The lease timers, which run while this member leads.
+  /// The lease timers, which run while this member is the leader.
   public let leases: SharedLessor
   /// Whether the log or the store has failed. The replica then does nothing more.
   public internal(set) var hasFailed = false
@@ -95,13 +95,13 @@ public final class Replica {
   /// The bytes appended to the log since startup.
   var appendedBytes = 0
   var nextPreparation = MonotonicTime(nanoseconds: 0)
-  /// When the next sync mark is due, or nil if the mark is current.
+  /// When the log's sync mark must next be written, or nil if it is up to date.
   var nextMark: MonotonicTime?
   /// Whether a proposal to raise or clear the NOSPACE alarm is pending.
   var hasQuotaProposal = false
   /// The size of the largest put rejected since the alarm was raised. That much must be free to clear it.
   var refusedBytes: Int64 = 0
-  /// The lowest usage seen at a cleanup transaction since a write last fit into the quota.
+  /// The lowest quota usage at a cleanup transaction since the store became full. Their growth is measured from it.
   var cleanupBaseBytes = Int64.max
   var timeline: Timeline
   /// Whether this leader has proposed a timeline that is not applied yet.
@@ -110,12 +110,12 @@ public final class Replica {
   var lastTimeMark: WallTime?
   /// Whether `history` has times from the log, and not this member's estimates.
   var hasReplicatedTimes: Bool
-  /// When `history.appliedTimes` got its last mark.
+  /// When a time was last added to `history.appliedTimes`.
   var lastApplyTime: WallTime?
   var raftEffects: [Raft.Effect] = []
   /// The members that have reported lost state to this leader.
   var recoveringMembers: [(member: MemberID, instance: MemberInstance)] = []
-  /// The instance records that this leader has proposed.
+  /// The data directory IDs that this leader has proposed to record.
   var recorded: [Recording] = []
   /// Whether the member has applied nothing since it bootstrapped a cluster with other members.
   public internal(set) var isInitialMember: Bool
@@ -135,7 +135,7 @@ public final class Replica {
   /// Whether the startup replay has finished.
   private(set) var hasStarted = false
   private var isStopping = false
-  /// The voters to which a stopping leader has not yet offered leadership.
+  /// The voters to which a stopping leader has not yet tried to transfer leadership.
   private var untriedVoters: [MemberID] = []
   private var offerTicks = 0
 
@@ -221,7 +221,7 @@ public final class Replica {
   public var term: Term { node.currentTerm }
   public var leader: MemberID { node.leader }
   public var commitIndex: LogIndex { node.commitIndex }
-  /// Whether the member may have lost votes or entries, and does not participate until other members confirm its state.
+  /// Whether the member may have lost votes or entries, and so neither votes nor accepts entries yet.
   public var isRecovering: Bool { node.recoveryStatus != .normal }
   /// The initial members that a bootstrapping member is still waiting for. Empty if it waits for a leader instead, and
   /// nil if it is not waiting.
@@ -266,7 +266,7 @@ public final class Replica {
     if hasFailed || isRecovering { return false }
     return isServing || node.leader != .none && node.leader != configuration.member
   }
-  /// The replication progress of each other member, while this member leads.
+  /// The replication progress of each other member, while this member is the leader.
   public var followers: [(member: MemberID, matchIndex: LogIndex, isActive: Bool)] {
     node.followers
   }
@@ -294,7 +294,7 @@ public final class Replica {
       invariant(!hasStarted, "a replica started twice")
       advance(to: now)
       stepRaft(.applied(through: store.appliedIndex), into: &effects)
-      // Others may elect this member before it applies anything more.
+      // Force snapshots for empty members now: this member may become leader before it applies another entry.
       if exposesFirstEntry { stepRaft(.truncated(through: LogIndex(1)), into: &effects) }
       if node.configuration.voters == [configuration.member] { stepRaft(.campaign, into: &effects) }
       hasStarted = true
@@ -354,8 +354,8 @@ public final class Replica {
     if !hasFailed { checkInvariants() }
   }
 
-  /// On a stopping leader, offers leadership to the next voter if the last one has not taken over, for example because
-  /// it lags.
+  /// On a stopping leader, tries to transfer leadership to the next voter if the last one has not taken over, for
+  /// example because it lags.
   private func offerToNext(into effects: inout [ReplicaEffect]) {
     guard !untriedVoters.isEmpty, node.role == .leader else { return }
     offerTicks += 1
@@ -385,7 +385,7 @@ public final class Replica {
     isFlushing = false
     guard through > flushedIndex else { return }
     flushedIndex = through
-    // Followers that lag a little are served from the log.
+    // Keep some flushed entries, so that a slightly lagging follower needs no snapshot.
     let counted = through.rawValue - min(through.rawValue, configuration.catchUpEntries)
     let tooOld = log.lastIndex(beforeNewest: configuration.catchUpEntriesBytesMax)
     let lagging = max(counted, min(through, tooOld).rawValue)

@@ -16,10 +16,10 @@ public struct Proposal: Sendable {
   public var id: RequestID
   public var command: Command { content.command }
   public var author: CommandAuthor { content.author }
-  /// Command and author, encoded.
+  /// The encoded command, with the identity of its proposer.
   public var payload: Bytes { content.payload }
 
-  /// Whether it adds, removes or promotes a member.
+  /// Whether the command adds, removes or promotes a member.
   var changesMembership: Bool { content.changesMembership }
   /// Whether the command may increase the store's size.
   var mayGrow: Bool { content.mayGrow }
@@ -83,9 +83,9 @@ public enum ReplicaEvent: Sendable {
   case start(MonotonicTime)
   /// A batch of requests, in order. Their log entries share one fsync.
   case requests([ReplicaRequest], MonotonicTime)
-  /// The time given by `nextTimer` has come. Early or extra timer events are harmless.
+  /// The `nextTimer` deadline has passed. Early or extra timer events are harmless.
   case timer(MonotonicTime)
-  /// The engine holds everything up to an entry durably.
+  /// The engine has flushed all entries up to this index.
   case engineFlushed(through: LogIndex)
   /// A lazy range deletion has written all its tombstones (`Store.writeTombstones`), so more events can be published.
   case deletionsWritten
@@ -98,11 +98,11 @@ public enum ReplicaEvent: Sendable {
   case snapshotSent(to: MemberID, last: LogIndex?)
   /// Recent messages to a member may have been lost.
   case unreachable(MemberID)
-  /// Another member refuses this one because this one was removed from the cluster.
+  /// Another member rejects this member's messages, because this member was removed from the cluster.
   case removalKnown(by: MemberID)
   /// The leader rejected forwarded proposals, or their outcome will never be known.
   case forwardRefused([(number: UInt64, error: ProposalError)])
-  /// Hand the leadership to another member, if this one leads.
+  /// Transfer leadership to another member, if this one is the leader.
   case transferLeadership(to: MemberID)
   /// The member is about to stop, so checkpoint the remaining lease TTLs.
   case prepareStop(MonotonicTime)
@@ -150,7 +150,7 @@ public enum ReplicaEffect: Sendable {
   case accessChanged(AccessOutcome.VoidTokens)
   /// A token is now valid for a user.
   case tokenIssued(Bytes, user: AccessName)
-  /// Term or leader have changed, or the start-up replay is done.
+  /// The term or the leader has changed, or the startup replay has finished.
   case statusChanged
   /// Exit the process with this message, after a failure that must not be retried. The replica does nothing more, and
   /// its pending requests never complete.
@@ -169,14 +169,14 @@ public struct ReplicaConfiguration: Sendable {
   public var snapshotCount: UInt64
   /// The size of applied log payload that triggers an engine flush.
   public var snapshotLogBytes: Int
-  /// Flushed entries that stay in the log for followers that lag; those further behind get the snapshot.
+  /// The number of flushed entries that stay in the log for lagging followers. Those further behind get a snapshot.
   public var catchUpEntries: UInt64
-  /// The maximum size of those entries. Without it, 5,000 large entries would take gigabytes.
+  /// The maximum total size of the `catchUpEntries`. Without it, 5,000 large entries would take gigabytes.
   public var catchUpEntriesBytesMax: Int
   /// The size of flushed log that is also kept if there are other members, so that one that was down briefly can catch
   /// up without a snapshot.
   public var catchUpBytes: Int
-  /// The size of writes that the engine may lack before applying pauses, unless the member leads or has no peers.
+  /// The engine backlog in bytes at which applying pauses, unless the member is the leader or has no peers.
   public var unwrittenBytes = Int.max
   /// The maximum size of unapplied log, rounded to whole segments. Above it, the member accepts no more entries.
   public var unappliedLogBytes = ReplicaLimits.unappliedLogBytes
@@ -190,7 +190,7 @@ public struct ReplicaConfiguration: Sendable {
   /// Leases with a longer TTL than this are checkpointed at this interval, so that a new leader does not reset them to
   /// their full TTL.
   public var leaseCheckpointInterval = Duration.seconds(300)
-  /// The number of learners at which this member, as the leader, refuses to add another.
+  /// The maximum number of learners, enforced while this member is the leader.
   public var learnersMax = Int.max
   /// The highest feature level that this member's release supports.
   public var level = FeatureLevel.newest
@@ -220,18 +220,17 @@ public struct ReplicaConfiguration: Sendable {
 
 /// Why a replica could not be opened.
 public enum ReplicaError: Error, Hashable, Sendable {
-  /// The engine has no cluster state: the directory was never completed, or belongs to something
-  /// else.
+  /// The engine has no cluster state: the directory was never fully initialized, or is not a member's.
   case noClusterState
   /// The engine's cluster state is unreadable, or of a later release.
   case unreadableClusterState
   /// The engine's users and roles are unreadable, or of a later release.
   case unreadableAccessState
-  /// The member is not in its own cluster.
+  /// The member is not in its own member list.
   case notAMember(MemberID)
   /// The cluster's feature level is higher than this release supports.
   case tooOld(FeatureLevel, cluster: FeatureLevel)
-  /// The log begins after the first entry that the engine lacks: one of the two is an older copy.
+  /// The log starts after the first entry that the engine lacks, so one of the two is an older copy.
   case missingEntries(from: LogIndex, logBegins: LogIndex)
   /// The engine could not be read.
   case engine(String)

@@ -5,13 +5,13 @@ internal import Primitives
 /// The layout of users and roles in the engine's meta table. Each is stored under its name as etcd's `authpb.User` or
 /// `authpb.Role`, so a change writes only what it touches, and snapshots copy the bytes unchanged.
 public enum AccessTable {
-  /// A version byte, whether authentication is on, and the auth revision as a varint.
+  /// The key whose value is a version byte, whether authentication is enabled, and the auth revision as a varint.
   static let stateKey = Bytes("access/state".utf8)
   static let userPrefix = Bytes("access/user/".utf8)
   static let rolePrefix = Bytes("access/role/".utf8)
   private static let codecVersion: UInt8 = 1
 
-  /// Writes a whole state, as a restored member's engine needs before its first start.
+  /// Writes all users and roles, to initialize the engine of a restored member.
   public static func bootstrap(_ state: AccessState, into batch: inout EngineBatch) {
     putState(state, into: &batch)
     for name in state.userNames { put(user: name, state, into: &batch) }

@@ -4,13 +4,13 @@ internal import Raft
 /// The encoding of the cluster state. It is stored under one key of the engine's meta table, and written only on
 /// change.
 extension ClusterState {
-  /// Version 1 had no level, 2 no removed members, and 3 no instances.
+  /// The format version. Version 2 added the feature level, 3 the removed members, and 4 the data directory IDs.
   private static let codecVersion: UInt8 = 4
 
   /// Encodes the state, for the engine and for other members.
   public func encoded() -> Bytes {
     var writer = ByteWriter(capacity: 256)
-    // Below that feature level, members of earlier releases must still be able to read it.
+    // Below feature level `instances`, write version 3, which members of earlier releases can read.
     writer.append(level >= .instances ? Self.codecVersion : 3)
     writer.appendVarint(cluster.rawValue)
     writer.appendVarint(UInt64(members.count))

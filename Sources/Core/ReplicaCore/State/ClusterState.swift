@@ -4,10 +4,10 @@ public import Raft
 /// A member's entry in the replicated member list.
 public struct ClusterMember: Hashable, Sendable {
   public var id: MemberID
-  /// Empty until the member has started for the first time.
+  /// The member's name. Empty until its first start.
   public var name: String
   public var peerURLs: [String]
-  /// Empty until the member has started for the first time.
+  /// The member's client URLs. Empty until its first start.
   public var clientURLs: [String]
   public var isLearner: Bool
   /// The highest feature level that the member's release supports. Unknown until it has started for the first time.
@@ -15,9 +15,9 @@ public struct ClusterMember: Hashable, Sendable {
   /// The ID of the member's data directory. Responses from other instances are ignored. Unknown until the member
   /// participates, and below feature level `instances`.
   public internal(set) var instance = MemberInstance.unknown
-  /// Whether an instance of the member has participated, so that any other instance lacks its votes and log.
+  /// Whether the member may have voted or acknowledged entries, which a new data directory would lack.
   public internal(set) var takesPart = false
-  /// The instance that is recovering from lost state, until the member is promoted again.
+  /// The ID of the data directory with which the member recovers from lost state. Nil once it is promoted again.
   public internal(set) var recoveringInstance: MemberInstance?
   /// Whether this learner is promoted automatically once it has caught up, because it was added that way or was
   /// demoted.
@@ -39,15 +39,15 @@ public struct ClusterMember: Hashable, Sendable {
 /// The replicated state besides keys and leases: members, alarms and the feature level.
 public struct ClusterState: Hashable, Sendable {
   public var cluster: ClusterID
-  /// Sorted by ID.
+  /// The members, sorted by ID.
   public private(set) var members: [ClusterMember]
   /// The active alarms, sorted.
   public private(set) var alarms: [Alarm]
   /// The highest feature level that all members have supported at some time. It never decreases, because written data
   /// stays.
   public private(set) var level: FeatureLevel
-  /// The last `ReplicaLimits.removedMembers` removed members, in order of removal. One that returns with its old data
-  /// is told that it was removed.
+  /// The last `ReplicaLimits.removedMembers` removed members, in order of removal. One that restarts with its old data
+  /// is notified of its removal.
   public private(set) var removed: [MemberID]
 
   public init(
@@ -61,7 +61,7 @@ public struct ClusterState: Hashable, Sendable {
     self.alarms = alarms.sorted()
   }
 
-  /// The state without instances, safe to expose to clients. Members use instances to prove their membership.
+  /// A copy without data directory IDs, safe to expose to clients. Members use those IDs to prove their membership.
   public var withoutInstances: ClusterState {
     var state = self
     for position in state.members.indices { state.members[position].instance = .unknown }
@@ -70,7 +70,7 @@ public struct ClusterState: Hashable, Sendable {
 
   public func member(_ id: MemberID) -> ClusterMember? { members.first { $0.id == id } }
 
-  /// Whether any member has raised an alarm of a kind.
+  /// Returns whether any member has an active alarm of a kind.
   public func hasAlarm(_ kind: AlarmKind) -> Bool { alarms.contains { $0.kind == kind } }
 
   /// Returns whether a member has an active alarm of a kind.
@@ -103,7 +103,7 @@ public struct ClusterState: Hashable, Sendable {
     return true
   }
 
-  /// Records a member's instance, and whether it participates. Returns false if the member does not exist.
+  /// Records a member's data directory ID and `takesPart`. Returns false if the member does not exist.
   mutating func setInstance(
     _ id: MemberID, _ instance: MemberInstance, takesPart: Bool
   ) -> Bool {

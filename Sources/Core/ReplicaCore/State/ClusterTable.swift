@@ -4,15 +4,16 @@ public import Raft
 
 /// The layout of the cluster state in the engine's meta table.
 public enum ClusterTable {
-  /// The encoded `ClusterState`.
+  /// The key of the encoded `ClusterState`.
   static let stateKey = Bytes("replica/cluster".utf8)
-  /// The members that a joining member can contact, encoded as a `ClusterState`. Absent once it has a snapshot.
+  /// The key of the members that a joining member contacts, encoded as a `ClusterState`. Absent after a snapshot.
   static let contactsKey = Bytes("replica/contacts".utf8)
-  /// The term of the last applied entry, as eight big-endian bytes.
+  /// The key of the last applied entry's term, stored as eight big-endian bytes.
   static let termKey = Bytes("replica/term".utf8)
-  /// The instance of a recovering member, as eight bytes. Absent once it has installed a snapshot.
+  /// The key of a recovering member's data directory ID, stored as eight bytes. Absent once it has installed a
+  /// snapshot.
   static let recoveringKey = Bytes("replica/life".utf8)
-  /// Present, with an empty value, until an initial member of a multi-member cluster applies its first entry.
+  /// A marker key, present until an initial member of a multi-member cluster applies its first entry.
   static let initialMemberKey = Bytes("replica/founder".utf8)
 
   /// Writes the initial state of a new member's engine.
@@ -72,7 +73,7 @@ public enum ClusterTable {
     }
   }
 
-  /// Makes a member the sole voter of its cluster, and marks its timeline to fork after the last log entry.
+  /// Makes a member the sole voter of its cluster, and requests a new timeline ID after the last log entry.
   public static func reduce(
     _ engine: any Engine, to member: MemberID, instance: MemberInstance, lastIndex: LogIndex
   ) throws(ReplicaError) {
@@ -84,7 +85,8 @@ public enum ClusterTable {
     // The member's own vote must count, even if another data directory is recorded for it.
     if only.instance != .unknown { only.instance = instance }
     var batch = EngineBatch()
-    // Members of older releases may have held the level back, and this member will not publish its level again.
+    // Raise the feature level here: the removed members may have kept it low, and this member will not republish its
+    // own.
     var reduced = ClusterState(
       cluster: state.cluster, members: [only], alarms: state.alarms,
       level: max(state.level, .newest), removed: state.removed)
@@ -94,7 +96,7 @@ public enum ClusterTable {
     do throws(EngineError) { try engine.apply(batch) } catch { throw .engine("\(error)") }
   }
 
-  /// Marks a restored store to jump above the revisions of all earlier timelines when its cluster starts.
+  /// Marks a restored store to get a new timeline ID and a revision bump when its cluster starts.
   public static func forkTimeline(into batch: inout EngineBatch) {
     Timeline.fork(after: .zero, into: &batch)
   }

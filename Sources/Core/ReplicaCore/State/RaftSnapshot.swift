@@ -97,7 +97,7 @@ public final class RaftSnapshotBuilder {
   public let engine: any Engine
   /// Whether the last chunk has been applied and flushed.
   public private(set) var isComplete = false
-  /// The chunk that is expected next.
+  /// The sequence number of the next expected chunk.
   public private(set) var expected: UInt32 = 0
 
   public init(engine: any Engine) { self.engine = engine }
