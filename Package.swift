@@ -1,8 +1,8 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// What every target of ours is built with: the Swift 6 language mode, the upcoming features that make
-/// dependencies and isolation explicit, and no tolerated warning.
+/// The settings of all our targets: the Swift 6 language mode, the upcoming features that make dependencies and
+/// isolation explicit, and warnings as errors.
 let strict: [SwiftSetting] = [
   .enableUpcomingFeature("ExistentialAny"),
   .enableUpcomingFeature("InternalImportsByDefault"),
@@ -19,7 +19,7 @@ let shipped = strict + [.strictMemorySafety()]
 let noOptimization = SwiftSetting.unsafeFlags(
   ["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))
 
-/// For code that runs once for a start or a command, and leaves the work to other modules.
+/// For code that runs once per start or command, and leaves the heavy work to other modules.
 let unoptimized = shipped + [noOptimization]
 
 /// `make test` sets this variable. Its build does not optimise the load generator, which only has to keep up with valgrind.
@@ -31,14 +31,14 @@ func module(_ path: String, _ dependencies: [Target.Dependency] = []) -> Target 
     name: name(path), dependencies: dependencies, path: "Sources/" + path, swiftSettings: shipped)
 }
 
-/// Code in C, by its folder below Sources.
+/// A C target, by its folder below Sources.
 func codeInC(
   _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []
 ) -> Target {
   .target(name: name(path), dependencies: dependencies, path: "Sources/" + path, exclude: exclude)
 }
 
-/// A library of the system's, by the folder of its module map below Sources.
+/// A system library, by the folder of its module map below Sources.
 func systemLibrary(_ path: String, _ pkgConfig: String? = nil, package: String) -> Target {
   .systemLibrary(
     name: name(path), path: "Sources/" + path, pkgConfig: pkgConfig, providers: [.apt([package])])
@@ -52,7 +52,8 @@ func program(
     name: name(path), dependencies: dependencies, path: "Sources/" + path, swiftSettings: settings)
 }
 
-/// Tests that work hard themselves: they run models of the store beside it. All others are compiled in half the time.
+/// Compute-heavy tests, which run models of the store next to it. All others compile in half the time without
+/// optimisation.
 let optimizedTests = ["Core/MVCC"]
 
 /// The tests of a module, by its folder below Tests without the `Tests` at its end.
@@ -90,7 +91,7 @@ let package = Package(
     .executable(name: "keelsonctl", targets: ["keelsonctl"]),
   ],
   dependencies: [
-    // Ranges, so that packages that take the client library agree on versions with what else they use.
+    // Version ranges, so that packages that use the client library can resolve them with their other dependencies.
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
     .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
     // No traits: SwiftPM passes their flags in a varying order, which recompiles the library after every new build plan.
@@ -104,7 +105,7 @@ let package = Package(
   ],
   // Ordered by layer, lowest first. A module may import only the modules before it, which `Tests/House` checks.
   targets: [
-    // C, and the system's libraries.
+    // C targets and system libraries.
     codeInC("C/CChecksum"),
     codeInC("C/CFutex"),
     codeInC("C/CPrefetch"),
@@ -118,7 +119,7 @@ let package = Package(
     systemLibrary("C/CNGHTTP2", "libnghttp2", package: "libnghttp2-dev"),
     systemLibrary("C/CZlib", "zlib", package: "zlib1g-dev"),
 
-    // Base: what all else may use.
+    // Base: utilities that every layer may use.
     module("Base/Primitives", ["CChecksum"]),
     module("Base/Descriptors", ["Primitives"]),
     module("Base/Environment", ["Primitives"]),
@@ -148,7 +149,7 @@ let package = Package(
       "Core/Storage",
       ["Primitives", "Environment", "Raft", "WriteAheadLog", "MVCC", "Engine", "ReplicaCore"]),
 
-    // Services: formats and rules that know of no member.
+    // Services: formats and rules that do not depend on a member.
     module("Services/SnapshotFile", ["Primitives", "COpenSSL"]),
     module("Services/Certificates", ["Primitives", "Descriptors", "COpenSSL"]),
     module(
@@ -209,7 +210,7 @@ let package = Package(
         "Admission", "Registry", "Controllers",
       ]),
 
-    // Wire: protocols, without what is said in them.
+    // Wire: transports and protocol encodings, without API semantics.
     module(
       "Wire/HTTPTransport",
       nio + [
@@ -240,7 +241,7 @@ let package = Package(
         .product(name: "SwiftProtobuf", package: "swift-protobuf"),
       ]),
 
-    // Edges: what others talk to, and how others are talked to.
+    // Edges: the served APIs, and the clients of other processes.
     module(
       "Edges/PeerTransport",
       nio + [

@@ -1,8 +1,8 @@
 internal import Primitives
 
-/// Connections as bytes: whole exchanges of frames, made by hand from RFC 9113 and RFC 7541.
+/// The bytes of whole connections, with frames built by hand from RFC 9113 and RFC 7541.
 enum FrameSeeds {
-  /// The first byte tells `fuzzHTTP2Server` to put the preface first and to cut reads in one of four ways.
+  /// The first byte makes `fuzzHTTP2Server` prepend the preface, and selects one of four ways to split reads.
   static let server: [Bytes] = [
     join([6], settings, request(1, "/f.F/Unary"), data(1, message([1, 2, 3]), ends: true)),
     join(

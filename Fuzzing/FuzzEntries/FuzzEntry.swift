@@ -8,9 +8,9 @@ internal import Serialization
 internal import SnapshotFile
 internal import WriteAheadLog
 
-/// A parser of bytes that come from outside, or from a disk, as a plain function that takes any bytes.
+/// A parser of untrusted or on-disk bytes, as a plain function that takes any bytes.
 ///
-/// An entry returns for every input; what it must not do ends the process.
+/// An entry returns for every input. A violation terminates the process.
 public enum FuzzEntry: String, CaseIterable, Sendable {
   /// Frames from a client, HPACK and gRPC's messages included.
   case serverFrames = "server-frames"
@@ -30,16 +30,16 @@ public enum FuzzEntry: String, CaseIterable, Sendable {
   case snapshot
   /// Manifests, YAML and JSON.
   case yaml
-  /// What members send each other.
+  /// Frames of the peer protocol.
   case peerFrame = "peer-frame"
-  /// Parts of a state on its way between members.
+  /// Chunks of a Raft snapshot between members.
   case peerState = "peer-state"
   /// Objects as kube-apiserver stores them.
   case protobufObject = "protobuf-object"
-  /// Rules of definitions, and regular expressions.
+  /// CEL rules of CRDs, and regular expressions.
   case expression
 
-  /// Hands the bytes to the parser.
+  /// Passes the bytes to the parser.
   public func run(_ bytes: Bytes) {
     switch self {
     case .serverFrames: fuzzHTTP2Server(bytes)
@@ -77,7 +77,7 @@ public enum FuzzEntry: String, CaseIterable, Sendable {
     }
   }
 
-  /// A command that is accepted must survive its own encoding: replicas compare what they applied.
+  /// An accepted command must round-trip through its encoding, because replicas compare what they applied.
   private static func runCommand(_ bytes: Bytes) {
     guard let command = try? Command.decode(bytes) else { return }
     let again = try? Command.decode(command.encoded())

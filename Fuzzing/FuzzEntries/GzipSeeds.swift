@@ -11,7 +11,7 @@ enum GzipSeeds {
     0x95, 0x0b, 0x00, 0xa4, 0x90, 0x5a, 0xb4, 0x2b, 0, 0, 0,
   ]
 
-  /// Nothing, in a stored block.
+  /// Empty content, in a stored block.
   static let stored: Bytes = [
     0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff, 1, 0, 0, 0xff, 0xff, 0, 0, 0, 0, 0, 0, 0, 0,
   ]

@@ -4,7 +4,7 @@ internal import Primitives
 internal import Raft
 internal import ReplicaCore
 
-/// What members send each other: frames, and parts of states.
+/// Peer protocol messages: frames, and snapshot chunks.
 enum PeerSeeds {
   static let frames: [Bytes] = [
     PeerFrame.encode(contents.map { .message(message($0)) }),
@@ -46,7 +46,7 @@ enum PeerSeeds {
     Message(from: from, to: to, term: Term(9), content: content)
   }
 
-  /// What is accepted must survive its own encoding.
+  /// An accepted frame must round-trip through its encoding.
   static func runFrame(_ bytes: Bytes) {
     guard let items = try? PeerFrame.decode(bytes, from: from, to: to) else { return }
     let again = try? PeerFrame.decode(PeerFrame.encode(items), from: from, to: to)

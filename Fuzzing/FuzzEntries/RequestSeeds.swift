@@ -56,7 +56,7 @@ enum RequestSeeds {
     return compaction
   }
 
-  /// What a kube-apiserver sends to change an object that it has read.
+  /// The transaction that kube-apiserver sends to update an object that it has read.
   private static var guardedUpdate: Etcdserverpb_TxnRequest {
     var comparison = Etcdserverpb_Compare()
     comparison.target = .mod

@@ -3,7 +3,7 @@ import Glibc
 
 // The entry is chosen by the environment, because libFuzzer owns the command line.
 
-/// The entry of this process; prints the names and ends if there is none.
+/// The entry of this process. If none is selected, it prints the valid names and exits.
 private let entry: FuzzEntry = {
   guard let name = getenv("KEELSON_FUZZ_ENTRY").map({ String(cString: $0) }),
     let entry = FuzzEntry(rawValue: name)
@@ -14,7 +14,7 @@ private let entry: FuzzEntry = {
   return entry
 }()
 
-/// What libFuzzer calls first: writes the seeds where `KEELSON_FUZZ_SEEDS` says.
+/// libFuzzer's initialization hook. It writes the seeds to the folder that `KEELSON_FUZZ_SEEDS` names.
 @_cdecl("LLVMFuzzerInitialize")
 func initialize(
   _ count: UnsafeMutablePointer<CInt>,
@@ -33,7 +33,7 @@ func initialize(
   return 0
 }
 
-/// What libFuzzer calls with each input.
+/// libFuzzer calls this with each input.
 @_cdecl("LLVMFuzzerTestOneInput")
 func testOneInput(_ bytes: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
   entry.run(Array(UnsafeBufferPointer(start: bytes, count: count)))

@@ -46,14 +46,14 @@ private func check(
   _ lines: [String], in surroundings: LinearizabilityChecker.BackgroundWrites = .init()
 ) -> [Violation] { LinearizabilityChecker.check(lines.map(operation), in: surroundings) }
 
-@Suite("Histories of clients")
+@Suite("Client histories")
 struct LinearizabilityCheckerTests {
   @Test(
-    "that one store explains pass",
+    "that are linearizable pass",
     arguments: [
       ["1-2 a=x@2", "3-4 a:x.2@2"],
       ["1-9 a=x@3", "2-8 a=y@2", "3-7 a:y.2@2", "10-11 a:x.3@3"],
-      // A read beside a write may see it or not.
+      // A read concurrent with a write may or may not see it.
       ["1-2 a=x@2", "3-9 a=y@3", "4-5 a:y.3@3", "4-8 a:x.2@2"],
       // An unknown write may take effect late, or never.
       ["1-2 a=x@2", "3-4 a=y?", "5-6 a:x.2@2", "7-8 a:y.3@3"],
@@ -67,18 +67,18 @@ struct LinearizabilityCheckerTests {
   func good(lines: [String]) { #expect(check(lines) == []) }
 
   @Test(
-    "that nothing explains do not",
+    "that are not linearizable fail",
     arguments: [
       // A stale read.
       ["1-2 a=x@2", "3-4 a=y@3", "5-6 a:x.2@2"],
-      // The same, told at a new revision.
+      // The same, reported at a new revision.
       ["1-2 a=x@2", "3-4 a=y@3", "5-6 a:x.2@3"],
-      // Time and revisions go different ways.
+      // Real time and revisions disagree on the order.
       ["1-2 a=x@3", "3-4 a=y@2"],
       ["1-2 a:-@5", "3-4 b:-@4"],
       // One revision for two writes.
       ["1-2 a=x@2", "1-2 b=y@2"],
-      // A value that nobody wrote, or that was refused.
+      // A value that was never written, or whose write was rejected.
       ["1-2 a:x.2@2"],
       ["1-2 a=x!", "3-4 a:x.2@2"],
       // Another value than was written.
@@ -109,7 +109,7 @@ struct LinearizabilityCheckerTests {
   }
 
   @Test(
-    "are held against the store's own, where that is known",
+    "are compared with the store's own history, if that is known",
     arguments: [
       // Lost, or not what was written.
       ["1-2 a=w@6"], ["1-2 a=w@2"], ["1-2 a=x!"],
@@ -129,7 +129,7 @@ struct LinearizabilityCheckerTests {
     #expect(check(lines, in: .init(keysCanExpire: true)) == [])
   }
 
-  @Test("the same revision must be the same everywhere, and a value be written once")
+  @Test("a revision must have the same content everywhere, and a value must be written once")
   func histories() {
     var history = Self.history()
     let change = RevisionHistory.Change(key: Bytes("a".utf8), value: Bytes("x".utf8))

@@ -2,7 +2,7 @@ import ClientHistory
 import Primitives
 import Testing
 
-@Suite("What a watch was told")
+@Suite("A watch's sequence of events")
 struct WatchCheckerTests {
   private static func change(_ key: String, _ value: String?) -> RevisionHistory.Change {
     RevisionHistory.Change(key: Bytes(key.utf8), value: value.map { Bytes($0.utf8) })
@@ -42,7 +42,7 @@ struct WatchCheckerTests {
     return nil
   }
 
-  @Test("is right when everything comes once and in order")
+  @Test("is right when every event arrives once and in order")
   func good() {
     var all = WatchChecker(after: Revision(1))
     let lines = [

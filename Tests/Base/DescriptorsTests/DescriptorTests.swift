@@ -5,7 +5,7 @@ import Testing
 
 @Suite("output to a descriptor")
 struct DescriptorTests {
-  @Test("is whole, though the other end takes it in pieces")
+  @Test("is complete, although the other end reads it in pieces")
   func pieces() async {
     var ends: [Int32] = [0, 0]
     #expect(pipe(&ends) == 0)
@@ -28,7 +28,7 @@ struct DescriptorTests {
     #expect(received == bytes)
   }
 
-  @Test("that the system refuses is told, with its reason")
+  @Test("that the system rejects is reported, with its reason")
   func refusal() {
     let full = open("/dev/full", O_WRONLY)
     defer { close(full) }

@@ -1,10 +1,11 @@
 import Environment
 import Glibc
-@testable import LinuxEnvironment
 import Simulation
 import Testing
 
-@Suite("The machine's files")
+@testable import LinuxEnvironment
+
+@Suite("The Linux file system")
 struct LinuxFileSystemTests {
   /// Runs a test in a directory of its own, which is removed afterwards.
   private func inDirectory(_ body: (LinuxFileSystem, String) throws -> Void) throws {
@@ -74,7 +75,7 @@ struct LinuxFileSystemTests {
     }
   }
 
-  @Test("a full device is no space, and nothing else")
+  @Test("a full device is reported as no space, and nothing else is")
   func fullDevice() throws {
     let full = try LinuxFileSystem().open("/dev/full", .readWrite)
     #expect(throws: FileError.noSpace(FileAttempt(.write, "/dev/full"))) {
@@ -82,7 +83,7 @@ struct LinuxFileSystemTests {
     }
   }
 
-  @Test("a directory is locked against a second holder, until the first lets go")
+  @Test("a directory is locked against a second holder, until the first releases it")
   func locks() throws {
     try inDirectory { disk, path in
       let lock = try disk.lock(directory: path)
@@ -118,7 +119,7 @@ struct LinuxFileSystemTests {
 
 @Suite("Time")
 struct TimeTests {
-  @Test("the monotonic clock goes forward, and the calendar is in this century")
+  @Test("the monotonic clock advances, and the wall clock is in this century")
   func clocks() {
     let clock = LinuxClock()
     let first = clock.now()
@@ -126,7 +127,7 @@ struct TimeTests {
     #expect(clock.wallTime().seconds > 1_700_000_000 && clock.wallTime().seconds < 4_102_444_800)
   }
 
-  @Test("moments and durations add up, and stop at the ends")
+  @Test("times and durations add up, and saturate at their limits")
   func arithmetic() {
     let time = MonotonicTime(nanoseconds: 1000)
     #expect((time + .nanoseconds(5)) - time == .nanoseconds(5))
@@ -139,7 +140,7 @@ struct TimeTests {
   }
 }
 
-@Suite("a file that is written past the page cache")
+@Suite("a file that is written with direct I/O")
 struct DirectFileTests {
   private let disk = LinuxFileSystem()
 
@@ -174,7 +175,7 @@ struct DirectFileTests {
       let other = try disk.open(file.path, .read)
       #expect(try other.read(expected.count, at: 0) == expected, "ended at \(offset)")
       #expect(try file.read(300, at: 50) == Array(expected[50..<350]))
-      // Another handle begins in the midst of a block that it has not written.
+      // Another handle starts in the middle of a block that it has not written.
       try disk.open(file.path, .direct).write([7, 8, 9], at: Int64(offset))
       expected.replaceSubrange(offset..<offset + 3, with: [7, 8, 9])
       #expect(try other.read(expected.count, at: 0) == expected)
@@ -182,7 +183,7 @@ struct DirectFileTests {
     }
   }
 
-  @Test("takes whole blocks from where they lie, and goes on within one behind them")
+  @Test("writes whole blocks without copying them, and continues within the block after them")
   func blocks() throws {
     try withFile(16 * 4_096) { file in
       let memory = UnsafeMutableRawBufferPointer.allocate(byteCount: 3 * 4_096, alignment: 4_096)
@@ -199,7 +200,7 @@ struct DirectFileTests {
     }
   }
 
-  @Test("takes writes larger than its memory, and those behind its end")
+  @Test("accepts writes larger than its buffer, and writes beyond its end")
   func large() throws {
     try withFile(4 << 20) { file in
       let bytes = (0..<(3 << 20)).map { UInt8(truncatingIfNeeded: $0 &* 31 >> 3) }
@@ -229,7 +230,7 @@ struct DirectFileTests {
     }
   }
 
-  @Test("writes through the cache where a file is no whole number of blocks")
+  @Test("writes through the cache if a file's size is not a multiple of the block size")
   func odd() throws {
     try withFile(5_000) { file in
       try file.write([1, 2, 3], at: 4_990)

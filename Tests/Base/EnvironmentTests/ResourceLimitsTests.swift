@@ -1,26 +1,27 @@
-@testable import LinuxEnvironment
 import Testing
 
+@testable import LinuxEnvironment
+
 /// Files as the kernel's documentation describes them, for the ways in which machines and containers show them.
-@Suite("What the process may have of its machine")
+@Suite("The resource limits of the process")
 struct ResourceLimitsTests {
   private static let gibibyte = 1 << 30
 
-  /// What is found on a machine with 16 processors and 64 GiB.
+  /// Returns the limits on a machine with 16 processors and 64 GiB.
   private func limits(_ files: [String: String]) -> ResourceLimits {
     ResourceLimits(
       read: { files[$0] }, machineProcessors: 16,
       memory: [(64 * Self.gibibyte, "the machine's memory")])
   }
 
-  /// A mount as mountinfo names it; with controllers it is one of version 1.
+  /// Returns a mountinfo line. With controllers it is a cgroup v1 mount.
   private func mount(_ root: String, at folder: String, _ controllers: String? = nil) -> String {
     let type = controllers == nil ? "cgroup2" : "cgroup"
     return
       "33 32 0:30 \(root) \(folder) ro,nosuid shared:9 - \(type) cgroup rw,\(controllers ?? "nsdelegate")\n"
   }
 
-  @Test("without groups there is the machine")
+  @Test("without cgroups the machine's resources apply")
   func machine() {
     let found = limits([:])
     #expect(found.threads == 16)
@@ -29,7 +30,7 @@ struct ResourceLimitsTests {
     #expect(found.memorySource == "the machine's memory")
   }
 
-  @Test("a cpuset counts, but not processors that are switched off or only could be there")
+  @Test("a cpuset applies, but not processors that are offline or only possible")
   func cpuset() {
     let status = "Name:\tkeelson\nCpus_allowed:\tfffff0ff\nCpus_allowed_list:\t0-7,12-31\n"
     let files = ["/proc/self/status": status, "/sys/devices/system/cpu/online": "0-1,6-12\n"]
@@ -37,7 +38,7 @@ struct ResourceLimitsTests {
     #expect(limits(["/proc/self/status": status]).threads == 16)
   }
 
-  @Test("a container with a namespace of its own sees its group at the top")
+  @Test("a container with its own namespace sees its cgroup at the root")
   func namespace() {
     let found = limits([
       "/proc/self/cgroup": "0::/\n",
@@ -52,7 +53,7 @@ struct ResourceLimitsTests {
     #expect(found.storeBytes == 512 << 20 && found.answerBytes == 256 << 20)
   }
 
-  @Test("the groups above bound a group too, and the least counts")
+  @Test("parent cgroups limit a cgroup too, and the lowest limit applies")
   func parents() {
     let found = limits([
       "/proc/self/cgroup": "0::/shop.slice/keelson.service\n",
@@ -62,7 +63,7 @@ struct ResourceLimitsTests {
       "/sys/fs/cgroup/shop.slice/memory.max": "max\n",
       "/sys/fs/cgroup/shop.slice/keelson.service/cpu.max": "max 100000\n",
       "/sys/fs/cgroup/shop.slice/keelson.service/memory.max": "4294967296\n",
-      // Another service's.
+      // The cgroup of another service.
       "/sys/fs/cgroup/shop.slice/cart.service/cpu.max": "10000 100000\n",
     ])
     #expect(found.threads == 2)
@@ -71,7 +72,7 @@ struct ResourceLimitsTests {
     #expect(found.memorySource == "/sys/fs/cgroup/shop.slice/memory.high")
   }
 
-  @Test("version 1 has a hierarchy for each controller, of which a container sees its own group")
+  @Test("cgroup v1 has a hierarchy for each controller, of which a container sees its own cgroup")
   func legacy() {
     let found = limits([
       "/proc/self/cgroup": """
@@ -93,7 +94,7 @@ struct ResourceLimitsTests {
     #expect(found.storeBytes == 64 << 20 && found.answerBytes == 32 << 20)
   }
 
-  @Test("a group whose path the container cannot see is the one that is mounted for it")
+  @Test("a cgroup whose path the container cannot see is the one that is mounted for it")
   func otherPath() {
     let found = limits([
       "/proc/self/cgroup": "3:cpu:/\n",
@@ -105,7 +106,7 @@ struct ResourceLimitsTests {
   }
 
   @Test(
-    "what is no quota changes nothing",
+    "an invalid or absent quota changes nothing",
     arguments: ["max 100000\n", "-1 100000\n", "100000\n", "0 100000\n", "100000 0\n", "", "?"])
   func noQuota(_ text: String) {
     let found = limits([

@@ -1,7 +1,7 @@
 import Primitives
 import Testing
 
-@Suite("how far two words are apart")
+@Suite("the edit distance of two words")
 struct EditDistanceTests {
   @Test(
     "each insertion, deletion, replacement and swap of neighbours counts once",
@@ -15,7 +15,7 @@ struct EditDistanceTests {
     #expect(EditDistance.between(right, left) == expected)
   }
 
-  @Test("what lies beyond 64 bytes does not count, so that no length costs much")
+  @Test("bytes beyond the first 64 are ignored, so that long input stays cheap")
   func bound() {
     let long = String(repeating: "a", count: 1_000_000)
     #expect(EditDistance.between(long, String(repeating: "a", count: 64)) == 0)

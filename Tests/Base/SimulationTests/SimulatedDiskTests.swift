@@ -53,7 +53,7 @@ struct SimulatedDiskTests {
       })
   }
 
-  @Test("a directory is renamed with all that is in it, for good once its parent was synced")
+  @Test("a directory is renamed with all its content, durably once its parent was synced")
   func directoryRename() throws {
     var seen: Set<[String]> = []
     for seed in 0..<50 as Range<UInt64> {
@@ -103,7 +103,7 @@ struct SimulatedDiskTests {
     #expect(try disk.list("/d") == [])
   }
 
-  @Test("can be set back to what it held")
+  @Test("can be rolled back to its earlier content")
   func image() throws {
     let disk = try disk()
     disk.setContent([1], of: "/d/a")
@@ -143,7 +143,7 @@ struct SimulatedDiskTests {
     #expect(disk.content(of: "/d/a") == [])
   }
 
-  @Test("a full, a read-only and a rotting disk")
+  @Test("a full disk, a read-only disk and bit rot")
   func faults() throws {
     let disk = try disk()
     let file = try disk.open("/d/a", .create)
@@ -166,7 +166,7 @@ struct SimulatedDiskTests {
     #expect(try file.read(9, at: 0) == [9, 2, 3, 6])
   }
 
-  @Test("a fault hits its call, once or for good")
+  @Test("a fault hits its call, once or permanently")
   func counting() throws {
     let disk = try disk()
     let file = try disk.open("/d/a", .create)
@@ -216,7 +216,7 @@ struct SimulatedDiskTests {
 
 @Suite("Simulated time and entropy")
 struct SimulatedTimeTests {
-  @Test("the clock advances when told; the calendar alone jumps")
+  @Test("the clock advances on demand; only the wall clock jumps")
   func clock() {
     let clock = SimulatedClock()
     let (start, date) = (clock.now(), clock.wallTime())
@@ -227,7 +227,7 @@ struct SimulatedTimeTests {
     #expect(clock.wallTime().nanoseconds - date.nanoseconds == 5_000_000 - 60_000_000_000)
   }
 
-  @Test("a seed gives its numbers, and a bound is kept")
+  @Test("a seed determines its numbers, and a bound is respected")
   func entropy() {
     let (first, second) = (SeededEntropy(seed: 5), SeededEntropy(seed: 5))
     let numbers = (0..<1000).map { _ in first.next(below: 10) }

@@ -2,9 +2,9 @@ import Access
 import Primitives
 import Testing
 
-@Suite("Users, roles and what follows from them")
+@Suite("Users, roles and permissions")
 struct AccessStateTests {
-  /// A state with root, and with authentication on.
+  /// Returns a state with root, and with authentication enabled.
   static func enabled(_ changes: [AccessChange] = []) throws -> AccessState {
     var state = AccessState()
     _ = try state.apply(.addUser(.root, passwordHash: [1]))
@@ -24,7 +24,7 @@ struct AccessStateTests {
     KeyPermission(kind, range(key, end))
   }
 
-  @Test("every change is refused for the reason that etcd gives, in its order")
+  @Test("every invalid change is rejected with etcd's error, checked in etcd's order")
   func refusals() throws {
     var state = AccessState()
     let refused: [(AccessChange, AccessError)] = [
@@ -56,7 +56,7 @@ struct AccessStateTests {
     #expect(throws: AccessError.noRootRole) { _ = try state.apply(.enable) }
   }
 
-  @Test("the revision rises with each change, and not with one that changes nothing")
+  @Test("the auth revision increases with each change, and not with a no-op")
   func revisions() throws {
     var state = AccessState()
     let changes: [(AccessChange, UInt64)] = [
@@ -74,7 +74,7 @@ struct AccessStateTests {
     }
   }
 
-  @Test("while authentication is on, root stays root")
+  @Test("while authentication is enabled, root keeps the root role")
   func rootStays() throws {
     var state = try Self.enabled([.addRole(.root)])
     for change in [
@@ -89,7 +89,7 @@ struct AccessStateTests {
     #expect(state.userNames.isEmpty)
   }
 
-  @Test("a permission for the same keys is replaced, and others keep the order of their keys")
+  @Test("a permission for the same keys is replaced, and the others stay sorted by key")
   func permissionOrder() throws {
     var state = AccessState()
     _ = try state.apply(.addRole("r"))
@@ -107,7 +107,9 @@ struct AccessStateTests {
       ])
   }
 
-  @Test("what a change voids: a user's tokens with the user or the password, all with the switch")
+  @Test(
+    "deleting a user or changing its password invalidates its tokens; disabling auth invalidates all"
+  )
   func voidTokens() throws {
     var state = try Self.enabled([.addUser("u", passwordHash: [1]), .addRole("r")])
     #expect(try state.apply(.grantRole("r", to: "u")).voidTokens == .none)
@@ -116,7 +118,7 @@ struct AccessStateTests {
     #expect(try state.apply(.disable).voidTokens == .all)
   }
 
-  @Test("a user without password gets none by a change of password")
+  @Test("a password change gives no password to a user that was created without one")
   func noPassword() throws {
     var state = AccessState()
     _ = try state.apply(.addUser("cn", passwordHash: nil))
@@ -124,7 +126,7 @@ struct AccessStateTests {
     #expect(state.user("cn")?.passwordHash == nil)
   }
 
-  @Test("deleting a role touches those who have it, and no one else")
+  @Test("deleting a role affects only the users that have it")
   func deletedRole() throws {
     var state = AccessState()
     for name in ["a", "b", "c"] as [AccessName] {

@@ -2,10 +2,10 @@ import Access
 import Primitives
 import Testing
 
-/// The matrix of subject × demand, as a person reads it.
-@Suite("Decisions")
+/// The matrix of subjects and required permissions, in readable form.
+@Suite("Authorization decisions")
 struct DecisionTests {
-  /// Roles as `kind key[-end]`; an end that is missing after the dash is open.
+  /// Roles as `kind key[-end]`. A missing end after the dash means an open range.
   static let roles: [(name: AccessName, permissions: [String])] = [
     ("reader", ["r k-m"]), ("writer", ["w k-m"]), ("both", ["rw k-m"]), ("point", ["rw k"]),
     ("open", ["rw k-"]), ("prefix", ["rw /a/-/a0"]), ("pieces", ["r k-l", "r l-m", "w k-kk"]),
@@ -39,7 +39,7 @@ struct DecisionTests {
     }
   }
 
-  /// One user for each role, called as it is, and one without.
+  /// Returns a state with one user per role, named after it, and one user without a role.
   static func state() throws -> AccessState {
     var changes: [AccessChange] = [.addUser("nobody", passwordHash: nil)]
     for (name, permissions) in roles {
@@ -55,7 +55,7 @@ struct DecisionTests {
     return try AccessStateTests.enabled(changes)
   }
 
-  /// What is allowed to whom; everything else that any line demands is denied.
+  /// The subjects that have each permission. Every other combination is denied.
   static let allowed: [(demand: String, subjects: Set<String>)] = [
     ("login", Set(roles.map { $0.name.description } + ["nobody"])),
     ("r k", ["reader", "both", "point", "open", "pieces", "everything"]),
@@ -74,7 +74,7 @@ struct DecisionTests {
     ("role reader", ["reader"]), ("role root", []),
   ]
 
-  @Test("who may do what", arguments: allowed.indices)
+  @Test("each subject has exactly the expected permissions", arguments: allowed.indices)
   func matrix(row: Int) throws {
     let state = try Self.state()
     let (text, subjects) = Self.allowed[row]
@@ -90,7 +90,7 @@ struct DecisionTests {
     #expect(throws: AccessError.userEmpty) { try state.check(Self.demand(text), by: nil) }
   }
 
-  @Test("a caller who was checked before the last change may touch no key, root neither")
+  @Test("a caller with an outdated auth revision may access no key, not even root")
   func oldRevision() throws {
     let state = try Self.state()
     for user in ["open", .root] as [AccessName] {
@@ -101,7 +101,7 @@ struct DecisionTests {
     }
   }
 
-  @Test("with authentication off everybody may do everything")
+  @Test("with authentication disabled every caller may do everything")
   func disabled() throws {
     var state = try Self.state()
     _ = try state.apply(.disable)
@@ -110,7 +110,7 @@ struct DecisionTests {
     }
   }
 
-  @Test("a permission on all keys gives no right beside keys")
+  @Test("a permission on all keys grants nothing besides key access")
   func noRightByInterval() throws {
     let state = try Self.state()
     for name in ["everything", "reserved"] as [AccessName] {

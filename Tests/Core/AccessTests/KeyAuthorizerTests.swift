@@ -2,14 +2,14 @@ import Access
 import Primitives
 import Testing
 
-@Suite("Keys for which other rules count")
+@Suite("Keys under a separate authorizer")
 struct KeyAuthorizerTests {
-  /// Decides about `k...`, and lets a caller read there.
+  /// Authorizes the keys `k...`, and lets a caller read them.
   private struct Readers: KeyAuthorizer {
     let keys = KeyRange.prefix(Bytes("k".utf8))
 
     func allows(_ use: KeyUse, of keys: KeyRange) -> Bool? {
-      // Whatever it is asked about is its own.
+      // It must only be consulted about its own keys.
       if keys.isOpen || !self.keys.contains(keys.key) { return false }
       return use == .read
     }
@@ -33,7 +33,7 @@ struct KeyAuthorizerTests {
     } catch { return false }
   }
 
-  @Test("permissions decide about the rest of a range, and about none of those keys")
+  @Test("permissions apply to the rest of a range, and to none of those keys")
   func ranges() throws {
     let ann = try Self.subject("ann", "a-k", "l-z")
     for (demand, isAllowed) in [
@@ -41,11 +41,11 @@ struct KeyAuthorizerTests {
       ("w a-z", false), ("w a-k", true), ("w l-z", true), ("r kk-l", true), ("r z-a", false),
       ("r b", true), ("login", true), ("root", false),
     ] { #expect(Self.isAllowed(ann, demand) == isAllowed, "\(demand)") }
-    // Permissions on those keys count for nothing.
+    // Permissions on those keys have no effect.
     #expect(!Self.isAllowed(try Self.subject("ann", "a-z"), "w k"))
   }
 
-  @Test("somebody who is no user has what they give, and root has everything")
+  @Test("a caller that is not a user has what the authorizer grants, and root has everything")
   func strangers() throws {
     let stranger = try Self.subject("eve", "a-z")
     #expect(Self.isAllowed(stranger, "r k") && Self.isAllowed(stranger, "login"))
@@ -53,7 +53,7 @@ struct KeyAuthorizerTests {
     #expect(Self.isAllowed(try Self.subject(.root), "w a-"))
   }
 
-  @Test("what was decided before a request was written down is not asked again")
+  @Test("keys that were authorized before a request was logged are not checked again")
   func decided() throws {
     let state = try AccessStateTests.enabled([])
     let caller = Caller(

@@ -17,7 +17,7 @@ struct KeySetTests {
     }
   }
 
-  @Test("a set finds what any of its ranges names, united sets included", arguments: 0..<400)
+  @Test("a set contains the keys of each of its ranges, also after a union", arguments: 0..<400)
   func model(seed: Int) {
     var n = SplitMix64(seed: UInt64(seed))
     let (first, second) = (Self.ranges(&n), Self.ranges(&n))
@@ -34,7 +34,7 @@ struct KeySetTests {
     }
   }
 
-  @Test("a set covers a range if its ranges lead from one end to the other", arguments: 0..<2_000)
+  @Test("a set covers a range if its ranges span it without a gap", arguments: 0..<2_000)
   func coverage(seed: Int) {
     var n = SplitMix64(seed: UInt64(seed))
     let ranges = Self.ranges(&n)
@@ -45,7 +45,7 @@ struct KeySetTests {
     }
   }
 
-  /// Goes from a range's first key to its end, from one of the set's ranges to the next.
+  /// Walks from a range's first key to its end, through adjacent ranges of the set.
   private static func leadsThrough(_ ranges: [KeyRange], _ asked: KeyRange) -> Bool {
     var place = asked.key
     let end = asked.upperBound
@@ -64,7 +64,7 @@ struct KeySetTests {
   }
 
   @Test(
-    "touching ranges cover what spans them, and a gap of one key does not",
+    "adjacent ranges cover a range that spans them, and a gap of one key does not",
     arguments: [
       (["a-c", "c-e"], "a-e", true), (["a-c", "d-e"], "a-e", false), (["a-c", "b-e"], "a-e", true),
       (["a"], "a", true), (["a"], "a-b", false), (["a"], "a-", false), (["a-"], "a-", true),

@@ -5,11 +5,11 @@ import TestSupport
 import Testing
 
 struct DamageTests {
-  @Test("a file that the disk does not return is told from a disk that is full, or takes no writes")
+  @Test("an unreadable file is distinguished from a disk that is full or rejects writes")
   func unreadable() throws {
     let directory = TemporaryDirectory()
     try RocksEngine(directory: directory.path).close()
-    // The system answers a read of this file's beginning with EIO.
+    // Reading the start of this file fails with EIO.
     #expect(unlink(directory.path + "/CURRENT") == 0)
     #expect(symlink("/proc/self/mem", directory.path + "/CURRENT") == 0)
     let error = #expect(throws: EngineError.self) { try RocksEngine(directory: directory.path) }
@@ -27,7 +27,7 @@ struct DamageTests {
     #expect(!EngineError.noSpace(detail: file + "Input/output error").isLostContent)
   }
 
-  @Test("no damage to any file ends the process, or passes for other data")
+  @Test("no damage to any file crashes the process, or is mistaken for other data")
   func randomDamage() throws {
     let original = TemporaryDirectory()
     let seed = TestSettings.seed ?? 7
@@ -69,7 +69,7 @@ struct DamageTests {
       do {
         engine = try RocksEngine(directory: copy.path)
         defer { engine.close() }
-        // A manifest that ends early is one that a crash cut: the state of an earlier flush is right then.
+        // A truncated manifest looks like the result of a crash, so the state of an earlier flush is correct.
         let allowed = files[victim].hasPrefix("MANIFEST") ? states : states.suffix(1)
         #expect(
           allowed.contains(try contents(engine, .records)),

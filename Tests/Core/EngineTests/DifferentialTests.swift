@@ -22,7 +22,7 @@ struct DifferentialTests {
   }
 }
 
-/// What one random history has done so far.
+/// The state of one random history so far.
 private struct History {
   var generator: SplitMix64
   let directory: String
@@ -128,8 +128,8 @@ private struct History {
     states = [model]
   }
 
-  /// Closes the engine on disk without a flush, finds out which state came back, and takes the engine in memory
-  /// to the same one.
+  /// Closes the disk engine without a flush, finds the state that it recovers, and resets the memory engine to that
+  /// state.
   mutating func crash() throws {
     pinned.removeAll()
     disk.close()
@@ -149,7 +149,7 @@ private struct History {
     try memory.reclaimSoon(table, from: from ?? [], to: to ?? [0xFF])
     try disk.reclaimSoon(table, from: from ?? [], to: to ?? [0xFF])
     for engine in [memory, disk] as [any Engine] {
-      // A part begins with a key that is there, or was when it was written.
+      // A part starts with a key that exists, or existed when the part was written.
       let parts = try engine.parts(of: table)
       #expect(parts.map(\.first) == parts.map(\.first).sorted { isOrdered($0, before: $1) })
       #expect(parts.allSatisfy { $0.byteCount >= 0 })

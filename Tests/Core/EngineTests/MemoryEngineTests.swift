@@ -10,7 +10,7 @@ struct MemoryEngineTests {
     try engine.apply(batch)
   }
 
-  @Test("a crash takes it back to a batch boundary between the last flush and the present")
+  @Test("a crash reverts it to a batch boundary between the last flush and the present")
   func crash() throws {
     for kept in 0...3 {
       let engine = MemoryEngine()
@@ -26,7 +26,7 @@ struct MemoryEngineTests {
   }
 
   @Test(
-    "a flush that is under way protects nothing until it is complete, and then what it began with")
+    "a flush in progress makes nothing durable until it completes, and then the state at its start")
   func scheduledFlush() throws {
     let engine = MemoryEngine()
     try put(engine, 1)
@@ -46,7 +46,7 @@ struct MemoryEngineTests {
     #expect(try engine.value(.meta, [0]) == [1])
   }
 
-  @Test("a planned fault is thrown and changes nothing")
+  @Test("an injected fault is thrown and changes nothing")
   func fault() throws {
     let engine = MemoryEngine()
     try put(engine, 1)

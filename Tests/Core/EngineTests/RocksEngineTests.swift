@@ -33,7 +33,7 @@ struct RocksEngineTests {
     try engine.apply(batch)
   }
 
-  @Test("what was flushed is there after the engine was closed, and what was not is gone")
+  @Test("flushed data survives closing the engine, and unflushed data does not")
   func reopening() throws {
     let directory = TemporaryDirectory()
     var engine = try RocksEngine(directory: directory.path + "/engine")
@@ -50,7 +50,7 @@ struct RocksEngineTests {
     engine.close()
   }
 
-  @Test("a snapshot sees its state, and when it ends, no file is written anew")
+  @Test("a snapshot has a consistent view, and releasing it rewrites no file")
   func snapshotEnd() throws {
     let directory = TemporaryDirectory()
     let engine = try RocksEngine(directory: directory.path)
@@ -74,7 +74,7 @@ struct RocksEngineTests {
       #expect(try snapshot.value(.meta, [0]) == record(200))
       #expect(try snapshot.value(.records, record(200)) == nil)
     }
-    // RocksDB would start a compaction at once, and no event tells that it has not.
+    // RocksDB would start a compaction at once, and no event signals that it has not.
     for _ in 0..<30 {
       #expect(files() == before)
       usleep(10_000)
@@ -97,7 +97,7 @@ struct RocksEngineTests {
     try RocksEngine(directory: directory.path).close()
   }
 
-  @Test("a directory that cannot be made is an error that names it")
+  @Test("a directory that cannot be created is an error that names it")
   func missingParent() {
     let error = #expect(throws: EngineError.self) {
       try RocksEngine(directory: "/nonexistent/parent/engine")
@@ -105,7 +105,7 @@ struct RocksEngineTests {
     #expect(String(describing: error).contains("/nonexistent/parent/engine"))
   }
 
-  @Test("closing ends a scan that is under way, and snapshots; both throw, and nothing aborts")
+  @Test("closing ends a running scan, and snapshots; both throw, and nothing aborts")
   func closing() throws {
     let directory = TemporaryDirectory()
     let engine = try RocksEngine(directory: directory.path)
@@ -142,7 +142,7 @@ struct RocksEngineTests {
     engine.close()
   }
 
-  @Test("reclaiming gives the space of deleted ranges back")
+  @Test("reclaiming frees the space of deleted ranges")
   func reclaiming() throws {
     let directory = TemporaryDirectory()
     let engine = try RocksEngine(directory: directory.path)
@@ -192,7 +192,8 @@ struct RocksEngineTests {
   }
 
   @Test(
-    "a damaged, a cut and a missing manifest are corruption", arguments: ["flip", "cut", "gone"])
+    "a damaged, a truncated and a missing manifest are corruption",
+    arguments: ["flip", "cut", "gone"])
   func manifest(damage: String) throws {
     let directory = TemporaryDirectory()
     let engine = try RocksEngine(directory: directory.path)
@@ -226,7 +227,7 @@ struct RocksEngineTests {
   }
 
   @Test(
-    "a full disk is an error of its own, never an abort, and passes when there is space again",
+    "a full disk is a distinct error, never an abort, and clears when there is space again",
     .needsMount)
   func fullDisk() throws {
     let directory = TemporaryDirectory()
@@ -272,7 +273,7 @@ struct RocksEngineTests {
     engine.close()
   }
 
-  @Test("an engine whose flush met a full disk goes on by itself once there is space", .needsMount)
+  @Test("an engine whose flush hit a full disk resumes by itself once there is space", .needsMount)
   func fullDiskRecovery() throws {
     let directory = TemporaryDirectory()
     try #require(mount("tmpfs", directory.path, "tmpfs", 0, "size=16m") == 0)

@@ -4,7 +4,7 @@ import Primitives
 import TestSupport
 import Testing
 
-/// Which files RocksDB makes of what an engine is given.
+/// Tests which files RocksDB creates from an engine's writes.
 struct RocksFileTests {
   private func key(_ number: Int) -> Bytes {
     var writer = ByteWriter()
@@ -23,7 +23,7 @@ struct RocksFileTests {
     try engine.flush()
   }
 
-  /// The tables that hold records: those of everything else are small.
+  /// Returns the table files that hold records. All other table files are small.
   private func recordFiles(_ directory: String) -> Set<String> {
     var files: Set<String> = []
     for name in names(in: directory) where name.hasSuffix(".sst") {
@@ -33,7 +33,7 @@ struct RocksFileTests {
     return files
   }
 
-  @Test("records that come in order are moved to the first level as they are")
+  @Test("records that arrive in order are moved to the first level without a rewrite")
   func ordered() throws {
     let directory = TemporaryDirectory()
     let engine = try RocksEngine(directory: directory.path)
@@ -51,7 +51,7 @@ struct RocksFileTests {
     #expect(try contents(engine, .records).count == 900)
   }
 
-  @Test("deletions of old records rewrite the files that hold them, and give their space back")
+  @Test("deletions of old records rewrite the files that hold them, and free their space")
   func deletions() throws {
     let directory = TemporaryDirectory()
     let engine = try RocksEngine(directory: directory.path)

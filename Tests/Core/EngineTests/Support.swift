@@ -55,7 +55,7 @@ func writeFile(_ path: String, _ bytes: Bytes) {
   fclose(file)
 }
 
-/// Keys and values of all tables: what an engine has to be equal to.
+/// The keys and values of all tables, which an engine must match.
 typealias Model = [Table: [Bytes: Bytes]]
 
 extension Model {
@@ -78,7 +78,7 @@ extension Model {
   }
 }
 
-/// All that a table holds.
+/// Returns the content of a table.
 func contents(_ engine: any Engine, _ table: Table) throws -> [[Bytes]] {
   var found: [[Bytes]] = []
   try engine.scan(table, from: [], to: nil) {

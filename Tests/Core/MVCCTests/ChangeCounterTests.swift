@@ -3,9 +3,9 @@ import MVCC
 import Primitives
 import Testing
 
-@Suite("Changes that are counted")
+@Suite("Counted changes")
 struct ChangeCounterTests {
-  @Test("are those of the keys that are followed, however they come about")
+  @Test("are those of the tracked keys, however they happen")
   func changes() throws {
     var configuration = StoreConfiguration()
     configuration.keysDeletedAtOnce = 2
@@ -13,7 +13,7 @@ struct ChangeCounterTests {
     let counter = step.store.countChanges(below: [bytes("/a/maps/"), bytes("/a/pods/")])
     let all = step.store.countChanges(below: [bytes("/a/")])
 
-    /// Whether a change is heard of.
+    /// Returns whether a change is counted.
     func isCounted(_ change: () throws -> Void) throws -> Bool {
       let before = counter.count
       try change()
@@ -32,7 +32,7 @@ struct ChangeCounterTests {
     #expect(try isCounted { try step.delete("/a/pods/", end: "/a/pods0") })
   }
 
-  @Test("are counted when another state takes the place of the store's")
+  @Test("include the installation of a snapshot")
   func replacement() throws {
     let step = try SteppedStore()
     let counter = step.store.countChanges(below: [bytes("/a/")])

@@ -3,7 +3,7 @@ import MVCC
 import Primitives
 import Synchronization
 
-/// An engine that loses or changes one record when it is told to.
+/// An engine that loses or changes one record on demand.
 final class FaultyEngine: Engine {
   let isFaulty = Mutex(false)
   private let inner: MemoryEngine

@@ -7,7 +7,7 @@ extension SplitMix64 {
   mutating func chance(_ percent: Int) -> Bool { below(100) < percent }
 }
 
-/// What a key index must do, done by a sorted array.
+/// A reference model of the key index, based on a sorted array.
 struct KeyIndexModel {
   private(set) var records: [(key: Bytes, record: Record)] = []
 
@@ -61,9 +61,9 @@ enum KeyKind: CaseIterable, Sendable {
   case short
   /// Zero bytes and ones only, of up to twelve bytes: heads tie where keys differ only in trailing zeros.
   case zeros
-  /// What Kubernetes writes: long common prefixes.
+  /// Kubernetes keys, with long common prefixes.
   case registry
-  /// From one byte to 2,000, alike but for the end.
+  /// From one byte to 2,000, identical except for the end.
   case long
   /// In ascending order.
   case ascending
@@ -95,7 +95,7 @@ enum KeyKind: CaseIterable, Sendable {
   }
 }
 
-/// A record of `key` that tells itself apart from others by its revision.
+/// Returns a record of `key` that its revision identifies.
 func makeRecord(_ key: Bytes, revision: Int, isTombstone: Bool = false) -> Record {
   let sub = SubRevision(main: Revision(Int64(revision)), sub: 0)
   if isTombstone { return .makeTombstone(revision: sub, key: key, previous: nil) }

@@ -26,7 +26,7 @@ struct KeyIndexTests {
   }
 
   @Test(
-    "answers as a sorted array does, over histories of inserts, updates, deletions and removals",
+    "behaves as a sorted array does, over histories of inserts, updates, deletions and removals",
     arguments: KeyKind.allCases, [1, 2] as [UInt64])
   func differential(kind: KeyKind, seed: UInt64) {
     var numbers = SplitMix64(seed: seed)
@@ -105,7 +105,7 @@ struct KeyIndexTests {
     #expect(index.key(atLiveOffset: keys.count) == nil)
   }
 
-  @Test("passes long stretches of deleted keys", arguments: [1, 2, 3] as [UInt64])
+  @Test("skips long runs of deleted keys", arguments: [1, 2, 3] as [UInt64])
   func deletedStretches(seed: UInt64) {
     var numbers = SplitMix64(seed: seed)
     var index = KeyIndex()
@@ -130,7 +130,7 @@ struct KeyIndexTests {
     }
     index.checkInvariants()
     #expect(index.height >= 2)
-    // Everything but a stretch in the middle goes, from one end, from the other, or at random.
+    // Removes all but a run in the middle: from one end, from the other, or at random.
     if order == 1 { keys.reverse() }
     if order == 2 { keys.shuffle(using: &numbers) }
     let kept = keys[9_000..<9_500]
@@ -165,7 +165,7 @@ struct KeyIndexTests {
     #expect(index.keyCount == 0)
   }
 
-  @Test("tells keys apart that differ in nothing but one byte of any value")
+  @Test("distinguishes keys that differ in only one byte of any value")
   func everyByteValue() {
     var index = KeyIndex()
     let prefixes: [Bytes] = [[], Bytes("/registry/pods/".utf8), Bytes(repeating: 0, count: 9)]
@@ -184,7 +184,7 @@ struct KeyIndexTests {
     #expect(all(index).map(\.key) == sorted)
   }
 
-  @Test("walks in slices while keys come, change and go between the slices")
+  @Test("iterates in slices while keys are added, changed and removed between the slices")
   func slicesWithMutations() {
     var numbers = SplitMix64(seed: 4)
     var index = KeyIndex()
@@ -217,7 +217,7 @@ struct KeyIndexTests {
   }
 
   @Test(
-    "a bulk load gives what inserts give",
+    "a bulk load gives the same index as inserts",
     arguments: [0, 1, 2, 16, 56, 57, 64, 65, 3_136, 3_137, 9_999])
   func bulkLoad(count: Int) {
     var numbers = SplitMix64(seed: 5)
@@ -233,7 +233,7 @@ struct KeyIndexTests {
     #expect(loaded.keyCount == count && loaded.liveCount == inserted.liveCount)
     let range = KeyRange(Bytes("/registry/pods/ns-12".utf8), end: Bytes("/registry/pods/ns-3".utf8))
     #expect(loaded.liveCount(in: range) == inserted.liveCount(in: range))
-    // It goes on as any other index.
+    // The loaded index must support further changes like any other.
     for step in 0..<2_000 {
       let key = Bytes("/registry/pods/ns-\(numbers.below(40))/pod-\(step)".utf8)
       loaded.insert(makeRecord(key, revision: 2))
@@ -268,7 +268,7 @@ struct KeyIndexTests {
     #expect(kept == nil)
   }
 
-  @Test("uses the memory of nodes again")
+  @Test("reuses the memory of nodes")
   func memoryIsReused() {
     var index = KeyIndex()
     var most = 0

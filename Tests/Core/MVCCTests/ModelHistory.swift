@@ -1,7 +1,7 @@
 import MVCC
 import Primitives
 
-/// Draws commands and reads over a small set of keys, so that everything meets everything.
+/// Generates commands and reads over a small set of keys, so that they all interact.
 struct HistoryWriter {
   var dice: SplitMix64
   private let alphabet: [UInt8] = [0x00, 0x2F, 0x61, 0x62, 0xFF]
@@ -93,7 +93,7 @@ struct HistoryWriter {
   mutating func transaction(_ model: ModelStore, depth: Int = 0) -> TransactionOperation {
     var transaction = TransactionOperation()
     for _ in 0..<dice.below(3) { transaction.comparisons.append(comparison(model)) }
-    // Deletions come before puts and no key is put twice, as the edge demands.
+    // Deletions come before puts and no key is put twice, as the API layer requires.
     for isSuccess in [true, false] {
       var steps: [TransactionOperation.Step] = []
       var written: Set<Bytes> = []

@@ -1,7 +1,7 @@
 import MVCC
 import Primitives
 
-/// What a test sees of a version, whoever it comes from.
+/// A key's version in a form that compares between the store and the model.
 struct SeenRecord: Hashable {
   var key: Bytes
   var value: Bytes
@@ -11,7 +11,7 @@ struct SeenRecord: Hashable {
   var lease: Int64
   var isTombstone: Bool
 
-  /// - Parameter keyOnly: the value is not wanted, and need not be there.
+  /// - Parameter keyOnly: the value was not requested, and may be absent.
   init(_ record: Record, keyOnly: Bool = false) {
     key = record.key
     value = keyOnly ? [] : record.value
@@ -51,7 +51,7 @@ struct SeenRecord: Hashable {
   }
 }
 
-/// What a test sees of an answer.
+/// A result in a form that compares between the store and the model.
 indirect enum SeenResult: Hashable {
   case failed(StoreError)
   case range([SeenRecord], count: Int64, more: Bool, revision: Int64)
@@ -107,7 +107,7 @@ indirect enum SeenResult: Hashable {
   }
 }
 
-/// The store's rules in their plainest form: every version in one dictionary, every read a walk over all keys.
+/// A reference model of the store. It keeps every version in one dictionary, and every read scans all keys.
 struct ModelStore {
   struct ModelLease: Hashable {
     var seconds: Int64
@@ -118,7 +118,7 @@ struct ModelStore {
   var leases: [Int64: ModelLease] = [:]
   var revision: Int64 = 1
   var floor: Int64 = -1
-  /// The writes of the transaction under way.
+  /// The writes of the current transaction.
   private var writes: [SeenRecord] = []
 
   init() {}
@@ -375,7 +375,7 @@ struct ModelStore {
     }
   }
 
-  /// etcd's HashKV, from the definition.
+  /// Computes etcd's HashKV directly from its specification.
   func hash(at asked: Int64) -> UInt32 {
     let target = asked == 0 ? revision : asked
     let noneLive = live(in: KeyRange([0], end: [0]), at: target).isEmpty

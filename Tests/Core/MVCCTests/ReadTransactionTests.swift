@@ -3,9 +3,9 @@ import MVCC
 import Primitives
 import Testing
 
-@Suite("Transactions that write nothing")
+@Suite("Read-only transactions")
 struct ReadTransactionTests {
-  /// A store whose readers and writer are put to work in turn, with bounds that a seed draws.
+  /// A store whose readers and writer run alternately, with limits drawn from a seed.
   private struct DrawnStore {
     let store: Store
     var writer: HistoryWriter
@@ -30,7 +30,7 @@ struct ReadTransactionTests {
       return SeenResult(store.apply(command, at: index))
     }
 
-    /// Changes something, and does some of what members do in the background.
+    /// Makes a change, and runs some of a member's background work.
     mutating func goOn() throws {
       let command = writer.command(model)
       _ = model.apply(command)
@@ -74,7 +74,7 @@ struct ReadTransactionTests {
     } catch { return .failed(error) }
   }
 
-  @Test("find what the writer would find", arguments: 0..<12 as Range<UInt64>)
+  @Test("return what the writer would return", arguments: 0..<12 as Range<UInt64>)
   func sameAnswers(seed: UInt64) throws {
     var drawn = try DrawnStore(seed: seed)
     var (answers, refusals) = (0, 0)
@@ -93,9 +93,9 @@ struct ReadTransactionTests {
     #expect(answers > 300 && refusals > 5, "seed \(seed)")
   }
 
-  // MARK: Beside the writer
+  // MARK: Concurrent with the writer
 
-  /// Ten keys with the value `old`, which the engine alone has.
+  /// Returns a store of ten keys with the value `old`, whose values are only in the engine.
   private static func coldStore() throws -> (store: Store, engine: WatchedEngine) {
     let engine = WatchedEngine()
     let first = try Store(engine: engine)
@@ -144,7 +144,7 @@ struct ReadTransactionTests {
     #expect(store.currentRevision == Revision(3))
   }
 
-  @Test("begin again when compaction has overtaken them")
+  @Test("restart when compaction has overtaken them")
   func compaction() throws {
     let (store, engine) = try Self.coldStore()
     engine.beforeNextRead {
@@ -160,14 +160,14 @@ struct ReadTransactionTests {
     #expect(Self.values(result) == Array(repeating: "new", count: 10))
   }
 
-  @Test("end without an answer where it would be too long")
+  @Test("fail if the response would be too long")
   func bytesMax() throws {
     let (store, _) = try Self.coldStore()
     #expect(try store.read(Self.twice, maxBytes: 200) == nil)
     #expect(try store.read(Self.twice, maxBytes: 2_000) != nil)
   }
 
-  // MARK: What they cost
+  // MARK: Cost
 
   @Test("cost as much as the longer branch visits, with the conditions")
   func cost() throws {
@@ -191,7 +191,7 @@ struct ReadTransactionTests {
       } == 401)
     #expect(cost { $0.failure = [range { $0.countOnly = true }] } == 2)
     #expect(cost { $0.success = [range { $0.limit = 10 }] } == 12)
-    // All have to be looked at for the last one.
+    // All keys must be visited to find the last one.
     #expect(
       cost {
         $0.success = [range { ($0.limit, $0.sortTarget, $0.sortOrder) = (1, .mod, .descending) }]
@@ -204,7 +204,7 @@ struct ReadTransactionTests {
     var nested = TransactionOperation()
     nested.failure = [range()]
     #expect(cost { $0.success = [.transaction(nested), .transaction(nested)] } == 403)
-    // Counting ends soon where it is too much anyway.
+    // Counting stops early once it exceeds the limit.
     var many = TransactionOperation()
     many.success = Array(repeating: range(), count: 100)
     #expect((1_000...1_300).contains(step.store.keysRead(by: many, atMost: 1_000)))

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Compaction and durability")
 struct StoreCompactionTests {
-  @Test("compaction answers at once, refuses what was compacted and what lies ahead")
+  @Test("compaction returns at once, and rejects compacted and future revisions")
   func floor() throws {
     let step = try SteppedStore()
     #expect(try step.store.hashKV().compactRevision == Revision(-1))
@@ -23,7 +23,7 @@ struct StoreCompactionTests {
     #expect(try step.store.record(at: SubRevision(main: Revision(3), sub: 0))?.version == 2)
   }
 
-  @Test("what compaction dropped is gone from the engine, and the quota's figure falls with it")
+  @Test("compacted versions are removed from the engine, and quota usage falls accordingly")
   func reclaims() throws {
     let step = try SteppedStore()
     for number in 0..<100 { try step.put("a", "\(number + 100)") }
@@ -45,7 +45,7 @@ struct StoreCompactionTests {
     #expect(step.store.statistics.compactedVersions == 101)
   }
 
-  @Test("a deletion at the floor is still there for a watch that starts at it")
+  @Test("a deletion at the compacted revision is still visible to a watch that starts there")
   func deletionAtFloor() throws {
     var configuration = StoreConfiguration()
     configuration.recentRecordBytes = 0
@@ -69,7 +69,7 @@ struct StoreCompactionTests {
     step.store.checkInvariants()
   }
 
-  @Test("a compaction that a crash interrupts is over with the next start")
+  @Test("a compaction that a crash interrupts is completed at the next start")
   func resumes() throws {
     var configuration = StoreConfiguration()
     configuration.compactionSliceVersions = 10
@@ -87,7 +87,7 @@ struct StoreCompactionTests {
     step.store.checkInvariants()
   }
 
-  @Test("nothing is dropped before the floor itself is on its way to the engine")
+  @Test("nothing is dropped before the compacted revision itself is queued for the engine")
   func ordered() throws {
     let step = try SteppedStore()
     try step.put("a", "1")
@@ -100,7 +100,7 @@ struct StoreCompactionTests {
     #expect(step.store.statistics.olderVersions == 0)
   }
 
-  @Test("a flush answers how far the log may be cut, and the owner's own keys go along")
+  @Test("a flush returns how far the log may be truncated, and includes the caller's own keys")
   func flush() throws {
     var step = try SteppedStore()
     try step.put("a", "1")
@@ -117,7 +117,7 @@ struct StoreCompactionTests {
     #expect(try step.engine.value(.meta, bytes("owner")) == bytes("x"))
   }
 
-  @Test("what the engine refuses stays in memory and goes in later")
+  @Test("writes that the engine rejects stay in memory and are written later")
   func refused() throws {
     let step = try SteppedStore()
     try step.put("a", "1")
@@ -130,7 +130,7 @@ struct StoreCompactionTests {
     #expect(try step.value("a", at: 2) == "1")
   }
 
-  @Test("recent records are bounded, but what the engine lacks stays")
+  @Test("recent records are bounded, but those not yet in the engine stay")
   func recent() throws {
     var configuration = StoreConfiguration()
     configuration.recentRecordBytes = 10_000

@@ -6,7 +6,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-/// Tells other threads to end.
+/// Signals other threads to stop.
 private final class StopSign: Sendable {
   private let flag = Atomic(false)
   var isUp: Bool { flag.load(ordering: .acquiring) }
@@ -23,7 +23,7 @@ private final class ThreadExecutor: TaskExecutor {
   }
 }
 
-@Suite("Readers beside the writer")
+@Suite("Readers concurrent with the writer")
 struct StoreConcurrencyTests {
   private static let keys = (0..<40).map { bytes("key\(100 + $0)") }
 
@@ -80,7 +80,7 @@ struct StoreConcurrencyTests {
     #expect(found.isEmpty || found[0] == found[1] && found[0].count == Self.keys.count)
   }
 
-  /// Reads until told to stop; compaction may overtake a read.
+  /// Reads until it is stopped. Compaction may overtake a read.
   private static func keepReading(_ store: Store, _ seed: UInt64, _ stop: StopSign) throws {
     var dice = SplitMix64(seed: seed)
     while !stop.isUp {
@@ -93,7 +93,8 @@ struct StoreConcurrencyTests {
     }
   }
 
-  @Test("a read in slices is of one revision whatever is written, fed and compacted meanwhile")
+  @Test(
+    "a read in slices sees one revision, whatever is written, persisted and compacted meanwhile")
   func snapshots() async throws {
     var configuration = StoreConfiguration()
     configuration.rangeSliceRecords = 3

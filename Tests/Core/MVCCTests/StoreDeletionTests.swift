@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Deletions of many keys")
 struct StoreDeletionTests {
-  /// A store whose deletions owe their tombstones, which come `slice` at a time.
+  /// Returns a store whose deletions defer their tombstones, and write `slice` of them at a time.
   private static func owing(
     _ slice: Int = 5, recentBytes: Int = StoreLimits.recentRecordBytes
   ) throws -> SteppedStore {
@@ -25,7 +25,7 @@ struct StoreDeletionTests {
     }
   }
 
-  @Test("are over at once for readers, and leave the past as it was")
+  @Test("take effect at once for readers, and leave past revisions unchanged")
   func readers() throws {
     let step = try Self.owing()
     try Self.fill(step)
@@ -47,7 +47,7 @@ struct StoreDeletionTests {
   }
 
   @Test(
-    "give the same history as one key after the other, whatever is written among them",
+    "give the same history as deleting key by key, whatever is written among them",
     arguments: [0, 7])
   func history(lease: Int64) throws {
     let (late, plain) = (try Self.owing(), try SteppedStore())
@@ -75,7 +75,7 @@ struct StoreDeletionTests {
     late.store.checkInvariants()
   }
 
-  @Test("reach watches whole and before what came behind them")
+  @Test("reach watches complete, and before later writes")
   func watches() throws {
     let step = try Self.owing()
     try Self.fill(step)
@@ -86,7 +86,7 @@ struct StoreDeletionTests {
     try step.delete("k", end: "l")
     try step.put("k200", "again")
     hub.publish(through: step.store.completeRevision)
-    // A watch of now hears of nothing that was before it, though that is not written yet.
+    // A watch from the current revision sees no earlier event, even one that is not written yet.
     let late = hub.openStream {}
     _ = late.create(WatchRequest(KeyRange(bytes("a"), end: bytes("zz"))))
     try step.put("y", "last")
@@ -98,7 +98,7 @@ struct StoreDeletionTests {
     #expect(Self.keys(late) == ["y"])
   }
 
-  @Test("are told to watches in shares, and whole to those that want them")
+  @Test("are published to watches in portions, and delivered whole to those that match")
   func shares() throws {
     let step = try Self.owing()
     try Self.fill(step)
@@ -131,7 +131,7 @@ struct StoreDeletionTests {
   }
 
   @Test(
-    "are left by a reader that has no time for them, and read by one that has",
+    "are skipped by a reader that must be quick, and read by one that may take long",
     arguments: [true, false])
   func longHistory(isInMemory: Bool) throws {
     let step = try Self.owing(recentBytes: isInMemory ? StoreLimits.recentRecordBytes : 0)
@@ -162,7 +162,7 @@ struct StoreDeletionTests {
       }
     }
     #expect(keys == (100..<300).map { "k\($0)" } + ["y"])
-    // To read the events, and to make their response.
+    // One step reads the events, and one builds their response.
     #expect(left == 2)
   }
 
@@ -174,7 +174,7 @@ struct StoreDeletionTests {
     return keys
   }
 
-  @Test("hold back what the engine gets behind them, and are done again after a crash")
+  @Test("delay later writes to the engine, and are redone after a crash")
   func crash() throws {
     var step = try Self.owing()
     try Self.fill(step)

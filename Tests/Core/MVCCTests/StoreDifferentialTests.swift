@@ -9,7 +9,7 @@ struct Differential {
   let seed: UInt64
   var replay: String { TestSettings.replay(seed: seed, filter: "StoreDifferentialTests") }
   var engine: any Engine
-  /// Takes the engine back to an earlier state and answers what then stands in its place.
+  /// Reverts the engine to an earlier state, and returns the engine that replaces it.
   let crash: (inout SplitMix64) throws -> any Engine
   var writer: HistoryWriter
   var model = ModelStore()
@@ -138,7 +138,8 @@ struct Differential {
       for event in slice.events {
         let record = SeenRecord(event.record)
         if record.revision.main.rawValue <= model.floor {
-          // What its own transaction superseded at the floor goes whenever the background gets to it.
+          // A version that its own transaction superseded at the compacted revision is dropped in the background at any
+          // time.
           if model.versions[record.key]?.contains(record) == true { seen.append(record) }
           continue
         }
@@ -166,7 +167,7 @@ struct Differential {
     if writer.dice.below(300) == 0 { try crashAndReopen() }
   }
 
-  /// Everything in the background is done, and nothing differs in any part.
+  /// Completes all background work, and checks that store and model are equal.
   mutating func settle() throws {
     store.finishBatch(appliedIndex: LogIndex(UInt64(log.count)))
     while store.compactSlice() {}
@@ -212,7 +213,7 @@ struct Differential {
   }
 }
 
-@Suite("A store and a naive model go the same way")
+@Suite("A store and a naive model agree")
 struct StoreDifferentialTests {
   #if DEBUG
     // A replay must run as far as the optimised build did.
@@ -233,7 +234,7 @@ struct StoreDifferentialTests {
   }
 
   @Test(
-    "over RocksDB, with closings that flush nothing",
+    "over RocksDB, closed without a flush",
     arguments: TestSettings.seeds(2, long: 6, first: 100))
   func rocks(seed: UInt64) throws {
     let directory = StoreDirectory()

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Hashes over history")
 struct StoreHashTests {
-  /// A store and a real etcd that are told the same.
+  /// A store and a real etcd that get the same commands.
   private struct Pair {
     let store: Store
     let peer: StorePeer
@@ -43,7 +43,7 @@ struct StoreHashTests {
       peer.control("compaction --physical \(revision) >/dev/null")
     }
 
-    /// Compares at the revisions from the floor's next one up.
+    /// Compares the hashes at all revisions after the compacted one.
     func compare() throws {
       let present = store.currentRevision.rawValue
       let floor = store.compactedRevision.rawValue
@@ -58,7 +58,7 @@ struct StoreHashTests {
   }
 
   @Test(
-    "a store and etcd that were told the same have the same hashes, compacted or not",
+    "a store and etcd that got the same commands have the same hashes, compacted or not",
     .enabled(if: StorePeer.installation != nil, "KEELSON_PEERS has no etcd: run `make test`"))
   func peer() throws {
     let peer = try StorePeer()
@@ -82,7 +82,7 @@ struct StoreHashTests {
       try pair.store.writeToEngine()
       try pair.compare()
     }
-    // Nothing live: etcd then counts what its compaction left.
+    // With no live keys, etcd hashes what its compaction left.
     pair.delete("")
     try pair.compare()
     pair.compact(pair.store.currentRevision.rawValue)
@@ -91,7 +91,7 @@ struct StoreHashTests {
     try pair.compare()
   }
 
-  @Test("the hash does not depend on what the engine happens still to hold")
+  @Test("the hash does not depend on compacted data that is still in the engine")
   func background() throws {
     let store = try Store(engine: MemoryEngine())
     for number in 1...200 as ClosedRange<UInt64> {

@@ -8,8 +8,8 @@ import Testing
 
 @Suite("Loading a store")
 struct StoreLoadTests {
-  /// Keys of the kinds that make a sort stumble: shared beginnings of many lengths, one key the start of another,
-  /// zeros at the end, and the numbered keys of an ordinary store.
+  /// Returns keys that are hard to sort: shared prefixes of many lengths, keys that are prefixes of others, trailing
+  /// zeros, and the numbered keys of an ordinary store.
   private func keys(seed: UInt64) -> [Bytes] {
     var generator = SplitMix64(seed: seed)
     var keys = Set<Bytes>()
@@ -42,7 +42,7 @@ struct StoreLoadTests {
   }
 
   @Test(
-    "finds the same store in many chunks on many threads as in one scan, whatever is in memory at once",
+    "gives the same store in many chunks on many threads as in one scan, for any memory limit",
     arguments: [1, 32])
   func chunks(atOnce: Int) throws {
     let written = try SteppedStore()
@@ -62,7 +62,7 @@ struct StoreLoadTests {
     (configuration.wholeLoadBytes, configuration.minEvictedValueBytes) = (0, 1)
     let calls = Mutex(0)
     configuration.concurrently = { count, body in
-      // In an order that no scan has, on several threads.
+      // Runs the chunks on several threads, in an order that no scan would use.
       DispatchQueue.concurrentPerform(iterations: count) { number in
         calls.withLock { $0 += 1 }
         body(count - 1 - number)

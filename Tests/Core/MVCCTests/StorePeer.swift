@@ -3,7 +3,7 @@ import Primitives
 import TestSupport
 import Testing
 
-/// A directory of a test's own.
+/// A temporary directory for one test.
 final class StoreDirectory {
   let path: String
 
@@ -16,7 +16,7 @@ final class StoreDirectory {
   deinit { _ = shell("rm -rf \(path)") }
 }
 
-/// Runs a line of shell to its end and answers its standard output.
+/// Runs a shell command to completion, and returns its standard output.
 func shell(_ line: String) -> String {
   guard let pipe = popen(line, "r") else { return "" }
   defer { pclose(pipe) }
@@ -29,7 +29,7 @@ func shell(_ line: String) -> String {
   }
 }
 
-/// A real etcd that runs while this exists.
+/// A real etcd that runs for the lifetime of this object.
 final class StorePeer {
   private let directory = StoreDirectory()
   private let programs: String
@@ -60,7 +60,7 @@ final class StorePeer {
 
   deinit { _ = shell("kill \(process)") }
 
-  /// Runs etcdctl and answers its output.
+  /// Runs etcdctl, and returns its output.
   @discardableResult
   func control(_ arguments: String, input: String = "") -> String {
     shell("printf '\(input)' | timeout 20 \(programs)/etcdctl --endpoints \(endpoint) \(arguments)")

@@ -4,9 +4,9 @@ import Primitives
 import Synchronization
 import Testing
 
-@Suite("Dropped versions leave the engine")
+@Suite("Purging compacted versions from the engine")
 struct StorePurgeTests {
-  /// A store that was told some commands, and what it answered behind each.
+  /// A store that has applied some commands, and its content after each.
   private struct History {
     var step: SteppedStore
     /// All keys with their values, by the number of the last command.
@@ -57,7 +57,7 @@ struct StorePurgeTests {
     return keys
   }
 
-  @Test("a crash between any two steps brings no key back and loses none")
+  @Test("a crash between any two steps resurrects no key and loses none")
   func crashes() throws {
     let whole = try History()
     try whole.step.store.purgeAll()
@@ -88,7 +88,7 @@ struct StorePurgeTests {
         }
         engine.setFault(nil)
         if keeping > engine.unflushedBatches {
-          // Without a crash it goes on where it was.
+          // Without a crash the purge continues where it stopped.
           try history.step.store.purgeAll()
           #expect(try records(engine) == kept, "after \(last) calls")
           break
@@ -109,7 +109,7 @@ struct StorePurgeTests {
     #expect(crashes > 50)
   }
 
-  @Test("what waits is bounded, and a start after a crash finds no more")
+  @Test("the backlog is bounded, also at a start after a crash")
   func bounded() throws {
     var configuration = StoreConfiguration()
     configuration.droppedBytes = 8_000

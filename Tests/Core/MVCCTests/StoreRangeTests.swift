@@ -18,7 +18,7 @@ struct StoreRangeTests {
 
   private var all: RangeOperation { SteppedStore.range("a", end: "z") }
 
-  @Test("an order by value without a direction sorts what the limit let through, as in etcd")
+  @Test("sorting by value without a direction applies after the limit, as in etcd")
   func orderAfterLimit() throws {
     let step = try filled()
     var range = all
@@ -31,7 +31,8 @@ struct StoreRangeTests {
     #expect(result.more && result.count == 4)
   }
 
-  @Test("every target sorts both ways", arguments: RangeOperation.SortTarget.everything)
+  @Test(
+    "every sort target works in both directions", arguments: RangeOperation.SortTarget.everything)
   func orders(target: RangeOperation.SortTarget) throws {
     let step = try filled()
     var range = all
@@ -50,7 +51,8 @@ struct StoreRangeTests {
     #expect(descending == (target == .version ? ["b", "a", "c", "d"] : expected.reversed()))
   }
 
-  @Test("the last keys of a range are read from its end, over deleted ones, now and in the past")
+  @Test(
+    "the last keys of a range are read from its end, skipping deleted ones, now and in the past")
   func lastKeys() throws {
     let step = try SteppedStore(StoreConfiguration())
     let names = (100..<400).map { "k\($0)" }
@@ -95,7 +97,7 @@ struct StoreRangeTests {
     #expect(count.count == 4 && count.records.isEmpty && !count.more)
   }
 
-  @Test("a page at an older revision has that revision's count, from memory or by a walk")
+  @Test("a page at an older revision has that revision's count, from memory or by a scan")
   func oldCounts() throws {
     for recentBytes in [1_000_000, 0] {
       var configuration = StoreConfiguration()
@@ -121,7 +123,7 @@ struct StoreRangeTests {
     }
   }
 
-  @Test("revisions ahead and below the floor are refused; 0 and less mean the present")
+  @Test("future and compacted revisions are rejected; 0 and less mean the current one")
   func bounds() throws {
     let step = try filled()
     try step.apply(.compact(Revision(4)))
@@ -174,7 +176,7 @@ struct StoreRangeTests {
     #expect(step.store.estimatedCost(of: count) == 1)
     count.revision = Revision(2)
     #expect(step.store.estimatedCost(of: count) > 4)
-    // The engine may have to be asked for keys that are there no more.
+    // Keys that no longer exist may have to be read from the engine.
     try step.delete("a", end: "z")
     #expect(step.store.estimatedCost(of: SteppedStore.range("a", at: 2)) > 1_000)
     #expect(step.store.estimatedCost(of: count) > 1_000)

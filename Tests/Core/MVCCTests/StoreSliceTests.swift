@@ -9,7 +9,7 @@ import Testing
 struct StoreSliceTests {
   private final class Counter: Sendable { let value = Mutex(0) }
 
-  /// Somebody who has a lock until he is told to let go of it.
+  /// A thread that holds a lock until it is signalled to release it.
   private struct Holder {
     let end = DispatchSemaphore(value: 0)
     let hasEnded = DispatchSemaphore(value: 0)
@@ -44,14 +44,14 @@ struct StoreSliceTests {
     #expect(answer == 1 && pauses == 3)
   }
 
-  @Test("stand in line where it never is")
+  @Test("block on the lock if it is never free")
   func taken() {
     let counter = Counter()
     let holder = Holder(counter)
     var pauses = 0
     let answer = counter.value.withLockForSlice {
       pauses += 1
-      // The last one.
+      // This is the last pause.
       if pauses == 20 { holder.end.signal() }
     } _: { (value) -> Int in
       value += 1
@@ -60,7 +60,7 @@ struct StoreSliceTests {
     #expect(answer == 1 && pauses == 20)
   }
 
-  @Test("are never put off where somebody waits for them")
+  @Test("are never postponed while a caller waits for them")
   func impatience() {
     let (pauses, readers) = (Counter(), Counter())
     let recent = RecentRecords(after: .zero, maxBytes: 1) {
@@ -68,7 +68,7 @@ struct StoreSliceTests {
       readers.value.withLock { $0 = 0 }
     }
     readers.value.withLock { $0 = 1 }
-    // A thread of its own: those of the queues may all be taken by tests that wait, such as this one.
+    // Uses its own thread, because waiting tests such as this one may occupy all dispatch threads.
     Thread.detachNewThread {
       while readers.value.withLock({ $0 }) > 0 { for _ in 0..<1_000 { _ = recent.byteCount } }
     }
@@ -80,12 +80,12 @@ struct StoreSliceTests {
     }
     read(longest: 1, times: 20_000)
     #expect(pauses.value.withLock { $0 } == 0)
-    // Else the lock was never taken, and that says nothing.
+    // Confirms that the lock was contended. Otherwise the test would prove nothing.
     read(longest: .max, times: .max)
     #expect(pauses.value.withLock { $0 } > 0)
   }
 
-  @Test("let go of older values in portions, also of long ones, and wait where they have to")
+  @Test("release older values in portions, also long ones, and wait when they have to")
   func portions() throws {
     let (asked, shouldContinue) = (Counter(), Counter())
     var configuration = StoreConfiguration()
@@ -109,7 +109,7 @@ struct StoreSliceTests {
     #expect(asked.value.withLock { $0 } == 3)
   }
 
-  @Test("of a lease's keys give all of them, in their order")
+  @Test("of a lease's keys return all of them, in order")
   func leasedKeys() throws {
     var configuration = StoreConfiguration()
     configuration.keysDeletedAtOnce = 10
@@ -128,7 +128,7 @@ struct StoreSliceTests {
     #expect(!holds && asked == 21)
   }
 
-  @Test("are not used up by deleted keys where the present is read")
+  @Test("are not used up by deleted keys in a read of the current revision")
   func deletedKeys() throws {
     let step = try SteppedStore()
     for number in 100..<300 { try step.put("key/\(number)", "v") }

@@ -4,7 +4,7 @@ import Primitives
 
 func bytes(_ text: String) -> Bytes { Bytes(text.utf8) }
 
-/// A store that is told one command at a time, each a batch of its own.
+/// A store that applies one command at a time, each in its own batch.
 struct SteppedStore {
   let engine: MemoryEngine
   var store: Store
@@ -63,7 +63,7 @@ struct SteppedStore {
     try get(key, at: revision).map { String(decoding: $0.value, as: UTF8.self) }
   }
 
-  /// The keys of an answer, in its order.
+  /// Returns the keys of a result, in order.
   static func keys(_ result: RangeResult) -> [String] {
     result.records.map { String(decoding: $0.key, as: UTF8.self) }
   }

@@ -42,7 +42,7 @@ struct StoreTransactionTests {
     #expect(try !holds(step, Comparison(keys, .notEqual, .createRevision(3))))
   }
 
-  @Test("a transaction that fails has no effect, wherever the failing step lies")
+  @Test("a transaction that fails has no effect, whichever step fails")
   func atomic() throws {
     let step = try SteppedStore()
     try step.put("a", "1")
@@ -87,7 +87,7 @@ struct StoreTransactionTests {
     }
   }
 
-  @Test("nested conditions are decided before anything is written")
+  @Test("nested conditions are evaluated before anything is written")
   func nested() throws {
     let step = try SteppedStore()
     var inner = TransactionOperation()
@@ -104,7 +104,7 @@ struct StoreTransactionTests {
         == .transaction(true, [put, .transaction(true, [put], revision: 0)], revision: 2))
   }
 
-  @Test("reads see the transaction's earlier writes; reads of a revision do not")
+  @Test("reads see the transaction's earlier writes; reads at a given revision do not")
   func reads() throws {
     let step = try SteppedStore()
     try step.put("a", "1")

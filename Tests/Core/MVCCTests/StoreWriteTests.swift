@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Writing to a store")
 struct StoreWriteTests {
-  @Test("a transaction is one revision however much it writes; what writes nothing is none")
+  @Test("a transaction is one revision however much it writes, and none if it writes nothing")
   func revisions() throws {
     let step = try SteppedStore()
     #expect(step.revision == 1)
@@ -25,7 +25,7 @@ struct StoreWriteTests {
     #expect(step.revision == 3)
   }
 
-  @Test("version and create revision count a key's life, and begin anew after a deletion")
+  @Test("version and create revision track a key's generation, and restart after a deletion")
   func lives() throws {
     let step = try SteppedStore()
     try step.put("a", "1")
@@ -60,7 +60,7 @@ struct StoreWriteTests {
     step.store.checkInvariants()
   }
 
-  @Test("a revoked lease takes its keys along, in their order and as one revision")
+  @Test("revoking a lease deletes its keys, in order and in one revision")
   func revoke() throws {
     let step = try SteppedStore()
     try step.apply(.grantLease(LeaseID(7), seconds: 60))
@@ -77,7 +77,7 @@ struct StoreWriteTests {
     #expect(try step.apply(.revokeLease(LeaseID(7))) == .revoked(5))
   }
 
-  @Test("grants are refused for too long a time first, then for a lease that exists")
+  @Test("grants are rejected for an excessive TTL first, then for an existing lease")
   func grants() throws {
     let step = try SteppedStore()
     try step.apply(.grantLease(LeaseID(7), seconds: StoreLimits.leaseSeconds))
@@ -89,7 +89,7 @@ struct StoreWriteTests {
     }
   }
 
-  @Test("leases, what they have left and their keys survive a restart")
+  @Test("leases, their remaining TTLs and their keys survive a restart")
   func leasesStay() throws {
     var step = try SteppedStore()
     try step.apply(.grantLease(LeaseID(-3), seconds: 60))
@@ -104,7 +104,7 @@ struct StoreWriteTests {
     #expect(step.store.keys(of: LeaseID(-3)) == [bytes("a")])
   }
 
-  @Test("whom a lease was granted to survives a checkpoint and a restart")
+  @Test("a lease's owner survives a checkpoint and a restart")
   func owners() throws {
     var step = try SteppedStore()
     let grant = StoreCommand.grantLease(LeaseID(7), seconds: 60)
@@ -118,7 +118,7 @@ struct StoreWriteTests {
     #expect(step.store.lease(LeaseID(7))?.owner == bytes("ann"))
   }
 
-  @Test("a put that keeps value or lease needs the key")
+  @Test("a put that keeps the value or the lease needs an existing key")
   func ignoring() throws {
     let step = try SteppedStore()
     try step.apply(.grantLease(LeaseID(7), seconds: 60))
@@ -137,7 +137,7 @@ struct StoreWriteTests {
     #expect(throws: StoreError.keyNotFound) { try step.apply(.put(put)) }
   }
 
-  @Test("a single deletion and a ranged one answer what they deleted")
+  @Test("a single and a range deletion return what they deleted")
   func deletions() throws {
     let step = try SteppedStore()
     for key in ["a", "b", "c"] { try step.put(key, key) }

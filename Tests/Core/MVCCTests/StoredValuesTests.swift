@@ -6,7 +6,7 @@ import Testing
 @testable import MVCC
 @testable import Primitives
 
-@Suite("Values that are in the engine alone")
+@Suite("Values that are only in the engine")
 struct StoredValuesTests {
   private static let keyCount = 600
 
@@ -19,11 +19,11 @@ struct StoredValuesTests {
   }
 
   private static func value(_ number: Int) -> String {
-    // Every third one is too short to be left.
+    // Every third value is too short to be evicted.
     String(repeating: "value \(number) ", count: number % 3 == 0 ? 1 : 60)
   }
 
-  /// A store with rewritten and deleted keys, opened anew.
+  /// Returns a reopened store with rewritten and deleted keys.
   private func reopened(memoryBytes: Int = .max) throws -> SteppedStore {
     var step = try SteppedStore(Self.configuration(memoryBytes: memoryBytes))
     for number in 0..<Self.keyCount {
@@ -53,7 +53,7 @@ struct StoredValuesTests {
     }
   }
 
-  @Test("are read when they are asked for, and stay in memory if there is room")
+  @Test("are read on demand, and stay in memory if there is room")
   func onDemand() throws {
     let step = try reopened()
     let lacking = try record("key/1", in: step)
@@ -68,7 +68,7 @@ struct StoredValuesTests {
     step.store.checkInvariants()
   }
 
-  @Test("are not read for keys alone, and a read of them may not hold anybody up")
+  @Test("are not read for keys-only requests, and make a read count as expensive")
   func keysOnly() throws {
     let step = try reopened()
     var range = SteppedStore.range("key/", end: "key0")
@@ -84,7 +84,7 @@ struct StoredValuesTests {
     #expect(step.store.estimatedCost(of: SteppedStore.range("key/1")) == 1)
   }
 
-  @Test("come behind the start, as long as somebody wants them to")
+  @Test("are loaded after the start, for as long as the caller allows")
   func bring() throws {
     let step = try reopened()
     try step.store.loadValues { false }
@@ -96,7 +96,7 @@ struct StoredValuesTests {
     step.store.checkInvariants()
   }
 
-  @Test("make room for others beyond the budget, and everything reads as before")
+  @Test("are evicted above the budget, and all reads return the same as before")
   func budget() throws {
     let whole = try reopened()
     let least = whole.store.statistics.memoryBytes
@@ -108,7 +108,7 @@ struct StoredValuesTests {
     #expect(step.store.statistics.valuesInEngine > 0)
     for number in 0..<Self.keyCount where !number.isMultiple(of: 10) {
       try step.put("key/\(number)", Self.value(number))
-      // What the engine lacks stays in memory.
+      // Values that are not in the engine yet stay in memory.
       if number.isMultiple(of: 100) { while step.store.evictValues() {} }
       #expect(try !record("key/\(number)", in: step).lacksValue)
     }
@@ -121,7 +121,7 @@ struct StoredValuesTests {
     #expect(step.store.statistics.memoryBytes <= budget)
   }
 
-  @Test("end no search for room where there is none to be had")
+  @Test("do not make eviction loop when it cannot reach the budget")
   func hopeless() throws {
     let step = try reopened(memoryBytes: 1_000)
     while step.store.evictValues() {}
@@ -135,7 +135,7 @@ struct StoredValuesTests {
     step.store.checkInvariants()
   }
 
-  @Test("are gone with their compaction, and what was written since is read instead")
+  @Test("disappear when they are compacted, and the newer value is read instead")
   func compaction() throws {
     let step = try reopened()
     let old = try record("key/1", in: step)
@@ -152,7 +152,7 @@ struct StoredValuesTests {
   }
 
   @Test(
-    "count in conditions, come along with a put that keeps them, and are answered when they are replaced"
+    "are used in conditions, carried over by a put that keeps them, and returned when replaced"
   )
   func writes() throws {
     let step = try reopened()
@@ -179,7 +179,7 @@ struct StoredValuesTests {
     #expect(try step.store.hashKV(at: .zero) == Store(engine: step.engine).hashKV(at: .zero))
   }
 
-  @Test("are what watches show of a version that was replaced")
+  @Test("are what watches show as the previous version")
   func watches() throws {
     var configuration = Self.configuration()
     configuration.recentRecordBytes = 1_000_000
@@ -207,7 +207,7 @@ struct StoredValuesTests {
       events.first?.previous.map { String(decoding: $0.value, as: UTF8.self) } == Self.value(1))
   }
 
-  @Test("that were damaged since are refused, with the record's revision")
+  @Test("that were corrupted since are rejected, with the record's revision")
   func damage() throws {
     for isMissing in [true, false] {
       let engine = MemoryEngine()
@@ -230,7 +230,7 @@ struct StoredValuesTests {
     }
   }
 
-  @Test("are the same for readers on many threads, while they come and go")
+  @Test("are the same for readers on many threads, while they are loaded and evicted")
   func threads() throws {
     let whole = try reopened()
     let least = whole.store.statistics.memoryBytes

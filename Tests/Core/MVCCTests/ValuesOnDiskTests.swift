@@ -8,7 +8,7 @@ import Testing
 
 @Suite("Values on disk", .timeLimit(.minutes(2)))
 struct ValuesOnDiskTests {
-  /// A store whose values all lie in the engine alone: `key/n` is written at revision n + 1.
+  /// A store whose values are all only in the engine. `key/n` is written at revision n + 1.
   private struct ColdStore {
     let engine = WatchedEngine()
     var store: Store
@@ -52,14 +52,14 @@ struct ValuesOnDiskTests {
 
   // MARK: Damage
 
-  @Test("that are missing are named to whoever asks for one key, who does not wait for ever")
+  @Test("that are missing fail a single-key read with an error, instead of blocking it")
   func missingValue() throws {
     let cold = try ColdStore(keys: 20)
     let revision = SubRevision(main: Revision(8), sub: 0)
     let lost = try #require(try cold.engine.lose(revision))
     let reads = Mutex(0)
     cold.engine.beforeRead { [inner = cold.engine.inner] in
-      // It comes back, so that whoever asks again and again gets an answer.
+      // Restores the value eventually, so that a read that keeps retrying still terminates.
       let count = reads.withLock { reads in
         reads += 1
         return reads
@@ -72,7 +72,7 @@ struct ValuesOnDiskTests {
     #expect(throws: Self.missing) { try cold.store.range(SteppedStore.range("key/7")) }
   }
 
-  /// What cannot be done without the value of `key/7`, each behind a write.
+  /// Steps that need the value of `key/7`, each after a write.
   private static var steps: [TransactionOperation.Step] {
     var previous = SteppedStore.put("key/7", "new")
     previous.returnsPrevious = true
@@ -91,7 +91,7 @@ struct ValuesOnDiskTests {
     ]
   }
 
-  @Test("that are missing end a transaction before it has had any effect")
+  @Test("that are missing fail a transaction before it has any effect")
   func missingInTransaction() throws {
     let cold = try ColdStore(keys: 20)
     _ = try cold.engine.lose(SubRevision(main: Revision(8), sub: 0))
@@ -104,7 +104,7 @@ struct ValuesOnDiskTests {
   }
 
   @Test(
-    "that are missing are named to watches that want the previous version",
+    "that are missing are reported to watches that request the previous version",
     arguments: [0, 1_000_000])
   func missingPrevious(recentBytes: Int) throws {
     let cold = try ColdStore(keys: 20) { $0.recentRecordBytes = recentBytes }
@@ -115,7 +115,7 @@ struct ValuesOnDiskTests {
     #expect(throws: Self.missing) {
       try cold.store.historyEvents(from: revision, through: revision, maxEvents: 10)
     }
-    // What compaction has dropped is no damage.
+    // A value that compaction has dropped does not count as damage.
     _ = try cold.apply(.compact(revision)).get()
     while cold.store.compactSlice() {}
     let slice = try cold.store.historyEvents(from: revision, through: revision, maxEvents: 10)
@@ -141,7 +141,7 @@ struct ValuesOnDiskTests {
     ]
   }
 
-  @Test("hold up nobody who reads from memory while a write waits for them")
+  @Test("block no read from memory while a write waits for them")
   func writesThatWait() throws {
     let cold = try ColdStore(keys: 20)
     for command in Self.writes {
@@ -163,7 +163,7 @@ struct ValuesOnDiskTests {
 
   // MARK: How much is read
 
-  @Test("come for what is answered, not for what orders, filters and limits leave out")
+  @Test("are read only for returned keys, not for those that sorting, filters and limits exclude")
   func leftOut() throws {
     let cold = try ColdStore(keys: 300, valueBytes: 10_000)
     let before = cold.engine.bytesRead
@@ -184,7 +184,7 @@ struct ValuesOnDiskTests {
     #expect(try cold.store.range(byValue).records.first?.key == bytes("key/109"))
   }
 
-  @Test("come chunk by chunk where a range is read so")
+  @Test("are read chunk by chunk for a chunked range")
   func chunks() throws {
     let cold = try ColdStore(keys: 300, valueBytes: 10_000)
     var cursor = try cold.store.cursor(SteppedStore.range("key/", end: "key0"))
@@ -202,9 +202,9 @@ struct ValuesOnDiskTests {
 
   // MARK: Memory
 
-  @Test("are refused before they take more memory than answers may have, until others are gone")
+  @Test("are rejected before they exceed the response memory limit, until others are released")
   func responseMemory() throws {
-    // There is no room for values that would be shared.
+    // The store has no memory for values, so responses cannot share them.
     let cold = try ColdStore(keys: 300, valueBytes: 100_000) {
       ($0.memoryBytes, $0.responseMemoryBytes) = (0, 5_000_000)
     }
@@ -214,7 +214,7 @@ struct ValuesOnDiskTests {
     let before = cold.engine.bytesRead
     #expect(throws: StoreError.noMemory) { try cold.store.range(all) }
     #expect(cold.engine.bytesRead == before)
-    // Each takes 3 MB, and has one of them free.
+    // Each response takes 3 MB, of which 1 MB is not counted.
     var answers = [try cold.store.range(part), try cold.store.range(part)]
     #expect(throws: StoreError.noMemory) { try cold.store.range(part) }
     var twice = TransactionOperation()
@@ -223,11 +223,11 @@ struct ValuesOnDiskTests {
     #expect(try cold.store.range(SteppedStore.range("key/7")).records.first?.value.count == 100_000)
     part.limit = 5
     #expect(try cold.store.range(part).records.count == 5)
-    // Until here they are held.
+    // The responses are held up to here.
     #expect(answers.allSatisfy { $0.records.count == 30 })
     answers.removeAll()
     #expect(try cold.store.read(twice)?.steps.count == 2)
-    // One that is alone may have twice as much, and others then wait for it.
+    // A single response may take twice as much, and others then have to wait for it.
     part.limit = 90
     answers = [try cold.store.range(part)]
     part.limit = 30
@@ -235,7 +235,7 @@ struct ValuesOnDiskTests {
     #expect(answers.first?.records.count == 90)
   }
 
-  @Test("are not read for a write if that takes more memory than answers may have")
+  @Test("are not read for a write if that would exceed the response memory limit")
   func memoryOfWrites() throws {
     let cold = try ColdStore(keys: 100, valueBytes: 100_000) { $0.responseMemoryBytes = 5_000_000 }
     var deletion = DeleteRangeOperation(KeyRange(bytes("key/"), end: bytes("key0")))
@@ -258,7 +258,7 @@ struct ValuesOnDiskTests {
     #expect(fits { _ in } && !fits { $0.revision = Revision(101) })
   }
 
-  @Test("are counted for a write in no more than a slice where nobody may be held up")
+  @Test("are counted for a write for at most one slice if the caller must not block")
   func quickMemory() throws {
     let cold = try ColdStore(keys: 40) {
       ($0.responseMemoryBytes, $0.rangeSliceRecords) = (30_000, 10)
@@ -275,7 +275,7 @@ struct ValuesOnDiskTests {
     #expect(fits { ($0.keysOnly, $0.revision) = (true, Revision(30)) } == nil)
   }
 
-  @Test("take no memory of answers that leave them out, or that share them with the store")
+  @Test("use no response memory if responses omit them, or share them with the store")
   func sharedMemory() throws {
     let cold = try ColdStore(keys: 300, valueBytes: 100_000) { $0.responseMemoryBytes = 14_000_000 }
     for number in 1...300 {
@@ -305,7 +305,7 @@ struct ValuesOnDiskTests {
     return try SteppedStore(configuration)
   }
 
-  /// Deletes a range, and whatever is known of it.
+  /// Deletes a range, and compacts its history.
   private func forget(_ first: String, _ end: String, in step: SteppedStore) throws {
     try step.delete(first, end: end)
     try step.put("last", "")
@@ -313,7 +313,7 @@ struct ValuesOnDiskTests {
     try step.compactAll()
   }
 
-  @Test("make room again after keys took more than the budget")
+  @Test("are evicted again after keys have exceeded the budget")
   func budgetAfterMore() throws {
     let step = try Self.budget(400_000)
     for number in 0..<4_000 { try step.put("short/\(number)", String(repeating: "s", count: 200)) }
@@ -328,7 +328,7 @@ struct ValuesOnDiskTests {
     #expect(step.store.statistics.memoryBytes <= 400_000)
   }
 
-  @Test("are looked for no more when all are in memory again")
+  @Test("are no longer looked up once all are in memory again")
   func allBack() throws {
     let step = try Self.budget(400_000)
     for number in 0..<600 { try step.put("key/\(number)", String(repeating: "v", count: 1_000)) }
@@ -342,7 +342,8 @@ struct ValuesOnDiskTests {
     #expect(!step.store.hasValuesInEngine)
   }
 
-  @Test("belong to the state that is there when they come, not to the one before")
+  @Test(
+    "belong to the store's content when the read completes, not to the content before a snapshot")
   func replacement() throws {
     let engine = WatchedEngine()
     var configuration = StoreConfiguration()
@@ -364,7 +365,7 @@ struct ValuesOnDiskTests {
     let last = SubRevision(main: store.currentRevision, sub: 0)
     try store.writeToEngine()
     while store.evictValues() {}
-    // The first comes from the recent changes; while the second is read, another state takes the store's place.
+    // The first value comes from the recent changes. While the second is read, a snapshot replaces the store's content.
     engine.beforeNextRead { try? store.replace(with: engine.inner) }
     let read = try store.range(SteppedStore.range("key/", end: "key0"))
     #expect(read.records.map(\.value.count) == [1_001, 1_000])

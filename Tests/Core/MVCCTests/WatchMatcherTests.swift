@@ -4,7 +4,7 @@ import Testing
 @testable import MVCC
 
 @Suite struct WatchMatcherTests {
-  @Test("the matcher finds exactly those whose range contains a key", arguments: [1, 2, 3])
+  @Test("the matcher finds exactly the watches whose range contains a key", arguments: [1, 2, 3])
   func againstNaiveSearch(seed: UInt64) {
     var random = WatchRandom(seed: seed)
     var matcher = RangeMatcher<Int>()

@@ -3,7 +3,7 @@ import Synchronization
 
 @testable import MVCC
 
-/// Numbers that look random and repeat with their seed.
+/// A reproducible random number generator.
 struct WatchRandom: RandomNumberGenerator {
   var state: UInt64
 
@@ -20,7 +20,7 @@ struct WatchRandom: RandomNumberGenerator {
   mutating func chance(_ percent: Int) -> Bool { Int.random(in: 0..<100, using: &self) < percent }
 }
 
-/// A store that remembers all that ever happened, and of which a bounded part is recent.
+/// A model store that keeps its whole history, of which a bounded part counts as recent.
 final class WatchModel: WatchSource {
   struct State: Sendable {
     var events: [WatchEvent] = []
@@ -39,12 +39,12 @@ final class WatchModel: WatchSource {
   var compactedRevision: Revision { state.withLock { $0.compacted } }
   var events: [WatchEvent] { state.withLock { $0.events } }
 
-  /// What happened in some revisions.
+  /// Returns the events of a range of revisions.
   func events(from: Revision, through: Revision) -> [WatchEvent] {
     state.withLock { Self.slice($0.events, from, through, .max).events }
   }
 
-  /// Carries out one transaction: a value to put, nil to delete. Keys that do not exist are not deleted.
+  /// Applies one transaction: a value to put, or nil to delete. Keys that do not exist are not deleted.
   func write(_ changes: [(key: Bytes, value: Bytes?)]) {
     state.withLock { state in
       let revision = state.revision.next
@@ -72,7 +72,7 @@ final class WatchModel: WatchSource {
     }
   }
 
-  /// Lets go of recent events below a revision.
+  /// Evicts the recent events below a revision.
   func forget(below revision: Revision) {
     state.withLock { $0.completeFrom = max($0.completeFrom, min(revision, $0.revision.next)) }
   }
@@ -155,7 +155,7 @@ final class WatchModel: WatchSource {
   }
 }
 
-/// A client that knows what it must be told, and checks what it is told against that.
+/// A client that checks the events that it receives against the model.
 final class WatchClient {
   /// One watch, from the client's side.
   struct Expectation {
@@ -173,7 +173,7 @@ final class WatchClient {
   let model: WatchModel
   let stream: WatchStream
   let wakes: Counter
-  /// Whether it believes what it is told of there being nothing more.
+  /// Whether the client stops pulling when an output is marked as the last one.
   let trustsLast: Bool
   var watches: [Int64: Expectation] = [:]
   var ended: [Expectation] = []
@@ -183,12 +183,12 @@ final class WatchClient {
   var progressReports = 0
   var complaints: [String] = []
 
-  /// A number that any thread may raise.
+  /// A counter that any thread may increment.
   final class Counter: Sendable {
     let value = Atomic<Int>(0)
   }
 
-  /// - Parameter group: those with whom it shares a thread; then it asks no more often than it must.
+  /// - Parameter group: the clients that share its thread. In a group, the client pulls no more often than necessary.
   init(hub: WatchHub, model: WatchModel, group: WatchGroup? = nil) {
     self.model = model
     trustsLast = group != nil
@@ -208,14 +208,14 @@ final class WatchClient {
   func cancel(_ id: Int64) {
     guard var watch = watches.removeValue(forKey: id) else { return }
     if !stream.cancel(id) {
-      // Compaction may have ended it before the client was told.
+      // Compaction may have cancelled the watch before the client was notified.
       watch.compacted = model.compactedRevision
     }
     watch.isCancelled = true
     ended.append(watch)
   }
 
-  /// What a watch must have been told of the revisions after one through another.
+  /// Returns the events that a watch must have received for a range of revisions, excluding `after`.
   func expected(_ watch: Expectation, after: Revision = .zero, through: Revision) -> [WatchEvent] {
     model.events(from: max(watch.first, after.next), through: through).filter {
       watch.request.keys.contains($0.record.key)
@@ -223,7 +223,7 @@ final class WatchClient {
     }
   }
 
-  /// Pulls some outputs, if the client is awake. Says whether it is so no more.
+  /// Pulls some outputs if the client is awake. Returns whether it is idle now.
   func pull(atMost: Int, maxBytes: Int) -> Bool {
     let pending = wakes.value.exchange(0, ordering: .acquiringAndReleasing)
     if pending > 1 { complaints.append("woken \(pending) times at once") }
@@ -289,7 +289,7 @@ final class WatchClient {
     if id == -1, watches.isEmpty { complaints.append("progress without a watch") }
   }
 
-  /// Checks that a watch has been told exactly what it must up to a revision, and nothing later.
+  /// Checks that a watch has received exactly the expected events up to a revision, and nothing later.
   func check(_ id: Int64, through: Revision, what: String) {
     guard let watch = watches[id] else { return }
     let expected = expected(watch, after: watch.checkedThrough, through: through)
@@ -301,7 +301,7 @@ final class WatchClient {
     watches[id]?.checkedThrough = max(watch.checkedThrough, through)
   }
 
-  /// Checks what every watch has been told after everything was pulled.
+  /// Checks the events of every watch after everything was pulled.
   func checkAll() {
     for (id, watch) in watches {
       let expected = expected(watch, through: model.currentRevision)

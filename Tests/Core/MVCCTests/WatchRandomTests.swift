@@ -4,12 +4,12 @@ import Testing
 
 @testable import MVCC
 
-/// Random histories, watched by clients of every speed; the seed is in the test's name when it fails.
+/// Random histories, watched by clients of every speed. A failure shows the seed in the test's name.
 @Suite struct WatchRandomTests {
   static let keys: [Bytes] = (0..<24).map { Bytes("k/\($0 % 4)/\($0)".utf8) }
 
   @Test(
-    "every watch is told exactly what happened in its range, in order, from its start until its end",
+    "every watch gets exactly the events of its range, in order, from its start until its end",
     arguments: 1...8 as ClosedRange<UInt64>)
   func exactDelivery(seed: UInt64) {
     let run = WatchRandomRun(seed: seed)
@@ -71,7 +71,7 @@ final class WatchRandomRun {
       if !complaints.isEmpty { return }
     }
     while !hub.publish(through: model.currentRevision) {}
-    // Everyone pulls until nothing is left.
+    // All clients pull until nothing is left.
     var isQuiet = false
     for _ in 0..<10_000 where !isQuiet {
       isQuiet = true

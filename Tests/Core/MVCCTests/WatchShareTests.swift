@@ -4,8 +4,8 @@ import Testing
 
 @testable import MVCC
 
-/// What watches are told in several calls of `publish`, or read in several steps.
-@Suite("Watches that are told in shares") struct WatchShareTests {
+/// Watch events that are delivered over several calls of `publish`, or read in several steps.
+@Suite("Watches that are notified in portions") struct WatchShareTests {
   let model = WatchModel()
 
   private func hub(_ change: (inout WatchLimits) -> Void) -> WatchHub {
@@ -18,7 +18,7 @@ import Testing
     model.write(keys.map { (Bytes("k\($0)".utf8), [7]) })
   }
 
-  @Test("are woken when the rest of their transaction has been told to others")
+  @Test("are woken when the rest of their transaction has been published to others")
   func wakeAfterLastShare() {
     let hub = hub { $0.publicationSteps = 4 }
     let wakes = WatchClient.Counter()
@@ -28,7 +28,7 @@ import Testing
     var (received, isOver) = (0, false)
     while !isOver {
       isOver = hub.publish(through: model.currentRevision)
-      // A client looks when it is woken, and at no other time.
+      // A client pulls only when it is woken.
       guard wakes.value.exchange(0, ordering: .relaxed) > 0 else { continue }
       while case .events(_, _, let events, _) = stream.next(maxBytes: 1_000) {
         received += events.count
@@ -41,7 +41,7 @@ import Testing
     #expect(wakes.value.load(ordering: .relaxed) == 1)
   }
 
-  @Test("hold up writes that come faster than they can be told of them")
+  @Test("apply backpressure to writes that arrive faster than they can be published")
   func boundedLag() {
     let hub = hub { $0.publicationSteps = 10 }
     let stream = hub.openStream {}
@@ -54,7 +54,7 @@ import Testing
     #expect(lag < 2_000)
   }
 
-  /// Has a new watch of a key, or of all keys, fall behind from revision 2 on.
+  /// Adds a watch of a key, or of all keys, that lags from revision 2 on.
   @discardableResult
   private func addBehind(
     _ keys: KeyRange, through target: Revision, to state: inout WatchStreamState,
@@ -64,7 +64,7 @@ import Testing
     let token = hub.register(keys, WatchReference(stream: stream, handle: handle))
     _ = state.start(
       handle, token: token, current: Revision(1), complete: Revision(1), compacted: .zero)
-    // It has something in its queue by then.
+    // Its queue is not empty by then.
     state.notify(handle, SubRevision(main: Revision(2), sub: 0), isTombstone: false)
     state.fallBehind(Int(handle.slot), firstMissed: Revision(2), target: target)
     return handle
@@ -76,7 +76,7 @@ import Testing
     let stream = hub.openStream {}
     var state = WatchStreamState(bounds: hub.bounds)
     put(0..<5)
-    // Just before a reader thread looks who is behind.
+    // This happens just before a reader thread collects the lagging watches.
     try addBehind(.prefix([]), through: Revision(2), to: &state, of: stream, hub)
     state.history = .reading
     let behind = state.catchUp()
@@ -100,7 +100,7 @@ import Testing
     #expect(events.count == 5)
   }
 
-  @Test("are asked what they want without the lock, and not again for each slice")
+  @Test("have their ranges collected without the lock, and not again for each slice")
   func interests() throws {
     let hub = hub { $0.inlineWatches = 1 }
     let stream = hub.openStream {}
@@ -110,7 +110,7 @@ import Testing
       try addBehind(
         KeyRange(Bytes(key.utf8)), through: Revision(5), to: &state, of: stream, hub)
     }
-    /// Reads one revision for those who are behind, as `readHistory` does.
+    /// Reads one revision for the lagging watches, as `readHistory` does.
     func read() throws -> (before: WatchStreamState.Interests?, after: WatchStreamState.Interests?)
     {
       let behind = state.catchUp()
@@ -127,7 +127,7 @@ import Testing
     #expect(first.before == nil)
     let second = try read()
     #expect(second.before != nil && second.before === first.after)
-    // One more has not been asked.
+    // The range of this additional watch has not been collected yet.
     try addBehind(KeyRange(Bytes("k2".utf8)), through: Revision(5), to: &state, of: stream, hub)
     #expect(try read().before == nil)
   }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import MVCC
 
-/// Watches over the store itself, whose memory holds little and whose engine holds the rest.
+/// Watches on the real store, with little history in memory and the rest in the engine.
 @Suite struct WatchStoreTests {
   struct Seen: Hashable {
     var revision: SubRevision

@@ -36,7 +36,7 @@ import Testing
     return nil
   }
 
-  @Test("identifiers count from 0, skip those chosen by the client, and are refused a second time")
+  @Test("watch IDs count from 0, skip those chosen by the client, and cannot be used twice")
   func identifiers() {
     let stream = hub().openStream {}
     var chosen = request("a")
@@ -60,7 +60,7 @@ import Testing
     }
   }
 
-  @Test("a hub that is closed lets go of its streams, those that wait for a report included")
+  @Test("a closed hub releases its streams, including those that wait for a progress report")
   func closing() {
     weak var gone: WatchHub?
     weak var stream: WatchStream?
@@ -94,7 +94,7 @@ import Testing
     #expect(reason.contains("1 watches"))
   }
 
-  @Test("a watch that starts below the compaction floor is created and then cancelled")
+  @Test("a watch that starts below the compacted revision is created and then cancelled")
   func compactedStart() {
     let hub = hub()
     for _ in 0..<5 { put(hub, "a") }
@@ -112,7 +112,7 @@ import Testing
     #expect(events(stream.next(maxBytes: 1000))?.events.map(\.revision.main.rawValue) == [4, 5, 6])
   }
 
-  @Test("a watch from a future revision is told nothing before it")
+  @Test("a watch from a future revision gets no earlier event")
   func futureStart() {
     let hub = hub()
     let stream = hub.openStream {}
@@ -129,7 +129,7 @@ import Testing
     #expect(events(stream.next(maxBytes: 100))?.events.map(\.revision.main.rawValue) == [4])
   }
 
-  @Test("a transaction comes whole, and in fragments only if that was asked for")
+  @Test("a transaction is delivered whole, and in fragments only on request")
   func fragments() {
     let hub = hub { $0.fragmentBytes = 100 }
     let stream = hub.openStream {}
@@ -171,7 +171,7 @@ import Testing
     #expect(wakes.value.load(ordering: .relaxed) == 2)
   }
 
-  @Test("clients that share a thread are woken together, and need not ask again")
+  @Test("clients that share a thread are woken together, and need no extra pull")
   func group() {
     let hub = hub()
     let handed = Mutex<[@Sendable () -> Void]>([])
@@ -200,7 +200,7 @@ import Testing
     }
   }
 
-  @Test("many clients of a thread are served in turns, and who is woken meanwhile does not wait")
+  @Test("many clients of a thread are served in batches, and one woken meanwhile does not wait")
   func turns() {
     typealias Work = Mutex<[@Sendable () -> Void]>
     let hub = hub()
@@ -246,7 +246,7 @@ import Testing
     streams.withLock { $0 = [] }
   }
 
-  @Test("an event that clients of a thread share is not kept when all have been told of it")
+  @Test("an event that clients of a thread share is released once all have received it")
   func sharedEvent() {
     let hub = hub()
     let group = WatchGroup { $0() }
@@ -292,7 +292,7 @@ import Testing
     }
   }
 
-  @Test("idle watches that asked for it report progress, busy ones do not")
+  @Test("idle watches with progress_notify report progress, and busy ones do not")
   func idleProgress() {
     let hub = hub()
     let stream = hub.openStream {}

@@ -7,7 +7,7 @@ import Testing
 
 /// Real threads: one writes and publishes, one for each client pulls, creates and cancels, one reads history.
 @Suite struct WatchThreadTests {
-  @Test("nothing is lost or doubled when writer, clients and history readers run at once")
+  @Test("nothing is lost or duplicated when writer, clients and history readers run concurrently")
   func threads() {
     let model = WatchModel()
     var bounds = WatchLimits()
@@ -92,7 +92,7 @@ import Testing
           if isDrained {
             let statistics = client.stream.statistics
             let isQuiet = statistics.slowWatches == 0 && statistics.pendingEvents == 0
-            // The statistics do not count the events of a long response that the reader is just making.
+            // The statistics do not count the events of a long response that the reader is still building.
             if !isWriting, isQuiet, hasAll(client) { break }
             usleep(50)
           } else if place == 2 {

@@ -3,7 +3,7 @@ import MVCC
 import Primitives
 import Synchronization
 
-/// An engine that tells when records are read, and counts their bytes.
+/// An engine that reports reads of records, and counts their bytes.
 final class WatchedEngine: Engine {
   let inner = MemoryEngine()
   private let hook = Mutex<(@Sendable () -> Void)?>(nil)
@@ -12,10 +12,10 @@ final class WatchedEngine: Engine {
   /// Bytes of the records that were read.
   var bytesRead: Int { count.withLock { $0 } }
 
-  /// Has something done before each read of records, on the reader's thread; nil: nothing any more.
+  /// Sets a hook that runs before each read of records, on the reader's thread; nil removes it.
   func beforeRead(_ body: (@Sendable () -> Void)?) { hook.withLock { $0 = body } }
 
-  /// Has something done before the next read of records alone.
+  /// Sets a hook that runs only before the next read of records.
   func beforeNextRead(_ body: @escaping @Sendable () -> Void) {
     beforeRead { [unowned self] in
       beforeRead(nil)
@@ -23,7 +23,7 @@ final class WatchedEngine: Engine {
     }
   }
 
-  /// Loses a record, and answers it.
+  /// Removes a record, and returns it.
   func lose(_ revision: SubRevision) throws(EngineError) -> Bytes? {
     let key = StoreLayout.recordKey(revision)
     let stored = try inner.value(.records, key)

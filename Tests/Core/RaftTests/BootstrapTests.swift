@@ -3,7 +3,7 @@ import Testing
 
 @testable import Raft
 
-@Suite("A member whose data is new")
+@Suite("A member with a new data directory")
 struct BootstrapTests {
   private static let three = Configuration(voters: [MemberID(1), MemberID(2), MemberID(3)])
   private static let begin = EntryID(index: LogIndex(1), term: Term(1))
@@ -27,7 +27,7 @@ struct BootstrapTests {
         instance: MemberInstance(rawValue: instance)))
   }
 
-  /// What the node says, once everything that it asked to be durable is, and what it asks for besides.
+  /// Returns the node's messages once all its writes are durable, and its other effects.
   private func told(
     _ node: inout RaftNode, _ event: Event
   ) -> (said: [Message.Content], effects: [Effect]) {
@@ -53,7 +53,7 @@ struct BootstrapTests {
     }
   }
 
-  @Test("votes once a majority of those that begin the cluster are as new, and writes that down")
+  @Test("votes once a majority of the initial members are new too, and persists that")
   func majority() {
     var node = bootstrapping()
     #expect(node.awaited == [MemberID(2), MemberID(3)])
@@ -68,7 +68,7 @@ struct BootstrapTests {
       }
     }
     #expect(isWritten)
-    // Others may go on counting it.
+    // Other members may still count it as new.
     #expect(
       told(&node, message(.bootstrap(isNormal: false), from: 3)).said == [
         .bootstrap(isNormal: true)
@@ -77,7 +77,7 @@ struct BootstrapTests {
     #expect(told(&node, message(.bootstrap(isNormal: false), from: 3)).said == [.hasBegun])
   }
 
-  @Test("does not vote where another one has data, however many are new")
+  @Test("does not vote if another member has data, however many are new")
   func othersHaveData() {
     var node = bootstrapping()
     _ = told(&node, message(.hasBegun))
@@ -85,7 +85,7 @@ struct BootstrapTests {
     #expect(node.recoveryStatus == .bootstrapping && node.awaited == [])
     #expect(!grants(&node))
     #expect(told(&node, .tick).said.isEmpty)
-    // A leader knows that it never promised anything.
+    // A leader confirms that the member has never voted or acknowledged anything.
     let append = AppendRequest(previous: Self.begin, entries: [], commit: LogIndex(1))
     #expect(told(&node, message(.append(append), term: 3)).said == [.lostState(Self.instance)])
     _ = told(&node, message(.admitted(MemberInstance(rawValue: 99)), term: 3))
@@ -114,7 +114,7 @@ struct BootstrapTests {
     return node
   }
 
-  @Test("counts neither as a voter nor by what it holds where another instance of it is known")
+  @Test("counts neither for votes nor for commits if another instance of it is recorded")
   func otherInstances() {
     var node = leader()
     let accepted = Message.Content.appendResponse(.accepted(LogIndex(2)))
@@ -123,13 +123,13 @@ struct BootstrapTests {
     _ = told(&node, message(accepted, term: 2, instance: 22))
     #expect(node.commitIndex == LogIndex(2))
     _ = told(&node, .applied(through: LogIndex(2)))
-    // Now the leader knows all that was ever recorded, and can say so.
+    // Now the leader knows every recorded instance, and can report the member as superseded.
     let superseded = Message.Content.superseded(MemberInstance(rawValue: 21), at: LogIndex(2))
     #expect(told(&node, message(accepted, term: 2, instance: 21)).said == [superseded])
 
     var member = bootstrapping(.normal)
     #expect(told(&member, message(superseded)).effects.isEmpty)
-    // From before the member was given its place.
+    // This message predates the member's admission.
     #expect(told(&member, message(.superseded(Self.instance, at: .zero))).effects.isEmpty)
     let now = message(.superseded(Self.instance, at: LogIndex(2)))
     #expect(told(&member, now).effects == [.lostOwnState(.superseded)])
@@ -137,7 +137,8 @@ struct BootstrapTests {
   }
 
   @Test(
-    "notices that its log lacks what it has acknowledged, and says nothing more", arguments: [1, 2])
+    "notices that its log lacks acknowledged entries, and stops sending messages",
+    arguments: [1, 2])
   func olderCopy(lost: UInt64) {
     func beat(_ index: UInt64, _ term: UInt64) -> Message.Content {
       .heartbeat(
@@ -150,7 +151,7 @@ struct BootstrapTests {
     _ = told(&node, message(.append(append), term: 2))
     let isAlive = Message.Content.heartbeatResponse(round: HeartbeatRound(rawValue: 0))
     #expect(told(&node, message(beat(2, 2), term: 3)).said == [isAlive])
-    // It ends before that entry, or has another one there.
+    // The log ends before that entry, or has another one at that index.
     let word = lost == 1 ? beat(4, 3) : beat(2, 3)
     let mark = EntryID(index: LogIndex(lost == 1 ? 4 : 2), term: Term(3))
     let loss = StateLoss.lostEntry(mark, last: EntryID(index: LogIndex(2), term: Term(2)))
@@ -158,13 +159,13 @@ struct BootstrapTests {
     #expect(!grants(&node, term: 5))
   }
 
-  @Test("and a leader that lacks what others have committed end no process")
+  @Test("and a leader that lacks committed entries do not crash the process")
   func contradictions() {
     var node = leader()
     let tooMuch = Message.Content.appendResponse(.accepted(LogIndex(40)))
     let effects = told(&node, message(tooMuch, term: 2, instance: 22)).effects
     #expect(effects == [.contradiction(with: MemberID(2), at: LogIndex(40))])
-    // Somebody voted twice.
+    // A member has voted twice.
     let append = AppendRequest(previous: Self.begin, entries: [], commit: LogIndex(1))
     let second = told(&node, message(.append(append), term: 2, from: 3)).effects
     #expect(second.contains(.contradiction(with: MemberID(3), at: LogIndex(2))))
@@ -187,7 +188,7 @@ struct BootstrapTests {
     #expect(follower.lastIndex == LogIndex(4))
   }
 
-  @Test("and was admitted does not lose its vote by what it said before")
+  @Test("and was admitted does not lose its vote through a delayed message of its own")
   func lateWord() {
     var node = leader()
     let lostState = message(.lostState(MemberInstance(rawValue: 22)), term: 2, instance: 22)
@@ -196,7 +197,7 @@ struct BootstrapTests {
         .memberLostState(MemberID(2), MemberInstance(rawValue: 22))))
     let admitted = told(&node, .admitted(MemberID(2), MemberInstance(rawValue: 22)))
     #expect(admitted.said == [.admitted(MemberInstance(rawValue: 22))])
-    // The answer may be lost, and the member may start again before it has promised anything.
+    // The response may be lost, and the member may restart before it has voted or acknowledged anything.
     for _ in 0..<2 {
       let again = told(&node, lostState)
       #expect(again.said == [.admitted(MemberInstance(rawValue: 22))])
@@ -204,7 +205,7 @@ struct BootstrapTests {
       let answer = Message.Content.heartbeatResponse(round: HeartbeatRound(rawValue: 0))
       _ = told(&node, message(answer, term: 2, instance: 22))
     }
-    // One that has acknowledged something, and does not know it, is not told that it counts.
+    // A member that has lost its own acknowledgement is not admitted.
     _ = told(&node, message(.appendResponse(.accepted(LogIndex(1))), term: 2, instance: 22))
     #expect(told(&node, lostState).said.isEmpty)
     #expect(told(&node, message(.bootstrap(isNormal: false))).said == [.hasBegun])

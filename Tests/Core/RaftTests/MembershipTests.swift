@@ -3,7 +3,7 @@ import Testing
 
 @testable import Raft
 
-@Suite("A change of the membership")
+@Suite("A membership change")
 struct MembershipTests {
   private static let before = Configuration(
     voters: [MemberID(1), MemberID(2)], learners: [MemberID(3)])
@@ -13,7 +13,7 @@ struct MembershipTests {
     Packet(message: Message(from: MemberID(1), to: MemberID(2), term: Term(1), content: content))
   }
 
-  /// What a follower has after it took an entry and, in a heartbeat, heard that it is committed.
+  /// Returns a follower that has appended an entry, and learned from a heartbeat that it is committed.
   private func follower(_ kind: LogEntry.Kind) -> TestMember {
     let member = TestMember(MemberID(2), configuration: Self.before)
     member.start(seed: 1)
@@ -29,7 +29,8 @@ struct MembershipTests {
     return member
   }
 
-  @Test("that has taken effect does so again after a crash, though nothing else was written since")
+  @Test(
+    "that has taken effect does so again after a crash, although nothing else was written since")
   func crash() {
     let member = follower(.membership)
     #expect(member.state.configuration == Self.after)
@@ -38,7 +39,7 @@ struct MembershipTests {
     #expect(member.state.configuration == Self.after)
   }
 
-  @Test("is the only entry whose commit is worth a write")
+  @Test("is the only entry whose commit triggers a write")
   func commands() {
     #expect(follower(.command).disk.hardState.commit == .zero)
   }

@@ -1,8 +1,8 @@
 import Primitives
 import Raft
 
-/// What must hold in every state of every cluster: the properties in figure 3 of the Raft paper, and
-/// that reads see what was committed before they were asked for.
+/// The invariants of every cluster state: the properties in figure 3 of the Raft paper, and that reads see everything
+/// committed before they were requested.
 struct RaftChecker {
   private struct Registered: Equatable {
     var kind: LogEntry.Kind
@@ -13,8 +13,8 @@ struct RaftChecker {
   private(set) var failures: [String] = []
   private var leaders: [Term: MemberID] = [:]
   private var entries: [EntryID: Registered] = [:]
-  /// The terms of the committed entries, from index 1 on, and in which term each was first known to be;
-  /// nil where a snapshot hid them.
+  /// The terms of the committed entries from index 1 on, and the term in which each was first known to be committed;
+  /// nil for entries that a snapshot hid.
   private var committed: [(term: Term, knownIn: Term)?] = []
   private var seenCommit: [MemberID: LogIndex] = [:]
   private var reads: [ReadID: LogIndex] = [:]
@@ -26,7 +26,7 @@ struct RaftChecker {
 
   mutating func fail(_ line: String) { if failures.count < 10 { failures.append(line) } }
 
-  /// A member has an entry in its log: the same index and term mean the same entry, behind the same.
+  /// Checks log matching for an appended entry: the same index and term imply the same entry and the same predecessors.
   mutating func appended(_ entry: LogEntry, by member: TestMember) {
     let mark = EntryID(index: entry.index, term: entry.term)
     let previous = member.node?.terms.term(at: LogIndex(entry.index.rawValue - 1)) ?? .zero
@@ -46,7 +46,7 @@ struct RaftChecker {
     }
   }
 
-  /// Looks at a member after each of its steps.
+  /// Checks a member after each of its steps.
   mutating func look(at member: TestMember) {
     guard let commit = member.node?.commitIndex, let term = member.node?.currentTerm,
       let role = member.node?.role

@@ -56,7 +56,7 @@ struct RaftNodeTests {
     #expect(effects.last == .apply(through: LogIndex(1)))
   }
 
-  @Test("commits what it proposed once that is durable, and hands it on once, in order")
+  @Test("commits a proposal once it is durable, and applies it once, in order")
   func proposals() {
     let one = TestMember(MemberID(1), configuration: Self.only)
     one.start(seed: 1)
@@ -84,13 +84,12 @@ struct RaftNodeTests {
     #expect(one.state.commands == [[1]])
   }
 
-  @Test("commits entries of earlier terms only below one of its own")
+  @Test("commits entries of earlier terms only together with one of its own")
   func earlierTerms() {
     var one = node(from: earlier(entries: 7))
     var effects: [Effect] = []
     one.step(.campaign, into: &effects)
-    // What was known to be committed may be applied at once; the rest waits for an entry of the new
-    // term.
+    // Entries known to be committed may be applied at once. The rest waits for an entry of the new term.
     #expect(effects.last == .apply(through: LogIndex(3)))
     #expect(one.commitIndex == LogIndex(3))
     for number in 1...2 as ClosedRange<UInt64> {
@@ -102,7 +101,7 @@ struct RaftNodeTests {
     #expect(one.terms.term(at: LogIndex(8)) == Term(3))
   }
 
-  @Test("stands for election when ticks bring no leader, at a time of its own")
+  @Test("campaigns when ticks bring no leader, after a randomized timeout")
   func timeout() {
     let settings = RaftSettings()
     var times: Set<Int> = []
@@ -138,7 +137,7 @@ struct RaftNodeTests {
 
 @Suite("A follower")
 struct FollowerTests {
-  @Test("holds what it received until it has applied it, and no longer")
+  @Test("keeps received entries in memory until it has applied them, and no longer")
   func heldEntries() {
     var node = RaftNode(
       id: MemberID(1),
@@ -177,7 +176,7 @@ struct FollowerTests {
 @Suite("A configuration")
 struct ConfigurationTests {
   @Test(
-    "counts what a majority of its voters has reached",
+    "computes the index that a majority of its voters has reached",
     arguments: [
       [5], [5, 9], [1, 5, 9], [1, 5, 7, 9], [1, 2, 5, 7, 9],
     ] as [[UInt64]])
@@ -198,13 +197,13 @@ struct ConfigurationTests {
 
 @Suite("The terms of a log")
 struct TermRunsTests {
-  @Test("agree with a plain list, whatever is appended, cut off and dropped")
+  @Test("agree with a plain list, whatever is appended, truncated and compacted")
   func model() {
     let entropy = SeededEntropy(seed: 7)
     func below(_ bound: UInt64) -> UInt64 { entropy.next(below: bound) }
     for _ in 0..<200 {
       var runs = TermRuns(after: EntryID(index: LogIndex(below(5)), term: Term(below(2))))
-      // The base's term, and that of each entry behind it.
+      // The base's term, and that of each entry after it.
       var list = [runs.base.term]
       for _ in 0..<60 {
         let base = runs.base.index.rawValue

@@ -3,8 +3,8 @@ import Primitives
 import Raft
 import Simulation
 
-/// A cluster on a bad network, with members that crash, pause and lose what they had not synced. All of it
-/// follows from the seed.
+/// A cluster on an unreliable network, with members that crash, pause and lose unsynced writes. The seed determines
+/// everything.
 final class RandomCluster {
   private enum Happening {
     case arrival(Packet)
@@ -99,14 +99,14 @@ final class RandomCluster {
 
   // MARK: Running
 
-  /// Lets faults happen for a while, then heals everything and asks for progress.
+  /// Injects faults for a while, then heals everything and requires progress.
   func run(faultMilliseconds: Int = 1_000, healMilliseconds: Int = 1_000) {
     run(until: now + .milliseconds(faultMilliseconds))
     heal()
     run(until: now + .milliseconds(healMilliseconds / 2))
     let marker = proposeMarker()
     run(until: now + .milliseconds(healMilliseconds / 2))
-    // With one entry in a message and one message under way, on slow disks, catching up takes a while.
+    // With one entry per message and one message in flight, on slow disks, catching up takes a while.
     isQuiet = true
     for _ in 0..<40 where checker.failures.isEmpty && !hasEveryoneApplied(marker) {
       run(until: now + .milliseconds(100))
@@ -133,7 +133,7 @@ final class RandomCluster {
       member.receive(packet)
       settle(member)
     case .tick(let id):
-      // Clocks run at rates of their own.
+      // Each clock runs at its own rate.
       let period = 9_000 + 100 * Int(id.rawValue % 20)
       if wait(for: id, .tick(id)) { return }
       queue.plan(.tick(id), at: now + .microseconds(period))
@@ -164,7 +164,7 @@ final class RandomCluster {
     }
   }
 
-  /// A member that is stopped finds everything that came meanwhile when it wakes.
+  /// A paused member receives all delayed events when it resumes.
   private func wait(for id: MemberID, _ happening: Happening) -> Bool {
     guard let wake = wakes[id], wake > now else { return false }
     queue.plan(happening, at: wake)
@@ -234,7 +234,7 @@ final class RandomCluster {
     let victim = victim()
     switch below(12) {
     case 0..<4:
-      // Some are back before anybody noticed.
+      // Some members restart before any other notices.
       crash(victim, downMicroseconds: below(2) == 0 ? below(3_000) : below(200_000))
     case 4: wakes[victim.id] = now + .milliseconds(below(200))
     case 9, 10: duel()
@@ -245,14 +245,14 @@ final class RandomCluster {
   private func crash(_ victim: TestMember, downMicroseconds: Int) {
     guard victim.isUp else { return }
     crashes += 1
-    // What is on the disk when the power goes is a part of what was written.
+    // After a power loss the disk holds only part of what was written.
     victim.syncSilently(below(3))
     victim.crash()
     checker.look(at: victim)
     queue.plan(.restart(victim.id), at: now + .microseconds(downMicroseconds))
   }
 
-  /// The leader goes, two members stand at once, and those that vote crash in the middle of it.
+  /// Removes the leader, makes two members campaign at once, and crashes voters during the election.
   private func duel() {
     if let leader = members.first(where: { $0.node?.role == .leader }) {
       crash(leader, downMicroseconds: 60_000 + below(60_000))
@@ -270,7 +270,7 @@ final class RandomCluster {
     }
   }
 
-  /// Any member, and often one that matters just now.
+  /// Returns a random member, often one that is critical at the moment.
   private func victim() -> TestMember {
     let any = members[below(members.count)]
     if below(3) > 0 { return any }

@@ -12,7 +12,7 @@ struct RandomTests {
     private static let seeds = TestSettings.seeds(60, long: 1_000)
   #endif
 
-  @Test("keep every property under faults, and go on when they end")
+  @Test("keep every invariant under faults, and make progress when the faults end")
   func properties() throws {
     var elections = 0
     var reads = 0
@@ -37,7 +37,7 @@ struct RandomTests {
     #expect(snapshots > lives / 4 && changes > lives / 4)
   }
 
-  @Test("do the same for the same seed")
+  @Test("behave the same for the same seed")
   func determinism() {
     for seed in 1...3 as ClosedRange<UInt64> {
       let (one, other) = (RandomCluster(seed: seed), RandomCluster(seed: seed))
@@ -54,8 +54,8 @@ struct RandomTests {
       (.forgottenVote, 60), (.unconfirmedRead, 204), (.earlyOwnCount, 3), (.uncheckedAppend, 25),
     ] as [(PlantedBug, UInt64)])
   func plantedBug(bug: PlantedBug, first: UInt64) async throws {
-    // The first seed finds the bug. When a change of the protocol makes it miss, the search goes on.
-    // A check, or one of the node's own invariants, ends the process.
+    // The first seed finds the bug. If a protocol change makes it miss, the search continues. A check, or one of the
+    // node's own invariants, terminates the process.
     let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
       [bug = bug.rawValue as String, first = first as UInt64] in
       for seed in first..<first + 600 {

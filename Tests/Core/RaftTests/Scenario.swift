@@ -25,7 +25,7 @@ struct Scenario {
 
   init(plantedBug: PlantedBug? = nil) { cluster.plantedBug = plantedBug }
 
-  /// Runs a scenario; returns its text as it should read.
+  /// Runs a scenario, and returns its text with the actual traces.
   mutating func run(_ text: String) -> String {
     var output: [String] = []
     for line in text.split(separator: "\n", omittingEmptySubsequences: false) {

@@ -1,8 +1,8 @@
 import Primitives
 import Raft
 
-/// A cluster whose every step a scenario decides: messages wait until they are delivered, time passes
-/// when it is told to, and everything that happens is written down.
+/// A cluster whose every step a scenario controls. Messages wait until they are delivered, time passes only on command,
+/// and every event is traced.
 final class ScenarioCluster {
   private(set) var members: [TestMember] = []
   private(set) var trace: [String] = []
@@ -63,7 +63,7 @@ final class ScenarioCluster {
 
   func heal() { cut = [] }
 
-  /// Delivers the oldest message that fits; false if none does.
+  /// Delivers the oldest matching message; returns false if there is none.
   func deliver(_ fits: (Message) -> Bool = { _ in true }, isLost: Bool = false) -> Bool {
     guard let place = queue.firstIndex(where: { fits($0.message) }) else { return false }
     let packet = queue.remove(at: place)
@@ -102,7 +102,7 @@ final class ScenarioCluster {
 
   private func note(_ line: String) { trace.append(line) }
 
-  /// Ends a command: takes its trace, with the members that it changed.
+  /// Finishes a command, and returns its trace with the members that it changed.
   func takeTrace(quietly: Bool) -> [String] {
     defer { trace = [] }
     var lines = quietly ? [] : trace
@@ -131,12 +131,12 @@ extension Message {
 }
 
 extension EntryID {
-  /// What a vote says of the last entry known to be committed.
+  /// The trace text for the last committed entry that a vote carries.
   fileprivate var knownText: String { self == .zero ? "" : ", \(self) committed" }
 }
 
 extension Message.Content {
-  /// The word that scenarios name a kind of message by.
+  /// The name of a message kind in scenarios.
   var word: String {
     switch self {
     case .voteRequest(let request): request.isPreVote ? "prevote" : "vote"

@@ -2,7 +2,7 @@ import Foundation
 import Primitives
 import Testing
 
-/// The files beside this one.
+/// The scenario files next to this file.
 enum ScenarioFiles {
   static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
     .appendingPathComponent("Scenarios")
@@ -20,9 +20,8 @@ struct ScenarioTests {
   @Test("are all found")
   func found() { #expect(ScenarioFiles.names.count >= 20) }
 
-  /// With KEELSON_REWRITE set, the traces in the files are written anew; what `expect` says is checked
-  /// all the same.
-  @Test("go as they are written down", arguments: ScenarioFiles.names)
+  /// With KEELSON_REWRITE set, the traces in the files are regenerated. The `expect` lines are still checked.
+  @Test("match their recorded traces", arguments: ScenarioFiles.names)
   func run(name: String) throws {
     let file = ScenarioFiles.folder.appendingPathComponent(name)
     let text = try String(contentsOf: file, encoding: .utf8)
@@ -43,13 +42,13 @@ struct ScenarioTests {
   }
 
   @Test(
-    "notice a planted bug",
+    "detect a planted bug",
     arguments: [
       ("vote-once.txt", PlantedBug.forgottenVote), ("old-term.txt", .oldTermCommit),
       ("own-log.txt", .earlyOwnCount), ("read-pause.txt", .unconfirmedRead),
     ])
   func plantedBug(name: String, bug: PlantedBug) async {
-    // The node's own invariants may end the process first.
+    // The node's own invariants may terminate the process first.
     let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
       [name, bug = bug.rawValue as String] in
       let file = ScenarioFiles.folder.appendingPathComponent(name)

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Raft
 
-@Suite("A member that does not count")
+@Suite("A member that does not count towards quorum")
 struct StateLossTests {
   private static let voters = Configuration(voters: [MemberID(1), MemberID(2), MemberID(3)])
   private static let demoted = Configuration(
@@ -14,7 +14,7 @@ struct StateLossTests {
     .message(Message(from: MemberID(from), to: MemberID(1), term: Term(term), content: content))
   }
 
-  /// What the node says once everything that it asked to be durable is.
+  /// Returns the node's messages once all its writes are durable.
   private func said(_ node: inout RaftNode, _ event: Event) -> [Message.Content] {
     var effects: [Effect] = []
     node.step(event, into: &effects)
@@ -55,7 +55,7 @@ struct StateLossTests {
     }
   }
 
-  @Test("because it has forgotten its promises votes for nobody and takes no entries")
+  @Test("because it has lost its Raft state casts no vote and accepts no entries")
   func forgetful() {
     var node = RaftNode(
       id: MemberID(1), configuration: .unknown,
@@ -68,7 +68,7 @@ struct StateLossTests {
     #expect(node.lastIndex == .zero && node.recoveryStatus == .recovering)
   }
 
-  @Test("takes only a state from after its vote was taken away")
+  @Test("accepts only a snapshot from after its demotion")
   func states() {
     var node = RaftNode(
       id: MemberID(1), configuration: .unknown,
@@ -91,7 +91,7 @@ struct StateLossTests {
     #expect(effects.contains(.install(new)))
     node.step(.installed(new), into: &effects)
     #expect(node.recoveryStatus == .normal && node.lastIndex == LogIndex(8))
-    // A late message about an earlier life changes nothing.
+    // A late message about an earlier instance changes nothing.
     _ = said(&node, message(.demoted(Self.instance, at: LogIndex(7)), term: 2))
     #expect(node.recoveryStatus == .normal)
   }
@@ -115,14 +115,16 @@ struct StateLossTests {
     leader.followers.first { $0.member == MemberID(2) }?.matchIndex
   }
 
-  @Test("has its acknowledgements forgotten by its leader, which gives it the state without a vote")
+  @Test(
+    "has its acknowledgements discarded by its leader, which sends it a snapshot once it is demoted"
+  )
   func leading() {
     var leader = makeLeader()
     var effects: [Effect] = []
     leader.step(message(.lostState(Self.instance), term: 1), into: &effects)
     #expect(effects.contains(.memberLostState(MemberID(2), Self.instance)))
     #expect(Self.matchIndex(leader) == .zero)
-    // It still votes: no state yet.
+    // The member is still a voter, so it gets no snapshot yet.
     effects = []
     leader.step(.demoted(MemberID(2), Self.instance), into: &effects)
     #expect(!effects.contains(.sendSnapshot(to: MemberID(2))))
@@ -133,13 +135,13 @@ struct StateLossTests {
     #expect(effects.contains(.sendSnapshot(to: MemberID(2))))
   }
 
-  @Test("and has taken the state since does not lose its vote again by what it said before")
+  @Test("and has installed the snapshot does not lose its vote again through a delayed message")
   func lateWords() {
     var leader = makeLeader()
     _ = said(&leader, .applied(through: LogIndex(1)))
     let late = message(.lostState(Self.instance), term: 1)
     _ = said(&leader, late)
-    // What it acknowledged in its earlier life may come late as well, and counts for nothing.
+    // An acknowledgement from its earlier instance may arrive late too, and is ignored.
     _ = said(&leader, message(.appendResponse(.accepted(LogIndex(1))), term: 1))
     #expect(Self.matchIndex(leader) == .zero)
     let change = ProposedEntry(kind: .membership, payload: [])
@@ -158,14 +160,14 @@ struct StateLossTests {
     leader.step(late, into: &effects)
     #expect(effects.isEmpty && Self.matchIndex(leader) == LogIndex(2))
     #expect(!leader.isRecovering(MemberID(2), in: Self.instance))
-    // Another life without memory is news.
+    // Another instance that has lost its state is reported again.
     let next = MemberInstance(rawValue: 78)
     leader.step(message(.lostState(next), term: 1), into: &effects)
     #expect(effects.contains(.memberLostState(MemberID(2), next)))
     #expect(Self.matchIndex(leader) == .zero)
   }
 
-  @Test("since it runs with older data is told so each time, and its leader's owner once")
+  @Test("because it runs with older data is notified each time, and its leader's runtime once")
   func olderData() {
     var leader = makeLeader()
     _ = said(&leader, .applied(through: LogIndex(1)))
@@ -188,7 +190,7 @@ struct StateLossTests {
     }
   }
 
-  @Test("and whose state is from before this leader knew that gets the entries in between")
+  @Test("and whose snapshot predates this leader's knowledge of that gets the entries in between")
   func olderState() {
     var leader = makeLeader()
     _ = said(&leader, message(.lostState(Self.instance), term: 1))
@@ -198,7 +200,7 @@ struct StateLossTests {
     _ = said(&leader, .reconfigured(without))
     _ = said(&leader, .applied(through: LogIndex(2)))
     _ = said(&leader, .demoted(MemberID(2), Self.instance))
-    // It has taken another leader's state, and this one's does not arrive.
+    // The member has installed another leader's snapshot, and this leader's does not arrive.
     _ = said(&leader, .snapshotSent(to: MemberID(2), last: nil))
     var effects: [Effect] = []
     leader.step(message(.appendResponse(.accepted(LogIndex(1))), term: 1), into: &effects)

@@ -1,26 +1,26 @@
 import Primitives
 import Raft
 
-/// A state machine that remembers what it was given: what scenarios and simulations look at.
+/// A state machine that records what it applied, for scenarios and simulations to inspect.
 struct TestState: Equatable {
   /// The last entry applied.
   var last = EntryID.zero
   /// The commands applied, in order.
   var commands: [Bytes] = []
-  /// The group as of that entry.
+  /// The membership as of that entry.
   var configuration: Configuration
 }
 
-/// A message, and for a snapshot the state that travels with it.
+/// A message, and for a snapshot the state machine's content.
 struct Packet {
   var message: Message
   var state: TestState?
 }
 
-/// A node with a disk and a state machine, which carries out its effects the way a runtime must. What
-/// was not synced is lost in a crash; the state machine goes back to the last state that was kept.
+/// A node with a disk and a state machine, which executes its effects as a runtime must. A crash loses unsynced writes,
+/// and reverts the state machine to its last saved state.
 final class TestMember {
-  /// What is on the disk.
+  /// The durable state.
   struct Disk {
     var hardState = HardState()
     var base = EntryID.zero
@@ -46,17 +46,17 @@ final class TestMember {
   var state: TestState
   /// Whether writes wait for `sync` instead of being durable at once.
   var holdsDisk = false
-  /// Whether snapshots are begun and not sent.
+  /// Whether snapshots are started but not sent.
   var holdsSnapshots = false
   var plantedBug: PlantedBug?
   private var writes: [Write] = []
   private var arrived: TestState?
-  /// Reads that may run once an entry is applied, and those that have run, by what the caller knows.
+  /// Reads that may run once an entry is applied, and those that have run, by their read IDs.
   private var readable: [(reads: [ReadID], index: LogIndex)] = []
   private var effects: [Effect] = []
   private var isBusy = false
 
-  /// What the surroundings are told.
+  /// Callbacks to the surrounding cluster.
   var send: (Packet) -> Void = { _ in }
   var served: (ReadID, TestState) -> Void = { _, _ in }
   var refused: (ReadID) -> Void = { _ in }
@@ -75,7 +75,7 @@ final class TestMember {
   var isUp: Bool { node != nil }
   var hasWrites: Bool { !writes.isEmpty }
 
-  // MARK: Life
+  // MARK: Lifecycle
 
   func start(seed: UInt64) {
     state = disk.state
@@ -132,12 +132,12 @@ final class TestMember {
     step(.persisted(last.persist.number))
   }
 
-  /// Makes the writes durable, but for the report: what a crash behind a sync leaves.
+  /// Makes the writes durable without reporting it, as a crash right after a sync would.
   func syncSilently(_ count: Int) {
     for _ in 0..<min(count, writes.count) { write(writes.removeFirst()) }
   }
 
-  /// Keeps the applied state, and drops the log up to `index`.
+  /// Saves the applied state, and drops the log up to `index`.
   func compact(through index: LogIndex) {
     disk.state = state
     cut(through: min(index, state.last.index, node?.stableIndex ?? .zero))
@@ -238,7 +238,7 @@ final class TestMember {
 
   private func install(_ mark: SnapshotMetadata) {
     guard let arrived else { preconditionFailure("a snapshot without its state: \(mark)") }
-    // Everything that was asked for before is part of what is replaced, but for the hard state.
+    // The snapshot supersedes all pending writes, except for the hard state.
     for write in writes { if let state = write.persist.hardState { disk.hardState = state } }
     if let last = writes.last {
       writes = []

@@ -7,10 +7,10 @@ import Testing
 
 @testable import ReplicaCore
 
-@Suite("A member that begins late")
+@Suite("A member that starts late")
 struct AdmissionTests {
   private func late(_ group: ReplicaGroup) throws -> ReplicaGroup.Machine {
-    // The third one hears nothing until the others have begun.
+    // The third member receives nothing until the others have bootstrapped.
     let third = group.machines[2]
     group.loses = { $0.to == third.id || $0.from == third.id }
     try group.settle()
@@ -18,12 +18,12 @@ struct AdmissionTests {
     return third
   }
 
-  @Test("is admitted, also when the leader that had it recorded is gone")
+  @Test("is admitted, even if the leader that recorded its instance is gone")
   func newLeader() throws {
     let group = try ReplicaGroup(3)
     let third = try late(group)
     let first = try #require(group.leader)
-    // It is recorded, and never hears of that.
+    // The member's instance is recorded, but it never learns that.
     group.loses = { message in
       if case .admitted = message.content { return true }
       return false
@@ -43,7 +43,7 @@ struct AdmissionTests {
   }
 
   @Test(
-    "is admitted by the other one of two, again and again, though a further change was asked for",
+    "is admitted by the other member of two, repeatedly, although another change is pending",
     arguments: [false, true])
   func secondVoter(hasAcknowledged: Bool) throws {
     let group = try ReplicaGroup(1)
@@ -75,7 +75,7 @@ struct AdmissionTests {
       answer(isGranted: false, in: .zero)
       #expect(
         group.mail.contains { if case .admitted(instance) = $0.content { true } else { false } })
-      // The second voter starts anew before the election itself.
+      // The second voter restarts before the election itself.
       answer(isGranted: true, in: try #require(first.replica?.term).next)
       #expect(first.replica?.role == .candidate)
       if !hasAcknowledged {
@@ -86,7 +86,7 @@ struct AdmissionTests {
     }
   }
 
-  @Test("is waited for by the other one of two, before that promotes a learner")
+  @Test("is waited for by the other member of two, before that promotes a learner")
   func promotionWaits() throws {
     let group = try ReplicaGroup(1)
     try group.settle()
@@ -114,7 +114,7 @@ struct AdmissionTests {
     #expect(first.replica?.hasUnappliedMembership == true)
   }
 
-  @Test("finds the level of the member that was left alone by force, and not that of older ones")
+  @Test("gets the feature level of the survivor of --force-new-cluster, not that of older members")
   func levelAfterForce() throws {
     var members = [1, 2].map {
       ClusterMember(id: MemberID($0), name: "m", peerURLs: [], clientURLs: [], isLearner: false)
@@ -129,7 +129,7 @@ struct AdmissionTests {
     #expect(try ClusterTable.load(engine).state.level == .newest)
   }
 
-  @Test("is not admitted by the other one of two if an instance of it has taken part before")
+  @Test("is not admitted by the other member of two if an instance of it has taken part before")
   func secondRanBefore() throws {
     let group = try ReplicaGroup(2)
     try group.settle()
@@ -162,14 +162,14 @@ struct AdmissionTests {
   }
 
   @Test(
-    "gets its vote again, also if it says only once that it has lost something",
+    "regains its vote, even if it reports its lost state only once",
     arguments: [false, true])
   func saidOnce(isEarly: Bool) throws {
     let group = try ReplicaGroup(3)
     try group.settle()
     var leader = try #require(group.leader)
     if isEarly {
-      // One that is elected, and does not serve yet: nothing of its term is committed.
+      // Elects a leader that does not serve yet, because nothing of its term is committed.
       group.loses = { if case .appendResponse = $0.content { true } else { false } }
       let successor = try #require(group.machines.first { $0.id != leader.id })
       group.step(leader, .transferLeadership(to: successor.id))
@@ -189,15 +189,15 @@ struct AdmissionTests {
     group.loses = { _ in false }
     group.tick(10)
     #expect(leader.replica?.cluster.member(other.id)?.isLearner == true)
-    // It has got the state, which goes another way.
+    // The member has received the snapshot, which uses another channel.
     say(.appendResponse(.accepted(try #require(leader.replica?.logTerms.lastIndex))))
     group.tick(5)
     #expect(leader.replica?.cluster.member(other.id)?.isLearner == false)
   }
 
-  /// A group whose third member has begun late, acknowledges a write that the second does not get, and is then set back to
-  /// its beginning.
-  /// - Parameter isRecorded: whether the leader has had time to note that it takes part.
+  /// Returns a group whose third member starts late, acknowledges a write that the second does not get, and is then
+  /// rolled back to its initial state.
+  /// - Parameter isRecorded: whether the leader has had time to record that the member takes part.
   private func setBack(
     isRecorded: Bool
   ) throws -> (group: ReplicaGroup, leader: ReplicaGroup.Machine) {
@@ -218,7 +218,7 @@ struct AdmissionTests {
       return isUnheard(message)
     }
     let write = group.propose(.store(.put(PutOperation(key: [1], value: [2]))), at: leader)
-    // Once it has taken the snapshot, which goes another way.
+    // Simulates the installation of the snapshot, which uses another channel.
     let last = try #require(leader.replica?.logTerms.lastIndex)
     group.mail.append(
       Message(
@@ -228,14 +228,14 @@ struct AdmissionTests {
     guard case .success? = leader.answers[write] else { throw ReplicaGroup.NoLeader() }
     group.crash(third)
     third.disk.restore(beginning)
-    // For longer than the leader lets a member say nothing.
+    // Longer than the leader tolerates a silent member.
     group.tick(30)
     try group.start(third)
     return (group, leader)
   }
 
   @Test(
-    "and is set back to its beginning does not vote for who lacks a write",
+    "and is rolled back to its initial state does not vote for a candidate that lacks a write",
     arguments: [false, true])
   func forgottenWrite(isRecorded: Bool) throws {
     let (group, leader) = try setBack(isRecorded: isRecorded)
@@ -246,7 +246,8 @@ struct AdmissionTests {
     #expect(group.leader == nil)
   }
 
-  @Test("and is set back to its beginning loses its vote for a while", arguments: [false, true])
+  @Test(
+    "and is rolled back to its initial state loses its vote for a while", arguments: [false, true])
   func forgottenEntries(isRecorded: Bool) throws {
     let (group, leader) = try setBack(isRecorded: isRecorded)
     group.loses = { _ in false }

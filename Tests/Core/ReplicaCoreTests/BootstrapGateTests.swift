@@ -5,7 +5,7 @@ import Testing
 
 @testable import ReplicaCore
 
-@Suite("what first members say of a cluster's beginning")
+@Suite("the gate for the bootstrap messages of initial members")
 struct BootstrapGateTests {
   private let second = MemberID(2)
   private let third = MemberID(3)
@@ -16,7 +16,7 @@ struct BootstrapGateTests {
       from: member, to: MemberID(1), term: Term(1), content: content ?? .bootstrap(isNormal: false))
   }
 
-  @Test("goes on at once when all have said it, or when some have not for a while")
+  @Test("opens at once when all have sent one, or when some have not for a while")
   func waits() {
     var gate = BootstrapGate(awaiting: [second, third], delay: .zero)
     #expect(gate.pass([word(second)], at: start).isEmpty)
@@ -24,7 +24,7 @@ struct BootstrapGateTests {
     #expect(gate.pass([word(second)], at: start) == [word(second)])
 
     gate = BootstrapGate(awaiting: [second, third], delay: .zero)
-    // The time counts from the first word on, whenever this member started.
+    // The delay counts from the first message, whenever this member started.
     #expect(gate.pass([word(second)], at: start).isEmpty)
     #expect(gate.pass([word(second)], at: start + .seconds(4)).isEmpty)
     #expect(gate.pass([word(second)], at: start + .seconds(5)) == [word(second)])
@@ -39,7 +39,7 @@ struct BootstrapGateTests {
     #expect(gate.pass([word(third)], at: start + .seconds(2)) == [word(second), word(third)])
   }
 
-  @Test("waits for the rest from the moment at which there are enough to begin")
+  @Test("waits for the rest from the moment at which there are enough to bootstrap")
   func majority() {
     let gate = BootstrapGate(awaiting: (2...5).map { MemberID($0) }, delay: .zero)
     #expect(gate.pass([word(second)], at: start) == [word(second)])
@@ -59,7 +59,7 @@ struct BootstrapGateTests {
     #expect(gate.pass([word(third)], at: start + .seconds(100)).count == 2)
   }
 
-  @Test("does not matter where the cluster is there already, or nobody is awaited")
+  @Test("has no effect if the cluster already exists, or no member is awaited")
   func begun() {
     var gate = BootstrapGate(awaiting: [second, third], delay: .zero)
     let vote = word(second, .voteRequest(VoteRequest(last: .zero)))

@@ -8,7 +8,7 @@ import Testing
 
 @Suite("The bootstrap of a cluster")
 struct BootstrapIdentityTests {
-  @Test("stays stopped when members restart that have heard of an existing cluster")
+  @Test("stays stopped when members restart that have learned of an existing cluster")
   func durableVeto() throws {
     let group = try ReplicaGroup(3)
     for machine in group.machines {

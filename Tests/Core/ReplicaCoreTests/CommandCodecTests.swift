@@ -171,7 +171,7 @@ struct CommandGenerator {
 
 @Suite("A command's encoding")
 struct CommandCodecTests {
-  @Test("gives every command back")
+  @Test("round-trips every command")
   func roundTrip() throws {
     let generator = CommandGenerator(entropy: SeededEntropy(seed: 1))
     for _ in 0..<3_000 {
@@ -193,7 +193,7 @@ struct CommandCodecTests {
     }
   }
 
-  @Test("survives any bytes: what it reads, it writes the same meaning of")
+  @Test("survives any bytes, and re-encodes what it decodes with the same meaning")
   func mutation() {
     let generator = CommandGenerator(entropy: SeededEntropy(seed: 3))
     var decoded = 0
@@ -214,7 +214,7 @@ struct CommandCodecTests {
     #expect(decoded > 100)
   }
 
-  @Test("an entry that names nobody is written as before there were users")
+  @Test("an entry without a user is encoded as before there were users")
   func formatOfOldLogs() throws {
     var put = PutOperation(key: [1], value: [2])
     put.lease = LeaseID(3)
@@ -234,12 +234,12 @@ struct CommandCodecTests {
     }
     let encoded = Command.store(.transaction(transaction)).encoded()
     #expect(throws: DecodingError.malformed) { try Command.decode(encoded) }
-    // Bytes that say "a transaction in a transaction in …" must not use up the stack.
+    // Endlessly nested transactions must not exhaust the stack.
     let endless = [1, 3] + Bytes((0..<100_000).flatMap { _ in [0, 1, 4] as Bytes })
     #expect(throws: DecodingError.self) { try Command.decode(endless) }
   }
 
-  @Test("of the cluster's state gives it back, and survives any bytes")
+  @Test("of the cluster state round-trips, and survives any bytes")
   func clusterState() throws {
     var state = ClusterState(
       cluster: ClusterID(rawValue: 77),

@@ -21,7 +21,7 @@ struct FeatureLevelTests {
     #expect(isMember)
   }
 
-  @Test("rises when the last member understands more, and never falls")
+  @Test("rises when the last member supports a higher one, and never falls")
   func rises() throws {
     var state = ClusterState(cluster: ClusterID(rawValue: 7), members: (1...3).map(member))
     #expect(state.level == .first)
@@ -38,7 +38,7 @@ struct FeatureLevelTests {
     #expect(try ClusterState.decode(state.encoded()) == state)
   }
 
-  @Test("rises when the one that held it down is removed")
+  @Test("rises when the member that held it down is removed")
   func removal() {
     var state = ClusterState(cluster: ClusterID(rawValue: 7), members: (1...3).map(member))
     for id: UInt64 in 1...3 { say(id, id == 2 ? .first : next, in: &state) }
@@ -47,7 +47,7 @@ struct FeatureLevelTests {
     #expect(state.level == next)
   }
 
-  @Test("stops a member that does not understand it, at once and at its next start")
+  @Test("stops a member that does not support it, at once and at its next start")
   func stops() throws {
     let world = World(seed: 1)
     world.start()
@@ -85,10 +85,10 @@ struct FeatureLevelTests {
     try open(next)
   }
 
-  @Test("is the first where nothing is said of it")
+  @Test("is the first level if the encoding has none")
   func older() throws {
     let state = ClusterState(cluster: ClusterID(rawValue: 7), members: [member(1)])
-    // The first version had no level at the end, nor those who were removed.
+    // The first version had no level at the end, and no list of removed members.
     let bytes = [1] + state.encoded().dropFirst().dropLast(2)
     #expect(try ClusterState.decode(Bytes(bytes)) == state)
     let command = Command.memberAttributes(MemberID(1), name: "n", clientURLs: [], level: .newest)

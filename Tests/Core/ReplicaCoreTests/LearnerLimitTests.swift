@@ -3,9 +3,9 @@ import Testing
 
 @testable import ReplicaCore
 
-@Suite("A leader keeps the learner limit")
+@Suite("A leader enforces the learner limit")
 struct LearnerLimitTests {
-  @Test("whatever the member that the client asked has checked")
+  @Test("whatever the member that received the request has checked")
   func limit() throws {
     let group = try ReplicaGroup(3)
     group.configure = { $0.learnersMax = 1 }

@@ -48,7 +48,7 @@ struct LeasePermissionTests {
     return access
   }
 
-  /// Whether a renewal is decided with a look at so many keys; nil if it is refused.
+  /// Returns whether a renewal is decided by inspecting at most this many keys; nil if it is denied.
   private static func decides(
     _ subject: Subject, _ store: Store, atMost most: Int
   ) -> Bool? {
@@ -57,7 +57,8 @@ struct LeasePermissionTests {
     } catch { return nil }
   }
 
-  @Test("are decided without a look at its keys for its owner, for root, and for who may write all")
+  @Test(
+    "are decided without inspecting its keys for its owner, root, and users who may write all keys")
   func withoutKeys() throws {
     let store = try Self.store()
     let access = try Self.access()
@@ -66,7 +67,7 @@ struct LeasePermissionTests {
     }
   }
 
-  @Test("are decided by each of its keys for others, who may look at some of them only")
+  @Test("are decided key by key for other users, with a limit on the keys inspected at once")
   func withKeys() throws {
     let store = try Self.store()
     let access = try Self.access()
@@ -74,7 +75,7 @@ struct LeasePermissionTests {
     #expect(Self.decides(some, store, atMost: 2) == false)
     #expect(Self.decides(some, store, atMost: 3) == true)
     #expect(Self.decides(access.subject(user: "one"), store, atMost: 3) == nil)
-    // Who may delete all at once may not delete one.
+    // Permission to delete a whole range does not imply permission to delete a single key.
     for subject in [access.subject(user: "all"), AccessStore(AccessState()).subject(user: "all")] {
       #expect(Self.decides(subject.held(to: RangesOnly()), store, atMost: 3) == nil)
     }

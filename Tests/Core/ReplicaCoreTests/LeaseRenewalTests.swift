@@ -6,12 +6,12 @@ import Testing
 
 @testable import ReplicaCore
 
-/// A renewal is acknowledged only for what a crash or a new leader leaves.
+/// A renewal is acknowledged only if it survives a crash or a leader change.
 @Suite("A renewed lease")
 struct LeaseRenewalTests {
   private let lease = LeaseID(99)
 
-  /// Grants the lease, and gives the leader.
+  /// Grants the lease, and returns the leader.
   private func begin(_ group: ReplicaGroup, seconds: Int64) throws -> ReplicaGroup.Machine {
     try group.settle()
     let leader = try #require(group.leader)
@@ -24,7 +24,7 @@ struct LeaseRenewalTests {
     return seconds
   }
 
-  /// The power goes at the leader; what the lease has left under the next one, which may be the same.
+  /// Crashes the leader, and returns the lease's remaining TTL under the next leader, which may be the same member.
   private func secondsAfterCrash(_ group: ReplicaGroup, of leader: ReplicaGroup.Machine) throws
     -> Int64?
   {
@@ -38,7 +38,7 @@ struct LeaseRenewalTests {
   }
 
   @Test(
-    "keeps its time when its remainder was on its way into the log",
+    "keeps its TTL if a checkpoint of it was on its way into the log",
     arguments: [1, 3])
   func remainderUnderWay(members: Int) throws {
     let group = try ReplicaGroup(members)
@@ -55,7 +55,7 @@ struct LeaseRenewalTests {
     group.step(leader, .timer(group.now))
     group.beforeSync = { _ in }
     #expect(atOnce == [.needsReplica])
-    // A majority confirms the leader before it has the remainder.
+    // A majority confirms the leader before it has the checkpoint.
     let id = group.request(at: leader) { .renewLease($0, lease) }
     group.loses = { _ in false }
     group.tick(5)
@@ -63,7 +63,7 @@ struct LeaseRenewalTests {
     #expect(try #require(try secondsAfterCrash(group, of: leader)) > 350)
   }
 
-  /// Renews the lease while nobody gets the leader's entries; several renewals at once.
+  /// Renews the lease several times at once, while no follower receives the leader's entries.
   private func renewUnheard(_ group: ReplicaGroup, at leader: ReplicaGroup.Machine) -> [RequestID] {
     group.sleep(seconds: 301)
     group.step(leader, .timer(group.now))
@@ -75,7 +75,7 @@ struct LeaseRenewalTests {
     return ids
   }
 
-  @Test("has no new remainder noted while the removal of the last one is under way")
+  @Test("gets no new checkpoint while the removal of the last one is in flight")
   func checkpointBehindRemoval() throws {
     let group = try ReplicaGroup(3)
     let leader = try begin(group, seconds: 1_000)
@@ -88,7 +88,7 @@ struct LeaseRenewalTests {
     #expect(try #require(try secondsAfterCrash(group, of: leader)) > 950)
   }
 
-  @Test("has no remainder noted by an orderly stop that its renewal does not know of")
+  @Test("gets no checkpoint from a graceful stop that its renewal does not know of")
   func stopBehindRemoval() throws {
     let group = try ReplicaGroup(3)
     let leader = try begin(group, seconds: 1_000)
@@ -100,7 +100,8 @@ struct LeaseRenewalTests {
     #expect(try #require(try secondsAfterCrash(group, of: leader)) > 950)
   }
 
-  @Test("is not shortened by what an orderly stop has just noted", arguments: [1, 3])
+  @Test(
+    "is not shortened by the checkpoint that a graceful stop has just written", arguments: [1, 3])
   func renewalAfterStop(members: Int) throws {
     let group = try ReplicaGroup(members)
     let leader = try begin(group, seconds: 200)
@@ -111,7 +112,7 @@ struct LeaseRenewalTests {
     #expect(try #require(try secondsAfterCrash(group, of: leader)) > 150)
   }
 
-  @Test("does not get the remainder of a lease that had its name before")
+  @Test("does not inherit the checkpoint of an earlier lease with the same ID")
   func sameName() throws {
     let group = try ReplicaGroup(3)
     let leader = try begin(group, seconds: 1_000)

@@ -5,13 +5,13 @@ import Testing
 
 @testable import ReplicaCore
 
-@Suite("The leases' clock")
+@Suite("The lessor")
 struct LessorTests {
   private func second(_ number: Double) -> MonotonicTime {
     MonotonicTime(nanoseconds: UInt64(number * 1e9))
   }
 
-  @Test("ends leases in the order of their deadlines, each once")
+  @Test("expires leases in the order of their deadlines, each once")
   func order() {
     var clock = Lessor(checkpointInterval: .seconds(300))
     for (lease, seconds) in [(1, 30), (2, 10), (3, 20), (4, 10)] as [(Int64, Int64)] {
@@ -27,7 +27,7 @@ struct LessorTests {
     #expect(clock.nextDeadline == second(30))
   }
 
-  @Test("gives a renewed lease its whole time, and no lease that is over")
+  @Test("gives a renewed lease its full TTL, and renews no expired lease")
   func renewal() {
     var clock = Lessor(checkpointInterval: .seconds(300))
     clock.start(LeaseID(1), grantedSeconds: 10, remainder: 0, now: second(0))
@@ -40,7 +40,7 @@ struct LessorTests {
     #expect(clock.renew(LeaseID(9), now: second(19)) == .notFound)
   }
 
-  @Test("goes on with the remainder, and asks for its removal before a renewal")
+  @Test("continues from a checkpoint, and requests its removal before a renewal")
   func remainder() {
     var clock = Lessor(checkpointInterval: .seconds(300))
     clock.start(LeaseID(1), grantedSeconds: 100, remainder: 40, now: second(0))
@@ -51,20 +51,20 @@ struct LessorTests {
     #expect(clock.timeToLive(LeaseID(1), now: second(2))?.remainingSeconds == 100)
   }
 
-  @Test("asks for the removal of a remainder that is only on its way, and notes none behind that")
+  @Test("requests the removal of a checkpoint that is still in flight, and adds none after that")
   func remainderUnderWay() {
     var clock = Lessor(checkpointInterval: .seconds(10))
     clock.start(LeaseID(1), grantedSeconds: 100, remainder: 0, now: second(0))
     #expect(clock.takeDue(now: second(10)).checkpoints.map(\.remainingSeconds) == [90])
     #expect(clock.renew(LeaseID(1), now: second(11)) == .checkpointed)
     #expect(clock.takeDue(now: second(20)).checkpoints.map(\.remainingSeconds) == [80])
-    // Two renewals, whose removals are under way together.
+    // Two renewals, whose removals are in flight together.
     for _ in 0..<2 {
       #expect(clock.renew(LeaseID(1), now: second(21), removes: true) == .checkpointed)
     }
     #expect(clock.takeDue(now: second(30)).checkpoints == [])
     #expect(clock.remainders(now: second(30)) == [])
-    // Replicated in order: the two remainders, one removal; the other one was refused.
+    // Replicated in order: the two checkpoints, and one removal. The other removal was rejected.
     for remainder in [90, 80] as [Int64] {
       clock.checkpointed(LeaseID(1), remainder: remainder)
       #expect(clock.renew(LeaseID(1), now: second(31)) == .checkpointed)
@@ -76,7 +76,7 @@ struct LessorTests {
     #expect(clock.takeDue(now: second(50)).checkpoints.map(\.remainingSeconds) == [82])
   }
 
-  @Test("has the remaining time of long leases replicated every five minutes")
+  @Test("checkpoints the remaining TTL of long leases every five minutes")
   func checkpoints() {
     var clock = Lessor(checkpointInterval: .seconds(300))
     clock.start(LeaseID(1), grantedSeconds: 1_000, remainder: 0, now: second(0))
@@ -88,7 +88,7 @@ struct LessorTests {
     #expect(
       clock.takeDue(now: second(600)).checkpoints
         == [LeaseCheckpoint(lease: LeaseID(1), remainingSeconds: 400)])
-    // A renewal starts the count anew.
+    // A renewal restarts the interval.
     clock.checkpointed(LeaseID(1), remainder: 0)
     #expect(clock.renew(LeaseID(1), now: second(610)) == .renewed(seconds: 1_000))
     #expect(clock.takeDue(now: second(900)).checkpoints.first?.remainingSeconds == 710)
@@ -100,7 +100,7 @@ struct LessorTests {
     #expect(clock.takeDue(now: second(1_610)).expired == [LeaseID(1)])
   }
 
-  @Test("ends a crowd of leases in portions, each when the one before has ended")
+  @Test("expires many leases in batches, each after the previous one has finished")
   func crowd() {
     var clock = Lessor(checkpointInterval: .seconds(300))
     for lease in 1...1_000 as ClosedRange<Int64> {
@@ -112,7 +112,7 @@ struct LessorTests {
       let expired = clock.takeDue(now: second(5)).expired
       #expect(expired.count == 250)
       #expect(clock.nextDeadline == nil && clock.takeDue(now: second(6)).expired == [])
-      // One of them goes on, since its end did nothing, and comes again.
+      // One lease is reinstated, because its expiry had no effect, and expires again.
       clock.reinstate(expired[0])
       #expect(clock.takeDue(now: second(6)).expired == [expired[0]])
       for lease in expired { clock.remove(lease) }
@@ -121,7 +121,7 @@ struct LessorTests {
     #expect(ended == (1...1_000).map { LeaseID($0) })
   }
 
-  @Test("ends a short lease on time while the remainders of a million others are due")
+  @Test("expires a short lease on time while the checkpoints of a million others are due")
   func punctuality() {
     var clock = Lessor(checkpointInterval: .seconds(300))
     for lease in 1...1_000_000 as ClosedRange<Int64> {
@@ -141,7 +141,7 @@ struct LessorTests {
     #expect(noted == 50_000)
   }
 
-  @Test("takes many stored leases at once as it takes each of them, and lists them by their ends")
+  @Test("loads many stored leases at once as it would one by one, and lists them by deadline")
   func storedLeases() {
     let stored = (1...1_000 as ClosedRange<Int64>).map { id in
       Lease(id: LeaseID(id), seconds: 5 + id * 7 % 400, remainingSeconds: id % 3 == 0 ? 4 : 0)
@@ -166,7 +166,7 @@ struct LessorTests {
     }
   }
 
-  @Test("stays small when leases come and go")
+  @Test("stays small as leases are granted and revoked")
   func memory() {
     var clock = Lessor(checkpointInterval: .seconds(300))
     for lease in 1...100_000 as ClosedRange<Int64> {
@@ -177,7 +177,7 @@ struct LessorTests {
     #expect(clock.queuedEntries < 3_000)
   }
 
-  @Test("takes a lease of any length")
+  @Test("accepts a lease with any TTL")
   func extremes() {
     var clock = Lessor(checkpointInterval: .seconds(300))
     clock.start(LeaseID(1), grantedSeconds: StoreLimits.leaseSeconds, remainder: 0, now: second(1))

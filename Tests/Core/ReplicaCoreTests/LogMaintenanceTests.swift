@@ -6,14 +6,14 @@ import WriteAheadLog
 
 @testable import ReplicaCore
 
-@Suite("What a replica does for its log")
+@Suite("A replica's log maintenance")
 struct LogMaintenanceTests {
   private static func put(_ group: ReplicaGroup, _ machine: ReplicaGroup.Machine, bytes: Int = 1) {
     let value = Bytes(repeating: 7, count: bytes)
     group.propose(.store(.put(PutOperation(key: [1], value: value))), at: machine)
   }
 
-  @Test("has what is synced noted once a second, when writes end, and when it stops")
+  @Test("writes the sync mark once a second, when writes end, and when it stops")
   func marks() throws {
     let group = try ReplicaGroup(1)
     try group.settle()
@@ -56,12 +56,12 @@ struct LogMaintenanceTests {
     let machine = try #require(group.machines.first { members == 1 || $0 !== group.leader })
     let replica = try #require(machine.replica)
     group.step(machine, .engineFlushed(through: replica.appliedIndex))
-    // The log is cut at whole segments, which hold six of these entries.
+    // The log is truncated in whole segments, which hold six of these entries.
     #expect(replica.appliedIndex.rawValue - replica.log.firstIndex.rawValue < 28)
   }
 
   @Test(
-    "holds its log for a member that was sent a state, up to a number of bytes",
+    "retains its log for a member that was sent a snapshot, up to a number of bytes",
     arguments: [1 << 20, 1 << 17])
   func heldBytes(most: Int) throws {
     let group = try ReplicaGroup(3)
@@ -79,7 +79,7 @@ struct LogMaintenanceTests {
     let follower = try #require(group.machines.first { $0.id != leader.id })
     let replica = try #require(leader.replica)
     let state = replica.appliedIndex
-    // It is heard of, and gets nothing.
+    // The member's messages arrive, but it receives nothing.
     group.loses = { message in
       guard message.to == follower.id, case .append(let request) = message.content else {
         return false

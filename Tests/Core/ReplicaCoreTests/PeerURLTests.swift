@@ -6,7 +6,7 @@ import Testing
 @Suite("A leader gives a peer URL to one member only")
 struct PeerURLTests {
   @Test(
-    "whether the first command that asks for it is applied, or on its way",
+    "whether the first command that requests it is applied, or still in flight",
     arguments: [false, true], [false, true])
   func once(isApplied: Bool, isAdded: Bool) throws {
     let group = try ReplicaGroup(3)

@@ -20,7 +20,7 @@ struct RepairTests {
     DamageRepair.repair(for: MemberID(member), in: cluster) == .recoverFromPeers
   }
 
-  @Test("asks the others only where they have a majority without it")
+  @Test("recovers from the others only if they have a majority without it")
   func remedies() {
     #expect(asksOthers(1, in: cluster(3)) && asksOthers(5, in: cluster(5)))
     #expect(asksOthers(2, in: cluster(1, learners: [2])))
@@ -31,14 +31,14 @@ struct RepairTests {
       return
     }
     #expect(reason.contains("keelsonctl snapshot restore"))
-    // Both of two have acknowledged whatever was.
+    // In a cluster of two, both members have acknowledged every commit.
     guard case .refuse(let advice) = DamageRepair.repair(for: MemberID(1), in: cluster(2)) else {
       return
     }
     #expect(advice.contains("--force-new-cluster"))
   }
 
-  @Test("loses its vote for the time being, and what it was is not forgotten")
+  @Test("loses its vote temporarily, and its former role is recorded")
   func demotion() throws {
     var state = cluster(3, learners: [4])
     let (one, other) = (MemberInstance(rawValue: 5), MemberInstance(rawValue: 6))
@@ -47,7 +47,7 @@ struct RepairTests {
     #expect(state.voters == [MemberID(1), MemberID(3)])
     #expect(state.member(MemberID(2))?.isAutoPromoted == true)
     #expect(state.member(MemberID(4))?.isAutoPromoted == false)
-    // Damaged once more before it had its vote again.
+    // The member is damaged again before it has regained its vote.
     #expect(state.change(.demote(MemberID(2), other)) == nil)
     #expect(state.member(MemberID(2))?.recoveringInstance == other)
     #expect(try ClusterState.decode(state.encoded()) == state)
@@ -56,7 +56,7 @@ struct RepairTests {
     #expect(try ClusterState.decode(state.encoded()) == state)
   }
 
-  @Test("is like a learner that was added to get its vote: that is remembered until it has it")
+  @Test("is like a learner added for automatic promotion: that is recorded until it is promoted")
   func addedToVote() throws {
     var state = cluster(1)
     for (number, isLearner) in [(2, true), (3, false)] {
@@ -71,7 +71,7 @@ struct RepairTests {
     #expect(state.members.allSatisfy { !$0.isAutoPromoted && !$0.isLearner })
   }
 
-  @Test("is remembered when it is removed, and does not come back")
+  @Test("is recorded when it is removed, and does not come back")
   func removed() throws {
     var state = cluster(3)
     #expect(state.change(.remove(MemberID(2))) == nil)
@@ -80,13 +80,13 @@ struct RepairTests {
       id: MemberID(2), name: "", peerURLs: [], clientURLs: [], isLearner: true)
     #expect(state.change(.add(again)) == .invalidMembership)
     #expect(try ClusterState.decode(state.encoded()) == state)
-    // Of very many, the latest.
+    // Of very many removed members, only the latest are kept.
     let others = (10..<10 + UInt64(ReplicaLimits.removedMembers)).map { MemberID($0) }
     state.noteRemoved(others)
     #expect(state.removed == others)
   }
 
-  @Test("keeps its vote where nobody else has one")
+  @Test("keeps its vote if it is the only voter")
   func alone() {
     var state = cluster(1, learners: [2])
     let life = MemberInstance(rawValue: 5)

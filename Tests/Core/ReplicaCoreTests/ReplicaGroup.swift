@@ -16,9 +16,9 @@ final class ReplicaGroup {
     let instance: MemberInstance
     var replica: Replica?
     var answers: [RequestID: Result<ReplicaResponse, ProposalError>] = [:]
-    /// Why the replica does nothing more, if that is so.
+    /// The reason why the replica has halted, if it has.
     var end: String?
-    /// How often it noted how far its log is synced.
+    /// How often the replica has written its sync mark.
     var marks = 0
     /// Whether it was removed, and has nothing left to do.
     var hasRetired = false
@@ -30,13 +30,13 @@ final class ReplicaGroup {
   }
 
   let machines: [Machine]
-  /// What is on its way.
+  /// The messages in flight.
   var mail: [Message] = []
   /// Whether a message is lost.
   var loses: (Message) -> Bool = { _ in false }
   /// Called when a replica is about to wait for its disk.
   var beforeSync: (Machine) -> Void = { _ in }
-  /// Changes how replicas behave that start from now on.
+  /// Configures the replicas that start from now on.
   var configure: (inout ReplicaConfiguration) -> Void = { _ in }
   private(set) var now = MonotonicTime(nanoseconds: 1_000_000_000)
   /// The wall clock of all machines; nil: they record no times and no timeline.
@@ -44,7 +44,7 @@ final class ReplicaGroup {
   private var requests: UInt64 = 0
   private var starts: UInt64
 
-  /// Begins a cluster of new members.
+  /// Bootstraps a cluster of new members.
   init(_ count: Int, seed: UInt64 = 0, level: FeatureLevel = .newest) throws {
     starts = seed << 16
     let members = (1...count).map {
@@ -99,7 +99,7 @@ final class ReplicaGroup {
     step(machine, .start(now))
   }
 
-  /// Loses a machine's power, and with it what the engine has not flushed.
+  /// Simulates a power loss, which discards what the engine has not flushed.
   func crash(_ machine: Machine) {
     machine.replica = nil
     machine.disk.crash(seed: starts)
@@ -137,7 +137,7 @@ final class ReplicaGroup {
     }
   }
 
-  /// Lets heartbeats' times pass: a tenth of an election timeout each.
+  /// Advances time by heartbeat intervals, each a tenth of an election timeout.
   func tick(_ count: Int = 1) {
     for _ in 0..<count {
       now = now + .milliseconds(100)
@@ -149,10 +149,10 @@ final class ReplicaGroup {
     }
   }
 
-  /// Lets a time pass in which nobody hears anything.
+  /// Advances time without delivering ticks or messages.
   func sleep(seconds: Int64) { now = now + .seconds(seconds) }
 
-  /// Waits for a leader that all follow, and for what it does first.
+  /// Waits for a leader that all follow, and for its initial entries.
   func settle() throws {
     for _ in 0..<200 where leader == nil { tick() }
     guard leader != nil else { throw NoLeader() }

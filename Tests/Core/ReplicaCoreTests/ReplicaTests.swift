@@ -12,7 +12,7 @@ struct ReplicaTests {
 
   init() { world.start() }
 
-  /// Proposes a command and gives its answer.
+  /// Proposes a command, and returns its result.
   private func carryOut(_ command: Command) -> Result<CommandResult, ProposalError>? {
     carryOut([command]).first
   }
@@ -43,7 +43,7 @@ struct ReplicaTests {
   private let put = Command.store(.put(PutOperation(key: [1], value: [2])))
   private let deletion = Command.store(.deleteRange(DeleteRangeOperation(KeyRange([1]))))
 
-  @Test("ends no lease for the leader of another term")
+  @Test("expires no lease for the leader of another term")
   func foreignExpiry() throws {
     let store = try #require(world.replica?.store)
     let term = try #require(world.replica?.term)
@@ -61,7 +61,7 @@ struct ReplicaTests {
     }
   }
 
-  @Test("refuses what may grow while the space alarm stands, and nothing else")
+  @Test("rejects writes that may grow the store during the space alarm, and nothing else")
   func spaceAlarm() throws {
     world.stop()
     world.configuration.quotaBytes = 0
@@ -96,7 +96,7 @@ struct ReplicaTests {
     }
   }
 
-  @Test("decides at apply as well: what follows an alarm in one batch is refused")
+  @Test("checks at apply too: a write that follows an alarm in one batch is rejected")
   func alarmInBatch() {
     let answers = carryOut([put, .alarm(.activate, World.member, .noSpace), put, deletion])
     #expect(answers.count == 4)
@@ -117,7 +117,7 @@ struct ReplicaTests {
     #expect(error(deletion) == nil)
   }
 
-  @Test("knows only its members' attributes")
+  @Test("accepts attributes only for its members")
   func attributes() {
     #expect(
       error(.memberAttributes(MemberID(12), name: "x", clientURLs: [], level: .newest))
@@ -133,7 +133,7 @@ struct ReplicaTests {
     #expect(world.replica?.cluster.member(World.member)?.name == "x")
   }
 
-  @Test("replicates what leases have left when it stops, and goes on from there")
+  @Test("checkpoints the remaining TTLs of leases when it stops, and continues from them")
   func remainders() throws {
     let lease = LeaseID(3)
     _ = carryOut(.store(.grantLease(lease, seconds: 100)))
@@ -141,7 +141,7 @@ struct ReplicaTests {
     world.stop()
     world.start()
     #expect(world.replica?.store.lease(lease)?.remainingSeconds == 70)
-    // Time that no member runs does not count; time that one runs does.
+    // Only time during which a member runs counts.
     world.now = world.now + .seconds(69)
     world.step(.timer(world.now))
     #expect(world.replica?.store.lease(lease) != nil)
@@ -151,7 +151,7 @@ struct ReplicaTests {
     #expect(world.replica?.expiredLeases == 1)
   }
 
-  @Test("replicates the removal of a remainder before it acknowledges a renewal")
+  @Test("replicates the removal of a checkpoint before it acknowledges a renewal")
   func renewalAfterRestart() throws {
     let lease = LeaseID(3)
     _ = carryOut(.store(.grantLease(lease, seconds: 100)))
@@ -164,7 +164,7 @@ struct ReplicaTests {
       .requests([.renewLease(RequestID(rawValue: 1), lease)], world.now), into: &effects)
     #expect(world.replica?.appliedIndex == before.next)
     #expect(world.replica?.store.lease(lease)?.remainingSeconds == 0)
-    // The next one has nothing to remove, and costs no entry.
+    // The next renewal has nothing to remove, and costs no entry.
     world.replica?.step(
       .requests([.renewLease(RequestID(rawValue: 2), lease)], world.now), into: &effects)
     #expect(world.replica?.appliedIndex == before.next)
@@ -178,10 +178,10 @@ struct ReplicaTests {
   }
 }
 
-@Suite("A cluster that began with one member")
+@Suite("A cluster that was bootstrapped with one member")
 struct LoneFounderTests {
-  /// The others would take the first entry for everything, and not know who began the cluster.
-  @Test("gives nobody its first entry, after a restart neither")
+  /// Other members would mistake the first entry for the whole state, and not know the initial members.
+  @Test("sends its first entry to no other member, even after a restart")
   func firstEntry() throws {
     let group = try ReplicaGroup(1)
     try group.settle()
@@ -194,7 +194,7 @@ struct LoneFounderTests {
     try founder.engine.flush()
     group.crash(founder)
     try group.start(founder)
-    // It does not decide alone any more, and has applied nothing since it started.
+    // The founder is no longer a quorum by itself, and has applied nothing since it started.
     #expect(founder.replica?.role == .follower && founder.replica?.hasPeers == true)
     #expect(founder.replica?.logTerms.base.index == LogIndex(1))
   }

@@ -21,7 +21,7 @@ struct RevisionTimesTests {
     return times
   }
 
-  @Test("never name a revision that may be younger than the time asked for")
+  @Test("never name a revision that may be younger than the requested time")
   func lookup() {
     let times = table([(0, 10), (5_000, 20), (5_100, 30)])
     let found = [-1, 0, 99, 100, 5_099, 5_100, 5_199, 5_200].map {

@@ -56,7 +56,7 @@ struct SelfRemovalTests {
     #expect(throws: ProposalError.noLeader) { try leader.answers[read]?.get() }
   }
 
-  @Test("hands its leadership on, so that no election timeout passes")
+  @Test("transfers its leadership, so that no election timeout passes")
   func successor() throws {
     let group = try ReplicaGroup(3)
     try group.settle()
@@ -66,7 +66,7 @@ struct SelfRemovalTests {
     #expect(group.leader != nil && group.leader?.id != leader.id)
   }
 
-  @Test("takes it for an answer that the others refuse it because it was removed")
+  @Test("treats the others' rejection of it as removed as their acknowledgement")
   func refused() throws {
     let group = try ReplicaGroup(3)
     try group.settle()
@@ -82,7 +82,7 @@ struct SelfRemovalTests {
     #expect(leader.replica?.isAnnouncingRemoval == false)
   }
 
-  @Test("does not wait for ever for those that do not answer")
+  @Test("does not wait forever for members that do not respond")
   func unheard() throws {
     let group = try ReplicaGroup(3)
     try group.settle()

@@ -8,19 +8,19 @@ import Testing
 
 @Suite("A replica on a bad disk")
 struct SimulationTests {
-  /// Fewer where nothing is optimised, to end in seconds all the same.
+  /// Fewer in unoptimised builds, so that the test still finishes in seconds.
   #if DEBUG
     private static let seeds = TestSettings.seeds(40, long: 2_000)
   #else
     private static let seeds = TestSettings.seeds(200, long: 4_000)
   #endif
 
-  /// A whole life: acts, faults, crashes and stops, as the seed has it.
+  /// Runs one simulation of actions, faults, crashes and stops, as the seed determines.
   private func live(seed: UInt64, rounds: Int = 4, acts: Int = 25) -> World {
     let world = World(seed: seed)
     for _ in 0..<rounds {
       world.start()
-      // Some rounds lose the power in the middle of a call of the disk, the start-up's included.
+      // Some rounds lose power in the middle of a disk operation, also during start-up.
       switch world.below(4) {
       case 0, 1:
         let call = 1 + world.below(60)
@@ -31,7 +31,7 @@ struct SimulationTests {
       default: break
       }
       for _ in 0..<acts where world.replica != nil && world.fatalLine == nil { world.act() }
-      // After a failed write or sync only a restart tells; the process ends at once.
+      // After a failed write or sync the outcome shows only at a restart. The process exits at once.
       if world.fatalLine == nil, world.below(3) == 0 { world.stop() } else { world.crash() }
     }
     world.start()
@@ -40,7 +40,7 @@ struct SimulationTests {
     return world
   }
 
-  @Test("loses nothing that was acknowledged, whatever the power and the disk do")
+  @Test("loses no acknowledged write under any power loss or disk fault")
   func crashes() throws {
     var answers = 0
     for seed in Self.seeds {
@@ -54,7 +54,7 @@ struct SimulationTests {
     if TestSettings.seed == nil || TestSettings.isLong { #expect(answers > 70 * Self.seeds.count) }
   }
 
-  @Test("is checked by lives that notice a log cut too early")
+  @Test("is checked by simulations that detect a log truncated too early")
   func sensitivity() {
     var failures = 0
     for seed in 1...30 as ClosedRange<UInt64> {
@@ -70,14 +70,14 @@ struct SimulationTests {
     #expect(failures > 10)
   }
 
-  @Test("does the same for the same seed")
+  @Test("behaves the same for the same seed")
   func determinism() {
     for seed in 1...TestSettings.size(10, long: 40) as ClosedRange<UInt64> {
       #expect(live(seed: seed).trace == live(seed: seed).trace, "seed \(seed)")
     }
   }
 
-  @Test("keeps what is acknowledged when a disk fills up, and goes on when there is room again")
+  @Test("keeps acknowledged writes when a disk fills up, and resumes when there is space again")
   func fullDisk() {
     for seed in 1...TestSettings.size(25, long: 100) as ClosedRange<UInt64> {
       let world = World(seed: seed)
@@ -96,7 +96,7 @@ struct SimulationTests {
     }
   }
 
-  @Test("never retries a failed sync: it says so once and takes nothing more")
+  @Test("never retries a failed sync: it reports it once and accepts nothing more")
   func failedSync() {
     let world = World(seed: 9)
     world.start()
@@ -117,7 +117,7 @@ struct SimulationTests {
     #expect(effects.count == 1)
   }
 
-  @Test("cuts the log once the engine has flushed, and starts from what is left")
+  @Test("truncates the log once the engine has flushed, and restarts from the rest")
   func logCut() {
     let world = World(seed: 4)
     world.configuration.snapshotCount = 10

@@ -43,7 +43,7 @@ struct SlowEngineTests {
     }
   }
 
-  @Test("acknowledges entries all the same, and applies them later")
+  @Test("still acknowledges entries, and applies them later")
   func acknowledges() throws {
     let scene = try Scene(seed: 1)
     let (slow, leader) = (try #require(scene.slow.replica), try #require(scene.leader.replica))
@@ -57,7 +57,7 @@ struct SlowEngineTests {
     #expect(slow.appliedIndex == leader.appliedIndex)
   }
 
-  @Test("takes no more entries than may wait in its log, and gets the rest when it has caught up")
+  @Test("accepts no more entries than may wait in its log, and gets the rest when it has caught up")
   func fullLog() throws {
     let scene = try Scene(seed: 1, puts: 200, unappliedLogBytes: 20_000)
     let (slow, leader) = (try #require(scene.slow.replica), try #require(scene.leader.replica))
@@ -71,7 +71,7 @@ struct SlowEngineTests {
     #expect(slow.appliedIndex == leader.appliedIndex)
   }
 
-  @Test("applies them a batch at a time: others wait for signs of life meanwhile")
+  @Test("applies them one batch at a time, because other members wait for its responses meanwhile")
   func batches() throws {
     let scene = try Scene(seed: 1, puts: 24, valueBytes: 1_000_000)
     let slow = try #require(scene.slow.replica)
@@ -88,7 +88,7 @@ struct SlowEngineTests {
     #expect(slow.hasWaitingEntries)
   }
 
-  @Test("does not take the leadership over from one that can serve")
+  @Test("does not take over leadership from a member that can serve")
   func transfer() throws {
     let scene = try Scene(seed: 1)
     scene.group.step(scene.leader, .transferLeadership(to: scene.slow.id))
@@ -97,7 +97,7 @@ struct SlowEngineTests {
     try scene.put()
   }
 
-  @Test("takes it over if it catches up while it is on offer")
+  @Test("takes over leadership if it catches up while the transfer is pending")
   func lateTransfer() throws {
     let scene = try Scene(seed: 1)
     scene.group.step(scene.leader, .transferLeadership(to: scene.slow.id))
@@ -109,7 +109,7 @@ struct SlowEngineTests {
     #expect(scene.group.leader?.id == scene.slow.id)
   }
 
-  @Test("leaves it to one that can serve if it had to be elected", arguments: 1...5)
+  @Test("transfers leadership to a member that can serve if it had to be elected", arguments: 1...5)
   func election(ofSlow seed: Int) throws {
     let scene = try Scene(seed: UInt64(seed))
     // Only the slow one has the last entry.
@@ -121,7 +121,7 @@ struct SlowEngineTests {
     #expect(scene.other.replica?.isServing == true)
   }
 
-  @Test("takes requests as soon as it can serve, if nobody has taken the leadership meanwhile")
+  @Test("accepts requests as soon as it can serve, if no other member has taken over meanwhile")
   func leader() throws {
     let scene = try Scene(seed: 1)
     scene.group.loses = { [id = scene.other.id] in $0.to == id }
@@ -141,7 +141,7 @@ struct SlowEngineTests {
     #expect(scene.slow.answers[request] != nil)
   }
 
-  @Test("feeds it by itself when it starts alone, since memory would fill")
+  @Test("writes to the engine itself when it starts alone, because memory would fill up")
   func alone() throws {
     let group = try ReplicaGroup(1)
     group.configure = { $0.unwrittenBytes = 1_000_000 }
@@ -158,7 +158,7 @@ struct SlowEngineTests {
     #expect(replica.store.unwrittenBytes < 6_000_000)
   }
 
-  @Test("does not keep a leader that stops from handing its leadership on")
+  @Test("does not keep a stopping leader from transferring its leadership")
   func stoppingLeader() throws {
     let scene = try Scene(seed: 1)
     scene.group.step(scene.leader, .prepareStop(scene.group.now))
@@ -167,7 +167,7 @@ struct SlowEngineTests {
     #expect(scene.group.leader?.id == scene.other.id)
   }
 
-  @Test("gives up on reads when their time is over")
+  @Test("fails reads when they time out")
   func reads() throws {
     let scene = try Scene(seed: 1)
     let read = scene.group.request(at: scene.slow) { .read($0) }
@@ -178,7 +178,7 @@ struct SlowEngineTests {
     #expect(throws: ProposalError.timeout) { try answer.get() }
   }
 
-  @Test("lets others stand for election first, and stands if there are none", arguments: 1...10)
+  @Test("lets other members campaign first, and campaigns if there are none", arguments: 1...10)
   func election(seed: Int) throws {
     let scene = try Scene(seed: UInt64(seed))
     scene.group.crash(scene.leader)

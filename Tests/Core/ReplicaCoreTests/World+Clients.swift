@@ -5,9 +5,9 @@ import Primitives
 import ReplicaCore
 import WriteAheadLog
 
-/// What clients ask for, and what they learn.
+/// Client requests, and their observed results.
 extension World {
-  /// Gives the replica an event, and takes its effects as a member would.
+  /// Passes an event to the replica, and executes its effects as a member would.
   func step(_ event: ReplicaEvent) {
     guard let replica else { return }
     var effects: [ReplicaEffect] = []
@@ -34,7 +34,7 @@ extension World {
     note("answer \(id.rawValue) \(result)".split(separator: "storage").first.map(String.init) ?? "")
     switch result {
     case .failure(let error):
-      // A refusal promises that nothing was done.
+      // A rejection guarantees that nothing was applied.
       uncertain[id] = nil
       check(
         error == .store(.leaseNotFound) || error == .store(.leaseExists) || error == .stopped
@@ -75,7 +75,7 @@ extension World {
 
   // MARK: Random behaviour
 
-  /// Something that clients, the clock or the engine may do.
+  /// Performs a random action of the clients, the clock or the engine.
   func act() {
     switch below(20) {
     case 0..<11: step(.requests((0...below(6)).map { _ in request() }, now))
@@ -139,7 +139,7 @@ extension World {
     return known.isEmpty ? LeaseID(1) : known[below(known.count)]
   }
 
-  // MARK: The engine, from behind
+  // MARK: The engine's background work
 
   func feed() {
     do { try replica?.store.writeToEngine() } catch { check(false, "the engine refuses: \(error)") }

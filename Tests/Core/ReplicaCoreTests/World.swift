@@ -6,12 +6,11 @@ import ReplicaCore
 import Simulation
 import WriteAheadLog
 
-/// One member in a simulated machine: a disk, an engine in memory, a clock, and what its clients
-/// know.
+/// One member on a simulated machine: a disk, an in-memory engine, a clock, and its clients' view.
 ///
-/// Everything follows from the seed. A check that fails is noted with the seed.
+/// The seed determines everything. A failed check is reported with the seed.
 final class World {
-  /// A write whose answer arrived, or that a restart showed to have been made.
+  /// A write that was acknowledged, or that a restart showed to have been applied.
   struct Write: Equatable {
     var key: Bytes
     /// Nil for a deletion.
@@ -20,9 +19,9 @@ final class World {
 
   struct KnownLease {
     var seconds: Int64
-    /// Nanoseconds for which members had been running when it was granted or renewed.
+    /// The members' total uptime, in nanoseconds, when the lease was granted or renewed.
     var renewedAt: Int64
-    /// A revocation was sent, and its answer may be missing.
+    /// A revocation was sent, and its response may be missing.
     var mayBeRevoked = false
   }
 
@@ -34,22 +33,22 @@ final class World {
   let engine = MemoryEngine()
   var replica: Replica?
   var now = MonotonicTime(nanoseconds: 1)
-  /// Nanoseconds for which members have been running in all.
+  /// The members' total uptime, in nanoseconds.
   var upTime: Int64 = 0
   var nextRequest: UInt64 = 0
   var nextValue = 0
   /// What each revision is known to have written, from revision 2 on.
   var history: [Write] = []
-  /// Writes whose answers are missing: they may have been made or not.
+  /// Writes without a response, which may or may not have been applied.
   var uncertain: [RequestID: Write] = [:]
   var leases: [LeaseID: KnownLease] = [:]
   var uncertainLeases: [LeaseID: Int64] = [:]
   var renewals: [RequestID: LeaseID] = [:]
-  /// The flush that the engine has begun, up to which entry.
+  /// The last entry of the engine's flush in progress.
   var flushing: LogIndex?
-  /// Reports a flush of the engine when it begins: what must never be done.
+  /// A planted bug: reports an engine flush when it starts instead of when it completes.
   var flushesAreReportedEarly = false
-  /// Whether the engine ever finishes a flush, so that the log can be cut.
+  /// Whether the engine ever finishes a flush, so that the log can be truncated.
   var flushesComplete = true
   var failures: [String] = []
   var trace: UInt64 = 14_695_981_039_346_656_037
@@ -86,10 +85,9 @@ final class World {
     for byte in text.utf8 { trace = (trace ^ UInt64(byte)) &* 1_099_511_628_211 }
   }
 
-  // MARK: Start and end
+  // MARK: Start and stop
 
-  /// Starts the member on what the disk and the engine hold, and compares that with what clients
-  /// know.
+  /// Starts the member from the disk and the engine, and compares its content with the clients' view.
   func start() {
     do {
       let store = try Store(engine: engine)
@@ -102,7 +100,7 @@ final class World {
       let replica = try Replica(
         configuration: configuration, log: log, store: store, engine: engine)
       self.replica = replica
-      // Moments of different processes do not compare.
+      // Monotonic times of different processes are not comparable.
       now = MonotonicTime(nanoseconds: entropy.next(below: 1 << 50))
       step(.start(now))
       check(fatalLine == nil, "the member does not start: \(fatalLine ?? "")")
@@ -113,8 +111,7 @@ final class World {
     if fatalLine == nil, replica != nil { compare() }
   }
 
-  /// Loses the power: a part of what was not synced, and of what the engine had not flushed, is
-  /// gone.
+  /// Simulates a power loss, which discards part of the unsynced and unflushed data.
   func crash() {
     note("crash")
     replica = nil
@@ -125,7 +122,7 @@ final class World {
     fatalLine = nil
   }
 
-  /// Ends in order: what leases have left is replicated, and nothing is lost.
+  /// Stops gracefully: the leases' remaining TTLs are replicated, and nothing is lost.
   func stop() {
     note("stop")
     step(.prepareStop(now))
@@ -137,10 +134,9 @@ final class World {
     fatalLine = nil
   }
 
-  // MARK: What the member must show
+  // MARK: Invariants
 
-  /// Compares the store with what clients know, and takes over uncertain writes that turn out to be
-  /// made.
+  /// Compares the store with the clients' view, and adopts the uncertain writes that were applied.
   func compare() {
     guard let store = replica?.store else { return }
     let present = Int(store.currentRevision.rawValue)
@@ -180,7 +176,7 @@ final class World {
     }
   }
 
-  /// No lease may be gone before members ran for its whole time since its last renewal.
+  /// Checks that no lease expired before members had run for its full TTL since its last renewal.
   func checkLeases() {
     guard let store = replica?.store else { return }
     for (id, lease) in leases where store.lease(id) == nil {

@@ -10,7 +10,7 @@ import Testing
 @Suite("A data directory")
 struct DataDirectoryTests {
   @Test(
-    "is made whole, or again, at whatever call the power goes",
+    "is created completely, or again, at whichever call the power fails",
     arguments: [nil, "/log"] as [String?], 1...4 as ClosedRange<UInt64>)
   func creation(separateLog: String?, seed: UInt64) throws {
     for call in 1... {
@@ -27,7 +27,7 @@ struct DataDirectoryTests {
   }
 
   @Test(
-    "is there after a crash, whatever the disk refused once while it was made",
+    "exists after a crash, whichever disk call failed once during its creation",
     arguments: [nil, "/log"] as [String?], 1...4 as ClosedRange<UInt64>)
   func refusals(separateLog: String?, seed: UInt64) throws {
     for call in 1...200 {
@@ -43,7 +43,7 @@ struct DataDirectoryTests {
     }
   }
 
-  @Test("of a founder that others found as new says so, whatever the engine lacks")
+  @Test("of a founder that others saw as new records that, whatever the engine lacks")
   func foundFounder() throws {
     let machine = Machine()
     for _ in 0..<2 {
@@ -58,7 +58,7 @@ struct DataDirectoryTests {
     #expect(machine.replica?.isRecovering == false)
   }
 
-  @Test("does not take a foreign log for its own, and is made once that is removed")
+  @Test("does not adopt a foreign log, and is created once that is removed")
   func foreignLog() throws {
     let machine = Machine(separateLog: "/log")
     machine.disk.setContent([1], of: "/log/0000000000000001.wal")
@@ -71,7 +71,7 @@ struct DataDirectoryTests {
   }
 
   @Test(
-    "begins anew where its log is damaged, at whatever call the power goes, and keeps what it had until the others' state is there",
+    "starts over if its log is damaged, at any power loss, and keeps the old data until a snapshot arrives",
     arguments: [nil, "/log"] as [String?], 1...4 as ClosedRange<UInt64>)
   func beginningAnew(separateLog: String?, seed: UInt64) throws {
     for call in 1... {
@@ -102,7 +102,7 @@ struct DataDirectoryTests {
   }
 
   @Test(
-    "begins anew where the disk does not return the engine, but not for an error that passes, or of another kind",
+    "starts over if the engine is unreadable, but not for a transient or different error",
     arguments: [
       ("While pread offset 0 len 9: /data/1.sst: Input/output error", 1, false),
       ("While pread offset 0 len 9: /data/1.sst: Input/output error", .max, true),
@@ -135,7 +135,7 @@ struct DataDirectoryTests {
   }
 
   @Test(
-    "keeps the whole of what is damaged now, where the power went while what was damaged before was removed",
+    "keeps all newly damaged data if the power failed while older damaged data was being removed",
     arguments: [nil, "/log"] as [String?], 1...4 as ClosedRange<UInt64>)
   func removal(separateLog: String?, seed: UInt64) throws {
     for call in 1... {
@@ -151,7 +151,7 @@ struct DataDirectoryTests {
       machine.crash(seed: seed &* 1_000 + UInt64(call))
 
       let damaged = machine.directory.memberPath + "/damaged"
-      // Only a member that has the others' state removes anything, so what it has then is worth something.
+      // Only a member that has installed a snapshot removes anything, so its data at that time is worth keeping.
       let isRemoved = try !machine.disk.exists(damaged)
       let engine = machine.directory.engines.path(try machine.directory.engines.currentName())
       let number = machine.disk.content(of: engine + "/engine-number")

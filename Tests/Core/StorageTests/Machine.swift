@@ -8,7 +8,7 @@ import Simulation
 import Storage
 import WriteAheadLog
 
-/// A machine whose power may go at any call of its disk, with member 1 of three.
+/// A machine with member 1 of three, which may lose power at any disk call.
 final class Machine {
   static let member = MemberID(1)
   static let leader = MemberID(2)
@@ -46,7 +46,7 @@ final class Machine {
       entropy: entropy)
   }
 
-  /// Makes the data directory if there is none, and opens it as a member does.
+  /// Creates the data directory if there is none, and opens it as a member does.
   func open() throws {
     if lock == nil { lock = try directory.lock() }
     if try directory.identity() == nil { try directory.begin(Self.cluster, as: Self.member) }
@@ -71,7 +71,7 @@ final class Machine {
     return effects
   }
 
-  /// Has member 2 lead, and this one follow.
+  /// Makes this member a follower of member 2.
   func follow(in term: Term = Term(3)) {
     let found = Message(
       from: Self.leader, to: Self.member, term: Term(1), content: .bootstrap(isNormal: false),
@@ -82,7 +82,7 @@ final class Machine {
     step(.messages([found, lead], now))
   }
 
-  /// Has a whole state arrive from the leader.
+  /// Receives a complete snapshot from the leader.
   func receive(_ index: LogIndex) throws -> IncomingRaftSnapshot {
     let (metadata, chunks) = try Self.state(index)
     let incomingSnapshot = try IncomingRaftSnapshot(
@@ -92,14 +92,14 @@ final class Machine {
     return incomingSnapshot
   }
 
-  /// Offers a state to the replica; whether its log begins behind it now.
+  /// Offers a snapshot to the replica, and returns whether its log now starts after it.
   func offer(_ incomingSnapshot: IncomingRaftSnapshot) throws -> Bool {
     guard let replica else { return false }
     var effects: [ReplicaEffect] = []
     return try incomingSnapshot.offer(to: replica, at: now, into: &effects)
   }
 
-  /// Offers a state, and goes on with it.
+  /// Offers a snapshot, and installs it.
   func take(_ incomingSnapshot: IncomingRaftSnapshot) throws {
     guard let last = replica, try offer(incomingSnapshot) else { return }
     (replica, _) = try incomingSnapshot.install(replacing: last)
@@ -107,7 +107,7 @@ final class Machine {
     step(.start(now))
   }
 
-  /// Ends the process, and with the power what was not synced or flushed.
+  /// Simulates a power loss, which discards unsynced and unflushed data.
   func crash(seed: UInt64) {
     replica = nil
     lock = nil
@@ -116,7 +116,7 @@ final class Machine {
     engines.crash { entropy.next(below: $0) }
   }
 
-  /// Ends the process; what was written stays.
+  /// Ends the process, and keeps all written data.
   func end() {
     replica = nil
     lock = nil
@@ -125,12 +125,12 @@ final class Machine {
     engines.crash { _ in 0 }
   }
 
-  /// Has the power go at a call of the disk, counted from now.
+  /// Schedules a power loss at a disk call, counted from now.
   func losePower(at call: Int) {
     disk.inject(DiskFault(call: call, duration: .permanent, kind: .powerLoss))
   }
 
-  /// What a leader holds that has applied everything up to an entry.
+  /// Returns the snapshot of a leader that has applied everything up to an entry.
   private static func state(_ index: LogIndex) throws -> (SnapshotMetadata, [RaftSnapshotChunk]) {
     let engine = MemoryEngine()
     var batch = EngineBatch()

@@ -5,10 +5,10 @@ import Simulation
 import Storage
 import Testing
 
-@Suite("A state that takes the place of a member's own")
+@Suite("A snapshot that replaces a member's data")
 struct StateExchangeTests {
   @Test(
-    "is the one behind which the log begins, whatever else has arrived",
+    "is the one after which the log starts, whatever else has arrived",
     arguments: [(10, 20), (20, 10)] as [(UInt64, UInt64)])
   func twoStates(first: UInt64, second: UInt64) throws {
     let machine = Machine()
@@ -23,7 +23,7 @@ struct StateExchangeTests {
   }
 
   @Test(
-    "is there whole or not at all, at whatever call the power goes",
+    "is installed completely or not at all, at whichever call the power fails",
     arguments: 1...4 as ClosedRange<UInt64>)
   func powerLoss(seed: UInt64) throws {
     var outcomes: Set<LogIndex> = []
@@ -44,7 +44,7 @@ struct StateExchangeTests {
     #expect(outcomes == [LogIndex(1), LogIndex(10)])
   }
 
-  @Test("leaves nothing behind that names it when the replica has no use for it")
+  @Test("leaves no reference behind if the replica does not need it")
   func refused() throws {
     let machine = Machine()
     try machine.open()

@@ -6,7 +6,7 @@ import Testing
 
 @testable import WriteAheadLog
 
-/// What a log should hold.
+/// The expected content of a log.
 private struct Model: Equatable {
   var entries: [LogEntry] = []
   var hardState = HardState()
@@ -14,12 +14,12 @@ private struct Model: Equatable {
   var lastIndex: UInt64 { UInt64(entries.count) }
 }
 
-/// Random work on a log, with the power going at random calls, beside a model in memory.
+/// Random operations on a log and an in-memory model, with power losses at random calls.
 private struct CrashRun {
   let fixture: LogFixture
   let entropy: SeededEntropy
   var log: WriteAheadLog
-  /// What has been acknowledged, and what the next sync would add.
+  /// The acknowledged state, and what the next sync would add.
   var durable = Model()
   var buffered = Model()
   var dropped: UInt64 = 0
@@ -57,7 +57,7 @@ private struct CrashRun {
       let first = buffered.hardState.commit.rawValue + 1
       if first > buffered.lastIndex { return }
       let from = first + below(buffered.lastIndex - first + 1)
-      // Only what lies past the durable commit too, as with any log that was ever reopened.
+      // Truncates only above the durable commit index too, as for any log that has been reopened.
       try log.truncateSuffix(from: LogIndex(from))
       buffered.entries.removeLast(Int(buffered.lastIndex - from + 1))
     case 7:
@@ -98,7 +98,7 @@ private struct CrashRun {
 
 @Suite("Crashes")
 struct CrashTests {
-  @Test("whenever the power goes, the log holds all that was acknowledged and nothing else")
+  @Test("after any power loss, the log holds all that was acknowledged and nothing else")
   func powerLoss() throws {
     var cuts: UInt64 = 0
     let seeds = TestSettings.seeds(120, long: 2_000)
@@ -121,7 +121,7 @@ struct CrashTests {
     #expect(cuts > UInt64(seeds.count / 10))
   }
 
-  @Test("is checked by crashes that notice a mark that is written too early")
+  @Test("is checked by crashes that detect a sync mark written too early")
   func earlyMark() throws {
     var alarms = 0
     for seed in 0..<200 as Range<UInt64> {
@@ -135,7 +135,9 @@ struct CrashTests {
     #expect(alarms > 5)
   }
 
-  @Test("rot in the last write is damage once that is marked, and as without marks until then")
+  @Test(
+    "bit rot in the last write is damage once that is marked, and is handled as without marks before"
+  )
   func rottenLastWrite() throws {
     var damaged = 0
     var cut = 0
@@ -171,7 +173,7 @@ struct CrashTests {
   }
 
   @Test(
-    "whichever call fails, nothing acknowledged is lost, and the log takes nothing more",
+    "whichever call fails, nothing acknowledged is lost, and the log accepts nothing more",
     arguments: [
       DiskFault.Kind.noSpace, .inputOutput, .readOnly, .powerLoss,
     ], [DiskFault.Duration.once, .permanent])
@@ -227,7 +229,7 @@ struct CrashTests {
     #expect(call > 50)
   }
 
-  @Test("a reset and a drop of segments happen wholly or not, wherever the power goes")
+  @Test("a reset and a drop of segments are atomic, wherever the power fails")
   func resetAndDrop() throws {
     for isReset in [true, false] {
       var call = 1
@@ -272,7 +274,7 @@ struct CrashTests {
     }
   }
 
-  @Test("what opening found after a killed process stays, even if the power goes next")
+  @Test("data recovered after a killed process is durable, even if the power fails next")
   func killedThenPowerLoss() throws {
     for seed in 0..<20 as Range<UInt64> {
       let fixture = LogFixture()
@@ -289,7 +291,7 @@ struct CrashTests {
     }
   }
 
-  @Test("what opening found after a failed sync stays, even if the power goes later")
+  @Test("data recovered after a failed sync is durable, even if the power fails later")
   func failedSyncThenPowerLoss() throws {
     for seed in 0..<20 as Range<UInt64> {
       let fixture = LogFixture()
@@ -303,7 +305,7 @@ struct CrashTests {
       }
       fixture.disk.detach()
       let (again, recovery) = try fixture.open()
-      // The disk has lost the batch, and memory has not.
+      // The disk has lost the batch, but the page cache has not.
       #expect(recovery.lastIndex == LogIndex(2))
       try again.append(entry(3))
       try again.sync()
@@ -312,7 +314,7 @@ struct CrashTests {
     }
   }
 
-  @Test("a disk that is really full refuses before anything is acknowledged")
+  @Test("a disk that is really full fails the write before anything is acknowledged")
   func fullDisk() throws {
     let fixture = LogFixture(configuration: LogConfiguration(segmentBytes: 1024, salt: 3))
     fixture.disk.setCapacity(5000)
@@ -331,7 +333,7 @@ struct CrashTests {
     }
     #expect(acknowledged > 10)
     fixture.disk.crash(seed: 1)
-    // It opens on the full disk, and goes on once there is room.
+    // The log opens on the full disk, and continues once there is space.
     let (again, _) = try fixture.open(mark: acknowledged)
     #expect(again.lastIndex.rawValue == acknowledged)
     fixture.disk.setCapacity(.max)

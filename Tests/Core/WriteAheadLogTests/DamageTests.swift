@@ -22,7 +22,7 @@ struct DamageTests {
     return (fixture, fixture.disk.content(of: fixture.segment(1)) ?? [], ends)
   }
 
-  @Test("a write torn at any byte is cut as a whole", arguments: [false, true])
+  @Test("a write torn at any byte is truncated as a whole", arguments: [false, true])
   func everyTear(shortFile: Bool) throws {
     let (fixture, bytes, ends) = try Self.threeBatches()
     let path = fixture.segment(1)
@@ -34,13 +34,13 @@ struct DamageTests {
       let (log, recovery) = try copy.open()
       #expect(try allEntries(log) == (1...9).prefix(whole * 3).map { entry($0, bytes: 13) })
       #expect(recovery.hardState.term == Term(UInt64(whole)))
-      // A cut at a batch's end, or before anything that is not zero, leaves no trace.
+      // A tear at a batch's end, or before its first non-zero byte, leaves no trace.
       let trace = torn.dropFirst(cut < SegmentHeader.byteCount ? 0 : ends[whole])
       if cut >= SegmentHeader.byteCount {
         #expect((recovery.tornTail != nil) == trace.contains { $0 != 0 }, "cut at \(cut)")
         if let tail = recovery.tornTail { #expect(tail.file == path && tail.offset == ends[whole]) }
       }
-      // It works on, and the cut does not come back.
+      // The log keeps working, and the truncated data does not return.
       try log.append(entry(UInt64(whole) * 3 + 1, term: 9, bytes: 13))
       try log.sync()
       copy.disk.crash(seed: UInt64(cut))
@@ -115,7 +115,7 @@ struct DamageTests {
     #expect(logError { _ = try reset.open() }?.isDamage(in: fixture.segment(2)) == true)
   }
 
-  @Test("damage, a lost end and a lost file in the middle of several segments are named")
+  @Test("damage, a lost tail and a lost file in the middle of several segments are reported")
   func severalSegments() throws {
     let fixture = LogFixture()
     let (log, _) = try fixture.open()
@@ -142,7 +142,7 @@ struct DamageTests {
     #expect(try fixture.copy().open(mark: 100).log.lastIndex == LogIndex(100))
   }
 
-  @Test("a segment whose making was interrupted is no damage")
+  @Test("a segment whose creation was interrupted is not damage")
   func interruptedCreation() throws {
     let (fixture, _, _) = try Self.threeBatches()
     let header = SegmentHeader(
@@ -160,7 +160,7 @@ struct DamageTests {
     }
   }
 
-  @Test("a newer format is refused by its number, and not called damage")
+  @Test("a newer format is rejected by its number, and not reported as damage")
   func newerFormat() throws {
     let fixture = LogFixture()
     let header = SegmentHeader(
@@ -172,7 +172,7 @@ struct DamageTests {
     }
   }
 
-  @Test("a changed record is found when it is read back, too")
+  @Test("a corrupted record is also detected when it is read back")
   func rotUnderRead() throws {
     let fixture = LogFixture()
     let (log, _) = try fixture.open()
@@ -183,7 +183,7 @@ struct DamageTests {
   }
 
   @Test(
-    "a stored value passes for a log record only if its maker knows the salt",
+    "a stored value can pose as a log record only if its author knows the salt",
     arguments: [false, true], [false, true])
   func lookalike(knowsSalt: Bool, isCreated: Bool) throws {
     let fixture = LogFixture()
@@ -205,7 +205,7 @@ struct DamageTests {
     try log.sync()
     var bytes = fixture.disk.content(of: fixture.segment(1)) ?? []
     bytes[192] ^= 1
-    // The write that holds the value is not whole.
+    // The write that holds the value is torn.
     let torn = try fixture.copy(replacing: fixture.segment(1), with: bytes)
     if knowsSalt {
       #expect(logError { _ = try torn.open() }?.isDamage(in: fixture.segment(1)) == true)
@@ -236,10 +236,10 @@ struct DamageTests {
     let path = fixture.segment(1)
     let whole = try fixture.copy(replacing: path, with: bytes([1, 2, 3])).open()
     #expect(whole.log.lastIndex == LogIndex(3) && whole.recovery.tornTail == nil)
-    // A write that never arrived, though the disk said so, between two that did.
+    // A write that the disk acknowledged but lost, between two that it kept.
     let gap = logError { _ = try fixture.copy(replacing: path, with: bytes([1, 3])).open() }
     #expect(gap?.isDamage(in: path) == true)
-    // What is left of an earlier write does not count again.
+    // The remains of an earlier write are not replayed.
     let stale = try fixture.copy(replacing: path, with: bytes([1, 2, 1])).open()
     #expect(stale.log.lastIndex == LogIndex(2) && stale.recovery.tornTail != nil)
   }

@@ -26,7 +26,8 @@ struct LogFixture {
   /// The path of a segment.
   func segment(_ sequence: UInt64) -> String { Self.directory + "/" + Segment.name(sequence) }
 
-  /// A disk with the same segments; without the marks, as earlier releases leave it, unless they are asked for.
+  /// Returns a disk with the same segments. Unless they are requested, it has no sync marks, as earlier releases leave
+  /// it.
   func copy(
     replacing path: String? = nil, with bytes: [UInt8] = [], marked: Bool = false
   ) throws -> LogFixture {

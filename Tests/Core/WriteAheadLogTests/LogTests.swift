@@ -9,7 +9,7 @@ import Testing
 
 @Suite("The log")
 struct LogTests {
-  @Test("what was synced is there after reopening, in order")
+  @Test("synced entries are there after reopening, in order")
   func reopening() throws {
     let fixture = LogFixture()
     let state = HardState(term: Term(3), votedFor: MemberID(9), commit: LogIndex(4))
@@ -33,7 +33,7 @@ struct LogTests {
     #expect(log.term(at: LogIndex(6)) == nil)
   }
 
-  @Test("a sync is one write and one sync, with a new vote two of each, and an idle one is nothing")
+  @Test("a sync costs one write and one fsync, two of each with a new vote, and nothing when idle")
   func oneWrite() throws {
     let fixture = LogFixture()
     let (log, _) = try fixture.open()
@@ -72,7 +72,7 @@ struct LogTests {
     #expect(try count(7, 9, 1) == 0)
   }
 
-  @Test("segments follow each other, and whole ones are dropped and used again")
+  @Test("segments follow each other, and whole ones are dropped and recycled")
   func segments() throws {
     let fixture = LogFixture()
     var (log, _) = try fixture.open()
@@ -103,7 +103,7 @@ struct LogTests {
     #expect(try allEntries(log) == (first.rawValue...300).map { entry($0, bytes: 100) })
   }
 
-  @Test("the newest bytes can be kept: whole segments of them, or all there are")
+  @Test("the newest bytes can be retained: in whole segments, or all there are")
   func newestBytes() throws {
     let fixture = LogFixture()
     let (log, _) = try fixture.open()
@@ -134,7 +134,7 @@ struct LogTests {
   func recycled() throws {
     let fixture = LogFixture()
     var (log, _) = try fixture.open()
-    // Records of one size, so that old ones stand exactly where a new one would.
+    // Records of one size, so that old ones are exactly where a new one would be.
     for index in 1...80 as ClosedRange<UInt64> {
       try log.append(entry(index, bytes: 88))
       try log.sync()
@@ -181,7 +181,7 @@ struct LogTests {
     #expect(log.lastIndex == LogIndex(12) && log.term(at: LogIndex(12)) == Term(2))
   }
 
-  @Test("a log goes on after a snapshot, from its creation or from a reset")
+  @Test("a log continues after a snapshot, from its creation or from a reset")
   func snapshots() throws {
     let fixture = LogFixture()
     let state = HardState(term: Term(4), votedFor: MemberID(2), commit: LogIndex(100))

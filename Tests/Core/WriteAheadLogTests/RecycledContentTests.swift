@@ -5,9 +5,9 @@ import Testing
 
 @testable import WriteAheadLog
 
-@Suite("What a recycled segment held before")
+@Suite("The old content of a recycled segment")
 struct RecycledContentTests {
-  /// Bytes of a value, and where one begins that lies in a block of its own.
+  /// The size of a value, and the offset of one that is in a block of its own.
   private static let valueBytes = 696
   private static let value = 128 + 11 * (40 + valueBytes) + 40
 
@@ -38,13 +38,13 @@ struct RecycledContentTests {
       previousTerm: .zero, hardState: HardState(), previousEnd: 0)
   }
 
-  @Test("a value that passes for a record's header is neither damage nor a torn write")
+  @Test("a value that looks like a record header is neither damage nor a torn write")
   func chanceHeader() throws {
     for seed in 1...40 as ClosedRange<UInt64> {
       var (fixture, spare, sequence) = try Self.logWithSpare(seed: seed)
       let place = Self.value + 8 * Int(seed)
       let stored = (0..<4).reduce(UInt32(0)) { $0 | UInt32(spare[place + $1]) << UInt32(8 * $1) }
-      // A start draws its salt at random, and hits such a one sooner or later.
+      // Each start draws a random salt, and sooner or later draws a matching one.
       let salt = try #require(
         Checksums.argument(giving: stored) { salt in
           CRC32C.checksum(
@@ -68,7 +68,7 @@ struct RecycledContentTests {
       #expect(
         active.header.isRecycled && spare[place] != 0 && passes, "seed \(seed) tries nothing")
       for isFollowed in [false, true] {
-        // More than fits beside what is there.
+        // More than fits into the rest of the segment.
         if isFollowed { try append(15_500) }
         let last = log.lastIndex
         fixture.disk.detach()
@@ -80,7 +80,7 @@ struct RecycledContentTests {
   }
 
   #if DEBUG || PLANTED_BUGS
-    @Test("would pass for a later write now and then if only its headers were looked at")
+    @Test("would sometimes be mistaken for a later write if only headers were checked")
     func trustedHeader() throws {
       let isFound = try (1...200 as ClosedRange<UInt64>).contains { seed in
         var (fixture, _, sequence) = try Self.logWithSpare(seed: seed)
@@ -102,7 +102,7 @@ struct RecycledContentTests {
     }
 
     @Test(
-      "a client's value passes for a later write only where the log has no salt",
+      "a client's value is mistaken for a later write only if the log has no salt",
       arguments: [nil, .saltlessLog] as [PlantedBug?])
     func forgedRecord(bug: PlantedBug?) throws {
       for place in 0..<8 {
@@ -113,7 +113,7 @@ struct RecycledContentTests {
         try log.append(
           LogEntry(index: LogIndex(1), term: Term(1), kind: .command, payload: value))
         try log.sync()
-        // All of the write has reached the disk but for its first sector.
+        // The whole write has reached the disk except for its first sector.
         var content = try #require(fixture.disk.content(of: fixture.segment(1)))
         for offset in SegmentHeader.byteCount..<SegmentHeader.byteCount + 64 { content[offset] = 0 }
         let torn = try fixture.copy(replacing: fixture.segment(1), with: content)
@@ -126,13 +126,12 @@ struct RecycledContentTests {
   #endif
 }
 
-/// Checksums are linear, so what gives a wanted one can be computed.
+/// Checksums are linear, so an input with a given checksum can be computed.
 enum Checksums {
-  /// A number for which `checksum`, which is linear in its bits but for a constant, gives `wanted`; nil if there is
-  /// none.
+  /// Returns a number for which the affine function `checksum` gives `wanted`; nil if there is none.
   static func argument(giving wanted: UInt32, _ checksum: (UInt64) -> UInt32) -> UInt64? {
     let constant = checksum(0)
-    // What a combination of the number's bits changes, by its highest bit.
+    // The effect of each combination of the number's bits, indexed by its highest bit.
     var rows: [(change: UInt32, bits: UInt64)] = []
     func reduce(_ row: (change: UInt32, bits: UInt64)) -> (change: UInt32, bits: UInt64) {
       rows.reduce(row) { row, next in

@@ -7,7 +7,7 @@ import Testing
 
 @Suite("A log that is read before it is opened")
 struct ScannedLogTests {
-  @Test("reading changes no file; the mark is asked for when the log is opened")
+  @Test("scanning changes no file; the sync mark is checked when the log is opened")
   func readsOnly() throws {
     let fixture = LogFixture()
     do {
@@ -15,7 +15,7 @@ struct ScannedLogTests {
       for index in 1...20 as ClosedRange<UInt64> { try log.append(entry(index)) }
       try log.sync()
     }
-    // What a process leaves that was killed while it wrote: the tail is cut, but not by a reading.
+    // A process killed during a write leaves a torn tail. Opening truncates it, but a scan does not.
     let path = fixture.segment(1)
     let whole = try #require(fixture.disk.content(of: path))
     let torn = try fixture.copy(replacing: path, with: Self.tearing(whole))
@@ -34,7 +34,7 @@ struct ScannedLogTests {
     #expect(try allEntries(log).count == 20)
   }
 
-  @Test("a reading keeps others out, until it is let go")
+  @Test("a scan locks others out until it is released")
   func locks() throws {
     let fixture = LogFixture()
     _ = try fixture.open()
@@ -47,7 +47,7 @@ struct ScannedLogTests {
     _ = try fixture.open()
   }
 
-  @Test("reads as far as there is anything, in a segment that is mostly zeroes")
+  @Test("reads up to the last data, in a segment that is mostly zeroes")
   func longSegment() throws {
     var fixture = LogFixture()
     fixture.configuration = LogConfiguration(segmentBytes: 4 << 20, salt: 7)
@@ -64,7 +64,7 @@ struct ScannedLogTests {
     let (log, recovery) = try fixture.copy().open()
     #expect(recovery.tornTail == nil && recovery.lastIndex == LogIndex(2))
     #expect(try allEntries(log, maxBytes: .max) == [entry(1), zeroes])
-    // Something at the far end makes what comes before it damage, or an unfinished write.
+    // Data at the far end makes what precedes it either damage or an unfinished write.
     let path = fixture.segment(1)
     var bytes = try #require(fixture.disk.content(of: path))
     bytes[bytes.count - 8] = 1
@@ -76,7 +76,7 @@ struct ScannedLogTests {
     #expect(throws: LogError.self) { _ = try damaged.open() }
   }
 
-  /// The same bytes with something that is no record behind the last one.
+  /// Returns the bytes with garbage after the last record.
   private static func tearing(_ bytes: [UInt8]) -> [UInt8] {
     var bytes = bytes
     guard let last = bytes.lastIndex(where: { $0 != 0 }) else { return bytes }

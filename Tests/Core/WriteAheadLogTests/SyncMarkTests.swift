@@ -5,7 +5,7 @@ import Testing
 
 @testable import WriteAheadLog
 
-@Suite("What is noted of a log's syncs")
+@Suite("The sync mark of a log")
 struct SyncMarkTests {
   private static func append(_ count: Int, to log: WriteAheadLog) throws {
     for _ in 0..<count {
@@ -25,7 +25,7 @@ struct SyncMarkTests {
     return (fixture, log)
   }
 
-  @Test("a vote that has rotted is damage, from the sync on that made it durable")
+  @Test("a corrupted vote is damage, from the sync that made it durable on")
   func vote() throws {
     let fixture = LogFixture()
     let (log, _) = try fixture.open()
@@ -64,7 +64,7 @@ struct SyncMarkTests {
     #expect(logError { _ = try all.open() }?.isDamage(in: LogFixture.directory) == true)
   }
 
-  @Test("a log that an earlier release went on with is whole, whatever it did")
+  @Test("a log that an earlier release has continued is intact, whatever that release did")
   func earlierRelease() throws {
     for work in 0..<4 {
       let (fixture, _) = try Self.marked()
@@ -79,7 +79,7 @@ struct SyncMarkTests {
       fixture.disk.detach()
       let (again, recovery) = try fixture.open()
       #expect(recovery.lastIndex == log.lastIndex && recovery.tornTail == nil)
-      // It is marked from now on.
+      // The log is marked from now on.
       #expect(again.hasUnmarkedSync)
       try #require(again.beginMark()).run()
       fixture.disk.detach()
@@ -87,7 +87,7 @@ struct SyncMarkTests {
     }
   }
 
-  @Test("a log that begins anew is not held to what was noted of the one before")
+  @Test("a log that starts over is not checked against the previous log's mark")
   func newLog() throws {
     for isOfEarlierRelease in [false, true] {
       let (fixture, log) = try Self.marked()
@@ -111,7 +111,7 @@ struct SyncMarkTests {
     }
   }
 
-  @Test("wherever the power goes while a mark is written, that one or the one before it is left")
+  @Test("after a power loss while a mark is written, either that mark or the previous one remains")
   func tornMark() throws {
     var left: Set<UInt64> = []
     for seed in 0..<60 as Range<UInt64> {
@@ -130,7 +130,7 @@ struct SyncMarkTests {
     #expect(left == [0, 1])
   }
 
-  @Test("a mark that was overtaken by a later one is not written")
+  @Test("a mark that a later one has superseded is not written")
   func overtaken() throws {
     let (fixture, log) = try Self.marked()
     try Self.append(1, to: log)
@@ -143,7 +143,7 @@ struct SyncMarkTests {
     #expect(try fixture.open().log.lastMark == latest && latest?.hardState.term == Term(4))
   }
 
-  @Test("a full disk takes votes without a mark, and one when there is room")
+  @Test("a full disk accepts votes without a mark, and gets one when there is space")
   func fullDisk() throws {
     let fixture = LogFixture()
     let (log, _) = try fixture.open()
@@ -157,7 +157,7 @@ struct SyncMarkTests {
     #expect(try fixture.open().log.lastMark?.hardState.term == Term(1))
   }
 
-  @Test("where syncs promise nothing, nothing is noted")
+  @Test("no mark is written if syncs guarantee nothing")
   func withoutSyncs() throws {
     var fixture = LogFixture()
     fixture.configuration.keepsMarks = false
@@ -168,7 +168,7 @@ struct SyncMarkTests {
     #expect(try !fixture.disk.list(LogFixture.directory).contains(SyncMarkFile.name))
   }
 
-  @Test("a mark is read as it was written, and nothing else is one")
+  @Test("a mark round-trips, and no other bytes are read as one")
   func codec() throws {
     let (_, log) = try Self.marked()
     let mark = try #require(log.lastMark)

@@ -5,7 +5,7 @@ import Testing
 
 @testable import WriteAheadLog
 
-@Suite("A log that the disk does not return")
+@Suite("An unreadable log")
 struct UnreadableTests {
   /// A log of several segments, each longer than a block.
   private static func segments() throws -> LogFixture {
@@ -19,7 +19,7 @@ struct UnreadableTests {
     return fixture
   }
 
-  @Test("an unreadable sector is damage, and its place is named", arguments: [1, 2, 3])
+  @Test("an unreadable sector is damage, and its position is reported", arguments: [1, 2, 3])
   func lostSector(sequence: UInt64) throws {
     let fixture = try Self.segments()
     let path = fixture.segment(sequence)
@@ -44,7 +44,7 @@ struct UnreadableTests {
     #expect(logError { _ = try allEntries(log) }?.isDamage(in: fixture.segment(1)) == true)
   }
 
-  @Test("an error that passes, at whichever call, is none of the log")
+  @Test("a transient error, at whichever call, is not damage of the log")
   func passingError() throws {
     let fixture = try Self.segments()
     var call = 1
@@ -65,7 +65,7 @@ struct UnreadableTests {
     #expect(call > 15)
   }
 
-  @Test("what says nothing about the medium is no lost content")
+  @Test("errors that do not concern the medium do not count as lost data")
   func otherErrors() {
     let attempt = FileAttempt(.read, "/log")
     let others: [FileError] = [

@@ -2,15 +2,15 @@ import Glibc
 import Primitives
 import TestSupport
 
-/// A bounded run over mutated inputs, in the process that may die of it.
+/// A bounded run over mutated inputs, in a process that they may crash.
 struct FuzzRun {
   private let mutator: Mutator
   private let inputs: Int
 
-  /// An input that takes longer than this many seconds ends the process: a parser must not hang.
+  /// An input that takes longer than this many seconds terminates the process: a parser must not hang.
   private static let hangSeconds: UInt32 = 30
-  /// The address space that a parser's process may have, so that a length out of an input that is believed
-  /// shows. Sanitizers need more.
+  /// The address space limit of a parser's process, which exposes allocations that trust a length from the input.
+  /// Sanitizers need more.
   private static let addressBytes: UInt = 8 << 30
 
   /// The seed of all mutations.
@@ -22,7 +22,7 @@ struct FuzzRun {
     inputs = corpus.count + 1 + TestSettings.size(2_000, long: 100_000) / cost
   }
 
-  /// Runs all inputs, and notes each input's number before the parser gets it.
+  /// Runs all inputs, and records each input's number before the parser gets it.
   func run(_ progress: Progress, _ body: (Bytes) -> Void) {
     var bound = rlimit(rlim_cur: Self.addressBytes, rlim_max: Self.addressBytes)
     setrlimit(__rlimit_resource_t(RLIMIT_AS.rawValue), &bound)

@@ -4,8 +4,8 @@ import Testing
 
 @testable import keelsonctl
 
-/// Drives every parser with a fixed number of mutated inputs, each parser in a process of its own. An input
-/// that ends the process fails the test, which then prints how to replay the run.
+/// Drives every parser with a fixed number of mutated inputs, each parser in its own process. An input that crashes the
+/// process fails the test, which then prints how to replay the run.
 @Suite("Parsers take any bytes", .serialized)
 struct FuzzTests {
   @Test("and return", arguments: FuzzEntry.allCases)
@@ -38,7 +38,7 @@ struct FuzzTests {
     Progress.report(path, test: "FuzzTests/transactionText", hasFailed: result == nil)
   }
 
-  @Test("an input can be made again from its number")
+  @Test("an input can be regenerated from its number")
   func repeats() {
     let corpus = FuzzEntry.requests.seeds
     let numbers = 0..<200
@@ -49,7 +49,7 @@ struct FuzzTests {
   }
 
   @Test(
-    "the inputs from which mutation starts are many and distinct", arguments: FuzzEntry.allCases)
+    "the seed inputs are many and distinct", arguments: FuzzEntry.allCases)
   func seeds(_ entry: FuzzEntry) {
     #expect(entry.seeds.count >= 2)
     #expect(Set(entry.seeds).count == entry.seeds.count)

@@ -1,7 +1,7 @@
 import Primitives
 
-/// Makes inputs out of valid ones. An input depends on the seed and its number alone, so that each can be
-/// made again without those before it.
+/// Generates inputs by mutating valid ones. An input depends only on the seed and its number, so that each can be
+/// regenerated independently.
 struct Mutator {
   private let seed: UInt64
   private let corpus: [Bytes]
@@ -13,7 +13,7 @@ struct Mutator {
     self.corpus = corpus
   }
 
-  /// The first inputs are the valid ones themselves, and nothing at all.
+  /// The first inputs are the valid ones themselves, and the empty input.
   func input(_ number: Int) -> Bytes {
     if number < corpus.count { return corpus[number] }
     if number == corpus.count { return [] }
@@ -41,7 +41,7 @@ struct Mutator {
     case 5: bytes.insert(contentsOf: Bytes(bytes[range]), at: place)
     case 6: bytes.removeLast(bytes.count - place)
     case 7:
-      // The head of this one and the tail of another.
+      // Splices the head of this input and the tail of another.
       let other = corpus.randomElement(using: &generator)!
       let from = Int.random(in: 0...other.count, using: &generator)
       bytes.replaceSubrange(place..., with: other[from...])
@@ -54,7 +54,7 @@ struct Mutator {
     1 << Int.random(in: 0...(Bool.random(using: &generator) ? 3 : 11), using: &generator)
   }
 
-  /// Puts a number at a limit where lengths, counts and offsets may stand, in either byte order.
+  /// Writes a boundary value, in either byte order, where lengths, counts and offsets may be.
   private static func overwrite(
     _ bytes: inout Bytes, at place: Int, _ generator: inout SplitMix64
   ) {

@@ -2,11 +2,11 @@ import Glibc
 import TestSupport
 import Testing
 
-/// The number of the input under way, in a file that outlives the process.
+/// The number of the current input, in a file that outlives the process.
 struct Progress {
   private let descriptor: CInt
 
-  /// Opens the file in the process that may die, whose last words go to a second one.
+  /// Opens the file in the process that may crash, and redirects its error output to a second file.
   init(_ path: String) {
     descriptor = open(path, O_WRONLY | O_CLOEXEC)
     guard descriptor >= 0 else { fatalError("\(path) cannot be opened: error \(errno)") }
@@ -14,7 +14,7 @@ struct Progress {
     if words >= 0 { dup2(words, STDERR_FILENO) }
   }
 
-  /// Notes that this input comes next.
+  /// Records that this input runs next.
   func note(_ number: Int) {
     var value = Int64(number).littleEndian
     guard pwrite(descriptor, &value, 8, 0) == 8 else { fatalError("error \(errno)") }

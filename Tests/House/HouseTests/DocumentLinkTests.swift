@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// Follows the links between the documents, so that a reader never ends at a page or a heading that is gone.
+/// Follows the links between the documents, so that none leads to a missing page or heading.
 @Suite("The links of the documents")
 struct DocumentLinkTests {
   /// Folders without documents of this project.
@@ -28,7 +28,7 @@ struct DocumentLinkTests {
     return text.replacing(/(?s)```.*?```/, with: "")
   }
 
-  /// The names by which a document's headings are linked to: small letters, hyphens for spaces, nothing else.
+  /// Returns the anchors of a document's headings: lower case, with hyphens for spaces and no other punctuation.
   private static func anchors(of document: URL) throws -> Set<String> {
     let headings = try prose(of: document).matches(of: /(?m)^#+ (.*)$/)
     return Set(

@@ -1,8 +1,8 @@
 import Foundation
 import Testing
 
-/// Holds docs/limits.md to the constants that it speaks of.
-@Suite("The page of limits")
+/// Compares docs/limits.md with the constants that it documents.
+@Suite("The limits page")
 struct LimitsPageTests {
   private static func text(_ path: String) throws -> String {
     try String(contentsOf: ImportDirectionTests.root.appending(path: path), encoding: .utf8)

@@ -63,14 +63,16 @@ struct KeelsonSimulatorTests {
     #expect(total.missingMarks.isEmpty, "never: \(total.missingMarks.map(\.rawValue))")
   }
 
-  /// The founder of a cluster that began with one member gave another one its first entry, which does not say who began
-  /// the cluster: 32. A member that had just lost its leader asked nobody about reads: 18944. A member got a state from
-  /// which it had been removed: 2212900249. A watch read a deletion of many keys that a hash had just completed, and the
-  /// checks did not know it yet: 2212319368. A member heard of its removal and left, and then the leader of two had forgotten
-  /// that the removal was committed: 2223010104. The checks wanted a member to keep up whose engine is slower than the
-  /// clients: 13543.
+  /// Seeds that once found a bug:
+  /// - 32: the founder of a single-member cluster sent another member its first entry, which lacks the initial members.
+  /// - 18944: a member that had just lost its leader forwarded its reads to no member.
+  /// - 2212900249: a member received a snapshot from which it had been removed.
+  /// - 2212319368: a watch read a large deletion that a hash had just completed, before the checks knew of it.
+  /// - 2223010104: a member learned of its removal and left, and then the leader of two had forgotten that the removal
+  ///   was committed.
+  /// - 13543: the checks expected a member to keep up although its engine is slower than the clients.
   @Test(
-    "finds nothing where it once found something",
+    "finds no violation in the seeds that once found one",
     arguments: [
       (32, 20), (18_944, 10), (2_212_900_249, 10), (2_212_319_368, 10), (2_223_010_104, 10),
       (13_543, 10),
@@ -79,7 +81,7 @@ struct KeelsonSimulatorTests {
     try Self.simulate(seed: seed, seconds: seconds)
   }
 
-  @Test("has a member whose disk was set back begin anew, and get its vote again")
+  @Test("lets a member whose disk was rolled back start over, and regain its vote")
   func setBack() throws {
     let cluster = SimulatedCluster(seed: 5)
     cluster.heal()
@@ -100,7 +102,7 @@ struct KeelsonSimulatorTests {
     #expect(cluster.report.marks[.regainedVote] == 1)
   }
 
-  @Test("does the same for the same seed")
+  @Test("behaves the same for the same seed")
   func determinism() {
     let reports = (0..<2).map { _ in SimulatedCluster(seed: 3).run(seconds: 5) }
     #expect(reports[0].steps == reports[1].steps && reports[0].operations > 0)
@@ -173,7 +175,7 @@ struct KeelsonSimulatorTests {
   }
 
   @Test(
-    "refuses what it does not know",
+    "rejects unknown arguments",
     arguments: [
       ["--seed"], ["--seed", "x"], ["--plant", "none"], ["--seeds", "0"], ["extra", "1"],
     ])

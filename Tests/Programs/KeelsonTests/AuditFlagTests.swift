@@ -4,7 +4,7 @@ import Testing
 
 @testable import keelson
 
-@Suite("The audit log, by flags")
+@Suite("The audit log flags")
 struct AuditFlagTests {
   private let folder = NSTemporaryDirectory() + "keelson-audit-\(UUID().uuidString)"
 
@@ -41,7 +41,7 @@ struct AuditFlagTests {
     #expect(error?.description.contains("No such file") ?? false)
   }
 
-  @Test("a line that a crash has cut off does not take the next one with it")
+  @Test("a line that a crash has truncated does not corrupt the next one")
   func tornLine() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)

@@ -5,12 +5,12 @@ import Testing
 
 @testable import keelson
 
-@Suite("When certificates end")
+@Suite("Certificate expiry")
 struct CertificateExpiryMonitorTests {
   private static let day: Int64 = 86_400
   private let folder = NSTemporaryDirectory() + "keelson-calendar-\(UUID().uuidString)"
 
-  /// A file with authorities that end after so many days.
+  /// Returns an entry for a file with CAs that expire after these numbers of days.
   private func entry(_ role: String, days: [Int64], advice: String? = "renew") throws
     -> CertificateExpiryMonitor.Entry
   {
@@ -25,7 +25,7 @@ struct CertificateExpiryMonitorTests {
     return CertificateExpiryMonitor.Entry(role: role, file: folder + "/" + role, advice: advice)
   }
 
-  @Test("those that end within 30 days are told, by the first that a file holds")
+  @Test("certificates that expire within 30 days are reported, by the earliest one in each file")
   func warnings() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let calendar = CertificateExpiryMonitor([
@@ -41,10 +41,11 @@ struct CertificateExpiryMonitorTests {
     #expect(later.map(\.isExpired) == [true, false])
   }
 
-  @Test("an authority is told once when it has ended, and each day only if none lasts")
+  @Test("an expired CA is reported once, and daily only if no CA stays valid")
   func authorities() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
-    // Two of one name, as a renewal leaves them for those who have certificates of the older one, and one of another.
+    // Two CAs with one name, as a renewal leaves them for holders of the older one's certificates, and one with another
+    // name.
     var text = Data()
     for (name, days) in [("old and new", 10), ("old and new", 400), ("other", 20)]
       as [(String, Int64)]
@@ -74,7 +75,7 @@ struct CertificateExpiryMonitorTests {
     #expect(abs((Double(end) ?? 0) - Double(now + 20 * Self.day)) < 60)
   }
 
-  @Test("a metric has the end of each file that can be read, as it is now")
+  @Test("a metric has the current expiry of each readable file")
   func metric() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let metrics = MetricRegistry()
@@ -95,7 +96,7 @@ struct CertificateExpiryMonitorTests {
     #expect(abs(try end() - now - Double(80 * Self.day)) < 60)
   }
 
-  @Test("they are found by the flags")
+  @Test("the files are found through the flags")
   func files() throws {
     let flags = [
       "--listen-client-urls", "https://127.0.0.1:1", "--listen-kube-urls", "https://127.0.0.1:2",

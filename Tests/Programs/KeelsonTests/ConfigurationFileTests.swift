@@ -59,7 +59,7 @@ struct ConfigurationFileTests {
   }
 
   @Test(
-    "what can't be is refused with its place",
+    "invalid content is rejected with its position",
     arguments: [
       ("name: m1\ndata-dri: x", "etcd.yaml:2:1: unknown key data-dri; did you mean data-dir?"),
       ("client-transport-securty: {}", "did you mean client-transport-security?"),
@@ -83,7 +83,7 @@ struct ConfigurationFileTests {
     #expect { try values(text) } throws: { "\($0)".contains(expected) }
   }
 
-  @Test("alone counts where there is one: what else was given is told")
+  @Test("takes precedence over everything else, and the ignored settings are reported")
   func precedence() throws {
     let path = NSTemporaryDirectory() + "keelson-\(UUID().uuidString).yaml"
     defer { try? FileManager.default.removeItem(atPath: path) }
@@ -118,7 +118,7 @@ struct ConfigurationFileTests {
     }
   }
 
-  @Test("backups need a folder, and times that can be")
+  @Test("backups need a folder, and valid durations")
   func backups() throws {
     func settings(_ arguments: [String]) throws -> ServerSettings {
       try ServerSettings(FlagValues(arguments, environment: [:]))

@@ -4,7 +4,7 @@ import Testing
 
 @testable import keelson
 
-@Suite("members that DNS names")
+@Suite("members discovered through DNS")
 struct DNSDiscoveryTests {
   private func records(
     _ known: [String: [ServiceRecord]], suffix: String = "",
@@ -21,7 +21,7 @@ struct DNSDiscoveryTests {
     return records
   }
 
-  @Test("are those of both records, each with a name that is the same for all who ask")
+  @Test("are those of both records, each with a name that is the same for all members")
   func members() throws {
     let found = try records([
       "etcd-server": [ServiceRecord(host: "b", port: 2380)],
@@ -33,7 +33,7 @@ struct DNSDiscoveryTests {
     #expect(found.map(\.name) == found.flatMap(\.peerURLs))
   }
 
-  @Test("are looked for under the suffix, behind a hyphen")
+  @Test("are looked up under the suffix, after a hyphen")
   func suffix() throws {
     let known = ["etcd-server-blue": [ServiceRecord(host: "b", port: 2380)]]
     #expect(try records(known, suffix: "blue").members().count == 1)
@@ -45,7 +45,7 @@ struct DNSDiscoveryTests {
     }
   }
 
-  @Test("have this one among them: by its URL, its host's name or its address")
+  @Test("include this member: by its URL, its host name or its address")
   func own() throws {
     let urls = ["http://a.example.org:2380", "http://b.example.org:2380"]
     let records = records(

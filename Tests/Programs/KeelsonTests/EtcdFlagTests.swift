@@ -139,7 +139,7 @@ struct EtcdFlagTests {
     proxy-write-timeout 5000
     """
 
-  /// Where Keelson's default is another, and why.
+  /// The flags whose default differs in Keelson, with the reason.
   static let otherDefaults = [
     "data-dir": "the name is put in when it is known",
     "initial-cluster": "it follows from the name and the peer URLs",
@@ -165,7 +165,7 @@ struct EtcdFlagTests {
   }
 
   @Test(
-    "every feature gate of etcd 3.6 and 3.7 is known, and says so where it has nothing to switch")
+    "every feature gate of etcd 3.6 and 3.7 is known, and reports if it has no effect")
   func gates() throws {
     func gates(_ text: String) throws -> FeatureGates {
       try FeatureGates(
@@ -198,7 +198,7 @@ struct EtcdFlagTests {
     #expect(values.notices.map(\.flag) == ["--enable-v2"])
   }
 
-  @Test("what has no effect, or is refused, says why")
+  @Test("flags that have no effect, or are rejected, give the reason")
   func reasons() throws {
     for flag in FlagDefinition.all {
       switch flag.effect {

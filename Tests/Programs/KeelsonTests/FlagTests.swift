@@ -8,14 +8,14 @@ import Testing
 
 @Suite("The server's flags")
 struct FlagTests {
-  @Test("the last of several equal flags wins, in both notations")
+  @Test("the last of repeated flags wins, in both notations")
   func lastWins() throws {
     let values = try FlagValues(
       ["--name", "a", "--name=b", "-name", "c"], environment: ["ETCD_NAME": "d"])
     #expect(values.text("name") == "c")
   }
 
-  @Test("the environment counts where no flag is given, and Keelson's variable before etcd's")
+  @Test("the environment applies if no flag is given, and Keelson's variable before etcd's")
   func environment() throws {
     let both = ["ETCD_NAME": "etcd", "KEELSON_NAME": "keelson", "ETCD_MAX_TXN_OPS": "7"]
     let values = try FlagValues([], environment: both)
@@ -39,7 +39,7 @@ struct FlagTests {
   }
 
   @Test(
-    "what can't be is refused with a reason",
+    "invalid values are rejected with a reason",
     arguments: [
       (["--max-txn-ops", "many"], "integer is expected"),
       (["--max-txn-ops", "-1"], "non-negative"),
@@ -159,7 +159,7 @@ struct FlagTests {
     } throws: { "\($0)".contains(expected) }
   }
 
-  @Test("URLs of every flag are refused that lead nowhere, with the flag and the URL")
+  @Test("unusable URLs are rejected for every flag, with the flag and the URL")
   func urls() {
     let flags = [
       "listen-client-urls", "listen-client-http-urls", "listen-metrics-urls", "listen-peer-urls",
@@ -185,7 +185,7 @@ struct FlagTests {
     }
   }
 
-  @Test("flags about certificates are told, URL by URL, where there is no TLS")
+  @Test("certificate flags cause a warning for each URL without TLS")
   func plainText() throws {
     func lines(_ arguments: [String]) throws -> [String] {
       let values = try FlagValues(arguments, environment: [:])
@@ -206,7 +206,7 @@ struct FlagTests {
     #expect(try lines([]).isEmpty)
   }
 
-  @Test("URLs of one address have one listener, and single addresses come before all of them")
+  @Test("URLs of one address share a listener, and specific addresses come before wildcards")
   func listeners() throws {
     let urls = try [
       "http://0.0.0.0:1", "http://127.0.0.1:2", "https://0.0.0.0:1", "http://[::1]:1",
@@ -224,7 +224,7 @@ struct FlagTests {
     try ServerSettings(FlagValues(arguments, environment: [:]))
   }
 
-  @Test("what begins a cluster is no hindrance to a member that has its data")
+  @Test("bootstrap flags do not hinder a member that has its data")
   func bootstrapFlags() throws {
     let settings = try settings(["--initial-cluster", "a=http://h:1,b=http://i:1"])
     #expect(settings.bootstrapProblem != nil)
@@ -248,7 +248,7 @@ struct FlagTests {
     #expect(try settings([]).member.clientURLs == ["http://localhost:2379"])
   }
 
-  @Test("zero means the default where etcd has it so")
+  @Test("zero means the default where it does in etcd")
   func zeros() throws {
     let zeros = try settings([
       "--snapshot-count=0", "--max-concurrent-streams=0", "--quota-backend-bytes=0",
@@ -261,7 +261,7 @@ struct FlagTests {
     #expect(zeros.member.watchProgressSeconds == none.member.watchProgressSeconds)
   }
 
-  @Test("retention counts hours, or is a time that is never rounded down to nothing")
+  @Test("retention is in hours, or a duration that is never rounded down to zero")
   func retention() throws {
     for (text, expected) in [
       ("0", AutoCompaction.off), ("1", .periodic(seconds: 3_600)),
@@ -289,7 +289,7 @@ struct FlagTests {
     #expect(try settings([kube, "--kube-revision-window=0"]).revisionWindow == nil)
   }
 
-  @Test("variables that are no flag's are told, and the paths of log files keep their spaces")
+  @Test("variables that match no flag are reported, and the paths of log files keep their spaces")
   func strayVariables() throws {
     let values = try FlagValues(
       ["--log-outputs", " /var/log/my store.log , stderr"],
@@ -298,7 +298,7 @@ struct FlagTests {
     #expect(values.list("log-outputs") == ["/var/log/my store.log", "stderr"])
   }
 
-  @Test("full log files are put aside, the newest are kept, and no line is torn or lost")
+  @Test("full log files are rotated, the newest are kept, and no line is torn or lost")
   func logRotation() throws {
     let folder = NSTemporaryDirectory() + "keelson-logs-\(UUID().uuidString)"
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
@@ -310,7 +310,7 @@ struct FlagTests {
         LogFile(folder + path, rotation: LogRotation(maxBytes: 60, maxBackups: kept)))
       for number in 0..<20 {
         file.write(Array("line \(number + 100) \(String(repeating: "x", count: 40))\n".utf8))
-        // Names have milliseconds: files that are full at once would have one name.
+        // Names have millisecond precision, so files that fill up at once would have the same name.
         usleep(2_000)
       }
       let directory = folder + path.dropLast(10)
@@ -325,7 +325,7 @@ struct FlagTests {
     }
   }
 
-  @Test("flags without effect are told with a reason, unless they say the default")
+  @Test("flags without effect are reported with a reason, unless they have the default value")
   func notices() throws {
     let values = try FlagValues(
       ["--pre-vote=false", "--max-wals", "5"], environment: ["ETCD_RAFT_READ_TIMEOUT": "7s"])
@@ -346,7 +346,7 @@ struct FlagTests {
     #expect(settings.member.peerURLs == ["http://i:1"])
   }
 
-  @Test("a member shows its own certificate to others, unless it has one for that")
+  @Test("a member presents its own certificate to peers, unless it has a separate one for that")
   func peerCertificates() throws {
     let own = [
       "--peer-cert-file", "c", "--peer-key-file", "k", "--peer-trusted-ca-file", "a",

@@ -6,13 +6,13 @@ import Testing
 @testable import Documents
 @testable import keelson
 
-@Suite("Who may use the Kubernetes API, by flags")
+@Suite("The access flags of the Kubernetes API")
 struct KubernetesAccessFlagTests {
   private static func read(_ arguments: String...) throws -> KubernetesAccessFlags {
     try KubernetesAccessFlags(FlagValues(arguments, environment: [:]))
   }
 
-  @Test("roles decide unless something else is said")
+  @Test("RBAC is the default authorization mode")
   func modes() throws {
     #expect("\(try Self.read().authorization)" == "roles")
     #expect("\(try Self.read("--authorization-mode=Node,RBAC").authorization)" == "roles")
@@ -24,7 +24,7 @@ struct KubernetesAccessFlagTests {
     #expect(error?.description.hasSuffix("RBAC, registry, AlwaysDeny is expected") ?? false)
   }
 
-  @Test("a file of tokens has to be there, and right")
+  @Test("a token file must exist and be valid")
   func tokens() throws {
     let path = NSTemporaryDirectory() + "keelson-tokens-\(UUID().uuidString)"
     defer { try? FileManager.default.removeItem(atPath: path) }
@@ -36,7 +36,7 @@ struct KubernetesAccessFlagTests {
     #expect(error?.description.contains("\(path): line 1") ?? false)
   }
 
-  @Test("a list of revoked certificates is of authorities that are named")
+  @Test("a CRL must belong to the configured CAs")
   func authorities() throws {
     let given = try Self.read("--client-ca-file", "a.pem", "--kube-client-crl-file", "r.pem")
     #expect(given.clientCAFile == "a.pem" && given.crlFile == "r.pem")
@@ -46,7 +46,7 @@ struct KubernetesAccessFlagTests {
     #expect(error?.description.contains("needs --client-ca-file") ?? false)
   }
 
-  @Test("signed tokens are described as for a kube-apiserver, whose flags may be repeated")
+  @Test("signed tokens are configured as for kube-apiserver, whose flags may be repeated")
   func signedTokens() throws {
     let usual = try Self.read()
     #expect(
@@ -65,7 +65,7 @@ struct KubernetesAccessFlagTests {
   }
 
   @Test(
-    "signed tokens that cannot be checked are refused at the start",
+    "signed token settings that cannot be verified are rejected at the start",
     arguments: [
       ["--oidc-client-id=kube"], ["--oidc-issuer-url=http://id.example", "--oidc-client-id=kube"],
       ["--oidc-issuer-url=https://kubernetes.default.svc", "--oidc-client-id=kube"],

@@ -20,7 +20,7 @@ struct KubernetesFilesTests {
   }
 
   @Test(
-    "stay as they are while they serve, and are made anew for another name, address or authority")
+    "stay unchanged while they are valid, and are regenerated for another name, address or CA")
   func renewal() throws {
     defer { try? FileManager.default.removeItem(atPath: files.folder) }
     let authority = try Self.authority()
@@ -31,7 +31,7 @@ struct KubernetesFilesTests {
       return try ["server.crt", "admin.kubeconfig", "ca.crt"].map(text)
     }
     let first = try prepare(authority)
-    // What a person has set there stays.
+    // The user's own settings in the file are kept.
     let set = first[1] + "preferences: {}\n"
     try set.write(toFile: files.administratorFile, atomically: true, encoding: .utf8)
     #expect(try prepare(authority) == [first[0], set, first[2]])
@@ -47,7 +47,7 @@ struct KubernetesFilesTests {
     let mode = try FileManager.default.attributesOfItem(atPath: files.administratorFile)
     #expect(mode[.posixPermissions] as? Int == 0o600)
 
-    // Somebody has revoked what the administrator had, and given him another token.
+    // The administrator's credentials have been revoked, and the token replaced.
     var revoked = authority
     revoked.administratorNotBefore = Int64(Date().timeIntervalSince1970)
     let renewed = try prepare(revoked, port: 7443)
@@ -61,7 +61,7 @@ struct KubernetesFilesTests {
   }
 
   @Test(
-    "last as long as an authority that ends sooner than they would, which is said",
+    "expire with a CA that expires sooner than they would, which is reported",
     arguments: [300, 20, 1])
   func end(days: Int64) throws {
     defer { try? FileManager.default.removeItem(atPath: files.folder) }
@@ -75,7 +75,7 @@ struct KubernetesFilesTests {
     #expect(told == [days - 1])
     let left = try CertificateIssuer.secondsLeft(of: Array(first[0].utf8))
     #expect((days * 86_400 - 120...days * 86_400).contains(left))
-    // They are not made again each time, though they end soon.
+    // The files are not regenerated each time, although they expire soon.
     #expect(try prepare() == first && told.count == 1)
   }
 

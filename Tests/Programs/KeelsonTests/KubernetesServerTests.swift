@@ -29,7 +29,7 @@ struct KubernetesServerTests {
     return (try Member.start(configuration: settings.member), kubernetes)
   }
 
-  @Test("does not open, and is not ready, once the member was told to stop")
+  @Test("does not open, and is not ready, once the member has been asked to stop")
   func stop() async throws {
     let folder = try TemporaryDirectory()
     let (member, kubernetes) = try start(in: folder)
@@ -52,7 +52,7 @@ struct KubernetesServerTests {
     await kubernetes.open(member, on: server) {}
 
     let file = folder.path + "/data/kube/admin.kubeconfig"
-    // What is in the way here is a full disk elsewhere.
+    // This obstacle stands in for a full disk.
     try FileManager.default.createDirectory(
       atPath: file + ".new", withIntermediateDirectories: false)
     let key = StoredCA.key

@@ -6,7 +6,7 @@ import Testing
 
 @Suite("The log")
 struct LogSetupTests {
-  @Test("has a line for each notice, whatever clients wrote", arguments: ["json", "console"])
+  @Test("has one line for each message, whatever clients wrote", arguments: ["json", "console"])
   func lines(_ format: String) throws {
     let file = NSTemporaryDirectory() + "keelson-log-\(UUID().uuidString)"
     defer { try? FileManager.default.removeItem(atPath: file) }

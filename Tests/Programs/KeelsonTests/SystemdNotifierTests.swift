@@ -3,9 +3,9 @@ import Testing
 
 @testable import keelson
 
-@Suite("What systemd is told", .serialized)
+@Suite("A notification to systemd", .serialized)
 struct SystemdNotifierTests {
-  @Test("reaches the socket that NOTIFY_SOCKET names, also one without a file")
+  @Test("reaches the socket that NOTIFY_SOCKET names, also an abstract one")
   func tell() throws {
     let name = "keelson-\(UUID().uuidString)"
     for path in [NSTemporaryDirectory() + name, "@" + name] {
@@ -29,7 +29,7 @@ struct SystemdNotifierTests {
       let count = recv(socket, &received, received.count, Int32(MSG_DONTWAIT))
       #expect(String(decoding: received.prefix(max(0, count)), as: UTF8.self) == "READY=1")
     }
-    // Nobody listens: nothing happens.
+    // Without a listener nothing happens.
     SystemdNotifier.notify("READY=1")
   }
 }

@@ -3,9 +3,9 @@ import Testing
 
 @testable import keelson_bench
 
-@Suite("Answers of the Kubernetes API")
+@Suite("Responses of the Kubernetes API")
 struct KubernetesResponseTests {
-  /// Reads a text that arrives in pieces of some length.
+  /// Parses a response that arrives in chunks of a given length.
   private func read(
     _ text: String, by length: Int
   ) -> (responses: [KubernetesResponse], body: String) {
@@ -23,9 +23,9 @@ struct KubernetesResponseTests {
     return (responses, body)
   }
 
-  @Test("are told apart from what carries them, however they arrive", arguments: [1, 2, 7, 1_000])
+  @Test("are separated from their framing, however they arrive", arguments: [1, 2, 7, 1_000])
   func pieces(length: Int) {
-    // A watch has an event on each line, and lines are what is counted.
+    // A watch has one event per line, so lines are counted.
     let watch =
       "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n"
       + "a\r\n{\"a\":\"b\"}\n\r\n6\r\n{}\n{}\n\r\n0\r\n\r\n"

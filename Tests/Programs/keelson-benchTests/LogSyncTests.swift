@@ -14,7 +14,7 @@ struct LogSyncTests {
       .joined(separator: "\n")
   }
 
-  @Test("are counted between two looks at the metrics, by how long they took")
+  @Test("are counted between two scrapes of the metrics, by duration")
   func counts() throws {
     #expect(SyncCounts(metrics: "other 3\n") == nil)
     let before = try #require(SyncCounts(metrics: metrics([5, 6, 7, 9])))
@@ -25,7 +25,7 @@ struct LogSyncTests {
     #expect(before.longest == .infinity && before.since(before).longest.isNaN)
   }
 
-  @Test("say which slow calls they held up")
+  @Test("show which slow calls they delayed")
   func logged() {
     func line(_ time: String, _ message: String, _ rest: String) -> String {
       #"{"level":"warn","ts":"2026-12-22T\#(time)Z","caller":"a.swift:1","msg":"\#(message)"\#(rest)}"#
@@ -45,13 +45,13 @@ struct LogSyncTests {
       syncs.count(keeping: [start + from..<start + to], above: 0.025) == 1
     }
     #expect(held(0.5, 0.57) && held(0.52, 0.58))
-    // Too little of it, or nothing.
+    // Too little overlap, or none.
     #expect(!held(0.4, 0.52) && !held(0.7, 0.8))
-    // Two of them.
+    // These calls overlap two syncs.
     #expect(held(0.55, 1.03) == false && held(0.99, 1.03))
   }
 
-  @Test("stand in the tables, with the median and the greatest latencies")
+  @Test("appear in the tables, with the median and the highest latencies")
   func report() throws {
     func finding(_ milliseconds: Int64) -> NeighbourFinding {
       var finding = NeighbourFinding(neighbour: .list)

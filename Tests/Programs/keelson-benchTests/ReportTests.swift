@@ -3,9 +3,9 @@ import Testing
 
 @testable import keelson_bench
 
-@Suite("Figures and how they are written")
+@Suite("Figures and their formatting")
 struct ReportTests {
-  @Test("a quantile is within two parts in a hundred of the value that it stands for")
+  @Test("a quantile is within 2% of the true value")
   func quantiles() {
     var histogram = Histogram()
     #expect(histogram.quantile(0.5).isNaN)
@@ -21,7 +21,7 @@ struct ReportTests {
     #expect(histogram.count == 100_007)
   }
 
-  @Test("a call that is never answered takes longer than all others")
+  @Test("a call that never gets a response counts as slower than all others")
   func endless() {
     var histogram = Histogram()
     for _ in 0..<98 { histogram.add(1_000) }
@@ -29,7 +29,7 @@ struct ReportTests {
     #expect(histogram.quantile(0.98) < 1.1 && histogram.quantile(0.99) == .infinity)
   }
 
-  @Test("each bar tells whether it was reached, by its own measure")
+  @Test("each target reports whether it was reached, by its own measure")
   func bars() throws {
     var report = Report()
     #expect(report.bars.contains("| not measured |"))
@@ -93,7 +93,7 @@ struct ReportTests {
     #expect(new.hasPrefix("# Benchmarks\n\nBefore.\n\n## Targets\n\n| what "))
     #expect(new.contains("\n## Large requests\n\nLater.\n\nNew.\n\n| a |\n| --- |\n| 2 |\n\n## M"))
     #expect(new.hasSuffix("\n## Idle\n\nOld words.\n\n| a |\n| --- |\n| 1 |\n"))
-    // "The same, 100 × 1" is said of puts and of gets.
+    // "The same, 100 × 1" labels rows of both puts and gets.
     let rows = new.split(separator: "\n").filter { $0.hasPrefix("| the same, 100 × 1 |") }
     #expect(rows.map { $0.contains("1/4.00") } == [true, false])
     #expect(rows.map { $0.contains("1/5.00") } == [false, true])
@@ -101,13 +101,13 @@ struct ReportTests {
     #expect(second.markdown(replacingPartsOf: new, origin: "Later.", plots: "p") == new)
   }
 
-  @Test("the bars have names that differ, though many say that they are the same")
+  @Test("the targets have distinct names, although many are labelled as the same")
   func names() {
     let names = Report.names(of: PerformanceTarget.all.map(\.what))
     #expect(Set(names).count == names.count)
   }
 
-  @Test("numbers are written with the digits that count")
+  @Test("numbers are written with their significant digits")
   func numbers() {
     #expect([0.123, 12.34, 1234.5].map(\.brief) == ["0.12", "12.3", "1235"])
     #expect(Double.nan.brief == "–")

@@ -6,7 +6,7 @@ import Testing
 
 @testable import keelson_bench
 
-@Suite("Requests and answers of the loads")
+@Suite("Requests and responses of the loads")
 struct RequestTests {
   private let key = Bytes("/registry/pods/a".utf8)
   private let value = Bytes("value".utf8)
@@ -20,7 +20,7 @@ struct RequestTests {
     }
   }
 
-  @Test("what is encoded by hand is what the generated messages read")
+  @Test("hand-encoded requests decode as the generated messages")
   func equalToGenerated() throws {
     let put = try Etcdserverpb_PutRequest(serializedBytes: Requests.put(key, value, lease: 7))
     #expect(put.key == Data(key) && put.value == Data(value) && put.lease == 7)
@@ -57,7 +57,7 @@ struct RequestTests {
     }
   }
 
-  @Test("answers are read as far as the loads look at them")
+  @Test("responses are decoded as far as the loads need them")
   func responses() throws {
     let response = Etcdserverpb_RangeResponse.with {
       $0.header.clusterID = .max
@@ -99,7 +99,7 @@ struct TrafficTests {
     #expect(traffic.writes == 3)
   }
 
-  @Test("what was created is deleted next, at its revision")
+  @Test("a created object is deleted next, at its revision")
   func creationAndDeletion() throws {
     let traffic = ObjectTraffic("t", .createAndDelete, clients: 1, keys: 1)
     var keys: [Data] = []

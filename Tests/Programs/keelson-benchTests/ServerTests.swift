@@ -1,10 +1,10 @@
-import TestSupport
 import Foundation
+import TestSupport
 import Testing
 
 @testable import keelson_bench
 
-@Suite("Servers that are measured, and what is left of them")
+@Suite("Benchmarked servers, and their cleanup")
 struct ServerTests {
   @Test(
     "An etcd gets the flags that its version knows",
@@ -15,7 +15,7 @@ struct ServerTests {
     #expect(flags.allSatisfy { $0.hasPrefix("--experimental-") == isExperimental })
   }
 
-  @Test("A client without a single answer has waited forever")
+  @Test("A client without a single response has an infinite latency")
   func silence() {
     var finding = SteadyClient.Finding()
     #expect(finding.longest == .infinity)
@@ -23,7 +23,7 @@ struct ServerTests {
     #expect(abs(finding.longest - 2) < 0.1)
   }
 
-  @Test("Folders go once the process has ended that made them")
+  @Test("Folders are removed once the process that created them has exited")
   func leftovers() async throws {
     let root = FileManager.default.temporaryDirectory.appending(path: "bench-\(UUID())").path
     let (data, group) = (root + "/data", root + "/group")
@@ -31,7 +31,7 @@ struct ServerTests {
       try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     }
     defer { try? FileManager.default.removeItem(atPath: root) }
-    // What is held until then is what the end of a process closes.
+    // The returned handle stands for the process, whose exit would close it.
     let held = try Leftovers.remove(data, groups: [group, root + "/none"])
     // A premature removal would happen during this time.
     try await Task.sleep(for: .milliseconds(300))

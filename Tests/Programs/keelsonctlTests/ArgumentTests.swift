@@ -9,7 +9,7 @@ import Testing
 @Suite("arguments")
 struct ArgumentTests {
   @Test(
-    "flags of all commands may stand anywhere, in every spelling",
+    "global flags may appear anywhere, in every spelling",
     arguments: [
       (["--endpoints", "h:1", "put", "a", "b"], ["put", "a", "b", "--endpoints=h:1"]),
       (["put", "a", "b", "--endpoints=h:1"], ["put", "a", "b", "--endpoints=h:1"]),
@@ -47,7 +47,7 @@ struct ArgumentTests {
   }
 
   @Test(
-    "a command's own flags may stand before its name, as in etcdctl",
+    "a command's own flags may precede its name, as in etcdctl",
     arguments: [
       ("endpoint --cluster health", "endpoint health --cluster"),
       ("--cluster=true endpoint -w json health", "endpoint health --cluster -w json"),
@@ -71,7 +71,7 @@ struct ArgumentTests {
   }
 
   @Test(
-    "flags of all commands are left out where no command is named that runs",
+    "global flags are dropped if no runnable command is named",
     arguments: [
       (["--endpoints", "a:1", "lease"], ["lease"]),
       (["--endpoints", "a:1", "lease", "nosuch"], ["lease", "nosuch"]),
@@ -85,14 +85,14 @@ struct ArgumentTests {
     #expect(CommandTree.parsable(try ArgumentNormalizer.normalized(given)) == expected)
   }
 
-  @Test("a watch with a separator and no command behind it is refused, as by etcdctl")
+  @Test("a watch with a separator and no command after it is rejected, as by etcdctl")
   func emptyCommand() {
     let failure = Failure.badArguments(
       "bad number of arguments (found separator --, but no commands)")
     #expect(throws: failure) { try ArgumentNormalizer.normalized(["watch", "a", "--"]) }
   }
 
-  @Test("a flag without its value, and a switch with a wrong one, are told in one line")
+  @Test("a flag without its value, and a boolean flag with a wrong one, are reported in one line")
   func wrongFlags() {
     #expect(throws: Failure(.error, "flag needs an argument: --rev")) {
       try ArgumentNormalizer.normalized(["get", "a", "--rev"])
@@ -110,7 +110,7 @@ struct ArgumentTests {
   }
 
   @Test(
-    "what the parser refuses is told in etcdctl's words",
+    "parser errors are reported with etcdctl's messages",
     arguments: [
       (["put", "a", "b", "--nosuch"], ["unknown flag: --nosuch"]),
       (["put", "a", "b", "--nosuch=1"], ["unknown flag: --nosuch"]),
@@ -154,7 +154,7 @@ struct ArgumentTests {
     // Only the root command has it.
     var seen: Set<String> = ["version"]
     for command in leaves(of: Keelsonctl.self) {
-      // Examples, which stand before the usage, have flags at the beginnings of lines, too.
+      // The examples, which precede the usage, have flags at the start of lines too.
       let help = command.helpMessage(includeHidden: true, columns: 500)
       let usage = try #require(help.firstRange(of: "USAGE:"))
       for line in help[usage.upperBound...].split(separator: "\n") {
@@ -187,7 +187,7 @@ struct ArgumentTests {
     }
   }
 
-  @Test("the command line of a watch keeps what is to be run")
+  @Test("the command line of a watch keeps the command to run")
   func watchCommand() throws {
     let words = try ArgumentNormalizer.normalized(
       ["watch", "--rev", "3", "a", "b", "--", "sh", "-c", "echo --hex"])

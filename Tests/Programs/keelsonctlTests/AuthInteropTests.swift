@@ -2,10 +2,11 @@ import Foundation
 import TestPeers
 import Testing
 
-/// etcdctl and keelsonctl, each with the same words at an etcd of its own: commands about users change what the
-/// next one finds. A change with `-w table` is left out: etcdctl makes it and then says that it cannot print it.
+/// Runs etcdctl and keelsonctl with the same arguments, each against its own etcd, because user commands change the
+/// state that the next one sees. Changes with `-w table` are omitted: etcdctl makes the change and then reports that it
+/// cannot print it.
 @Suite(
-  "keelsonctl beside etcdctl, with users",
+  "keelsonctl compared with etcdctl, with users",
   .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized)
 struct AuthInteropTests {
   static let script: [(words: [String], input: String)] =
@@ -58,7 +59,7 @@ struct AuthInteropTests {
     }
   }
 
-  /// Without what two servers call themselves, and without the usage that etcdctl prints behind some errors.
+  /// Masks the servers' IDs, and the usage that etcdctl prints after some errors.
   private static func masked(
     _ outcome: Tool.Outcome, _ etcd: RealEtcd
   ) -> Tool.Outcome {

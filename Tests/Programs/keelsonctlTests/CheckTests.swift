@@ -11,14 +11,14 @@ struct CheckTests {
     InteropTests.keelsonctl(["check"] + arguments, etcd, seconds: 60)
   }
 
-  @Test("says of puts at a steady rate what etcdctl says, and leaves nothing behind")
+  @Test("reports puts at a steady rate as etcdctl does, and leaves nothing behind")
   func perf() throws {
     let etcd = try RealEtcd()
     let run = outcome(["perf", "--duration", "2s", "--auto-compact", "--auto-defrag"], etcd)
     let lines = run.output.split(separator: "\n").map(String.init)
     #expect(lines.first?.hasPrefix("Compacting with revision ") == true, "\(run)")
     #expect(lines.contains("Defragmented \"\(etcd.endpoint)\""))
-    // How fast the machine is just now is not what is tested.
+    // The current speed of the machine is not under test.
     let verdicts = lines.suffix(4)
     let subjects = ["Throughput", "Slowest", "Stddev"]
     for (verdict, subject) in zip(verdicts, subjects) {
@@ -33,7 +33,7 @@ struct CheckTests {
     #expect(left.output.contains("\"Count\" : 0\n"), "\(left)")
   }
 
-  @Test("tells how much memory keys take")
+  @Test("reports how much memory keys take")
   func datascale() throws {
     let etcd = try RealEtcd()
     let run = outcome(["datascale", "--load=small"], etcd)
@@ -51,7 +51,7 @@ struct CheckTests {
     #expect(used > 1)
   }
 
-  @Test("spares keys that were there, and knows its sizes")
+  @Test("spares existing keys, and accepts only its known load sizes")
   func refusals() throws {
     let etcd = try RealEtcd()
     #expect(InteropTests.keelsonctl(["put", "/mine/a", "1"], etcd).status == 0)

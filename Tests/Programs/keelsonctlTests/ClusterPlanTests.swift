@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Plans of clusters")
 struct ClusterPlanTests {
-  @Test("give members of one machine data of their own, wherever they are written")
+  @Test("give members of one machine separate data directories, wherever they are written")
   func data() throws {
     func data(_ flags: String...) throws -> [String] {
       let words = ["m1=127.0.0.1,1,2,3", "m2=127.0.0.1,4,5,6"]

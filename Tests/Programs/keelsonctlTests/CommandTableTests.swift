@@ -4,9 +4,9 @@ import Testing
 
 @testable import keelsonctl
 
-/// Holds `--help` to the tables of etcdctl's and etcdutl's commands: whatever they have is there, or left out with a
+/// Compares `--help` with the command tables of etcdctl and etcdutl. Every entry must be present, or omitted with a
 /// reason.
-@Suite("the commands beside etcd's")
+@Suite("the commands compared with etcd's")
 struct CommandTableTests {
   struct Row: Sendable {
     var tool: String
@@ -14,7 +14,7 @@ struct CommandTableTests {
     var flags: [String]
   }
 
-  /// Commands that are left out. One that has come since may stand here a while.
+  /// Omitted commands. One that has been added since may stay listed for a while.
   static let leftOutCommands = [
     "etcdutl migrate":
       "the data directory has a format of its own, which no release but the first has written so far"
@@ -62,7 +62,7 @@ struct CommandTableTests {
         #expect(Self.leftOutCommands[name] != nil, "\(name) is not there")
         continue
       }
-      // Groups of commands tell their flags on the pages of their commands.
+      // Command groups list their flags on the pages of their commands.
       let commands = command.configuration.subcommands.isEmpty ? [command] : leaves(of: command)
       if row.command.isEmpty { continue }
       let known = commands.reduce(into: Set<String>()) { $0.formUnion(help(of: $1)) }
@@ -72,7 +72,7 @@ struct CommandTableTests {
     }
   }
 
-  @Test("what is left out is theirs, and each flag that is left out is not there")
+  @Test("every listed omission exists in etcd's tools, and each omitted flag is really absent")
   func leftOut() {
     let names = Set(Self.rows.map { "\($0.tool) \($0.command)" })
     for name in Self.leftOutCommands.keys { #expect(names.contains(name), "\(name)") }
@@ -100,7 +100,7 @@ struct CommandTableTests {
   }
 
   @Test(
-    "help for a word that names no command is an error that names the nearest",
+    "help for an unknown command is an error that names the closest one",
     arguments: [
       (["leese", "--help"], "leese", "keelsonctl", ["lease"]),
       (["lease", "gran", "--help"], "gran", "keelsonctl lease", ["grant"]),
@@ -114,7 +114,7 @@ struct CommandTableTests {
         == CommandTree.UnknownCommand(word: word, parent: parent, similar: similar))
   }
 
-  @Test("help for what is there is none")
+  @Test("help for an existing command is not an error")
   func known() {
     for words in [
       ["--help"], ["lease", "grant", "--help"], ["help"], ["help", "lease"], ["get", "x", "-h"],

@@ -1,7 +1,7 @@
-import TestSupport
 import ArgumentParser
 import Foundation
 import TestPeers
+import TestSupport
 import Testing
 
 @testable import keelsonctl
@@ -25,7 +25,7 @@ struct CompletionTests {
     return (process.terminationStatus, String(decoding: data, as: UTF8.self))
   }
 
-  /// Made once: a debug build takes seconds for it.
+  /// Generated once, because a debug build takes seconds for it.
   private static let scripts = Dictionary(
     uniqueKeysWithValues: CompletionShell.allCases.map {
       ($0.rawValue, Keelsonctl.completionScript(for: $0))
@@ -47,7 +47,7 @@ struct CompletionTests {
     }
   }
 
-  /// Lines, and what completes them.
+  /// Command lines, and their expected completions.
   private static let lines = [
     ("keelsonctl snap", "snapshot"), ("keelsonctl lease g", "grant"),
     ("keelsonctl barrier e", "enter"), ("keelsonctl get --keys", "--keys-only"),
@@ -66,8 +66,8 @@ struct CompletionTests {
     }
   }
 
-  /// Prints what zsh offers for the line $2 with the completions in the folder $1. They work in a terminal alone: one
-  /// of zsh's own, whose shell writes what is offered to a file.
+  /// Prints what zsh offers for the line $2 with the completions in the folder $1. Completions work only in a terminal,
+  /// so this uses zsh's own pseudo-terminal, whose shell writes the candidates to a file.
   private static let zshCapture = #"""
     zmodload zsh/zpty
     await() {

@@ -1,14 +1,14 @@
-import TestSupport
 import Foundation
 import TestPeers
+import TestSupport
 import Testing
 
-/// What holds something until it is told otherwise, beside etcdctl on one etcd.
+/// Long-running commands, compared with etcdctl on one etcd.
 @Suite(
   "locks, elections and mirrors", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"),
   .serialized)
 struct ConcurrencyTests {
-  /// Runs a command that goes on, until it has printed `lines` lines, and interrupts it.
+  /// Runs a long-running command until it has printed `lines` lines, and interrupts it.
   private static func interrupted(
     _ program: String, _ arguments: [String], _ etcd: RealEtcd, lines: Int
   ) throws -> (output: String, status: Int32) {
@@ -35,7 +35,7 @@ struct ConcurrencyTests {
     text.replacingOccurrences(of: #"/[0-9a-f]{8,}"#, with: "/LEASE", options: .regularExpression)
   }
 
-  @Test("lock and elect hold until a signal, print the key, and give it back")
+  @Test("lock and elect hold until a signal, print the key, and release it")
   func holding() throws {
     let etcd = try RealEtcd()
     let etcdctl = RealEtcd.programs! + "/etcdctl"
@@ -61,7 +61,7 @@ struct ConcurrencyTests {
     #expect(InteropTests.etcdctl(["get", "--prefix", "name/"], etcd).output == "")
   }
 
-  @Test("arguments that do not fit are refused as etcdctl refuses them")
+  @Test("invalid arguments are rejected as etcdctl rejects them")
   func refused() throws {
     let etcd = try RealEtcd()
     for arguments in [
@@ -74,12 +74,12 @@ struct ConcurrencyTests {
     }
     let nobody = InteropTests.keelsonctl(["move-leader", "zz"], etcd)
     #expect(nobody.errors == "Error: bad member ID arg (zz is not a number), expecting ID in Hex\n")
-    // As etcdctl 3.7 does; 3.5.1 prints its client's log alone.
+    // This matches etcdctl 3.7. Release 3.5.1 prints only its client's log.
     let moved = InteropTests.keelsonctl(["move-leader", "ffff"], etcd)
     #expect(moved.status == 1 && moved.errors == "Error: etcdserver: bad leader transferee\n")
   }
 
-  @Test("a downgrade is asked for, begun and called off, and what etcd says to it is printed")
+  @Test("a downgrade is validated, enabled and cancelled, and etcd's response is printed")
   func downgrade() throws {
     let etcd = try RealEtcd()
     func run(_ arguments: String...) -> Tool.Outcome {
@@ -93,7 +93,7 @@ struct ConcurrencyTests {
     #expect(run("validate").status == 128)
   }
 
-  @Test("a mirror copies what there is and what changes then, under another prefix")
+  @Test("a mirror copies existing keys and later changes, under another prefix")
   func mirror() throws {
     let (source, destination) = (try RealEtcd(), try RealEtcd())
     for number in 0..<3 { _ = InteropTests.etcdctl(["put", "/a/\(number)", "v\(number)"], source) }

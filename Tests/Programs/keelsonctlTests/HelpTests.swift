@@ -5,14 +5,14 @@ import Testing
 
 @Suite("the help of commands")
 struct HelpTests {
-  /// A command and all below it.
+  /// Returns a command and all its subcommands.
   private static func commands(
     below command: any ParsableCommand.Type = Keelsonctl.self
   ) -> [any ParsableCommand.Type] {
     [command] + command.configuration.subcommands.flatMap { commands(below: $0) }
   }
 
-  @Test("shows the command's own flags, and says where those of all commands are")
+  @Test("shows the command's own flags, and says where the global ones are")
   func ownFlags() {
     let page = HelpPage.text(Keelsonctl.helpMessage(for: Put.self, columns: 80))
     #expect(page.contains("--prev-kv"))

@@ -1,19 +1,21 @@
-import TestSupport
 import Foundation
-import Testing
 import TestPeers
+import TestSupport
+import Testing
 
-/// Runs the real etcdctl and keelsonctl against one etcd, and compares what they print.
+/// Runs the real etcdctl and keelsonctl against one etcd, and compares their output.
 ///
-/// The peers are of version 3.5.1, keelsonctl prints as 3.7.1 does. What differs between the two is not
-/// compared here but held in `PrinterTests`: columns of `endpoint status` and `snapshot status`, frames of
-/// tables, `member list -w fields` (a revision that is zero), the byte 7f in quotes (`\u007f` in an older
-/// Go), the revision of `endpoint hashkv`, the time that `defrag` took. Nor is compared what keelsonctl
-/// does otherwise on purpose: no usage behind errors; what stands behind the arguments of put and get is
-/// refused; a format that a command does not have is refused before anything is sent; words in single
-/// quotes and comparisons of leases, on which etcdctl 3.5.1 fails; a refused connection is told at once.
+/// The peers are version 3.5.1, and keelsonctl prints as 3.7.1 does. `PrinterTests` covers what differs between those
+/// two: the columns of `endpoint status` and `snapshot status`, table borders, `member list -w fields` (a zero
+/// revision), the quoted byte 7f (`\u007f` in older Go), the revision of `endpoint hashkv`, and the duration of
+/// `defrag`.
+///
+/// Deliberate differences are not compared either. keelsonctl prints no usage after errors, rejects extra arguments of
+/// put and get, rejects an unsupported format before it sends anything, accepts single-quoted words and lease
+/// comparisons, on which etcdctl 3.5.1 fails, and reports a refused connection at once.
 @Suite(
-  "keelsonctl beside etcdctl", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"),
+  "keelsonctl compared with etcdctl",
+  .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"),
   .serialized)
 struct InteropTests {
   static let program =
@@ -41,7 +43,7 @@ struct InteropTests {
     return outcome
   }
 
-  /// Hides what two equal commands print differently.
+  /// Masks the output that differs between two runs of the same command.
   static func masked(_ outcome: Tool.Outcome) -> Tool.Outcome {
     var outcome = outcome
     for (pattern, replacement) in [
@@ -54,7 +56,7 @@ struct InteropTests {
     return outcome
   }
 
-  /// Commands that change nothing, so that both programs find the same.
+  /// Read-only commands, so that both programs see the same state.
   static let reads: [[String]] = [
     ["get", "a"], ["get", "nokey"], ["get", "a", "d"], ["get", "--prefix", ""],
     ["get", "--prefix", "b"], ["get", "--from-key", "b"], ["get", "a", "--rev", "2"],
@@ -87,7 +89,7 @@ struct InteropTests {
     ["alarm", "disarm"], ["compaction", "99999"], ["compaction", "2"],
   ]
 
-  /// Commands whose arguments do not fit; etcdctl prints usage behind some, keelsonctl one line.
+  /// Commands with invalid arguments. etcdctl prints its usage after some, and keelsonctl one line.
   static let refused: [[String]] = [
     ["get"], ["get", "a", "--prefix", "--from-key"], ["get", "a", "b", "--prefix"],
     ["get", "a", "--order", "x"], ["get", "a", "--sort-by", "x"],
@@ -129,7 +131,7 @@ struct InteropTests {
     for arguments in Self.refused {
       var theirs = Self.etcdctl(arguments, etcd)
       theirs.errors = theirs.errors.split(separator: "\n").first.map { $0 + "\n" } ?? ""
-      // What Go's libraries say of a number is said in words.
+      // keelsonctl words the number errors of Go's libraries differently.
       theirs.errors.replace(/strconv\.ParseInt: parsing ("[^"]*"): invalid syntax/) {
         "\($0.1) is not an integer"
       }
@@ -181,7 +183,7 @@ struct InteropTests {
     }
   }
 
-  @Test("a watch prints the same events, runs the same commands, and tells a compacted revision")
+  @Test("a watch prints the same events, runs the same commands, and reports a compacted revision")
   func watches() throws {
     let etcd = try RealEtcd()
     for command in [
@@ -224,7 +226,7 @@ struct InteropTests {
   }
 
   @Test(
-    "an interactive watch takes several lines, tells progress and refuses what it does not know")
+    "an interactive watch takes several lines, reports progress and rejects unknown commands")
   func interactiveWatch() throws {
     let etcd = try RealEtcd()
     _ = Self.etcdctl(["put", "a", "1"], etcd)
@@ -258,7 +260,7 @@ struct InteropTests {
         """)
   }
 
-  @Test("a wrong flag, a refused connection and a deadline are told apart in one line each")
+  @Test("a wrong flag, a refused connection and a deadline each get their own one-line error")
   func oneLineErrors() throws {
     let etcd = try RealEtcd()
     let flag = Self.keelsonctl(["put", "a", "b", "--nosuch"], etcd)
@@ -288,7 +290,7 @@ struct InteropTests {
         """)
   }
 
-  @Test("a saved snapshot is one that etcdutl reads, and both tell the same of it")
+  @Test("etcdutl reads a saved snapshot, and both report the same status for it")
   func snapshots() throws {
     let etcd = try filled()
     let file = etcd.folder + "/saved.db"

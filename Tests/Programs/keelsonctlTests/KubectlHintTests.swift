@@ -10,7 +10,7 @@ struct KubectlHintTests {
   }
 
   @Test(
-    "say which command does it instead, wherever the flags stand",
+    "name the command to use instead, wherever the flags are",
     arguments: [
       ("kube edit pod x", "keelsonctl apply -f FILE"),
       ("kube patch pod x -p {}", "keelsonctl apply -f FILE"),
@@ -29,7 +29,7 @@ struct KubectlHintTests {
   }
 
   @Test(
-    "are not taken for others",
+    "are not confused with other commands",
     arguments: ["put kube edit", "kube get pods", "apply -f x.yaml", "get -- kube edit", "edit"])
   func others(line: String) throws { #expect(try Self.hint(line) == nil) }
 }

@@ -3,7 +3,7 @@ import Testing
 
 @testable import keelsonctl
 
-@Suite("why an answer does not come")
+@Suite("the reason for a missing response")
 struct LeaderProbeTests {
   private func status(_ name: String, answers: Bool = true, leader: MemberID? = nil)
     -> LeaderProbe.Status
@@ -11,7 +11,7 @@ struct LeaderProbeTests {
     LeaderProbe.Status(name: name, answers: answers, leader: leader)
   }
 
-  @Test("is said where members have no leader, with those who are silent")
+  @Test("is reported if members have no leader, with the unresponsive members")
   func reasons() {
     let leaderless = status("m1", leader: MemberID.none)
     let (silent, gone) = (status("m2", answers: false), status("m3", answers: false))
@@ -25,7 +25,7 @@ struct LeaderProbeTests {
     #expect(LeaderProbe(statuses: [leaderless]).reason == "the cluster has no leader")
   }
 
-  @Test("is left to the call where there is a leader, or nobody to ask")
+  @Test("is left to the call if there is a leader, or no member responds")
   func nothing() {
     let following = status("m1", leader: MemberID(7))
     let silent = status("m2", answers: false)

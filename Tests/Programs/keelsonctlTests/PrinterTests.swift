@@ -5,7 +5,7 @@ import Testing
 
 @testable import keelsonctl
 
-/// The shapes of etcdctl 3.7.1.
+/// The output formats of etcdctl 3.7.1.
 @Suite("printers")
 struct PrinterTests {
   private static let header = Etcdserverpb_ResponseHeader.with {
@@ -73,7 +73,7 @@ struct PrinterTests {
     }
   }
 
-  @Test("a range, in hexadecimal and values alone too")
+  @Test("a range, also in hexadecimal and with values only")
   func range() throws {
     let message = Etcdserverpb_RangeResponse.with {
       $0.header = Self.header
@@ -98,7 +98,7 @@ struct PrinterTests {
         == Array(try message.serializedData()))
   }
 
-  @Test("a transaction with every kind of answer")
+  @Test("a transaction with every kind of response")
   func transaction() throws {
     let inner = Etcdserverpb_ResponseHeader.with { $0.revision = 9 }
     let answer = CommandResult.transaction(
@@ -253,7 +253,7 @@ struct PrinterTests {
         """)
   }
 
-  @Test("tables have heads in the middle and cells at the right")
+  @Test("tables have centred headers and right-aligned cells")
   func tables() throws {
     let hashes = CommandResult.hashes([
       CommandResult.Of(
@@ -303,7 +303,7 @@ struct PrinterTests {
         == "6fe13ed764fae1af, started, m1, http://127.0.0.1:26501, http://127.0.0.1:26500, false\n")
   }
 
-  @Test("health, and what is wrong")
+  @Test("health, with its errors")
   func health() throws {
     let healthy = CommandResult.healths([
       CommandResult.Of(

@@ -1,9 +1,9 @@
-import TestSupport
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
-/// What scripts rely on when something breaks, at Keelson and at etcd.
+/// The behaviour that scripts rely on after a failure, against Keelson and etcd.
 @Suite("commands in scripts", .serialized, .timeLimit(.minutes(3)))
 struct ScriptTests {
   static let kinds: [ServerProcess.Kind] = Programs.hasPeers ? [.keelson, .etcd] : [.keelson]
@@ -27,7 +27,7 @@ struct ScriptTests {
     "trap 'echo told; exit 0' TERM; echo begun; while :; do sleep 0.05; done"
 
   @Test(
-    "a command under a lock is told when the lock is lost, and the exit status says so",
+    "a command under a lock is signalled when the lock is lost, and the exit status shows it",
     arguments: kinds)
   func lostLock(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
@@ -46,7 +46,8 @@ struct ScriptTests {
     }
   }
 
-  @Test("a command under a lock is told when the lock's key is deleted, which lets the next one in")
+  @Test(
+    "a command under a lock is signalled when the lock's key is deleted, which admits the next one")
   func deletedLock() async throws {
     try await withServer(.keelson) { server in
       let holder = try start(server, "lock", "l", "--", "sh", "-c", Self.patient)
@@ -100,7 +101,7 @@ struct ScriptTests {
     }
   }
 
-  @Test("a mirror waits for its destination, and deletes there what is gone if it is told to")
+  @Test("a mirror waits for its destination, and prunes deleted keys there on request")
   func mirror() async throws {
     try await withServer(.keelson) { source in
       try await withServer(.keelson) { destination in

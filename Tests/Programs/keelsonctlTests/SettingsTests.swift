@@ -52,7 +52,7 @@ struct SettingsTests {
     }
   }
 
-  @Test("values that cannot be used are told with their flag")
+  @Test("invalid values are reported with their flag")
   func wrongValues() {
     #expect(throws: Failure(.badFeature, "unsupported output format")) {
       try settings(["-w", "yaml"])
@@ -71,7 +71,7 @@ struct SettingsTests {
   }
 }
 
-@Suite("servers that DNS names")
+@Suite("servers discovered through DNS")
 struct EndpointRecordsTests {
   private func records(suffix: String? = nil, acceptsPlain: Bool = true) -> EndpointRecords {
     var records = EndpointRecords(
@@ -93,7 +93,7 @@ struct EndpointRecordsTests {
     #expect(throws: Failure.self) { try records(suffix: "green").endpoints() }
   }
 
-  @Test("are left out where they do not encrypt and that is wanted")
+  @Test("are omitted if they are unencrypted and encryption is required")
   func plain() throws {
     let found = try records(acceptsPlain: false).endpoints()
     #expect(found.used == ["https://safe:2379"])
@@ -101,7 +101,7 @@ struct EndpointRecordsTests {
   }
 }
 
-@Suite("Go's spelling")
+@Suite("Go's formats")
 struct GoSyntaxTests {
   @Test(
     "durations",
@@ -113,7 +113,7 @@ struct GoSyntaxTests {
     #expect(GoSyntax.duration(text) == duration)
   }
 
-  @Test("what is no duration", arguments: ["", "5", "s", "1x", "1s2", "--1s", "1e9h", "1.2.3s"])
+  @Test("invalid durations", arguments: ["", "5", "s", "1x", "1s2", "--1s", "1e9h", "1.2.3s"])
   func noDurations(text: String) {
     #expect(GoSyntax.duration(text) == nil)
   }

@@ -1,6 +1,6 @@
 import Foundation
 
-/// Takes connections and never answers.
+/// Accepts connections and never responds.
 final class SilentServer {
   let endpoint: String
   private let descriptor: Int32

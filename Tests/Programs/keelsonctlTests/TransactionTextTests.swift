@@ -8,7 +8,7 @@ import Testing
 @Suite("transactions as text")
 struct TransactionTextTests {
   private func transaction(_ text: String) throws -> Transaction {
-    // What stands behind the last end of a line is a line only if there is something.
+    // Text after the last newline is a line only if it is not empty.
     var lines = (text.hasSuffix("\n") ? text.dropLast() : text[...])
       .split(separator: "\n", omittingEmptySubsequences: false).map { Array($0.utf8) }
       .makeIterator()
@@ -60,7 +60,7 @@ struct TransactionTextTests {
   }
 
   @Test(
-    "lines that are not right are refused as bad input",
+    "malformed lines are rejected as bad input",
     arguments: [
       "bad\n\n\n\n", "value(\"a\") ? \"x\"\n\n\n\n", "nope(\"a\") = \"x\"\n\n\n\n",
       "mod(\"a\") = \"x\"\n\n\n\n", "mod(a) > \"1\"\n\n\n\n", "value(\"a\") = \"x\n\n\n\n",
@@ -71,7 +71,7 @@ struct TransactionTextTests {
     #expect(throws: Failure.self) { try transaction(text) }
   }
 
-  @Test("any bytes end in a transaction or a failure")
+  @Test("any bytes produce a transaction or a failure")
   func fuzz() {
     var random = SeededGenerator(seed: 20)
     let seeds = [

@@ -8,7 +8,7 @@ import ReplicaCore
 import SwiftProtobuf
 import Testing
 
-@Suite("An entry of etcd's log says what it does")
+@Suite("Decoding an entry of etcd's log")
 struct InternalRequestTests {
   /// An `InternalRaftRequest` with a number, one field, and a header.
   static func encode(_ field: UInt64, _ body: Bytes, user: String = "", revision: UInt64 = 0)
@@ -86,7 +86,7 @@ struct InternalRequestTests {
     #expect(request.author == .unknown)
   }
 
-  @Test("users' passwords come hashed, and are hashed where an old etcd left them in clear")
+  @Test("users' passwords arrive hashed, and are hashed if an old etcd left them in plaintext")
   func passwords() throws {
     let hashed = try Self.decode(
       1100,
@@ -122,7 +122,7 @@ struct InternalRequestTests {
     #expect(request.command == nil)
   }
 
-  @Test("a request of an unknown kind, and bytes that are none, are told")
+  @Test("a request of an unknown kind, and malformed bytes, are reported")
   func malformed() {
     for bytes in [Self.encode(4_000, []), [0xFF], Self.encode(4, [0x0A, 0x05, 0x01])] {
       #expect(throws: DecodingError.self) {

@@ -27,7 +27,7 @@ struct BackupTests {
     try Member.start(configuration: MemberConfiguration(dataDirectory: directory.path + "/data"))
   }
 
-  /// Runs backups of a member with some history until something is true.
+  /// Runs backups of a member with some history until a condition holds.
   private func run(
     _ settings: BackupSettings, of member: Member, until isDone: (BackupStatus.State) -> Bool
   ) async throws -> (BackupStatus.State, [MemberNotice]) {
@@ -49,7 +49,8 @@ struct BackupTests {
     return (state, notices.all)
   }
 
-  @Test("are whole files of the newest revision, and what is too much goes after a good one")
+  @Test(
+    "are complete files of the newest revision, and excess ones are deleted after a successful one")
   func retention() async throws {
     let member = try start()
     defer { member.stop() }
@@ -70,7 +71,7 @@ struct BackupTests {
     }
   }
 
-  @Test("wait for their time after a restart")
+  @Test("keep their schedule after a restart")
   func restart() async throws {
     let member = try start()
     defer { member.stop() }
@@ -83,7 +84,7 @@ struct BackupTests {
     #expect(directory.names(in: "backups").count == 1)
   }
 
-  @Test("that fail are told and counted, cost no older file, and are tried again")
+  @Test("that fail are reported and counted, cost no older file, and are retried")
   func failures() async throws {
     let member = try start()
     defer { member.stop() }
@@ -95,7 +96,7 @@ struct BackupTests {
     #expect(error.contains("taken") && error.contains("Not a directory"), "\(error)")
   }
 
-  @Test("remove only what is theirs, and what an ended process left half-written")
+  @Test("remove only their own files, and partial files that an exited process left")
   func foreignFiles() async throws {
     let member = try start()
     defer { member.stop() }
@@ -118,7 +119,7 @@ struct BackupTests {
     #expect(!names.contains(where: own.contains), "\(names)")
   }
 
-  @Test("a link under a name that could be foreseen is not followed")
+  @Test("a symlink under a predictable name is not followed")
   func foreignLink() throws {
     let foreign = directory.path + "/foreign"
     directory.write("theirs", to: "foreign")
@@ -133,7 +134,7 @@ struct BackupTests {
     #expect(information.st_mode == S_IFREG | 0o600 && information.st_size == 4)
   }
 
-  @Test("a file that is not what the store held is found out")
+  @Test("a file that does not match the store is detected")
   func check() async throws {
     let member = try start()
     defer { member.stop() }

@@ -12,7 +12,7 @@ struct RetentionTests {
   }
 
   @Test(
-    "none of another timeline or of none, and none with a higher revision",
+    "none of another timeline or without one, and none with a higher revision",
     arguments: [BackupRetention.files(1), .seconds(1)])
   func foreign(retention: BackupRetention) {
     let (own, new) = (backup(day: 1, revision: 5), backup(day: 100, revision: 10))
@@ -33,7 +33,7 @@ struct RetentionTests {
       BackupRetention.files(2).expired(among: [new, previous] + future, after: new) == future)
   }
 
-  @Test("by age only two at once, so that a wrong clock does not cost all")
+  @Test("by age only two at once, so that a wrong clock does not delete all")
   func clockAhead() {
     let all = (1...14).map { backup(day: $0, revision: $0) }
     let retention = BackupRetention.seconds(14 * 86_400)

@@ -3,9 +3,10 @@ import Testing
 
 @testable import Jobs
 
-@Suite("When a backup is due, and what it is called")
+@Suite("The schedule and names of backups")
 struct ScheduleTests {
-  @Test("at once where there is none, and an interval after the newest, also across restarts")
+  @Test(
+    "one is due at once if there is none, and an interval after the newest, also across restarts")
   func due() {
     #expect(BackupSchedule(interval: 100, last: nil).secondsUntilDue(now: 1_000) == 0)
     var schedule = BackupSchedule(interval: 100, last: 950)
@@ -15,7 +16,7 @@ struct ScheduleTests {
     #expect(schedule.secondsUntilDue(now: 1_061) == 99)
   }
 
-  @Test("again soon after a failure, but not at once")
+  @Test("one is due again soon after a failure, but not at once")
   func retry() {
     var schedule = BackupSchedule(interval: 21_600, last: nil)
     schedule.noteFailure(at: 1_000)
@@ -25,7 +26,7 @@ struct ScheduleTests {
     #expect(short.secondsUntilDue(now: 1_000) == 1)
   }
 
-  @Test("a clock that was set back does not put it off for years")
+  @Test("a clock that was set back does not postpone it for years")
   func clockSetBack() {
     var schedule = BackupSchedule(interval: 100, last: 1_000_000)
     #expect(schedule.secondsUntilDue(now: 1_000) == 0)
@@ -46,7 +47,7 @@ struct ScheduleTests {
     #expect(BackupName(name.file(of: "m1"), of: "m1") == name)
   }
 
-  @Test("what is not this member's backup is none")
+  @Test("files that are not this member's backups are ignored")
   func foreignNames() {
     let name = "keelson-m1-20261122T014112Z-r77.db"
     #expect(BackupName(name, of: "m") == nil)

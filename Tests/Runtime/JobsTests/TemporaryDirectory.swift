@@ -1,6 +1,6 @@
 import Glibc
 
-/// A directory of its own below the system's temporary one; it is removed with everything in it.
+/// A temporary directory, which is removed with all its content.
 final class TemporaryDirectory: Sendable {
   let path: String
 
@@ -14,7 +14,7 @@ final class TemporaryDirectory: Sendable {
 
   deinit { _ = system("rm -rf \(path)") }
 
-  /// The names below a folder of it, hidden ones included, in order.
+  /// Returns the sorted names in one of its folders, including hidden ones.
   func names(in folder: String) -> [String] {
     guard let stream = opendir(path + "/" + folder) else { return [] }
     defer { closedir(stream) }
@@ -28,7 +28,7 @@ final class TemporaryDirectory: Sendable {
     return names.sorted()
   }
 
-  /// Makes a file, or replaces its content.
+  /// Creates a file, or replaces its content.
   func write(_ text: String, to name: String) {
     guard let file = fopen(path + "/" + name, "w") else { fatalError("\(name) cannot be written") }
     fputs(text, file)

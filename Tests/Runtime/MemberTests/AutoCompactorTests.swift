@@ -34,7 +34,7 @@ struct AutoCompactorTests {
       try apply(.put(PutOperation(key: Bytes(key.utf8), value: Bytes(repeating: 0, count: bytes))))
     }
 
-    /// Lets time pass, and carries out the compaction that is due.
+    /// Advances time, and runs the compaction that is due.
     func advance(_ seconds: Int64 = 1) throws {
       second += seconds
       let now = MonotonicTime(nanoseconds: 0).later(bySeconds: second)

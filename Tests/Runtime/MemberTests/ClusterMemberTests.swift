@@ -9,7 +9,7 @@ import Testing
 
 @Suite("A cluster of members", .timeLimit(.minutes(3)))
 struct ClusterMemberTests {
-  @Test("replicates what any member is asked to write, and answers where it was asked")
+  @Test("replicates writes sent to any member, and responds at that member")
   func replication() async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
@@ -17,7 +17,7 @@ struct ClusterMemberTests {
       for number in 0..<20 {
         let result = await cluster[name].put("\(name)\(number)", "value")
         #expect(result.isSuccess, "\(name): \(result)")
-        // Who was asked has applied it.
+        // The member that got the request has applied it.
         #expect(try cluster[name].value("\(name)\(number)") == "value")
       }
     }
@@ -31,7 +31,7 @@ struct ClusterMemberTests {
     }
   }
 
-  @Test("confirms many reads at once at every member, each behind the write that it follows")
+  @Test("confirms many concurrent reads at every member, each after the write that precedes it")
   func reads() async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
@@ -54,7 +54,7 @@ struct ClusterMemberTests {
     }
   }
 
-  @Test("goes on when its leader is gone, and the leader comes back as a follower")
+  @Test("continues without its leader, and the leader returns as a follower")
   func leaderLoss() async throws {
     // A read at the old leader has to time out.
     let cluster = try TestCluster(["a", "b", "c"]) { $0.patience = .milliseconds(700) }
@@ -65,7 +65,7 @@ struct ClusterMemberTests {
     cluster.network.isolate(leader.id)
     let follower = try #require(cluster.members.values.first { $0.id != leader.id })
     try await follower.putEventually("during", "2")
-    // The old leader cannot know what others wrote, and says so rather than show what it has.
+    // The old leader cannot know what others wrote, so it fails the read instead of returning stale data.
     #expect(await leader.readIndex().error != nil)
     cluster.network.isolate(leader.id, false)
     try await cluster.converge()
@@ -85,7 +85,8 @@ struct ClusterMemberTests {
     try await cluster["c"].putEventually("key", "again")
   }
 
-  @Test("sends the state to a follower that the log cannot bring up, under its readers and watches")
+  @Test(
+    "sends a snapshot to a follower that the log cannot catch up, while it has readers and watches")
   func laggingFollower() async throws {
     let cluster = try TestCluster(["a", "b", "c"]) {
       $0.snapshotCount = 20
@@ -99,7 +100,7 @@ struct ClusterMemberTests {
     let stream = lagging.watches.openStream {}
     defer { stream.close() }
     _ = stream.create(WatchRequest(KeyRange(Bytes("k".utf8), end: Bytes("l".utf8))))
-    // As long as the leader takes it for alive, the log keeps what it lacks.
+    // As long as the leader considers the follower alive, it retains the entries that the follower lacks.
     var written = 0
     let sent = cluster.network.statesSent
     try await eventually("a state that is sent") {
@@ -124,7 +125,7 @@ struct ClusterMemberTests {
       return events >= written ? true : nil
     }
     #expect(events == written)
-    // It goes on as any follower, also after a restart.
+    // The member continues like any follower, also after a restart.
     #expect(await lagging.put("after", "1").isSuccess)
     let name = cluster.name(lagging)
     cluster.stop(name)
@@ -133,7 +134,7 @@ struct ClusterMemberTests {
     #expect(try cluster[name].value("after") == "1")
   }
 
-  @Test("brings a member that was away back by the log, also by that of a new leader")
+  @Test("catches up a member that was down from the log, also from that of a new leader")
   func returningMember() async throws {
     let cluster = try TestCluster(["a", "b", "c"]) {
       $0.snapshotCount = 20
@@ -160,7 +161,7 @@ struct ClusterMemberTests {
     #expect(cluster.network.statesSent == sent)
   }
 
-  @Test("keeps its log for a member that is sent a state, until that has caught up")
+  @Test("retains its log for a member that is sent a snapshot, until that has caught up")
   func holdsLog() async throws {
     let cluster = try TestCluster(["a"]) {
       $0.snapshotCount = 20
@@ -204,7 +205,7 @@ struct ClusterMemberTests {
     #expect(try leases.get().count == 3)
   }
 
-  @Test("hands its leadership over, on demand and when the leader stops")
+  @Test("transfers its leadership, on demand and when the leader stops")
   func transfer() async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
@@ -224,7 +225,7 @@ struct ClusterMemberTests {
   }
 
   @Test(
-    "gives a member that has lost its data the state, and then its vote", arguments: [true, false])
+    "gives a member that has lost its data a snapshot, and then its vote", arguments: [true, false])
   func wipedMember(joins: Bool) async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
@@ -233,7 +234,7 @@ struct ClusterMemberTests {
     }
     try await cluster["a"].putEventually("key", "value")
     cluster.stop("c")
-    // Whether it asked the others first, or only has the flags that it always had.
+    // The member either queried the others first, or has only its original flags.
     var configuration = try #require(cluster.configurations["c"])
     configuration.dataDirectory += "-new"
     if joins {
@@ -254,7 +255,7 @@ struct ClusterMemberTests {
     #expect(notices.count { $0.contains(": another member") } == 1, "\(notices)")
   }
 
-  @Test("refuses to start where a member has lost its data and the others have no majority")
+  @Test("refuses to start a member that has lost its data if the others have no majority")
   func wipedPair() async throws {
     let cluster = try TestCluster(["a", "b"])
     defer { cluster.stopAll() }
@@ -270,7 +271,7 @@ struct ClusterMemberTests {
     #expect(throws: MemberError.self) { try cluster.start("b") }
   }
 
-  @Test("begins again with one member where the others are lost for good")
+  @Test("restarts with one member if the others are lost for good")
   func newCluster() async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
@@ -289,7 +290,7 @@ struct ClusterMemberTests {
     #expect(try cluster["b"].value("key") == "again")
   }
 
-  @Test("tells off a member whose history differs from that of the others")
+  @Test("raises the alarm for a member whose history differs from that of the others")
   func corruptMember() async throws {
     let cluster = try TestCluster(["a", "b", "c"]) { $0.historyCheckSeconds = 1 }
     defer { cluster.stopAll() }
@@ -306,14 +307,14 @@ struct ClusterMemberTests {
     #expect(await cluster["a"].put("more", "value").error == .corrupt)
     try await eventually("doubt") { damaged.isQuarantined ? true : nil }
     #expect(cluster.members.values.allSatisfy { $0.id == damaged.id || !$0.isQuarantined })
-    // Disarmed, it is found out once more, since it still differs.
+    // After the alarm is disarmed, the member is detected again, because it still differs.
     let alarm = Command.alarm(.deactivate, damaged.id, .corrupt)
     #expect(await cluster["a"].carryOut(alarm).isSuccess)
     try await eventually("the alarm again") {
       cluster["a"].alarms == [Alarm(member: damaged.id, kind: .corrupt)] ? true : nil
     }
     try await eventually("doubt again") { damaged.isQuarantined ? true : nil }
-    // With what it lacked it agrees again.
+    // With the missing record restored, the member agrees again.
     let intact = try #require(cluster.members.values.first { $0.id != damaged.id })
     try intact.store.writeToEngine()
     let record = try #require(try intact.store.engine.value(.records, StoreLayout.recordKey(lost)))
@@ -325,7 +326,7 @@ struct ClusterMemberTests {
     try await cluster["a"].putEventually("more", "value")
   }
 
-  @Test("compares its history before it serves, if it is told to", arguments: [false, true])
+  @Test("compares its history before it serves, if so configured", arguments: [false, true])
   func start(isDamaged: Bool) async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
@@ -348,7 +349,7 @@ struct ClusterMemberTests {
     }
   }
 
-  @Test("compares histories without any compaction, if it is told to")
+  @Test("compares histories without any compaction, if so configured")
   func sweep() async throws {
     let cluster = try TestCluster(["a", "b", "c"]) { $0.historySweepSeconds = 1 }
     defer { cluster.stopAll() }

@@ -5,9 +5,9 @@ import ReplicaCore
 import TestSupport
 import Testing
 
-@Suite("A member in doubt", .timeLimit(.minutes(3)))
+@Suite("A member suspected of corruption", .timeLimit(.minutes(3)))
 struct CorruptionQuarantineTests {
-  @Test("has a member that was accused for a moment compare its history all the same")
+  @Test("still compares its history if its alarm was raised only briefly")
   func shortAccusation() async throws {
     let cluster = try TestCluster(["a", "b", "c"]) { $0.patience = .milliseconds(700) }
     defer { cluster.stopAll() }

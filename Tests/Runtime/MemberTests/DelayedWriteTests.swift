@@ -22,7 +22,7 @@ struct DelayedWriteTests {
     submissions.map { ($0.deadline - Self.now).components.seconds }
   }
 
-  @Test("go on in their order, and those whose time is over do not")
+  @Test("proceed in order, except those that have timed out")
   func order() {
     let writes = DelayedWrites(limit: 100)
     for time in [5, 1, 4, 2] as [Int64] {
@@ -33,7 +33,7 @@ struct DelayedWriteTests {
     #expect(writes.takeReady(at: Self.now) { _ in false }.isEmpty)
   }
 
-  @Test("go on as if they were short when half of their time is over")
+  @Test("proceed as if they were small once half of their timeout has passed")
   func longWait() {
     let writes = DelayedWrites(limit: 100)
     for time in [9, 2] as [Int64] {
@@ -52,7 +52,7 @@ struct DelayedWriteTests {
     let isBusy = Mutex(false)
     let end = DispatchSemaphore(value: 0)
     defer { end.signal() }
-    // It is this thread that tells of compactions.
+    // The engine's thread runs the compaction callbacks.
     work.awaitCompaction(.zero) { _ in
       isBusy.withLock { $0 = true }
       end.wait()
@@ -68,7 +68,7 @@ struct DelayedWriteTests {
     try await eventually("an answer") { answers.withLock { $0 } == 1 ? true : nil }
   }
 
-  @Test("have a bound, which leaves one its place however long it is, and end with the member")
+  @Test("have a limit, which admits a single write of any size, and end with the member")
   func bound() {
     let writes = DelayedWrites(limit: 100)
     #expect(writes.add(write(seconds: 1), bytes: 1_000) == nil)

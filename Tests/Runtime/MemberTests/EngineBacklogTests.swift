@@ -19,10 +19,10 @@ struct EngineBacklogTests {
     }
   }
 
-  /// Has a member's engine take nothing until `release` is signalled.
+  /// Blocks a member's engine until `release` is signalled.
   private func holdUp(_ member: Member, until release: DispatchSemaphore) async throws {
     let isBusy = Mutex(false)
-    // It is the engine's thread that tells of compactions.
+    // The engine's thread runs the compaction callbacks.
     member.shared.engineWork.awaitCompaction(.zero) { _ in
       isBusy.withLock { $0 = true }
       release.wait()
@@ -30,7 +30,7 @@ struct EngineBacklogTests {
     try await eventually("the thread is busy") { isBusy.withLock { $0 } ? true : nil }
   }
 
-  @Test("has writes wait for the leader's, also those of followers' clients")
+  @Test("makes writes wait for the leader's engine, also those of followers' clients")
   func leader() async throws {
     let cluster = try cluster()
     defer { cluster.stopAll() }
@@ -50,13 +50,13 @@ struct EngineBacklogTests {
       }
     }
     #expect(leader.store.unwrittenBytes < 2_000_000 && answers.withLock { $0 } < 20)
-    // Short ones go on.
+    // Small writes still proceed.
     #expect(await follower.put("short", "1").isSuccess)
     release.signal()
     try await eventually("all answers") { answers.withLock { $0 } == 20 ? true : nil }
   }
 
-  @Test("goes on with a follower whose memory would fill, also if there is no majority without it")
+  @Test("continues with a follower whose memory would fill up, even if the majority needs it")
   func follower() async throws {
     let cluster = try cluster()
     defer { cluster.stopAll() }
@@ -70,7 +70,7 @@ struct EngineBacklogTests {
     for number in 0..<100 { #expect(await leader.put("key/\(number)", Self.value).isSuccess) }
     #expect(follower.store.unwrittenBytes < 5_000_000)
     #expect(follower.store.currentRevision < leader.store.currentRevision)
-    // What waits is applied on the replica's own thread.
+    // The backlog is applied on the replica's own thread.
     #expect(!(0..<1_000).contains { _ in follower.shared.inlineRunner.runIteration(.messages) })
     release.signal()
     try await cluster.converge()

@@ -8,7 +8,7 @@ import Testing
 struct HeapTrimmingTests {
   private static let start = MonotonicTime(nanoseconds: 1_000_000_000)
 
-  /// Looks at a store of so many mebibytes, so many milliseconds after its start.
+  /// Checks the schedule for a store of this many mebibytes, this many milliseconds after its start.
   private func look(
     _ schedule: inout TrimmingSchedule, _ size: Int, at time: Int, isMemoryShort: Bool = false
   ) -> TrimmingSchedule.Decision {
@@ -23,7 +23,7 @@ struct HeapTrimmingTests {
       .milliseconds(duration), freedBytes: freed << 20, at: Self.start + .milliseconds(time))
   }
 
-  @Test("is given back once behind a start, and in portions while the store shrinks")
+  @Test("is released once after a start, and in portions while the store shrinks")
   func portions() {
     var schedule = TrimmingSchedule(now: Self.start)
     #expect(look(&schedule, 400, at: 9_000) == .nothing)
@@ -31,18 +31,18 @@ struct HeapTrimmingTests {
     note(&schedule, 5, at: 10_005)
     #expect(look(&schedule, 900, at: 20_000) == .nothing)
     #expect(look(&schedule, 890, at: 20_000) == .nothing)
-    // Seen by the most that there was, not by the last look.
+    // The decrease is measured from the peak, not from the last check.
     #expect(look(&schedule, 884, at: 20_000) == .trim)
     note(&schedule, 5, at: 20_005)
     #expect(look(&schedule, 850, at: 20_400) == .wait)
     #expect(look(&schedule, 850, at: 20_505) == .trim)
-    // The longer one takes, the later the next.
+    // The longer a trim takes, the later the next one comes.
     note(&schedule, 50, at: 20_600)
     #expect(look(&schedule, 800, at: 22_500) == .wait)
     #expect(look(&schedule, 800, at: 22_600) == .trim)
   }
 
-  @Test("is left alone in a small store, and given back at once where memory is short")
+  @Test("is left alone in a small store, and released at once if memory is short")
   func small() {
     var schedule = TrimmingSchedule(now: Self.start)
     #expect(look(&schedule, 15, at: 10_000) == .nothing)
@@ -58,7 +58,7 @@ struct HeapTrimmingTests {
     #expect(look(&schedule, 50, at: 36_200, isMemoryShort: true) == .trim)
   }
 
-  @Test("is looked for more and more seldom while all of it is in use")
+  @Test("is checked less and less often while all of it is in use")
   func inUse() {
     var schedule = TrimmingSchedule(now: Self.start)
     var time = 1_000
@@ -73,12 +73,12 @@ struct HeapTrimmingTests {
     #expect(look(&schedule, 100, at: time + 1_000, isMemoryShort: true) == .trim)
   }
 
-  @Test("leaves nothing to tidy up for whoever asks for a large block next")
+  @Test("leaves no free blocks for the next large allocation to consolidate")
   func looseBlocks() {
     HeapPreallocation.prepare()
     // Some may be left of what was freed before, on other threads.
     let before = HeapPreallocation.looseBytes
-    // Every second one, so that none can join another. More than each thread keeps for itself.
+    // Frees every second block, so that none can coalesce. There are more than a thread's cache holds.
     var blocks = (0..<20_000).map { _ in malloc(64) }
     for place in stride(from: 0, to: blocks.count, by: 2) { free(blocks[place]) }
     #expect(HeapPreallocation.looseBytes <= before)

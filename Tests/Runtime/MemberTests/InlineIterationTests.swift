@@ -11,7 +11,7 @@ import Testing
 
 @testable import Member
 
-/// Which thread answered.
+/// Records which thread completed a request.
 private final class Answer: Sendable {
   let thread = Mutex<pthread_t?>(nil)
   let error = Mutex<ProposalError?>(nil)
@@ -25,14 +25,14 @@ private final class Answer: Sendable {
     arrival.signal()
   }
 
-  /// Waits for it, without leaving the thread.
+  /// Waits for the completion by blocking the thread.
   func wait() {
     if count.load(ordering: .acquiring) == 0 { arrival.wait() }
   }
 }
 
 extension Member {
-  /// Proposes as an event loop does that has nothing else to do.
+  /// Proposes as an otherwise idle event loop does.
   fileprivate func proposeHere(_ command: Command) -> Answer {
     let answer = Answer()
     propose(command, allowsInline: true) { result, _ in answer.note(result) }
@@ -45,7 +45,7 @@ extension Member {
     return proposeHere(.store(.put(operation)))
   }
 
-  /// Proposes one after the other until the caller's own thread has answered.
+  /// Proposes repeatedly until a request completes on the caller's own thread.
   fileprivate func settle() -> Bool {
     for number in 0..<30_000 {
       let answer = putHere("settle", "\(number)")
@@ -82,7 +82,7 @@ struct InlineIterationTests {
     #expect(member.store.currentRevision == revision)
   }
 
-  @Test("a lease that was granted there ends in time, though nobody asks for anything more")
+  @Test("a lease that was granted inline expires on time, although no further request arrives")
   func timers() throws {
     let member = try start()
     defer { member.stop() }
@@ -93,7 +93,7 @@ struct InlineIterationTests {
     }
   }
 
-  @Test("many threads that would all have their turns are answered once each, to the end")
+  @Test("many threads that all compete to run it get one response each, until the member stops")
   func manyThreads() async throws {
     let member = try start()
     let threads = 6
@@ -105,7 +105,7 @@ struct InlineIterationTests {
             let key = "key-\(thread)-\(number % 7)"
             let answer = Answer()
             let operation = PutOperation(key: Bytes(key.utf8), value: Bytes("\(number)".utf8))
-            // Every third goes the usual way.
+            // Every third request takes the usual path.
             member.propose(.store(.put(operation)), allowsInline: (thread + number) % 3 != 0) {
               result, _ in answer.note(result)
             }
@@ -143,7 +143,7 @@ struct InlineIterationTests {
     try await cluster.converge()
     let follower = try #require(try await cluster.followers().first)
     cluster.network.isolate(follower.id)
-    /// Whether the thread that brings a heartbeat runs its turn.
+    /// Returns whether the thread that delivers a heartbeat runs the iteration.
     func turns(_ term: UInt64, _ commit: UInt64) async throws -> Bool {
       let content = Message.Content.heartbeat(
         commit: LogIndex(commit), round: HeartbeatRound(rawValue: 0), acknowledged: .zero)
@@ -165,12 +165,12 @@ struct InlineIterationTests {
       if try await turns(term, commit + 1) { withCommit += 1 }
       if try await turns(term + 1, commit) { ofNewTerm += 1 }
     }
-    // Where a tick is due, or the replica thread is at work, nobody else turns.
+    // If a tick is due, or the replica thread is busy, no other thread runs an iteration.
     #expect(quiet > 0)
     #expect(withCommit == 0 && ofNewTerm == 0)
   }
 
-  @Test("does not run while requests meet, or after a turn that took long")
+  @Test("does not run while requests overlap, or after a slow iteration")
   func pace() {
     var pace = SingleClientDetector()
     let start = MonotonicTime(nanoseconds: 1_000_000_000)
@@ -190,7 +190,7 @@ struct InlineIterationTests {
     pace.note(submissions: 2, hadWork: true)
     #expect(!pace.allowsInlineIteration(at: start))
     quieten()
-    // Found right after a turn: it came during that turn.
+    // A submission found right after an iteration arrived during that iteration.
     pace.note(submissions: 1, hadWork: true)
     pace.note(submissions: 1, hadWork: true)
     #expect(!pace.allowsInlineIteration(at: start))

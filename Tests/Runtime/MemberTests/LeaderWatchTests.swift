@@ -4,13 +4,13 @@ import Testing
 
 @testable import Member
 
-@Suite("what a member says of its leader")
+@Suite("a member's report about its leader")
 struct LeaderWatchTests {
   private static func second(_ number: UInt64) -> MonotonicTime {
     MonotonicTime(nanoseconds: number * 1_000_000_000)
   }
 
-  @Test("comes once for each change, with how long there was none")
+  @Test("comes once for each change, with the time without a leader")
   func changes() {
     var watch = LeaderWatch()
     let (one, two) = (MemberID(1), MemberID(2))
@@ -19,13 +19,13 @@ struct LeaderWatchTests {
     {
       watch.look(leader, hasMajority: hasMajority, at: Self.second(second))
     }
-    // Who joins has not lost anything.
+    // A joining member has not lost a leader.
     #expect(look(.none, false, at: 1) == nil)
     #expect(look(one, at: 2) == nil)
     #expect(look(one, at: 3) == nil)
     #expect(look(.none, at: 4) == .lostLeader(one))
     #expect(look(.none, at: 5) == nil)
-    // That the others are gone may show only later.
+    // The loss of the other members may be detected only later.
     #expect(look(.none, false, at: 6) == .lostMajority)
     #expect(look(.none, false, at: 7) == nil)
     #expect(look(two, at: 9) == .found(two, after: .seconds(5)))

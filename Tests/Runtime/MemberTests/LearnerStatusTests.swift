@@ -4,7 +4,7 @@ import Testing
 
 @Suite("A learner that joins", .serialized)
 struct LearnerStatusTests {
-  @Test("says so before it has heard anything of the cluster's state")
+  @Test("reports that it is a learner before it has received any cluster state")
   func atOnce() async throws {
     let cluster = try TestCluster(["a"])
     defer { cluster.stopAll() }

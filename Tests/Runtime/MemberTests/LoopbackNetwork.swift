@@ -5,7 +5,7 @@ import ReplicaCore
 import Synchronization
 import TestSupport
 
-/// Members of one process that reach each other by calls, with connections that can be cut.
+/// An in-process network of members, with connections that can be cut.
 final class LoopbackNetwork: Sendable {
   private struct State {
     var inboxes: [MemberID: any PeerHandler] = [:]
@@ -18,7 +18,7 @@ final class LoopbackNetwork: Sendable {
 
   private let state = Mutex(State())
 
-  /// The number of whole states that were taken.
+  /// The number of snapshots that were received completely.
   var statesSent: Int { state.withLock { $0.statesSent } }
 
   func connect(_ setup: PeerSetup) -> any PeerMessenger {
@@ -29,22 +29,22 @@ final class LoopbackNetwork: Sendable {
   /// Takes a member that stopped off the network.
   func remove(_ member: MemberID) { state.withLock { $0.inboxes[member] = nil } }
 
-  /// Cuts a member off from all others, or joins it with them again.
+  /// Partitions a member from all others, or reconnects it.
   func isolate(_ member: MemberID, _ isCut: Bool = true) {
     state.withLock { state in
       if isCut { state.isolated.insert(member) } else { state.isolated.remove(member) }
     }
   }
 
-  /// The number of states that somebody began to send.
+  /// The number of snapshot transfers that were started.
   var statesBegun: Int { state.withLock { $0.statesBegun } }
-  /// Whether states wait before their last part.
+  /// Whether snapshots are held before their last chunk.
   var holdsStates: Bool { state.withLock { $0.holdsStates } }
 
-  /// Has states wait before their last part, or lets them go on.
+  /// Holds snapshots before their last chunk, or releases them.
   func holdStates(_ holds: Bool) { state.withLock { $0.holdsStates = holds } }
 
-  /// Has messages be lost from now on, without anybody being told.
+  /// Silently drops the matching messages from now on.
   func lose(_ loses: @escaping @Sendable (Message) -> Bool) { state.withLock { $0.loses = loses } }
 
   func isLost(_ message: Message) -> Bool { state.withLock { $0.loses }(message) }
@@ -60,7 +60,7 @@ final class LoopbackNetwork: Sendable {
   }
 }
 
-/// One member's way to the others.
+/// One member's link to the others.
 private final class LoopbackLink: PeerMessenger {
   private let network: LoopbackNetwork
   private let member: MemberID

@@ -56,7 +56,8 @@ struct MemberTests {
     return try Member.start(configuration: configuration)
   }
 
-  @Test("draws a salt for the first segment of its log, so that no value passes for a record there")
+  @Test(
+    "draws a salt for the first segment of its log, so that no value can pose as a record there")
   func logSalt() throws {
     var salts: Set<[UInt8]> = [Array(repeating: 0, count: 8)]
     for name in ["a", "b"] {
@@ -92,7 +93,7 @@ struct MemberTests {
     #expect(member.store.currentRevision == revision.next)
   }
 
-  @Test("carries out what many threads propose at once, each exactly once")
+  @Test("applies concurrent proposals from many threads, each exactly once")
   func concurrency() async throws {
     let member = try start { $0.snapshotCount = 500 }
     defer { member.stop() }
@@ -117,14 +118,14 @@ struct MemberTests {
     #expect(member.statistics.batches < UInt64(16 * writes))
   }
 
-  @Test("keeps a second one out of its directory")
+  @Test("locks a second member out of its directory")
   func directoryLock() throws {
     let member = try start()
     defer { member.stop() }
     #expect(throws: MemberError.locked(directory: directory.path + "/data")) { try start() }
   }
 
-  @Test("gives its directory back when it has stopped")
+  @Test("unlocks its directory when it has stopped")
   func stopTwice() throws {
     let first = try start()
     first.stop()
@@ -146,7 +147,7 @@ struct MemberTests {
     #expect(member.members.map(\.clientURLs) == [["http://10.0.0.1:2379"]])
   }
 
-  @Test("keeps what a lease had left over a graceful stop, and renews it then")
+  @Test("keeps a lease's remaining TTL across a graceful stop, and renews it then")
   func leaseRemainder() async throws {
     var member = try start()
     let granted = await member.carryOut(.store(.grantLease(LeaseID(7), seconds: 600)))
@@ -166,12 +167,11 @@ struct MemberTests {
     #expect(await member.renew(LeaseID(8)).error == .store(.leaseNotFound))
   }
 
-  @Test("ends a lease whose time is over, with its keys, as one revision")
+  @Test("expires a lease with its keys, in one revision")
   func leaseExpiry() async throws {
     let member = try start()
     defer { member.stop() }
-    // All at once, because other tests may hold up this one's thread for longer than the lease
-    // lives.
+    // Proposes all at once, because other tests may delay this thread for longer than the lease's TTL.
     member.propose(.store(.grantLease(LeaseID(7), seconds: 2))) { _, _ in }
     let revisions = await withCheckedContinuation { continuation in
       for key in ["a", "b", "c"] {
@@ -208,7 +208,7 @@ struct MemberTests {
       member.compact(Revision(100), physical: true) { continuation.resume(returning: $0) }
     }
     #expect(again.error == .store(.compacted))
-    // Space is given back in the background, and nothing waits for that, a stop included.
+    // Space is reclaimed in the background, and nothing waits for that, not even a stop.
     member.defragment()
     #expect(await member.put("k", "after").isSuccess)
     #expect(try member.value("k") == "after")
@@ -242,7 +242,7 @@ struct MemberTests {
     #expect(disarm.isSuccess)
   }
 
-  @Test("refuses what is larger than half the quota without an alarm, unless half of it is used")
+  @Test("rejects a write above half the quota without an alarm, unless half of the quota is used")
   func oversized() async throws {
     let member = try start { $0.quotaBytes = 200_000 }
     defer { member.stop() }
@@ -299,7 +299,7 @@ struct MemberTests {
     }
   }
 
-  @Test("refuses to begin with an empty log where its own lies elsewhere")
+  @Test("refuses to start with an empty log if its own log is elsewhere")
   func foreignLog() async throws {
     let member = try start { $0.logDirectory = directory.path + "/log" }
     #expect(await member.put("a", "1").isSuccess)

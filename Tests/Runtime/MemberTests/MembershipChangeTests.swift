@@ -31,7 +31,7 @@ struct MembershipChangeTests {
     try await eventually("three voters") {
       cluster.members.values.allSatisfy { $0.members.count { !$0.isLearner } == 3 } ? true : nil
     }
-    // The first member, which began alone, may go as any other.
+    // The first member, which bootstrapped alone, can be removed like any other.
     let first = cluster["a"].id
     try await eventually("a removal") {
       await cluster["b"].remove(first).isSuccess ? true : nil
@@ -46,7 +46,8 @@ struct MembershipChangeTests {
   }
 
   @Test(
-    "takes a second voter that starts when the first has ceased to lead", arguments: [false, true])
+    "accepts a second voter that starts after the first has lost leadership",
+    arguments: [false, true])
   func lateSecondVoter(isFirstRestarted: Bool) async throws {
     let cluster = try TestCluster(["a"])
     defer { cluster.stopAll() }
@@ -65,7 +66,7 @@ struct MembershipChangeTests {
     #expect(cluster["b"].members.allSatisfy { !$0.isLearner })
   }
 
-  @Test("replaces a member that is gone by adding another first, where nothing is checked")
+  @Test("replaces a lost member by adding another first, if the safety checks are off")
   func additionBeforeRemoval() async throws {
     let cluster = try TestCluster(["a", "b", "c"]) { $0.checksReconfiguration = false }
     defer { cluster.stopAll() }
@@ -118,13 +119,13 @@ struct MembershipChangeTests {
     }
   }
 
-  @Test("takes a refusal for the answer that a removed leader waits for")
+  @Test("treats a rejection as the acknowledgement that a removed leader waits for")
   func refusedNotice() async throws {
     let cluster = try TestCluster(["a", "b"])
     defer { cluster.stopAll() }
     let leader = try await cluster.leader()
     let other = try #require(try await cluster.followers().first)
-    // The other one hears that the removal is committed, and then takes no notice of it any more.
+    // The other member learns that the removal is committed, and then ignores the leader.
     cluster.network.lose { message in
       if case .removalNotice = message.content { other.members.count == 2 } else { false }
     }
@@ -134,7 +135,7 @@ struct MembershipChangeTests {
     try await other.putEventually("key", "value")
   }
 
-  @Test("refuses changes of the membership that are not safe")
+  @Test("rejects unsafe membership changes")
   func strictness() async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
@@ -162,7 +163,7 @@ struct MembershipChangeTests {
     #expect(await leader.remove(leader.id).error == .unhealthy)
   }
 
-  @Test("gives a URL to one of several members that ask for it at the same moment")
+  @Test("gives a URL to only one of several members that request it concurrently")
   func sameURLAtOnce() async throws {
     let cluster = try TestCluster(["a", "b", "c"]) { $0.electionTimeoutMilliseconds = 2_000 }
     defer { cluster.stopAll() }

@@ -18,7 +18,7 @@ struct MemoryBudgetTests {
     rewrite.success = (0..<500).map {
       .put(PutOperation(key: Bytes("key/\($0)".utf8), value: [1]))
     }
-    // A machine that is busy with something else may have dropped all of it before the values are looked at.
+    // A busy machine may have dropped the whole history before the values are checked.
     for _ in 0..<5 {
       for _ in 0..<160 { #expect(await member.carryOut(.store(.transaction(rewrite))).isSuccess) }
       let revision = member.store.currentRevision
@@ -32,7 +32,7 @@ struct MemoryBudgetTests {
     Issue.record("no value left memory before a compaction was over")
   }
 
-  /// Puts long values until one of them leaves memory; false if none does.
+  /// Puts large values until one of them is evicted from memory; returns false if none is.
   private func leavesValues(_ member: Member) async throws -> Bool {
     let before = member.store.statistics.valuesInEngine
     let value = String(repeating: "v", count: 10_000)

@@ -7,7 +7,7 @@ import Testing
 @testable import Member
 
 @Suite("Reader threads") struct ReaderPoolTests {
-  @Test("are never all taken by reads that last")
+  @Test("are never all occupied by long reads")
   func longReads() throws {
     let pool = try ReaderPool(threads: 3)
     let end = DispatchSemaphore(value: 0)
@@ -33,7 +33,7 @@ import Testing
     #expect(!pool.run {})
   }
 
-  @Test("let bulk reads take turns with short ones")
+  @Test("alternate between bulk reads and short ones")
   func bulk() throws {
     let pool = try ReaderPool(threads: 2)
     let (begun, end) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
@@ -64,7 +64,7 @@ import Testing
   func everyThreadIsWoken() throws {
     let pool = try ReaderPool(threads: 4)
     defer { pool.close() }
-    // Each round comes while the threads end the last one, and look for more.
+    // Each round arrives while the threads finish the last one, and look for more work.
     for round in 0..<TestSettings.size(4_000, long: 20_000) {
       let (begun, end) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
       defer { for _ in 0..<4 { end.signal() } }
@@ -80,7 +80,7 @@ import Testing
     }
   }
 
-  @Test("refuse what comes while too many wait, but not what a write has yet to tell")
+  @Test("reject new reads while too many wait, but not those that complete a write's response")
   func bound() throws {
     let pool = try ReaderPool(threads: 2)
     let (begun, end) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
@@ -102,7 +102,7 @@ import Testing
     #expect(done.load(ordering: .relaxed) == MemberLimits.waitingReads + 1)
   }
 
-  /// Reads of which there are always some that wait.
+  /// A load that always keeps some reads queued.
   private final class Traffic: Sendable {
     let pool: ReaderPool
     let isOver = Atomic<Bool>(false)
@@ -114,7 +114,7 @@ import Testing
     }
   }
 
-  @Test("run reads that last however many others come")
+  @Test("run long reads however many others arrive")
   func longReadAmongOthers() throws {
     let pool = try ReaderPool(threads: 3)
     let traffic = Traffic(pool)

@@ -9,10 +9,10 @@ import ReplicaCore
 import TestSupport
 import Testing
 
-/// What an earlier release has written is there in this one, whole.
+/// Data that an earlier release has written is fully readable by this one.
 @Suite("Data of earlier releases")
 struct ReleasedDataTests {
-  /// Unpacks the data; `Released/README.md` says what it is.
+  /// Unpacks the fixture, which `Released/README.md` describes.
   private static func unpack(level: Int = 1, into directory: String) throws {
     let folder = #filePath.split(separator: "/").dropLast().joined(separator: "/")
     let status = system("tar -xzf /\(folder)/Released/member-\(level).tar.gz -C \(directory)")
@@ -29,7 +29,7 @@ struct ReleasedDataTests {
     #expect(member.access.snapshot.userNames.map(\.description) == ["alice"])
   }
 
-  @Test("opens in a member that is alone, with what only its log has, and goes on")
+  @Test("opens in a single member, including what only its log has, and accepts writes")
   func alone() async throws {
     let directory = TemporaryDirectory()
     try Self.unpack(into: directory.path)
@@ -67,7 +67,7 @@ struct ReleasedDataTests {
     #expect(restored.store.compactedRevision.rawValue > 1_000_000_000)
   }
 
-  @Test("opens in a cluster of three, which catches up and then records who its members are")
+  @Test("opens in a cluster of three, which catches up and then records its members' instances")
   func three() async throws {
     let cluster = try TestCluster([])
     defer { cluster.stopAll() }

@@ -6,7 +6,7 @@ import ReplicaCore
 import SnapshotFile
 import Testing
 
-@Suite("A member made from a snapshot", .timeLimit(.minutes(2)))
+@Suite("A member restored from a snapshot", .timeLimit(.minutes(2)))
 struct SnapshotTests {
   let directory = TemporaryDirectory()
 
@@ -57,7 +57,7 @@ struct SnapshotTests {
     #expect(member.store.currentRevision == revision.next)
   }
 
-  @Test("begins at a revision that no cache has seen, with everything before it compacted")
+  @Test("starts at a revision that no cache has seen, with everything before it compacted")
   func bump() async throws {
     let (file, _, revision) = try await snapshot()
     let path = directory.path + "/second"
@@ -92,7 +92,7 @@ struct SnapshotTests {
       }
       let path = directory.path + "/damaged"
       #expect(throws: MemberError.self) { try DataDirectory.create(at: path, from: source) }
-      // Nothing half-made is left behind that a start would take for a member.
+      // No partial directory is left that a start would mistake for a member.
       let whole = RestoreSource(leases: [], compactedRevision: .zero) { body in _ = try body(good) }
       let result = try DataDirectory.create(at: path, from: whole)
       #expect(result.records == 1)
@@ -101,11 +101,12 @@ struct SnapshotTests {
   }
 }
 
-@Suite("The files of a member that does not run", .timeLimit(.minutes(2)))
+@Suite("The files of a stopped member", .timeLimit(.minutes(2)))
 struct ReclaimTests {
   let directory = TemporaryDirectory()
 
-  @Test("are rewritten without what was overwritten, and hold the same; one that runs is refused")
+  @Test(
+    "are rewritten without overwritten data, and keep their content; a running member is refused")
   func reclaim() async throws {
     let path = directory.path + "/member"
     let configuration = MemberConfiguration(dataDirectory: path)
@@ -125,7 +126,7 @@ struct ReclaimTests {
     #expect(try again.value("key9") == "299")
   }
 
-  @Test("are not made where there are none")
+  @Test("are not created if there are none")
   func nothing() {
     let path = directory.path + "/nothing"
     #expect {

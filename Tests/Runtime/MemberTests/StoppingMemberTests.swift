@@ -8,7 +8,7 @@ import Testing
 
 @testable import Member
 
-/// Tells tasks that a test is over.
+/// Signals to tasks that a test has finished.
 private final class End: Sendable {
   private let state = Mutex(false)
 
@@ -18,7 +18,7 @@ private final class End: Sendable {
 
 @Suite("A member that stops", .timeLimit(.minutes(2)))
 struct StoppingMemberTests {
-  @Test("answers every write that it has taken", arguments: [true, false])
+  @Test("responds to every write that it has accepted", arguments: [true, false])
   func answers(isLeader: Bool) async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
@@ -29,7 +29,7 @@ struct StoppingMemberTests {
     try await withThrowingTaskGroup(of: Bool.self) { group in
       for writer in 0..<40 {
         group.addTask {
-          // Until the member takes no more.
+          // Writes until the member accepts no more.
           for number in 0..<100_000 {
             switch await member.put("\(writer)/\(number)", "value") {
             case .success: if number == 4 { writers.add("\(writer)") }
@@ -49,7 +49,7 @@ struct StoppingMemberTests {
     }
   }
 
-  @Test("is no reason to refuse the clients of those who stay")
+  @Test("does not cause rejections for the clients of the remaining members")
   func othersGoOn() async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
@@ -80,7 +80,7 @@ struct StoppingMemberTests {
     }
   }
 
-  @Test("tells who waits for another leader what came of it")
+  @Test("reports the outcome to callers that wait for another leader")
   func transfer() async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
@@ -93,7 +93,7 @@ struct StoppingMemberTests {
   }
 
   @Test(
-    "as a leader that was removed waits until the others know of it, but not for ever",
+    "as a removed leader waits until the others know of the removal, but not forever",
     arguments: [true, false])
   func removedLeader(isHeard: Bool) async throws {
     // It waits for ten election timeouts.
@@ -102,7 +102,7 @@ struct StoppingMemberTests {
     let leader = try await cluster.leader()
     let other = try #require(try await cluster.followers().first)
     let name = cluster.name(leader)
-    // From the moment at which it has applied its removal, what it says is lost.
+    // Once the member has applied its removal, its messages are dropped.
     let lost = Names()
     cluster.network.lose { [id = leader.id] message in
       guard message.from == id, !leader.members.contains(where: { $0.id == id }) else {
@@ -113,7 +113,7 @@ struct StoppingMemberTests {
     }
     #expect(await leader.remove(leader.id).isSuccess)
     let hasStopped = End()
-    // Not a task: it blocks.
+    // A thread instead of a task, because the call blocks.
     let thread = try MemberThread("stop") {
       leader.stop()
       hasStopped.come()
@@ -130,7 +130,7 @@ struct StoppingMemberTests {
     if isHeard { try await other.putEventually("key", "value") }
   }
 
-  @Test("refuses what the leader has sent back, since nobody will ask again")
+  @Test("rejects requests that the leader has sent back, because they will not be retried")
   func sentBack() {
     let queue = SubmissionQueue(bound: 10)
     let answers = Mutex<[ProposalError?]>([])

@@ -15,7 +15,7 @@ struct StoreMemoryLimitTests {
     return try Member.start(configuration: configuration)
   }
 
-  @Test("has an end, where nothing may be added until there is more")
+  @Test("has a limit, at which nothing may be added until memory is freed")
   func full() async throws {
     let directory = TemporaryDirectory()
     let member = try member(directory)
@@ -33,7 +33,7 @@ struct StoreMemoryLimitTests {
       }
     }
     #expect(member.status.errors.contains { $0.contains("too much memory") })
-    // What needs no more goes on.
+    // Requests that need no more memory still succeed.
     let renewal = await withCheckedContinuation { continuation in
       member.renewLease(LeaseID(1)) { continuation.resume(returning: $0) }
     }
@@ -48,7 +48,7 @@ struct StoreMemoryLimitTests {
   }
 
   @Test(
-    "ends only where the process and the store both have too much, and a little must be free again")
+    "is exhausted only if both the process and the store use too much, until some is free again")
   func rule() async throws {
     let directory = TemporaryDirectory()
     let member = try member(directory)
@@ -64,11 +64,11 @@ struct StoreMemoryLimitTests {
     }
     #expect(look(320_000, 240_000) == nil && look(320_000, 240_001) == true)
     #expect(look(320_000, 230_001) == nil && look(320_000, 230_000) == false)
-    // Here something else needs it.
+    // Here something other than the store uses the memory.
     #expect(look(3_200_000, 3_200_000) == nil)
   }
 
-  @Test("is looked at after some thousand writes, however short")
+  @Test("is checked after a few thousand writes, however small")
   func looks() {
     let limit = StoreMemoryLimit()
     let looks = (0..<100_000).filter { _ in limit.isCheckDue(after: 20) }

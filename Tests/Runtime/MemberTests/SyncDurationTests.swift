@@ -27,7 +27,7 @@ struct SyncDurationTests {
     #expect(during(210, 220) == .milliseconds(10))
   }
 
-  @Test("are remembered up to a bound, the last ones first")
+  @Test("are kept up to a limit, the latest ones first")
   func bound() {
     let syncs = SyncDurations()
     for number in 0..<1_000 as Range<UInt64> {
@@ -56,7 +56,7 @@ struct SyncDurationTests {
     func synchronizeData() throws(FileError) { clock.advance(by: .milliseconds(10)) }
   }
 
-  @Test("are those of batches, with their writes, and are logged from a bound on")
+  @Test("are those of batches, with their writes, and are logged above a threshold")
   func batches() throws {
     let clock = SimulatedClock()
     let lines = Mutex<[MemberNotice]>([])

@@ -1,6 +1,6 @@
 import Glibc
 
-/// A directory of its own below the system's temporary one; it is removed with everything in it.
+/// A temporary directory, which is removed with all its content.
 final class TemporaryDirectory: Sendable {
   let path: String
 

@@ -7,7 +7,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-/// Names that any thread may add to.
+/// A thread-safe list of names.
 final class Names: Sendable {
   private let names = Mutex<[String]>([])
 
@@ -22,10 +22,10 @@ final class TestCluster {
   var members: [String: Member] = [:]
   var configurations: [String: MemberConfiguration] = [:]
   let removals = Names()
-  /// What the members have said, each line behind the member's name.
+  /// The members' log messages, each prefixed with the member's name.
   let notices = Names()
 
-  /// Begins a cluster of founders.
+  /// Bootstraps a cluster of founders.
   init(_ names: [String], _ change: (inout MemberConfiguration) -> Void = { _ in }) throws {
     for name in names {
       var configuration = configuration(name)
@@ -78,12 +78,12 @@ final class TestCluster {
 
   subscript(name: String) -> Member { members[name]! }
 
-  /// The leader, once there is one that all that run agree about, and all have joined.
+  /// Waits until all members have joined and all running ones agree on a leader, and returns it.
   func leader() async throws -> Member {
     try await eventually("a leader that all follow") {
       let leaders = Set(members.values.map(\.status.leader))
       guard leaders.count == 1, let leader = leaders.first, leader != .none else { return nil }
-      // One that has not joined yet does not count when another one goes.
+      // A member that has not joined yet does not count towards quorum when another one fails.
       guard members.values.allSatisfy(\.isReady) else { return nil }
       return members.values.first { $0.id == leader }
     }
@@ -106,7 +106,7 @@ final class TestCluster {
 }
 
 extension WatchStream {
-  /// The number of events that there are at present, taken out.
+  /// Removes the pending events, and returns their count.
   func drain() -> Int {
     var events = 0
     while true {
@@ -121,7 +121,7 @@ extension WatchStream {
 }
 
 extension Member {
-  /// Loses a record, as by a fault of a disk.
+  /// Loses a record, as a disk fault would.
   func lose(_ record: SubRevision) throws {
     try store.writeToEngine()
     var batch = EngineBatch()
@@ -129,7 +129,7 @@ extension Member {
     try store.engine.apply(batch)
   }
 
-  /// Puts, and asks again while the cluster changes hands.
+  /// Puts a key, and retries during leader changes.
   func putEventually(_ key: String, _ value: String) async throws {
     try await eventually("a put") { await put(key, value).isSuccess ? true : nil }
   }

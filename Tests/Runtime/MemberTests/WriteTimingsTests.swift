@@ -24,7 +24,7 @@ struct WriteTimingsTests {
     }
   }
 
-  @Test("follow each other, and tell what was asked for")
+  @Test("follow each other, and describe the request")
   func order() async throws {
     let directory = TemporaryDirectory()
     let member = try Member.start(
@@ -32,7 +32,7 @@ struct WriteTimingsTests {
     defer { member.stop() }
     for number in 0..<40 {
       let command = Self.put("key\(number)")
-      // The last ones come one after the other, so that their turns run on this thread.
+      // The last writes are sequential, so that their iterations run on this thread.
       let (result, steps) = await withCheckedContinuation { continuation in
         member.propose(command, allowsInline: true) { continuation.resume(returning: ($0, $1)) }
       }
@@ -40,12 +40,12 @@ struct WriteTimingsTests {
       let times = try #require(steps)
       #expect(times.command == command)
       #expect(times.asked <= times.taken && times.taken < times.logged)
-      // Who is alone is a majority.
+      // A single member is its own majority.
       #expect(times.logged == times.agreed && times.agreed <= times.applied)
     }
   }
 
-  @Test("are not told of what was refused before it was tried")
+  @Test("are not reported for a write that was rejected before it was attempted")
   func refusal() async throws {
     let directory = TemporaryDirectory()
     let member = try Member.start(
@@ -55,7 +55,7 @@ struct WriteTimingsTests {
     #expect(!result.isSuccess && steps == nil)
   }
 
-  @Test("tell that the replica was busy")
+  @Test("show that the replica was busy")
   func queue() async throws {
     let directory = TemporaryDirectory()
     let member = try Member.start(
@@ -72,7 +72,7 @@ struct WriteTimingsTests {
     #expect(times.taken - times.asked >= 100 * Self.milliseconds)
   }
 
-  @Test("tell that other members did not answer")
+  @Test("show that other members did not respond")
   func majority() async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
@@ -92,7 +92,7 @@ struct WriteTimingsTests {
     }
   }
 
-  @Test("of a write that another member proposes end when it is applied where it was asked for")
+  @Test("of a forwarded write end when it is applied at the member that received it")
   func follower() async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }

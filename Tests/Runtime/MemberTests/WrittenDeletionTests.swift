@@ -9,7 +9,7 @@ import Testing
 struct WrittenDeletionTests {
   let directory = TemporaryDirectory()
 
-  @Test("is told to watches also if somebody else writes it down than the thread for that")
+  @Test("reaches watches even if another thread than the designated one writes its tombstones")
   func byOthers() async throws {
     let configuration = MemberConfiguration(dataDirectory: directory.path + "/data")
     let member = try Member.start(configuration: configuration)
@@ -22,7 +22,7 @@ struct WrittenDeletionTests {
     let deletion = DeleteRangeOperation(.prefix(Bytes("k".utf8)))
     let isDeleted = await withCheckedContinuation { continuation in
       member.propose(.store(.deleteRange(deletion))) { result, _ in
-        // As a flush or a hash does that comes just now, before the thread has heard of the deletion.
+        // Acts like a flush or a hash that runs before the thread has learned of the deletion.
         while member.store.writeTombstones() {}
         continuation.resume(returning: result.isSuccess)
       }

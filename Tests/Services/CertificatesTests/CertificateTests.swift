@@ -4,7 +4,7 @@ import Testing
 
 @testable import Certificates
 
-@Suite("Making and checking certificates")
+@Suite("Issuing and verifying certificates")
 struct CertificateTests {
   private let folder = NSTemporaryDirectory() + "keelson-certificates-\(UUID().uuidString)"
 
@@ -29,7 +29,7 @@ struct CertificateTests {
     return try Certificate(pem: made.certificate).der
   }
 
-  @Test("an authority's certificate is let in, another's and a server's are not")
+  @Test("a CA's client certificate is accepted, and another CA's or a server's is not")
   func authorities() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let (mine, other) = (
@@ -46,7 +46,7 @@ struct CertificateTests {
     #expect(throws: CertificateError.self) { try verifier.verify([[0x30, 0x03, 1, 2, 3]]) }
   }
 
-  @Test("who asks for a certificate gets one for the own key and subject, for a client alone")
+  @Test("a CSR gets a certificate for its own key and subject, for client use only")
   func requests() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let text = """
@@ -72,7 +72,7 @@ struct CertificateTests {
     #expect(try verifier(authority).verify([Certificate(pem: made).der]).count == 2)
     let servers = try verifier(authority) { $0.role = .server }
     #expect(throws: CertificateError.self) { try servers.verify([Certificate(pem: made).der]) }
-    // It ends with whoever vouches for it.
+    // The certificate expires no later than its issuer.
     #expect(
       CertificateIssuer.end(of: try issue(999_999))
         == CertificateIssuer.end(of: authority.certificate))
@@ -82,7 +82,7 @@ struct CertificateTests {
     #expect(throws: CertificateError.self) { try CertificateRequest(pem: authority.certificate) }
   }
 
-  @Test("a certificate is for the hosts that it names, and for no others")
+  @Test("a certificate is valid for the hosts that it names, and for no others")
   func hosts() throws {
     let authority = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 86_400)
     let made = try CertificateIssuer.issue(
@@ -102,7 +102,7 @@ struct CertificateTests {
     }
   }
 
-  @Test("of the names that are allowed, a certificate must have one; a common name is no host")
+  @Test("a certificate must have one of the allowed names; a common name is not a host")
   func names() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let authority = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 86_400)
@@ -121,7 +121,7 @@ struct CertificateTests {
   }
 
   @Test(
-    "names that are no hosts, subjects that do not fit and ends behind the authority's are refused")
+    "invalid host names, invalid subjects and expiries after the CA's are rejected")
   func refusals() throws {
     let authority = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 3_600)
     func issue(_ name: String, _ hosts: [String], seconds: Int64 = 60) throws {
@@ -158,14 +158,14 @@ struct CertificateTests {
     #expect(!FileManager.default.fileExists(atPath: folder + "/a/b/new.key"))
   }
 
-  @Test("renewed files can be read by those who could read the old ones")
+  @Test("renewed files are readable by the same users as the old ones")
   func exchange() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let made = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 60)
     let target = CertificateDirectory(folder)
     try target.write(made, "ca.crt", "ca.key")
     let file = folder + "/ca.key"
-    // Only root may give files away.
+    // Only root may change a file's owner.
     let owner = geteuid() == 0 ? 1 : Int(geteuid())
     try FileManager.default.setAttributes(
       [.posixPermissions: 0o640, .ownerAccountID: owner, .groupOwnerAccountID: Int(getegid())],
@@ -179,7 +179,7 @@ struct CertificateTests {
     #expect(try FileManager.default.contentsOfDirectory(atPath: folder).count == 2)
   }
 
-  @Test("a certificate tells whom it is for, who signed it and when it ends")
+  @Test("a certificate reports its subject, its issuer and its expiry")
   func details() throws {
     let authority = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 86_400)
     let long = String(repeating: "a-long-label.", count: 18) + "example"
@@ -196,7 +196,7 @@ struct CertificateTests {
     #expect(CertificateDetails(der: [1, 2, 3]) == nil)
   }
 
-  @Test("why a server's certificate is not taken is said with names and dates")
+  @Test("the rejection of a server's certificate is explained with names and dates")
   func serverReasons() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let (mine, other) = (

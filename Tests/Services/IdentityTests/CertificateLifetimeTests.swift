@@ -4,7 +4,7 @@ import Testing
 
 @Suite("the lifetime of a certificate")
 struct CertificateLifetimeTests {
-  @Test("is read in both forms that it has")
+  @Test("is read in both of its encodings")
   func reading() {
     // 2036-11-19 21:18:54, and 2126-10-30 00:28:21.
     let ann = CertificateLifetime(TestKeys.certificateOfAnn)
@@ -12,7 +12,7 @@ struct CertificateLifetimeTests {
     #expect(CertificateLifetime(CertificateNamesTests.certificate)?.end == 4_948_993_701)
   }
 
-  @Test("is unknown where a certificate is cut short, and damage ends nothing")
+  @Test("is unknown for a truncated certificate, and corruption causes no crash")
   func damage() {
     let certificate = TestKeys.certificateOfAnn
     #expect(CertificateLifetime(Bytes(certificate.prefix(100))) == nil)

@@ -30,7 +30,7 @@ struct CertificateNamesTests {
     #expect(CertificateNames(TestKeys.certificateOfAnn).hosts == [])
   }
 
-  @Test("a star stands for one label")
+  @Test("a wildcard matches one label")
   func stars() {
     let names = CertificateNames(Self.certificate)
     #expect(names.matches(host: "M1.example.org"))
@@ -39,7 +39,7 @@ struct CertificateNamesTests {
     { #expect(!names.matches(host: host), "\(host)") }
   }
 
-  @Test("a certificate that is cut short or damaged gives what can be read, and ends nothing")
+  @Test("a truncated or corrupt certificate yields its readable names, and causes no crash")
   func damage() {
     for count in Self.certificate.indices {
       _ = CertificateNames(Bytes(Self.certificate[..<count]))

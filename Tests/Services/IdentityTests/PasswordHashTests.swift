@@ -8,7 +8,7 @@ import Testing
 struct PasswordHashTests {
   private static let salt = Bytes(1...16)
 
-  @Test("a hash is one of bcrypt's as etcd reads them, and only its password matches")
+  @Test("a hash is a bcrypt hash that etcd reads, and only its password matches")
   func roundTrip() {
     let hash = PasswordHash.make(Bytes("secret".utf8), cost: 4, random: Self.salt)
     #expect(hash.count == 60 && hash.starts(with: "$2b$04$".utf8))
@@ -31,7 +31,7 @@ struct PasswordHashTests {
     #expect(!PasswordHash.verify(Bytes("other".utf8), against: Bytes(hash.utf8)))
   }
 
-  @Test("what is no hash matches nothing")
+  @Test("a malformed hash matches nothing")
   func noHash() {
     let short = Bytes("$2a$04$abc".utf8)
     let other = Bytes("$6$".utf8) + Bytes(repeating: 0x61, count: 57)
@@ -42,7 +42,7 @@ struct PasswordHashTests {
     }
   }
 
-  @Test("passwords that bcrypt would cut short are not accepted")
+  @Test("passwords that bcrypt would truncate are not accepted")
   func bounds() {
     #expect(PasswordHash.accepts([]))
     #expect(PasswordHash.accepts(Bytes(repeating: 0x61, count: 72)))
@@ -50,7 +50,7 @@ struct PasswordHashTests {
     #expect(!PasswordHash.accepts([0x61, 0, 0x62]))
   }
 
-  @Test("what follows 72 bytes counts for hashes of ours, and is not known of etcd's")
+  @Test("bytes after the first 72 matter for our hashes, and are ignored for etcd's")
   func longPasswords() {
     let longest = Bytes(repeating: 0x61, count: 72)
     let ours = PasswordHash.make(longest, cost: 4, random: Self.salt)
@@ -62,7 +62,7 @@ struct PasswordHashTests {
     #expect(!PasswordHash.verify(longest.dropLast() + [0x62, 0x61], against: theirs))
   }
 
-  @Test("a refusal takes the same work for cheap hashes, costly ones, none, and what is no hash")
+  @Test("a rejection takes the same work for cheap, costly, missing and malformed hashes")
   func sameWork() {
     func milliseconds(_ stored: Bytes?, _ password: String) -> Double {
       func now() -> Double {
@@ -81,14 +81,14 @@ struct PasswordHashTests {
       (PasswordHash.make(own, cost: 7, random: Self.salt), "wrong"),
       (nil, "wrong"), ([], "wrong"), (nil, "with\0zero"),
     ]
-    // The least of some, taken in turns: what else runs on the machine only adds, and to all of them.
+    // Takes the minimum of several interleaved runs: other load on the machine only adds time, and to all of them.
     var least = [Double](repeating: .infinity, count: cases.count)
     for _ in 0..<5 {
       for (place, one) in cases.enumerated() {
         least[place] = min(least[place], milliseconds(one.0, one.1))
       }
     }
-    // A cost less by one would be half the work.
+    // A cost lower by one would be half the work.
     for other in least { #expect(abs(other / least[0] - 1) < 0.4, "\(least)") }
   }
 }

@@ -7,9 +7,9 @@ import Testing
 
 @testable import Identity
 
-@Suite("Who waits for a password to be hashed")
+@Suite("The queue of password hashing")
 struct PasswordHashingPoolTests {
-  /// A pool of one thread, which is held up until `open`, and what came of the works.
+  /// A pool of one thread, which is blocked until `open`, and the results of its jobs.
   private final class Bench: Sendable {
     let pool: PasswordHashingPool
     let done = Mutex<[String]>([])
@@ -36,7 +36,7 @@ struct PasswordHashingPoolTests {
       }
     }
 
-    /// Lets everything run, and waits until so much has come to its end.
+    /// Unblocks the pool, and waits until this many jobs have finished.
     func open(_ count: Int) async throws -> [String] {
       gate.signal()
       try await waitUntil("\(count) results") { done.withLock { $0.count } >= count }
@@ -44,7 +44,7 @@ struct PasswordHashingPoolTests {
     }
   }
 
-  @Test("addresses take turns, and so do the users that one address asks for")
+  @Test("addresses are served round-robin, and so are the users within one address")
   func turns() async throws {
     let bench = try await Bench(maxCount: 100)
     for _ in 0..<5 { bench.add("10.0.0.1", "ann") }
@@ -54,7 +54,7 @@ struct PasswordHashingPoolTests {
     #expect(order[..<4] == ["10.0.0.1 ann", "10.0.0.2 ann", "10.0.0.1 bob", "10.0.0.1 ann"])
   }
 
-  @Test("when too much waits, the address with the most of it is refused its latest")
+  @Test("when the queue is full, the latest job of the address with the most jobs is rejected")
   func bound() async throws {
     let bench = try await Bench(maxCount: 4)
     for _ in 0..<6 { bench.add("10.0.0.1", "ann") }
@@ -64,7 +64,7 @@ struct PasswordHashingPoolTests {
     #expect(order[3...] == ["10.0.0.1 ann", "10.0.0.2 bob", "10.0.0.1 ann", "10.0.0.1 ann"])
   }
 
-  @Test("an address counts without its port, one of IPv6 by its first half")
+  @Test("an address is identified without its port, and an IPv6 address by its first half")
   func addresses() {
     func network(_ address: String) -> Bytes {
       LoginSource(remoteAddress: address, user: "ann").network

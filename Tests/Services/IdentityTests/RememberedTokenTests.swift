@@ -2,9 +2,9 @@ import Identity
 import Primitives
 import Testing
 
-@Suite("Tokens whose check is remembered")
+@Suite("Cached token verifications")
 struct RememberedTokenTests {
-  @Test("are forgotten when they are too many, or too long")
+  @Test("are evicted when they are too many, or too long")
   func bounds() {
     let long = String(repeating: "x", count: 1 << 20)
     for (ending, count) in [

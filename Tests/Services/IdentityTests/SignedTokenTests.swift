@@ -11,7 +11,7 @@ struct SignedTokenTests {
   private let clock = SimulatedClock()
   private static let secret = String(repeating: "a secret of some length ", count: 3)
 
-  /// An authenticator whose keys lie in files of a folder that is removed.
+  /// Returns an authenticator whose key files are in a temporary folder.
   private func authenticator(
     _ method: String, private privateKeys: [String] = [], public publicKeys: [String] = []
   ) throws -> Authenticator {
@@ -50,7 +50,7 @@ struct SignedTokenTests {
   }
 
   @Test(
-    "a token of every method stands for its user and revision until it ends",
+    "a token of every method identifies its user and revision until it expires",
     arguments: keys.indices)
   func roundTrip(index: Int) throws {
     let (method, key) = Self.keys[index]
@@ -64,7 +64,7 @@ struct SignedTokenTests {
     #expect(authenticator.proof(ofToken: token, in: ClusterID(1)) == nil)
   }
 
-  @Test("a forged token stands for nobody: another key, any byte, another method, no signature")
+  @Test("a forged token is rejected: another key, any changed byte, another method, no signature")
   func forged() throws {
     let own = try authenticator("ES256", private: [TestKeys.elliptic])
     let other = try authenticator("ES256", private: [TestKeys.otherElliptic])
@@ -88,7 +88,7 @@ struct SignedTokenTests {
     }
   }
 
-  @Test("while keys are exchanged tokens of both are taken, and the first one signs")
+  @Test("during a key rotation tokens of both keys are accepted, and the first key signs")
   func rotation() throws {
     let old = try authenticator("ES256", private: [TestKeys.elliptic])
     let new = try authenticator("ES256", private: [TestKeys.otherElliptic])
@@ -102,7 +102,7 @@ struct SignedTokenTests {
         && old.proof(ofToken: made, in: ClusterID(1)) == nil)
   }
 
-  @Test("a token counts in the cluster that it names; one that names none counts everywhere")
+  @Test("a token is valid in the cluster that it names; one that names none is valid everywhere")
   func clusters() throws {
     let authenticator = try authenticator("HS256", private: [Self.secret])
     let token = try token(authenticator, of: 2)
@@ -110,7 +110,7 @@ struct SignedTokenTests {
       #expect(authenticator.proof(ofToken: token, in: ClusterID(1)) == nil)
       #expect(authenticator.proof(ofToken: token, in: ClusterID(2)) != nil)
     }
-    // Made by the released commit's way: {"exp":99999999999,"revision":7,"username":"ann"}.
+    // A token in the released format: {"exp":99999999999,"revision":7,"username":"ann"}.
     let older =
       "eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9"
       + ".eyJleHAiOjk5OTk5OTk5OTk5LCJyZXZpc2lvbiI6NywidXNlcm5hbWUiOiJhbm4ifQ"
@@ -122,7 +122,7 @@ struct SignedTokenTests {
   }
 
   @Test(
-    "a secret is at least as long as the hash, and the refusal says how to make one",
+    "a secret is at least as long as the hash, and the error says how to generate one",
     arguments: [("HS256", 32), ("HS384", 48), ("HS512", 64)])
   func shortSecrets(method: String, least: Int) throws {
     _ = try authenticator(method, private: [String(repeating: "s", count: least)])
@@ -135,7 +135,7 @@ struct SignedTokenTests {
     }
   }
 
-  @Test("a public key alone checks and does not sign, and a key of another kind is refused")
+  @Test("a public key alone verifies and does not sign, and a key of another kind is rejected")
   func keyKinds() throws {
     let checker = try authenticator("ES256", public: [TestKeys.ellipticPublic])
     let signer = try authenticator("ES256", private: [TestKeys.elliptic])
@@ -150,7 +150,7 @@ struct SignedTokenTests {
     #expect(throws: IdentityError.self) { try authenticator("RS256") }
   }
 
-  @Test("a certificate stands for its one common name")
+  @Test("a certificate authenticates as its single common name")
   func certificates() throws {
     #expect(CertificateSubject.commonName(TestKeys.certificateOfAnn) == "ann")
     #expect(CertificateSubject.commonName(TestKeys.certificateOfTwo) == nil)

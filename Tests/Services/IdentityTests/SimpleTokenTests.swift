@@ -14,7 +14,7 @@ struct SimpleTokenTests {
     SimpleTokens(lifetime: .seconds(300), clock: clock, maxCount: maxCount)
   }
 
-  @Test("a token ends so long after its last use")
+  @Test("a token expires a fixed time after its last use")
   func renewal() {
     let tokens = tokens()
     tokens.assign(token, to: "u")
@@ -27,7 +27,7 @@ struct SimpleTokenTests {
     #expect(tokens.count == 0)
   }
 
-  @Test("an unknown token stands for nobody")
+  @Test("an unknown token authenticates no user")
   func unknown() {
     let tokens = tokens()
     tokens.assign(token, to: "u")
@@ -35,7 +35,7 @@ struct SimpleTokenTests {
     #expect(tokens.user(of: []) == nil)
   }
 
-  @Test("a user's tokens go together, and others stay")
+  @Test("a user's tokens are invalidated together, and others stay")
   func void() {
     let tokens = tokens()
     tokens.assign([1], to: "u")
@@ -48,7 +48,7 @@ struct SimpleTokenTests {
     #expect(tokens.count == 0)
   }
 
-  @Test("at the bound the ended ones go first, and then the one that ends next")
+  @Test("at the limit expired tokens are evicted first, and then the one that expires next")
   func bound() {
     let tokens = tokens(2)
     tokens.assign([1], to: "u")

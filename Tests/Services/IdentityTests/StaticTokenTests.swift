@@ -26,17 +26,17 @@ struct StaticTokenTests {
     #expect(tokens.user(of: "") == nil && tokens.user(of: "t") == nil)
   }
 
-  @Test("are found in a file with the mark that some editors put in front")
+  @Test("are found in a file that starts with a byte-order mark")
   func mark() throws {
     let tokens = try StaticTokens([0xEF, 0xBB, 0xBF] + Bytes("t1,ann,1\r\n".utf8))
     #expect(tokens.user(of: "t1")?.name == "ann")
-    // In the older alphabets of some countries: two names would be one.
+    // In a legacy encoding such as Latin-1, two different names could decode to the same one.
     let latin = Bytes("t,Jos".utf8) + [0xE9, 0x2C, 0x31]
     #expect(throws: IdentityError.self) { try StaticTokens(latin) }
   }
 
   @Test(
-    "are refused where a line is not what it should be, with its number",
+    "are rejected if a line is malformed, with its number",
     arguments: [
       ("a,b,c\nt,ann", "line 2"), ("t,ann,1\n,bob,2", "line 2"), ("t,,1", "user name"),
       ("t\"x,ann,1", "quote"), ("t,\"ann,1\n", "not closed"),

@@ -5,11 +5,11 @@ import Testing
 
 @testable import Identity
 
-@Suite("Keys of those who issue tokens")
+@Suite("The keys of token issuers")
 struct TokenKeyTests {
   private static let claims = Bytes(#"{"iss":"me"}"#.utf8)
 
-  @Test("sign tokens that name them, and are known again by what they publish")
+  @Test("sign tokens with their key ID, and are recognized from their published form")
   func published() throws {
     let own = try TokenKey(privateKey: Bytes(TestKeys.rsa.utf8))
     let text = try own.sign(Self.claims)
@@ -25,7 +25,7 @@ struct TokenKeyTests {
     let published = try #require(TokenKey(webKey: members, for: methods))
     #expect(published.id == own.id && published.hasSigned(token))
     #expect(throws: IdentityError.self) { try published.sign(Self.claims) }
-    // A method that is not allowed counts for nothing, whoever has signed.
+    // A method that is not allowed is rejected, whichever key has signed.
     #expect(TokenKey(webKey: members, for: Array(methods.dropFirst()))?.hasSigned(token) == false)
 
     let other = try TokenKey(privateKey: TokenKey.makePrivateKey())
@@ -34,7 +34,7 @@ struct TokenKeyTests {
     #expect(JSONWebToken(Bytes(changed.utf8)).map(own.hasSigned) != true)
   }
 
-  @Test("may lie on a curve")
+  @Test("may be elliptic curve keys")
   func elliptic() throws {
     let information = try #require(
       Data(

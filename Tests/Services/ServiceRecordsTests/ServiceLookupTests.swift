@@ -6,7 +6,7 @@ import Testing
 struct ServiceLookupTests {
   private static let name = "_etcd-server._tcp.example.org"
 
-  /// A host's or a service's name as it travels.
+  /// Returns a host or service name in DNS wire format.
   private static func wire(_ name: String) -> [UInt8] {
     name.split(separator: ".").flatMap { [UInt8($0.utf8.count)] + Array($0.utf8) } + [0]
   }
@@ -15,7 +15,7 @@ struct ServiceLookupTests {
     [UInt8(number >> 8), UInt8(number & 255)]
   }
 
-  /// An answer of a name server: a question, and records of type and content.
+  /// Returns a DNS response: a question section, and records with type and content.
   private static func answer(_ records: [(type: UInt16, data: [UInt8])]) -> [UInt8] {
     let head = [7, 0x8180, 1, UInt16(records.count), 0, 0].flatMap(short)
     let question = wire(name) + short(33) + short(1)
@@ -33,7 +33,7 @@ struct ServiceLookupTests {
   }
 
   @Test(
-    "come in the order in which they are to be tried, and what else was answered is passed over")
+    "are returned in the order in which to try them, and other records are skipped")
   func order() throws {
     let answer = Self.answer([
       Self.service("late.example.org", 2380, priority: 9, weight: 50),
@@ -59,7 +59,7 @@ struct ServiceLookupTests {
     }
   }
 
-  @Test("are refused where the answer ends early or is none")
+  @Test("are rejected if the response is truncated or malformed")
   func hostile() {
     let whole = Self.answer([Self.service("host.example.org", 2380)])
     for end in 0..<whole.count {
@@ -77,7 +77,7 @@ struct ServiceLookupTests {
     }
   }
 
-  @Test("hosts have their addresses, and an address has itself")
+  @Test("hosts resolve to their addresses, and an address to itself")
   func addresses() {
     #expect(ServiceLookup.addresses(of: "127.0.0.1") == ["127.0.0.1"])
     #expect(ServiceLookup.addresses(of: "::1") == ["::1"])

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("etcd's log is read as etcd reads it")
 struct EtcdLogTests {
-  /// Writes frames as etcd does, with the checksum that runs through them.
+  /// Writes frames as etcd does, with its running checksum.
   private struct Writer {
     var bytes: Bytes = []
     var checksum: UInt32 = 0
@@ -55,7 +55,7 @@ struct EtcdLogTests {
     return writer
   }
 
-  @Test("entries behind the base count, and a later term's take the place of an earlier one's")
+  @Test("entries after the base count, and those of a later term replace those of an earlier one")
   func overwritten() throws {
     var writer = Self.begin()
     for index in 1...5 as ClosedRange<UInt64> { writer.entry(index, term: 1) }
@@ -70,7 +70,7 @@ struct EtcdLogTests {
     #expect(log.tornTail == nil)
   }
 
-  @Test("the checksum runs on from file to file")
+  @Test("the checksum continues from file to file")
   func files() throws {
     var first = Self.begin()
     first.entry(1, term: 1)

@@ -21,7 +21,7 @@ final class Peer {
 
   deinit { _ = Tool.run(["/bin/rm", "-rf", directory]) }
 
-  /// Runs a program to its end and answers its standard output. Arguments are divided by spaces.
+  /// Runs a program to completion, and returns its standard output. Arguments are separated by spaces.
   @discardableResult
   func run(_ program: String, _ arguments: String) -> String {
     let words = arguments.split(separator: " ").map(String.init)
@@ -30,7 +30,7 @@ final class Peer {
     return outcome.output
   }
 
-  /// Expects that `etcdutl snapshot status` says the same of a file.
+  /// Expects `etcdutl snapshot status` to report the same status for a file.
   func expectStatus(_ path: String, _ status: SnapshotStatus) throws {
     let answer = run("etcdutl", "snapshot status \(path) -w json")
     #expect(
@@ -41,7 +41,7 @@ final class Peer {
         """)
   }
 
-  /// Starts the test's server number `number` (0 or 1) and waits until it answers.
+  /// Starts the test's server number `number` (0 or 1) and waits until it responds.
   func startServer(_ number: Int, dataDirectory: String) throws -> PeerServer {
     let client = 21_000 + Int(getpid()) % 240 * 4 + number * 2
     let urls = "http://127.0.0.1:\(client)"
@@ -69,10 +69,10 @@ final class Peer {
 /// A running etcd.
 struct PeerServer {
   let process: pid_t
-  /// The option that leads a client there.
+  /// The option that points a client at this server.
   let endpoint: String
 
-  /// Ends it, after ten seconds by force, and waits.
+  /// Stops the server, by force after ten seconds, and waits for it to exit.
   func stop() {
     kill(process, SIGTERM)
     _ = Tool.wait(for: process, seconds: 10)

@@ -26,7 +26,7 @@ struct PeerTests {
     let server = try peer.startServer(0, dataDirectory: "restored")
     defer { server.stop() }
     #expect(peer.run("etcdctl", "\(server.endpoint) get last --print-value-only") == "word\n")
-    // Every version is there: at each revision etcd answers what the record says.
+    // Every version is there: at each revision etcd returns the record's content.
     for record in records[1_500..<1_530] where !record.isTombstone {
       let fields = try fields(of: record.stored)
       let answer = peer.run(

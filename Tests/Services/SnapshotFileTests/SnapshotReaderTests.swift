@@ -4,7 +4,7 @@ import SnapshotFile
 import Testing
 
 struct SnapshotReaderTests {
-  @Test("a file without a hash, or with another one, is refused unless that is asked for")
+  @Test("a file with a missing or wrong hash is rejected unless that is explicitly allowed")
   func hash() throws {
     let sound = try file(makeWriter(sampleState(), sampleRecords(50)))
     var flipped = sound
@@ -27,7 +27,7 @@ struct SnapshotReaderTests {
     }
   }
 
-  @Test("the second meta page serves where the first is damaged")
+  @Test("the second meta page is used if the first is damaged")
   func secondMeta() throws {
     var bytes = try file(makeWriter(sampleState(), sampleRecords(5)))
     bytes[40] ^= 1
@@ -83,7 +83,7 @@ struct SnapshotReaderTests {
     }
   }
 
-  @Test("a file is read as memory is, and one that is missing is an error that names it")
+  @Test("a file is read like memory, and a missing one is an error that names it")
   func files() throws {
     let path = "/tmp/keelson-snapshot-\(getpid())"
     defer { unlink(path) }

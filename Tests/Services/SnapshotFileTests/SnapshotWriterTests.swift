@@ -44,7 +44,7 @@ struct SnapshotWriterTests {
     #expect(try !reader.database.forEachPair(in: [1]) { _, _ in true })
   }
 
-  @Test("a store's state and records come back as they were")
+  @Test("a store's state and records round-trip")
   func stateRoundTrip() throws {
     var state = sampleState()
     state.learners = [MemberID(5)]
@@ -92,7 +92,7 @@ struct SnapshotWriterTests {
     }
   }
 
-  @Test("a source whose second pass differs from its first is found out", arguments: [100, 300])
+  @Test("a source whose second pass differs from its first is detected", arguments: [100, 300])
   func changedSource(secondCount: Int) throws {
     var sizes = (0..<200).makeIterator()
     var contents = (0..<secondCount).makeIterator()

@@ -9,7 +9,7 @@ struct ChunkFramingTests {
   private let chunks = ChunkFraming()
 
   @Test(
-    "a piece stands behind its length, and an empty line's end behind it",
+    "a chunk follows its length line, and ends with CRLF",
     arguments: [(1, "1"), (15, "f"), (16, "10"), (255, "ff"), (4_096, "1000"), (16_384, "4000")])
   func frames(count: Int, length: String) {
     let piece = Bytes(repeating: 7, count: count)
@@ -17,7 +17,7 @@ struct ChunkFramingTests {
     #expect(Bytes(chunks.framed(piece).readableBytesView) == expected)
   }
 
-  @Test("a piece that many send is framed once")
+  @Test("a chunk that many connections send is framed once")
   func sharesChunks() {
     let piece = Bytes("an event".utf8)
     func place(_ chunk: ByteBuffer) -> UnsafeRawPointer? {

@@ -3,10 +3,10 @@ import Testing
 
 @testable import HTTPTransport
 
-@Suite("A client that waits for long")
+@Suite("A client that waits for a long time")
 struct ClientKeepaliveTests {
-  /// Whether a server ends the connection within ten minutes in which it answers pings and nothing else.
-  /// - Parameter pings: tells when the client pings next, by when it has heard the server last.
+  /// Returns whether a server closes the connection within ten minutes in which it responds only to pings.
+  /// - Parameter nextPing: returns the time of the client's next ping, given when it last heard from the server.
   private func isEnded(
     travelMilliseconds: Int64, _ nextPing: (inout ClientKeepalive, NIODeadline) -> NIODeadline
   ) -> Bool {
@@ -20,7 +20,7 @@ struct ClientKeepaliveTests {
     var count: Int64 = 0
     while now < start + .minutes(10) {
       now = nextPing(&client, now)
-      // Each other one takes longer.
+      // Every second ping takes longer.
       count += 1
       let travel = TimeAmount.milliseconds(count % 2 * travelMilliseconds)
       if server.isExcessive(at: now + travel, isIdle: false, KeepalivePolicy()) { return true }
@@ -40,7 +40,7 @@ struct ClientKeepaliveTests {
     #expect(!isEnded)
   }
 
-  @Test("does so for a call too whose server is slow", arguments: [0, 900] as [Int64])
+  @Test("does so too for a call whose server is slow", arguments: [0, 900] as [Int64])
   func call(travelMilliseconds: Int64) {
     let isEnded = isEnded(travelMilliseconds: travelMilliseconds) { client, now in
       var due = now

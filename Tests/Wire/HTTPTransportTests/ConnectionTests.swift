@@ -4,12 +4,12 @@ import NIOCore
 import Primitives
 import Testing
 
-/// Answers with what was asked, or in pieces.
+/// Responds with a description of the request, or in chunks.
 private struct Describe: HTTPHandler {
   func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     if request.path == "/pieces" {
       responder.begin(status: 200)
-      // A thread, not a task: the tests beside this one may keep every thread of the tasks' pool busy.
+      // A thread instead of a task, because concurrent tests may keep the whole cooperative pool busy.
       Thread.detachNewThread {
         for number in 1...3 {
           responder.execute { responder.write(Bytes("piece \(number);".utf8)) }
@@ -56,7 +56,7 @@ struct ConnectionTests {
     await bare.server.shutdown()
   }
 
-  @Test("a client that offers another protocol is told to come again for its next request")
+  @Test("a client that offers a protocol upgrade has to reconnect for its next request")
   func offered() async throws {
     let echo = try await EchoServer.start { $0.http = Describe() }
     let socket = PlainSocket(port: echo.endpoint.port)
@@ -69,7 +69,7 @@ struct ConnectionTests {
     await echo.server.shutdown()
   }
 
-  @Test("HTTP/1.1 bodies and header lists are bounded, and nonsense is refused")
+  @Test("HTTP/1.1 bodies and header lists are bounded, and malformed requests are rejected")
   func http1Bounds() async throws {
     let echo = try await EchoServer.start {
       $0.http = Describe()
@@ -90,7 +90,7 @@ struct ConnectionTests {
     await echo.server.shutdown()
   }
 
-  @Test("connections that stay silent are closed, under TLS too, and disturb nobody")
+  @Test("silent connections are closed, under TLS too, and disturb no other client")
   func silence() async throws {
     let certificates = try TestCertificates()
     let echo = try await EchoServer.start { $0.handshakeSeconds = 2 }
@@ -110,7 +110,7 @@ struct ConnectionTests {
     await secure.server.shutdown()
   }
 
-  @Test("mutual TLS hands the client's certificate up, and refuses strangers")
+  @Test("mutual TLS passes the client's certificate to the handler, and rejects unknown clients")
   func mutualTLS() async throws {
     let certificates = try TestCertificates()
     let echo = try await EchoServer.start {
@@ -137,17 +137,17 @@ struct ConnectionTests {
       await #expect(throws: (any Error).self) {
         let refused = try await ClientConnection.connect(
           to: address, configuration: configuration)
-        // With TLS 1.3 the client learns of the refusal with the first answer.
+        // With TLS 1.3 the client learns of the rejection with the first response.
         _ = try await refused.unary("/test.Echo/Unary", message: [])
       }
     }
     await echo.server.shutdown()
   }
 
-  @Test("a certificate is for the name that was asked for, whatever address it names")
+  @Test("a certificate must match the requested name, whatever address it lists")
   func namedServer() async throws {
     let certificates = try TestCertificates()
-    // Without alternative names, the common one counts.
+    // Without alternative names, the common name is used.
     try certificates.leaf("old.example", by: "ca", names: nil)
     for (certificate, right, wrong) in [
       ("server", "localhost", "m1.example"), ("old.example", "old.example", "m1.example"),
@@ -171,7 +171,7 @@ struct ConnectionTests {
     }
   }
 
-  @Test("a server that only requests certificates takes clients without one; files are read again")
+  @Test("a server that only requests certificates accepts clients without one; files are reloaded")
   func requestedCertificatesAndReload() async throws {
     let certificates = try TestCertificates()
     let generation = certificates.path("generation")
@@ -239,7 +239,7 @@ struct ConnectionTests {
     }
   }
 
-  @Test("a graceful shutdown lets open calls end; what is still open then is cut")
+  @Test("a graceful shutdown lets open calls finish, and then closes those that remain")
   func shutdown() async throws {
     let echo = try await EchoServer.start {
       $0.calls.register("/test.Echo/Slow") { call in

@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Timers of connections")
 struct ConnectionTimerTests {
-  @Test("end in their time, near or far, and not if they were cancelled")
+  @Test("fire on time, near or far, and not if they were cancelled")
   func ends() {
     let loop = EmbeddedEventLoop()
     var time = NIODeadline.uptimeNanoseconds(0)

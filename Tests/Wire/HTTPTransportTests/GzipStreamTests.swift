@@ -3,9 +3,9 @@ import Testing
 
 @testable import HTTPTransport
 
-@Suite("Bodies that are compressed in pieces")
+@Suite("Bodies that are compressed in chunks")
 struct GzipStreamTests {
-  @Test("pieces of any length make one whole body")
+  @Test("chunks of any length form one complete body")
   func pieces() throws {
     var random = SplitMix64(seed: 7)
     let stream = GzipStream()

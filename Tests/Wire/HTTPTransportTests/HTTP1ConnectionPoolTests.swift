@@ -5,7 +5,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-@Suite("Connections over HTTP/1.1 that are used again")
+@Suite("Pooled HTTP/1.1 connections")
 struct HTTP1ConnectionPoolTests {
   /// Responds with the client's address. Requests for `/late` wait until four of them have arrived.
   private final class Caller: HTTPHandler {
@@ -25,7 +25,7 @@ struct HTTP1ConnectionPoolTests {
     }
   }
 
-  /// Sends a request, and tells what was answered.
+  /// Sends a request, and returns the response.
   private static func ask(
     _ connections: HTTP1ConnectionPool, _ endpoint: Endpoint, at path: String = "/",
     trusting trust: ServerTrust? = nil, seconds: Double = 30
@@ -43,7 +43,7 @@ struct HTTP1ConnectionPoolTests {
       authorities: Bytes(Data(contentsOf: URL(filePath: certificates.path("ca.pem")))))
   }
 
-  @Test("carry one request after the other, each with the trust that it was made with")
+  @Test("carry one request after the other, each with the trust roots that it was opened with")
   func reuse() async throws {
     let certificates = try TestCertificates()
     let server = try await EchoServer.start {
@@ -55,14 +55,14 @@ struct HTTP1ConnectionPoolTests {
     let first = try await Self.ask(connections, server.endpoint, trusting: trust)
     #expect(try await Self.ask(connections, server.endpoint, trusting: trust) == first)
     #expect(connections.count == 1)
-    // The same authorities, read anew, may be others.
+    // The same CA file, read again, may have other content.
     let again = try Self.trust(certificates)
     #expect(try await Self.ask(connections, server.endpoint, trusting: again) != first)
     #expect(connections.count == 2)
     await server.server.shutdown()
   }
 
-  @Test("are as many as requests at a time, and few stay, for a while")
+  @Test("are as many as concurrent requests, and few stay idle, for a while")
   func bounds() async throws {
     let server = try await EchoServer.start { $0.http = Caller() }
     let connections = HTTP1ConnectionPool(countMax: 2, idleSeconds: 3_600)
@@ -80,7 +80,7 @@ struct HTTP1ConnectionPoolTests {
     await server.server.shutdown()
   }
 
-  @Test("are closed when their request takes too long, and when the answer ends with them")
+  @Test("are closed when their request times out, and when the response ends with the connection")
   func ends() async throws {
     let server = try await EchoServer.start { $0.http = Caller() }
     let connections = HTTP1ConnectionPool(countMax: 2, idleSeconds: 3_600)
@@ -99,7 +99,7 @@ struct HTTP1ConnectionPoolTests {
     }
   }
 
-  @Test("that the server ends are replaced, and the request comes through")
+  @Test("that the server closes are replaced, and the request succeeds")
   func replacement() async throws {
     let answer = "HTTP/1.1 200 OK\r\ncontent-length: 1\r\n\r\n"
     // The first connection ends with the second request, as if the server had closed it a moment before.
@@ -110,7 +110,7 @@ struct HTTP1ConnectionPoolTests {
     #expect(try await Self.ask(connections, server.endpoint) == "b")
     #expect(server.requests == 3)
 
-    // Half an answer is one: the request is not sent again.
+    // A partial response counts as a response, so the request is not sent again.
     let broken = ScriptedServer([[answer + "a", "HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nb"]])
     #expect(try await Self.ask(connections, broken.endpoint) == "a")
     await #expect(throws: TransportError.self) {
@@ -119,7 +119,7 @@ struct HTTP1ConnectionPoolTests {
     #expect(broken.requests == 2)
   }
 
-  @Test("keep no more of an answer than there is room for")
+  @Test("buffer no more of a response than the limit allows")
   func room() async throws {
     let server = ScriptedServer([["HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\nabc"]])
     let asked = Atomic<Int>(0)

@@ -1,12 +1,12 @@
-import TestSupport
 import NIOCore
 import NIOEmbedded
 import Primitives
+import TestSupport
 import Testing
 
 @testable import HTTPTransport
 
-/// Says what it was asked.
+/// Responds with a description of the request.
 private struct Description: HTTPHandler {
   func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     let query = request.query.map { "?\($0)" } ?? ""
@@ -18,7 +18,7 @@ private struct Description: HTTPHandler {
 
 @Suite("Requests over HTTP/1.1, as clients write them")
 struct HTTP1RequestReaderTests {
-  /// What a connection answers on which these pieces come.
+  /// Returns a connection's response to input that arrives in these pieces.
   private static func answer(_ pieces: [String]) throws -> String {
     let loop = EmbeddedEventLoop()
     let channel = EmbeddedChannel(loop: loop)
@@ -40,14 +40,14 @@ struct HTTP1RequestReaderTests {
     return text
   }
 
-  /// The bodies of answers, without their heads.
+  /// Returns the bodies of responses, without their heads.
   private static func bodies(_ answer: String) -> String {
     answer.split(separator: ";").map { part in
       part.firstRange(of: "\r\n\r\n").map { String(part[$0.upperBound...]) } ?? String(part)
     }.joined(separator: ";")
   }
 
-  @Test("are understood in every form, and wherever they are cut in two")
+  @Test("are parsed in every form, and wherever they are split in two")
   func forms() throws {
     let requests: KeyValuePairs = [
       "GET /a?b=c%20d HTTP/1.1\r\nHost: h\r\nX-A: 1\r\n\r\n": "GET /a?b=c%20d h,1|",
@@ -58,7 +58,7 @@ struct HTTP1RequestReaderTests {
         "PUT /c h,-|xyz",
       "PUT /c HTTP/1.1\r\nhost: h\r\ncontent-length: 2\r\n\r\nab": "PUT /c h,-|ab",
       "DELETE /d HTTP/1.1\r\n\r\n": "DELETE /d -,-|",
-      // What only swift-nio's parser knows.
+      // Forms that only swift-nio's parser supports.
       "OPTIONS * HTTP/1.1\r\nHost: h\r\n\r\n": "OPTIONS * h,-|",
       "POST /e HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n1\r\nc\r\n0\r\n\r\n":
         "POST /e -,-|abc",
@@ -76,14 +76,14 @@ struct HTTP1RequestReaderTests {
     let bytes = Array(all.utf8)
     for place in 1..<bytes.count {
       let pieces = [bytes[..<place], bytes[place...]].map { String(decoding: $0, as: UTF8.self) }
-      // A character that is cut cannot be sent as text.
+      // A split inside a character cannot be sent as a string.
       if pieces.joined() != all { continue }
       #expect(Self.bodies(try Self.answer(pieces)) == expected, "cut at \(place)")
     }
   }
 
   @Test(
-    "that two readers could understand differently are refused",
+    "that two parsers could interpret differently are rejected",
     arguments: [
       "Content-Length: 1\r\nContent-Length: 1\r\n\r\na", "Content-Length: +1\r\n\r\na",
       "Content-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
@@ -103,7 +103,7 @@ struct HTTP1RequestReaderTests {
     "are read as swift-nio's parser reads them, however odd they are",
     arguments: TestSettings.seeds(4, long: 40))
   func bothReaders(seed: UInt64) throws {
-    // Behind this one, that parser reads everything.
+    // After this request, swift-nio's parser handles all the rest.
     let first = "OPTIONS /first HTTP/1.1\r\n\r\n"
     let firstAnswer = try Self.answer([first])
     let replay = TestSettings.replay(seed: seed, filter: "HTTPTransportTests.*/bothReaders")
@@ -118,7 +118,7 @@ struct HTTP1RequestReaderTests {
     }
   }
 
-  /// A request of which each part is a little unusual, or wrong, now and then.
+  /// Returns a request in which each part is sometimes unusual or invalid.
   private static func oddRequest(_ random: inout SplitMix64) -> String {
     func choice(_ usual: [String], _ odd: [String]) -> String {
       (Int.random(in: 0..<8, using: &random) == 0 ? odd : usual).randomElement(using: &random) ?? ""
@@ -150,19 +150,19 @@ struct HTTP1RequestReaderTests {
       + choice(["", "ab"], ["a", "2\r\nab\r\n0\r\n\r\n", "2;x=\"\r\n\"\nab\r\n0\r\n\r\n", "\r\n"])
   }
 
-  @Test("of older clients, which know no chunks, are refused with some")
+  @Test("of HTTP/1.0 clients are rejected if they are chunked")
   func olderChunks() throws {
     let fields = "Connection: keep-alive\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"
     let answer = try Self.answer(["POST /a HTTP/1.0\r\n" + fields + "GET /b HTTP/1.0\r\n\r\n"])
     #expect(answer.hasPrefix("HTTP/1.0 400 ") && !answer.contains("/b"), "\(answer)")
   }
 
-  @Test("that want a tunnel end the connection, since nothing behind them is read")
+  @Test("that ask for a tunnel close the connection, since nothing after them is read")
   func tunnel() throws {
     #expect(try Self.answer(["CONNECT h:1 HTTP/1.1\r\n\r\n"]).contains("connection: close\r\n"))
   }
 
-  @Test("of older clients are answered once, whatever they expect")
+  @Test("of HTTP/1.0 clients get one response, whatever their Expect header")
   func expectation() throws {
     let fields = "Expect: 100-continue\r\nContent-Length: 1\r\n\r\na"
     #expect(try Self.answer(["POST /a HTTP/1.0\r\n" + fields]).hasPrefix("HTTP/1.0 200 "))
@@ -179,9 +179,9 @@ struct HTTP1RequestReaderTests {
     }
   }
 
-  @Test("whose head is too long are refused, though it comes at once")
+  @Test("whose head is too long are rejected, even if it arrives at once")
   func longHead() throws {
-    // Under TLS as much may.
+    // Under TLS this much can arrive in one read.
     let text = String(repeating: "a", count: TransportLimits.headerListBytes)
     let fields = try Self.answer(["GET /a HTTP/1.1\r\nX-A: \(text)\r\n\r\n"])
     #expect(fields.hasPrefix("HTTP/1.1 431 "), "\(fields.prefix(100))")
@@ -189,7 +189,7 @@ struct HTTP1RequestReaderTests {
     #expect(target.hasPrefix("HTTP/1.1 400 "), "\(target.prefix(100))")
   }
 
-  @Test("with a body that is too long are refused, however it comes")
+  @Test("with a body that is too long are rejected, however it arrives")
   func longBody() throws {
     let head = "POST /a HTTP/1.1\r\nContent-Length: 101\r\n\r\n"
     let body = String(repeating: "a", count: 101)

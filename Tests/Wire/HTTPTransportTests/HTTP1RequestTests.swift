@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Requests over HTTP/1.1")
 struct HTTP1RequestTests {
-  /// Says what came; at `/late` after a while.
+  /// Echoes the request; at `/late` after a delay.
   private struct Echo: HTTPHandler {
     func handle(_ request: HTTPRequest, responder: HTTPResponder) {
       let fields = ["host", "content-type"].map { request.headers.first(named: $0) ?? "-" }
@@ -38,7 +38,7 @@ struct HTTP1RequestTests {
       authorities: Bytes(Data(contentsOf: URL(filePath: certificates.path(name + ".pem")))))
   }
 
-  @Test("a server gets a body if its certificate has the right authority")
+  @Test("a server gets a body if its certificate is from the right CA")
   func trust() async throws {
     let certificates = try TestCertificates()
     let server = try await EchoServer.start {
@@ -56,7 +56,7 @@ struct HTTP1RequestTests {
 
     request.serverName = "localhost"
     #expect(try await Self.send(request, to: server.endpoint, trusting: trust).get().status == 200)
-    // Its address does not make up for the name.
+    // A matching address does not make up for a wrong name.
     request.serverName = "hook.shop.svc"
     #expect(
       await Self.send(request, to: server.endpoint, trusting: trust)
@@ -74,7 +74,7 @@ struct HTTP1RequestTests {
   }
 
   @Test(
-    "an answer is taken in pieces, behind a word to go on, and until the server closes",
+    "a response is read in chunks, after 100 Continue, and until the server closes",
     arguments: [
       "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n2\r\nab\r\n1\r\nc\r\n0\r\n\r\n",
       "HTTP/1.1 200 OK\r\n\r\nabc", "HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\nabcdef",
@@ -88,7 +88,7 @@ struct HTTP1RequestTests {
   }
 
   @Test(
-    "half an answer is none, and does not count as no connection",
+    "a partial response is an error, and does not count as a failure to connect",
     arguments: [
       "", "HTTP/1.1 200 OK\r\ncontent-le", "HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nabc",
       "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n3\r\nabc\r\n", "220 mail ready\r\n",
@@ -99,7 +99,7 @@ struct HTTP1RequestTests {
     #expect(Self.code(found) == .closed, "\(found)")
   }
 
-  @Test("an answer that is late or too long, and none at all, are told apart")
+  @Test("a late response, an oversized one, and a missing one are distinguished")
   func failures() async throws {
     let server = try await EchoServer.start { $0.http = Echo() }
     let late = await Self.send(

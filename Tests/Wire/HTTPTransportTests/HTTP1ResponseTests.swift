@@ -8,11 +8,11 @@ import Testing
 
 @testable import HTTPTransport
 
-/// Answers at once, but for `/late`; `/long` is more than the buffers of two sockets take.
+/// Responds at once, except for `/late`. `/long` is more than the buffers of two sockets hold.
 private struct Pages: HTTPHandler {
   static let long = Bytes(repeating: 7, count: 16_000_000)
   static let part = Bytes((0..<3_000_000).map { UInt8(truncatingIfNeeded: $0 / 251) })
-  /// How many watches have ended because their clients had gone.
+  /// How many watches have ended because their clients disconnected.
   static let lost = Atomic<Int>(0)
   /// How many changes watches have written.
   static let changes = Atomic<Int>(0)
@@ -47,7 +47,7 @@ private struct Pages: HTTPHandler {
   }
 }
 
-/// A socket that takes all that is flushed, and of the rest one piece.
+/// A socket that accepts all flushed data, but only one unflushed write.
 private final class NarrowSocket: ChannelOutboundHandler {
   typealias OutboundIn = ByteBuffer
 
@@ -68,7 +68,7 @@ private final class NarrowSocket: ChannelOutboundHandler {
   }
 }
 
-/// A socket whose client has gone: whoever writes to it finds out.
+/// A socket whose client has disconnected, which the next write detects.
 private final class DeadSocket: ChannelOutboundHandler {
   typealias OutboundIn = ByteBuffer
 
@@ -81,7 +81,7 @@ struct HTTP1ResponseTests {
     if case .tcp(_, let port) = endpoint { port } else { 0 }
   }
 
-  @Test("thousands of requests that came behind one that takes its time are all answered")
+  @Test("thousands of requests pipelined behind a slow one all get responses")
   func pipelined() async throws {
     let echo = try await EchoServer.start { $0.http = Pages() }
     let client = PlainSocket(port: Self.port(echo.endpoint))
@@ -94,7 +94,7 @@ struct HTTP1ResponseTests {
     await echo.server.shutdown()
   }
 
-  @Test("what is no request is refused behind the answers to all that came before it")
+  @Test("a malformed request is rejected after the responses to all earlier ones")
   func malformed() async throws {
     let echo = try await EchoServer.start { $0.http = Pages() }
     let client = PlainSocket(port: Self.port(echo.endpoint))
@@ -125,7 +125,7 @@ struct HTTP1ResponseTests {
     await echo.server.shutdown()
   }
 
-  @Test("who has closed his side still gets the rest of an answer")
+  @Test("a client that has half-closed still gets the rest of a response")
   func halfClosed() async throws {
     let echo = try await EchoServer.start { $0.http = Pages() }
     let client = PlainSocket(port: Self.port(echo.endpoint))
@@ -137,14 +137,14 @@ struct HTTP1ResponseTests {
     await echo.server.shutdown()
   }
 
-  @Test("a long body that comes in small pieces takes little time")
+  @Test("a long body that arrives in small pieces takes little time")
   func pieceByPiece() throws {
     let channel = try Self.channel(EmbeddedEventLoop())
     let piece = ByteBuffer(repeating: 7, count: 500)
     let count = 3_000
     try channel.writeInbound(
       ByteBuffer(string: "POST / HTTP/1.1\r\nContent-Length: \(count * 500)\r\n\r\n"))
-    // To copy all that came before with each piece took several seconds.
+    // Copying all earlier data for each piece would take several seconds.
     let seconds = try cpuSeconds {
       for _ in 0..<count { try channel.writeInbound(piece) }
     }
@@ -167,7 +167,7 @@ struct HTTP1ResponseTests {
     return channel
   }
 
-  /// What a request is answered with, as the pieces in which that goes out.
+  /// Returns the response to a request, as the separate writes that send it.
   private static func pieces(_ request: String) throws -> [String] {
     let channel = try channel(EmbeddedEventLoop())
     try channel.writeInbound(ByteBuffer(string: request + "\r\n\r\n"))
@@ -179,7 +179,7 @@ struct HTTP1ResponseTests {
     return pieces
   }
 
-  @Test("a short answer goes out in one piece, and a stream in one for each of its own")
+  @Test("a short response is sent in one write, and a stream in one write per chunk")
   func pieces() throws {
     let head = "HTTP/1.1 200 OK\r\n"
     #expect(try Self.pieces("GET / HTTP/1.1") == [head + "content-length: 5\r\n\r\nsoon;"])
@@ -202,7 +202,7 @@ struct HTTP1ResponseTests {
   }
 
   @Test(
-    "answers without a body wait as well while the client takes nothing",
+    "responses without a body also wait while the client reads nothing",
     arguments: ["HEAD /", "GET /none"])
   func unread(request: String) throws {
     let channel = try Self.channel(EmbeddedEventLoop())
@@ -220,7 +220,7 @@ struct HTTP1ResponseTests {
   }
 
   @Test(
-    "a request whose client has gone ends, and none behind it begins",
+    "a request whose client has disconnected ends, and no later one starts",
     arguments: ["GET", "OPTIONS"])
   func gone(method: String) throws {
     let loop = EmbeddedEventLoop()
@@ -236,7 +236,9 @@ struct HTTP1ResponseTests {
     }
   }
 
-  @Test("a watch that has much to tell stops when its client has gone", arguments: [true, false])
+  @Test(
+    "a watch with many pending events stops when its client has disconnected",
+    arguments: [true, false])
   func untold(isGone: Bool) throws {
     let channel = try Self.channel(EmbeddedEventLoop())
     if isGone { try channel.pipeline.syncOperations.addHandler(DeadSocket(), position: .first) }
@@ -246,7 +248,7 @@ struct HTTP1ResponseTests {
     _ = try? channel.finish()
   }
 
-  @Test("the last piece of an answer goes out though there is no room behind it")
+  @Test("the last chunk of a response is sent although the socket has no room after it")
   func lastPiece() throws {
     let channel = try Self.channel(EmbeddedEventLoop())
     try channel.pipeline.syncOperations.addHandler(NarrowSocket(channel), position: .first)
@@ -259,7 +261,7 @@ struct HTTP1ResponseTests {
     _ = try? channel.finish()
   }
 
-  @Test("a long answer leaves others their turn after half a mebibyte, and arrives whole")
+  @Test("a long response yields to others after half a mebibyte, and arrives complete")
   func turns() throws {
     let loop = EmbeddedEventLoop()
     let channel = try Self.channel(loop)
@@ -284,7 +286,7 @@ struct HTTP1ResponseTests {
     _ = try? channel.finish()
   }
 
-  @Test("a server stops in its time although a TLS client reads nothing and says no farewell")
+  @Test("a server stops in time although a TLS client reads nothing and sends no close_notify")
   func silentClient() async throws {
     let certificates = try TestCertificates()
     let metrics = TransportMetrics()
@@ -306,7 +308,7 @@ struct HTTP1ResponseTests {
     try input.fileHandleForWriting.write(contentsOf: Data("GET /long HTTP/1.1\r\n\r\n".utf8))
     try await waitUntil("the response to start") { metrics.sentBytes.load(ordering: .relaxed) > 0 }
     let time = await ContinuousClock().measure { await echo.server.shutdown(graceSeconds: 0.3) }
-    // Whoever waits for the farewell does so for five seconds.
+    // Waiting for close_notify would take five seconds.
     #expect(time < .seconds(4))
   }
 }

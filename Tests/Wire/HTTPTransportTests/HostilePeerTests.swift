@@ -1,7 +1,7 @@
-import TestSupport
 import Foundation
 import NIOCore
 import Primitives
+import TestSupport
 import Testing
 
 @testable import HTTPTransport
@@ -18,7 +18,7 @@ private func echo(_ adjust: (inout ServerConfiguration) -> Void = { _ in }) -> S
 
 @Suite("a hostile client")
 struct HostilePeerTests {
-  @Test("that resets streams in rapid succession is told to go away")
+  @Test("that resets streams in rapid succession gets GOAWAY")
   func rapidReset() {
     let raw = RawClient(echo())
     let request = RawClient.request("/test.Echo/Never")
@@ -31,7 +31,7 @@ struct HostilePeerTests {
     #expect(raw.server.closesAfterFlush && raw.server.openStreams == 0)
   }
 
-  @Test("that resets streams at a bearable pace is served")
+  @Test("that resets streams at a moderate rate is served")
   func slowReset() {
     let raw = RawClient(echo())
     let request = RawClient.request("/test.Echo/Never")
@@ -44,7 +44,7 @@ struct HostilePeerTests {
     #expect(raw.goAway == nil)
   }
 
-  @Test("that pings too often is told so, as by grpc-go")
+  @Test("that pings too often is notified, as by grpc-go")
   func pings() {
     let raw = RawClient(echo())
     raw.send(RawClient.frame(1, 4, 1, RawClient.request("/test.Echo/Never")))
@@ -60,7 +60,7 @@ struct HostilePeerTests {
     #expect(raw.goAway?.code == sendEnhanceYourCalm && raw.goAway?.text == "too_many_pings")
   }
 
-  @Test("that answers no ping is dropped, one that does is kept")
+  @Test("that acknowledges no ping is dropped, and one that does is kept")
   func keepalive() {
     let configuration = echo {
       $0.keepalive.intervalSeconds = 10
@@ -85,7 +85,7 @@ struct HostilePeerTests {
     #expect(!pair.server.isOver)
   }
 
-  @Test("that sends a header list without end loses the stream, and the connection goes on")
+  @Test("that sends an endless header list loses the stream, and the connection continues")
   func headerFlood() {
     let raw = RawClient(echo())
     let fields = (0..<5).map { ("x-\($0)", String(repeating: "a", count: 15_000)) }
@@ -139,7 +139,7 @@ struct HostilePeerTests {
     }
   }
 
-  @Test("whose frames end in time is kept, however the reads cut them")
+  @Test("whose frames complete in time is kept, however the reads split them")
   func cutFrames() {
     let raw = RawClient(echo { $0.frameSeconds = 8 })
     raw.send(RawClient.frame(1, 4, 1, RawClient.request("/test.Echo/Never")))
@@ -174,7 +174,7 @@ struct HostilePeerTests {
   }
 
   @Test(
-    "that floods with frames that bring nothing loses the connection",
+    "that floods with useless frames loses the connection",
     arguments: [
       RawClient.frame(4, 0, 0, []), RawClient.frame(0, 0, 1, []),
       RawClient.frame(2, 0, 1, [0, 0, 0, 0, 1]),
@@ -186,7 +186,7 @@ struct HostilePeerTests {
     #expect(raw.goAway?.code == sendEnhanceYourCalm)
   }
 
-  @Test("that does not read what it provokes is cut off")
+  @Test("that does not read the responses that it triggers is disconnected")
   func unreadAcknowledgements() {
     let raw = RawClient(echo { $0.keepalive.minimumPingIntervalSeconds = 0 })
     for _ in 0..<2_000 {
@@ -196,7 +196,7 @@ struct HostilePeerTests {
     #expect(raw.server.isOver)
   }
 
-  @Test("that opens more streams than it may is refused those")
+  @Test("that opens more streams than allowed has the excess refused")
   func concurrentStreams() {
     let raw = RawClient(echo { $0.maxConcurrentStreams = 10 })
     let request = RawClient.request("/test.Echo/Never")
@@ -205,7 +205,7 @@ struct HostilePeerTests {
     #expect(raw.frames.filter { $0.type == 3 && $0.payload == [0, 0, 0, 7] }.count == 10)
   }
 
-  @Test("that begins large messages on many streams is bounded")
+  @Test("that starts large messages on many streams is bounded")
   func incompleteMessages() {
     let budget = RequestBudget(limit: 10_000_000)
     let raw = RawClient(echo(), requests: budget)
@@ -222,7 +222,7 @@ struct HostilePeerTests {
     #expect(raw.server.openStreams <= 10_000_000 / 2_097_152 + windows)
   }
 
-  @Test("that says something else than HTTP/2 is cut off")
+  @Test("that sends something other than HTTP/2 is disconnected")
   func badPreface() {
     let raw = RawClient(echo(), sendsPreface: false)
     raw.send(Bytes("PRI * HTTP/2.0\r\n\r\nXX\r\n\r\n".utf8))
@@ -240,7 +240,7 @@ struct HostilePeerTests {
     }
   }
 
-  @Test("that writes down its body's length wrongly is refused, and so is a malformed request")
+  @Test("that declares a wrong content length is rejected, and so is a malformed request")
   func malformed() {
     let type = ("content-type", "application/grpc")
     let common = [(":method", "POST"), (":scheme", "http"), (":path", "/test.Echo/Unary")]
@@ -263,7 +263,7 @@ struct HostilePeerTests {
       // PROTOCOL_ERROR.
       #expect(resets.map { $0.payload } == [[0, 0, 0, 1]], "\(index)")
       #expect(raw.server.openStreams == 0 && raw.server.assembledBytes == 0)
-      // The connection goes on.
+      // The connection is still usable.
       raw.send(
         RawClient.frame(1, 4, 3, RawClient.request("/test.Echo/Unary"))
           + RawClient.frame(0, 1, 3, [0, 0, 0, 0, 1, 42]))
@@ -280,7 +280,7 @@ struct HostilePeerTests {
     #expect(raw.server.openStreams == 0)
   }
 
-  @Test("plain requests over HTTP/2 are answered whole, in pieces, or with headers alone")
+  @Test("plain requests over HTTP/2 get a whole response, a chunked one, or only headers")
   func plainRequests() {
     let raw = RawClient(
       echo {
@@ -303,7 +303,7 @@ struct HostilePeerTests {
     #expect(body(3) == Bytes("one two".utf8))
     #expect(body(5).isEmpty && raw.frames.contains { $0.type == 1 && $0.stream == 5 })
     #expect(body(7) == Bytes("the request body is too large\n".utf8))
-    // `:status: 304`, and no length of a body that there is not.
+    // `:status: 304`, and no content length, because there is no body.
     raw.send(RawClient.frame(1, 5, 9, request("GET", "/known")))
     #expect(raw.frames.filter { $0.stream == 9 }.map(\.payload) == [[0x8b]])
     #expect(raw.server.openStreams == 0 && raw.server.assembledBytes == 0)
@@ -413,7 +413,7 @@ struct WireFormatTests {
     #expect(PercentEncoding.decode("%") == "%" && PercentEncoding.decode("%zz%4") == "%zz%4")
   }
 
-  @Test("messages come out whole however they are cut")
+  @Test("messages are reassembled however they are split")
   func assembling() throws {
     let messages: [Bytes] = [[], [1], Bytes(repeating: 2, count: 300), [], [3, 4]]
     var queue = SendQueue()

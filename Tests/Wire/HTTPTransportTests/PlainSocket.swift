@@ -1,7 +1,7 @@
 import Glibc
 import Primitives
 
-/// A blocking TCP connection to this machine, to say things that no client says.
+/// A blocking local TCP connection, for sending bytes that no client would.
 final class PlainSocket {
   private let descriptor: Int32
 
@@ -36,10 +36,10 @@ final class PlainSocket {
     }
   }
 
-  /// Says that nothing more comes.
+  /// Half-closes the connection.
   func endWriting() { shutdown(descriptor, Int32(SHUT_WR)) }
 
-  /// Reads until `text` has come, or the peer closes; nil if neither happens in time.
+  /// Reads until `text` has arrived, or the peer closes; nil if neither happens in time.
   func read(until text: String? = nil) -> String? {
     var received: Bytes = []
     var buffer = Bytes(repeating: 0, count: 65_536)
@@ -53,7 +53,7 @@ final class PlainSocket {
     }
   }
 
-  /// Reads so many bytes; fewer if the peer closes, or nothing comes in time.
+  /// Reads `count` bytes; fewer if the peer closes, or nothing arrives in time.
   func read(count: Int) -> Bytes {
     var received: Bytes = []
     var buffer = Bytes(repeating: 0, count: 65_536)

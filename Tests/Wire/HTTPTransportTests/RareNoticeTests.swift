@@ -3,9 +3,9 @@ import Testing
 
 @testable import HTTPTransport
 
-@Suite("What a listener tells of certificates")
+@Suite("A listener's log message about certificates")
 struct RareNoticeTests {
-  @Test("comes once a minute, and no more of it than there is room for")
+  @Test("is logged once a minute, and only a bounded number are tracked")
   func bound() {
     let notices = NoticeThrottle()
     let start = ContinuousClock.Instant.now
@@ -18,7 +18,7 @@ struct RareNoticeTests {
     #expect(notices.isDue("another", at: later + .seconds(60)))
   }
 
-  @Test("is in words, without the files that the library was built from")
+  @Test("is readable, without the library's source file names")
   func words() {
     let text =
       "handshakeFailed(sslError([Error: 1 error:100000b8:SSL routines:OPENSSL_internal:NO_SHARED_CIPHER at /home/x/ssl/extensions.cc:12]))"

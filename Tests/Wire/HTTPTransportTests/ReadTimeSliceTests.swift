@@ -7,9 +7,9 @@ import Testing
 
 @testable import HTTPTransport
 
-@Suite("Requests that come by the thousand")
+@Suite("Requests that arrive by the thousand")
 struct ReadTimeSliceTests {
-  /// Each answer takes a tenth of a millisecond.
+  /// Each response takes a tenth of a millisecond.
   private final class Pages: HTTPHandler {
     private let loop: EmbeddedEventLoop
     let count = Atomic<Int>(0)
@@ -23,7 +23,7 @@ struct ReadTimeSliceTests {
     }
   }
 
-  /// Says what it was asked, at once or later.
+  /// Responds with a description of the request, at once or later.
   private final class LatePages: HTTPHandler {
     private let loop: EmbeddedEventLoop
 
@@ -40,7 +40,7 @@ struct ReadTimeSliceTests {
     }
   }
 
-  /// Some requests: in the usual form, in one that the parser reads, or over HTTP/2.
+  /// Returns requests in the usual form, in one that needs the full parser, or over HTTP/2.
   private static func requests(_ count: Int, _ form: String) -> ByteBuffer {
     if form == "GET" || form == "OPTIONS" {
       return ByteBuffer(string: String(repeating: "\(form) / HTTP/1.1\r\n\r\n", count: count))
@@ -67,7 +67,7 @@ struct ReadTimeSliceTests {
   }
 
   @Test(
-    "are answered in their order, whenever and however they come",
+    "get responses in order, whenever and however they arrive",
     arguments: TestSettings.seeds(100, long: 1_000))
   func order(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
@@ -79,7 +79,7 @@ struct ReadTimeSliceTests {
       let path = (Int.random(in: 0..<4, using: &random) == 0 ? "/late" : "/") + "\(number)"
       let length = [0, 5, 3_000].randomElement(using: &random) ?? 0
       let body = String(repeating: "a", count: length)
-      // The parser reads what is in chunks, and everything behind it.
+      // The full parser handles a chunked request, and everything after it.
       text +=
         Int.random(in: 0..<20, using: &random) == 0 && length > 0
         ? "PUT \(path) HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n"
@@ -105,7 +105,7 @@ struct ReadTimeSliceTests {
   }
 
   @Test(
-    "are answered in turns, also to who has closed his side",
+    "get responses in time slices, also if the client has half-closed",
     arguments: ["GET", "OPTIONS", "HTTP/2"])
   func turns(form: String) throws {
     let loop = EmbeddedEventLoop()
@@ -115,11 +115,11 @@ struct ReadTimeSliceTests {
     try channel.writeInbound(Self.requests(count, form))
     let isHalfClosed = form != "HTTP/2"
     if isHalfClosed { channel.pipeline.fireUserInboundEventTriggered(ChannelEvent.inputClosed) }
-    // A millisecond, and what the parser or the session gets at once.
+    // One millisecond's worth, plus what the parser or the session gets in one piece.
     var answered = pages.count.load(ordering: .relaxed)
     #expect((10...130).contains(answered))
     while answered < count {
-      // Nothing more until others have had their turn.
+      // Nothing more happens until other connections have had their time slice.
       loop.run()
       #expect(pages.count.load(ordering: .relaxed) == answered)
       loop.advanceTime(by: .milliseconds(20))

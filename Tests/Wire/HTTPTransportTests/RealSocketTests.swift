@@ -63,7 +63,7 @@ struct EchoServer {
 
 @Suite("over real sockets", .serialized)
 struct RealSocketTests {
-  @Test("a unary call comes back, from the loop and from another thread")
+  @Test("a unary call completes, from the loop and from another thread")
   func unary() async throws {
     let echo = try await EchoServer.start()
     let client = try await ClientConnection.connect(to: echo.endpoint, configuration: .patient)
@@ -75,7 +75,7 @@ struct RealSocketTests {
     await echo.server.shutdown()
   }
 
-  @Test("a status message travels unharmed")
+  @Test("a status message arrives unchanged")
   func status() async throws {
     let echo = try await EchoServer.start()
     let client = try await ClientConnection.connect(to: echo.endpoint, configuration: .patient)
@@ -127,7 +127,7 @@ struct RealSocketTests {
     await echo.server.shutdown()
   }
 
-  @Test("a deadline ends a call that is never answered, a cancelled task too")
+  @Test("a deadline ends a call that never gets a response, and so does task cancellation")
   func deadlines() async throws {
     let (arrivals, arrival) = AsyncStream<Void>.makeStream()
     let echo = try await EchoServer.start {

@@ -16,7 +16,7 @@ struct RequestBudgetTests {
     return configuration
   }()
 
-  /// Tells how long bodies are: at once, after eight seconds, or in an answer that does not end.
+  /// Responds with the length of the body: at once, after eight seconds, or in an endless response.
   private struct Lengths: HTTPHandler {
     func handle(_ request: HTTPRequest, responder: HTTPResponder) {
       let text = Bytes("<\(request.body.count)>".utf8)
@@ -31,7 +31,7 @@ struct RequestBudgetTests {
     }
   }
 
-  /// A request with so many bytes, or the beginning of it; without its end.
+  /// Returns a request with this many bytes, or its first part, without the end of the stream.
   private static func request(
     _ stream: UInt32, _ path: String = "/test.Echo/Unary", bytes: Int, sent: Int? = nil,
     isCall: Bool = true
@@ -63,7 +63,7 @@ struct RequestBudgetTests {
     client.frames.contains { $0.type == 1 && $0.stream == stream } && !hasResponded(client, stream)
   }
 
-  @Test("wait until there is room, in their order")
+  @Test("wait for budget, in order")
   func order() throws {
     let metrics = TransportMetrics()
     let budget = RequestBudget(limit: 10_000_000, metrics: metrics)
@@ -82,7 +82,7 @@ struct RequestBudgetTests {
     #expect(!first.isWaiting && others.allSatisfy(\.isWaiting) && short?.isWaiting == true)
     #expect(budget.isAwaited() && budget.take(2_000_000) == nil && budget.heldBytes == 9_000_000)
     #expect(counts() == [4, 4])
-    // Whoever goes leaves the line.
+    // A request that is dropped leaves the queue.
     others.remove(at: 1)
     #expect(counts() == [3, 4])
     withExtendedLifetime(first) {}
@@ -95,7 +95,7 @@ struct RequestBudgetTests {
     withExtendedLifetime(short) {}
   }
 
-  @Test("have room alone if they are longer than all may be, and are refused if too many wait")
+  @Test("are admitted alone if they exceed the whole budget, and are rejected if too many wait")
   func bounds() {
     let budget = RequestBudget(limit: 1_000_000)
     var requests = [budget.ask(for: 2_000_000) {}]
@@ -106,7 +106,7 @@ struct RequestBudgetTests {
     #expect(budget.heldBytes == 0)
   }
 
-  @Test("of one connection take turns with those of others, to which they leave half of the line")
+  @Test("of one connection alternate with those of others, and leave them half of the queue")
   func turns() {
     let budget = RequestBudget(limit: 1_000_000)
     let told = Mutex<[Int]>([])
@@ -126,12 +126,12 @@ struct RequestBudgetTests {
     withExtendedLifetime(requests) {}
   }
 
-  @Test("of a connection with several have their turn, however many others come meanwhile")
+  @Test("of a connection with several are admitted, however many others arrive meanwhile")
   func newcomers() {
     let budget = RequestBudget(limit: 1_000_000)
     let told = Mutex<[Int]>([])
     var requests: [Int: RequestAllowance] = [:]
-    // One at a time has room.
+    // The budget admits one request at a time.
     func ask(_ number: Int, from connection: ObjectIdentifier? = nil) {
       requests[number] = budget.ask(for: 1_000_000, from: connection) {
         told.withLock { $0.append(number) }
@@ -149,20 +149,20 @@ struct RequestBudgetTests {
     #expect(told.withLock { $0 } == [1, 3, 2, 4])
   }
 
-  @Test("do not wait for answers in one piece, which are refused if there are too many")
+  @Test("do not wait for unstreamed responses, which are rejected if there are too many")
   func answers() {
     let budget = RequestBudget(limit: 1_000_000, responseLimit: 9_000_000)
     #expect(budget.takeForResponse(3_000_001) == nil)
     var answer = budget.takeForResponse(2_000_000)
     #expect(answer != nil && budget.takeForResponse(2_000_000) == nil)
-    // Whoever takes the answer may take his time.
+    // The client may be slow to read the response.
     #expect(budget.ask(for: 1_000_000) {}?.isWaiting == false)
     withExtendedLifetime(answer) {}
     answer = nil
     #expect(budget.takeForResponse(3_000_000) != nil)
   }
 
-  @Test("give their room back once an answer begins that may last", arguments: [true, false])
+  @Test("release their budget once a response starts that may last", arguments: [true, false])
   func lastingAnswers(isCall: Bool) {
     let budget = RequestBudget(limit: 100_000)
     let client = RawClient(Self.configuration, requests: budget)
@@ -173,7 +173,7 @@ struct RequestBudgetTests {
     #expect(budget.heldBytes == 0)
   }
 
-  @Test("keep their place while their stream sends answers to earlier ones")
+  @Test("keep their reservation while their stream sends responses to earlier ones")
   func answersMeanwhile() {
     let stream = OpenStream()
     var configuration = Self.configuration
@@ -193,13 +193,13 @@ struct RequestBudgetTests {
     #expect(stream.lengths == [40_000] && budget.heldBytes == 0)
   }
 
-  /// What a handler has at hand; sessions without a socket run on one thread.
+  /// The state of a handler. Sessions without a socket run on one thread.
   private final class OpenStream: @unchecked Sendable {
     var call: ServerCall?
     var lengths: [Int] = []
   }
 
-  @Test("that wait for other clients do not keep theirs waiting, and have a bound of their own")
+  @Test("that wait for other clients do not block those clients, and have their own limit")
   func waitingForOthers() {
     let waiting = Mutex<[ServerCall]>([])
     var configuration = Self.configuration
@@ -221,13 +221,13 @@ struct RequestBudgetTests {
     let other = RawClient(configuration, requests: budget)
     other.send(Self.request(1, bytes: 90_000) + Self.end(1))
     #expect(Self.hasResponded(other, 1))
-    // Who has got through leaves room for another.
+    // A request that has completed frees room for another.
     waiting.withLock { $0.removeFirst() }.finish([1])
     client.send(Self.request(7, "/test.Echo/Lock", bytes: 40_000) + Self.end(7))
     #expect(Self.hasResponded(client, 1) && !Self.isRefused(client, 7) && budget.heldBytes == 0)
   }
 
-  @Test("that do not say how long they are give back what they did not need")
+  @Test("of unknown length release the budget that they did not need")
   func unknownLength() {
     let budget = RequestBudget(limit: 100_000)
     let client = RawClient(Self.configuration, requests: budget)
@@ -242,7 +242,7 @@ struct RequestBudgetTests {
     #expect(Self.hasResponded(other, 1) && budget.heldBytes == 20_000)
   }
 
-  @Test("have no more room than they say that they need")
+  @Test("get no more budget than their declared length")
   func longerThanSaid() {
     let budget = RequestBudget(limit: 100_000)
     let client = RawClient(Self.configuration, requests: budget)
@@ -257,21 +257,21 @@ struct RequestBudgetTests {
     #expect(budget.heldBytes == 0 && client.server.openStreams == 0)
   }
 
-  /// A client of a server that holds too much for others.
+  /// Returns a client of a server that buffers too much for other clients.
   private static func crowded(
     _ configuration: ServerConfiguration, _ budget: RequestBudget
   ) -> RawClient {
     RawClient(configuration, answers: ResponseBudget(limit: -1), requests: budget)
   }
 
-  /// Has a client leave so many answers that its further requests are left unread.
+  /// Makes a client leave so many responses unread that the server stops reading its requests.
   private static func leaveAnswers(_ client: RawClient) {
     for number in 0..<UInt32(130) {
       client.send(request(2 * number + 3, bytes: 10_000) + end(2 * number + 3))
     }
   }
 
-  @Test("that were left unread for the sake of answers count once they are read")
+  @Test("that were left unread because of pending responses count once they are read")
   func readLate() {
     var configuration = Self.configuration
     configuration.calls.register("/test.Echo/Late") { call in call.onRequest { _ in } }
@@ -280,14 +280,14 @@ struct RequestBudgetTests {
     Self.leaveAnswers(client)
     client.send(Self.request(1_001, "/test.Echo/Late", bytes: 40_000) + Self.end(1_001))
     #expect(budget.heldBytes == 0)
-    // The client lets all answers come.
+    // The client opens its window for all responses.
     client.send(RawClient.frame(8, 0, 0, [1, 0, 0, 0]))
     #expect(budget.heldBytes == 40_000)
     client.server.connectionLost()
     #expect(budget.heldBytes == 0)
   }
 
-  @Test("of clients that do not take their answers are refused while others wait")
+  @Test("of clients that do not read their responses are rejected while others wait")
   func unreadAnswers() {
     let budget = RequestBudget(limit: 100_000)
     let idle = Self.crowded(Self.configuration, budget)
@@ -307,9 +307,11 @@ struct RequestBudgetTests {
     #expect(Self.hasResponded(client, 1) && budget.heldBytes == 0)
   }
 
-  @Test("that are compressed count with what they hold, and are refused without room for it")
+  @Test(
+    "that are compressed count with their decompressed size, and are rejected without budget for it"
+  )
   func compressed() {
-    // Most of it becomes nothing, and the rest stays as long as it is.
+    // Most of the data compresses to nothing, and the rest is incompressible.
     var random = SplitMix64(seed: 1)
     let text = (0..<30_000).map { _ in UInt8.random(in: .min ... .max, using: &random) }
     let whole = text + Bytes(repeating: 0, count: 470_000)
@@ -328,7 +330,7 @@ struct RequestBudgetTests {
   }
 
   @Test(
-    "of one connection wait for those of others, and do not hold up short ones",
+    "of one connection wait for those of others, and do not block short ones",
     arguments: [true, false])
   func streams(isCall: Bool) {
     let budget = RequestBudget(limit: 100_000)
@@ -349,7 +351,7 @@ struct RequestBudgetTests {
     #expect(client.server.openStreams == 0 && client.server.assembledBytes == 0)
   }
 
-  @Test("that are not sent on are refused while others wait")
+  @Test("that stall are rejected while others wait")
   func stalled() {
     let budget = RequestBudget(limit: 100_000)
     let idle = RawClient(Self.configuration, requests: budget)
@@ -368,7 +370,7 @@ struct RequestBudgetTests {
     #expect(Self.hasResponded(client, 1) && budget.heldBytes == 0)
   }
 
-  @Test("are bounded if each is short, and none is ended")
+  @Test("are bounded if each is short, and none is completed")
   func shortRequests() {
     for (limit, expected) in [
       (Int.max, TransportLimits.assembledRequestBytes), (5_000_000, 5_300_000),
@@ -385,7 +387,7 @@ struct RequestBudgetTests {
     }
   }
 
-  @Test("over HTTP/1.1 have their own time to arrive, and while they wait it does not pass")
+  @Test("over HTTP/1.1 have their own timeout, which is suspended while they wait")
   func patience() async throws {
     var configuration = Self.configuration
     configuration.httpIdleSeconds = 6
@@ -394,14 +396,14 @@ struct RequestBudgetTests {
       to: .tcp(host: "127.0.0.1", port: 0), configuration: configuration)
     guard case .tcp(_, let port) = address else { fatalError("\(address) has no port") }
     let answers = await withCheckedContinuation { done in
-      // A thread, not a task: the tests beside this one may keep every thread of the tasks' pool busy.
+      // A thread instead of a task, because concurrent tests may keep the whole cooperative pool busy.
       Thread.detachNewThread { done.resume(returning: Self.talkWithPauses(port)) }
     }
     #expect(answers == ["<0>", "<60000>", "<60000>"])
     await server.shutdown()
   }
 
-  /// What two clients are told: one that pauses before and within a request, and one that waits for its room.
+  /// Returns the responses of two clients: one that pauses before and within a request, and one that waits for budget.
   private static func talkWithPauses(_ port: Int) -> [String?] {
     func begin(_ client: PlainSocket, _ path: String) {
       client.write("POST \(path) HTTP/1.1\r\nContent-Length: 60000\r\n\r\n")
@@ -417,14 +419,14 @@ struct RequestBudgetTests {
     begin(first, "/late")
     Thread.sleep(forTimeInterval: 3.5)
     first.write(body)
-    // The first one has room for eight seconds.
+    // The first request holds the budget for eight seconds.
     let second = PlainSocket(port: port)
     begin(second, "/")
     second.write(body)
     return [greeting, answer(first), answer(second)]
   }
 
-  @Test("over HTTP/1.1 wait as well, and whoever sends nothing more is told to try again")
+  @Test("over HTTP/1.1 wait as well, and a client that stalls is asked to retry")
   func bodies() async throws {
     let metrics = TransportMetrics()
     var configuration = Self.configuration

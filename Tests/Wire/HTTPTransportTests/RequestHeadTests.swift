@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Request heads")
 struct RequestHeadTests {
-  /// What one block said.
+  /// The decoded content of one header block.
   private struct Seen: Hashable {
     var fields: [String]
     var path: String
@@ -30,7 +30,7 @@ struct RequestHeadTests {
       isGRPC: head.isGRPC)
   }
 
-  @Test("a block says the same whatever the block before it said")
+  @Test("a block decodes the same whatever the previous block held")
   func independent() {
     let common = [(":method", "POST"), (":path", "/a.B/C"), (":authority", "host")]
     let grpc = [("content-type", "application/grpc")]

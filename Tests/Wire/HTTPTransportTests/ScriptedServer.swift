@@ -3,15 +3,15 @@ import HTTPTransport
 import Primitives
 import Synchronization
 
-/// Answers what it was told to, whatever it is asked: connection after connection, and request after request.
+/// Sends scripted responses to any requests, connection by connection and request by request.
 final class ScriptedServer: Sendable {
   let endpoint: Endpoint
   private let count = Atomic<Int>(0)
 
-  /// Requests that have come so far.
+  /// The number of requests so far.
   var requests: Int { count.load(ordering: .acquiring) }
 
-  /// - Parameter connections: the answers on each connection, which ends behind the last one.
+  /// - Parameter connections: the responses on each connection, which closes after the last one.
   init(_ connections: [[String]]) {
     let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     var address = sockaddr_in()

@@ -1,15 +1,15 @@
-import TestSupport
 import NIOCore
 import NIOEmbedded
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import HTTPTransport
 
-@Suite("connections whose clients have gone", .timeLimit(.minutes(2)))
+@Suite("connections whose clients have disconnected", .timeLimit(.minutes(2)))
 struct ServerClosingTests {
-  @Test("are closed over several turns of the event loop, all of them in the end")
+  @Test("are closed over several iterations of the event loop, all of them eventually")
   func turns() throws {
     let loop = EmbeddedEventLoop()
     let registry = ConnectionRegistry()
@@ -32,7 +32,7 @@ struct ServerClosingTests {
     loop.run()
     var left = [registry.count]
     while registry.count > 0, left.count < 100 {
-      // Nothing more until others have had their turn.
+      // Nothing more happens until other connections have had their time slice.
       loop.run()
       #expect(registry.count == left.last)
       loop.advanceTime(by: .microseconds(20))
@@ -42,7 +42,7 @@ struct ServerClosingTests {
     #expect(channels.allSatisfy { !$0.isActive })
   }
 
-  @Test("end as well if they come while the server stops", arguments: [false, true])
+  @Test("are also closed if they arrive while the server stops", arguments: [false, true])
   func late(isHTTP2: Bool) throws {
     let loop = EmbeddedEventLoop()
     let registry = ConnectionRegistry()
@@ -64,7 +64,7 @@ struct ServerClosingTests {
     #expect(registry.count == 0 && !channel.isActive)
   }
 
-  @Test("are gone soon, while others are served, under TLS too", arguments: [false, true])
+  @Test("are closed soon, while others are served, under TLS too", arguments: [false, true])
   func sockets(isSecure: Bool) async throws {
     let certificates = isSecure ? try TestCertificates() : nil
     let metrics = TransportMetrics()
@@ -79,7 +79,7 @@ struct ServerClosingTests {
       clients.append(
         try await ClientConnection.connect(to: echo.endpoint, configuration: configuration))
     }
-    // A connection closes when nobody holds it.
+    // A connection closes when its last reference is released.
     clients = []
     while metrics.openConnections.load(ordering: .relaxed) > 1 {
       #expect(try await other.unary("/test.Echo/Unary", message: [1]) == [1])
@@ -89,7 +89,7 @@ struct ServerClosingTests {
     await echo.server.shutdown()
   }
 
-  @Test("are closed although the client ended TLS without a farewell")
+  @Test("are closed although the client ended TLS without close_notify")
   func killed() async throws {
     let certificates = try TestCertificates()
     let metrics = TransportMetrics()

@@ -5,7 +5,7 @@ import Testing
 
 @testable import HTTPTransport
 
-/// An echo service whose calls are at hand.
+/// An echo service whose calls the test can access.
 private func echo(_ adjust: (inout ServerConfiguration) -> Void = { _ in }) -> ServerConfiguration {
   var configuration = ServerConfiguration()
   configuration.calls = EchoServer.router()
@@ -22,7 +22,7 @@ private final class Witness: @unchecked Sendable {
 
 @Suite("a server session without a socket")
 struct ServerSessionTests {
-  @Test("answers a unary call with its message and OK")
+  @Test("responds to a unary call with its message and OK")
   func unary() {
     let pair = SessionPair(server: echo())
     let empty = pair.call("/test.Echo/Unary", [[]])
@@ -35,9 +35,9 @@ struct ServerSessionTests {
   }
 
   @Test(
-    "a call is served whatever its authority is, and with spaces around its values",
+    "a call is served whatever its :authority is, and with spaces around its values",
     arguments: [
-      // What etcd's Go client 3.5.0 sends, clients on Unix sockets, and nobody in particular.
+      // The values of etcd's Go client 3.5.0, of clients on Unix sockets, and arbitrary ones.
       "#initially=[http://127.0.0.1:2379]", "/run/store.sock", "unix:/run/store.sock", "", "a b",
     ])
   func anyAuthority(_ authority: String) {
@@ -59,7 +59,7 @@ struct ServerSessionTests {
     #expect(!raw.frames.contains { $0.type == 3 })
   }
 
-  @Test("a unary method wants exactly one message")
+  @Test("a unary method requires exactly one message")
   func cardinality() {
     let pair = SessionPair(server: echo())
     let none = pair.call("/test.Echo/Unary")
@@ -74,7 +74,7 @@ struct ServerSessionTests {
     raw.send(RawClient.frame(1, 4, 1, RawClient.request("/test.Nothing/X")))
     let headers = raw.frames.filter { $0.type == 1 && $0.stream == 1 }
     #expect(headers.count == 1)
-    // RST_STREAM with NO_ERROR tells it to stop.
+    // RST_STREAM with NO_ERROR asks the client to stop sending.
     #expect(raw.frames.contains { $0.type == 3 && $0.stream == 1 && $0.payload == [0, 0, 0, 0] })
     #expect(raw.server.openStreams == 0)
   }
@@ -93,7 +93,7 @@ struct ServerSessionTests {
     #expect(many.messages.count == 1_000 && many.status == .ok)
   }
 
-  @Test("a handler that pauses holds the client back and loses nothing")
+  @Test("a handler that pauses applies backpressure to the client and loses nothing")
   func pausedReading() {
     let witness = Witness()
     let pair = SessionPair(
@@ -164,7 +164,7 @@ struct ServerSessionTests {
     }
   }
 
-  @Test("requests wait unread while too many answers do")
+  @Test("requests stay unread while too many responses are pending")
   func starvation() {
     let pair = SessionPair(server: echo())
     let message = Bytes(repeating: 1, count: 900_000)
@@ -178,7 +178,7 @@ struct ServerSessionTests {
     #expect(calls.allSatisfy { $0.status == .ok && $0.messages == [message] })
   }
 
-  @Test("a client's cancellation reaches the handler once, and a late answer does nothing")
+  @Test("a client's cancellation reaches the handler once, and a late response does nothing")
   func cancellation() {
     let witness = Witness()
     let pair = SessionPair(
@@ -241,7 +241,7 @@ struct ServerSessionTests {
     #expect(patient.status == nil)
   }
 
-  @Test("a message beyond the limit is refused in grpc-go's words")
+  @Test("a message above the limit is rejected with grpc-go's error")
   func oversize() {
     let pair = SessionPair(server: echo { $0.maxRequestBytes = 1_000 })
     let limit = 1_000 + ProtocolLimits.messageOverheadBytes
@@ -256,7 +256,7 @@ struct ServerSessionTests {
           "grpc: received message larger than max (\(limit + 1) vs. \(limit))"))
   }
 
-  @Test("gzip requests are read, answered in kind, and bounded")
+  @Test("gzip requests are decoded, get gzip responses, and are bounded")
   func gzip() {
     var client = ClientConfiguration()
     client.compressesMessages = true
@@ -269,7 +269,7 @@ struct ServerSessionTests {
     #expect(bomb.status?.code == .resourceExhausted)
   }
 
-  @Test("answers are compressed unless that would hold up the event loop")
+  @Test("responses are compressed unless that would block the event loop")
   func compressedAnswers() {
     var client = ClientConfiguration()
     client.compressesMessages = true
@@ -316,7 +316,7 @@ struct ServerSessionTests {
     #expect(configuration.metrics.methods["/test.Echo/Fail"]?.handled == [.notFound: 1])
   }
 
-  @Test("a connection that goes away lets open calls end and refuses new ones")
+  @Test("a connection that is going away lets open calls finish and refuses new ones")
   func goAway() {
     let witness = Witness()
     let pair = SessionPair(

@@ -5,11 +5,11 @@ import Testing
 
 @testable import HTTPTransport
 
-@Suite("a connection whose client takes everything at once")
+@Suite("a connection whose client reads everything at once")
 struct ServerTimeSliceTests {
-  /// What may go out in one turn: half a mebibyte, and what one more write gathers.
+  /// The most that one time slice sends: half a mebibyte, plus what one more write gathers.
   private static let sliceBytes = 524_288 + 131_072
-  /// The time between two turns: in a longer one there would be several.
+  /// The pause between two time slices. A longer one would span several slices.
   private static let pause = TimeAmount.microseconds(20)
 
   /// A client and its connection, without a socket.
@@ -34,14 +34,14 @@ struct ServerTimeSliceTests {
         mailbox: mailbox)
       try channel.pipeline.syncOperations.addHandler(handler)
       try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
-      // The settings of both sides.
+      // Exchanges the SETTINGS of both sides.
       for _ in 0..<2 {
         try send()
         _ = try receive()
       }
     }
 
-    /// Has messages sent back.
+    /// Sends messages for the server to echo.
     func ask(_ messages: [Bytes]) {
       for message in messages {
         let call = ClientCall(
@@ -53,7 +53,7 @@ struct ServerTimeSliceTests {
       }
     }
 
-    /// Carries all that the client has to say to the server, in one piece.
+    /// Delivers all of the client's pending bytes to the server, in one piece.
     func send() throws {
       var bytes = ByteBuffer()
       while client.produce(limit: 65_536) { bytes.writeBytes(client.output.readableBytesView) }
@@ -61,7 +61,7 @@ struct ServerTimeSliceTests {
       loop.run()
     }
 
-    /// Carries back what the server has written; returns how much that was.
+    /// Delivers the server's output to the client, and returns its size.
     func receive() throws -> Int {
       var count = 0
       while let bytes = try channel.readOutbound(as: ByteBuffer.self) {
@@ -72,7 +72,7 @@ struct ServerTimeSliceTests {
     }
   }
 
-  @Test("leaves others their turn after half a mebibyte, and goes on in its next ones")
+  @Test("yields to others after half a mebibyte, and continues in its next time slices")
   func turns() throws {
     let loop = EmbeddedEventLoop()
     let peer = try Peer(loop, EventLoopMailbox(eventLoop: loop))
@@ -83,7 +83,7 @@ struct ServerTimeSliceTests {
       try peer.send()
       turns.append(try peer.receive())
       #expect(turns[turns.count - 1] <= Self.sliceBytes)
-      // Nothing more until others have had their turn.
+      // Nothing more happens until other connections have had their time slice.
       loop.run()
       #expect(try peer.receive() == 0)
       loop.advanceTime(by: Self.pause)
@@ -93,7 +93,7 @@ struct ServerTimeSliceTests {
     _ = try? peer.channel.finish()
   }
 
-  @Test("waits for the next turn from the end of the last one on, however long that took")
+  @Test("waits for the next time slice from the end of the last one, however long that took")
   func pauses() {
     let loop = EmbeddedEventLoop()
     let turns = WriteScheduler(TimeSlicer(loop))
@@ -109,7 +109,7 @@ struct ServerTimeSliceTests {
     #expect(taken == [1, 2])
   }
 
-  @Test("is closed in a later turn than others, however long it takes to clear those away")
+  @Test("is closed in a later time slice than others, however long their teardown takes")
   func closings() {
     let loop = EmbeddedEventLoop()
     let turns = CloseScheduler(TimeSlicer(loop))
@@ -117,7 +117,7 @@ struct ServerTimeSliceTests {
     for _ in 0..<2 * CloseScheduler.closesPerSlice {
       turns.wait {
         closed += 1
-        // NIO takes a closed connection apart in a task of its own.
+        // NIO tears down a closed connection in a separate task.
         if closed == 1 { loop.execute { loop.advanceTime(by: .milliseconds(1)) } }
       }
     }
@@ -127,7 +127,7 @@ struct ServerTimeSliceTests {
     #expect(closed == 2 * CloseScheduler.closesPerSlice)
   }
 
-  @Test("writes in a later turn than others are closed in, however long that takes")
+  @Test("writes in a later time slice than others are closed in, however long that takes")
   func writesBesideClosings() {
     let loop = EmbeddedEventLoop()
     let mailbox = EventLoopMailbox(eventLoop: loop)
@@ -146,7 +146,8 @@ struct ServerTimeSliceTests {
     #expect(isWritten)
   }
 
-  @Test("ends after many small things, and after fewer if they have led to much to flush")
+  @Test(
+    "ends its time slice after many small operations, and after fewer if there is much to flush")
   func ending() {
     final class Connection: Flushable {
       func flush() {}
@@ -157,11 +158,11 @@ struct ServerTimeSliceTests {
     for _ in 0..<100 { mailbox.touch(Connection()) }
     #expect(!mailbox.isTimeSliceExpired(after: 100))
     #expect(mailbox.isTimeSliceExpired(after: 300))
-    // Without a loop there is no other turn.
+    // Without a loop there is no later time slice.
     #expect(!EventLoopMailbox(eventLoop: nil).isTimeSliceExpired(after: 1_000_000))
   }
 
-  @Test("has its turn alone, however many others have much to write")
+  @Test("has a time slice to itself, however many others have much to write")
   func crowd() throws {
     let loop = EmbeddedEventLoop()
     let mailbox = EventLoopMailbox(eventLoop: loop)

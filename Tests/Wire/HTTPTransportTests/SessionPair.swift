@@ -3,7 +3,7 @@ import Primitives
 
 @testable import HTTPTransport
 
-/// Time that stands still unless it is moved.
+/// A clock that advances only when the test moves it.
 final class TestClock: @unchecked Sendable {
   var now = NIODeadline.uptimeNanoseconds(1_000_000_000_000)
 }
@@ -29,7 +29,7 @@ final class SessionPair {
       configuration: clientConfiguration, authority: "test", mailbox: mailbox, now: { clock.now })
   }
 
-  /// Carries bytes to and fro until neither side has any.
+  /// Exchanges bytes until neither side has any left.
   func pump(serverWrites: Bool = true) {
     var isBusy = true
     while isBusy {
@@ -66,7 +66,7 @@ final class SessionPair {
   }
 }
 
-/// What a call brought.
+/// The messages and status that a call received.
 final class TestCall {
   var call: ClientCall!
   var messages: [Bytes] = []
@@ -142,7 +142,7 @@ final class RawClient {
     ])
   }
 
-  /// The frames that came, as type, stream and payload.
+  /// The received frames, as type, stream and payload.
   var frames: [(type: UInt8, stream: UInt32, payload: Bytes)] {
     var all: [(UInt8, UInt32, Bytes)] = []
     var position = 0
@@ -156,7 +156,7 @@ final class RawClient {
     return all
   }
 
-  /// The code and text of the GOAWAY that came.
+  /// The code and text of the received GOAWAY.
   var goAway: (code: UInt32, text: String)? {
     guard let payload = frames.first(where: { $0.type == 7 })?.payload else { return nil }
     return (

@@ -5,7 +5,7 @@ import Testing
 
 @testable import HTTPTransport
 
-/// What a client makes of a server that says nothing.
+/// How a client handles a server that sends nothing.
 @Suite("a silent server")
 struct SilentServerTests {
   private func pair() -> SessionPair {
@@ -20,7 +20,7 @@ struct SilentServerTests {
     return pair
   }
 
-  /// Lets time pass on the client's side, whose bytes reach nobody or the server.
+  /// Advances the client's clock. Its bytes are either dropped or delivered to the server.
   private func pass(_ seconds: Int, _ pair: SessionPair, isReached: Bool = false) {
     for _ in 0..<seconds * 10 {
       pair.clock.now = pair.clock.now + .milliseconds(100)
@@ -29,7 +29,7 @@ struct SilentServerTests {
     }
   }
 
-  @Test("fails a call that can be made elsewhere at half of its time, and others at its end")
+  @Test("fails a retryable call at half of its timeout, and other calls at their deadline")
   func probes() {
     let pair = pair()
     let read = pair.call("/test.Echo/Unary", [[1]], timeout: .seconds(4))
@@ -42,12 +42,12 @@ struct SilentServerTests {
     #expect(write.status == nil)
     pass(2, pair)
     #expect(write.status?.code == .deadlineExceeded)
-    // No call is left, and the ping still has no answer.
+    // No call is left, and the ping is still unacknowledged.
     pass(5, pair)
     #expect(pair.client.failure == "the server does not answer a ping")
   }
 
-  @Test("is none that only takes long: it answers pings, which do not come too often")
+  @Test("is not one that is merely slow: that acknowledges pings, which are not too frequent")
   func slowAnswers() {
     let pair = pair()
     for _ in 0..<5 {
@@ -59,7 +59,7 @@ struct SilentServerTests {
     #expect(!pair.client.isUnresponsive && pair.client.goAway == nil)
   }
 
-  @Test("that accepts connections and sends no settings is not connected to")
+  @Test("that accepts connections and sends no settings does not count as connected")
   func acceptsOnly() async throws {
     let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     defer { close(descriptor) }
@@ -83,13 +83,13 @@ struct SilentServerTests {
     #expect(error?.message.contains("not served") == true)
   }
 
-  @Test("is none that has answered while the client's task waited for its next turn")
+  @Test("is not one that has responded while the client's task waited to be scheduled")
   func busyClient() async {
     await #expect(processExitsWith: .success) {
       let echo = try await EchoServer.start()
       var configuration = ClientConfiguration()
       configuration.connectSeconds = 0.75
-      // Whoever wants a turn waits for all of these first, which takes longer.
+      // Any task has to wait for all of these first, which exceeds the timeout.
       let threads = ProcessInfo.processInfo.activeProcessorCount
       let others = (0..<8 * threads).map { _ in
         Task.detached {
@@ -107,7 +107,7 @@ struct SilentServerTests {
     }
   }
 
-  @Test("a call that the server refuses, or that was never sent, counts as not begun")
+  @Test("a call that the server refuses, or that was never sent, counts as not started")
   func unsentCalls() {
     let pair = pair()
     let answered = pair.call("/test.Echo/Never", [[1]])

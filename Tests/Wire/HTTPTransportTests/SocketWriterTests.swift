@@ -7,7 +7,7 @@ import Testing
 
 @Suite("output of a plain socket")
 struct SocketWriterTests {
-  /// More than the buffers of two sockets take.
+  /// More than the buffers of two sockets hold.
   private static let large = Bytes((0..<16_000_000).map { UInt8(truncatingIfNeeded: $0 / 251) })
 
   @Test("goes to the socket at once, through NIO while the socket is full, and in order")
@@ -20,14 +20,14 @@ struct SocketWriterTests {
     #expect(try await connection.write(Bytes(";behind it".utf8)) == 2)
     let received = try await readAsync(client, count: Self.large.count + 18)
     #expect(received == Bytes("at once;".utf8) + Self.large + Bytes(";behind it".utf8))
-    // NIO hears a little later than the client that all is written.
+    // NIO learns a little later than the client that everything is written.
     while try await connection.pendingWrites() > 0 { await Task.yield() }
     #expect(try await connection.write(Bytes("at once again".utf8)) == 0)
     #expect(try await readAsync(client, count: 13) == Bytes("at once again".utf8))
     try await listener.stop()
   }
 
-  @Test("is let go when the client goes, and touches no descriptor afterwards")
+  @Test("is released when the client disconnects, and touches no descriptor afterwards")
   func close() async throws {
     let listener = try await Listener.start()
     var client: PlainSocket? = PlainSocket(port: listener.port)
@@ -37,7 +37,7 @@ struct SocketWriterTests {
     client = nil
     try await connection.channel.closeFuture.get()
     #expect(try await connection.pendingWrites() == 0)
-    // The descriptor of the connection that is gone is this one's now, more likely than not.
+    // This connection probably reuses the descriptor of the closed one.
     let next = PlainSocket(port: listener.port)
     let second = try await listener.connection()
     #expect(try await connection.write(Bytes("to nobody".utf8)) == 0)
@@ -46,14 +46,14 @@ struct SocketWriterTests {
     try await listener.stop()
   }
 
-  @Test("that waits holds no more memory than it has bytes")
+  @Test("that is pending holds no more memory than it has bytes")
   func memory() async throws {
     let listener = try await Listener.start()
     let client = PlainSocket(port: listener.port)
     let connection = try await listener.connection()
     #expect(try await connection.write(Self.large) == 1)
     #expect(try await connection.isFreeAfterWriting())
-    // It has read nothing.
+    // The client has read nothing.
     withExtendedLifetime(client) {}
     try await listener.stop()
   }
@@ -68,13 +68,13 @@ struct SocketWriterTests {
   }
 }
 
-/// Takes a socket to the thread that reads it, while nobody else uses it.
+/// Passes a socket to the thread that reads it, while no other thread uses it.
 private final class SocketHolder: @unchecked Sendable {
   let socket: PlainSocket
   init(_ socket: PlainSocket) { self.socket = socket }
 }
 
-/// A listener that hands out its ends of the connections.
+/// A listener that exposes the server side of its connections.
 private struct Listener {
   let channel: any Channel
   let arrivals: AsyncStream<ListenerEnd>
@@ -102,7 +102,7 @@ private struct Listener {
   func stop() async throws { try await channel.close() }
 }
 
-/// The listener's end of a connection, which writes what the test says.
+/// The server side of a connection, which writes on the test's command.
 private final class ListenerEnd: ChannelInboundHandler, @unchecked Sendable {
   typealias InboundIn = ByteBuffer
 
@@ -120,7 +120,7 @@ private final class ListenerEnd: ChannelInboundHandler, @unchecked Sendable {
   func handlerAdded(context: ChannelHandlerContext) { self.context = context }
   func channelActive(context: ChannelHandlerContext) { source.yield(self) }
 
-  /// Writes bytes, and says how many writes NIO has then.
+  /// Writes bytes, and returns the number of writes then pending in NIO.
   func write(_ bytes: Bytes) async throws -> Int {
     try await channel.eventLoop.submit {
       if let context = self.context { self.output.write(ByteBuffer(bytes: bytes), context) }
@@ -132,7 +132,7 @@ private final class ListenerEnd: ChannelInboundHandler, @unchecked Sendable {
     try await channel.eventLoop.submit { self.output.pendingWrites }.get()
   }
 
-  /// Writes a little from a buffer with much room, and says whether the buffer can be used again at once.
+  /// Writes a few bytes from a large buffer, and returns whether the buffer can be reused at once.
   func isFreeAfterWriting() async throws -> Bool {
     try await channel.eventLoop.submit {
       guard let context = self.context else { return false }
@@ -141,7 +141,7 @@ private final class ListenerEnd: ChannelInboundHandler, @unchecked Sendable {
       buffer.clear()
       buffer.writeString("a little")
       self.output.write(buffer, context)
-      // One that somebody else holds becomes another.
+      // If the storage is still shared, clearing the buffer replaces it.
       buffer.clear()
       buffer.writeString("more")
       return buffer.withUnsafeReadableBytes { $0.baseAddress } == start

@@ -1,16 +1,16 @@
-import TestSupport
 import NIOCore
 import NIOEmbedded
 import NIOPosix
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import HTTPTransport
 
-@Suite("answers that wait for their clients", .serialized)
+@Suite("responses that wait for their clients", .serialized)
 struct StalledClientMonitorTests {
-  /// More than the buffers of two sockets take.
+  /// More than the buffers of two sockets hold.
   private static let answer = Bytes((0..<16_000_000).map { UInt8(truncatingIfNeeded: $0 / 251) })
 
   private struct LargeAnswer: HTTPHandler {
@@ -32,7 +32,7 @@ struct StalledClientMonitorTests {
   }
 
   @Test(
-    "arrive whole although the server stops, or the connection ends with them",
+    "arrive complete although the server stops, or the connection ends with them",
     arguments: ["keep-alive", "close"])
   func stop(connection: String) async throws {
     let server = HTTPServer()
@@ -40,7 +40,7 @@ struct StalledClientMonitorTests {
     client.write("GET / HTTP/1.1\r\nHost: a\r\nConnection: \(connection)\r\n\r\n")
     #expect(client.read(count: 10).count == 10)
     async let stopped: Void = server.shutdown(graceSeconds: 30)
-    // Longer than a client that has everything gets for its farewell.
+    // Longer than the grace period for a client that has received everything.
     try await Task.sleep(for: .milliseconds(400))
     var count = 10
     while case let part = client.read(count: 1_000_000), !part.isEmpty { count += part.count }
@@ -48,7 +48,7 @@ struct StalledClientMonitorTests {
     await stopped
   }
 
-  @Test("are given up where the client takes nothing and the server holds too much")
+  @Test("are abandoned if the client reads nothing and the server buffers too much")
   func stalled() async throws {
     let server = HTTPServer(heldBytes: 1_000_000)
     let metrics = TransportMetrics()
@@ -61,7 +61,8 @@ struct StalledClientMonitorTests {
     await server.shutdown()
   }
 
-  /// Seconds after which a client is cut off that takes so many bytes of a long answer each second; nil: it never is.
+  /// Returns the seconds after which a client that reads a long response at this rate is disconnected; nil if it never
+  /// is.
   private static func endurance(bytesPerSecond: Int, budget: Int) throws -> Int? {
     let loop = EmbeddedEventLoop()
     let channel = EmbeddedChannel(loop: loop)
@@ -80,7 +81,7 @@ struct StalledClientMonitorTests {
     return nil
   }
 
-  @Test("are given up where the client takes next to nothing, once the server holds too much")
+  @Test("are abandoned if the client reads almost nothing, once the server buffers too much")
   func slow() throws {
     let least = TransportLimits.slowClientBytesPerSecond
     #expect(try #require(try Self.endurance(bytesPerSecond: 10, budget: 1_000_000)) == 10)

@@ -5,14 +5,14 @@ import Testing
 
 @Suite("Stream table")
 struct StreamTableTests {
-  @Test("a table that streams come to and leave in any order holds what a dictionary holds")
+  @Test("a table with streams added and removed in any order matches a dictionary")
   func randomHistory() {
     var generator = SplitMix64(seed: 11)
     let table = StreamTable<Int>()
     var model: [Int32: Int] = [:]
     var next: Int32 = 1
     for step in 0..<20_000 {
-      // Grows, holds and shrinks in turn, far beyond the first memory.
+      // Grows, holds steady and shrinks, far beyond the initial capacity.
       let wanted = [5, 300, 40, 0][step / 1_000 % 4]
       if model.count <= wanted {
         table[next] = step
@@ -35,7 +35,7 @@ struct StreamTableTests {
     }
   }
 
-  @Test("what is not there can be asked for and removed")
+  @Test("an absent stream can be looked up and removed")
   func absent() {
     let table = StreamTable<String>()
     #expect(table[1] == nil)

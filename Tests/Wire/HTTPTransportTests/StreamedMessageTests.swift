@@ -4,7 +4,7 @@ import Testing
 
 @testable import HTTPTransport
 
-/// A message of numbered bytes, which counts how many were asked for.
+/// A message of numbered bytes, which counts how many were requested.
 private final class NumberedBytes: StreamedMessage, @unchecked Sendable {
   let count: Int
   private(set) var read = 0
@@ -43,16 +43,16 @@ private final class Sender: @unchecked Sendable {
   }
 }
 
-/// Says that it is as long as no message may be.
+/// A message that claims a length above the maximum.
 private final class Endless: StreamedMessage {
   let count = ProtocolLimits.answerBytes + 1
   func read(into writer: inout MessageWriter) {}
 }
 
-@Suite("a message that is made while it is sent")
+@Suite("a message that is generated while it is sent")
 struct StreamedMessageTests {
   @Test(
-    "arrives as it is, whatever its length",
+    "arrives unchanged, whatever its length",
     arguments: [0, 1, 4, 5, 16_379, 16_384, 65_535, 131_072, 2_000_003])
   func lengths(count: Int) {
     let sender = Sender(NumberedBytes(count: count))
@@ -67,7 +67,7 @@ struct StreamedMessageTests {
     #expect(sender.source == nil)
   }
 
-  @Test("is made no further than the client reads")
+  @Test("is generated no further than the client reads")
   func slowReader() throws {
     let count = 7_000_000
     let sender = Sender(NumberedBytes(count: count))
@@ -78,14 +78,15 @@ struct StreamedMessageTests {
     let made = try #require(sender.source).read
     #expect(made < count / 2)
     #expect(pair.server.output.capacity <= 1_048_576)
-    // Whoever reads nothing cannot ask for more than for so many messages that were whole.
+    // The ungenerated rest counts as buffered, so a client that reads nothing cannot request more than with whole
+    // messages.
     #expect(pair.server.bufferedBytes == count + 5 - made - 5)
     pair.client.setPaused(slow.call, false)
     pair.pump()
     #expect(slow.messages == [NumberedBytes.whole(count)] && slow.status == .ok)
   }
 
-  @Test("is let go when the client gives up, or is lost")
+  @Test("is released when the client cancels, or disconnects")
   func cancellation() throws {
     for isLost in [false, true] {
       let sender = Sender(NumberedBytes(count: 7_000_000))
@@ -106,7 +107,8 @@ struct StreamedMessageTests {
   }
 
   @Test(
-    "is compressed for who wants that, unless it would hold up others", arguments: [true, false])
+    "is compressed for clients that accept that, unless it would block others",
+    arguments: [true, false])
   func compressed(isShort: Bool) {
     var client = ClientConfiguration()
     client.compressesMessages = true
@@ -119,7 +121,7 @@ struct StreamedMessageTests {
     #expect(call.messages == [NumberedBytes.whole(count)] && call.status == .ok)
   }
 
-  @Test("has its place between others", arguments: [1, 3, 7, 1_000, 100_000])
+  @Test("keeps its position among other messages", arguments: [1, 3, 7, 1_000, 100_000])
   func amongOthers(step: Int) throws {
     let counts = [0, 3, 500, 0]
     var queue = SendQueue()
@@ -141,7 +143,7 @@ struct StreamedMessageTests {
     #expect(seen == counts.flatMap { [[1, 2], NumberedBytes.whole($0)] } + [[9]])
   }
 
-  @Test("is not made for a client that has gone")
+  @Test("is not generated for a client that has disconnected")
   func gone() throws {
     var configuration = ServerConfiguration()
     configuration.calls.registerUnary("/test.Pieces/Wait") { _, _ in }
@@ -157,7 +159,7 @@ struct StreamedMessageTests {
   }
 
   @Test(
-    "is refused beyond what a client can take, in grpc-go's words, also if others may follow",
+    "is rejected above a client's size limit, with grpc-go's error, even if others may follow",
     arguments: [true, false])
   func tooLong(isLast: Bool) {
     var configuration = ServerConfiguration()

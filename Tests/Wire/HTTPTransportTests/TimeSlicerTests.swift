@@ -13,7 +13,7 @@ struct TimeSlicerTests {
     deinit { usleep(200) }
   }
 
-  /// Writes a byte to a socket in each turn, and counts how often the loop comes to read at its other end.
+  /// Writes a byte to a socket in each time slice, and counts how often the loop reads at the other end.
   private final class Work: ChannelInboundHandler, @unchecked Sendable {
     typealias InboundIn = ByteBuffer
 
@@ -38,7 +38,7 @@ struct TimeSlicerTests {
     }
   }
 
-  @Test("leaves time for the sockets, also if what a turn leaves behind takes long to free")
+  @Test("leaves time for the sockets, even if a time slice's leftovers take long to free")
   func slowToFree() async throws {
     let loop = MultiThreadedEventLoopGroup.singleton.next()
     var sockets: [Int32] = [-1, -1]
@@ -50,7 +50,7 @@ struct TimeSlicerTests {
       .channelInitializer { $0.pipeline.addHandler(work) }
       .withConnectedSocket(sockets[0]).get()
     loop.execute { work.take(turns: 100) }
-    // Not all of them: a thread that is interrupted finds the next turn due.
+    // Not all of them: a preempted thread finds the next time slice already due.
     #expect(try await work.reads.futureResult.get() >= 50)
     try await channel.close()
   }
