@@ -1,3 +1,5 @@
+import APIMachinery
+
 /// A parsed Kubernetes API path.
 struct RecordedPath {
   var group = ""
