@@ -7,7 +7,7 @@ import Testing
 
 @Suite("A log that is read before it is opened")
 struct ScannedLogTests {
-  @Test("scanning changes no file; the sync mark is checked when the log is opened")
+  @Test("scanning changes no file; the durable mark is checked when the log is opened")
   func readsOnly() throws {
     let fixture = LogFixture()
     do {

@@ -1,7 +1,7 @@
-"""A webhook of a test. The path of a request says what it does.
+"""A webhook server for tests. The path of a request selects its behaviour.
 
 Usage: admission_webhook.py CERTIFICATE_FILE
-It makes a certificate for 127.0.0.1 and for the service `hook` in the namespace `shop`, and prints its port.
+It generates a certificate for 127.0.0.1 and for the service `hook` in the namespace `shop`, and prints its port.
 """
 
 import base64
@@ -13,7 +13,7 @@ import sys
 import threading
 import time
 
-# Set when somebody is asked about a colour: /patient waits for that.
+# Set when /colors gets a request. /patient waits for that.
 asked = threading.Event()
 
 
@@ -35,20 +35,20 @@ def colors(request):
 
 
 def patient(request):
-    """Answers when others have been asked meanwhile."""
+    """Responds only after /colors has got a request."""
     asked.clear()
     print("waiting", flush=True)
     return {"allowed": asked.wait(60)}
 
 
 def late(request):
-    """Answers too late."""
+    """Responds too late."""
     time.sleep(60)
     return {"allowed": True}
 
 
 def convert(request):
-    """Brings gadgets into another version: v1 has a size with its unit, v2 a number."""
+    """Converts gadgets to another version: v1 has a size with its unit, v2 a number."""
     version = request["desiredAPIVersion"]
     for gadget in request["objects"]:
         gadget["apiVersion"] = version
@@ -61,7 +61,7 @@ def convert(request):
 
 
 class Webhook(http.server.BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"  # members use connections again
+    protocol_version = "HTTP/1.1"  # members reuse connections
 
     def do_POST(self):
         review = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
@@ -92,7 +92,7 @@ context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
 context.load_cert_chain(certificate, key)
 server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Webhook)
 server.daemon_threads = True
-# Each connection's own thread greets its client.
+# Each connection's own thread performs the TLS handshake.
 server.socket = context.wrap_socket(
     server.socket, server_side=True, do_handshake_on_connect=False)
 print(server.server_address[1], flush=True)

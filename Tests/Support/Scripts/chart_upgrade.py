@@ -41,7 +41,7 @@ class Upgrades(unittest.TestCase):
         return {secret.metadata.name: secret.data for secret in found.items}
 
     def interface(self) -> dict[str, Any]:
-        """What clients and members that have not been restarted rely on, and what Kubernetes does not let change."""
+        """Returns the settings that clients and members rely on until they restart, and the immutable fields."""
         changing = ("--auto-compaction-", "--kube-cert-sans=")
         return {
             "flags": {flag for flag in self.flags() if not flag.startswith(changing)},
@@ -64,7 +64,7 @@ class Upgrades(unittest.TestCase):
                     self.assertEqual(self.interface(), before)
                     self.assertLess(names, self.kube_names())
                     self.assertEqual(self.certificates(), {})
-                    # Helm does not tell a reused default from a value that the user has set.
+                    # Helm does not distinguish a reused default from a value that the user has set.
                     self.assertEqual("--auto-compaction-retention=0" in self.flags(), reuse)
                 self.assertEqual(self.service("keelson-kube")["type"], "ClusterIP")
 

@@ -1,4 +1,4 @@
-"""Holds manifest files against Kubernetes' schemas.
+"""Validates manifest files against Kubernetes' schemas.
 
 Usage: check_manifests.py FILE... Prints a JSON list of {"file", "kind", "name", "problems"}.
 """

@@ -19,7 +19,7 @@ def retry_with_state(*values, wait, **named):
 
 tenacity.retry = retry_with_state
 
-# A newer grpcio sends no call's credentials without TLS: the token goes into the metadata instead.
+# A newer grpcio sends no call credentials without TLS, so the token goes into the metadata instead.
 plugins = []
 grpc.metadata_call_credentials = plugins.append
 

@@ -1,4 +1,4 @@
-"""Drives a server through the client `etcd3` and prints what it answers, without what differs by chance.
+"""Drives a server through the client `etcd3` and prints its responses, without the values that vary between runs.
 
 Usage: etcd3_client.py PORT SNAPSHOT
 """

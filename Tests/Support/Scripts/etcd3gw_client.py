@@ -1,5 +1,5 @@
-"""Drives a server through the client `etcd3gw`, over its JSON gateway, and prints what it answers, without what differs
-by chance.
+"""Drives a server through the client `etcd3gw`, over its JSON gateway, and prints its responses, without the values
+that vary between runs.
 
 Usage: etcd3gw_client.py PORT
 """
@@ -17,7 +17,7 @@ def show(title, *values):
 
 
 def masked(answer):
-    """An answer without the identities in its header."""
+    """Returns a response without the IDs in its header."""
     if isinstance(answer, dict):
         return {
             key: "..." if key in ("cluster_id", "member_id", "raft_term") else masked(value)
@@ -77,7 +77,7 @@ show("lease", client.put("/leased", "x", lease), lease.ttl() > 7000, lease.keys(
 show("revoke", lease.revoke(), client.get("/leased"))
 show("gone", lease.ttl())
 
-# Locks of the client's own.
+# The client's own lock recipe.
 with client.lock("held", ttl=60) as lock:
     show("lock", lock.is_acquired())
     show("second", client.lock("held", ttl=60).acquire())
@@ -85,7 +85,7 @@ show("released", client.lock("held", ttl=60).acquire())
 
 
 def next_revision() -> int:
-    """Where a watch starts so that it misses no write, however late the server creates it."""
+    """Returns the revision at which a watch starts so that it misses no write, however late the server creates it."""
     return int(client.status()["header"]["revision"]) + 1
 
 

@@ -1,4 +1,4 @@
-"""Installs a chart with Helm's engine, changes it, goes back and removes it, and checks what that leaves behind.
+"""Installs, upgrades, rolls back and uninstalls a chart with Helm's engine, and checks the resulting objects.
 
 Usage: KUBECONFIG=FILE helm_release.py CHART
 """
@@ -49,7 +49,7 @@ class Releases(unittest.TestCase):
         return [revision["status"] for revision in self.helm.history("front")]
 
     def test_life(self):
-        """Installed with a kind and an object of it, changed, taken back, and gone."""
+        """A release with a CRD and a custom resource is installed, upgraded, rolled back and uninstalled."""
         self.open("life")
         self.assertEqual(self.install(replicas=2)["status"], "deployed")
         self.assertEqual((self.settings(), self.replicas()), ({"color": "blue", "revision": "1"}, 2))
@@ -75,14 +75,14 @@ class Releases(unittest.TestCase):
         self.helm.uninstall("front", timeout=TIMEOUT_SECONDS)
         self.assertEqual(self.helm.list(all_states=True), [])
         self.assertEqual((self.names(deployments), self.names(offers)), ([], []))
-        self.assertEqual(self.names(secrets), ["front-before"])  # what a hook made is no part of the release
+        self.assertEqual(self.names(secrets), ["front-before"])  # a hook's objects are not part of the release
 
     def test_wait(self):
-        """Helm watches what it has installed until that runs."""
+        """Helm watches the installed objects until they are ready."""
         self.open("wait")
 
         def run():
-            """Does what a cluster's controllers and machines do, for the first deployment that comes."""
+            """Simulates a cluster's controllers and kubelets for the first deployment that appears."""
             for event in deployments.watch(namespace="wait", timeout=TIMEOUT_SECONDS):
                 status = {
                     "observedGeneration": event["object"].metadata.generation,
@@ -102,7 +102,7 @@ class Releases(unittest.TestCase):
         thread.join()
 
     def test_conflict(self):
-        """What somebody else has set is not overwritten, and the release says so."""
+        """Another manager's fields are not overwritten, and the release reports the conflict."""
         self.open("conflict")
         self.install()
         body = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "front-settings"}, "data": {"color": "black"}}
@@ -114,7 +114,7 @@ class Releases(unittest.TestCase):
         self.assertEqual(self.settings()["color"], "black")
 
     def test_three_way_patches(self):
-        """A release of Helm 3 goes on as it began: only what the chart changes is changed."""
+        """A Helm 3 release keeps using three-way patches, which change only what the chart changes."""
         self.open("patches")
         self.install(replicas=2)
         (record,) = secrets.get(namespace="patches", label_selector=RELEASES).items

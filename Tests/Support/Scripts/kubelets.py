@@ -1,9 +1,9 @@
-"""Says of pods what the kubelets of their nodes would say, and runs none.
+"""Reports pod statuses as the kubelets of their nodes would, without running any pod.
 
 Usage: kubelets.py NODE=KUBECONFIG...
 
-A pod runs as soon as it is bound to its node, and one that is not to be started again ends at once. Goes on until it is
-killed, or until the API refuses something.
+A pod runs as soon as it is bound to its node, and one that is never restarted terminates at once. The script runs
+until it is killed, or until the API rejects a request.
 """
 
 import datetime
@@ -17,7 +17,7 @@ from kubernetes import client, config
 from kubernetes.client.exceptions import ApiException
 
 RESOURCES = {"cpu": "4", "memory": "8Gi", "pods": "110"}
-# Between two looks at the pods of a node, and between two signs of life.
+# The intervals between two polls of a node's pods, and between two heartbeats.
 PAUSE_SECONDS = 0.2
 BEAT_SECONDS = 10
 
@@ -43,7 +43,7 @@ class Kubelet(threading.Thread):
                 try:
                     self.look(pod)
                 except ApiException as refusal:
-                    # Somebody else was faster, which the next look shows.
+                    # Another client changed the pod first, which the next poll shows.
                     if refusal.status not in (404, 409):
                         raise
             time.sleep(PAUSE_SECONDS)
@@ -82,7 +82,7 @@ def condition(kind, is_so):
 
 
 def fail(problem):
-    """Ends all threads with the reason of one."""
+    """Ends the whole process with one thread's error."""
     traceback.print_exception(problem.exc_type, problem.exc_value, problem.exc_traceback)
     sys.stderr.flush()
     os._exit(1)

@@ -1,4 +1,4 @@
-"""Works with kinds that a server tells of, one of them its own, through the dynamic client of the package `kubernetes`.
+"""Works with discovered kinds, including one CRD, through the dynamic client of the package `kubernetes`.
 
 Usage: KUBECONFIG=FILE kubernetes_dynamic.py
 """
@@ -14,7 +14,7 @@ connection = config.new_client_from_config()
 
 
 def definition(group, *versions):
-    """A kind `Offer` with a percentage, served in versions of which the first one is stored."""
+    """Returns a CRD for the kind `Offer` with a percentage. The first of its versions is the storage version."""
     schema = {
         "type": "object",
         "properties": {
@@ -51,14 +51,14 @@ class Dynamic(unittest.TestCase):
         self.server = self.connect()
 
     def connect(self):
-        """A client that keeps what it has heard of the server's kinds in a file."""
+        """Returns a client that caches the server's discovery data in a file."""
         return dynamic.DynamicClient(connection, cache_file=os.path.join(self.folder.name, "kinds"))
 
     def kind(self, version, kind):
         return self.server.resources.get(api_version=version, kind=kind)
 
     def test_kinds(self):
-        """What the server tells of its kinds leads to each of them."""
+        """Discovery leads to each of the server's kinds."""
         kinds = self.kind("v1", "ConfigMap"), self.kind("apps/v1", "Deployment"), self.kind("v1", "Namespace")
         self.assertEqual([kind.namespaced for kind in kinds], [True, True, False])
         self.assertIn("scale", kinds[1].subresources)
@@ -66,7 +66,7 @@ class Dynamic(unittest.TestCase):
         self.assertTrue(self.server.version["kubernetes"]["gitVersion"].startswith("v1."))
 
     def test_custom_kind(self):
-        """A kind is made, served in both of its versions, and gone with its objects."""
+        """A CRD is created, served in both of its versions, and deleted with its objects."""
         definitions = self.kind("apiextensions.k8s.io/v1", "CustomResourceDefinition")
         definitions.create(definition("first.example", "v1", "v2"))
         for event in definitions.watch(name="offers.first.example", timeout=20):
@@ -96,7 +96,7 @@ class Dynamic(unittest.TestCase):
             old.get(namespace="default")
 
     def test_apply(self):
-        """Two managers apply what they care for, and hear of each other."""
+        """Two field managers apply their own fields, and get conflicts on each other's."""
         maps = self.kind("v1", "ConfigMap")
 
         def apply(manager, force=None, **data):
@@ -114,7 +114,7 @@ class Dynamic(unittest.TestCase):
         self.assertEqual(apply("two"), {"a": "1"})
 
     def test_watch(self):
-        """A watch begins with what there is, says where that ends, and goes on with what happens."""
+        """A watch sends the initial events, marks their end, and continues with changes."""
         secrets = self.kind("v1", "Secret")
         body = {"metadata": {"name": "first", "labels": {"watched": "yes"}}, "stringData": {"n": "1"}}
         secrets.create(body, namespace="default")

@@ -1,9 +1,9 @@
-"""Keeps a view of ConfigMaps with the informer of the package `kubernetes`, and changes them, while a server goes and comes.
+"""Caches ConfigMaps with the informer of the package `kubernetes`, and changes them while a server restarts.
 
 Usage: KUBECONFIG=FILE kubernetes_informer.py
 
-Prints a line now and then while it writes. At the first SIGUSR1 it stops writing and checks that it was told of every
-write; at the second one that its view is right still, though the server had forgotten what it missed.
+Prints a line now and then while it writes. At the first SIGUSR1 it stops writing and checks that the informer saw every
+write. At the second one it checks that the cache is still correct, although the server has compacted the missed events.
 """
 
 import logging
@@ -17,17 +17,17 @@ from kubernetes import client, config, informer
 from kubernetes.client.exceptions import ApiException
 
 NAMESPACE = "default"
-# How long a server may take to answer again, and a view to be right.
+# How long a server may take to respond again, and the cache to become correct.
 PATIENCE_SECONDS = 20
 
 config.load_kube_config()
 core = client.CoreV1Api()
-# The informer writes down each connection that breaks.
+# The informer logs each broken connection.
 logging.disable()
 
 
 class View:
-    """An informer, and the versions of objects that it was told of."""
+    """An informer, and the resource versions of the events that it received."""
 
     def __init__(self):
         self.versions = []
@@ -42,10 +42,10 @@ class View:
         if isinstance(error, ApiException) and error.status == 410:
             self.expired += 1
         else:
-            time.sleep(0.05)  # the informer itself tries again at once
+            time.sleep(0.05)  # the informer itself retries at once
 
     def wait(self):
-        """Waits until the view is what a list tells, and returns the objects' versions."""
+        """Waits until the cache matches a list, and returns the objects' resource versions."""
         end = time.monotonic() + PATIENCE_SECONDS
         while True:
             fresh = contents(core.list_namespaced_config_map(NAMESPACE).items)
@@ -58,7 +58,7 @@ class View:
 
 
 class Writer:
-    """Creates, changes and deletes a few objects in turn, and knows what became of them."""
+    """Creates, changes and deletes a few objects in turn, and tracks their state."""
 
     def __init__(self):
         self.written = []
@@ -74,14 +74,14 @@ class Writer:
                 self.learn(name)
             self.change(name)
         except (urllib3.exceptions.HTTPError, ApiException) as error:
-            # A deletion is sent again if its answer is lost, and then there is nothing to delete.
+            # A deletion is sent again if its response is lost, and then there is nothing to delete.
             if isinstance(error, ApiException) and error.status < 500 and error.status != 404:
                 raise
             self.unknown.add(name)
             time.sleep(0.05)
 
     def learn(self, name):
-        """Finds out whether a write was carried out whose answer never came."""
+        """Determines whether a write that got no response was applied."""
         found = core.list_namespaced_config_map(NAMESPACE, field_selector="metadata.name=" + name).items
         self.unknown.remove(name)
         self.objects.pop(name, None)
@@ -117,7 +117,7 @@ def check(holds, text):
         sys.exit(text)
 
 
-# Held back for all threads, and asked for when its time has come.
+# The signal is blocked in all threads, and awaited explicitly.
 signals = {signal.SIGUSR1}
 signal.pthread_sigmask(signal.SIG_BLOCK, signals)
 view = View()

@@ -29,7 +29,7 @@ class Objects(unittest.TestCase):
         self.namespace = core.create_namespace(namespace).metadata.name
 
     def refused(self, code, reason, call, *values, **named):
-        """Holds that a request is refused, and returns the server's words."""
+        """Asserts that a request is rejected, and returns the server's message."""
         with self.assertRaises(ApiException) as found:
             call(*values, **named)
         status = client.ApiClient().deserialize(found.exception.body, "V1Status", "application/json")
@@ -37,7 +37,7 @@ class Objects(unittest.TestCase):
         return status
 
     def test_life(self):
-        """Created, read, replaced and deleted; who comes too late is refused."""
+        """An object is created, read, replaced and deleted, and stale writes are rejected."""
         first = core.create_namespaced_config_map(self.namespace, settings("one", color="blue"))
         self.assertEqual(first.data, {"color": "blue"})
         self.assertEqual(core.read_namespaced_config_map("one", self.namespace), first)
@@ -101,7 +101,7 @@ class Objects(unittest.TestCase):
         self.assertEqual((found.spec.replicas, found.status.replicas), (5, 5))
 
     def test_pages(self):
-        """A list in parts is one state, whatever happens between them."""
+        """A paginated list is a consistent snapshot, whatever is written between the pages."""
 
         def create(number, side=None):
             metadata = client.V1ObjectMeta(name="n%02d" % number, labels=side and {"side": side})
@@ -133,7 +133,7 @@ class Objects(unittest.TestCase):
         self.assertEqual(selected(), ["n99"])
 
     def test_values(self):
-        """Times, quantities, bytes and whole numbers come back as they went."""
+        """Times, quantities, bytes and integers round-trip."""
         moment = datetime.datetime(2030, 1, 2, 3, 4, 5, 678901, tzinfo=datetime.timezone.utc)
         leases = client.CoordinationV1Api()
         lease = client.V1Lease(
@@ -155,7 +155,7 @@ class Objects(unittest.TestCase):
         self.assertEqual(core.create_namespaced_service(self.namespace, service).spec.ports[0].target_port, "http")
 
     def test_refusals(self):
-        """What is refused comes with its causes, and what is only tried leaves nothing behind."""
+        """A rejection has its causes, and a dry run stores nothing."""
         status = self.refused(
             422, "Invalid", core.create_namespaced_config_map, self.namespace, settings("Not A Name"))
         self.assertEqual([cause.field for cause in status.details.causes], ["metadata.name"])

@@ -1,11 +1,11 @@
-"""What Kubernetes' own schemas say of objects: one problem a line, none if all is well."""
+"""Validates objects against Kubernetes' own schemas: one line per problem, and none for a valid object."""
 
 import functools
 
 import kubernetes_validate
 from kubernetes_validate import utils
 
-# The package would parse more than a megabyte of definitions again for each object.
+# The package would parse more than a megabyte of schemas again for each object.
 utils.schema_contents = functools.cache(utils.schema_contents)
 
 # The oldest release that the chart names, and the newest whose schemas the package has.
@@ -13,7 +13,7 @@ VERSIONS = ("1.27", "1.37")
 
 
 def problems(thing):
-    """The objections of each version, and "no schema" for a kind that Kubernetes itself does not have."""
+    """Returns the errors for each version, and "no schema" for a kind that Kubernetes itself does not have."""
     found = []
     for version in VERSIONS:
         try:

@@ -1,7 +1,7 @@
-"""Renders and lints a chart with Helm's engine, over many sets of values, and holds the result against Kubernetes' schemas.
+"""Renders and lints a chart with Helm's engine, over many sets of values, and validates the result against Kubernetes' schemas.
 
 Usage: render_chart.py CHART [lint] [schemas] < CASES, where CASES is a JSON list of {"name", "file" or "values", "upgrade"}. Prints a JSON list of
-{"name", "error", "lint", "objects": {FILE: [OBJECT]}, "problems", "notes"}; the error is Helm's refusal. "lint" and
+{"name", "error", "lint", "objects": {FILE: [OBJECT]}, "problems", "notes"}; the error is Helm's message. "lint" and
 "problems" are null unless the arguments ask for these checks.
 """
 

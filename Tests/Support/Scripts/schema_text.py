@@ -1,4 +1,4 @@
-"""Reads the text that describes Kubernetes' types: docs/adr/0006-schema.md tells its format."""
+"""Parses the schema of Kubernetes' types. docs/adr/0006-schema.md describes its format."""
 
 
 class Field:
@@ -14,12 +14,12 @@ class Field:
             end += 1
         self.type, marks = rest[:end], rest[end:]
         self.package = package
-        # Whether a program written in Go tells a zero from nothing.
+        # Whether Go distinguishes a zero value from an absent field.
         self.is_pointer = "*" in marks.split("#")[0].split("|")[0]
-        # Whether the field is a structure that is never missing in Go.
+        # Whether the field is a struct that is never absent in Go.
         self.is_whole = marks.endswith("#{}")
         self.keeps_zero = self.is_pointer or "#" in marks
-        # References say the empty name in the schema's defaults, and leave it out of their JSON.
+        # References default to an empty name in the schema, but omit it from their JSON.
         if self.name == "name" and marks.endswith('#""') and "!" not in marks:
             self.keeps_zero = False
         self.is_schema = "/" in self.type
@@ -50,6 +50,6 @@ class Schema:
 
 
 def target(code, package):
-    """The type that a code means: its package and name."""
+    """Returns the package and name of the type that a code refers to."""
     number, dot, name = code.partition(".")
     return (int(number), name) if dot else (package, code)

@@ -1,10 +1,10 @@
-"""Holds keelsonctl's protobuf against Google's.
+"""Compares keelsonctl's protobuf codec with Google's.
 
     storage_protobuf.py KEELSONCTL SCHEMA SEED
 
-Makes messages of google.protobuf's own out of the schema's text, and for every kind that is stored as protobuf an
-object by chance. What `kube encode` writes must parse to the message that the object gives here; what is serialized
-here must come back from `kube decode` as the object.
+Builds google.protobuf message types from the schema, and a random object for every kind that is stored as protobuf.
+The output of `kube encode` must parse to the message that this script builds for the object, and `kube decode` must
+turn this script's serialization back into the object.
 """
 import base64
 import json
@@ -51,7 +51,7 @@ def small(name, fields):
 
 
 def set_type(field, code, package):
-    """Gives a field its type; lists and maps are told by the caller."""
+    """Sets a field's type. The caller handles lists and maps."""
     if code in SCALARS:
         field.type = SCALARS[code]
     else:
@@ -221,7 +221,7 @@ def field(number, data):
 
 
 def content_of(data):
-    """What stands behind the tag and the length of a field."""
+    """Returns the payload after the tag and the length of a field."""
     place = 1
     while data[place] & 128:
         place += 1
