@@ -514,7 +514,7 @@ let package = Package(
   cxxLanguageStandard: .cxx17
 )
 
-// libFuzzer brings its own main function, so this program exists for `scripts/fuzz` alone.
+// libFuzzer brings its own main function, so this program exists only for `scripts/fuzz`.
 if Context.environment["KEELSON_FUZZING"] != nil {
   package.targets.append(
     .executableTarget(

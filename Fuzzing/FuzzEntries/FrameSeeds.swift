@@ -25,7 +25,7 @@ enum FrameSeeds {
     join([7], Bytes("GET / HTTP/1.1\r\nHost: a\r\n\r\n".utf8)),
   ]
 
-  /// What a server sends on the two calls that `fuzzHTTP2Client` has open.
+  /// The server's frames for the two calls that `fuzzHTTP2Client` has open.
   static let client: [Bytes] = [
     join(
       [6], settings, settingsAnswer, headers(1, responseFields), data(1, message([1, 2, 3])),

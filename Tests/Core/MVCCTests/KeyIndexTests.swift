@@ -33,7 +33,7 @@ struct KeyIndexTests {
     var index = KeyIndex()
     var model = KeyIndexModel()
     for step in 0..<4_500 {
-      // It grows, then shrinks, then grows again.
+      // The index grows, then shrinks, then grows again.
       let removals = (step / 1_500) % 2 == 0 ? 2 : 7
       if numbers.below(10) < removals {
         let key =

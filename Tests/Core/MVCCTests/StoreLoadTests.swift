@@ -69,7 +69,7 @@ struct StoreLoadTests {
       }
     }
     let chunked = try Store(engine: written.engine, configuration: configuration)
-    // One for each chunk, and at least two for the parts of the keys.
+    // One call for each chunk, and at least two for the parts of the keys.
     #expect(calls.withLock { $0 } > 3, "the history fits into one chunk")
     chunked.checkInvariants()
     try chunked.loadValues { true }

@@ -1,8 +1,8 @@
 import Primitives
 import Raft
 
-/// A scenario in a text file: commands, one a line; behind each, indented, what it made happen, which the
-/// runner writes and compares. `expect` lines say what matters, and no rewriting makes them true.
+/// A scenario in a text file, with one command per line. Each command is followed by its indented trace, which the
+/// runner writes and compares. `expect` lines are assertions, which regenerating the traces does not change.
 ///
 ///     cluster 1 2 3 [learners 4] [election T] [flight N] [bytes N] [window N] [load N]
 ///     member N                     one that knows nothing of the group yet

@@ -8,7 +8,7 @@ import Testing
 
 @Suite("Permissions for a lease")
 struct LeasePermissionTests {
-  /// Lets a caller delete ranges of `k...`, and no single key.
+  /// Lets a caller delete ranges of `k...`, but no single key.
   private struct RangesOnly: KeyAuthorizer {
     let keys = KeyRange.prefix(Bytes("k".utf8))
 

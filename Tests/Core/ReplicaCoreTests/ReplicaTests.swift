@@ -54,7 +54,7 @@ struct ReplicaTests {
     }
     _ = carryOut(.leaseExpire(LeaseID(1), term: term))
     #expect(store.lease(LeaseID(1)) == nil)
-    // A lease that is gone already is no error.
+    // Expiring a lease that no longer exists is not an error.
     guard case .success(.leaseExpired) = carryOut(.leaseExpire(LeaseID(1), term: term)) else {
       Issue.record("the expiry of a lease that is gone failed")
       return

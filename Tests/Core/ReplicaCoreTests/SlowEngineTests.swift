@@ -7,7 +7,7 @@ import Testing
 
 @Suite("A follower whose engine is far behind")
 struct SlowEngineTests {
-  /// Three members, of which one has not applied what the others have.
+  /// Three members, one of which lags behind the others in applying entries.
   private struct Scene {
     let group: ReplicaGroup
     let leader: ReplicaGroup.Machine

@@ -32,7 +32,7 @@ private struct InterruptedLog {
     do {
       for _ in 0..<3 {
         try write()
-        // Every start gets one write or sync further than the last, on what that one has left.
+        // Each start gets one write or sync further than the previous one, on the data that the previous one left.
         for number in 1... {
           let kind: DiskFault.Kind = below(3) == 0 ? .powerLoss : .kill
           fixture.disk.inject(

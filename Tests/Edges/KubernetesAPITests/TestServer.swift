@@ -102,7 +102,7 @@ final class TestServer: Sendable {
   /// - Parameter auditLog: records the requests.
   /// - Parameter metrics: count the requests.
   /// - Parameter slowRequestNanoseconds: requests that take longer are logged.
-  /// - Parameter other: the server whose member this API shares; nil for a new member.
+  /// - Parameter other: the member to serve; nil starts a new one.
   /// - Parameter certificate: the client certificate of all connections, in DER; nil for none.
   /// - Parameter change: configures additional authentication methods.
   init(

@@ -2,7 +2,7 @@ import Primitives
 
 @testable import Documents
 
-/// All documents of a text.
+/// Parses all documents of a YAML or JSON stream.
 func documents(
   _ text: String, limits: DocumentLimits = DocumentLimits()
 ) throws(SyntaxError) -> [Node] {
@@ -12,7 +12,7 @@ func documents(
   return nodes
 }
 
-/// The one document of a text, as JSON.
+/// Parses a single document, and returns it as JSON.
 func json(_ text: String) throws -> String {
   let nodes = try documents(text)
   return nodes.map { String(decoding: $0.value.json, as: UTF8.self) }.joined(separator: " ")

@@ -10,7 +10,7 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-/// What kube-apiserver requires of every object that it finds in its store.
+/// The requirements of kube-apiserver for every object in its store.
 @Suite("Stored objects")
 struct StoredObjectTests {
   /// Returns the minimal object of a kind, in its storage encoding.

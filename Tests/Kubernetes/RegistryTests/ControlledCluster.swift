@@ -120,7 +120,7 @@ struct ControlledCluster {
   var time: Int64 = 1_767_323_045
   /// Decides whether a controller's write is applied.
   var isDone: (ControllerWrite) -> Bool = { _ in true }
-  /// What was written, as `CONTROLLER VERB KEY`, the newest last.
+  /// The writes, as `CONTROLLER VERB KEY`, the newest last.
   private(set) var log: [String] = []
   /// Why writes were refused.
   private(set) var refusals: [String] = []

@@ -257,7 +257,7 @@ struct DefinitionControllerTests {
     #expect(cluster.refusals == [])
   }
 
-  @Test("a CRD that is not served says why, and can be deleted")
+  @Test("a CRD that is not served reports why, and can be deleted")
   func invalid() throws {
     var cluster = try ControlledCluster()
     let secret = try cluster.create(

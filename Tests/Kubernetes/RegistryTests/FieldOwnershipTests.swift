@@ -292,7 +292,7 @@ struct FieldOwnershipTests {
   }
 
   @Test(
-    "must apply what fits the schema",
+    "must apply a configuration that fits the schema",
     arguments: [
       (#"{"x":1}"#, ".spec.x: field not declared in schema"),
       (#"{"size":"1"}"#, ".spec.size: expected numeric (int or float), got string"),

@@ -116,7 +116,7 @@ struct ObjectWriteTests {
       store.handle(.init(method: "PUT", path: Self.maps, body: other.json)).refusal?.code == 400)
   }
 
-  @Test("an update re-creates a deleted lease, but not if it still refers to the former one")
+  @Test("an update re-creates a deleted lease, but not with the former one's UID")
   func replacingNothing() throws {
     var store = ObjectServer()
     let path = "/apis/coordination.k8s.io/v1/namespaces/default/leases/n"

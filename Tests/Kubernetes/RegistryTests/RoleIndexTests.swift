@@ -10,7 +10,7 @@ extension RBACIndex {
   /// The default roles and bindings, without aggregated rules.
   static let usual: RBACIndex = {
     var index = RBACIndex()
-    // In the order in which a kube-apiserver listed what it allows.
+    // In the order in which a kube-apiserver listed the permissions.
     let first = ["system:basic-user", "cluster-admin", "system:public-info-viewer"]
     func rank(_ item: BootstrapPolicy.Item) -> Int {
       first.firstIndex(of: item.object.text("metadata", "name")) ?? first.count

@@ -114,7 +114,7 @@ struct ReportTests {
     #expect([3, 1, 2].median == 2 && [4.0, 1].median == 2.5 && [Double]().median.isNaN)
   }
 
-  @Test("every group of rows can be chosen alone")
+  @Test("every group of rows can be selected separately")
   func choice() {
     let bench = Bench(
       programs: [], folder: "", only: ["put-1k"], isQuick: true, port: 1, deadline: 0)

@@ -46,7 +46,7 @@ struct RequestTests {
     #expect(lease.ttl == 600 && lease.id == 0)
   }
 
-  @Test("a key space's puts differ from each other in their keys alone")
+  @Test("a key space's puts differ only in their keys")
   func keySpace() throws {
     let keys = KeySpace("x", count: 100, valueBytes: 300)
     for number in [0, 7, 99] {

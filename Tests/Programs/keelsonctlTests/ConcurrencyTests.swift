@@ -79,7 +79,7 @@ struct ConcurrencyTests {
     #expect(moved.status == 1 && moved.errors == "Error: etcdserver: bad leader transferee\n")
   }
 
-  @Test("a downgrade is validated, enabled and cancelled, and etcd's response is printed")
+  @Test("downgrade validate, enable and cancel are sent, and etcd's responses are printed")
   func downgrade() throws {
     let etcd = try RealEtcd()
     func run(_ arguments: String...) -> Tool.Outcome {

@@ -27,7 +27,7 @@ struct ScriptTests {
     "trap 'echo told; exit 0' TERM; echo begun; while :; do sleep 0.05; done"
 
   @Test(
-    "a command under a lock is signalled when the lock is lost, and the exit status shows it",
+    "a command under a lock is notified when the lock is lost, and the exit status shows it",
     arguments: kinds)
   func lostLock(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
@@ -47,7 +47,7 @@ struct ScriptTests {
   }
 
   @Test(
-    "a command under a lock is signalled when the lock's key is deleted, which admits the next one")
+    "a command under a lock is notified when the lock's key is deleted, which admits the next one")
   func deletedLock() async throws {
     try await withServer(.keelson) { server in
       let holder = try start(server, "lock", "l", "--", "sh", "-c", Self.patient)

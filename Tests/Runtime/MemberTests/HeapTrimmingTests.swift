@@ -76,7 +76,7 @@ struct HeapTrimmingTests {
   @Test("leaves no free blocks for the next large allocation to consolidate")
   func looseBlocks() {
     HeapPreallocation.prepare()
-    // Some may be left of what was freed before, on other threads.
+    // Some loose blocks may remain from earlier frees on other threads.
     let before = HeapPreallocation.looseBytes
     // Frees every second block, so that none can coalesce. There are more than a thread's cache holds.
     var blocks = (0..<20_000).map { _ in malloc(64) }

@@ -80,7 +80,7 @@ struct StoppingMemberTests {
     }
   }
 
-  @Test("reports the outcome to callers that wait for another leader")
+  @Test("reports the outcome of a pending leadership transfer")
   func transfer() async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
@@ -96,7 +96,7 @@ struct StoppingMemberTests {
     "as a removed leader waits until the others know of the removal, but not forever",
     arguments: [true, false])
   func removedLeader(isHeard: Bool) async throws {
-    // It waits for ten election timeouts.
+    // The leader waits for ten election timeouts.
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
     let leader = try await cluster.leader()

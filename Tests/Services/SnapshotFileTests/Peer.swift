@@ -7,7 +7,7 @@ import Testing
 /// The real etcd's programs, and a directory for their files.
 final class Peer {
   let directory: String
-  /// What the last program wrote to its standard error.
+  /// The standard error of the last program.
   private(set) var errors = ""
   private let programs: String
 

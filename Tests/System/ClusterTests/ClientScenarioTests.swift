@@ -92,7 +92,7 @@ private final class ScenarioRecord: Sendable {
   }
 
   static let timeout = Duration.seconds(5)
-  /// How late a busy machine may run a task that is due.
+  /// The longest delay with which a busy machine may run a due task.
   private static let slack = Duration.seconds(5)
 
   private let state = Mutex(State())

@@ -15,7 +15,7 @@ struct LostDisksTests {
       _ = try await cluster.join(node, by: cluster.nodes[0])
       try await waits("\(node.name) to be ready", cluster) { node.isReady }
     }
-    // The flags name only the founders, so neither can ask a member with data at its start.
+    // The flags name only the founders, so neither can reach a member with data at its start.
     for node in founders { try node.wipe() }
     for node in founders { try cluster.start(node) }
     try await cluster.servesData()

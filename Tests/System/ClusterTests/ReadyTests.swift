@@ -4,7 +4,7 @@ import TestPeers
 import TestSupport
 import Testing
 
-/// Members under TLS, and a script that waits for nothing but the line that says that one is ready.
+/// Members under TLS, and a script that waits only for the log line that reports readiness.
 private struct SecureCluster {
   let kind: ServerProcess.Kind
   let certificates = try! Certificates()

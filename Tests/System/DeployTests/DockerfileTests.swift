@@ -2,8 +2,7 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// Containers cannot be built where these tests run; what a build relies on is checked piece by
-/// piece.
+/// Containers cannot be built where these tests run, so the prerequisites of a build are checked one by one.
 @Suite("the Dockerfile")
 struct DockerfileTests {
   private static let root = Programs.packageRoot

@@ -74,7 +74,7 @@ struct MonitoringTests {
     let texts = try Self.queries() + [Self.rules()]
     var named: Set<Substring> = []
     for text in texts {
-      // Labels look like metrics, but stand in braces or behind `by`.
+      // Labels look like metrics, but appear in braces or after `by`.
       let bare = text.replacing(/\{[^{}]*\}/, with: "{}").replacing(/\bby \([^)]*\)/, with: "")
       for match in bare.matches(of: /\b(etcd|grpc|keelson|process)_[a-z0-9_]+/) {
         named.insert(match.0)

@@ -46,7 +46,7 @@ struct CompactionTests {
     )
   }
 
-  @Test("a full store says so, and deletes objects and namespaces that have finalizers")
+  @Test("a full store reports that, and deletes objects and namespaces that have finalizers")
   func full() async throws {
     let cluster = try await KubernetesCluster(flags: ["--quota-backend-bytes", "3000000"])
     try await cluster.mustKubectl("create", "namespace", "shop")

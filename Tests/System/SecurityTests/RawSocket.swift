@@ -1,7 +1,7 @@
 import Foundation
 import ProcessHarness
 
-/// A TCP connection without any protocol, for what no client library would do.
+/// A raw TCP connection, for behaviour that no client library would produce.
 final class RawSocket: @unchecked Sendable {
   let descriptor: Int32
 

@@ -355,7 +355,7 @@ struct RequestBudgetTests {
   func stalled() {
     let budget = RequestBudget(limit: 100_000)
     let idle = RawClient(Self.configuration, requests: budget)
-    // One lacks bytes, and one only its end.
+    // One request lacks bytes, and the other only its end of stream.
     idle.send(Self.request(1, bytes: 40_000, sent: 30_000) + Self.request(3, bytes: 40_000))
     let client = RawClient(Self.configuration, requests: budget)
     client.send(Self.request(1, bytes: 50_000) + Self.end(1))

@@ -13,7 +13,7 @@ private func echo(_ adjust: (inout ServerConfiguration) -> Void = { _ in }) -> S
   return configuration
 }
 
-/// What a handler saw; sessions without a socket run on one thread.
+/// The observations of a handler. Sessions without a socket run on one thread.
 private final class Witness: @unchecked Sendable {
   var call: ServerCall?
   var reasons: [CallStatus] = []

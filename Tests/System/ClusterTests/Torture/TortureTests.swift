@@ -17,7 +17,7 @@ struct TortureTests {
   }
 
   @Test(
-    "rounds with consecutive seeds pass for as long as asked",
+    "rounds with consecutive seeds pass for the requested duration",
     .enabled(if: TortureSettings.minutes != nil, "a long campaign: run `make torture`"))
   func campaign() async throws {
     let end = ContinuousClock.now + .seconds(60 * (TortureSettings.minutes ?? 0))

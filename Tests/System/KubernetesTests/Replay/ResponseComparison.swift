@@ -21,7 +21,7 @@ struct ResponseComparison {
   /// The recorded values, keyed by their actual counterparts: UIDs, ClusterIPs, and generated names.
   private var names: [String: String]
   private var recorded: Set<String> = []
-  /// Objects written up to this revision have values that the server generated itself.
+  /// Resource versions up to this revision are each server's own, so any two of them count as equal.
   private let firstRevision: Int64
 
   init(names: [String: String] = [:], firstRevision: Int64 = 0) {
