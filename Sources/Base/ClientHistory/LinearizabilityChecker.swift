@@ -65,7 +65,7 @@ public struct LinearizabilityChecker: Sendable {
     for key in versions.keys { versions[key]?.sort { $0.revision < $1.revision } }
   }
 
-  /// A write with an unknown outcome was applied if a read returned its value.
+  /// Infers that a write with an unknown outcome was applied if a read returned its value.
   private mutating func addSeenWrites(_ operations: [ClientOperation]) {
     var seen: [Bytes: Revision] = [:]
     for operation in operations {

@@ -26,7 +26,7 @@ public struct RevisionHistory: Sendable {
     }
   }
 
-  /// The revision before the first one that is known.
+  /// The revision just before the first recorded one.
   public let base: Revision
   private var revisions: [[Change]] = []
   private var keys: [Bytes: [(revision: Revision, value: Bytes?)]] = [:]
@@ -40,7 +40,7 @@ public struct RevisionHistory: Sendable {
     self.valuesAreUnique = valuesAreUnique
   }
 
-  /// The newest revision that is known.
+  /// The newest recorded revision.
   public var last: Revision { Revision(base.rawValue + Int64(revisions.count)) }
 
   /// Returns the changes of a revision in order, or nil if it is unknown.
@@ -75,9 +75,7 @@ public struct RevisionHistory: Sendable {
     return nil
   }
 
-  /// A key's version at a revision; nil where it did not exist.
-  ///
-  /// Cost: logarithmic in the key's versions.
+  /// Returns a key's version at a revision, or nil if the key did not exist then. Cost: O(log n) in the key's versions.
   public func version(of key: Bytes, at revision: Revision) -> Version? {
     guard let versions = keys[key] else { return nil }
     var low = 0
@@ -90,6 +88,6 @@ public struct RevisionHistory: Sendable {
     return Version(value: value, modified: versions[low - 1].revision)
   }
 
-  /// The revision that set a value, where values are unique; nil if none did.
+  /// Returns the revision that wrote a value, or nil if none did. Requires `valuesAreUnique`.
   public func revision(thatWrote value: Bytes) -> Revision? { writers[value] }
 }

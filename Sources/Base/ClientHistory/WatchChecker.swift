@@ -9,7 +9,7 @@ public struct WatchChecker: Sendable {
   public private(set) var last: Revision
   private let from: Bytes
   private let end: Bytes?
-  /// The number of events received of the revision after `last`.
+  /// The number of events received so far for the revision after `last`.
   private var partial = 0
 
   /// Checks a watch on the keys in `from..<end`, starting after a revision. A nil `end` means no upper bound.

@@ -5,10 +5,10 @@ internal import Glibc
 /// With a predictable name, another user with write access to the directory could plant a symlink or file there, and
 /// receive the contents.
 public struct AtomicFile: Sendable {
-  /// The suffix of all such files.
+  /// The file name suffix of temporary files.
   public static let ending = ".part"
   public let path: String
-  /// The caller must close this descriptor.
+  /// The open file descriptor, which the caller must close.
   public let descriptor: Int32
 
   private static let attemptsMax = 16

@@ -1,12 +1,11 @@
 internal import Synchronization
 
-/// A file whose writes go to the device in whole blocks, without a copy in the page cache.
+/// A file that is written with direct I/O in whole blocks, bypassing the page cache.
 ///
-/// For files that are written once and rarely read: a page of the cache costs more to find and fill than the bytes
-/// cost to write, and evicts one that is read. Reads go through the cache, which the kernel keeps coherent. Writes
-/// may have any offset and length: what precedes them in their first block is kept, and what follows them in their
-/// last block becomes zero. If the device rejects a direct write (EINVAL), because its blocks are larger, that write
-/// and all later ones go through the cache.
+/// It suits files that are written once and rarely read: filling the page cache costs more than the write itself, and
+/// evicts useful pages. Reads use the page cache, which the kernel keeps coherent. Writes may have any offset and
+/// length: earlier bytes in the first block are preserved, and later bytes in the last block are zeroed. If the device
+/// has larger blocks and rejects a direct write (EINVAL), that write and all later ones use the page cache.
 ///
 /// It makes no system calls itself, so real and simulated disks run the same code.
 ///
@@ -28,7 +27,7 @@ package final class DirectIOFile: File, @unchecked Sendable {
   private var bufferedBlock: Int64?
   private var isDirectRejected = false
 
-  /// Combines two handles of a file whose size fits the layout: an ordinary one, and one for direct writes.
+  /// Wraps a buffered and a direct-I/O handle of one file, whose size must be a multiple of the block size.
   package init(_ file: any File, direct: any File, size: Int64, layout: DirectIOLayout) {
     self.file = file
     self.direct = direct
@@ -47,7 +46,7 @@ package final class DirectIOFile: File, @unchecked Sendable {
 
   package func write(_ bytes: UnsafeRawBufferPointer, at offset: Int64) throws(FileError) {
     try lock.withLock { _ throws(FileError) in
-      // Whole-block writes past the end would pad the file beyond the written data.
+      // Use a buffered write to extend the file, because a whole-block write would pad it beyond the written data.
       if offset + Int64(bytes.count) > end {
         bufferedBlock = nil
         return unsafe try file.write(bytes, at: offset)
@@ -66,7 +65,7 @@ package final class DirectIOFile: File, @unchecked Sendable {
   package func preallocate(_ size: Int64) throws(FileError) { try file.preallocate(size) }
 
   package func truncate(to size: Int64) throws(FileError) {
-    // Writes go through the cache until the file is opened again.
+    // Disable direct I/O: writes use the page cache until the file is reopened.
     lock.withLock { _ in end = 0 }
     try file.truncate(to: size)
   }
@@ -75,7 +74,7 @@ package final class DirectIOFile: File, @unchecked Sendable {
 
   package func synchronizeData() throws(FileError) { try file.synchronizeData() }
 
-  /// Writes the blocks that `piece` touches, with one write.
+  /// Writes the blocks that `piece` overlaps, in one direct write.
   private func writePiece(_ piece: UnsafeRawBufferPointer, at offset: Int64) throws(FileError) {
     let blockBytes = layout.blockBytes
     let head = Int(offset % Int64(blockBytes))
@@ -96,7 +95,7 @@ package final class DirectIOFile: File, @unchecked Sendable {
     unsafe try writeBlocks(UnsafeRawBufferPointer(part(0..<padded)), at: first)
     if used == padded { return }
 
-    // The next write usually continues in the last block.
+    // Keep the last block in the buffer, because the next write usually continues in it.
     let last = padded - blockBytes
     if last > 0 { unsafe buffer.copyMemory(from: UnsafeRawBufferPointer(part(last..<padded))) }
     bufferedBlock = first + Int64(last)

@@ -7,7 +7,8 @@ public struct DirectIOLayout: Hashable, Sendable {
   /// The length of the longest direct write; a multiple of `blockBytes`, and at least two blocks.
   public let pieceBytes: Int
   #if DEBUG || PLANTED_BUGS
-    /// A planted bug: pieces end in the middle of a block, so each one zeroes the start of the next.
+    /// A deliberate bug for tests: direct writes end in the middle of a block, so each one zeroes the start of the
+    /// next.
     package var splitsInsideBlocks = false
   #endif
 
@@ -26,10 +27,10 @@ public struct DirectIOLayout: Hashable, Sendable {
     fileBytes > 0 && fileBytes.isMultiple(of: Int64(blockBytes))
   }
 
-  /// Returns how many of the `remaining` bytes at `offset` go into the next piece.
+  /// Returns how many of the `remaining` bytes at `offset` go into the next direct write.
   ///
-  /// Only the last piece may end inside a block, because the rest of that block is zeroed. So rewriting existing data
-  /// never changes it, even if the process is killed between pieces.
+  /// Only the last write may end inside a block, because the rest of that block is zeroed. So rewriting existing data
+  /// never changes it, even if the process is killed between writes.
   func pieceLength(at offset: Int64, remaining: Int) -> Int {
     #if DEBUG || PLANTED_BUGS
       if splitsInsideBlocks { return min(remaining, pieceBytes - blockBytes) }

@@ -1,6 +1,6 @@
-/// A source of random numbers; safe from any thread.
+/// A thread-safe source of random numbers.
 public protocol Entropy: AnyObject, Sendable {
-  /// The next 64 random bits.
+  /// Returns 64 random bits.
   func next() -> UInt64
 }
 

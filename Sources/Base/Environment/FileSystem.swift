@@ -27,7 +27,7 @@ public protocol FileSystem: AnyObject, Sendable {
   /// Unlinks a file. Open handles stay usable.
   func remove(_ path: String) throws(FileError)
 
-  /// The names of files and directories in a directory, without `.` and `..`, in bytewise order.
+  /// Returns the names of a directory's entries, without `.` and `..`, in bytewise order.
   func list(_ directory: String) throws(FileError) -> [String]
 
   /// Returns the size of a file in bytes.
@@ -50,7 +50,7 @@ public protocol FileSystem: AnyObject, Sendable {
   func lock(directory path: String) throws(FileError) -> any DirectoryLock
 }
 
-/// A simulated file system, whose contents no external client can choose.
+/// Marks a simulated file system, to which no untrusted client can write.
 package protocol SimulatedFileSystem: FileSystem {}
 
 /// An open file, which is closed on deinit.
@@ -60,18 +60,17 @@ public protocol File: AnyObject, Sendable {
   /// The path that the file was opened by.
   var path: String { get }
 
-  /// Reads at `offset` until `buffer` is full or the file ends; returns the bytes read.
+  /// Reads at `offset` until `buffer` is full or the file ends, and returns the number of bytes read.
   func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int64) throws(FileError) -> Int
 
   /// Writes all of `bytes` at `offset`, extending the file if needed. Not durable until synced.
   func write(_ bytes: UnsafeRawBufferPointer, at offset: Int64) throws(FileError)
 
-  /// Reserves space so that the file has at least `size` bytes, new ones reading as zero.
-  ///
-  /// Throws `noSpace` now rather than at a later write.
+  /// Preallocates the file to at least `size` bytes, so that `noSpace` is thrown now and not at a later write. New
+  /// bytes read as zero.
   func preallocate(_ size: Int64) throws(FileError)
 
-  /// Cuts or extends the file to `size` bytes, new ones reading as zero.
+  /// Truncates or extends the file to `size` bytes. New bytes read as zero.
   func truncate(to size: Int64) throws(FileError)
 
   func size() throws(FileError) -> Int64

@@ -11,7 +11,7 @@ public final class LinuxEntropy: Entropy {
 
   public func next() -> UInt64 { Self.reserve.withLock { $0.next() } }
 
-  /// Random numbers that have not been handed out yet.
+  /// A buffer of unused random numbers.
   private struct Reserve {
     /// 256 bytes, the most that `getentropy` returns in one call.
     private var numbers = InlineArray<32, UInt64>(repeating: 0)

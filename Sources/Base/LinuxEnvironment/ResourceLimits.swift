@@ -16,7 +16,7 @@ public struct ResourceLimits: Hashable, Sendable {
     read: SystemFile.contents, machineProcessors: max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))),
     memory: [(machineBytes, "the machine's memory")] + processLimits)
 
-  /// Takes the lowest of all known limits.
+  /// Determines the lowest CPU and memory limits that apply.
   /// - Parameters:
   ///   - read: returns a file's contents, or nil if it cannot be read.
   ///   - memory: memory limits besides those of cgroups. Must not be empty.

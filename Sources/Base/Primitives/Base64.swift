@@ -5,7 +5,7 @@ public enum Base64 {
   private static let standardValues = values(of: alphabet)
   private static let urlValues = values(of: alphabet.dropLast(2) + "-_".utf8)
 
-  // Entries of the decoding tables, besides the digits 0 to 63.
+  // Marker values in the decoding tables, distinct from the digit values 0 to 63.
   private static let lineBreak: UInt8 = 64
   private static let paddingMark: UInt8 = 65
   private static let invalid: UInt8 = 66

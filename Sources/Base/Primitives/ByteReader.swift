@@ -1,7 +1,7 @@
 public enum DecodingError: Error, Hashable, Sendable {
-  /// The bytes end inside a number, a field or a length.
+  /// The input ends in the middle of a value.
   case truncated
-  /// A varint of more than ten bytes, a field number 0, an unknown wire type, or a number out of its range.
+  /// The input has a varint of more than ten bytes, field number 0, an unknown wire type, or a number out of range.
   case malformed
 }
 

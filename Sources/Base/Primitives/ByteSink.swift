@@ -16,13 +16,13 @@ extension ByteSink {
     append(UInt8(truncatingIfNeeded: rest))
   }
 
-  /// Appends a protobuf field of wire type 0; a zero is left out, as proto3 does.
+  /// Appends a protobuf varint field. As in proto3, zero is omitted.
   @inlinable
   public mutating func appendVarintField(_ field: UInt64, _ number: Int64) {
     appendVarintField(field, UInt64(bitPattern: number))
   }
 
-  /// Appends a protobuf field of wire type 0; a zero is left out, as proto3 does.
+  /// Appends a protobuf varint field. As in proto3, zero is omitted.
   @inlinable
   public mutating func appendVarintField(_ field: UInt64, _ number: UInt64) {
     if number == 0 { return }
@@ -30,13 +30,13 @@ extension ByteSink {
     appendVarint(number)
   }
 
-  /// Appends a protobuf field of wire type 0; `false` is left out, as proto3 does.
+  /// Appends a protobuf boolean field. As in proto3, `false` is omitted.
   @inlinable
   public mutating func appendBoolField(_ field: UInt64, _ flag: Bool) {
     if flag { appendVarintField(field, UInt64(1)) }
   }
 
-  /// Appends a protobuf field of wire type 2; an empty one is left out, as proto3 does.
+  /// Appends a length-delimited protobuf field. As in proto3, an empty one is omitted.
   @inlinable
   public mutating func appendBytesField(_ field: UInt64, _ content: Bytes) {
     if content.isEmpty { return }
@@ -44,7 +44,7 @@ extension ByteSink {
     unsafe content.withUnsafeBytes { unsafe append($0) }
   }
 
-  /// Appends the tag and length of a protobuf field of wire type 2, whose `length` bytes come next.
+  /// Appends the tag and length of a length-delimited protobuf field. The caller appends its `length` bytes.
   @inlinable
   public mutating func appendLengthDelimited(_ field: UInt64, length: Int) {
     appendVarint(field << 3 | 2)
@@ -81,7 +81,7 @@ public struct MessageWriter: ByteSink {
 }
 
 extension Bytes {
-  /// A message of exactly `count` bytes, which `body` writes. Cost: one allocation.
+  /// Creates a message of exactly `count` bytes, which `body` writes. Cost: one allocation.
   @inlinable
   public static func message(count: Int, _ body: (inout MessageWriter) -> Void) -> Bytes {
     unsafe Bytes(unsafeUninitializedCapacity: count) { memory, initializedCount in

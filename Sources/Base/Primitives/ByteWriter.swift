@@ -37,7 +37,7 @@ public struct ByteWriter: ByteSink, Sendable {
     for byte in 0..<4 { bytes[position + byte] = UInt8(truncatingIfNeeded: number >> (8 * byte)) }
   }
 
-  /// The number of bytes that a varint takes: 1 to 10.
+  /// Returns the encoded size of a varint: 1 to 10 bytes.
   public static func varintLength(_ number: UInt64) -> Int {
     (64 - (number | 1).leadingZeroBitCount + 6) / 7
   }

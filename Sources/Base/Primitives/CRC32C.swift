@@ -2,7 +2,7 @@ internal import CChecksum
 
 /// The checksum of every record that Keelson writes: CRC-32C (Castagnoli), as in RFC 3720, appendix B.4.
 public enum CRC32C {
-  /// The checksum of some bytes, continued from that of the bytes before them.
+  /// Returns the checksum of `bytes`, continuing from the checksum of the preceding bytes.
   ///
   /// Cost: about 0.05 ns a byte with a CRC instruction, 0.6 ns without.
   public static func checksum(_ bytes: UnsafeRawBufferPointer, continuing crc: UInt32 = 0) -> UInt32
@@ -10,7 +10,7 @@ public enum CRC32C {
     unsafe keelson_crc32c(crc, bytes.baseAddress, bytes.count)
   }
 
-  /// The checksum of some bytes, continued from that of the bytes before them.
+  /// Returns the checksum of `bytes`, continuing from the checksum of the preceding bytes.
   public static func checksum(_ bytes: [UInt8], continuing crc: UInt32 = 0) -> UInt32 {
     unsafe bytes.withUnsafeBytes { unsafe checksum($0, continuing: crc) }
   }

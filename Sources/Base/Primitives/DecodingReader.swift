@@ -60,7 +60,7 @@ public struct UnownedByteReader: DecodingReader {
   @usableFromInline let bytes: UnsafeRawBufferPointer
   @usableFromInline var position = 0
 
-  /// The reader must not outlive `bytes`.
+  /// Creates a reader, which must not outlive `bytes`.
   @unsafe @inlinable
   public init(_ bytes: UnsafeRawBufferPointer) { unsafe self.bytes = bytes }
 

@@ -11,9 +11,9 @@ public struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
   public static let unknown = FeatureLevel(rawValue: 0)
   /// The level that every release supports.
   public static let first = FeatureLevel(rawValue: 1)
-  /// Adds member instances, so that a member that has lost its data is detected.
+  /// Adds the IDs of members' data directories, so that a member that has lost its data is detected.
   public static let instances = FeatureLevel(rawValue: 2)
-  /// Adds timelines, revision times and cleanup transactions.
+  /// Adds timeline IDs, the write times of revisions, and cleanup transactions.
   public static let timelines = FeatureLevel(rawValue: 3)
   /// The highest level that this release supports.
   public static let newest = timelines

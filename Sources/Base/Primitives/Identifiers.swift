@@ -8,7 +8,7 @@ public struct LogIndex: RawRepresentable, Hashable, Comparable, Sendable, Custom
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
-  /// Before the first entry.
+  /// The index before the first log entry.
   public static let zero = LogIndex(0)
 
   @inlinable
@@ -20,7 +20,7 @@ public struct LogIndex: RawRepresentable, Hashable, Comparable, Sendable, Custom
   public var description: String { String(rawValue) }
 }
 
-/// A Raft term: the number of elections that were started, as far as a member knows; from 1.
+/// A Raft term, starting at 1. Each election increments it.
 public struct Term: RawRepresentable, Hashable, Comparable, Sendable, CustomStringConvertible {
   public var rawValue: UInt64
 
@@ -30,7 +30,7 @@ public struct Term: RawRepresentable, Hashable, Comparable, Sendable, CustomStri
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
-  /// Before the first election.
+  /// The term before the first election.
   public static let zero = Term(0)
 
   @inlinable

@@ -1,6 +1,6 @@
 /// JSON string encoding (RFC 8259, section 7).
 public enum JSONText {
-  /// A string in quotes, with everything escaped that JSON requires.
+  /// Returns a string as a quoted and escaped JSON literal.
   /// - Parameter escapesMarkup: whether to also escape `<`, `>`, `&`, U+2028 and U+2029, as Go does.
   public static func quoted(_ text: String, escapesMarkup: Bool = false) -> String {
     var result = "\""

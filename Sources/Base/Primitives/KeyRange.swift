@@ -4,7 +4,7 @@ public struct KeyRange: Hashable, Sendable {
   /// The exclusive upper bound. Empty means only `key`, and a single zero byte means no upper bound.
   public var end: Bytes
 
-  /// The default `end` gives a single key.
+  /// Creates a range. Without `end`, it contains only `key`.
   public init(_ key: Bytes, end: Bytes = []) {
     self.key = key
     self.end = end
@@ -27,7 +27,7 @@ public struct KeyRange: Hashable, Sendable {
     return isOpen || isOrdered(other, before: end)
   }
 
-  /// The range of all keys that begin with `prefix`.
+  /// Returns the range of all keys that start with `prefix`.
   public static func prefix(_ prefix: Bytes) -> KeyRange {
     if prefix.isEmpty { return KeyRange([0], end: [0]) }
     var end = prefix

@@ -10,7 +10,7 @@ public struct LogEntry: Hashable, Sendable {
   }
 
   public var index: LogIndex
-  /// The term of the leader that appended it.
+  /// The term of the leader that appended the entry.
   public var term: Term
   public var kind: Kind
   /// The encoded command or membership change.

@@ -4,13 +4,13 @@
 public enum PlantedBug: String, CaseIterable, Hashable, Sendable {
   /// A sync of the log is skipped, and reported as done.
   case skippedSync = "skipped-sync"
-  /// An entry of an earlier term is committed by counting.
+  /// A leader commits an entry of an earlier term by counting replicas (figure 8 of the Raft paper).
   case oldTermCommit = "old-term-commit"
   /// A member that restarts forgets whom it voted for.
   case forgottenVote = "forgotten-vote"
   /// A leader serves a read without confirming its leadership with a quorum.
   case unconfirmedRead = "unconfirmed-read"
-  /// A leader counts its own log before it is durable.
+  /// A leader counts its own log towards a quorum before it is durable.
   case earlyOwnCount = "early-own-count"
   /// A follower appends entries without checking the term of the preceding entry.
   case uncheckedAppend = "unchecked-append"
@@ -26,24 +26,24 @@ public enum PlantedBug: String, CaseIterable, Hashable, Sendable {
   case forgetfulVoter = "forgetful-voter"
   /// A sync mark is written before the log write that it covers is synced.
   case earlyMark = "early-mark"
-  /// An initial member with a new disk votes as if it were its original instance.
+  /// An initial member with a new disk votes as if it still had its original data.
   case newDiskVoter = "new-disk-voter"
   /// A leader commits its own removal before the others can know of it, and stops after an election timeout.
   case hastyDeparture = "hasty-departure"
   /// A lease is renewed without regard to an in-flight checkpoint.
   case unnotedRemainder = "unnoted-remainder"
-  /// Stale data in a recycled segment is taken for a later write if it merely resembles a record header.
+  /// Stale data in a recycled segment is mistaken for a later write if it merely resembles a record header.
   case trustedHeader = "trusted-header"
   /// The first log segment has no salt, so client values can be mistaken for records.
   case saltlessLog = "saltless-log"
 
   /// A follower reports that a proposal forwarded to a deposed leader was not applied, although its outcome is unknown.
   case deniedForward = "denied-forward"
-  /// An initial member with a new disk refuses members that joined later, so they cannot stop its bootstrap.
+  /// An initial member with a new disk rejects members that joined later, so they cannot stop its bootstrap.
   case blindBootstrap = "blind-bootstrap"
-  /// A member refuses members that were added while it was down.
+  /// A member rejects members that were added while it was down.
   case refusedNewcomer = "refused-newcomer"
-  /// A member applies its limit for client requests to messages of other members.
+  /// A member applies the size limit for client requests to messages from other members.
   case clientLimitForPeers = "client-limit-for-peers"
   /// A direct write is split inside a block, so recovery zeroes acknowledged bytes until it writes the next piece.
   case unalignedPieces = "unaligned-pieces"

@@ -5,7 +5,7 @@ public enum ProtocolLimits {
   public static let requestBytes = 1_572_864
   /// How much a gRPC message may exceed the request limit. A larger one fails with ResourceExhausted.
   public static let messageOverheadBytes = 524_288
-  /// The largest response, which is also the most that grpc-go clients accept. A larger one fails with
+  /// The maximum size of a response, which is also the limit of grpc-go clients. A larger one fails with
   /// ResourceExhausted.
   public static let answerBytes = 2_147_483_647
 }

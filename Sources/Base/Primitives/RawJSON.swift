@@ -8,10 +8,10 @@ public struct RawJSON {
     self.range = range
   }
 
-  /// Returns nil unless `bytes` are exactly one value in UTF-8, with at most `depthMax` nested arrays and objects.
+  /// Parses exactly one UTF-8 JSON value with at most `depthMax` levels of nesting. Returns nil for any other input.
   public init?(_ bytes: Bytes, depthMax: Int) {
     var scanner = JSONScanner(bytes, in: bytes.indices, depthMax: depthMax)
-    // The scanner would skip a vertical tab or a form feed as whitespace.
+    // Reject vertical tabs and form feeds explicitly, because the scanner would skip them as whitespace.
     guard let value = scanner.value(), scanner.isAtEnd(),
       !bytes.contains(where: { $0 == 0x0b || $0 == 0x0c }),
       !scanner.hasUnicode || String(validating: bytes, as: UTF8.self) != nil

@@ -1,4 +1,4 @@
-/// The random identity of one history of a store.
+/// The random ID of one history of a store.
 ///
 /// A bootstrap, a restore and `--force-new-cluster` each start a new timeline. The cluster ID cannot serve for this: it
 /// is derived from URLs, so an emptied cluster gets the same one again.
@@ -7,7 +7,7 @@ public struct TimelineID: RawRepresentable, Hashable, Sendable, LosslessStringCo
 
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 
-  /// Parses exactly the format of `description`.
+  /// Parses sixteen lower-case hexadecimal digits.
   public init?(_ text: String) {
     guard let number = UInt64(text, radix: 16) else { return nil }
     rawValue = number

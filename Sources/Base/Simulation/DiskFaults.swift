@@ -3,9 +3,9 @@ internal import Environment
 /// A fault to inject into a call of a simulated disk.
 public struct DiskFault: Hashable, Sendable {
   public enum Duration: Hashable, Sendable {
-    /// Only that call fails.
+    /// Only the selected call fails.
     case once
-    /// That call and all that follow fail.
+    /// The selected call and all later ones fail.
     case permanent
   }
 
@@ -24,7 +24,7 @@ public struct DiskFault: Hashable, Sendable {
     case kill
   }
 
-  /// Which calls are counted until the fault strikes.
+  /// Which calls are counted to select the one that fails.
   public enum Counting: Hashable, Sendable {
     /// All calls of the disk and its files.
     case allCalls
@@ -32,7 +32,7 @@ public struct DiskFault: Hashable, Sendable {
     case writesAndSyncs
   }
 
-  /// Which call fails, from 1.
+  /// The number of the call that fails, starting at 1.
   public var call: Int
   public var duration: Duration
   public var kind: Kind

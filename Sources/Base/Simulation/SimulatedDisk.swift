@@ -12,7 +12,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
     /// Inode 0 is the root directory. The inodes of directories have no contents.
     var inodes = [SimulatedInode()]
     var tree = SimulatedTree()
-    /// Directories that are locked.
+    /// The inodes of the locked directories.
     var locks: [Int] = []
     var epoch = 0
     var calls = 0
@@ -27,10 +27,10 @@ public final class SimulatedDisk: SimulatedFileSystem {
   private let directIO: DirectIOLayout
   private let state = Mutex(State())
 
-  /// An empty disk with a root directory.
+  /// Creates an empty disk with a root directory.
   ///
   /// - Parameter directIO: how direct writes are split; by default a block is a sector. As on Linux, it applies to
-  ///   files that are a whole number of blocks long.
+  ///   files whose size is a multiple of the block size.
   public init(sectorBytes: Int = 512, directIO: DirectIOLayout? = nil) {
     self.sectorBytes = sectorBytes
     self.directIO = directIO ?? DirectIOLayout(blockBytes: sectorBytes)
@@ -38,7 +38,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
 
   // MARK: Faults
 
-  /// The number of calls on the disk and its files. Until an injected fault fires, only the calls that it counts.
+  /// The number of calls on the disk and its files. Until an injected fault fires, only calls of the kind it counts.
   public var calls: Int { state.withLock { $0.calls } }
 
   /// Injects a fault, or clears it if nil, and resets the call counter.
@@ -65,7 +65,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
   /// Limits the total size of all files. Writes beyond it throw `noSpace`.
   public func setCapacity(_ bytes: Int) { state.withLock { $0.capacity = bytes } }
 
-  /// The errno of every call after a power loss or kill. The process is considered dead, and must learn nothing of the
+  /// The errno of every call after a power loss or kill. The process is considered dead, so it must not observe the
   /// disk.
   static let isGone: Int32 = 19  // ENODEV
 

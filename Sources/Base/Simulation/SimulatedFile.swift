@@ -34,7 +34,7 @@ final class SimulatedFile: File {
 
   func write(_ bytes: UnsafeRawBufferPointer, at offset: Int64) throws(FileError) {
     let copy = unsafe [UInt8](bytes)
-    // A failed write leaves its first half behind.
+    // Simulate a partial write: on failure, only the first half of the bytes is written.
     let half = { (inode: inout SimulatedInode) in
       inode.write(Array(copy.prefix(copy.count / 2)), at: Int(offset))
     }

@@ -44,7 +44,7 @@ struct SimulatedInode {
 
   /// Simulates a power loss, in which each sector of each unsynced write independently survives or is lost.
   mutating func crash(sectorBytes: Int, chance: (UInt64) -> UInt64) {
-    // Some crashes lose all, some keep all, most tear.
+    // Choose whether the crash loses all unsynced writes, keeps all, or tears them at random.
     let mode = chance(4)
     for change in changes {
       switch change {

@@ -8,7 +8,7 @@ public struct SimulatedNetwork {
   public struct Conditions: Hashable, Sendable {
     public var lossPerMille: Int
     public var duplicatesPerMille: Int
-    /// The share of messages that are delayed by up to `stragglerDelay`.
+    /// The number of messages per thousand that are delayed by up to `stragglerDelay`.
     public var stragglersPerMille: Int
     /// The minimum latency.
     public var delay: Duration
@@ -54,7 +54,7 @@ public struct SimulatedNetwork {
   private var cut: Set<Link> = []
   private let entropy: any Entropy
 
-  /// Creates a network with calm conditions and no partitions.
+  /// Creates a network with no message loss and no partitions.
   public init(entropy: any Entropy) { self.entropy = entropy }
 
   public func isOpen(_ link: Link) -> Bool { !cut.contains(link) }

@@ -4,13 +4,13 @@ public import Logging
 internal import Primitives
 
 public enum LogFormat: String, Sendable {
-  /// One JSON object a line: `level`, `ts`, `caller`, `msg`, and the metadata beside them.
+  /// One JSON object per line, with `level`, `ts`, `caller`, `msg` and the metadata fields.
   case json
   /// Human-readable columns: time, level, caller, message, metadata.
   case console
 }
 
-/// Writes log lines to a file descriptor, one `write` a line, so that lines of several threads never mix.
+/// Writes each log line to a file descriptor with a single `write`, so that lines from several threads never mix.
 public struct LineLogHandler: LogHandler {
   public var metadata: Logger.Metadata = [:]
   public var logLevel: Logger.Level

@@ -126,7 +126,7 @@ public final class LogFile: Sendable {
     removeOld(rotation)
   }
 
-  /// The directory with its trailing slash, the base name, and the extension with its dot.
+  /// The path, split into the directory with its trailing slash, the base name, and the extension with its dot.
   private var parts: (folder: String, stem: String, ending: String) {
     let start = path.lastIndex(of: "/").map { path.index(after: $0) } ?? path.startIndex
     let name = path[start...]

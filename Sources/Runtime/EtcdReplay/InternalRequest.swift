@@ -1,16 +1,15 @@
-public import Primitives
-public import ReplicaCore
-
 internal import Access
 internal import EtcdProtocol
 internal import Foundation
 internal import MVCC
+public import Primitives
+public import ReplicaCore
 internal import SwiftProtobuf
 
 /// An entry of etcd's log (`etcdserverpb.InternalRaftRequest`), reduced to its effect on keys, leases, alarms, users
 /// and roles.
 public struct InternalRequest: Hashable, Sendable {
-  /// Nil for entries without such an effect, such as a login, member attributes or the cluster version.
+  /// The equivalent command. Nil for entries that change no data, such as a login or the cluster version.
   public var command: Command?
   public var author: CommandAuthor
 
@@ -55,7 +54,8 @@ public struct InternalRequest: Hashable, Sendable {
     self.author = author
   }
 
-  /// Field numbers of reads, logins, member attributes, cluster versions and downgrades.
+  /// The protobuf field numbers of requests that are skipped: reads, logins, member attributes, versions and
+  /// downgrades.
   private static let withoutEffect: Set<UInt64> = [
     3, 1012, 1013, 1102, 1106, 1107, 1202, 1300, 1301, 1302, 9900,
   ]
@@ -192,7 +192,7 @@ private enum Kind: UInt64 {
     }
   }
 
-  /// Returns the stored password hash. The log has it in Base64, unless it has the plain password.
+  /// Decodes the Base64 password hash in a log entry, or hashes the plain password if the entry has no hash.
   private func passwordHash(
     _ encoded: String, _ password: String, _ hash: (Bytes) throws(DecodingError) -> Bytes
   ) throws -> Bytes {

@@ -4,7 +4,7 @@ internal import SnapshotFile
 
 /// Verifies a backup file.
 enum BackupCheck {
-  /// Checks a file's SHA-256 and its pages, and hashes its history.
+  /// Verifies a snapshot file's SHA-256 and bbolt pages, and hashes its history.
   static func read(_ path: String) throws(BackupFailure) -> SnapshotHash {
     do {
       return try SnapshotHash(of: SnapshotReader(FileAccess(path: path)))
@@ -13,10 +13,10 @@ enum BackupCheck {
     }
   }
 
-  /// Verifies a file's SHA-256 and pages as a restore would, and compares the hash of its history with the store's.
+  /// Verifies a snapshot file as a restore would, and compares the hash of its history with the store's.
   static func check(_ path: String, against expected: StoreHash) throws(BackupFailure) {
     let found = try read(path)
-    // A store without any write has no record of its revision.
+    // The file's revision may be lower, because a store without any write has no record of its revision.
     guard found.hash == expected.hash, found.revision <= expected.hashRevision,
       found.compacted == max(.zero, expected.compactRevision)
     else {

@@ -6,7 +6,7 @@ struct BackupFolder: Sendable {
   let path: String
   /// The part of the file names that distinguishes members that share the directory.
   let memberName: String
-  /// Bytes that must stay free for the store if it is on the same file system.
+  /// The number of bytes that must stay free for the store if it is on the same file system.
   static let reserveBytes: Int64 = 64 << 20
 
   /// Creates the directory if needed, and removes partial files of an earlier process.

@@ -31,7 +31,7 @@ public final class BackupJob: Sendable {
     record = BackupStatus(intervalSeconds: settings?.intervalSeconds ?? 0)
   }
 
-  /// Starts the job. Call it only once.
+  /// Starts the backup thread. Call it only once.
   public func start() throws(MemberError) {
     guard let settings else { return }
     let isEmpty = member.store.currentRevision <= Revision(1)

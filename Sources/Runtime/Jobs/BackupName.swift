@@ -6,7 +6,7 @@ struct BackupName: Hashable, Sendable {
   /// Unix time at which the backup started.
   var time: Int64
   var revision: Revision
-  /// Nil if the store had no timeline yet.
+  /// The store's timeline ID, or nil if it had none yet.
   var timeline: TimelineID?
 
   private static let stampCount = 16

@@ -8,8 +8,8 @@ public enum BackupRetention: Hashable, Sendable {
   /// Keeps the backups that are at most this many seconds old.
   case seconds(Int64)
 
-  /// The most backups that expire by age in one run, so that a clock far ahead or a long downtime does not delete them
-  /// all.
+  /// The maximum number of backups that expire by age in one run, so that a clock far ahead or a long downtime does not
+  /// delete them all.
   static let expiredAtOnce = 2
 
   /// Parses a number of files, where 0 means all, or a duration of at least a second.
@@ -24,7 +24,7 @@ public enum BackupRetention: Hashable, Sendable {
     }
   }
 
-  /// The backups to delete now that `new` is verified.
+  /// Returns the backups to delete now that `new` is verified.
   ///
   /// Only a backup of the same timeline, at the same or a lower revision, is superseded by the new one. Revisions give
   /// the order, because the clock may have been wrong.

@@ -5,17 +5,17 @@ internal import Primitives
 internal import SnapshotFile
 internal import Synchronization
 
-/// One backup: pins the store, writes a file, verifies it and publishes it.
+/// One backup: takes a snapshot of the store, writes it to a file, verifies the file, and renames it into place.
 struct BackupRun {
   let settings: BackupSettings
   let member: Member
-  /// Polled between chunks.
+  /// Returns whether to cancel the backup. Polled between chunks.
   let isStopping: () -> Bool
   let log: @Sendable (MemberNotice) -> Void
 
-  /// How often pinning is tried, because a compaction can change the history while it is hashed.
+  /// The maximum number of attempts to take and hash a snapshot, because a compaction can run between the two.
   private static let pinAttempts = 5
-  /// Bytes written between two checks of `isStopping`.
+  /// The number of bytes written between two checks of `isStopping`.
   private static let chunkBytes = 1 << 20
 
   /// Writes, verifies and publishes a backup, and then prunes old ones. Needs its own thread, whose priority it lowers.
@@ -28,7 +28,8 @@ struct BackupRun {
     guard member.hasData else {
       throw BackupFailure(description: "the member has no data yet, and waits for its cluster")
     }
-    // Read the timeline before pinning: a backup must never carry a timeline that started after its data.
+    // Read the timeline ID before taking the snapshot: a backup must never be labeled with a timeline newer than its
+    // data.
     let timeline = member.timeline
     let (pinned, expected) = try pin()
     // Yield to requests. On Linux the priority applies to this thread only. Lowering it earlier would risk priority
@@ -49,7 +50,7 @@ struct BackupRun {
       $0.lastSeconds = duration
       $0.successes += 1
     }
-    // Prune last, so that a failed backup never costs an older one.
+    // Prune last, so that a failed backup never causes an older one to be deleted.
     let (removed, foreign) = try folder.prune(settings.retention, after: backup)
     log(
       MemberNotice(
@@ -72,7 +73,7 @@ struct BackupRun {
     return outcome.wait(for: member.configuration.requestTimeout, unless: isStopping)
   }
 
-  /// Pins the store, and hashes its history at the revision that is pinned.
+  /// Takes a snapshot of the store, and hashes the history at the snapshot's revision.
   private func pin() throws(BackupFailure) -> (PinnedSnapshot, StoreHash) {
     do {
       for _ in 0..<Self.pinAttempts {

@@ -5,7 +5,7 @@ public struct BackupSettings: Hashable, Sendable {
   /// Seconds between backups, at least 1.
   public var intervalSeconds: Int64
   public var retention: BackupRetention
-  /// Part of the file names, because several members may share a directory.
+  /// The member's name, which is part of the file names because several members may share a directory.
   public var memberName: String
   /// The store's data directory. If it shares a file system with the backups, space is reserved for it.
   public var dataDirectory: String

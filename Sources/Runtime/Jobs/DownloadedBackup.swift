@@ -5,14 +5,14 @@ internal import SnapshotFile
 ///
 /// The file is removed unless `finish` succeeds.
 public final class DownloadedBackup {
-  /// Replaces the member name in file names, because any member may send the snapshot.
+  /// The word that replaces the member name in file names, because any member may send the snapshot.
   private static let source = "snapshot"
 
   private let folder: BackupFolder
   private let file: BackupFile
   private let time = BackupJob.now()
 
-  /// Creates the folder if it is missing, and a hidden file in it.
+  /// Creates the backup folder if it is missing, and a hidden temporary file in it.
   public init(in path: String) throws(BackupFailure) {
     folder = BackupFolder(path: path, memberName: Self.source)
     try folder.prepare()
@@ -22,8 +22,8 @@ public final class DownloadedBackup {
   /// Appends a chunk of the snapshot.
   public func write(_ bytes: Bytes) throws(BackupFailure) { try file.write(bytes) }
 
-  /// Verifies the file from the disk, gives it its name, and then deletes expired backups of the same timeline.
-  /// - Returns: the file's path, the number of deleted backups, and the number of those of other timelines.
+  /// Verifies the file on disk, renames it into place, and then deletes expired backups of the same timeline.
+  /// - Returns: the file's path, the number of deleted backups, and the number of backups of other timelines.
   public func finish(
     timeline: TimelineID?, retention: BackupRetention
   ) throws(BackupFailure) -> (path: String, removed: Int, foreign: Int) {

@@ -7,16 +7,16 @@ package final class LogRateLimiter: Sendable {
   private struct State {
     /// The start of the current one-second window.
     var start = MonotonicTime(nanoseconds: 0)
-    /// Lines logged in the current window.
+    /// The number of lines logged in the current window.
     var count = 0
-    /// Lines suppressed since the last logged one.
+    /// The number of lines suppressed since the last logged one.
     var suppressed = 0
   }
 
   private let clock = LinuxClock()
   private let state = Mutex(State())
 
-  /// The limit per second.
+  /// The maximum number of lines per second.
   private static let linesMax = 10
 
   package init() {}

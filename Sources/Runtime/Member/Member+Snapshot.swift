@@ -5,9 +5,9 @@ public import Primitives
 internal import ReplicaCore
 public import SnapshotFile
 
-/// A pinned view of the store, with a writer that encodes it as an etcd snapshot file.
+/// A point-in-time view of the store, with a writer that encodes it as an etcd snapshot file.
 public struct PinnedSnapshot {
-  /// Produces the file in chunks, and holds the pin.
+  /// Produces the file in chunks. It retains the engine snapshot until it is released.
   public let writer: SnapshotWriter
   public let revision: Revision
   /// The compacted revision, or zero.
@@ -15,9 +15,9 @@ public struct PinnedSnapshot {
 }
 
 extension Member {
-  /// Pins the store's current state, and returns a writer for its etcd snapshot file.
+  /// Takes a snapshot of the store, and returns a writer that encodes it as an etcd snapshot file.
   ///
-  /// Creating the writer scans the size of every record, so both must run on a thread that may block. The pin is
+  /// Creating the writer scans the size of every record, so both must run on a thread that may block. The snapshot is
   /// released with the writer.
   /// - Throws: `StoreError`, `EngineError` or `SnapshotError`.
   public func makeSnapshot() throws -> SnapshotWriter { try pinSnapshot().writer }
@@ -72,8 +72,8 @@ extension Member {
       writer: writer, revision: view.revision, compacted: view.compactedRevision)
   }
 
-  /// The oldest etcd that reads these files: a newer version here would keep older ones from
-  /// starting on a restored directory.
+  /// The cluster version in snapshot files: the oldest etcd release that reads them. A newer version would keep older
+  /// releases from starting on a restored directory.
   private static let snapshotClusterVersion = "3.5.0"
 }
 

@@ -7,7 +7,7 @@ internal import Synchronization
 public import Telemetry
 
 extension Member {
-  /// Cost: some locks, and no I/O except for the sizes of the engine's files.
+  /// The member's current role and progress. Cost: some locks, and no I/O except for the sizes of the engine's files.
   public var status: MemberStatus {
     let cluster = shared.cluster.withLock { $0 }
     let logicalBytes = store.logicalBytes
@@ -19,7 +19,7 @@ extension Member {
       appliedIndex: LogIndex(shared.appliedIndex.load(ordering: .relaxed)),
       flushedIndex: LogIndex(shared.flushedIndex.load(ordering: .relaxed)),
       revision: store.currentRevision,
-      // Changes that the engine has not flushed take about the same space in the log.
+      // Report at least the logical size: changes that the engine has not flushed take about that space in the log.
       sizeOnDiskBytes: max(store.engine.sizeOnDisk, logicalBytes), logicalBytes: logicalBytes,
       quotaBytes: configuration.quotaBytes,
       alarms: cluster.alarms, errors: shared.statusErrors, isReady: isReady)
@@ -34,25 +34,25 @@ extension Member {
   /// The highest feature level that all members support.
   public var level: FeatureLevel { shared.cluster.withLock { $0.level } }
 
-  /// The identity of the store's history; nil until all members run a release that has timelines.
+  /// The random ID of the store's history. Nil until all members run a release that supports timelines.
   public var timeline: TimelineID? { shared.history.timeline }
 
-  /// The newest revision that was written by a time, which may be compacted; nil if the store has no times that early.
+  /// Returns the newest revision written by `time`, even if it is compacted. Nil if no time that early is recorded.
   public func revision(at time: WallTime) -> Revision? {
     shared.history.revision(at: time, current: store.currentRevision)
   }
 
-  /// The newest revision that is at least `age` old; nil if there is none.
+  /// Returns the newest revision that is at least `age` old, or nil if there is none.
   public func revision(olderThan age: Duration) -> Revision? {
     shared.revision(olderThan: age, by: clock)
   }
 
-  /// When a revision was written, by the leader's clock; nil if that is unknown.
+  /// Returns when a revision was written, by the leader's clock, or nil if that is unknown.
   public func time(of revision: Revision) -> WallTime? {
     revision <= store.currentRevision ? shared.history.time(of: revision) : nil
   }
 
-  /// Bytes that count towards the quota.
+  /// The number of bytes that count towards the quota.
   public var quotaUsedBytes: Int64 {
     configuration.autoCompaction.quotaCountsHistory ? store.logicalBytes : store.liveBytes
   }
@@ -76,7 +76,7 @@ extension Member {
   /// Whether the member's history may differ from the majority's, so that it must not be served. Cost: one atomic load.
   public var isQuarantined: Bool { shared.isQuarantined.load(ordering: .relaxed) }
 
-  /// Cost: one atomic load.
+  /// Whether the member currently has a leader. Cost: one atomic load.
   public var hasLeader: Bool { shared.leader.load(ordering: .relaxed) != 0 }
 
   /// Whether the member considers itself the leader. Cost: one atomic load.
@@ -108,7 +108,7 @@ extension Member {
 
   public var compactionTimes: CompactionDurations { shared.compactions }
 
-  /// Bytes of keys and values put since startup. Cost: linear in the changes of the last half second.
+  /// The total size of keys and values put since startup. Cost: linear in the changes of the last half second.
   public var putBytes: Int64 { shared.putSizes.count(in: store) }
 
   public var statistics: MemberStatistics {

@@ -84,7 +84,7 @@ public final class Member: Sendable {
         .store(.compact(revision)), by: .member, at: clock.now(), within: .seconds(60), to: shared
       ) { result, _ in
         shared.engineWork.noteCompaction()
-        // Another compactor, such as a kube-apiserver's, may have been faster.
+        // Ignore `compacted`: another compactor, such as a kube-apiserver's, may have been faster.
         guard case .failure(let error) = result, error != .store(.compacted) else { return }
         shared.configuration.log(
           MemberNotice(
@@ -166,7 +166,7 @@ public final class Member: Sendable {
     add(submission, to: shared, here: payload.count <= shortPayloadBytes ? inlineRunner : nil)
   }
 
-  /// The largest command that may run inline.
+  /// The maximum encoded size of a command that may run on the caller's thread.
   private static let shortPayloadBytes = 65_536
 
   private static func add(
@@ -265,8 +265,8 @@ public final class Member: Sendable {
     add(.leaseTimeToLive(lease, completion))
   }
 
-  /// Makes a linearizable read that waits for the replica thread, and so for a disk that hangs. It completes with nil on
-  /// success.
+  /// Runs a linearizable read that goes through the replica thread, so that health probes detect a hung disk. It
+  /// completes with nil on success.
   public func probeRead(completion: @escaping @Sendable (ProposalError?) -> Void) {
     guard servesReadsLocally else {
       return linearizableRead {

@@ -1,7 +1,7 @@
 public import Primitives
 internal import ReplicaCore
 
-/// Why a member could not start, or a data directory could not be made.
+/// Why a member could not start, or a data directory could not be created.
 public enum MemberError: Error, Hashable, Sendable {
   /// A later release wrote the directory.
   case newerFormat(directory: String, version: Int)
@@ -9,7 +9,7 @@ public enum MemberError: Error, Hashable, Sendable {
   case locked(directory: String)
   /// The directory holds data that must not be overwritten.
   case notEmpty(directory: String)
-  /// The directory is etcd's.
+  /// The directory is an etcd data directory.
   case ofEtcd(directory: String)
   /// The stored data is corrupt. `reason` names the file.
   case damaged(reason: String)

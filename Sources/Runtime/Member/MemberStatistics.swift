@@ -1,12 +1,12 @@
 /// A member's counters since startup, and its current queue length.
 public struct MemberStatistics: Hashable, Sendable {
-  /// Applied proposals, including those that the store rejected.
+  /// The number of applied proposals, including those that the store rejected.
   public var appliedProposals: UInt64 = 0
-  /// Proposals that were refused before they reached the log.
+  /// The number of proposals that were rejected before they reached the log.
   public var refusedProposals: UInt64 = 0
-  /// Proposals currently waiting for the replica thread or the engine.
+  /// The number of proposals that are waiting for the replica thread or the engine.
   public var pendingProposals = 0
-  /// Batches that the log was synced for.
+  /// The number of batches that were synced to the log.
   public var batches: UInt64 = 0
   /// The total time that batches waited for log syncs.
   public var logSyncNanoseconds: UInt64 = 0

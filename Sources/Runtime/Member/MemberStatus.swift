@@ -5,7 +5,7 @@ public import ReplicaCore
 public struct MemberStatus: Sendable {
   public var cluster: ClusterID
   public var member: MemberID
-  /// The leader, or none.
+  /// The leader's ID, or `.none` if there is no known leader.
   public var leader: MemberID
   public var isLearner: Bool
   public var term: Term
@@ -15,9 +15,9 @@ public struct MemberStatus: Sendable {
   /// The last entry that is durable in the engine. The log has all later entries.
   public var flushedIndex: LogIndex
   public var revision: Revision
-  /// Bytes of the engine's files.
+  /// The total size of the engine's files.
   public var sizeOnDiskBytes: Int64
-  /// Bytes that count against the quota.
+  /// The number of bytes that count towards the quota.
   public var logicalBytes: Int64
   public var quotaBytes: Int64
   /// The active alarms.
@@ -30,7 +30,7 @@ public struct MemberStatus: Sendable {
 
 public struct LeaseStatus: Hashable, Sendable {
   public var grantedSeconds: Int64
-  /// Rounded down.
+  /// The lease's remaining TTL, rounded down.
   public var remainingSeconds: Int64
 
   public init(grantedSeconds: Int64, remainingSeconds: Int64) {

@@ -14,12 +14,12 @@ package final class MemberThread: Sendable {
     }
   }
 
-  /// The stack size. Nested transactions need little.
+  /// The stack size of each thread, which is ample for the deepest nested transaction.
   private static let stackBytes = 1 << 20
 
   private let thread: Mutex<pthread_t?>
 
-  /// Starts a thread; at most 15 bytes of `name` are shown.
+  /// Starts a thread. Only the first 15 bytes of `name` are shown.
   package init(_ name: String, _ body: @escaping @Sendable () -> Void) throws(MemberError) {
     var attributes = pthread_attr_t()
     unsafe pthread_attr_init(&attributes)

@@ -7,10 +7,10 @@ internal import Synchronization
 /// Long reads never occupy all threads, so watch catch-up and medium-sized lists always make progress. Bulk reads
 /// alternate with short reads, so a get does not wait behind a hundred lists or watch chunks.
 final class ReaderPool: Sendable {
-  /// Each kind of read has its own queue.
+  /// The size class of a read. Each class has its own queue.
   enum Kind: Int, CaseIterable {
     case short
-    /// Thousands of keys, or one chunk of a stream.
+    /// A read of thousands of keys, or of one chunk of a stream.
     case bulk
     /// A read that may take seconds.
     case long

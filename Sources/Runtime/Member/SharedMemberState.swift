@@ -33,7 +33,7 @@ final class SharedMemberState: Sendable {
   let queue = SubmissionQueue(bound: ReplicaLimits.queuedProposals)
   let engineWork: EngineWork
   let delayedWrites = DelayedWrites()
-  /// Runs iterations inline on the threads that queue work.
+  /// Lets threads that queue work run the replica's loop themselves.
   let inlineRunner = InlineIterationRunner()
   let counters = Counters()
   /// The durations of writes to the engine.
@@ -53,9 +53,9 @@ final class SharedMemberState: Sendable {
   let readers = Mutex<ReaderPool?>(nil)
   /// Which peers are accepted, and where they are reached.
   let peerDirectory: Mutex<PeerDirectory>
-  /// Serializes route updates. The directory's own lock cannot, because the messenger reads the directory.
+  /// Serializes updates of the transport's peer URLs. The `peerDirectory` lock cannot, because the transport takes it.
   private let routePublication = Mutex<Void>(())
-  /// How far the followers' logs are known to be durable, while this member leads.
+  /// The followers' replication progress, while this member is the leader.
   let followers = Mutex<[FollowerProgress]>([])
   /// See `Member.observeLeader`.
   let leaderObserver = Mutex<(@Sendable (Bool) -> Void)?>(nil)
@@ -80,9 +80,9 @@ final class SharedMemberState: Sendable {
   /// Whether a ReadIndex round is in flight. New reads then need no signal, because the end of the round drains the
   /// queue.
   let awaitsReads = Atomic<Bool>(false)
-  /// See `Member.isRestricted`.
+  /// Whether some calls must be rejected. See `Member.isRestricted`.
   let isRestricted = Atomic<Bool>(false)
-  /// See `Member.isQuarantined`.
+  /// Whether the member's data may be corrupt. See `Member.isQuarantined`.
   let isQuarantined: Atomic<Bool>
   /// Whether, since startup, the member has had a leader and applied everything that was committed at that time.
   let hasJoined = Atomic<Bool>(false)
@@ -110,15 +110,15 @@ final class SharedMemberState: Sendable {
     putSizes = PutByteCounter(after: store.currentRevision)
     joinsAsLearner = contacts.contains { $0.id == id && $0.isLearner }
     self.cluster = Mutex(cluster)
-    // The flag is often omitted after the first start, and its default, localhost, would make peers connect to
-    // themselves.
+    // Ignore the default peer URL. The flag is often omitted after the first start, and localhost would make peers
+    // connect to themselves.
     let isAdvertised = configuration.peerURLs != MemberConfiguration.defaultPeerURLs
     var directory = PeerDirectory(
       member: id, instance: instance, advertisedURLs: isAdvertised ? configuration.peerURLs : [],
       cluster: cluster, timeline: history.timeline, contacts: contacts)
     directory.sharesCAWithClients = configuration.sharesCAWithClients
     peerDirectory = Mutex(directory)
-    // A member that joins has no history yet.
+    // Skip the initial corruption check if no peers are listed, as on a joining member, which has no data yet.
     let canCompare = cluster.members.contains { $0.id != id }
     isQuarantined = Atomic(
       configuration.comparesHistoryAtStart && canCompare || cluster.hasAlarm(.corrupt, of: id))
@@ -159,7 +159,7 @@ final class SharedMemberState: Sendable {
     needsPublication.store(!isKnown, ordering: .relaxed)
   }
 
-  /// The newest revision that is at least `age` old; nil if there is none.
+  /// Returns the newest revision that is at least `age` old, or nil if there is none.
   func revision(olderThan age: Duration, by clock: any Clock) -> Revision? {
     history.revision(
       olderThan: age, wallTime: clock.wallTime(), now: clock.now(), current: store.currentRevision)
@@ -190,7 +190,7 @@ final class SharedMemberState: Sendable {
 
   var peers: (any PeerMessenger)? { messenger.withLock { $0 } }
 
-  /// Tells the messenger that routes or this member's introduction have changed.
+  /// Notifies the peer transport that peer URLs or this member's handshake data have changed.
   func publishRoutes() {
     routePublication.withLock { _ in peers?.update(peerDirectory.withLock { $0.routes }) }
   }

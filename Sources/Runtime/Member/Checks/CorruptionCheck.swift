@@ -34,7 +34,7 @@ final class CorruptionCheck: Sendable {
     state = Mutex(State(next: clock.now() + interval, nextSweep: clock.now() + sweepInterval))
   }
 
-  /// Starts a comparison if one is due.
+  /// Starts a comparison of the members' hashes if one is due.
   func tick(_ now: MonotonicTime) {
     guard shared.isLeading else { return }
     let others = shared.cluster.withLock { $0.members.map(\.id) }.filter { $0 != shared.id }

@@ -29,7 +29,7 @@ final class CorruptionQuarantine: Sendable {
     state = Mutex(State(deadline: isInitialCheck ? deadline : nil))
   }
 
-  /// Starts a comparison if the member is quarantined and has no CORRUPT alarm.
+  /// Starts a hash comparison if the member is quarantined and has no CORRUPT alarm.
   func tick(_ now: MonotonicTime) {
     guard shared.isQuarantined.load(ordering: .relaxed) else { return }
     let (hasCorruptAlarm, members) = shared.cluster.withLock {
@@ -126,7 +126,7 @@ enum HashComparison {
   }
 }
 
-/// Collects the responses of one comparison.
+/// Collects the members' responses to one round of hash requests.
 private final class HashCollection: Sendable {
   private struct State {
     var left: Int

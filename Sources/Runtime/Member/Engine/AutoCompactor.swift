@@ -4,14 +4,14 @@ internal import Primitives
 
 /// Decides when the leader compacts, and up to which revision.
 ///
-/// Ages come from the replicated table of revision times, so restarts and leader changes postpone nothing.
+/// The times of revisions are replicated, so restarts and leader changes do not postpone a compaction by age.
 struct AutoCompactor {
-  /// How long a compaction by size may take before it is proposed again.
+  /// How long to wait for a size-triggered compaction to be applied before proposing it again.
   private static let retryInterval = Duration.seconds(1)
 
   private let mode: AutoCompaction
   private let quotaBytes: Int64
-  /// The earliest time for the next compaction by age or by count.
+  /// The earliest time for the next compaction by age or by revision count.
   private var nextScheduled = MonotonicTime(nanoseconds: 0)
   private var proposedBySize: (revision: Revision, retry: MonotonicTime)?
 
@@ -43,8 +43,8 @@ struct AutoCompactor {
     return mode.quotaCountsHistory ? nil : dueBySize(now: now, store: store)
   }
 
-  /// History may take a quarter of the quota, and less if the live data leaves less. It always gets a sixteenth, because
-  /// watches and paginated lists fail without any.
+  /// Returns the revision to compact if history exceeds its budget: the quota that live data leaves, but at most a
+  /// quarter. The budget is at least a sixteenth, because watches and paginated lists fail without history.
   private mutating func dueBySize(now: MonotonicTime, store: Store) -> Revision? {
     let floor = store.compactedRevision
     // The sizes are out of date until the last compaction has finished.

@@ -87,7 +87,7 @@ extension SharedMemberState {
   /// proceed.
   /// - Parameter bytes: the size of the encoded command.
   func delays(_ submission: Submission, _ command: Command, bytes: Int) -> Bool {
-    // The decoded command stays in memory too.
+    // Count the size twice, because both the encoded and the decoded command stay in memory.
     let bytes = 2 * bytes
     guard command.mayGrow else { return false }
     if delayedWrites.memory.isCheckDue(after: bytes) { checkMemoryLimit() }
@@ -103,7 +103,7 @@ extension SharedMemberState {
       counters.refused.add(1, ordering: .relaxed)
       submission.refuse(refusal)
     } else if !engineWork.isBacklogged(for: bytes) {
-      // The engine has caught up in the meantime, and may not check this queue again.
+      // Admit the writes now: the engine has caught up in the meantime, and its thread may not check this queue again.
       admitDelayedWrites(at: submission.marks.asked)
     }
     return true

@@ -2,14 +2,14 @@ internal import Environment
 internal import Glibc
 internal import MVCC
 
-/// Writes the tombstones of lazy range deletions in slices, and has watches notified. It also admits or times out
-/// delayed writes.
+/// Writes the tombstones of lazy range deletions in batches, and triggers the notification of watches. It also admits
+/// or times out the writes that backpressure has delayed.
 ///
 /// All watches wait for the tombstones, and clients wait for their writes. So this does not run on the engine thread,
 /// which may flush or compact files for seconds.
 struct DeletionThread {
-  /// The sleep after each slice, in microseconds. Without it the kernel would usually preempt this thread while it
-  /// holds the store's lock.
+  /// The sleep after each batch of tombstones, in microseconds. Without it the kernel would usually preempt this thread
+  /// while it holds the store's lock.
   private static let rest: UInt32 = 50
 
   /// The interval between checks of the delayed writes.

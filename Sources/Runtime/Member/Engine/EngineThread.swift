@@ -81,7 +81,7 @@ final class EngineThread: @unchecked Sendable {
       guard feed() else { return false }
       shared.engineFeeds.observe(nanoseconds: (clock.now() - begin).saturatingNanoseconds)
     }
-    // Needed even if nothing was written: another thread may have stored a stale backlog size.
+    // Recheck delayed writes even if nothing was written: another thread may have stored a stale backlog size.
     shared.admitDelayedWrites(at: clock.now())
     evictValues()
     if shared.engineWork.takeFlush() {
@@ -102,7 +102,7 @@ final class EngineThread: @unchecked Sendable {
     return true
   }
 
-  /// Only the leader decides: its compaction applies to all members.
+  /// Proposes an automatic compaction if one is due. Only the leader does, because a compaction applies to all members.
   private func proposeCompaction(_ now: MonotonicTime) {
     guard shared.isLeading, shared.serves.load(ordering: .acquiring) else { return }
     let revision = compactor.due(now: now, store: shared.store) { [shared, clock] in
@@ -111,18 +111,18 @@ final class EngineThread: @unchecked Sendable {
     if let revision { propose(revision) }
   }
 
-  /// Evicts values from memory when it is short. Writes cannot outpace the eviction, because the engine's backlog then
-  /// delays them.
+  /// Evicts values when memory is short. Writes cannot outpace the eviction, because the engine's backlog then delays
+  /// them.
   private func evictValues() {
     while shared.store.evictValues(), !shared.engineWork.isStopping {
       shared.engineWork.runPreparation()
-      // Delayed writes have priority.
+      // Stop evicting while writes wait for the engine, because they have priority.
       if shared.engineWork.isBacklogged(for: 0) { return }
     }
   }
 
-  /// Writes pending changes to the engine. Put bytes are counted first, because the store may drop changes once they
-  /// are written.
+  /// Writes pending changes to the engine. It updates the put size metric first, because the store may drop changes
+  /// from memory once they are written.
   private func feed() -> Bool {
     shared.putSizes.count(in: shared.store)
     return attempt { () throws(StoreError) in try shared.store.writeToEngine() }
@@ -154,7 +154,7 @@ final class EngineThread: @unchecked Sendable {
       }
       guard isUnfinished else { break }
       shared.engineWork.runPreparation()
-      // Flush requests and new records need not wait for the last slice.
+      // Serve pending writes and flush requests between compaction steps.
       let feedBegin = clock.now()
       guard feed() else { return false }
       shared.admitDelayedWrites(at: clock.now())
@@ -195,7 +195,7 @@ final class EngineThread: @unchecked Sendable {
     return true
   }
 
-  /// Leaves the CPU and the store's lock to requests for a multiple of the slice's duration.
+  /// Sleeps for a multiple of the last compaction step's duration, to leave the CPU and the store's lock to requests.
   private func pause(after work: Duration) {
     let milliseconds = work.saturatingNanoseconds * Self.pauseFactor / 1_000_000
     shared.engineWork.sleep(

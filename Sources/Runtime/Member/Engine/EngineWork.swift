@@ -77,8 +77,8 @@ final class EngineWork: Sendable {
   /// Wakes the engine thread, because a compaction may be pending.
   func noteCompaction() { wake.signal() }
 
-  /// Schedules the preallocation of the next log segment, or a write of the sync mark. The mark waits for the thread's
-  /// next run.
+  /// Schedules the preallocation of the next log segment, or a write of the sync mark. Only the former wakes the
+  /// thread.
   func prepare(_ work: LogMaintenance) {
     switch work {
     case .segment(let preparation):

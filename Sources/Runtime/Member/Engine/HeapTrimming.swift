@@ -49,7 +49,7 @@ struct TrimmingSchedule {
     case trim
   }
 
-  /// The smallest amount that is worth a trim.
+  /// The minimum number of freed bytes that is worth a heap trim.
   private static let portionBytes = 16 << 20
   /// The minimum pause between trims, absolute and as a multiple of the last trim's duration.
   private static let pause = Duration.milliseconds(500)

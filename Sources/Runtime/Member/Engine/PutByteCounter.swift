@@ -12,10 +12,10 @@ final class PutByteCounter: Sendable {
   }
 
   private let state: Mutex<State>
-  /// Events read per lock acquisition, so that the writer waits for microseconds at most.
+  /// The number of events read per lock acquisition, so that the writer waits for microseconds at most.
   private static let eventBatchSize = 256
 
-  /// Counts only changes after `revision`.
+  /// Creates a counter of the puts after `revision`.
   init(after revision: Revision) { state = Mutex(State(counted: revision)) }
 
   /// Adds the puts since the last call, and returns the total. Cost: linear in the new changes.
@@ -26,7 +26,7 @@ final class PutByteCounter: Sendable {
       while state.counted < present {
         let slice = store.recentEvents(
           from: state.counted.next, through: present, maxEvents: Self.eventBatchSize)
-        // A snapshot was installed, so these changes were never in the buffer.
+        // Skip changes that arrived in a snapshot: they were never in the buffer of recent changes.
         guard let slice else {
           state.counted = present
           break

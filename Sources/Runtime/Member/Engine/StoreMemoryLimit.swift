@@ -9,7 +9,7 @@ internal import Synchronization
 final class StoreMemoryLimit: Sendable {
   /// The approximate memory of one lease, including its expiry entry on the leader.
   private static let leaseBytes = 400
-  /// Bytes that writes may add between two checks.
+  /// The number of bytes that writes may add between two checks of the memory limit.
   private static let checkIntervalBytes = 4 << 20
 
   /// The memory limit of the process.
@@ -17,7 +17,7 @@ final class StoreMemoryLimit: Sendable {
   private let reached = Atomic(false)
   private let unseenBytes = Atomic(0)
 
-  /// The result of the last check.
+  /// Whether the memory limit was reached at the last check.
   var isReached: Bool { reached.load(ordering: .relaxed) }
 
   /// Counts a write, and returns whether the next check is due.

@@ -29,7 +29,7 @@ extension DataDirectory {
 }
 
 extension ClusterState {
-  /// Returns the entry of a joining member: a newly added one, or one that has run before and lost its data.
+  /// Finds a joining member in the member list: a newly added one, or one that has run before and lost its data.
   ///
   /// - Throws: if the member is not in the cluster, or the other members have no quorum to restore its data.
   func joiner(_ configuration: MemberConfiguration) throws(MemberError) -> ClusterMember {

@@ -23,17 +23,17 @@ public struct RestoreOptions: Sendable {
   /// How far to raise the revision, so that caches that are newer than the snapshot do not mistake new writes for old
   /// ones (`--bump-revision`).
   ///
-  /// If nil, the revision jumps above those of all earlier restores when the cluster starts. That compacts the history,
-  /// so without `marksCompacted` nil means 1,000,000,000.
+  /// If nil, the revision is bumped above those of all earlier restores when the cluster starts. That compacts the
+  /// history, so without `marksCompacted` nil means 1,000,000,000.
   public var bumpRevision: Int64?
   /// Marks all history up to the new revision as compacted, so that old watchers must relist (`--mark-compacted`).
   public var marksCompacted = true
 
-  /// Whether the revision jumps when the cluster starts.
+  /// Whether the revision bump is deferred until the restored cluster starts.
   public var jumpsAtStart: Bool { bumpRevision == nil && marksCompacted }
 
-  /// How far the revision is raised in the new data directory. With a jump it is 1, so that a member restored with
-  /// `--bump-revision 0`, which would not jump, gets another cluster ID.
+  /// How far the revision is raised in the new data directory. With a deferred bump it is 1, so that a member restored
+  /// with `--bump-revision 0`, which would skip that bump, gets another cluster ID.
   var immediateBump: Int64 { max(0, bumpRevision ?? (jumpsAtStart ? 1 : 1_000_000_000)) }
 
   public init() {}
@@ -64,7 +64,7 @@ public struct RestoreSource {
     self.forEachRecord = forEachRecord
   }
 
-  /// Reads a snapshot file's state; its records are read when they are needed.
+  /// Reads a snapshot file's metadata, leases, users and roles. Its records are read on demand.
   public init(_ reader: SnapshotReader) throws {
     let state = try reader.state()
     self.init(
@@ -80,7 +80,7 @@ public struct RestoreResult: Hashable, Sendable {
   public var member: MemberID
   /// The revision in the new data directory.
   public var revision: Revision
-  /// The number of records, without those of replayed commands.
+  /// The number of restored records, excluding those of replayed commands.
   public var records = 0
   /// The number of commands replayed after the records.
   public var replayed = 0

@@ -10,9 +10,9 @@ internal import LinuxEnvironment
 enum HeapPreallocation {
   private static let memoryBytes = ResourceLimits.present.memoryBytes
   /// The mmap threshold: larger blocks are mapped individually and unmapped when freed. 32 MiB is glibc's maximum. It
-  /// is lower with little memory, because each arena keeps its free space: in total a fifth of 512 MiB.
+  /// is lower with little memory, because the free space that arenas retain can use a fifth of a 512 MiB limit.
   private static let largestBlock = memoryBytes < 4 << 30 ? 256 << 10 : 32 << 20
-  /// The number of arenas with very little memory, for the same reason.
+  /// The number of malloc arenas below 1 GiB of memory. It is low because each arena retains its own free space.
   private static let lowMemoryArenas: Int32 = 2
 
   /// Tunes malloc: large blocks come from the heap and are reused, and small blocks are coalesced when freed, not in
@@ -23,7 +23,7 @@ enum HeapPreallocation {
     if memoryBytes < 1 << 30 { keelson_heap_share(lowMemoryArenas) }
   }
 
-  /// Bytes of freed small blocks that still await coalescing.
+  /// The size of the freed small blocks that malloc has not coalesced yet.
   static var looseBytes: Int { keelson_heap_loose_bytes() }
 
   /// Runs `body` after growing the calling thread's arena for `bytes` of small blocks.

@@ -54,13 +54,13 @@ public struct MemberConfiguration: Sendable {
   public var clientURLs: [String] = ["http://localhost:2379"]
   /// Distinguishes clusters with the same URLs (`--initial-cluster-token`). Used only at the first start.
   public var clusterToken = "etcd-cluster"
-  /// Bytes that keys and values may take (`--quota-backend-bytes`).
+  /// The maximum total size of keys and values (`--quota-backend-bytes`).
   public var quotaBytes = ReplicaLimits.quotaBytes
   /// The approximate memory for keys and their latest values (`--memory-budget`). Further values stay in the engine.
   public var memoryBytes = Int.max
-  /// Applied entries between two engine flushes, after which the log is truncated (`--snapshot-count`).
+  /// The number of applied entries that triggers an engine flush and a log truncation (`--snapshot-count`).
   public var snapshotCount: UInt64 = 10_000
-  /// Bytes of log between two flushes of the engine, whichever comes first.
+  /// The size of applied log that triggers an engine flush, even if `snapshotCount` is not reached.
   public var snapshotLogBytes = 64 * 1024 * 1024
   /// The initial members of a new cluster, including this one. Empty for a single member. Used only at the first start.
   public var initialMembers: [InitialMember] = []
@@ -70,13 +70,13 @@ public struct MemberConfiguration: Sendable {
   public var forcesNewCluster = false
   /// Rejects membership changes that would cause a loss of quorum (`--strict-reconfig-check`).
   public var checksReconfiguration = true
-  /// Learners that the cluster may have at a time (`--max-learners`).
+  /// The maximum number of learners in the cluster (`--max-learners`).
   public var maxLearners = 1
   /// Creates the peer transport. Called once, before anything is sent. Nil for a member without peers.
   public var connect: (@Sendable (PeerSetup) throws -> any PeerMessenger)?
-  /// Flushed entries that stay in the log for followers that lag (`--snapshot-catchup-entries`).
+  /// The number of flushed entries that stay in the log for lagging followers (`--snapshot-catchup-entries`).
   public var catchUpEntries: UInt64 = 5_000
-  /// Flushed bytes that also stay in the log if the member has peers.
+  /// The size of flushed log that is kept for lagging followers, if the member has peers.
   public var catchUpBytes = ReplicaLimits.logBytesForFollowers
   /// The leader's heartbeat interval (`--heartbeat-interval`).
   public var heartbeatMilliseconds = 100
@@ -92,20 +92,20 @@ public struct MemberConfiguration: Sendable {
   public var onRemoved: @Sendable () -> Void = {}
   /// The size of one log segment. The log is truncated by whole segments.
   public var logSegmentBytes = 64 * 1024 * 1024
-  /// How long a request waits beyond two election timeouts.
+  /// The part of the request timeout that is added to two election timeouts.
   public var patience = Duration.seconds(5)
   /// Whether an empty data directory bootstraps a new cluster. If false, starting with one is an error
   /// (`--initial-cluster-state existing`).
   public var allowsBootstrap = true
-  /// Whether clients have certificates of the CA that members trust.
+  /// Whether client certificates are issued by the same CA as peer certificates.
   public var sharesCAWithClients = false
-  /// How long initial members without data wait before a bootstrap. Running members of an existing cluster connect
-  /// again within a second, and stop it.
+  /// How long initial members without data wait before a bootstrap. Running members of an existing cluster reconnect
+  /// within a second, and prevent the bootstrap.
   public var bootstrapDelay = Duration.milliseconds(1_250)
   /// Whether the log is synced before a write is acknowledged; without it a machine that fails
   /// loses acknowledged writes (`--unsafe-no-fsync`).
   public var syncsLog = true
-  /// Log syncs that take longer are logged (`--warning-unary-request-duration`).
+  /// The duration above which a log sync is logged as slow (`--warning-unary-request-duration`).
   public var slowSyncNanoseconds: Int64 = 300_000_000
   /// Seconds between progress notifications of idle watches (`--watch-progress-notify-interval`).
   public var watchProgressSeconds: Int64 = 600
@@ -114,7 +114,7 @@ public struct MemberConfiguration: Sendable {
   /// How long a follower waits before it campaigns (`--election-timeout`). The minimum lease TTL is 1.5 times this.
   public var electionTimeoutMilliseconds = 1_000
   public var autoCompaction = AutoCompaction.off
-  /// Bytes of memory for the engine's cache of blocks and for its write buffer together.
+  /// The total size of the engine's block cache and write buffer.
   public var engineCacheBytes = 64 * 1024 * 1024
   /// The backlog of applied bytes not yet in the engine above which writes are delayed.
   var engineBacklogBytes = min(256 << 20, ResourceLimits.present.budgetBytes / 8)
@@ -146,7 +146,7 @@ extension MemberConfiguration {
     patience + .milliseconds(2 * electionTimeoutMilliseconds)
   }
 
-  /// What an operator can do when the quota is reached.
+  /// The advice for an operator when the quota is reached.
   public var fullStoreRemedy: String {
     autoCompaction.quotaCountsHistory
       ? "delete data and compact the history (keelsonctl compaction), or raise --quota-backend-bytes"

@@ -70,7 +70,7 @@ struct MemberOpener {
     settings.instance = stored.instance
     settings.learnersMax = configuration.maxLearners
     settings.quotaCountsHistory = configuration.autoCompaction.quotaCountsHistory
-    // Higher than the limit for client writes, so that with equally fast disks the leader applies backpressure first.
+    // This limit for followers exceeds the one for client writes, so that the leader applies backpressure first.
     settings.unwrittenBytes = 3 * configuration.engineBacklogBytes
     let contacts: [ClusterMember]
     do throws(ReplicaError) {
@@ -136,12 +136,12 @@ struct MemberOpener {
       directory.files, clock: clock, durations: durations, syncs: configuration.syncsLog)
     opening.storeConfiguration = { engine in
       var settings = StoreConfiguration()
-      // A record takes slightly more space in memory than on disk, hence the factor 5/4 below.
       settings.memoryBytes = configuration.memoryBytes
       settings.responseMemoryBytes = ResourceLimits.present.answerBytes
       settings.canReleaseMore = { trimming.look($0) }
       settings.pause = { _ = usleep(Self.slicePause) }
       settings.onLostValue = { line in configuration.onFatal(line) }
+      // A record takes slightly more space in memory than on disk, hence the factor 5/4.
       settings.concurrently = ParallelLoad.loop(bytes: engine.sizeOnDisk * 5 / 4)
       settings.snapshotLoop = ParallelLoad.yieldingLoop
       return settings

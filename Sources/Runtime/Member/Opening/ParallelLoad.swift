@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// Loads the chunks of a store in parallel.
 enum ParallelLoad {
-  /// More threads would only contend for the disk and for memory.
+  /// The maximum number of loader threads. More would only contend for the disk and for memory.
   private static let maxThreads = 4
 
   /// Returns a parallel loop with up to one thread per processor, including the caller's. `bytes` is the expected total

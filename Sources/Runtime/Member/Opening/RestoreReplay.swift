@@ -10,7 +10,7 @@ internal import SnapshotFile
 ///
 /// The log also contains commands that etcd rejected when it applied them. They are rejected again.
 struct RestoreReplay {
-  /// Commands that make up one batch of the engine.
+  /// The number of commands per engine batch.
   private static let batchCommands = 256
   /// The backlog in bytes at which changes are written to the engine.
   private static let unwrittenBytesMax = 64 * 1024 * 1024
@@ -21,7 +21,7 @@ struct RestoreReplay {
   private(set) var floor: Revision
   /// The users and roles after the replay.
   private(set) var access: AccessState
-  /// The number of commands, refused ones included.
+  /// The number of replayed commands, including rejected ones.
   private(set) var count = 0
   private var alarms: Set<Alarm>
   private let store: Store
@@ -62,7 +62,7 @@ struct RestoreReplay {
         alarms.insert(Alarm(member: member, kind: kind))
       case .alarm(.deactivate, let member, let kind):
         alarms.remove(Alarm(member: member, kind: kind))
-      // The restored member is the only one of a new cluster.
+      // Skip commands that concern only the old cluster's members and internal state.
       case .memberAttributes, .memberInstance, .memberPeerURLs, .membership, .issueToken,
         .leaseExpire, .timeMark, .startTimeline, .cleanup:
         break

@@ -68,7 +68,7 @@ final class MemberPeerHandler: PeerHandler {
 
   private var hasLeader: Bool { shared.leader.load(ordering: .relaxed) != 0 }
 
-  /// Changes the directory, publishes new routes, and logs new conflicts.
+  /// Mutates the `PeerDirectory`, passes changed peer URLs to the transport, and logs peers with conflicting histories.
   private func changeDirectory<Value: Sendable>(_ change: (inout PeerDirectory) -> Value) -> Value {
     let (before, value, after) = shared.peerDirectory.withLock { directory in
       let before = directory

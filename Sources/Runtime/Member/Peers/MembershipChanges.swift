@@ -145,9 +145,8 @@ struct MembershipChanges: Sendable {
     cluster.members.contains { $0.id != member && !Set($0.peerURLs).isDisjoint(with: peerURLs) }
   }
 
-  /// Whether the enlarged cluster would need the new voter for a quorum, which only the strict check prevents. That
-  /// would deadlock: a new voter does not vote until a leader has admitted it. The second voter of a cluster is the
-  /// exception.
+  /// Whether a quorum of the enlarged cluster would need the new voter. That would deadlock, because a new voter does
+  /// not vote until a leader has admitted it. Only the strict check prevents it. A cluster's second voter is exempt.
   private var wouldNeedNewVoter: Bool {
     let voters = voters
     return voters.count > 1 && reachable(voters) < (voters.count + 1) / 2 + 1
@@ -164,7 +163,7 @@ struct MembershipChanges: Sendable {
     if !member.isLearner, !isFirst, started < (voters.count + 1) / 2 + 1 {
       return .notEnoughStarted
     }
-    // With a voter down, a new voter that does not start would cost the quorum. etcd refuses learners too.
+    // With a voter down, a new voter that fails to start could break the quorum. As in etcd, learners are rejected too.
     return reachable(voters) == voters.count ? nil : .unhealthy
   }
 
@@ -175,7 +174,7 @@ struct MembershipChanges: Sendable {
     if rest.isEmpty || rest.count(where: \.hasStarted) < rest.count / 2 + 1 {
       return .notEnoughStarted
     }
-    // Removing an unreachable member cannot cost the quorum.
+    // Removing an unreachable member cannot break the quorum.
     if !isReachable(member) { return nil }
     return reachable(rest) < rest.count / 2 + 1 ? .unhealthy : nil
   }
@@ -186,7 +185,7 @@ struct MembershipChanges: Sendable {
     let followers = shared.followers.withLock { $0 }
     let reached = followers.first { $0.member == id }?.matchIndex.rawValue ?? 0
     let own = shared.commitIndex.load(ordering: .relaxed)
-    // etcd's bound: nine tenths of the leader's log.
+    // As in etcd, the learner must have replicated at least 90% of the leader's log.
     if Double(reached) < Double(own) * 0.9 { return .learnerNotReady }
     guard isStrict else { return nil }
     // A learner that has caught up is running, even if it has not published its name yet.

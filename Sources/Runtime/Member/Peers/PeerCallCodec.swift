@@ -7,7 +7,7 @@ internal import ReplicaCore
 enum PeerCallCodec {
   // MARK: Proposals
 
-  /// Encodes forwarded proposals, each already in its envelope.
+  /// Encodes a batch of forwarded proposals, whose payloads already identify the forwarding member.
   static func encode(_ payloads: some Collection<Bytes>) -> Bytes {
     var writer = ByteWriter(capacity: payloads.reduce(10) { $0 + $1.count + 10 })
     writer.appendVarint(UInt64(payloads.count))

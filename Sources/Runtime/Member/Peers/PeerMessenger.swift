@@ -62,8 +62,8 @@ public protocol PeerHandler: AnyObject, Sendable {
   /// Decides whether to accept further traffic from a peer.
   func verdict(on peer: PeerIntroduction) -> PeerVerdict
 
-  /// Returns whether `instance` is the member's registered instance, or none is registered yet. Calls from other
-  /// instances are not served. Only members know the instance IDs.
+  /// Returns whether `instance` is the member's recorded data directory ID, or none is recorded yet. Calls with another
+  /// ID are not served. Only members know these IDs.
   func counts(_ instance: MemberInstance, of member: MemberID) -> Bool
 
   /// Returns the URLs of which the peer's certificate must match one. Empty for an unknown peer.
@@ -105,13 +105,13 @@ public struct PeerMethod: RawRepresentable, Hashable, Sendable {
   public static let leaseTimeToLive = PeerMethod(rawValue: 3)
   /// Lists all leases in order of expiry.
   public static let leases = PeerMethod(rawValue: 4)
-  /// The hash of the history up to a revision.
+  /// Gets the hash of the history up to a revision.
   public static let hash = PeerMethod(rawValue: 5)
   /// Requests a leadership transfer from the leader.
   public static let moveLeader = PeerMethod(rawValue: 6)
   /// Requests the promotion of a learner from the leader.
   public static let promote = PeerMethod(rawValue: 7)
-  /// The cluster and its members, for a process that has no identity yet.
+  /// Gets the cluster ID and the member list. The caller needs no member ID yet.
   public static let members = PeerMethod(rawValue: 8)
 }
 
@@ -120,13 +120,13 @@ public struct PeerRefusal: Error, Hashable, Sendable, CustomStringConvertible {
   public enum Code: UInt8, Hashable, Sendable {
     /// The peer belongs to another cluster.
     case clusterMismatch = 1
-    /// Another member than the intended one listens at this address.
+    /// The member at this address is not the intended one.
     case memberMismatch = 2
     /// The calling member was removed from the cluster.
     case removed = 3
     /// The two members have no protocol version in common.
     case incompatible = 4
-    /// The certificate is not one of this cluster's members.
+    /// The certificate does not belong to a member of this cluster.
     case forbidden = 5
     /// The request cannot be decoded.
     case malformed = 6
@@ -136,7 +136,7 @@ public struct PeerRefusal: Error, Hashable, Sendable, CustomStringConvertible {
     case unavailable = 9
     /// The peer accepted the request, but failed to execute it.
     case failed = 10
-    /// The peer's data has another history under the same cluster ID.
+    /// The peer's data comes from another bootstrap or restore under the same cluster ID.
     case otherHistory = 11
   }
 
@@ -151,7 +151,7 @@ public struct PeerRefusal: Error, Hashable, Sendable, CustomStringConvertible {
 
   public var description: String { message }
 
-  /// The refusal of a member whose data comes from another bootstrap or restore.
+  /// The rejection of a member whose data comes from another bootstrap or restore.
   public static let otherHistory = PeerRefusal(
     .otherHistory,
     "two members have different histories under one cluster ID, and exchange no data. Members that lost their disks"

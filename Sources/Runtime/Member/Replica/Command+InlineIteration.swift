@@ -3,7 +3,7 @@ internal import Primitives
 internal import ReplicaCore
 
 extension Command {
-  /// Whether the command changes only a few keys, so that its iteration costs little more than one log sync.
+  /// Whether the command changes only a few keys, so that executing it costs little more than one log sync.
   var isShort: Bool {
     switch self {
     case .store(.put), .store(.grantLease): true

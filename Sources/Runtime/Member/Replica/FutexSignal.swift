@@ -26,7 +26,7 @@ package final class FutexSignal: Sendable {
     unsafe word.deallocate()
   }
 
-  /// Makes the present or the next `wait` return. Cost: a system call only if the thread sleeps.
+  /// Makes the current or the next `wait` return. Cost: a system call only if the thread sleeps.
   package func signal() {
     let before = unsafe word.pointee.exchange(State.signalled, ordering: .acquiringAndReleasing)
     if before == State.sleeping { unsafe keelson_futex_wake(address, 1) }

@@ -1,27 +1,27 @@
 internal import Synchronization
 
-/// Lets a thread that has queued work run the replica's iteration inline. Thread-safe.
+/// Lets a thread that has queued work run the replica's loop once, instead of waking the replica thread. Thread-safe.
 final class InlineIterationRunner: Sendable {
   /// What the caller has queued.
   enum Reason {
-    /// A submission in a single-member cluster.
+    /// A client request in a single-member cluster.
     case submission
     /// Linearizable reads that a quorum must confirm.
     case reads
-    /// Peer messages about such reads.
+    /// Peer messages that confirm linearizable reads.
     case messages
   }
 
-  /// Cleared when the member stops, because the replica holds the lock on the log's directory.
+  /// The replica's loop. Cleared when the member stops, to release the replica's lock on the log directory.
   private let replica = Mutex<ReplicaThread?>(nil)
 
-  /// Enables inline iterations.
+  /// Allows other threads to run the replica's loop.
   func open(_ thread: ReplicaThread) { replica.withLock { $0 = thread } }
 
-  /// Disables inline iterations, and waits for a running one.
+  /// Stops other threads from running the replica's loop, and waits for one that is running it.
   func close() { replica.withLock { $0 = nil } }
 
-  /// Runs an iteration for the queued work on the caller's thread, unless one is already running.
+  /// Runs the replica's loop once on the caller's thread, unless it is already running.
   /// - Returns: whether it ran. If not, the caller must wake the replica thread.
   func runIteration(_ reason: Reason) -> Bool {
     replica.withLockIfAvailable { $0?.runInlineIteration(reason) ?? false } ?? false

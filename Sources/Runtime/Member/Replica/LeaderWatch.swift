@@ -4,13 +4,13 @@ internal import Primitives
 /// Detects the loss and the return of a leader, and reports each change once.
 struct LeaderWatch {
   enum Change: Equatable {
-    /// The leader is gone, and the others may elect another.
+    /// The leader was lost, but the remaining members can elect another.
     case lostLeader(MemberID)
     /// There is no leader, and too few members are reachable to elect one.
     case lostMajority
     /// There is a leader again after the given time.
     case found(MemberID, after: Duration)
-    /// The leader changed without an observed gap.
+    /// The leader changed with no observed leaderless period.
     case replaced(by: MemberID)
   }
 

@@ -16,7 +16,7 @@ extension ReplicaThread {
   /// - Returns: whether the iteration ran. If not, the caller must wake the replica thread.
   func runInlineIteration(_ reason: InlineIterationRunner.Reason) -> Bool {
     let isDone = iterationLock.withLockIfAvailable { _ in
-      // The final iteration has drained the queue.
+      // The member has stopped, and already drained the queue.
       if isFinished { return true }
       let now = clock.now()
       guard canRunInline(reason, at: now) else { return false }
@@ -25,8 +25,8 @@ extension ReplicaThread {
         singleClient.noteInlineIteration(
           from: now, to: clock.now(), isCrowded: shared.queue.count > 0)
       }
-      // The replica thread computed its wake-up time before this iteration. A new lease may expire sooner, and watches
-      // may have events left to publish.
+      // Wake the replica thread if its sleep deadline is now too late: a new lease may expire sooner, and watches may
+      // have events left to publish.
       let isDueSooner = nextDue.map { due in sleepsUntil.map { due < $0 } ?? true } ?? false
       if isDueSooner || unpublished != nil { shared.queue.signal() }
       return true
@@ -39,7 +39,7 @@ extension ReplicaThread {
       return singleClient.allowsInlineIteration(at: now) && replica.servesReadsLocally
         && !replica.hasPeers
     }
-    // Timers, unapplied entries and parked requests may all need the disk.
+    // Do not run inline with due timers, unapplied entries or requests that wait for a leader: all may need the disk.
     guard replica.canServe, !replica.hasWaitingEntries, parked.isEmpty,
       nextDue.map({ $0 > now }) ?? true
     else { return false }
@@ -50,13 +50,13 @@ extension ReplicaThread {
 
 /// Estimates from recent iterations whether the replica has only one sequential client.
 struct SingleClientDetector {
-  /// Iterations since requests last overlapped.
+  /// The number of loop iterations since requests last overlapped.
   private var quietIterations = 0
   /// Inline iterations are disabled until this time, because one was slow.
   private var holdUntil: MonotonicTime?
   private var wasBusy = false
 
-  /// Iterations without overlapping requests after which inline iterations are allowed.
+  /// The number of iterations without overlapping requests after which inline iterations are allowed.
   private static let quiet = 16
   /// The time limit of an inline iteration, because a slow fsync blocks the event loop.
   private static let iterationTimeLimit = Duration.milliseconds(20)

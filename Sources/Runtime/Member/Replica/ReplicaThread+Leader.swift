@@ -24,7 +24,7 @@ extension ReplicaThread {
     disconnectedVoters.count * 2 < replica.cluster.members.count { !$0.isLearner }
   }
 
-  /// Tells an operator which survivor has the most complete log.
+  /// A log field with the last log entry, from which an operator can tell which survivor has the most complete log.
   var lastEntryDetail: MemberNotice.Detail { .init("last-entry", "\(replica.logTerms.last)") }
 
   private func notice(of change: LeaderWatch.Change) -> MemberNotice {

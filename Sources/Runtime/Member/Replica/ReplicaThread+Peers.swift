@@ -11,8 +11,7 @@ internal import Synchronization
 extension ReplicaThread {
   // MARK: Ticks and peer events
 
-  /// Whether the replica needs ticks. A member that has become the only one still needs an election timeout to become
-  /// leader.
+  /// Whether Raft needs clock ticks. Even a member that has lost all its peers needs them until it has become leader.
   private var needsTicks: Bool { replica.hasPeers || replica.role != .leader }
 
   /// Starts the ticks, if the replica needs them.
@@ -21,8 +20,8 @@ extension ReplicaThread {
     nextTick = now + shared.configuration.tickInterval
   }
 
-  /// Advances Raft by one heartbeat interval. Missed ticks are not made up, so that a paused member does not mistake
-  /// its own pause for a failed leader.
+  /// Advances Raft by one heartbeat interval. Missed ticks are skipped, so that a paused member does not mistake its
+  /// own pause for a failed leader.
   func tick(_ now: MonotonicTime) {
     let keepsTicking = needsTicks || !parked.isEmpty || removalDeadline != nil
     nextTick = keepsTicking ? now + shared.configuration.tickInterval : nil
@@ -100,7 +99,7 @@ extension ReplicaThread {
       }
     }
     if contents.messages.isEmpty, contents.peerEvents.isEmpty { return }
-    // A learner may be promoted as soon as it has caught up.
+    // Publish the progress now, so that a learner can be promoted as soon as it has caught up.
     if hasLearners { noteFollowers() }
     // The leader's next append carries the commit index too, so defer the effects to send one message to each follower.
     if contents.peerEvents.isEmpty, replica.role == .leader, replica.canServe, parked.isEmpty,
@@ -109,7 +108,7 @@ extension ReplicaThread {
       return
     }
     executeEffects()
-    // A leader may have become known.
+    // Retry the requests that waited for a leader, if these messages have revealed one.
     if replica.canServe, !parked.isEmpty, contents.peerEvents.isEmpty { admitParked(at: now) }
   }
 

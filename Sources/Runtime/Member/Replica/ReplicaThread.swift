@@ -31,7 +31,7 @@ final class ReplicaThread: @unchecked Sendable {
   var parked: [Submission] = []
   /// When the next tick is due; nil while there are no other members.
   var nextTick: MonotonicTime?
-  /// Ticks since the leader was lost.
+  /// The number of ticks since the leader was lost.
   var leaderlessTicks = 0
   var leaderWatch = LeaderWatch()
   var isRemoved = false
@@ -293,7 +293,7 @@ final class ReplicaThread: @unchecked Sendable {
 
   func executeEffects() {
     if effects.isEmpty { return }
-    // Publish the position first: a client may read it as soon as its write completes.
+    // Publish the term and the indexes first: a client may read them as soon as its write completes.
     shared.publishPosition(of: replica)
     var hasUnwrittenRecords = false
     var metadata: SnapshotMetadata?
@@ -347,7 +347,7 @@ final class ReplicaThread: @unchecked Sendable {
       count += 1
     }
     effects.removeFirst(count)
-    // Responses after the sync get a new timestamp.
+    // Reset the apply time, so that responses after the log sync get a new timestamp.
     marks.applied = nil
     send(&outgoing)
     if hasUnwrittenRecords { noteUnwritten() }
@@ -398,7 +398,7 @@ final class ReplicaThread: @unchecked Sendable {
       return
     }
     free.append(slot)
-    // The request had no effect, and a leader may be elected before its deadline.
+    // Hold the request for a retry: it had no effect, and a leader may be elected before its deadline.
     if case .failure(.noLeader) = result, nextTick != nil { return park(submission) }
     if case .success(.readable) = result { noteJoined() }
     if case .propose = submission.kind {

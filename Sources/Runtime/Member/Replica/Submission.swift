@@ -10,7 +10,7 @@ struct Submission: Sendable {
     @Sendable (Result<CommandResult, ProposalError>, WriteTimings?) ->
     Void
 
-  /// When a request passed its stages.
+  /// The times at which a request was submitted, dequeued and written to the log.
   struct Marks: Sendable {
     var asked: MonotonicTime
     var taken: MonotonicTime
@@ -19,7 +19,7 @@ struct Submission: Sendable {
 
   /// The request and its completion.
   enum Kind: Sendable {
-    /// The replica thread assigns the proposal's request ID.
+    /// A write. The replica thread assigns the proposal's request ID.
     case propose(Proposal, ProposalCompletion)
     case renewLease(LeaseID, @Sendable (Result<Int64, ProposalError>) -> Void)
     case leaseTimeToLive(LeaseID, @Sendable (Result<LeaseStatus, ProposalError>) -> Void)

@@ -28,7 +28,7 @@ final class SubmissionQueue: Sendable {
     var reads: [ReadCompletion] = []
     var messages: [Message] = []
     var messageBytes = 0
-    /// Messages that may need the disk.
+    /// The number of queued messages that may need disk I/O.
     var longMessages = 0
     /// The highest term of any queued message, and the highest commit index of any queued heartbeat.
     var newest = (term: Term.zero, commit: LogIndex.zero)
@@ -144,7 +144,7 @@ final class SubmissionQueue: Sendable {
     wake.signal()
   }
 
-  /// Tells the replica thread what the engine has flushed.
+  /// Notifies the replica thread that the engine has flushed up to `index`.
   func engineFlushed(through index: LogIndex) {
     state.withLock { $0.flushedIndex = max(index, $0.flushedIndex ?? .zero) }
     wake.signal()
@@ -156,7 +156,7 @@ final class SubmissionQueue: Sendable {
     wake.signal()
   }
 
-  /// Refuses requests from now on, and tells the replica thread to finish.
+  /// Rejects all later requests, and notifies the replica thread to exit.
   func close() {
     state.withLock { $0.isClosed = true }
     wake.signal()

@@ -16,7 +16,7 @@ final class SyncDurations: Sendable {
 
   /// The duration from which a sync is recorded individually.
   private static let longNanoseconds: Int64 = 5_000_000
-  /// The number of recorded slow syncs. They cover at least half a second.
+  /// The maximum number of recorded slow syncs. That many cover at least half a second.
   private static let longMax = 128
 
   /// - Parameter slowNanoseconds: syncs that take longer are logged.

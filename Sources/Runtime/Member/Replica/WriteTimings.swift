@@ -8,7 +8,7 @@ public import ReplicaCore
 public struct WriteTimings: Sendable {
   public var command: Command { proposal.command }
   public var author: CommandAuthor { proposal.author }
-  /// When the write was submitted. A batch reads the clock before it drains the queue, so this is capped at `taken`.
+  /// When the write was submitted. Capped at `taken`, because the replica reads the clock before it drains the queue.
   public var asked: UInt64 { min(marks.asked, marks.taken).nanoseconds }
   /// When the replica dequeued the write.
   public var taken: UInt64 { marks.taken.nanoseconds }
