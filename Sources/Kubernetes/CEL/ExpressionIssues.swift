@@ -1,11 +1,11 @@
 /// The compile errors of an expression.
 public struct ExpressionIssues: Error, Hashable, Sendable {
   public struct Issue: Hashable, Sendable {
-    /// Such as "undefined field 'a'".
+    /// The error message, such as "undefined field 'a'".
     public let message: String
-    /// Starts at 1.
+    /// The 1-based line number.
     public let line: Int
-    /// Counts characters, and starts at 1.
+    /// The 1-based column, in characters.
     public let column: Int
     /// The name of an unknown function, which kube-apiserver may support.
     public let missingFunction: String?
@@ -13,7 +13,7 @@ public struct ExpressionIssues: Error, Hashable, Sendable {
     fileprivate let text: String
   }
 
-  /// In source order. Never empty.
+  /// The errors in source order; never empty.
   public let issues: [Issue]
 
   /// The name of the first unknown function, if all errors are about unknown functions.

@@ -34,7 +34,7 @@ struct CRDController: ObjectController {
     }
     queue.add(object.key)
     let crd = object.record.flatMap { StoredValue($0.value).object } ?? .emptyObject
-    // An invalid CRD must not take names away from a valid one.
+    // Ignore an invalid CRD, so that it cannot claim the names of a valid one.
     let isValid = StoredCRDs.problem(with: crd, at: object.key) == nil
     let names = Self.names(
       isValid ? crd[path: "status", "acceptedNames"] : nil,
@@ -63,11 +63,11 @@ struct CRDController: ObjectController {
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
-    // A name can look free until the initial scan has seen all CRDs.
+    // Wait until the initial scan has seen all CRDs, because a name in use could otherwise appear free.
     guard pass.scan.hasSeen(Self.type) else { return pass.requeue(after: 0) }
     guard let record = try view.record(key),
       let crd = try? record.object(Self.type, in: Self.type.apiVersion("v1")),
-      // Otherwise the writes below would be rejected, or go to another CRD.
+      // Skip a CRD whose key does not match its name: updates would be rejected, or applied to another CRD.
       StoredCRDs.isAtOwnKey(crd, key)
     else {
       removals[key] = nil
@@ -94,7 +94,7 @@ struct CRDController: ObjectController {
     var names = Value.Object()
     names["categories"] = wanted["categories"]
     var conflict: (reason: String, message: String)?
-    // Set if an older CRD holds a name that this one was also granted, which revokes the grant.
+    // Whether an older CRD has one of this CRD's accepted names, which this CRD then loses.
     var isContested = false
     for (field, reason) in [
       ("plural", "PluralConflict"), ("singular", "SingularConflict"),

@@ -11,10 +11,10 @@ internal import Serialization
 struct CertificateSigner: ObjectController {
   static let names = ["csrsigning", "certificatesigningrequest-signing-controller"]
 
-  /// Nil disables signing.
+  /// The signing CA; nil disables signing.
   private let ca: CertifiedKey?
 
-  /// The default and maximum validity.
+  /// The default and maximum validity period of a certificate.
   private static let defaultSeconds: Int64 = 365 * 86_400
   private static let secondsMin: Int64 = 600
   private static let retrySeconds: Int64 = 600

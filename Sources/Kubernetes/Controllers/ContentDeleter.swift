@@ -21,7 +21,7 @@ struct ContentDeleter: Sendable {
   private(set) var finalizers: [String: Int] = [:]
   private(set) var failures: [String] = []
 
-  /// The most finalizer names and failures that are reported.
+  /// The maximum number of finalizer names and failures that are reported.
   private static let namesMax = 100
   /// The delay before terminating objects are checked again.
   private static let pauseSeconds: Int64 = 10

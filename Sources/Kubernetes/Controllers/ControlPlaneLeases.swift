@@ -19,7 +19,7 @@ public struct ControlPlaneLeases: Sendable {
 
   private static let type = ResourceType.builtIn("leases")
   private static let namespace = "kube-system"
-  /// The most API server leases that are read.
+  /// The maximum number of API server leases that are read.
   private static let serversMax = 100
 
   public init() {}

@@ -36,7 +36,7 @@ struct ControllerPass: ReadBudget {
 
   var time: Value { .string(Timestamp.text(stamp.seconds)) }
 
-  /// How many more records can be processed if each causes a write. Zero ends the pass.
+  /// The number of records that the pass can still process if each causes a write.
   var room: Int { max(0, min(recordsLeft, Self.writesMax - writes.count)) }
 
   mutating func spend(_ records: Int) { recordsLeft -= records }

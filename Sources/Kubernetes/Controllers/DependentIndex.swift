@@ -13,7 +13,7 @@ struct DependentIndex: Sendable {
   /// The dependents of one owner UID.
   private struct Group: Sendable {
     var uid: String
-    /// Nil until the owner has been read.
+    /// The owner's cached state; nil until the owner has been read.
     var state: OwnerState?
     /// Maps each dependent's key to its `blockOwnerDeletion`.
     var dependents: [Bytes: Bool] = [:]
@@ -21,7 +21,7 @@ struct DependentIndex: Sendable {
     var blocking = 0
   }
 
-  /// By owner key. All references to a key usually have the same UID.
+  /// The dependents by owner key, grouped by owner UID. A key usually has a single group.
   private var groups: [Bytes: [Group]] = [:]
   private var references: [Bytes: [Reference]] = [:]
 
@@ -63,7 +63,7 @@ struct DependentIndex: Sendable {
       owner: groups[index].key, uid: group.uid, blocksOwnerDeletion: reference.blocksOwnerDeletion)
   }
 
-  /// Returns whether the removal may unblock the owner's deletion.
+  /// Removes a dependent from an owner, and returns whether that may unblock the owner's deletion.
   private mutating func remove(_ dependent: Bytes, from reference: Reference) -> Bool {
     guard let index = groups[reference.owner]?.firstIndex(where: { $0.uid == reference.uid }),
       let isBlocking = groups[reference.owner]?[index].dependents.removeValue(forKey: dependent)
@@ -78,7 +78,7 @@ struct DependentIndex: Sendable {
       || group.state == .orphaning && group.dependents.isEmpty
   }
 
-  /// Returns the owner's cached state.
+  /// Adds a dependent to an owner, and returns the owner's cached state.
   private mutating func insert(_ dependent: Bytes, into reference: Reference) -> OwnerState? {
     var index = groups[reference.owner]?.firstIndex { $0.uid == reference.uid }
     if index == nil {
@@ -115,7 +115,7 @@ struct DependentIndex: Sendable {
     return (group?.dependents.count ?? 0, group?.blocking ?? 0)
   }
 
-  /// The most ancestors that the cycle search visits before it assumes that there is no cycle.
+  /// The maximum number of ancestors that the cycle search visits before it assumes that there is no cycle.
   private static let ancestorsMax = 1_000
 
   /// Whether an object owns itself through blocking references, which would deadlock foreground deletion.
@@ -143,7 +143,7 @@ enum OwnerState: Hashable, Sendable {
   case orphaning
   case gone
 
-  /// `uid` comes from the owner reference, and `metadata` from the object now at the owner's key, if any.
+  /// Derives the state of the owner with `uid` from the metadata of the object now at its key, if any.
   init(of uid: String, _ metadata: ObjectMetadata?) {
     guard let metadata, metadata.uid == uid else {
       self = .gone

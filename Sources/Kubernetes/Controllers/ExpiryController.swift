@@ -65,7 +65,7 @@ struct EventExpiry: ExpiryController {
       metadata["creationTimestamp"], event["firstTimestamp"], event["lastTimestamp"],
       event["eventTime"], event[path: "series", "lastObservedTime"],
     ]
-    // Other updates leave their time in `managedFields`.
+    // Include the times in `managedFields`, which record any other update.
     times += metadata.list("managedFields").map { $0["time"] }
     return times.compactMap { $0?.text.flatMap(Timestamp.seconds) }.max()
       .map { $0 &+ lifetimeSeconds }

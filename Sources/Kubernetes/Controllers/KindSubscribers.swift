@@ -7,15 +7,15 @@ struct KindSubscribers: Sendable {
   struct Entry: Sendable {
     let type: ResourceType
     let prefix: Bytes
-    /// Controller indices.
+    /// The indices of the controllers that watch the kind.
     let subscribers: [Int]
     /// The index of the entry whose prefix encloses this one; nil for nearly all.
     let parent: Int?
   }
 
-  /// Nil until the first table is set.
+  /// The resource table that the entries were built from; nil initially.
   let kinds: ResourceTable?
-  /// Sorted by prefix.
+  /// One entry for each kind, sorted by key prefix.
   private let entries: [Entry]
 
   init() {

@@ -41,7 +41,7 @@ extension ObjectController {
 struct ObservedObject {
   let type: ResourceType
   let key: Bytes
-  /// Nil if the object was deleted.
+  /// The stored record; nil if the object was deleted.
   let record: StoredRecord?
   let kinds: ResourceTable
   /// When the object changed, in seconds since 1970; nil if the initial scan found it.

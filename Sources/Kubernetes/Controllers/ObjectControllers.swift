@@ -25,13 +25,13 @@ public struct ObjectControllers: Sendable {
   private var entries: [Entry]
   private var scan = StoreScan()
   private var subscribers = KindSubscribers()
-  /// The table of the previous call, because the last custom resources can be deleted in the same batch as their CRD.
+  /// The previous step's `subscribers`, needed for custom resources that are deleted in the same batch as their CRD.
   private var formerSubscribers = KindSubscribers()
 
-  /// Each multiple of this size costs the scan as much as one more record.
+  /// The number of bytes that count as one additional record in the initial scan's budget.
   private static let bytesPerRecord = 4_096
 
-  /// - Parameter others: the external components whose work is left to them.
+  /// Creates the enabled controllers, except those whose work the external components in `others` do.
   /// - Parameter signer: signs legacy service account tokens; nil disables them.
   public init(
     _ cluster: ClusterDescription, _ selection: ControllerSelection = ControllerSelection(),

@@ -11,7 +11,7 @@ public struct OtherControlPlane: Hashable, Sendable {
   /// Whether a built-in controller should run alongside these components.
   func allows(_ controller: any ObjectController.Type) -> Bool {
     if controller.isPartOfAPIServer { return !hasAPIServer }
-    // Pods verify that kube-apiserver with a different CA.
+    // Pods need the external kube-apiserver's CA, so ours must not be published.
     if hasAPIServer, controller == RootCertificatePublisher.self { return false }
     // This API does not trust kube-controller-manager's keys, and an external kube-apiserver does not trust ours.
     if controller == CertificateSigner.self || controller == StoredTokenController.self {

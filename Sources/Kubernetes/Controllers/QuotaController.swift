@@ -23,7 +23,7 @@ struct QuotaController: ObjectController {
   private static let delaySeconds: Int64 = 5
   /// The resync interval, which also retries a failed recount.
   private static let pauseSeconds: Int64 = 60
-  /// A recount is delayed by one second per this many objects, so that recounts do not monopolize the thread.
+  /// The number of objects per second of delay before a recount, which keeps recounts from monopolizing the thread.
   private static let objectsPerSecond = 20_000
 
   private var namespaces: [String: Namespace] = [:]

@@ -15,7 +15,7 @@ public typealias TokenSigner = @Sendable (_ claims: Bytes) -> String?
 struct StoredTokenController: ObjectController {
   static let names = ["serviceaccount-token", "serviceaccount-token-controller"]
 
-  /// Nil disables the controller.
+  /// Signs the tokens; nil disables the controller.
   private let signer: TokenSigner?
   private let certificates: String
   /// The Secret keys, by ServiceAccount key.

@@ -18,7 +18,7 @@ struct SystemObjects: ObjectController {
     var key: Bytes { type.key(namespace: namespace, name: object.text("metadata", "name")) }
   }
 
-  /// In dependency order.
+  /// The system objects, in dependency order.
   private let items: [Item]
   private let keys: Set<Bytes>
 

@@ -24,7 +24,7 @@ public struct FieldError: Error, Hashable, Sendable, CustomStringConvertible {
     case unexpected = ""
   }
 
-  /// The most errors that are reported for one object. A long list may have an error in every element.
+  /// The maximum number of errors reported for one object. A long list may have an error in every element.
   public static let countMax = 1_000
 
   public var reason: Reason
@@ -62,7 +62,7 @@ extension FieldError {
     for step in Self.steps(of: field) {
       switch node.content {
       case .object(let members):
-        // Errors name some fields differently than manifests do.
+        // A field may have a different name in an error than in the manifest.
         let names = [step, Self.otherNames[step] ?? step]
         guard let member = members.first(where: { names.contains($0.name) }) else {
           return position

@@ -39,7 +39,7 @@ public struct RequestStamp: Hashable, Sendable {
 extension RequestStamp {
   /// Derives a stamp with the same time and with random bits that differ for each `number`.
   public func numbered(_ number: Int) -> RequestStamp {
-    // Every step is invertible, so two numbers never give the same bits.
+    // Every step is invertible, so different numbers yield different random bits.
     let step: UInt128 = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835
     var bits = random &+ UInt128(truncatingIfNeeded: number) &* step
     bits = (bits ^ bits >> 67) &* 0xda94_2042_e4dd_58b5_94d0_49bb_1331_11eb

@@ -39,12 +39,12 @@ public struct APIError: Error, Hashable, Sendable {
     APIError(400, "BadRequest", message)
   }
 
-  /// The request body exceeds the size limit.
+  /// Returns the error for a request body that exceeds the size limit.
   public static func tooLarge(bytesMax: Int) -> APIError {
     APIError(413, "RequestEntityTooLarge", "Request entity too large: limit is \(bytesMax)")
   }
 
-  /// The request exceeds another limit, such as the number of operations in a patch.
+  /// Returns the error for a request that exceeds a limit such as the number of operations in a patch.
   public static func tooLarge(_ message: String) -> APIError {
     APIError(413, "RequestEntityTooLarge", "Request entity is too large: \(message)")
   }
@@ -63,7 +63,7 @@ public struct APIError: Error, Hashable, Sendable {
       .init(type, name: name))
   }
 
-  /// A failure with the empty reason, `StatusReasonUnknown` in apimachinery.
+  /// Returns a 500 error with an empty reason (`StatusReasonUnknown` in apimachinery).
   public static func unknown(_ message: String) -> APIError { APIError(500, "", message) }
 
   public static func internalError(_ message: String) -> APIError {
@@ -83,7 +83,7 @@ public struct APIError: Error, Hashable, Sendable {
       .init(type, name: name))
   }
 
-  /// A precondition, such as the UID or resourceVersion, does not match the stored object.
+  /// Returns the error for a precondition, such as the UID or resourceVersion, that the stored object does not meet.
   public static func conflict(
     _ type: ResourceType, _ name: String, _ message: String
   ) -> APIError {
@@ -93,7 +93,7 @@ public struct APIError: Error, Hashable, Sendable {
       .init(type, name: name))
   }
 
-  /// The object failed validation. `errors` must not be empty.
+  /// Returns the error for an object that failed validation. `errors` must not be empty.
   public static func invalid(
     group: String, kind: String, name: String, _ errors: [FieldError]
   ) -> APIError {

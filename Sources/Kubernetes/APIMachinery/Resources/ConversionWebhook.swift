@@ -8,7 +8,7 @@ public struct ConversionWebhook: Hashable, Sendable {
   public let client: Value
   /// The supported versions of `ConversionReview`, in order of preference.
   public let reviewVersions: [String]
-  /// Changes with every change of the CRD's spec, because conversion results also depend on its schemas.
+  /// Identifies the revision of the CRD's spec, because conversion results also depend on its schemas.
   public let revision: String
 
   /// Reads a v1 or v1beta1 CRD; nil unless its conversion strategy is `Webhook`.

@@ -185,7 +185,7 @@ public struct ResourceTable: Equatable, Sendable {
 }
 
 extension ResourceTable.Contents {
-  /// Adds a type, or another version of an existing type. A name that is already registered keeps its type.
+  /// Adds a type, or another version of an existing type. If two types share a name, it resolves to the first.
   fileprivate mutating func add(_ type: ResourceType) {
     if let index = byKind[GroupKind(group: type.group, kind: type.kind)] {
       types[index].versions += type.versions

@@ -23,7 +23,7 @@ extension ResourceType {
     return type
   }
 
-  // For admission plugins, authorizers, controllers and clients, which are about particular resources.
+  // The built-in resources that admission plugins, authorizers, controllers and clients refer to by name.
   public static let pods = builtIn("pods")
   public static let nodes = builtIn("nodes")
   public static let namespaces = builtIn("namespaces")

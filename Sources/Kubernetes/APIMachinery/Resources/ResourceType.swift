@@ -276,7 +276,7 @@ public struct ScalePaths: Hashable, Sendable {
   init(_ scale: Value) {
     func path(_ field: String) -> [String]? {
       let names = scale[field]?.text?.split(separator: ".").map(String.init)
-      // A longer path could not exist in any object.
+      // Ignore a path that is deeper than the nesting limit of objects.
       return names.flatMap { $0.count <= DocumentLimits().depth ? $0 : nil }
     }
     replicas = path("specReplicasPath") ?? replicas

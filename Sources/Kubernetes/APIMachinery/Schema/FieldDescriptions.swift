@@ -2,7 +2,7 @@
 public struct FieldDescriptions: Sendable {
   public static let kubernetes = FieldDescriptions(data)
 
-  /// Keyed by the short names of types, such as `core.v1.PodSpec`.
+  /// The descriptions of types, by short name such as `core.v1.PodSpec`.
   private var types: [String: String] = [:]
   private var fields: [String: [String: String]] = [:]
 

@@ -18,12 +18,12 @@ extension FieldType {
     }
   }
 
-  /// The value of a map entry that has only a key.
+  /// The zero value, which a protobuf map entry without a value decodes to.
   public var zero: Value? { kind.zero }
 }
 
 extension FlatFieldType.Kind {
-  /// The value of a map entry that has only a key.
+  /// The zero value, which a protobuf map entry without a value decodes to.
   public var zero: Value? {
     switch self {
     case .string, .bytes: .string("")

@@ -98,7 +98,7 @@ public struct SchemaField: Hashable, Sendable {
   public var isGranularMap = false
   /// The field's strategy in a strategic merge patch; nil means that a list is replaced.
   public var patchStrategy: PatchStrategy?
-  /// The default. A zero value or an empty map only means that responses never omit the field.
+  /// The field's default value. A zero value or an empty map means only that responses never omit the field.
   public var defaultValue: Value?
   /// The allowed strings; empty if any string is allowed.
   public var enumeration: [String] = []

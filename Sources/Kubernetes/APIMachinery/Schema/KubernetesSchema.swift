@@ -8,13 +8,13 @@ public final class KubernetesSchema: Sendable {
 
   /// The Kubernetes release from which the schema was generated, such as `1.36.2`.
   let release: String
-  /// Indexed by `SchemaType.builtInIndex`.
+  /// The built-in types, indexed by `SchemaType.builtInIndex`.
   public let types: [SchemaFields]
   /// The top-level type of each kind.
   let kinds: [GroupVersionKind: SchemaType]
   /// The types by their full names.
   let names: [String: SchemaType]
-  /// One entry for each kind and version.
+  /// The built-in resources, with one entry for each kind and version.
   let resources: [ResourceLine]
 
   public init() {
@@ -119,7 +119,7 @@ struct ResourceLine: Sendable {
   var shortNames: [String]
   var subresources: [String]
   var categories: [String]
-  /// Empty for the standard verbs.
+  /// The supported verbs; empty if the resource has the standard ones.
   var verbs: [String]
   var columns: [ResourceColumn]
 }

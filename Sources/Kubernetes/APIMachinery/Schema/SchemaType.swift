@@ -102,7 +102,7 @@ public struct GroupVersionKind: Hashable, Sendable {
 /// The contents of a `SchemaType`. It is a class so that traversing a value copies no part of its schema.
 public final class SchemaFields: Sendable {
   public let name: String
-  /// Sorted bytewise by name.
+  /// The fields, sorted bytewise by name.
   public let fields: [SchemaField]
   /// Indices into `fields`, in kube-apiserver's serialization order; empty if that is the order of `fields`.
   let writtenOrder: [Int]
@@ -205,7 +205,7 @@ public final class SchemaFields: Sendable {
     let key = StringKey(name)
     guard var fieldIndex = firstFieldIndex(of: key) else { return nil }
     if key.isComplete { return fieldIndex }
-    // Several long names may share a prefix.
+    // Long names can have the same `StringKey`, so compare the full names.
     while !isSame(fields[fieldIndex].name, name) {
       fieldIndex += 1
       guard fieldIndex < keys.count, keys[fieldIndex] == key else { return nil }
@@ -244,7 +244,7 @@ public final class SchemaFields: Sendable {
   public func fieldIndex(
     of members: [Value.Object.Member], at index: Int, from next: inout Int
   ) -> Int? {
-    // The code that built the object may have recorded the index.
+    // Try the member's cached field index first.
     let guess = Int(members[index].fieldIndexHint)
     if guess < keys.count, keys[guess] == members[index].key,
       keys[guess].isComplete || isSame(fields[guess].name, members[index].name)
@@ -266,7 +266,7 @@ public final class SchemaFields: Sendable {
     next = fieldIndex
     if !found { return nil }
     if !key.isComplete {
-      // Several long names may share a prefix.
+      // Long names can have the same `StringKey`, so compare the full names.
       while !isSame(fields[fieldIndex].name, name) {
         fieldIndex += 1
         guard fieldIndex < keys.count, keys[fieldIndex] == key else { return nil }
@@ -302,6 +302,6 @@ extension SchemaFields: Hashable {
         && left.openAPI == right.openAPI
   }
 
-  // Different types rarely have the same name.
+  // Hashes only the name, which different types rarely share.
   public func hash(into hasher: inout Hasher) { hasher.combine(name) }
 }

@@ -19,7 +19,7 @@ public enum TimeZones {
     return names
   }()
 
-  /// Each line has an area followed by its zones. A dash stands for zones without an area.
+  /// The zone names. Each line has an area followed by its zones; the area `-` lists zones without an area.
   private static let areas = """
     Africa Abidjan Accra Addis_Ababa Algiers Asmara Asmera Bamako Bangui Banjul Bissau Blantyre
     Africa Brazzaville Bujumbura Cairo Casablanca Ceuta Conakry Dakar Dar_es_Salaam Djibouti Douala

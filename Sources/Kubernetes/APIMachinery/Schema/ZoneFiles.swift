@@ -4,9 +4,9 @@ internal import Synchronization
 /// Reads the system's time zone database for CEL's timestamp functions.
 public enum ZoneFiles {
   private static let folder = "/usr/share/zoneinfo/"
-  /// Zone files have at most about 4 KiB. A file that reaches this limit is ignored.
+  /// The size limit of a zone file, which is normally at most 4 KiB. A file that reaches the limit is ignored.
   private static let bytesMax = 65_536
-  /// The cache, by zone name. The names in `TimeZones` bound its size.
+  /// The cached zone files by name. Only the names in `TimeZones` are cached, which bounds the size.
   private static let files = Mutex<[String: [UInt8]]>([:])
 
   /// Returns a zone's TZif file (RFC 9636); nil if the zone is unknown or the database is not installed.

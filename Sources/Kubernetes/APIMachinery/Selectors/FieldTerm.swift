@@ -26,7 +26,7 @@ public struct FieldTerm: Hashable, Sendable {
       isEscaped = byte == UInt8(ascii: "\\") && !isEscaped
     }
     parts.append(selector.utf8[start...])
-    // Terms are sorted first, which determines the error that is reported.
+    // Sort the terms, because their order determines which error is reported.
     let sorted = parts.filter { !$0.isEmpty }.sorted { $0.lexicographicallyPrecedes($1) }
     var terms: [FieldTerm] = []
     for part in sorted { terms.append(try FieldTerm(part, of: selector)) }

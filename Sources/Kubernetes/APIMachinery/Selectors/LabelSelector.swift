@@ -6,7 +6,7 @@ public struct LabelSelector: Hashable, Sendable {
     case exists(String)
     case isAbsent(String)
     case isOneOf(String, [String])
-    /// Also matches an object that lacks the label.
+    /// The `notin` or `!=` operator, which also matches an object that lacks the label.
     case isNoneOf(String, [String])
     case isGreater(String, Int64)
     case isLess(String, Int64)

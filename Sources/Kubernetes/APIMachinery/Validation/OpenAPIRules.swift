@@ -29,7 +29,7 @@ extension SchemaChecker {
     }
   }
 
-  /// - Parameter unit: what a size constraint counts.
+  /// Reports violated constraints. `unit` names the things that a size constraint counts.
   private mutating func report(_ violations: [OpenAPIViolation], _ node: Node, unit: String) {
     for violation in violations {
       let message =

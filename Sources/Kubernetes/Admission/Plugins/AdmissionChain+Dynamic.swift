@@ -5,7 +5,7 @@ internal import Requests
 internal import Serialization
 
 extension AdmissionChain {
-  /// `object` is nil on delete, and `old` is nil on create.
+  /// Builds the admission attributes of the request. `object` is nil on delete, and `old` is nil on create.
   private func attributes(
     _ operation: AdmissionAttributes.Operation, _ object: Value?, replacing old: Value?,
     subresource: String?
@@ -44,7 +44,7 @@ extension AdmissionChain {
     var mutation = ObjectMutation(self, request, in: namespaceObject)
     try mutation.run(completed)
     guard let changed = mutation.changed else { return object }
-    // Permissions that a mutation adds still count as granted by the requesting user.
+    // Repeat the RBAC escalation check, because permissions that a mutation adds count as granted by the user.
     try escalationGuard?.check(changed, replacing: old())
     return changed
   }

@@ -13,14 +13,14 @@ public struct AdmissionChain: Sendable {
   var read: StoredRecord.Reader
 
   var policies = AdmissionPolicies()
-  /// Nil if no policy or webhook is configured.
+  /// Dispatches the webhook calls; nil if no policy or webhook is configured.
   public var dispatcher: WebhookDispatcher?
-  /// Nil if the user is exempt from the escalation check.
+  /// The RBAC privilege escalation check; nil if the user is exempt.
   public var escalationGuard: EscalationGuard?
-  /// Nil if no quota applies.
+  /// The namespace's ResourceQuotas; nil if none applies.
   public var quotas: NamespaceQuotas?
   public var auditAnnotations: AuditAnnotations?
-  /// Decoded once, because several plugins read it.
+  /// The target's Namespace, decoded once because several plugins read it.
   private let namespace: (record: StoredRecord, object: Value?)?
 
   public init(

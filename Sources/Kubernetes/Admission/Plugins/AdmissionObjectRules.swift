@@ -5,7 +5,7 @@ public import Documents
 /// Validates admission policies, bindings and webhook configurations, so that none is accepted that this server cannot
 /// enforce.
 public enum AdmissionObjectRules {
-  /// An update that leaves `spec` and `webhooks` unchanged is always valid.
+  /// Returns the validation errors. An update that leaves `spec` and `webhooks` unchanged is always valid.
   public static func errors(in object: Value, replacing old: Value?, _ type: ResourceType)
     -> [FieldError]
   {

@@ -81,7 +81,7 @@ extension AdmissionPlugin {
 }
 
 extension Value {
-  /// Changes `spec`, if there is one. It is detached meanwhile, so that successive plugins do not each copy it.
+  /// Modifies `spec`, if present. It is removed from the object during the change, to avoid a copy-on-write.
   mutating func withSpec(_ change: (inout Value.Object) throws(APIError) -> Void) throws(APIError) {
     guard case .object(var object) = self, case .object(var spec)? = object["spec"] else { return }
     self = .null

@@ -7,12 +7,12 @@ public import Serialization
 
 /// The active admission policies and webhooks, compiled once per object revision.
 public struct AdmissionPolicies: Sendable {
-  /// Nil if none are stored.
+  /// The compiled policies and webhooks; nil if none are stored.
   private var stored: StoredAdmission?
 
   public init() {}
 
-  /// The key prefixes of the records that `updated` takes.
+  /// The key prefixes of the stored policies, bindings and webhook configurations.
   public static let prefixes: [Bytes] = StoredAdmission.types.map { $0.prefix() }
 
   /// Whether a type belongs to `admissionregistration.k8s.io`.
@@ -41,7 +41,7 @@ public struct AdmissionPolicies: Sendable {
     return stored
   }
 
-  /// Whether any policy or webhook may match a request, judging without its objects.
+  /// Whether any policy or webhook may match a request, without examining the request's objects.
   public func mayMatch(
     _ target: WriteTarget, _ subresource: String?, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {

@@ -3,7 +3,7 @@ internal import Documents
 internal import Primitives
 internal import Requests
 
-/// Gives an Ingress without a class the default IngressClass.
+/// Assigns the default IngressClass to an Ingress that has no class.
 struct DefaultIngressClassPlugin: AdmissionPlugin {
   var resources: [ResourceType]? { [.ingresses] }
 

@@ -3,7 +3,7 @@ internal import Documents
 internal import Primitives
 internal import Requests
 
-/// Gives a PersistentVolumeClaim without a class the newest default StorageClass.
+/// Assigns the newest default StorageClass to a PersistentVolumeClaim that has no class.
 struct DefaultStorageClassPlugin: AdmissionPlugin {
   var resources: [ResourceType]? { [.persistentVolumeClaims] }
 

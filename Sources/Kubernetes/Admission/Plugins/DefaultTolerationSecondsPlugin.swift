@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Kinds
 
-/// Lets a Pod stay for five minutes on a node that is not ready or unreachable, unless it tolerates that itself.
+/// Adds five-minute tolerations for the `not-ready` and `unreachable` taints to a Pod that lacks them.
 struct DefaultTolerationSecondsPlugin: AdmissionPlugin {
   var resources: [ResourceType]? { [.pods] }
 

@@ -15,7 +15,7 @@ public struct NodeRestriction: Sendable {
   private let target: WriteTarget
   private let subresource: String
 
-  /// Returns nil if the user is not a kubelet.
+  /// Creates the restriction for a kubelet's write; nil if the user is not a kubelet.
   public init?(_ target: WriteTarget, subresource: String? = nil) {
     guard let node = target.options.requester.node else { return nil }
     self.node = node
@@ -29,7 +29,7 @@ public struct NodeRestriction: Sendable {
     .forbidden(target.type, target.name, message)
   }
 
-  /// - Parameter owner: the kubelet's Node; nil if it does not exist.
+  /// Checks that the kubelet may create an object. `owner` is the kubelet's Node, or nil if it does not exist.
   func checkCreation(_ object: Value, owner: @autoclosure () -> Value?) throws(APIError) {
     try check(.create)
     switch target.type {
@@ -47,7 +47,7 @@ public struct NodeRestriction: Sendable {
     }
   }
 
-  /// - Parameter new: the object as sent, including fields that the subresource ignores.
+  /// Checks that the kubelet may make an update. `new` is as sent, including fields that the subresource ignores.
   public func checkUpdate(_ new: Value, replacing old: Value) throws(APIError) {
     try check(.update)
     switch target.type {

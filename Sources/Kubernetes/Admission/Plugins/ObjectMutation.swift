@@ -16,7 +16,7 @@ public struct ObjectMutation {
   private let namespace: Value?
   /// The request with the mutations so far.
   private var request: AdmissionAttributes
-  /// Nil until the object has been mutated.
+  /// The mutated object; nil until a policy or webhook changes it.
   private(set) var changed: Value?
   /// The reinvocable policies and webhooks that have run since the last mutation.
   private var invoked: Set<String> = []
@@ -157,7 +157,7 @@ public struct ObjectMutation {
     return invocations
   }
 
-  /// Returns the object in its response form. Subresource objects are in that form already.
+  /// Returns the object as a response would contain it. Subresource objects need no conversion.
   private func shown(_ object: Value) -> Value {
     request.kind.kind == request.target.type.kind ? request.target.inResponseForm(object) : object
   }

@@ -69,7 +69,7 @@ struct PodSecurity {
     "", "container_t", "container_init_t", "container_kvm_t", "container_engine_t",
   ]
 
-  /// - Parameter isRestricted: skips the checks that the restricted level replaces.
+  /// Runs the checks of the baseline level. `isRestricted` skips those that the restricted level supersedes.
   private mutating func checkBaseline(isRestricted: Bool) {
     checkAppArmor()
     if !isRestricted { checkCapabilities() }

@@ -5,7 +5,7 @@ internal import Kinds
 internal import Primitives
 internal import Requests
 
-/// Gives a Pod its ServiceAccount, with the account's image pull secrets and a token volume.
+/// Sets a Pod's ServiceAccount, and adds the account's image pull secrets and a token volume.
 struct ServiceAccountPlugin: AdmissionPlugin {
   var resources: [ResourceType]? { [.pods] }
 
@@ -45,7 +45,7 @@ struct ServiceAccountPlugin: AdmissionPlugin {
     }
   }
 
-  /// A mirror pod is not mutated, and must not reference service accounts or Secrets.
+  /// Checks that a mirror pod references no service account or Secret.
   private func checkMirror(_ pod: Value, _ chain: AdmissionChain) throws(APIError) {
     for (type, name) in [("serviceaccounts", "service accounts"), ("secrets", "secrets")]
     where PodReferences.has(type, in: pod) {

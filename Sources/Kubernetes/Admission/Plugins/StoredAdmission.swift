@@ -34,7 +34,7 @@ final class StoredAdmission: Sendable {
       }
     }
 
-    /// Sorted by object name.
+    /// The compiled objects, sorted by name.
     var all: [Part] {
       items.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map(\.value.part)
     }
@@ -53,13 +53,13 @@ final class StoredAdmission: Sendable {
   private let mutatingConfigurations: Compiled<[Webhook]>
   private let validatingConfigurations: Compiled<[Webhook]>
 
-  /// Sorted by policy name, like `mutating`. Policies without a binding are omitted.
+  /// The validating policies that have a binding, sorted by name.
   let validating: [Entry<ValidatingPolicy>]
   let mutating: [Entry<MutatingPolicy>]
-  /// Sorted by configuration name, then in the order of each configuration.
+  /// The webhooks, sorted by configuration name and then by position in the configuration.
   let webhooks: [Webhook]
 
-  /// Reuses the compiled objects of `former` that have not changed.
+  /// Compiles the records, reusing the unchanged objects of `former`.
   init(_ records: [StoredRecord], after former: StoredAdmission?) {
     let types = Self.types
     validatingPolicies = Compiled(records, types[0], after: former?.validatingPolicies) {
@@ -107,7 +107,7 @@ extension ValidatingPolicy: CompiledPolicy {}
 extension MutatingPolicy: CompiledPolicy {}
 
 extension StoredAdmission.Entry {
-  /// Whether the policy may match a request, judging without its objects.
+  /// Whether the policy may match a request, without examining the request's objects.
   func mayMatch(
     _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {

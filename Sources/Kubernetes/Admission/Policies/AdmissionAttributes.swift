@@ -15,9 +15,9 @@ public struct AdmissionAttributes: Sendable {
   var subresource = ""
   /// The kind of `object` and `old`, which can differ from the resource's kind for a subresource.
   var kind: GroupVersionKind
-  /// Nil on delete.
+  /// The new object; nil on delete.
   var object: Value?
-  /// Nil on create.
+  /// The stored object; nil on create.
   var old: Value?
 
   var isNamespace: Bool { target.type.isA(.namespaces) }
@@ -51,7 +51,7 @@ public struct AdmissionAttributes: Sendable {
   func converted(_ object: Value, to matched: MatchedResource) -> Value {
     let kind = kind(at: matched)
     if kind == self.kind { return object }
-    // If a conversion webhook call is pending, the plan that uses this fallback is discarded.
+    // Conversion fails while a webhook call is pending. The write is then planned again, so the fallback is harmless.
     return (try? target.converted(object, to: kind.apiVersion)) ?? object
   }
 

@@ -17,12 +17,12 @@ struct AdmissionExpression: Sendable {
   }
 
   let source: String
-  /// Nil if the expression cannot be evaluated.
+  /// The compiled expression; nil if it cannot be evaluated.
   let code: Expression?
   /// The validation error, if any.
   let problem: String?
 
-  /// - Parameter results: the allowed result types; empty allows any.
+  /// Compiles an expression. `results` lists the allowed result types, and allows any type if empty.
   init(_ source: String, _ names: Names, results: [ExpressionType]) {
     self.source = source
     let variables = Self.variables(names)

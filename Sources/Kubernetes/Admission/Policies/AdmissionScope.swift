@@ -11,7 +11,7 @@ final class AdmissionScope: @unchecked Sendable {
   /// The total depth of the expressions under evaluation, which nest when variables refer to variables.
   private var height = 0
 
-  /// Evaluation fails beyond this depth.
+  /// The maximum total depth of nested expressions, beyond which evaluation fails.
   private static let heightMax = 4 * ExpressionLimits.height
   /// The depth that each nested evaluation adds to that of its expression.
   private static let startHeight = 10
@@ -62,7 +62,7 @@ final class AdmissionScope: @unchecked Sendable {
     height += code.height + Self.startHeight
     defer { height -= code.height + Self.startHeight }
     if height > Self.heightMax { throw EvaluationError("variables are nested too deeply") }
-    // Variables evaluated meanwhile are charged to `budget`, so spend only this expression's own cost.
+    // Variables that the expression evaluates charge `budget` themselves, so deduct only the expression's own cost.
     let before = budget.units
     var own = budget
     defer { budget.spend(before - own.units) }

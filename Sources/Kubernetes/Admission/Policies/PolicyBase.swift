@@ -16,7 +16,7 @@ struct PolicyBase: Sendable {
   /// The validation errors in variables and match conditions.
   let errors: [FieldError]
 
-  /// A policy with more variables is rejected, and the excess ones are not compiled.
+  /// The maximum number of variables in a policy. Excess variables are not compiled, and the policy is rejected.
   private static let variablesMax = 1_000
 
   init(_ policy: Value) {

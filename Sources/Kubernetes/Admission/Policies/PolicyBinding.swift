@@ -9,9 +9,9 @@ internal import Serialization
 struct PolicyBinding: Sendable {
   /// The binding's `paramRef`.
   struct Parameters: Sendable {
-    /// Empty if `selector` is used.
+    /// The name of the parameter object; empty if `selector` is used.
     var name: String
-    /// Empty for the request's namespace.
+    /// The namespace of the parameter objects; empty for the request's namespace.
     var namespace: String
     var selector: Value?
     /// Whether `parameterNotFoundAction` is `Deny`.

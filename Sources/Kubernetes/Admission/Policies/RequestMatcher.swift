@@ -13,7 +13,7 @@ struct RequestMatcher: Sendable {
     var versions: [String]
     var resources: [(name: Substring, subresource: Substring)]
     var scope: String
-    /// Empty matches all names.
+    /// The rule's `resourceNames`. An empty list matches all names.
     var names: [String]
 
     init(_ rule: Value) {
@@ -65,7 +65,7 @@ struct RequestMatcher: Sendable {
     matchesAllWithoutRules = field == "resourceRules"
   }
 
-  /// Returns nil for a selector that matches everything.
+  /// Returns the label selector, or nil if it is empty and so matches everything.
   private static func selector(_ value: Value?) -> Value? {
     let isEmpty =
       value?.list("matchExpressions").isEmpty != false
@@ -73,7 +73,7 @@ struct RequestMatcher: Sendable {
     return isEmpty ? nil : value
   }
 
-  /// Whether a request may match as any of `operations`, judging without its objects.
+  /// Whether a request may match as any of `operations`, without examining the request's objects.
   func mayMatch(
     _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {

@@ -26,7 +26,7 @@ struct ValidatingPolicy: Sendable {
   /// The `auditAnnotations`. They are evaluated even without an audit log, because an error can deny the request.
   private let annotations: [(name: String, expression: AdmissionExpression)]
 
-  /// A longer `messageExpression` result is replaced by the static message.
+  /// The maximum size of a `messageExpression` result. The static message replaces a longer result.
   private static let messageBytesMax = 5 * 1024
 
   init(_ policy: Value) {

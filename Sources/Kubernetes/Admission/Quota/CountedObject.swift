@@ -15,7 +15,7 @@ public struct CountedObject: Equatable, Sendable {
   /// The object's class names by scope, such as `PriorityClass`.
   private var classes: [String: [String]] = [:]
 
-  /// `object` must be defaulted and of a countable type.
+  /// Computes the usage of an object, which must be defaulted and of a countable type.
   init(_ object: Value, _ type: ResourceType) {
     self.init(some: 1, of: type)
     switch type {
@@ -27,7 +27,7 @@ public struct CountedObject: Equatable, Sendable {
     }
   }
 
-  /// Represents `count` objects whose contents do not matter.
+  /// Creates the usage of `count` objects that are charged only by number.
   init(some count: Int, of type: ResourceType) {
     for name in type.countNames { permanentUsage[name] = Quantity(count) }
   }
@@ -56,7 +56,7 @@ public struct CountedObject: Equatable, Sendable {
 
   private mutating func read(devices claim: Value) {
     for request in claim.list("spec", "devices", "requests") {
-      // The granted alternative is not known yet, so charge the maximum. Older versions have no `exactly`.
+      // The device alternative is not chosen yet, so charge the largest. Older API versions have no `exactly`.
       let alternatives = request.list("firstAvailable")
       var most = ResourceList()
       for item in alternatives.isEmpty ? [request["exactly"] ?? request] : alternatives {
@@ -121,7 +121,7 @@ public struct CountedObject: Equatable, Sendable {
     if let end = Timestamp.seconds(pod.text("metadata", "deletionTimestamp")),
       let grace = pod[path: "metadata", "deletionGracePeriodSeconds"]?.integerValue
     {
-      // A lost node never reports that its pods have terminated.
+      // Stop charging a deleted pod after its grace period, because a lost node never reports its termination.
       let (seconds, isNever) = end.addingReportingOverflow(grace)
       if !isNever { endSeconds = seconds }
     }

@@ -13,7 +13,7 @@ public struct Quota: Sendable {
   public private(set) var used: ResourceList
   let selectors: [QuotaSelector]
 
-  /// Returns nil if the record cannot be decoded.
+  /// Decodes a stored ResourceQuota; nil if the record is malformed.
   public init?(_ record: StoredRecord) {
     guard let object = try? record.object(.resourceQuotas, in: "v1") else { return nil }
     self.record = record

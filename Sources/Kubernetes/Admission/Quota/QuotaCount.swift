@@ -21,7 +21,7 @@ public final class QuotaCounter: Sendable {
     }
   }
 
-  /// Fills the cache within the budget of `pass`, so that the first recount is fast. Returns true when done.
+  /// Fills the usage cache within the read budget of `pass`, to speed up the first recount. Returns true when done.
   public func prepare(
     for quota: Quota, in namespace: String, of view: some StoreView, _ pass: inout some ReadBudget
   ) throws(StoreFailure) -> Bool {
@@ -48,16 +48,16 @@ public struct QuotaCount: Sendable {
   }
 
   private struct Kind {
-    /// Sorted by key.
+    /// The cached usage of each object, sorted by key.
     var objects: [Entry] = []
     /// The key at which `prepare` continues; nil when all objects are cached.
     var position: Bytes?
 
-    /// Skips objects that cannot be decoded.
+    /// Caches the usage of an object, unless it cannot be decoded.
     mutating func append(_ record: StoredRecord, _ type: ResourceType) {
       guard let object = StoredValue(record.value).object else { return }
       let counted = CountedObject(object, type)
-      // Pods from the same template have adjacent keys.
+      // Share the previous entry's usage if it is equal, as is usual for pods from the same template.
       var share = objects.last?.share
       if share?.object != counted { share = nil }
       objects.append(

@@ -49,7 +49,7 @@ public struct ResourceList: Equatable, Sendable {
     return sum
   }
 
-  /// Takes the maximum for each resource.
+  /// Raises each quantity to the one in `others`, if that is greater.
   mutating func raise(to others: ResourceList) {
     quantities.merge(others.quantities) { $0.billionths < $1.billionths ? $1 : $0 }
   }

@@ -49,7 +49,7 @@ struct Webhook: Sendable {
     }
   }
 
-  /// Whether the webhook may match a request, judging without its objects.
+  /// Whether the webhook may match a request, without examining the request's objects.
   func mayMatch(
     _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
@@ -73,7 +73,7 @@ struct Webhook: Sendable {
     if request.target.options.isDryRun, !supportsDryRun {
       throw .badRequest("admission webhook \(GoText.quoted(name)) does not support dry run")
     }
-    // Request any webhook conversions now, so that they finish before this call is made.
+    // Start any conversion webhook calls now, so that they finish before the admission webhook is called.
     if request.target.type.conversion != nil {
       for object in [request.object, request.old] {
         _ = object.map { request.converted($0, to: matched) }

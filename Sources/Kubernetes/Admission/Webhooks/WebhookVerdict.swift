@@ -13,7 +13,7 @@ struct WebhookVerdict: Sendable {
   /// Audit annotations, not yet prefixed with the webhook's name.
   private(set) var annotations: [(name: String, text: String)] = []
 
-  /// Throws if the call failed or the response is invalid.
+  /// Parses a webhook's response. Throws if the call failed or the response is invalid.
   init(_ httpResponse: WebhookResponse, to call: WebhookCall) throws(WebhookFailure) {
     let review = try httpResponse.document(orFailing: "failed to call webhook: ")
     func invalid(_ message: String) -> WebhookFailure {

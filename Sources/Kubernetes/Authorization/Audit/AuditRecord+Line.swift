@@ -74,7 +74,7 @@ extension AuditRecord {
     line.append(#""responseStatus":{"metadata":{},"#)
     if let failure {
       line.appendMember("status", "Failure")
-      // An error message can quote the secret contents.
+      // Omit the message for sensitive resources, because it can quote their contents.
       if !isSecret { line.appendMember("message", failure.message) }
       line.appendMember("reason", failure.reason)
       if !isSecret, let details = failure.details {
@@ -98,7 +98,7 @@ extension AuditRecord {
       all.append(("authorization.k8s.io/decision", decision.isAllowed ? "allow" : "forbid"))
       all.append(("authorization.k8s.io/reason", decision.reason))
     }
-    // Admission may still be adding annotations at earlier stages.
+    // Log the annotations only at the last stage, because admission may still be adding to them earlier.
     if stage == .responseComplete { all += annotations?.all ?? [] }
     if all.isEmpty { return }
     line.append(#""annotations":{"#)
@@ -134,7 +134,7 @@ extension TextBuffer {
     append(",")
   }
 
-  /// `time` is in microseconds since 1970.
+  /// Appends a timestamp member. `time` is in microseconds since 1970.
   fileprivate mutating func appendMember(_ name: String, time: Int64) {
     appendText(name)
     append(":")

@@ -18,11 +18,11 @@ public struct AuditRecord: Sendable {
   let request: RequestAttributes
   /// The request URI, including the query.
   let target: String
-  /// Nil if the request is unauthenticated.
+  /// The authenticated user; nil if the request is unauthenticated.
   let sender: UserInfo?
   let addresses: [String]
   let userAgent: String
-  /// In microseconds since 1970.
+  /// When the request was received, in microseconds since 1970.
   let received: Int64
   public let level: AuditLevel
   public var impersonated: UserInfo?
@@ -40,10 +40,10 @@ public struct AuditRecord: Sendable {
   let isSecret: Bool
   private let rule: AuditRule
 
-  /// Longer user agents are truncated to this many Unicode scalars.
+  /// The maximum length of a logged user agent, in Unicode scalars.
   private static let userAgentMax = 1_024
 
-  /// Returns nil if the policy does not log the request.
+  /// Creates the record of a request; nil if the audit policy does not log the request.
   public init?(
     _ id: @autoclosure () -> String, _ request: RequestAttributes,
     target: @autoclosure () -> String, by sender: UserInfo?,

@@ -8,7 +8,7 @@ struct AuditRule: Sendable {
     let group: String
     /// Patterns such as `pods`, `pods/log`, `pods/*` or `*/scale`. An empty list or `*` matches everything.
     let resources: [String]
-    /// Empty matches all names.
+    /// The rule's `resourceNames`. An empty list matches all names.
     let names: [String]
   }
 
@@ -23,7 +23,7 @@ struct AuditRule: Sendable {
   /// Non-resource URLs. A trailing `*` matches any suffix.
   private let paths: [String]
 
-  /// `stages` and `omitsManagedFields` are the policy-wide settings.
+  /// Parses a rule. `stages` and `omitsManagedFields` are the policy-wide settings.
   init(
     _ node: Node, omitting stages: Set<AuditStage>, omitsManagedFields: Bool
   ) throws(SyntaxError) {
@@ -86,7 +86,7 @@ struct AuditRule: Sendable {
     return found
   }
 
-  /// `sender` is nil if the request is unauthenticated.
+  /// Whether the rule matches a request. `sender` is nil if the request is unauthenticated.
   func matches(_ request: RequestAttributes, by sender: UserInfo?) -> Bool {
     if !users.isEmpty, !(sender.map { containsExact(users, $0.name) } ?? false) { return false }
     if !groups.isEmpty, !(sender?.groups.contains { containsExact(groups, $0) } ?? false) {
@@ -95,12 +95,12 @@ struct AuditRule: Sendable {
     if !verbs.isEmpty, !containsExact(verbs, request.verb) { return false }
     let isAboutObject = !request.resource.isEmpty
     if !paths.isEmpty {
-      // An etcd API call on objects also has a path, but `*` does not match it.
+      // An etcd API call on objects matches a non-resource URL too, unless the rule has the wildcard `*`.
       return (!isAboutObject || request.isEtcdCall && !paths.contains("*"))
         && paths.contains { PolicyRule.covers($0, path: request.path) }
     }
     if namespaces.isEmpty, resources.isEmpty { return true }
-    // A call on all resources includes the rule's resources, but a `None` rule must not hide it.
+    // An etcd API call that spans all resources matches any resource rule, except one that would suppress logging.
     if request.isEtcdCall, request.resource == RequestAttributes.all { return level != .none }
     return isAboutObject
       && (namespaces.isEmpty || containsExact(namespaces, request.namespace))

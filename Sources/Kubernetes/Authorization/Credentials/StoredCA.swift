@@ -3,7 +3,7 @@ public import Primitives
 
 /// The CA of the Kubernetes API and the administrator's token, as kept in the store. Certificate and key are PEM.
 public struct StoredCA: Hashable, Sendable {
-  /// A client that can read this key can authenticate as any user.
+  /// The CA's key in the store. A client that can read it can authenticate as any user.
   public static let key = Bytes("/keelson/kubernetes/authority".utf8)
 
   /// The user of `admin.kubeconfig` and of `token`.

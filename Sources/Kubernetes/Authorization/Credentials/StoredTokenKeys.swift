@@ -3,13 +3,13 @@ public import Primitives
 
 /// The signing keys for service account tokens, as kept in the store.
 public struct StoredTokenKeys: Hashable, Sendable {
-  /// A client that can read this key can authenticate as any service account.
+  /// The store key of the signing keys. A client that can read it can authenticate as any service account.
   public static let key = Bytes("/keelson/kubernetes/token-keys".utf8)
 
   /// PEM keys, newest first. The first one signs, and all of them verify.
   public private(set) var privateKeys: [Bytes]
 
-  /// Bounded because a token without a key ID is checked against every key.
+  /// The maximum number of signing keys. A token without a key ID is verified against all of them.
   public static let countMax = 16
 
   public init(_ privateKeys: [Bytes]) { self.privateKeys = privateKeys }

@@ -32,7 +32,7 @@ public struct NodeAuthorizer<Roles: Authorizer, Nodes: NodeGraph>: Authorizer {
     }
   }
 
-  /// Returns nil if the user is not a kubelet.
+  /// Returns the Node authorizer's decision, or nil if the user is not a kubelet.
   func verdict(
     _ request: AuthorizationAttributes, _ user: UserInfo
   ) -> NodeRules.Verdict? {

@@ -91,7 +91,7 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
     ("csi", "nodeExpandSecretRef"),
   ]
 
-  /// Returns nil if the volume has no `claimRef`.
+  /// Extracts a PersistentVolume's claim and Secrets; nil if it has no `claimRef`.
   private static func volume(_ object: Value) -> Volume? {
     guard let claim = object[path: "spec", "claimRef"] else { return nil }
     let namespace = claim.text("namespace")
@@ -139,7 +139,7 @@ struct NodeName: Sendable {
     lookup = MessageLookup(Self.path, of: type)
   }
 
-  /// Returns an empty string if the field is unset. Protobuf values are not fully decoded.
+  /// Returns a stored object's node name, or an empty string if it is unset. Protobuf is only partly decoded.
   func of(_ value: Bytes) -> String {
     if let lookup, let message = form.flatMap({ StoredMessage(value, $0) }) {
       return lookup.text(in: message)

@@ -8,14 +8,14 @@ internal import Documents
 public struct NodeRules: Sendable {
   enum Verdict: Hashable {
     case allowed
-    /// The reason may be empty.
+    /// A denial with its reason, which may be empty.
     case denied(String)
   }
 
   private let node: String
   private let request: AuthorizationAttributes
 
-  /// `node` is empty if the user name does not identify a node.
+  /// Creates the rules for a kubelet's request. `node` is empty if the user name does not identify a node.
   public init(_ request: AuthorizationAttributes, of node: String) {
     self.request = request
     self.node = node
@@ -24,7 +24,7 @@ public struct NodeRules: Sendable {
   /// Whether the verdict depends on the node graph.
   public var dependsOnPods: Bool { verdict(isRelated: true) != verdict(isRelated: false) }
 
-  /// - Parameter isRelated: whether the requested object is bound to the node or referenced by a pod on it.
+  /// Authorizes the request. `isRelated` is whether the object is bound to the node or referenced by a pod on it.
   func verdict(isRelated: @autoclosure () -> Bool) -> Verdict {
     if node.isEmpty {
       return .denied(
@@ -124,7 +124,7 @@ public struct NodeRules: Sendable {
     }
   }
 
-  /// - Parameter verbs: the allowed verbs by subresource.
+  /// Allows the request if `verbs` lists its verb for its subresource.
   private func allows(_ verbs: [String: [String]]) -> Verdict {
     verbs[request.subresource]?.contains(request.verb) ?? false ? .allowed : .denied("")
   }

@@ -12,7 +12,7 @@ public struct PodReferences: Sendable {
   static let secrets = ResourceType.builtIn("secrets")
   static let claims = ResourceType.builtIn("persistentvolumeclaims")
   private static let pods = ResourceType.builtIn("pods")
-  /// A mirror pod grants its node no access.
+  /// The annotation of mirror pods, whose references grant the node no access.
   public static let mirrorAnnotation = PodTemplates.mirrorAnnotation
 
   /// A pod field that references objects of one type.

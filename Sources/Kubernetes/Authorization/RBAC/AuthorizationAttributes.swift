@@ -7,12 +7,12 @@ public struct AuthorizationAttributes: Hashable, Sendable {
   /// A verb such as `get`; for a non-resource request, the lowercase HTTP method.
   public var verb: String { didSet { commonVerb = VerbSet(verb) } }
   public var apiGroup = ""
-  /// Includes the subresource, as in `pods/log`.
+  /// The resource with its subresource, as in `pods/log`.
   public private(set) var resource = ""
   public private(set) var subresource = ""
-  /// Empty for collections and for create requests.
+  /// The object's name; empty for collections and for create requests.
   public var name = ""
-  /// Empty for cluster-scoped resources and for requests across all namespaces.
+  /// The namespace; empty for cluster-scoped resources and for requests across all namespaces.
   public var namespace = ""
   /// The terms of the field selector. A kubelet may list the objects that select its node.
   private(set) var selectedFields: [FieldTerm] = []
@@ -69,8 +69,8 @@ public struct AuthorizationAttributes: Hashable, Sendable {
     }
   }
 
-  /// Uses only the method and the path. This authorizes requests for unknown paths, so that a 404 reveals nothing to
-  /// unauthorized users.
+  /// Derives the attributes from the method and path alone. Requests for unknown paths are authorized with these, so
+  /// that a 404 reveals nothing to unauthorized users.
   public init(_ attributes: RequestAttributes) {
     if attributes.resource.isEmpty {
       self.init(attributes.verb, path: attributes.path)

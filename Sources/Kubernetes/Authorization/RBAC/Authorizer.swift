@@ -1,6 +1,6 @@
 public import APIMachinery
 
-/// Decides whether a user may perform a request. It is called on any thread and must answer without waiting.
+/// Decides whether a user may perform a request. It is called on any thread and must not block.
 public protocol Authorizer: Sendable {
   func allows(_ request: AuthorizationAttributes, to user: UserInfo) -> Bool
 

@@ -53,7 +53,7 @@ public struct EscalationGuard: Sendable {
       namespace: namespace)
     if authorizer.allows(escalation, to: user) || changesOnlyGCFields(new, old) { return }
     try confirm(PolicyRule.all(of: new))
-    // An aggregated role can come to hold any permission.
+    // Aggregation can add any permission to a role, so it requires full permissions.
     let isAggregated = new["aggregationRule"] != nil || old?["aggregationRule"] != nil
     if isAggregated, !missing(Self.everything).isEmpty {
       throw forbidden("must have cluster-admin privileges to use the aggregationRule")

@@ -9,7 +9,7 @@ public struct Impersonation: Sendable {
 
   public static let headerPrefix = "impersonate-"
 
-  /// Returns nil if the request has no impersonation headers. Header names must be lowercase.
+  /// Parses the impersonation headers, whose names must be lowercase; nil if there are none.
   public init?(_ headers: [(name: String, value: String)]) throws(APIError) {
     var wanted = UserInfo()
     var extra: [String: [String]] = [:]

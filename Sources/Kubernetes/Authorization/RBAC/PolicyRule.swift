@@ -9,9 +9,9 @@ public struct PolicyRule: Hashable, Sendable {
   public let apiGroups: [String]
   /// Patterns such as `pods`, `pods/log` or `*/scale`.
   public let resources: [String]
-  /// Empty matches all names.
+  /// The object names that the rule is limited to; empty for all names.
   public let resourceNames: [String]
-  /// A trailing `*` matches any suffix.
+  /// The URL patterns, in which a trailing `*` matches any suffix.
   public let nonResourceURLs: [String]
   /// The common verbs in `verbs` as a bit set, so that most rules are skipped without comparing strings.
   let commonVerbs: VerbSet

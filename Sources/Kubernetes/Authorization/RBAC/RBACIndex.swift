@@ -17,7 +17,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     var uses = 0
   }
 
-  /// The namespace is empty for a ClusterRole.
+  /// Identifies a role. The namespace is empty for a ClusterRole.
   struct RoleName: Hashable, Sendable {
     var namespace: ExactString
     var name: ExactString
@@ -41,7 +41,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     }
   }
 
-  /// The slots of a binding and of its role.
+  /// The indices of a binding and of its role in their `SlotList`s.
   private struct Grant: Sendable {
     var binding: Int
     var role: Int
@@ -57,7 +57,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
 
   private var roles = SlotList<Role>()
   private var roleSlots: [RoleName: Int] = [:]
-  /// Indexed by role slot.
+  /// The permissions of each role, by the role's index in its `SlotList`.
   private var permissions: [Permissions] = []
   private var bindings = SlotList<RoleBinding>()
   private var bindingSlots: [Bytes: Int] = [:]
@@ -181,7 +181,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     }
   }
 
-  /// Takes a few hundred nanoseconds for a user with few bindings, and does not allocate.
+  /// Whether a role of the user allows the request. Cost: a few hundred nanoseconds for few bindings; no allocation.
   public func allows(_ request: AuthorizationAttributes, to user: UserInfo) -> Bool {
     if user.isAdministrator { return true }
     // Order does not matter here, so each subject is looked up only once.

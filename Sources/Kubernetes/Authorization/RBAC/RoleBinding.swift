@@ -13,7 +13,7 @@ struct RoleBinding: Sendable {
 
     var isGroup: Bool { kind == "Group" }
 
-    /// Returns nil for an unknown kind, or for a service account without a namespace.
+    /// Parses a subject; nil for an unknown kind, or for a service account without a namespace.
     init?(_ subject: Value, in namespace: String) {
       kind = subject.text("kind")
       title = subject.text("name")
@@ -30,12 +30,12 @@ struct RoleBinding: Sendable {
   }
 
   let name: String
-  /// Empty for a ClusterRoleBinding.
+  /// The binding's namespace; empty for a ClusterRoleBinding.
   let namespace: ExactString
   let roleKind: String
   let roleName: RBACIndex.RoleName
   let subjects: [Subject]
-  /// The role's slot in `RBACIndex`.
+  /// The index of the bound role in `RBACIndex`.
   var role = 0
 
   init(_ binding: Value, _ identity: (namespace: String?, name: String)) {

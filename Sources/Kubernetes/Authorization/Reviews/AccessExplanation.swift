@@ -6,7 +6,7 @@ public struct AccessExplanation: Hashable, Sendable {
   public let isAllowed: Bool
   public let lines: [String]
 
-  /// `nodes` is only needed if the user is a kubelet.
+  /// Explains the decision for a user's request. `nodes` is needed only if the user is a kubelet.
   public init(
     _ request: AuthorizationAttributes, by user: UserInfo, _ index: RBACIndex,
     _ nodes: NodeIndex = NodeIndex()
@@ -46,8 +46,8 @@ public struct AccessExplanation: Hashable, Sendable {
     lines = missing
   }
 
-  /// Describes the rules of a role that miss the request only by verb or by name. `rules` is nil if the role is
-  /// missing.
+  /// Describes the rules of a role that would allow the request but for their verbs or resource names. `rules` is nil
+  /// if the role is missing.
   private static func shortfalls(of rules: [PolicyRule]?, _ request: AuthorizationAttributes)
     -> [String]
   {

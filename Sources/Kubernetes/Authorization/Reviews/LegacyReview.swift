@@ -13,7 +13,7 @@ public struct LegacyReview: Sendable {
   /// The request body converted to `v1`.
   public let request: Bytes
 
-  /// Returns nil unless the body is a `v1beta1` SubjectAccessReview.
+  /// Converts a request body; nil unless it is a `v1beta1` SubjectAccessReview.
   public init?(_ body: Bytes, for resource: ServedResource) {
     guard resource.name == "subjectaccessreviews",
       let review = try? Value(json: body), review.text("apiVersion") == Self.version

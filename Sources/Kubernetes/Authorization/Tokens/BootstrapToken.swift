@@ -15,7 +15,7 @@ public struct BootstrapToken: Sendable {
   /// The group of all bootstrap tokens, and the required prefix of their extra groups.
   private static let group = "system:bootstrappers"
 
-  /// Returns nil unless the token has the form `abcdef.0123456789abcdef`.
+  /// Parses a token of the form `abcdef.0123456789abcdef`; nil for any other string.
   public init?(_ text: String) {
     let parts = text.split(separator: ".", omittingEmptySubsequences: false)
     guard parts.count == 2, parts[0].utf8.count == 6, parts[1].utf8.count == 16,
@@ -57,7 +57,7 @@ public struct BootstrapToken: Sendable {
     )
   }
 
-  /// Compares in constant time.
+  /// Compares `other` with the token's secret in constant time.
   private func isSecret(_ other: Bytes) -> Bool {
     other.count == secret.count && zip(secret, other).reduce(0) { $0 | ($1.0 ^ $1.1) } == 0
   }

@@ -9,7 +9,7 @@ public enum IssuerDocument: String, CaseIterable, Sendable {
   case configuration = "/.well-known/openid-configuration"
   case keys = "/openid/v1/jwks"
 
-  /// Returns nil for other paths. A trailing slash is ignored.
+  /// Selects the document at a URL path, ignoring a trailing slash; nil if there is none.
   public init?(path: String) {
     // Fast path: almost every request is for another path.
     guard path.hasPrefix("/.w") || path.hasPrefix("/ope") else { return nil }

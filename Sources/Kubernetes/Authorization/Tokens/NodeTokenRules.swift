@@ -11,7 +11,7 @@ struct NodeTokenRules {
   let user: UserInfo
   let namespace: String
   let account: String
-  /// Can allow additional audiences.
+  /// The authorizer, which can allow audiences that the pod does not use.
   let authorizer: any Authorizer
 
   /// Looks up an object by type and name; nil if it does not exist.

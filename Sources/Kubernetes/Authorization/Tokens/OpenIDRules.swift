@@ -13,7 +13,7 @@ public struct OpenIDRules: Sendable {
   public var userClaim = "sub"
   /// The prefix of user names. If nil, it is the issuer and `#`, unless `userClaim` is `email`.
   public var userPrefix: String?
-  /// Empty if groups are not mapped.
+  /// The claim that lists the user's groups; empty if groups are not mapped.
   public var groupsClaim = ""
   public var groupsPrefix = ""
   public var requiredClaims: [(name: String, value: String)] = []

@@ -33,7 +33,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   /// The objects that the token is bound to.
   var pod: Reference?
   var secret: Reference?
-  /// If `pod` is set, this is only the pod's node, and the token is not bound to it.
+  /// The node that the token is bound to. If `pod` is set, it only names the pod's node and is not a binding.
   var node: Reference?
   /// Whether this is a legacy token, which is valid as long as its Secret holds it.
   public private(set) var isStored = false
@@ -209,7 +209,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
           + " (\(boundRef.reference.uid))"
       }
       guard metadata.isDeleted else { continue }
-      // A terminating object may still have work to finish.
+      // Tokens of a terminating object stay valid for a grace period, so that it can finish its work.
       let deletion = StoredValue(record.value).object?.text("metadata", "deletionTimestamp") ?? ""
       let last = (Timestamp.seconds(deletion) ?? 0) + Self.leewaySeconds
       if last < seconds {

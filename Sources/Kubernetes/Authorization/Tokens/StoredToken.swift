@@ -13,7 +13,7 @@ public struct StoredToken {
   public let namespace: String
   public let name: String
   public let account: String
-  /// Empty until the token controller has set it.
+  /// The ServiceAccount's UID; empty until the token controller has set it.
   public let accountUID: String
   public let isDeleted: Bool
   /// The Secret's base64-encoded data.
@@ -31,7 +31,7 @@ public struct StoredToken {
     return typeField.text(in: secret) == secretType
   }
 
-  /// Returns nil if the Secret has another type or names no service account.
+  /// Decodes a token Secret; nil if the Secret has another type or names no service account.
   public init?(_ record: StoredRecord) {
     guard let secret = StoredValue(record.value).object,
       secret.text("type") == Self.secretType,

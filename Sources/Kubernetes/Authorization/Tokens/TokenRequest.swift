@@ -86,7 +86,7 @@ public struct TokenRequest: Sendable {
       claims.audiences.allSatisfy(rules.audiences.contains)
     {
       claims.renewal = claims.end
-      // The extension ignores `secondsMax`.
+      // The extended lifetime is not limited by `secondsMax`.
       claims.end = stamp.seconds + Self.extendedSeconds
     }
     spec["expirationSeconds"] = .integer(granted)

@@ -1,6 +1,6 @@
 /// The settings for service account tokens, following kube-apiserver's `--service-account-*` flags.
 public struct TokenRules: Hashable, Sendable {
-  /// The first issuer is used for new tokens, and all are accepted.
+  /// The accepted issuers. New tokens use the first.
   public var issuers = ["https://kubernetes.default.svc"]
   /// The value of `--api-audiences`. If empty, the first issuer is the audience.
   public var apiAudiences: [String] = []

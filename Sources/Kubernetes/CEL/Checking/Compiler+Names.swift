@@ -137,7 +137,7 @@ extension Compiler {
     }
   }
 
-  /// Map lookups treat `int`, `uint` and `double` keys as interchangeable.
+  /// Whether all types are `int`, `uint` or `double`, which are interchangeable as keys in map lookups.
   private static func areNumbers(
     _ solver: TypeSolver, _ types: ExpressionType...
   ) -> Bool {

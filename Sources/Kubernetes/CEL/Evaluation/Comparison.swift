@@ -61,7 +61,7 @@ enum Comparison {
     return true
   }
 
-  /// Returns a negative number, zero or a positive number, or nil if an operand is NaN.
+  /// Compares two values. Returns a negative number, zero or a positive number, or nil if an operand is NaN.
   static func order(
     _ left: ExpressionValue, _ right: ExpressionValue, _ frame: inout Frame
   ) throws -> Int? {

@@ -6,7 +6,7 @@
 public struct CostBudget: Hashable, Sendable {
   public private(set) var units: Int
 
-  /// The default is the budget for all rules of one object.
+  /// Creates a budget, by default the limit for all validation rules of one object.
   public init(units: Int = ExpressionLimits.objectCost) { self.units = units }
 
   /// Deducts a cost, and stops at zero.

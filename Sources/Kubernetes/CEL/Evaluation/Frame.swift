@@ -32,7 +32,7 @@ struct Frame {
   }
 }
 
-/// Charges that Kubernetes does not make, which keep slow operations from being cheap.
+/// Costs that Kubernetes does not charge. They make the budget bound the CPU time of slow operations.
 extension Frame {
   /// Charges for reading a value from input data, where bytes are decoded from base64 on every access.
   mutating func read(_ value: ExpressionValue) throws -> ExpressionValue {

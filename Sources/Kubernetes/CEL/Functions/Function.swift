@@ -4,17 +4,17 @@ internal import Primitives
 struct Function: Sendable {
   typealias Body = @Sendable ([ExpressionValue], inout Frame) throws -> ExpressionValue
 
-  /// The name of a method starts with a dot.
+  /// The function's name, with a leading dot for a method.
   let name: String
-  /// A method's receiver is the first parameter.
+  /// The parameter types, starting with the receiver for a method.
   let parameters: [ExpressionType]
   let result: ExpressionType
   /// The number of type parameters in the signature.
   let typeParameters: Int
   let body: Body
 
-  /// - Parameter signature: such as `size(string) -> int`, or `(string).size() -> int` for a method. Single capital
-  ///   letters are type parameters.
+  /// Declares an overload with a signature such as `size(string) -> int`, or `(string).size() -> int` for a method.
+  /// Single capital letters are type parameters.
   init(_ signature: String, _ body: @escaping Body) {
     var reader = SignatureReader(signature)
     (name, parameters, result) = reader.read()

@@ -2,7 +2,7 @@
 ///
 /// Source: https://pkg.go.dev/github.com/google/cel-go/ext#Math.
 enum MathFunctions {
-  /// `math.greatest` and `math.least` are variadic, so the compiler handles them specially.
+  /// The variadic functions, which the compiler handles specially, and whether each returns the maximum.
   static let extremes = ["math.greatest": true, "math.least": false]
 
   static let all: [Function] = others + signs + bitwise

@@ -2,7 +2,7 @@
 ///
 /// Source: "JSONPatch" in https://kubernetes.io/docs/reference/access-authn-authz/mutating-admission-policy.
 enum PatchFunctions {
-  /// Available only to expressions that are compiled with `allowsPatchTypes`.
+  /// The name of a function that only expressions compiled with `allowsPatchTypes` may call.
   static let escapeKey = "jsonpatch.escapeKey"
 
   static let all: [Function] = [

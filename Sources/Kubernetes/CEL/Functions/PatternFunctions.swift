@@ -10,7 +10,7 @@ enum PatternFunctions {
     let name = String(signature.dropFirst(signature.hasPrefix("(") ? 8 : 0).prefix { $0 != "(" })
     return Function(signature) { values, frame in
       let pattern = try values.string(1)
-      // Compiling makes several passes over the pattern.
+      // Charge a full unit per byte, because compiling makes several passes over the pattern.
       try frame.charge(pattern.utf8.count)
       // Charge for expanding counted repetitions, even if the pattern turns out to be too large.
       let expression = Result { () throws(EvaluationError) in try compiled(pattern) }

@@ -54,7 +54,7 @@ enum StringFormatter {
     switch clause {
     case "s": return try string(value, &frame)
     case "f", "e":
-      // The exact expansion of a double can have about a thousand digits, whatever the precision.
+      // Charge extra, because the exact expansion of a double can have about a thousand digits at any precision.
       try frame.charge(10)
       return try number(value, isScientific: clause == "e", places: places ?? 6)
     case "d":

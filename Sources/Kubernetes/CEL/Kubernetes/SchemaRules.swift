@@ -11,7 +11,7 @@
 public final class SchemaRules: Sendable {
   /// An error in a rule, found at compile time.
   public struct Problem: Hashable, Sendable {
-    /// Relative to the schema: `properties[spec].x-kubernetes-validations[0].rule`.
+    /// The path within the schema, such as `properties[spec].x-kubernetes-validations[0].rule`.
     public let path: String
     public let message: String
     /// The name of an unknown function, if that is the only error. The CRD may still be valid for kube-apiserver.
@@ -113,7 +113,7 @@ public final class SchemaRules: Sendable {
       self.timeZones = timeZones
     }
 
-    /// - Parameter around: the check for the parent node.
+    /// Evaluates the rules for a node and its descendants. `around` is the parent node's `UnchangedCheck`.
     mutating func run(
       _ schema: SchemaRules, _ node: any DataNode, _ old: (any DataNode)?, at path: RulePath,
       _ around: UnchangedCheck

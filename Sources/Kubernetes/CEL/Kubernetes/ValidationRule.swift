@@ -3,7 +3,7 @@ struct ValidationRule: Sendable {
   let rule: Expression
   private let message: String
   private let messageExpression: Expression?
-  /// Relative to the value that the rule validates.
+  /// The path at which violations are reported, relative to the validated value.
   let fieldPath: RulePath
   let reason: String
   /// Whether a transition rule also runs when there is no old value.

@@ -152,7 +152,7 @@ struct Category: Sendable {
 
   private init(bits: UInt32) { self.bits = bits }
 
-  /// Returns nil for a name that is not a general category, such as a script.
+  /// Looks up a general category by name; nil for any other name, such as that of a script.
   init?(_ name: String) {
     bits = name == "Any" ? .max : 0
     for (index, known) in Self.names.enumerated() where known == name || known.prefix(1) == name {
@@ -169,7 +169,7 @@ struct Category: Sendable {
     bits != 0 && bits >> Self.bitIndex(of: scalar.properties.generalCategory) & 1 == 1
   }
 
-  /// Indexed by bit position.
+  /// The category names, indexed by bit position.
   private static let names = [
     "Lu", "Ll", "Lt", "Lm", "Lo", "Mn", "Mc", "Me", "Nd", "Nl", "No", "Pc", "Pd", "Ps", "Pe", "Pi",
     "Pf", "Po", "Sm", "Sc", "Sk", "So", "Zs", "Zl", "Zp", "Cc", "Cf", "Cs", "Co",

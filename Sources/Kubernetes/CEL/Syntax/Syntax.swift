@@ -2,13 +2,13 @@
 final class Syntax: Sendable {
   enum Kind: Sendable {
     case constant(ExpressionValue)
-    /// An absolute name, written with a leading dot, never refers to a local variable.
+    /// An identifier. An absolute one, written with a leading dot, never refers to a local variable.
     case identifier(String, isAbsolute: Bool)
     case select(Syntax, String, isOptional: Bool)
     case has(Syntax, String)
     case index(Syntax, Syntax, isOptional: Bool)
     case call(String, target: Syntax?, [Syntax])
-    /// Operators are identified by their CEL names, such as `_+_`.
+    /// A unary operation. Operators are identified by their CEL names, such as `!_`.
     case unary(String, Syntax)
     case binary(String, Syntax, Syntax)
     case and([Syntax])

@@ -4,7 +4,7 @@ struct Decimal {
   private(set) var point = 0
   let isNegative: Bool
 
-  /// Takes the fewest digits that round-trip.
+  /// Converts a double using the fewest digits that round-trip.
   init(shortest number: Double) {
     isNegative = number.sign == .minus
     var exponent = 0
@@ -26,7 +26,7 @@ struct Decimal {
     trim()
   }
 
-  /// Takes all digits of the exact value.
+  /// Converts a double using all digits of its exact value.
   init(exact number: Double) {
     isNegative = number.sign == .minus
     let exponent = number.isNormal ? Int(number.exponent) - 52 : -1074

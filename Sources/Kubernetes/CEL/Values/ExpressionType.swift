@@ -81,7 +81,7 @@ public final class ObjectType: Hashable, Sendable {
 
   /// The type's name in error messages.
   public let name: String
-  /// Keyed by the escaped names that expressions use.
+  /// The fields, by the escaped names that expressions use.
   public let fields: [String: Field]
 
   /// Field names are escaped as in Kubernetes: `a-b` becomes `a__dash__b`. Fields that cannot be escaped are omitted.

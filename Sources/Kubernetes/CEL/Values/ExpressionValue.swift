@@ -11,7 +11,7 @@ public enum ExpressionValue: Sendable {
   case string(String)
   case bytes([UInt8])
   case timestamp(Timestamp)
-  /// In nanoseconds.
+  /// A duration in nanoseconds.
   case duration(Int64)
   case list(ListValue)
   case map(MapValue)

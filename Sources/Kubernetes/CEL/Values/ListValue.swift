@@ -11,7 +11,7 @@ public final class ListValue: Sendable {
   let depth: Int
   public let count: Int
 
-  /// Cost: O(n).
+  /// Creates a list from evaluated elements. Cost: O(n).
   public init(_ values: [ExpressionValue]) {
     storage = .values(values)
     identity = .position
@@ -46,7 +46,7 @@ public final class ListValue: Sendable {
 
   public var isEmpty: Bool { count == 0 }
 
-  /// The index must be in bounds.
+  /// Returns the element at an index, which must be in bounds.
   public func element(at index: Int) throws(EvaluationError) -> ExpressionValue {
     switch storage {
     case .values(let values): values[index]

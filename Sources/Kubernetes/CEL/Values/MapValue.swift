@@ -22,7 +22,7 @@ public final class MapValue: Sendable {
   let depth: Int
   public let count: Int
 
-  /// Throws for a duplicate key or an unsupported key type. Cost: O(n).
+  /// Creates a map. Throws for a duplicate key or an unsupported key type. Cost: O(n).
   public init(_ entries: [Entry]) throws(EvaluationError) {
     var positions = [MapKey: Int](minimumCapacity: entries.count)
     var deepest = 0
@@ -125,11 +125,11 @@ public protocol DeferredMembers: AnyObject, Sendable {
 enum MapKey: Hashable {
   case bool(Bool)
   case int(Int64)
-  /// Only for values above `Int64.max`.
+  /// An integer above `Int64.max`.
   case uint(UInt64)
   case string(String)
 
-  /// Returns nil for a value that cannot be a key, such as a double with a fraction.
+  /// Normalizes a lookup key; nil for a value that cannot be a key, such as a double with a fraction.
   init?(_ value: ExpressionValue) {
     switch value {
     case .bool(let boolValue): self = .bool(boolValue)

@@ -13,7 +13,7 @@ public struct NamedFormat: Hashable, Sendable {
     "datetime",
   ]
 
-  /// Returns nil for an unknown format name.
+  /// Looks up a format by name; nil if it is unknown.
   init?(_ name: String) {
     guard Self.names.contains(name) else { return nil }
     self.name = name

@@ -51,7 +51,7 @@ public struct SemanticVersion: Hashable, Sendable {
     !text.isEmpty && text.utf8.allSatisfy { isLetterOrDigit($0) || $0 == UInt8(ascii: "-") }
   }
 
-  /// Returns a negative number, zero or a positive number. Build metadata is ignored.
+  /// Compares by precedence, ignoring build metadata. Returns a negative number, zero or a positive number.
   func compare(to other: SemanticVersion) -> Int {
     for (left, right) in zip(numbers, other.numbers) where left != right {
       return left < right ? -1 : 1

@@ -17,13 +17,13 @@ extension Timestamp {
   /// Parses a date: `2006-01-02`.
   init?(date text: String) { self.init(text + "T00:00:00Z") }
 
-  /// Returns nil for a time outside the years 1 to 9999.
+  /// Creates a timestamp from a Unix time; nil outside the years 1 to 9999.
   init?(validating seconds: Int64, nanoseconds: Int32 = 0) {
     guard Self.range.contains(seconds) else { return nil }
     self.init(seconds: seconds, nanoseconds: nanoseconds)
   }
 
-  /// - Parameter duration: in nanoseconds.
+  /// Returns the timestamp plus a duration in nanoseconds.
   func adding(_ duration: Int64) throws(EvaluationError) -> Timestamp {
     let sum = Int64(nanoseconds) + duration % 1_000_000_000
     let carry: Int64 = sum < 0 ? -1 : sum >= 1_000_000_000 ? 1 : 0

@@ -3,9 +3,9 @@
 /// Source: "Kubernetes URL library" in https://kubernetes.io/docs/reference/using-api/cel, which follows Go's
 /// `url.ParseRequestURI`.
 public struct URLParts: Hashable, Sendable {
-  /// In lowercase; empty for a path.
+  /// The lowercase scheme; empty for a path.
   let scheme: String
-  /// Includes the port, and the brackets of an IPv6 address.
+  /// The host with its port, and with the brackets of an IPv6 address.
   let host: String
   private let path: String
   private let query: String
@@ -80,7 +80,7 @@ public struct URLParts: Hashable, Sendable {
     return String(host.prefix { $0 != ":" })
   }
 
-  /// Empty if the URL has no port.
+  /// The port; empty if the URL has none.
   var port: String {
     guard let position = host.lastIndex(of: ":"), !host[position...].contains("]") else {
       return ""
@@ -124,7 +124,7 @@ public struct URLParts: Hashable, Sendable {
 
 /// Percent-decoding that replaces invalid UTF-8 instead of rejecting it.
 private enum Percent {
-  /// Returns nil for a malformed escape.
+  /// Decodes a percent-encoded string; nil for a malformed escape.
   static func decode(_ text: Substring, plusIsSpace: Bool) -> String? {
     var bytes: [UInt8] = []
     var rest = text.utf8[...]

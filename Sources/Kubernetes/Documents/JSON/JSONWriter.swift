@@ -44,7 +44,7 @@ struct JSONWriter {
 
   init(escapesMarkup: Bool = false) {
     self.escapesMarkup = escapesMarkup
-    // Most documents need about this much, so reserving it avoids reallocations.
+    // Reserve enough for most documents, to avoid reallocations.
     bytes.reserveCapacity(224)
   }
 

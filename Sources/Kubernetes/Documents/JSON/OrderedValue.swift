@@ -2,7 +2,7 @@ public import Primitives
 
 /// A JSON value that preserves the order of object members, and duplicate keys.
 public enum OrderedValue: Sendable {
-  /// Never an array or an object. The JSON literal `1.0` is a `number` here, not an `integer`.
+  /// A value other than an array or an object. The JSON literal `1.0` is a `number` here, not an `integer`.
   case scalar(Value)
   case array([OrderedValue])
   case object([Member])

@@ -14,8 +14,8 @@ struct JSONPathEvaluation {
     return found
   }
 
+  /// Evaluates nodes up to the `{end}` that closes the current range, and returns its index, or `nodes.endIndex`.
   /// - Parameter value: nil inside an empty `range`, whose nodes are skipped.
-  /// - Returns: the index of the `{end}` that closes this range, or `nodes.endIndex`.
   private mutating func find(
     _ nodes: ArraySlice<JSONPathNode>, in value: Value?, depth: Int, into found: inout [[Value]]
   ) throws(SelectionError) -> Int {

@@ -26,7 +26,7 @@ enum JSONPathNode: Hashable, Sendable {
 
 /// A slice of an array: `[0]`, `[-1]`, `[1:3]`, `[::2]`.
 struct JSONPathSlice: Hashable, Sendable {
-  /// A negative index counts from the end.
+  /// The first index, which counts from the end if negative.
   var start: Int
   /// The exclusive upper bound; nil for the end of the array.
   var end: Int?

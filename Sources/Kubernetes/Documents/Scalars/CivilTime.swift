@@ -4,9 +4,9 @@
 /// "chrono-Compatible Low-Level Date Algorithms".
 public struct CivilTime {
   public let year: Int
-  /// 1 to 12.
+  /// The month, from 1 to 12.
   public let month: Int
-  /// 1 to 31.
+  /// The day of the month, from 1 to 31.
   public let day: Int
   private let epochDay: Int
   private let secondOfDay: Int
@@ -14,12 +14,12 @@ public struct CivilTime {
   public var hour: Int { secondOfDay / 3600 }
   public var minute: Int { secondOfDay / 60 % 60 }
   public var second: Int { secondOfDay % 60 }
-  /// 0 is Sunday.
+  /// The day of the week, where 0 is Sunday.
   public var weekday: Int { ((epochDay + 4) % 7 + 7) % 7 }
-  /// 0 is January 1.
+  /// The day of the year, where 0 is January 1.
   public var dayOfYear: Int { epochDay - Self.epochDay(year: year, month: 1, day: 1) }
 
-  /// - Parameter seconds: Unix time, plus the UTC offset for a local time.
+  /// Converts a Unix time. For a local time, add the UTC offset to `seconds`.
   public init(seconds: Int64) {
     let (days, rest) = Int(seconds).quotientAndRemainder(dividingBy: 86_400)
     (epochDay, secondOfDay) = rest < 0 ? (days - 1, rest + 86_400) : (days, rest)

@@ -3,7 +3,7 @@ public struct HTTPSAddress: Hashable, Sendable {
   /// The host with the optional port, for the `Host` header.
   public let authority: String
   public let host: String
-  /// 0 if the URL's port is invalid, so that connecting fails.
+  /// The port; 0 if the URL's port is invalid, so that connecting fails.
   public let port: Int
   /// The path and query, escaped for the HTTP request line.
   public let path: String

@@ -1,6 +1,6 @@
 /// An IPv4 or IPv6 address.
 public struct IPAddress: Hashable, Sendable {
-  /// An IPv4 address uses the low 32 bits.
+  /// The address as an integer. IPv4 uses the low 32 bits.
   public var bits: UInt128
   public var isVersion6: Bool
 

@@ -7,7 +7,7 @@ public enum PercentEncoding {
     case encoding
   }
 
-  /// - Parameter plusIsSpace: whether `+` means a space, as in a query string.
+  /// Decodes a percent-encoded string. If `plusIsSpace`, `+` means a space, as in a query string.
   public static func decoded(
     _ text: Substring, plusIsSpace: Bool = false
   ) throws(Failure) -> String {

@@ -96,7 +96,7 @@ public struct Quantity: Hashable, Sendable {
     }
     var number = magnitude
     var steps = -3
-    // Suffixes end at `E`, but exponents do not.
+    // `E` (10¹⁸) is the largest suffix, but the exponent format has no such limit.
     while number % 1000 == 0, steps < 6 || format == .exponent {
       number /= 1000
       steps += 1

@@ -169,7 +169,7 @@ struct QuantityText {
     return isNegative ? -result : result
   }
 
-  /// - Parameter power: at most 38.
+  /// Returns 10^`power`, where `power` is at most 38.
   private static func ten(to power: Int) -> Int128 {
     var number: Int64 = 1
     for _ in 0..<min(power, 18) { number &*= 10 }

@@ -14,7 +14,7 @@ public struct StringKey: Hashable, Comparable, Sendable {
   @inlinable
   public var isComplete: Bool { UInt8(truncatingIfNeeded: low) != .max }
 
-  /// For a short literal, the optimizer can compute the key at compile time.
+  /// Creates the key of a string. For a short literal, the optimizer can compute it at compile time.
   @inlinable @inline(__always)
   public init(_ string: String) {
     let key = unsafe string.utf8.withContiguousStorageIfAvailable {
@@ -108,7 +108,7 @@ public func containsExact(_ strings: [String], _ string: String) -> Bool {
   strings.contains { isSame($0, string) }
 }
 
-/// Returns a negative number, zero or a positive number, like `memcmp`.
+/// Compares two strings bytewise. Returns a negative number, zero or a positive number, like `memcmp`.
 @usableFromInline
 func compareBytes(_ left: String, _ right: String) -> Int {
   let order = unsafe left.utf8.withContiguousStorageIfAvailable { left in

@@ -2,7 +2,7 @@
 public struct Timestamp: Hashable, Sendable {
   /// Unix time.
   public var seconds: Int64
-  /// 0 to 999,999,999.
+  /// The fraction of a second, from 0 to 999,999,999.
   public var nanoseconds: Int32
 
   /// The Unix times of the years 1 to 9999. The lower bound is Go's zero time.

@@ -5,7 +5,7 @@ public struct ChangedMembers {
   /// The members so far; nil while nothing has changed.
   @usableFromInline var new: [Value.Object.Member]?
 
-  /// - Parameter room: the number of insertions to reserve capacity for.
+  /// Starts a copy of `old`. `room` is the number of insertions to reserve capacity for.
   public init(of old: Value.Object, room: Int = 0) {
     self.old = old
     self.room = room

@@ -1,14 +1,14 @@
 /// Limits for parsing one document. Exceeding any of them is a syntax error.
 public struct DocumentLimits: Hashable, Sendable {
-  /// The size of the input. A stored object has at most 1.5 MiB, but a `List` holds many objects.
+  /// The maximum input size. A stored object has at most 1.5 MiB, but a `List` holds many objects.
   public var bytes = 64 * 1024 * 1024
-  /// The nesting depth of maps and lists.
+  /// The maximum nesting depth of maps and lists.
   public var depth = 100
-  /// The number of scalars, maps and lists, after alias expansion.
+  /// The maximum number of scalars, maps and lists, after alias expansion.
   public var nodes = 4_000_000
-  /// The number of nodes that alias expansion adds. This stops "billion laughs" attacks.
+  /// The maximum number of nodes that alias expansion may add. This stops "billion laughs" attacks.
   public var repeatedNodes = 100_000
-  /// The total size of the scalars that alias expansion adds.
+  /// The maximum total size of the scalars that alias expansion may add.
   public var repeatedBytes = 8 * 1024 * 1024
 
   public init() {}

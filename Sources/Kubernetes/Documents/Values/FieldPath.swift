@@ -30,7 +30,7 @@ public struct FieldPath: Sendable {
 
 /// A field that a codec could not encode or decode.
 public struct FieldIssue: Hashable, Sendable, CustomStringConvertible {
-  /// Such as `spec.containers[0].image`; empty for the whole object.
+  /// The field's path, such as `spec.containers[0].image`; empty for the whole object.
   public var path: String
   public var message: String
 
@@ -39,7 +39,7 @@ public struct FieldIssue: Hashable, Sendable, CustomStringConvertible {
     self.message = message
   }
 
-  /// `PATH: MESSAGE`.
+  /// The issue as `PATH: MESSAGE`.
   public var description: String { path.isEmpty ? message : "\(path): \(message)" }
 }
 
@@ -53,6 +53,5 @@ public struct CodecError: Error, Hashable, Sendable, CustomStringConvertible {
 
   public init(_ message: String) { issue = FieldIssue(path: "", message: message) }
 
-  /// `PATH: MESSAGE`.
   public var description: String { issue.description }
 }

@@ -1,7 +1,7 @@
 /// A parsed document in which every value has its source position.
 public struct Node: Hashable, Sendable {
   public enum Content: Hashable, Sendable {
-    /// Never an array or an object.
+    /// A value other than an array or an object.
     case scalar(Value)
     case array([Node])
     /// The members in source order. Names are unique.
@@ -74,7 +74,7 @@ protocol DocumentTree: Sendable {
   static func scalar(_ value: Value, at position: Position) -> Self
   static func array(_ elements: [Self], at position: Position) -> Self
   static func member(_ name: String, at position: Position, _ tree: Self) -> ReadMember
-  /// - Throws: for a duplicate key, unless the type allows them.
+  /// Builds an object. Throws for a duplicate key, unless the tree type allows duplicates.
   static func object(
     _ members: [ReadMember], at position: Position
   ) throws(SyntaxError) -> Self

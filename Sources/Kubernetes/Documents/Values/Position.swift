@@ -1,8 +1,8 @@
 /// A line and column in a source file.
 public struct Position: Hashable, Sendable, Comparable, CustomStringConvertible {
-  /// Starts at 1.
+  /// The 1-based line number.
   public var line: Int
-  /// Counts characters, and starts at 1.
+  /// The 1-based column, in characters.
   public var column: Int
 
   public init(line: Int, column: Int) {
@@ -16,7 +16,6 @@ public struct Position: Hashable, Sendable, Comparable, CustomStringConvertible 
     left.line != right.line ? left.line < right.line : left.column < right.column
   }
 
-  /// `LINE:COLUMN`.
   public var description: String { "\(line):\(column)" }
 }
 

@@ -95,7 +95,7 @@ public enum Value: Hashable, Sendable {
   /// A JSON object whose members are sorted bytewise by name, the order in which kube-apiserver writes maps.
   public struct Object: Hashable, Sendable {
     public struct Member: Hashable, Sendable {
-      /// The key of the name, which lookups and sorting compare first.
+      /// The name's `StringKey`, which lookups and sorting compare before the full name.
       public let key: StringKey
       public let name: String
       public var value: Value
@@ -107,9 +107,7 @@ public enum Value: Hashable, Sendable {
         self.init(name, value, key: StringKey(name), at: .max)
       }
 
-      /// - Parameters:
-      ///   - key: must be the key of `name`.
-      ///   - fieldIndex: the index of the field in its schema type.
+      /// Creates a member from the precomputed `StringKey` of `name`, and the field's index in its schema type.
       @inlinable
       public init(_ name: String, _ value: Value, key: StringKey, at fieldIndex: Int) {
         self.key = key
@@ -144,7 +142,7 @@ public enum Value: Hashable, Sendable {
       }
     }
 
-    /// Sorted by name. Names are unique.
+    /// The members, sorted by their unique names.
     public private(set) var members: [Member] = []
 
     public init() {}
@@ -158,7 +156,7 @@ public enum Value: Hashable, Sendable {
       self.members = members
     }
 
-    /// The members must be sorted by name and unique, which is not checked.
+    /// Creates an object from members that are already sorted by name and unique, which is not checked.
     public init(inOrder members: consuming [Member]) { self.members = members }
 
     private static func isStrictlyOrdered(_ members: [Member]) -> Bool {

@@ -18,7 +18,7 @@ public struct DocumentReader {
   private let words: [StaticString]
   public private(set) var bytesRead = 0
 
-  /// Nothing is read until the first document is requested.
+  /// Creates a reader, which reads nothing until the first document is requested.
   public init(_ source: any DocumentSource, limits: DocumentLimits = DocumentLimits()) {
     self.init(source, limits: limits, splitsLists: false, mentioning: [])
   }

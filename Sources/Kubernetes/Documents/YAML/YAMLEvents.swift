@@ -24,7 +24,7 @@ final class YAMLEventReader {
   private let firstLine: Int
   private var isFinished = false
 
-  /// - Parameter documentBytesMax: the document size at which parsing fails.
+  /// Creates a parser that fails when the document's size reaches `documentBytesMax`.
   init(_ text: DocumentSplitter, documentBytesMax: Int) {
     unsafe parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
     feed = Feed(text, documentBytesMax: documentBytesMax)
@@ -144,7 +144,7 @@ private final class Feed {
   {
     guard var index = UnsafeRawPointer(buffer.baseAddress) else { return false }
     let end = unsafe index + count
-    // U+00A0 is C2 A0.
+    // Search for a no-break space (U+00A0), which is C2 A0 in UTF-8.
     while unsafe index < end, let found = unsafe memchr(index, 0xc2, end - index) {
       unsafe index = UnsafeRawPointer(found) + 1
       if unsafe index < end && index.load(as: UInt8.self) == 0xa0 { return true }

@@ -97,7 +97,7 @@ struct YAMLScalar {
       throw Unresolvable("\(text) is a number that JSON cannot hold; put it in quotes for text")
     default: break
     }
-    // A longer string is not parsed as a number.
+    // Treat a scalar of more than 400 bytes as a string, without parsing it as a number.
     guard text.utf8.count <= 400 else { return .string(text) }
     let isFraction = text.utf8.first == UInt8(ascii: ".")
     let digits = Bytes(text.utf8).filter { $0 != UInt8(ascii: "_") }

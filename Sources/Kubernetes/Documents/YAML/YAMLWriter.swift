@@ -29,7 +29,7 @@ struct YAMLWriter {
     bytes.append(contentsOf: repeatElement(UInt8(ascii: " "), count: indent))
   }
 
-  /// - Parameter startsLine: whether the first member starts a new line, and therefore needs indentation.
+  /// Writes a map's members. `startsLine` is whether the first one starts a new line, and so needs indentation.
   private mutating func writeMembers(_ object: Value.Object, indent: Int, startsLine: Bool) {
     for (index, member) in object.members.enumerated() {
       if index > 0 || startsLine { appendIndent(indent) }

@@ -12,7 +12,7 @@ struct DiscoveryDocuments {
   /// The server's address for clients, as `HOST:PORT`.
   let serverAddress: String
 
-  /// `/api`.
+  /// The document at `/api`.
   var coreVersions: OrderedValue {
     .members([
       ("kind", "APIVersions"), ("versions", .array(["v1"])),
@@ -27,7 +27,7 @@ struct DiscoveryDocuments {
     ])
   }
 
-  /// `/apis`.
+  /// The document at `/apis`.
   var groups: OrderedValue {
     .members([
       ("kind", "APIGroupList"), ("apiVersion", "v1"),
@@ -35,7 +35,7 @@ struct DiscoveryDocuments {
     ])
   }
 
-  /// `/apis/GROUP`; nil if there is no such group.
+  /// Returns the document at `/apis/GROUP`, or nil if there is no such group.
   func group(_ name: String) -> OrderedValue? {
     table.servedGroups.first { $0.name == name }.map {
       .members([("kind", "APIGroup"), ("apiVersion", "v1")] + Self.group($0.name, $0.versions))
@@ -57,7 +57,7 @@ struct DiscoveryDocuments {
     ]
   }
 
-  /// `/api/VERSION` and `/apis/GROUP/VERSION`.
+  /// Returns the document at `/api/VERSION` or `/apis/GROUP/VERSION`.
   func resources(group: String, version: String) -> OrderedValue {
     let resources = table.served(group: group, version: version)
     return .members([

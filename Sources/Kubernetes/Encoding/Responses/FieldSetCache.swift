@@ -8,11 +8,11 @@ internal import Synchronization
 final class FieldSetCache: Sendable {
   static let shared = FieldSetCache()
 
-  /// Direct-mapped by length. A new entry replaces the previous one in its slot.
+  /// The cached field sets, direct-mapped by length. A new entry replaces the previous one in its slot.
   private let sets = Mutex(Array(repeating: Bytes(), count: count))
 
   private static let count = 256
-  /// Larger field sets are not cached.
+  /// The maximum size of a cached field set.
   private static let bytesMax = 4_096
 
   /// Returns whether the bytes are a field set that can be copied into a response unchanged.

@@ -3,7 +3,7 @@
 struct FieldSlots: ~Copyable {
   /// The location of a field in the input.
   struct Slot: BitwiseCopyable {
-    /// From the tag of the field's first occurrence to the end of its last.
+    /// The field's byte range, from the tag of its first occurrence to the end of its last.
     var start: Int
     var end: Int
     /// The offset of the last occurrence's payload, which extends to `end`.

@@ -20,7 +20,7 @@ struct FixedTable<Element: Sendable>: @unchecked Sendable {
     }
   }
 
-  /// Skips the bounds check, for an index that comes from the tables themselves.
+  /// Returns an element without a bounds check. The index must be known to be valid.
   @unsafe
   subscript(unchecked index: Int) -> Element {
     @inline(__always) get { unsafe memory[index] }

@@ -16,7 +16,7 @@ struct MessageCache {
     var text = 0..<0
   }
 
-  /// Direct-mapped by type and length. A new entry replaces the previous one in its slot.
+  /// The cache entries, direct-mapped by type and length. A new entry replaces the previous one in its slot.
   private var parts: [Part]
 
   private static let count = 256

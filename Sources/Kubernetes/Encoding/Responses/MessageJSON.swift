@@ -64,7 +64,7 @@ struct MessageJSON: ~Copyable {
   /// Truncates the output to an earlier length.
   mutating func rollBack(to count: Int) {
     text.truncate(to: count)
-    // Cache entries may point into the removed output.
+    // Clear the message cache, whose entries may point into the removed output.
     parts = MessageCache(isUsed: parts.isUsed)
   }
 
@@ -102,7 +102,7 @@ struct MessageJSON: ~Copyable {
     if isCacheable(type) { parts.note(range, as: type, writtenAs: start..<text.count - 1) }
   }
 
-  /// An object's own metadata is never cached, because its JSON contains the object's revision.
+  /// Whether a message can be cached. An object's own metadata cannot, because its JSON contains the revision.
   @inline(__always)
   private func isCacheable(_ type: Int) -> Bool {
     parts.isUsed && (depth > 1 || type != ResponseLayout.metadataType)
@@ -120,7 +120,7 @@ struct MessageJSON: ~Copyable {
 /// The precomputed JSON of an `InjectedValue`, a value that the server adds to every Pod.
 private struct InjectedValueJSON {
   let part: InjectedValue
-  /// Includes a trailing comma.
+  /// The value's JSON, with a trailing comma.
   let json: Bytes
 
   static let all = InjectedValue.all.map { part in

@@ -19,9 +19,9 @@ public struct ResponseEncoder: Sendable {
   public let form: ResponseFormat
   /// The index of the kind's type in the schema; nil for custom resources.
   public let typeIndex: Int?
-  /// Nil if the kind is not stored as protobuf.
+  /// The kind's protobuf storage format; nil if it is not stored as protobuf.
   public let stored: StoredForm?
-  /// Nil unless the client requested a table.
+  /// The writer of `Table` responses; nil unless the client requested a table.
   let table: TableWriter?
 
   /// - Parameter version: the version in the request path.

@@ -103,7 +103,7 @@ public struct ResponseFormat: Hashable, Sendable {
     self = form
   }
 
-  /// Returns nil if the media type parameters are not supported.
+  /// Creates the format for a media type; nil if its parameters are not supported.
   private init?(_ encoding: ObjectEncoding, _ parameters: [QueryParameters.Parameter]) {
     self.init(encoding)
     var target = (kind: "", group: "", version: "")
@@ -160,7 +160,7 @@ public struct ResponseFormat: Hashable, Sendable {
   /// The `User-Agent` prefixes that get indented output by default.
   private static let readers = ["curl", "Wget", "Mozilla/5.0"]
 
-  /// - Parameter isKnown: whether the client accepts a supported media type, but with unsupported parameters.
+  /// Returns the 406 error. `isKnown` is whether a media type was supported, but its parameters were not.
   private static func notAcceptable(
     _ encodings: [ObjectEncoding], _ target: Target, isKnown: Bool
   ) -> APIError {

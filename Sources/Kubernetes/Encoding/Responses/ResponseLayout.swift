@@ -91,7 +91,7 @@ final class ResponseLayout: Sendable {
     let isList: Bool
   }
 
-  /// Indexed like the schema's types.
+  /// The layout of each type, by its index in the schema.
   let structures: FixedTable<Structure>
   let fields: FixedTable<Field>
   /// The names and types of the fields, indexed like `fields`.
@@ -250,7 +250,7 @@ extension ResponseLayout.Field {
 }
 
 extension ResponseLayout.Strategy {
-  /// - Parameter hasShortLabel: whether the label and an opening quote fit in 32 bytes.
+  /// Selects the strategy for a field. `hasShortLabel` is whether its label and an opening quote fit in 32 bytes.
   fileprivate init(
     _ shape: ResponseLayout.Shape, _ element: ResponseLayout.Element, hasShortLabel: Bool
   ) {

@@ -6,7 +6,7 @@ struct VersionedMessage {
   private let bytes: Bytes
   private let parts: VersionedMessageLayout
 
-  /// - Parameter content: the range of the object's message in `bytes`.
+  /// Wraps the object's message, which is at the range `content` of `bytes`.
   init(_ bytes: Bytes, _ content: Range<Int>, revision: Revision) throws(TranscodingError) {
     self.bytes = bytes
     parts = try VersionedMessageLayout(bytes.span, content, revision: revision)
@@ -42,7 +42,7 @@ struct VersionedMessageLayout {
   /// The field number of `resourceVersion` in `ObjectMeta`.
   private static let field: UInt64 = 6
 
-  /// - Parameter content: the range of the object's message in `bytes`.
+  /// Locates the metadata in the object's message, which is at the range `content` of `bytes`.
   init(_ bytes: Span<UInt8>, _ content: Range<Int>, revision: Revision) throws(TranscodingError) {
     self.content = content
     self.revision = revision

@@ -12,7 +12,7 @@ struct ApplyRequest {
   let schema: ValueSchema
   /// The fields that the request cannot write.
   let resetFields: FieldSet
-  /// Nil unless the kind has a conversion webhook.
+  /// Converts objects between API versions; nil unless the kind has a conversion webhook.
   var versions: FieldVersions?
 
   /// Returns the merged object, and updates the field ownership in `managed`.
