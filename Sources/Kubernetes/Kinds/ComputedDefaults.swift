@@ -5,7 +5,7 @@ internal import Documents
 enum ComputedDefaults {
   typealias Computation = @Sendable (inout Value.Object, DefaultingRoot) -> Void
 
-  /// Nil for types without computed defaults.
+  /// The defaulting function of each schema type; nil for types without computed defaults.
   static let byTypeIndex: [Computation?] = {
     var computations: [String: Computation] = [:]
     for (name, computation) in table { computations[KubernetesSchema.fullName(name)] = computation }

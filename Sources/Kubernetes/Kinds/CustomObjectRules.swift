@@ -6,7 +6,7 @@ internal import Primitives
 public struct CustomObjectRules {
   private var errors: [FieldError] = []
 
-  /// The errors after which CEL validation rules are not evaluated.
+  /// The error reasons that prevent the evaluation of CEL validation rules.
   private static let blocking: Set<FieldError.Reason> = [
     .notSupported, .required, .tooLong, .tooMany, .typeInvalid,
   ]

@@ -5,7 +5,7 @@ internal import APIMachinery
 /// Required strings and enumerations come from the schema. An entry for an enumerated field replaces the schema's
 /// values.
 enum FieldRuleTable {
-  /// Keyed by full type name, then by field name.
+  /// The rules by full type name, then by field name.
   static let byType: [String: [String: FieldRule]] = {
     var rules: [String: [String: FieldRule]] = [:]
     for (names, fields) in table {

@@ -6,7 +6,7 @@ public import Documents
 public struct InjectedValue: Sendable {
   /// The index of the value's type in the schema.
   public let type: Int
-  /// Copies of the value are recognized by the address of their storage, which is never freed.
+  /// The value. Copies are recognized by the address of their storage, which is never freed.
   public var value: Value { .object(object) }
   public let object: Value.Object
 

@@ -108,7 +108,7 @@ public struct ObjectDefaults {
     return members.take()
   }
 
-  /// - Parameter type: the index of the object's type in the schema.
+  /// Returns the defaulted object, or nil if it is unchanged. `type` is the index of its type in the schema.
   private func changed(_ object: Value.Object, _ type: Int) -> Value.Object? {
     if !skipsDefaults, InjectedValue.find(object, type) != nil { return nil }
     let contents = types[type]

@@ -3,7 +3,7 @@ public import Documents
 
 /// The `Warning` headers of a write.
 public enum ObjectWarnings {
-  /// - Parameter old: the object that is replaced; nil on create.
+  /// Returns the warnings for writing an object. `old` is nil on create.
   public static func texts(for object: Value, replacing old: Value?, _ type: ResourceType)
     -> [String]
   {

@@ -54,7 +54,7 @@ extension RuleChecker {
     if rules.reportsChildrenFirst { checkFields(object, rules, present) }
   }
 
-  /// - Parameter present: the bit mask of the fields that the object has.
+  /// Applies the single-field rules. `present` is the bit mask of the fields that the object has.
   private mutating func checkFields(
     _ object: Value.Object, _ rules: TypeRules, _ present: UInt64
   ) {

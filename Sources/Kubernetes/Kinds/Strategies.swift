@@ -35,12 +35,12 @@ enum Strategies {
     DefaultStrategy(),
   ]
 
-  /// Indexed by `ResourceType.builtInIndex`.
+  /// The strategy of each built-in kind, by `ResourceType.builtInIndex`.
   fileprivate static let byIndex: [any ResourceStrategy] = ResourceType.builtInKinds.map { kind in
     all.first { $0.kinds.contains(kind) } ?? DefaultStrategy()
   }
 
-  /// Indexed by `SchemaType.builtInIndex`.
+  /// The strategy of each schema type, by `SchemaType.builtInIndex`.
   fileprivate static let bySchemaIndex = KubernetesSchema.shared.types.map { type in
     type.kind.flatMap {
       ResourceTable.kubernetes.type(apiVersion: $0.apiVersion, kind: $0.kind)?.strategy
@@ -62,7 +62,7 @@ extension ResourceType {
   }
 }
 
-/// Applies to kinds without behaviour of their own, and holds the rules of the `meta.v1` types.
+/// The strategy for kinds without specific behaviour. It also holds the rules of the `meta.v1` types.
 private struct DefaultStrategy: ResourceStrategy {
   var kinds: [String] { [] }
 
@@ -77,7 +77,7 @@ private struct DefaultStrategy: ResourceStrategy {
   var typeRules: TypeChecks { ["meta.v1.LabelSelector": { $0.checkLabelSelector($1) }] }
 }
 
-/// Applies to all custom resources. Their defaults, validation, selectors and columns come from their CRD.
+/// The strategy for all custom resources, whose defaults, validation, selectors and columns come from their CRD.
 private struct CustomResourceStrategy: ResourceStrategy {
   var kinds: [String] { [] }
   var generation: GenerationPolicy { .countsChanges }

@@ -36,7 +36,7 @@ final class TypeRules: Sendable {
     self.reportsChildrenFirst = reportsChildrenFirst
   }
 
-  /// Nil for types that have no rules, neither their own nor in nested types.
+  /// The rules of each schema type; nil if neither the type nor any nested type has rules.
   static let byTypeIndex: [TypeRules?] = {
     let types = KubernetesSchema.shared.types
     let tables = FieldRuleTable.byType
@@ -69,7 +69,7 @@ final class TypeRules: Sendable {
     crossFieldTable.flatMap { $0.key.split(separator: " ") }.map(KubernetesSchema.fullName)
   }
 
-  /// Metadata is validated separately, and the status is written by controllers.
+  /// Whether validation descends into a field. Metadata is validated separately, and controllers write the status.
   private static func isFollowed(_ field: SchemaField) -> Bool {
     field.name != "metadata" && field.name != "status"
   }

@@ -2,7 +2,7 @@ internal import Primitives
 
 /// The allocated offsets of a range. kube-apiserver stores them in a RangeAllocation as a big-endian integer.
 struct AllocationBitmap: Sendable {
-  /// The integer in little-endian order.
+  /// The bitmap's bytes, least significant first.
   private var bytes: Bytes = []
 
   init() {}

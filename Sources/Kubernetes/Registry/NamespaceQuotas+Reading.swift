@@ -4,8 +4,8 @@ internal import Documents
 public import Serialization
 
 extension NamespaceQuotas {
-  /// The most objects that one request decodes for a recount. In a larger namespace, a new quota takes effect once the
-  /// controller has counted, as with kube-apiserver.
+  /// The maximum number of objects that one request decodes for a quota recount. In a larger namespace, a new quota
+  /// takes effect once the controller has computed its usage, as with kube-apiserver.
   private static let countedMax = 10_000
 
   /// Uses the stored status of the namespace's quotas, given in key order. Returns nil if a recount is needed first.

@@ -14,7 +14,7 @@ struct ObjectCreation: Sendable {
 
   private var strategy: any ResourceStrategy { target.type.strategy }
 
-  /// - Parameter current: the existing record at the object's key, which makes the creation fail.
+  /// Plans the creation. It fails if `current`, the record at the object's key, exists.
   func plan(
     _ proposed: ProposedObject, _ current: StoredRecord?
   ) throws(APIError) -> WritePlan {

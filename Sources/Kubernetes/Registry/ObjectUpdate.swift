@@ -21,7 +21,7 @@ struct ObjectUpdate: Sendable {
   /// Returns the object as the subresource presents it.
   func part(of object: Value) -> Value { target.view(subresource, of: object) }
 
-  /// `old` is the decoded `current` record, and `issues` lists the fields that were lost in decoding it.
+  /// Plans the update. `old` is the decoded `current` record, and `issues` lists the fields lost in decoding it.
   func plan(
     from old: Value, to proposed: ProposedObject, _ current: StoredRecord,
     losing issues: [FieldIssue]

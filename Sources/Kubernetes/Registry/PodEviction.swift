@@ -14,7 +14,7 @@ struct PodEviction: Sendable {
   /// The namespace's PodDisruptionBudgets by key. Other records are ignored.
   var budgets: [Bytes: StoredRecord]
 
-  /// The most evictions per budget that the disruption controller has not yet confirmed.
+  /// The maximum number of evictions per budget that the disruption controller has not yet confirmed.
   private static let unconfirmedMax = 2_000
   private static let message =
     "Cannot evict pod as it would violate the pod's disruption budget."

@@ -5,7 +5,7 @@ public import Serialization
 public struct RecordTransaction: Sendable {
   /// The preconditions. The one for the object's own record comes first.
   public var conditions: [(key: Bytes, state: RecordState)]
-  /// A nil value deletes the key.
+  /// The keys and values to write. A nil value deletes the key.
   public var writes: [(key: Bytes, value: Bytes?)]
 
   /// Writes or deletes one record if its modification revision still equals `revision`.

@@ -11,7 +11,7 @@ extension ServiceAllocator {
     var revision: Revision
     /// The parent Service as `NAMESPACE/NAME`; nil if the parent is not a Service.
     var service: String?
-    /// Until when the parent Service may still be created, in seconds since 1970.
+    /// The time, in seconds since 1970, after which an IPAddress without its Service counts as orphaned.
     var end: Int64
   }
 

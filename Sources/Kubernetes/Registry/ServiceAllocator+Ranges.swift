@@ -5,7 +5,7 @@ public import Serialization
 
 /// The ClusterIPs and NodePorts of a Service.
 public struct ServiceAllocations: Hashable, Sendable {
-  /// In canonical form.
+  /// The ClusterIPs, in canonical form.
   public var addresses: Set<String> = []
   public var ports: Set<Int64> = []
 
@@ -188,7 +188,7 @@ extension ServiceAllocator {
 }
 
 extension ServiceAllocator.AddressRange {
-  /// The most offsets in a bitmap: 128 KiB, which covers an IPv4 `/12`.
+  /// The maximum number of bits in an allocation bitmap: 128 KiB, which covers an IPv4 `/12`.
   private static let recordedMax: UInt128 = 1 << 20
 
   /// Returns the address's offset in the bitmap, or nil if it is outside.

@@ -10,7 +10,7 @@ public import Serialization
 /// Planning only picks free values. The caller owns the allocator, serializes allocations and records their results.
 public struct ServiceAllocator: Sendable {
   struct AddressRange: Sendable {
-    /// In CIDR notation.
+    /// The range in CIDR notation.
     let text: String
     let range: IPRange
     /// The key of the range's RangeAllocation record.
@@ -64,8 +64,8 @@ public struct ServiceAllocator: Sendable {
     }
   }
 
-  /// Addresses are picked from at least this many at the start of a range. The window grows with the number of
-  /// Services, which keeps the bitmaps short.
+  /// The minimum size of the window at the start of a range from which addresses are picked. The window grows only with
+  /// the number of Services, which keeps the allocation bitmaps short.
   private static let addressesMin = 1 << 12
 
   /// Assigns the ClusterIPs and NodePorts that a Service does not specify. `old` is nil on create.

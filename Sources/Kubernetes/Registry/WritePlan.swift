@@ -14,7 +14,7 @@ public struct WritePlan: Sendable {
     case none
   }
 
-  /// Applies only if the object's record is still the one that the plan was made for.
+  /// The change to the store. It applies only if the object's record has not changed since planning.
   public var change: Change
   /// The HTTP status code of the response.
   public var status = 200
@@ -35,7 +35,7 @@ public struct WritePlan: Sendable {
   private var completionSchema: SchemaType?
   /// The creator's field set as JSON, if the object's `managedFields` entry omits it.
   var creatorFields: Bytes?
-  /// False if the response is a `Status`.
+  /// Whether the response is an object instead of a `Status`.
   private var isObject = true
 
   init(_ change: Change, response object: Value, status: Int = 200, warnings: [String] = []) {
@@ -45,7 +45,7 @@ public struct WritePlan: Sendable {
     self.warnings = warnings
   }
 
-  /// - Parameter object: the new object, without the fields that only responses have.
+  /// Creates a plan that responds with `object`, to which the response-only fields are added on demand.
   init(
     _ change: Change, unfinished object: Value, _ target: WriteTarget, status: Int = 200,
     warnings: [String] = []

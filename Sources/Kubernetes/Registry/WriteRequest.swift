@@ -14,7 +14,7 @@ public import Serialization
 /// those records are unchanged. On a conflict, the caller plans again with the newer records.
 public struct WriteRequest: Sendable {
   public enum Verb: Hashable, Sendable {
-    /// Also used for the `binding` and `eviction` subresources.
+    /// Creates an object, or a pod's `binding` or `eviction`.
     case create
     case update
     case patch
@@ -30,18 +30,18 @@ public struct WriteRequest: Sendable {
   let patch: ObjectPatch?
   /// The last-applied configuration, if it differs from the body.
   public var applied: Value?
-  /// Set only if the name was generated.
+  /// The `generateName` prefix; nil unless the name was generated.
   private let generateName: String?
   public var policies = AdmissionPolicies()
-  /// Nil if no quota applies. The caller must read the quotas again for each plan.
+  /// The namespace's quotas; nil if none applies. The caller must read them again for each plan.
   public var quotas: NamespaceQuotas?
-  /// Set only for a quota recount.
+  /// Computes the usage if this write is a quota recount; otherwise nil.
   public var quotaCounter: QuotaCounter?
   /// Whether this is the API server's own cleanup, which bypasses admission policies and webhooks.
   public var isInternal = false
   /// Whether one of the built-in controllers makes the request.
   public var isByController = false
-  /// Used for privilege escalation checks; nil skips them.
+  /// The authorizer for privilege escalation checks; nil skips them.
   public var authorizer: (any Authorizer)?
   /// Decodes a record. Callers may cache the result, because most writes read the same few records.
   public var read: StoredRecord.Reader = { StoredValue($0.value).object }
@@ -55,8 +55,8 @@ public struct WriteRequest: Sendable {
   private var replies: [WebhookReply] = []
   private var conversions: [ConversionReply] = []
 
-  /// `version`, `namespace`, `name` and `subresource` come from the URL path, so `name` is empty on create. `body` must
-  /// be of the kind that `ObjectBody.bodyKind` returns.
+  /// Creates a request. `version`, `namespace`, `name` and `subresource` come from the URL path, so `name` is empty on
+  /// create. `body` must be of the kind that `ObjectBody.bodyKind` returns.
   public init(
     _ verb: Verb, type: ResourceType, version: String, namespace: String?, name: String,
     subresource: String? = nil, body: Value? = nil, patch: ObjectPatch? = nil,
@@ -82,7 +82,7 @@ public struct WriteRequest: Sendable {
     if name.isEmpty { target.name = isGenerated ? Self.name(start, stamp) : written }
   }
 
-  /// Empty if the object has no name, in which case planning fails.
+  /// The object's name; empty if it has none, in which case planning fails.
   public var name: String { target.name }
 
   public var key: Bytes { target.key }
@@ -199,7 +199,7 @@ public struct WriteRequest: Sendable {
       let plan = try write.admittedPlan(current, records, allocator)
       return try write.target.readBack(plan, subresource: subresource, isDeletion: verb == .delete)
     }
-    // A plan that was made with a conversion missing is discarded.
+    // Discard a plan that was made while a webhook conversion was still pending.
     if let call = conversions.pendingCall { return WritePlan(awaiting: call) }
     if let refusal = conversions.failure { throw refusal }
     return try plan.get()
@@ -359,7 +359,7 @@ public struct WriteRequest: Sendable {
       manifest, into: old, target.type, target.schema, applying: applied)
   }
 
-  /// The body may omit the namespace, but must not contradict the path.
+  /// Checks that the body's namespace, if set, matches the one in the URL path.
   private static func check(namespace body: Value, _ target: WriteTarget) throws(APIError) {
     let written = body.text("metadata", "namespace")
     guard target.type.isNamespaced, !written.isEmpty, written != target.namespace else { return }
@@ -367,7 +367,7 @@ public struct WriteRequest: Sendable {
       "the namespace of the provided object does not match the namespace sent on the request")
   }
 
-  /// The body of an update must have the name in the path.
+  /// Checks that the body of an update has the name in the URL path.
   private static func check(name body: Value, _ target: WriteTarget) throws(APIError) {
     let written = body.text("metadata", "name")
     if written.isEmpty {

@@ -15,8 +15,8 @@ extension WriteTarget {
     let object = isKept ? object : object.withMetadata { $0["managedFields"] = managedFields }
     if proposed.applied != nil { return object }
     var elsewhere: [String: FieldComparison] = [:]
-    // Metadata is the same in all versions, so metadata-only writes skip this. A write must not fail because another
-    // manager's version is no longer available.
+    // Compare the objects in the other managers' versions too, unless only metadata changes, which is the same in all
+    // versions. A version that is no longer available must not fail the write.
     if let old, !keepsVersion, let versions = FieldVersions(self, subresource, isNeeded: false) {
       let managers = [object, old].flatMap { $0.list("metadata", "managedFields") }
       elsewhere = try versions.changes(
@@ -32,7 +32,7 @@ extension WriteTarget {
   /// - Returns: the object with an empty entry, and the entry's fields as JSON; nil if `owned` must be used.
   func created(_ object: Value, _ proposed: ProposedObject) -> (object: Value, fields: Bytes)? {
     guard proposed.applied == nil, proposed.object["metadata"]?["managedFields"] == nil,
-      // Otherwise the stored form is not known until the object is encoded.
+      // Require protobuf in the storage version, because other stored forms are not known before encoding.
       type.isStoredAsProtobuf, apiVersion == type.storageVersion,
       object["apiVersion"]?.text == apiVersion, let schema, schema.kind?.apiVersion == apiVersion,
       schema.hasMessage, let index = schema.builtInIndex, ResetFields.areUsual(schema),

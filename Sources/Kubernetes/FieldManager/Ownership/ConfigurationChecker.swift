@@ -6,7 +6,7 @@ public struct ConfigurationChecker {
   private var path: [PathElement] = []
   private var errorMessages: [String] = []
 
-  /// Further errors are dropped.
+  /// The maximum number of errors that are reported.
   private static let errorsMax = 100
 
   /// Returns kube-apiserver's message for an invalid configuration; nil if it is valid.

@@ -35,7 +35,7 @@ public struct CreatorFields: ~Copyable {
     case metadata
     /// Any other nested value.
     case inside
-    /// Inside a map, where responses do not add null fields.
+    /// Inside a map, where unset fields are not serialized as null.
     case map
   }
 
@@ -47,7 +47,7 @@ public struct CreatorFields: ~Copyable {
     var hasParts = true
   }
 
-  /// Returns what the creator owns of a value; nil if it owns nothing.
+  /// Returns which parts of a value the creator owns; nil if it owns none.
   /// - Parameter former: the corresponding value in the empty object, if there is one.
   @inline(__always)
   private static func ownership(
@@ -117,7 +117,7 @@ public struct CreatorFields: ~Copyable {
     let base = fieldIndices.count
     forms.types[type].appendFieldIndices(of: object, to: &fieldIndices)
     let start = forms.starts[type]
-    // Absent fields that responses have as null are merged in, in field order.
+    // Interleave the absent fields that responses serialize as null, in field order.
     let nulls = level == .map ? [] : forms.nullFields[type]
     var next = 0
     let members = object.members

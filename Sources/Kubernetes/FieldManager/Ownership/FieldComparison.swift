@@ -11,7 +11,7 @@ public struct FieldComparison {
     case removed, modified, added
   }
 
-  /// Cost: O(size of both values).
+  /// Compares two states of an object. Cost: O(size of both values).
   init(_ before: Value, _ after: Value, _ schema: ValueSchema) {
     self = Self.compared(before, after, schema).inside
   }
@@ -49,7 +49,7 @@ public struct FieldComparison {
     }
   }
 
-  /// - Parameter isInOrder: whether the children were added in sorted order.
+  /// Builds the field sets from `parts`. `isInOrder` is whether the children were added in sorted order.
   private init(_ parts: Parts, isInOrder: Bool) {
     func fields(_ branches: [FieldSet.Branch]) -> FieldSet {
       isInOrder ? FieldSet(inOrder: branches) : FieldSet(branches)
@@ -59,7 +59,7 @@ public struct FieldComparison {
     added = fields(parts.added)
   }
 
-  /// At least one of the two values must be present.
+  /// Compares two values, at least one of which must be present.
   private static func compared(
     _ before: Value?, _ after: Value?, _ schema: ValueSchema
   ) -> Result {

@@ -22,7 +22,7 @@ public enum FieldOwnership {
     otherVersions: [String: FieldComparison] = [:]
   ) -> Value {
     let stored = before?["metadata"]?["managedFields"]
-    // Most requests send `managedFields` back unchanged, so the comparison finds no difference in it.
+    // Most requests leave `managedFields` unchanged, and then it need not be removed before the comparison.
     let isUnchanged = Value.areIdentical(stored, after["metadata"]?["managedFields"])
     func normalize(_ object: Value) -> Value {
       normalized(
@@ -77,7 +77,7 @@ public enum FieldOwnership {
       apiVersion: apiVersion, time: time, schema: ValueSchema(schema),
       resetFields: ResetFields.of(schema, subresource), versions: versions)
     let merged = try request.merged(&managed, force: force)
-    // Keeps the annotation current, so that the user can return to client-side apply.
+    // Keep the last-applied annotation current, so that the user can return to client-side apply.
     return (manager == "kubectl" ? merged.withLastApplied(configuration) : merged)
       .withManagedFields(managed.value)
   }
@@ -99,14 +99,14 @@ public enum FieldOwnership {
   ) -> ManagedFields? {
     let former = ManagedFields(before?["metadata"]?["managedFields"]) ?? ManagedFields()
     var managed = former
-    // Only writes to the main resource may replace the list.
+    // Only writes to the main resource may replace `managedFields`.
     if subresource.isEmpty, let given = after["metadata"]?["managedFields"]?.elements {
       if given.isEmpty || given == [.emptyObject] {
         managed = ManagedFields()
       } else if let stored = before?["metadata"]?["managedFields"],
         stored.isIdentical(to: .array(given))
       {
-        // Most requests send the list back unchanged.
+        // Most requests leave `managedFields` unchanged.
       } else if let read = ManagedFields(.array(given)) {
         managed = read
       }
@@ -132,7 +132,7 @@ public enum FieldOwnership {
     schema?.builtInIndex.flatMap { emptyObjects[$0] } ?? owned(.emptyObject, schema)
   }
 
-  /// Indexed by schema type; nil for types that are not top-level kinds.
+  /// The empty object of each kind, by schema type index; nil for types that are not top-level kinds.
   private static let emptyObjects: [Value?] = Schema.types.map {
     $0.kind == nil ? nil : Value.emptyObject.inResponseForm($0)
   }

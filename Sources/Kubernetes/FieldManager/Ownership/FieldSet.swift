@@ -12,7 +12,7 @@ public struct FieldSet: Sendable {
     var inside = FieldSet()
   }
 
-  /// Sorted by path element. No branch is empty.
+  /// The branches, sorted by path element. None is empty.
   private(set) var branches: [Branch] = []
 
   public init() {}
@@ -56,7 +56,7 @@ public struct FieldSet: Sendable {
     return nil
   }
 
-  /// Cost: O(fields of both sets).
+  /// Returns the fields in either set. Cost: O(fields of both sets).
   func union(_ other: FieldSet) -> FieldSet {
     if isEmpty { return other }
     if other.isEmpty { return self }
@@ -82,7 +82,7 @@ public struct FieldSet: Sendable {
     return result
   }
 
-  /// Cost: O(n log sets) for n fields in total.
+  /// Returns the fields in any of the sets. Cost: O(n log sets) for n fields in total.
   static func union(of sets: some Collection<FieldSet>) -> FieldSet {
     guard let first = sets.first else { return FieldSet() }
     if sets.count == 1 { return first }
@@ -90,7 +90,7 @@ public struct FieldSet: Sendable {
     return union(of: sets.prefix(half)).union(union(of: sets.dropFirst(half)))
   }
 
-  /// Cost: O(n log m) for n fields in this set and m in the other.
+  /// Returns the fields in both sets. Cost: O(n log m) for n fields in this set and m in the other.
   func intersection(_ other: FieldSet) -> FieldSet {
     FieldSet(
       branches.compactMap { branch in
@@ -101,7 +101,7 @@ public struct FieldSet: Sendable {
       })
   }
 
-  /// Removes the other set's members, but not their children. Cost: O(n log m), as for `intersection`.
+  /// Removes the other set's members, but not their children. Cost: O(n log m) for sets of n and m fields.
   func subtracting(_ other: FieldSet) -> FieldSet {
     if other.isEmpty { return self }
     return FieldSet(

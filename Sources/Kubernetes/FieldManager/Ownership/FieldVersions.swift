@@ -8,12 +8,12 @@ internal import Serialization
 /// A manager loses a field if a write changes that field in the manager's own version.
 public struct FieldVersions {
   private let target: WriteTarget
-  /// Empty for the main resource.
+  /// The subresource being written; empty for the main resource.
   private let subresource: String
   /// Whether a failed conversion fails the request.
   private let isNeeded: Bool
 
-  /// Returns nil if the kind has no conversion webhook.
+  /// Creates the converter for a write; nil if the kind has no conversion webhook.
   public init?(_ target: WriteTarget, _ subresource: String?, isNeeded: Bool = true) {
     if target.type.conversion == nil { return nil }
     self.target = target

@@ -9,7 +9,7 @@ public struct ManagedFields {
     var applies = false
     /// The version of an `Update` manager. It is empty for `Apply`, where one entry covers all versions.
     var apiVersion = ""
-    /// Empty for the main resource.
+    /// The subresource that the manager writes; empty for the main resource.
     var subresource = ""
 
     public init(_ name: String, applies: Bool, apiVersion: String, subresource: String) {
@@ -59,7 +59,7 @@ public struct ManagedFields {
 
   var entries: [Entry] = []
 
-  /// The limit on `Update` entries. Beyond it, the oldest entries are merged.
+  /// The maximum number of `Update` entries. Beyond it, the oldest are merged.
   static let updatersMax = 10
   /// The name of the manager that owns the merged entries.
   private static let formerManager = "ancient-changes"

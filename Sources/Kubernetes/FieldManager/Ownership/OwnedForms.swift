@@ -52,7 +52,7 @@ struct OwnedForms: Sendable {
   /// The index in `fields` of each type's first field.
   private(set) var starts: [Int] = []
   private(set) var fields: [Field] = []
-  /// For each type, the indices of the fields that responses have as null when they are absent.
+  /// For each type, the indices of the fields that responses serialize as null when absent.
   private(set) var nullFields: [[Int32]] = []
   private(set) var inner: [Parts] = []
   private(set) var lists: [List] = []

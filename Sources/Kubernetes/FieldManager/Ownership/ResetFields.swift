@@ -4,7 +4,7 @@ internal import Kinds
 
 /// The fields that a write cannot change and therefore never owns, like `GetResetFields` in kube-apiserver.
 public enum ResetFields {
-  /// - Parameter subresource: empty for the main resource.
+  /// Returns the paths of the fields that a write resets. `subresource` is empty for the main resource.
   static func paths(_ schema: SchemaType?, _ subresource: String) -> [[String]] {
     guard let schema, schema.kind != nil else { return [] }
     if schema.isCustom {

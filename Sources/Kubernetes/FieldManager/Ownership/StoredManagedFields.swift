@@ -5,7 +5,7 @@ internal import Documents
 struct StoredManagedFields {
   private let entries: [Value]
 
-  /// Returns nil if there are no entries, or so many that some may have to be merged.
+  /// Wraps an encoded `managedFields` list; nil if it is empty, or so long that entries may have to be merged.
   init?(_ list: Value?) {
     guard let entries = list?.elements, !entries.isEmpty,
       entries.count <= ManagedFields.updatersMax

@@ -124,14 +124,14 @@ public enum TypedValue {
 
 /// The elements of an associative list, grouped by path element.
 struct KeyedElements {
-  /// In order of first occurrence.
+  /// The groups, in order of first occurrence.
   private(set) var groups: [(element: PathElement, values: [Value])] = []
   /// The index of each group; nil while there are so few groups that a linear search is faster than hashing.
   private var indexByKey: [PathElement: Int]?
 
   private static let comparedMax = 8
 
-  /// Elements without a valid key are skipped.
+  /// Groups the elements, skipping those without a valid key.
   init(_ elements: [Value], _ schema: ValueSchema, _ keys: [String]) {
     groups.reserveCapacity(elements.count)
     for value in elements {

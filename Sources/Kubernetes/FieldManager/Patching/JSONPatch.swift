@@ -13,7 +13,7 @@ public struct JSONPatch: Sendable {
     var value: Value
   }
 
-  /// The limit on the operations in one patch.
+  /// The maximum number of operations in one patch.
   static let stepsMax = 10_000
 
   private static let members = ["from", "op", "path", "value"]
@@ -64,7 +64,7 @@ public struct JSONPatch: Sendable {
   var changedMaps: Value {
     var maps = Value.emptyObject
     for path in steps.flatMap({ [$0.path, $0.from] }).compactMap(\.self) {
-      // An operation that ignores `from` may still have one, with an arbitrary value.
+      // Skip invalid pointers, because an operation that ignores `from` may have any value there.
       guard let pointer = try? JSONPointer(path), pointer.steps.count <= PatchedDocument.depthMax
       else { continue }
       maps = maps.including(pointer.steps.dropLast())

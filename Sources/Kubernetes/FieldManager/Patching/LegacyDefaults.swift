@@ -8,7 +8,7 @@ internal import Kinds
 /// has no `managedFields`.
 enum LegacyDefaults {
 
-  /// - Parameter original: the last applied configuration.
+  /// Returns the object without legacy defaults. `original` is its last applied configuration.
   static func removed(from existing: Value, _ original: Value?, _ type: ResourceType) -> Value {
     guard let original, existing[path: "metadata", "managedFields"] == nil,
       let path = type.strategy.podTemplatePath, type.strategy.hasMutableTemplate

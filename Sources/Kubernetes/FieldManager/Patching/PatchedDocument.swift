@@ -7,11 +7,11 @@ struct PatchedDocument {
   private var copiedBytesLeft = Self.copiedBytesMax
   private var workLeft = Self.workMax
 
-  /// The limit on the bytes that all `copy` operations add. Copies of copies grow exponentially.
+  /// The maximum number of bytes that all `copy` operations may add. Copies of copies grow exponentially.
   static let copiedBytesMax = 3 * 1024 * 1024
-  /// The limit on the values that a patch shifts or moves. Each insertion at the front of a list shifts the whole list.
+  /// The maximum number of values that a patch may shift or move. An insertion at the front shifts the whole list.
   static let workMax = 100_000_000
-  /// The limit on nesting. Repeated moves could otherwise build a document that is too deep to parse again.
+  /// The maximum nesting depth. Repeated moves could otherwise build a document that is too deep to parse again.
   static let depthMax = DocumentLimits().depth
 
   init(_ root: Value) { self.root = root }

@@ -6,9 +6,9 @@ internal import Documents
 ///
 /// Source: `sig-api-machinery/strategic-merge-patch.md` in https://github.com/kubernetes/community.
 enum StrategicMergePatch {
-  /// Replaces or deletes the map that contains it.
+  /// The directive that replaces or deletes the map that contains it.
   static let directive = "$patch"
-  /// Lists the only members that the map keeps.
+  /// The directive that lists the only members that a map keeps.
   private static let retainedNames = "$retainKeys"
   /// `$setElementOrder/NAME` gives the order of a list's elements.
   private static let order = "$setElementOrder/"

@@ -10,9 +10,8 @@ struct ThreeWayMerge {
   /// Whether lists are merged by the schema's patch strategies.
   private let isStrategic: Bool
 
-  /// - Parameter original: the last applied configuration; nil if it is unknown, in which case no omitted field is
-  ///   deleted.
-  /// - Parameter modified: the manifest, in which null deletes a field.
+  /// Merges the manifest `modified`, in which null deletes a field, into `current`.
+  /// - Parameter original: the last applied configuration; if nil, no omitted field is deleted.
   static func merged(
     original: Value?, modified: Value, current: Value, type: SchemaType?, isCustom: Bool
   ) -> Value {

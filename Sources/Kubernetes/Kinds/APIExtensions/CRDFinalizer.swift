@@ -1,6 +1,6 @@
 public import Documents
 
-/// Holds back the deletion of a CRD until its custom resources are gone.
+/// The finalizer that blocks the deletion of a CRD until its custom resources are deleted.
 public enum CRDFinalizer {
   public static let finalizer = "customresourcecleanup.apiextensions.k8s.io"
 

@@ -7,7 +7,7 @@ struct DeploymentStrategy: ResourceStrategy {
   var podTemplatePath: [String]? { ["spec", "template"] }
   var cells: [String: Cell] { Cells.deploymentCells }
 
-  /// A Deployment's annotations are copied to its ReplicaSets.
+  /// Annotation changes increment the generation, because a Deployment's annotations are copied to its ReplicaSets.
   var generation: GenerationPolicy { .countsChangesAndAnnotations }
   var immutableFields: [ImmutableField] { [.init("spec.selector")] }
 

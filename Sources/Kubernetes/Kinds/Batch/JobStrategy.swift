@@ -21,7 +21,7 @@ struct JobStrategy: ResourceStrategy {
   }
 
   func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    // A Job that was stored without a selector would never find its pods.
+    // Generate a selector for a Job that was stored without one, which would otherwise never find its pods.
     if old[path: "spec", "selector"] == nil { JobSelector.generate(&object) }
     JobSelector.shareLabels(&object)
   }

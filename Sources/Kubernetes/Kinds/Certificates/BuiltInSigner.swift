@@ -44,7 +44,7 @@ public enum BuiltInSigner: String, Sendable {
     if !usages.contains(needed) {
       return "missing required usage for client certificate: \(needed)"
     }
-    // A request that was written through the etcd API has not passed admission, which checks this too.
+    // Repeat admission's `system:masters` check, because requests written through the etcd API bypass admission.
     return SigningRequest.isForAdministrator(request) ? SigningRequest.administratorMessage : nil
   }
 

@@ -1,7 +1,7 @@
 internal import APIMachinery
 public import Documents
 
-/// The core group and `events.k8s.io` serve the same stored events.
+/// The strategy for events, which the core group and `events.k8s.io` serve from the same storage.
 struct EventStrategy: ResourceStrategy {
   var kinds: [String] { ["/Event", "events.k8s.io/Event"] }
   var allowsCreateOnUpdate: Bool { true }
@@ -70,7 +70,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  /// The cells accept the field names of both groups, which share their storage.
+  /// The table cells of events. They accept the field names of both the core group and `events.k8s.io`.
   fileprivate static let eventCells: [String: Cell] = [
     "Last Seen": { object, context in EventTimes(object).last(context) },
     "First Seen": { object, context in EventTimes(object).first(context) },

@@ -71,7 +71,7 @@ extension RuleChecker {
     let titles = [
       "min": "min", "max": "max", "defaultRequest": "default request", "default": "default",
     ]
-    // The first value must not exceed the second. The error names the third field and shows the fourth value.
+    // Each tuple has the lower bound, the upper bound, the field that an error names, and the value that it shows.
     let order = [
       ("min", "max", "min", "min"),
       ("min", "defaultRequest", "defaultRequest", "defaultRequest"),

@@ -6,14 +6,14 @@ struct NodeStrategy: ResourceStrategy {
   var cells: [String: Cell] { Cells.nodeCells }
   var keepsStatusOnCreate: Bool { true }
 
-  /// Does the work of kube-apiserver's admission plugin `TaintNodesByCondition`.
+  /// Adds the `not-ready` taint to a new Node, like kube-apiserver's admission plugin `TaintNodesByCondition`.
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
     addSpecElement(
       ["key": "node.kubernetes.io/not-ready", "effect": "NoSchedule"], to: &object, "taints")
   }
 
   func keepUnlistedElements(in object: inout Value.Object, of old: Value) {
-    // Controllers set these taints to report the node's state.
+    // Keep the taints that controllers set to report the node's state.
     keepSpecElements(&object, "taints", of: old) { $0.text("key").hasPrefix("node.kubernetes.io/") }
   }
 

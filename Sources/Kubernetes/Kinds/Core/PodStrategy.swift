@@ -105,7 +105,7 @@ struct PodStrategy: ResourceStrategy {
     ).merging([
       "spec.host": SelectableField(paths: [["spec", "nodeName"]]),
       "spec.hostNetwork": SelectableField(paths: [["spec", "hostNetwork"]], missing: "false"),
-      // kube-apiserver accepts this selector, but never has a value for it.
+      // kube-apiserver accepts this field selector, but always treats the field as empty.
       "status.podIPs": SelectableField(paths: []),
     ]) { $1 }
   }
@@ -130,7 +130,7 @@ struct PodStrategy: ResourceStrategy {
         return nil
       }
       let times = Timestamp.range
-      // A deletionTimestamp that was capped at the maximum does not reveal when the deletion started.
+      // The start of the deletion cannot be derived from a deletionTimestamp that was capped at the maximum time.
       let isKnown = times.lowerBound..<times.upperBound ~= seconds
       return pod.withMetadata {
         $0["deletionTimestamp"] =

@@ -6,7 +6,7 @@ struct ResourceQuotaStrategy: ResourceStrategy {
   var returnsDeletedObject: Bool { true }
   var cells: [String: Cell] { Cells.resourceQuotaCells }
 
-  /// Earlier releases accepted any scope. A quota that was stored with an invalid one can still be updated.
+  /// Ratchets scope errors, so that a quota that an earlier release stored with an invalid scope can be updated.
   var ratchetedFieldPrefix: String? { "spec.scope" }
 
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
@@ -45,7 +45,7 @@ extension RuleChecker {
     let field = "scopeSelector.matchExpressions"
     let expressions = spec["scopeSelector"]?["matchExpressions"]?.elements ?? []
     let texts = expressions.map { GoStruct.text($0, as: .scopeRequirement) }
-    // Every error repeats the selector, so it is truncated once.
+    // Format and truncate the selector only once, because every error quotes it.
     let selector = FieldError.shortened(
       "{\"MatchExpressions\":[\(texts.joined(separator: ","))]}".utf8)
     for expression in expressions {

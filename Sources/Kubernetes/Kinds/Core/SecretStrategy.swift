@@ -8,7 +8,7 @@ struct SecretStrategy: ResourceStrategy {
   var cells: [String: Cell] { Cells.secretCells }
   var immutableFields: [ImmutableField] { [.init("type")] }
 
-  /// `stringData` is write-only input for `data`, and takes precedence over it.
+  /// Merges the write-only `stringData` into `data`, overwriting keys that both have.
   func normalize(_ object: Value) -> Value {
     guard case .object(var secret) = object else { return object }
     if let strings = secret["stringData"]?.object {

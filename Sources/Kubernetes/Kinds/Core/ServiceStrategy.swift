@@ -1,7 +1,7 @@
 internal import APIMachinery
 internal import Documents
 
-/// ClusterIPs and NodePorts are allocated by `ServiceAllocator` in the Registry module.
+/// The strategy for Services. `ServiceAllocator` in the Registry module allocates their ClusterIPs and NodePorts.
 struct ServiceStrategy: ResourceStrategy {
   var kinds: [String] { ["/Service"] }
   var nameRule: NameRules.Rule { .label }

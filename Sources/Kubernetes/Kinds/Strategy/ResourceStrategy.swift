@@ -18,13 +18,13 @@ public protocol ResourceStrategy: Sendable {
   var allowsCreateOnUpdate: Bool { get }
   /// Whether a PUT may omit `metadata.resourceVersion`.
   var allowsUnconditionalUpdate: Bool { get }
-  /// Whether a new object may bring its own status, although the kind has a `status` subresource.
+  /// Whether a create request can set the status, although the kind has a `status` subresource.
   var keepsStatusOnCreate: Bool { get }
   /// Whether writes allocate and release ClusterIPs and NodePorts.
   var allocatesAddresses: Bool { get }
   /// The path of the template from which a controller creates Pods or Jobs.
   var podTemplatePath: [String]? { get }
-  /// Whether updates may change that template in general.
+  /// Whether updates may generally change the template at `podTemplatePath`.
   var hasMutableTemplate: Bool { get }
   /// Converts write-only input fields to their stored form.
   func normalize(_ object: Value) -> Value
@@ -49,7 +49,7 @@ public protocol ResourceStrategy: Sendable {
   // MARK: Validation of whole objects
 
   var immutableFields: [ImmutableField] { get }
-  /// Errors in fields with this prefix are ignored on update, if the stored object has them too.
+  /// The prefix of the fields whose validation errors are ignored on update if the stored object has them too.
   var ratchetedFieldPrefix: String? { get }
   /// The group that `Invalid` errors name; nil for the group of the request.
   var errorGroup: String? { get }
@@ -83,11 +83,11 @@ public protocol ResourceStrategy: Sendable {
 
   /// Whether a DELETE responds with the object instead of a `Status`.
   var returnsDeletedObject: Bool { get }
-  /// Whether the garbage collector follows the kind. If not, propagation policies add no finalizer.
+  /// Whether the garbage collector handles the kind. If not, propagation policies add no finalizer.
   var isGarbageCollected: Bool { get }
   /// Returns why the object with this name must never be deleted.
   func deletionDenial(name: String) -> String?
-  /// Whether finalizers outside `metadata.finalizers` hold back the deletion.
+  /// Whether finalizers outside `metadata.finalizers` block the deletion.
   func hasOwnFinalizers(_ object: Value) -> Bool
   func deletion(of object: Value, _ context: DeletionContext) -> Deletion
 
@@ -121,9 +121,9 @@ public enum DefaultingRoot: Sendable {
 /// How the server maintains `metadata.generation`.
 public enum GenerationPolicy: Sendable {
   case unset
-  /// It is always 1.
+  /// The generation is always 1.
   case constant
-  /// It grows with every change outside `metadata` and `status`.
+  /// The generation is incremented by every change outside `metadata` and `status`.
   case countsChanges
   case countsChangesAndAnnotations
 }

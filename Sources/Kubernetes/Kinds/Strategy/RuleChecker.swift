@@ -47,7 +47,7 @@ public struct RuleChecker {
 
   // MARK: Reporting errors
 
-  /// - Parameter field: relative to the current field path; empty for the current field itself.
+  /// Records an error. `field` is relative to the current field path, and empty for the current field itself.
   mutating func report(
     _ reason: FieldError.Reason, _ field: String, _ message: String, hint: String = "",
     badValue: Value? = nil
@@ -71,7 +71,7 @@ public struct RuleChecker {
       badValue: value)
   }
 
-  /// - Parameter text: the value, already formatted for the message.
+  /// Reports an invalid value. `text` is the value, already formatted for the message.
   mutating func invalid(_ field: String, shown text: String, _ detail: String) {
     report(.invalid, field, "Invalid value: \(text): \(detail)")
   }
@@ -96,7 +96,7 @@ public struct RuleChecker {
     unsupported(field, shown: FieldError.text(value), supported, badValue: value)
   }
 
-  /// - Parameter text: the value, already formatted for the message.
+  /// Reports an unsupported value. `text` is the value, already formatted for the message.
   mutating func unsupported(
     _ field: String, shown text: String, _ supported: [String], badValue: Value? = nil
   ) {

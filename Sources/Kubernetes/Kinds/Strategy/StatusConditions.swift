@@ -5,7 +5,7 @@ public struct StatusConditions {
   public private(set) var conditions: [Value]
   private let time: Value
 
-  /// - Parameter time: the current time, as a timestamp string.
+  /// Reads an object's conditions. `time` is the current time, as a timestamp string.
   public init(of object: Value, time: Value) {
     conditions = object.list("status", "conditions")
     self.time = time

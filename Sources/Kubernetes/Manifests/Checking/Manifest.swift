@@ -6,14 +6,14 @@ public struct Manifest: Hashable, Sendable {
   public var file: String
   public var position: Position
   public var type: ResourceType
-  /// Nil if the kind's schema is unknown.
+  /// The kind's schema; nil if it is unknown.
   public var schema: SchemaType?
-  /// Nil for cluster-scoped kinds.
+  /// The object's namespace; nil for cluster-scoped kinds.
   public var namespace: String?
   /// The position of `metadata.namespace`, or of the object if that field is absent.
   var namespacePosition: Position
   public var name: String
-  /// Nulls are kept, because they remove fields on apply.
+  /// The object's contents, including nulls, which remove fields on apply.
   public var object: Value
 
   /// The last-applied configuration, if it differs from `object`. kubectl includes server-set fields in it.

@@ -5,7 +5,7 @@ public import Documents
 public struct ManifestError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The file name as given; `-` for standard input.
   public var file: String
-  /// Nil if the error concerns the whole file.
+  /// The error's position; nil if it concerns the whole file.
   public var position: Position?
   public var message: String
   /// The equivalent Kubernetes field error, if there is one.
@@ -22,7 +22,7 @@ public struct ManifestError: Error, Hashable, Sendable, CustomStringConvertible 
     self.cause = cause
   }
 
-  /// `FILE:LINE:COLUMN: message`, on one line.
+  /// The error on one line: `FILE:LINE:COLUMN: message`.
   public var description: String {
     let text = TerminalText.message(message)
     return position.map { "\(file):\($0): \(text)" } ?? "\(file): \(text)"

@@ -6,7 +6,7 @@ internal import Requests
 internal import Serialization
 
 enum WriteFailure: Error {
-  /// An API server would reject the write too.
+  /// The write is invalid or denied, with the error that an API server would return.
   case rejected(APIError)
   /// The stored object cannot be decoded, so overwriting it could lose data.
   case unreadable(StoredRecord)
@@ -25,7 +25,7 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
   enum CurrentRecord {
     /// The record has not been read.
     case unknown
-    /// Nil if the object does not exist.
+    /// The record as it was read; nil if the object does not exist.
     case record(StoredRecord?)
 
     var record: StoredRecord? { if case .record(let record) = self { record } else { nil } }
@@ -42,7 +42,7 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
 
   private static var attemptsMax: Int { 8 }
 
-  /// - Parameter others: the records at the write's `requiredKeys` if they were read recently, or nil to read them.
+  /// Plans and commits a write. `others` holds the records at its `requiredKeys`, or is nil to read them.
   func execute(
     _ write: WriteRequest, replacing current: CurrentRecord,
     among others: [Bytes: StoredRecord]? = nil
@@ -66,8 +66,8 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
         plan = try Self.plan(&write, current.record, basis)
       } catch {
         if let record = current.record { throw Self.failure(error, write, record) }
-        // The record has not been read, and an update may be valid where a create is not. A missing namespace, however,
-        // means that the object does not exist.
+        // The create was rejected, but the object may exist and an update may be valid, so read its record. NotFound is
+        // final, because an object cannot exist in a missing namespace.
         guard case .unknown = current, error.reason != "NotFound" else { throw .rejected(error) }
         let key = write.key
         let record = try await accessingStore { () async throws(StoreFailure) in

@@ -26,15 +26,15 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
   private let now: @Sendable () -> Int64
   private let policies: PolicyCache
   public var isDryRun = false
-  /// Removes running pods and undecodable objects immediately. Finalizers still apply.
+  /// Whether running pods and undecodable objects are removed immediately. Finalizers still apply.
   public var isForced = false
 
-  /// `now` returns seconds since 1970.
+  /// Creates a deleter. `now` returns seconds since 1970.
   public init(in store: Store, now: @escaping @Sendable () -> Int64) {
     self.init(in: store, now: now, policies: nil)
   }
 
-  /// If `policies` is nil, they are read from the store on first use.
+  /// Creates a deleter. If `policies` is nil, the admission policies are read from the store on first use.
   init(in store: Store, now: @escaping @Sendable () -> Int64, policies: AdmissionPolicies?) {
     self.store = store
     self.now = now

@@ -53,7 +53,7 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
     ObjectPages(store: store, type: type, namespace: namespace, revision: revision)
   }
 
-  /// The most events returned for one object. The last ones in name order are kept.
+  /// The maximum number of events returned for one object. The last ones in name order are kept.
   private static var eventsMax: Int { 1_000 }
 
   /// Returns the events about an object, by scanning all events in its namespace.
@@ -71,7 +71,7 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
         let uid = target.text("uid")
         return target.text("kind") == object.type.kind && target.text("name") == object.name
           && (uid.isEmpty || identity == nil || uid == identity
-            // The kubelet uses its node's name as the UID.
+            // In events about a Node, the kubelet uses the node's name as the UID.
             || uid == object.name)
       }
       if events.count > Self.eventsMax { events.removeFirst(events.count - Self.eventsMax) }
@@ -112,7 +112,7 @@ public struct ObjectPages<Store: ObjectStore>: Sendable {
 /// An object in the store, which may be undecodable.
 public struct StoredObject: Sendable {
   public var type: ResourceType
-  /// Nil for cluster-scoped kinds.
+  /// The object's namespace; nil for cluster-scoped kinds.
   public var namespace: String?
   public var name: String
   public var stored: StoredValue
@@ -120,7 +120,7 @@ public struct StoredObject: Sendable {
   /// The size of the stored value.
   public var byteCount: Int
 
-  /// Returns nil if the key does not belong to `type`. The record's revision becomes the `resourceVersion`.
+  /// Decodes a record, using its revision as the `resourceVersion`; nil if its key does not belong to `type`.
   public init?(_ record: StoredRecord, type: ResourceType) {
     guard let identity = type.identity(ofKey: record.key) else { return nil }
     self.type = type

@@ -16,7 +16,7 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
     var current: StoredRecord?
     /// The number of conflicts so far.
     var attempts = 0
-    /// The chain in which the Service was last planned.
+    /// The number of the chain of pipelined plans in which the Service was last planned.
     fileprivate var chain = 0
 
     init(write: WriteRequest, others: [Bytes: StoredRecord]) {
@@ -34,10 +34,10 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
 
   private let store: Store
   private var allocator: ServiceAllocator
-  /// Numbers the chains of dependent plans. When one plan fails, the rest of its chain fails too.
+  /// The number of the current chain of pipelined plans. When one plan fails, the rest of its chain fails too.
   private var chain = 0
 
-  /// The limit is high because every concurrent Service allocation causes a conflict.
+  /// The maximum number of attempts. It is high because every concurrent Service allocation causes a conflict.
   private static var attemptsMax: Int { 64 }
 
   init(store: Store, allocator: ServiceAllocator) {
@@ -47,7 +47,7 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
 
   mutating func plan(_ service: inout Service) async throws(WriteFailure) -> Step {
     if service.attempts >= Self.attemptsMax { throw .tooManyConflicts(times: service.attempts) }
-    // A conflict in an earlier chain does not invalidate the current one.
+    // Restart the chain of pipelined plans only if the conflict was in the current chain.
     if service.attempts > 0, service.chain == chain { try await catchUp(&service) }
     do throws(APIError) { return try next(&service) } catch {
       let isTaken = error.details?.causes.contains { $0.message.hasSuffix("already allocated") }
@@ -75,15 +75,15 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
       ?? .rejected(error)
   }
 
-  /// Starts a new chain from the current state of the store.
+  /// Starts a new chain of pipelined plans from the current state of the store.
   private mutating func catchUp(_ service: inout Service) async throws(WriteFailure) {
     chain += 1
     let requiredKeys = service.write.requiredKeys
     service.others = try await accessingStore { (self) async throws(StoreFailure) in
       let records = try await self.store.admissionRecords(
         requiredKeys + ServiceAllocator.recordKeys)
-      // Most conflicts are with our own plans. Reload on a repeat, because these records lack kube-apiserver's
-      // ClusterIPs.
+      // Most conflicts are with this writer's own plans, and need no reload. After a repeated conflict, reload the
+      // Services, because the range records lack the ClusterIPs that a kube-apiserver allocated.
       if service.attempts > 1 || !self.allocator.resume(from: records) { try await self.renew() }
       return records
     }

@@ -47,7 +47,7 @@ struct ImportQueue<Store: WritableObjectStore> {
   private var tasks = 0
   /// The objects for the next task.
   private var batch: [Item] = []
-  /// Whether the last applied object already existed. Files are applied as a whole, so the next one probably does too.
+  /// Whether the last applied object already existed, which predicts that the next one exists too.
   private var expectsObjects = false
 
   init(_ objects: ObjectImport<Store>, concurrency: Int) {

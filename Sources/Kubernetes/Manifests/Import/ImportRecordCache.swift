@@ -31,7 +31,7 @@ struct ImportRecordCache<Store: WritableObjectStore> {
 
   /// How long cached records are used.
   private static var secondsMax: Int64 { 2 }
-  /// Each cache is cleared when it reaches its limit.
+  /// The maximum numbers of entries in the two caches. A full cache is cleared.
   private static var readsMax: Int { 10_000 }
   private static var gatheredMax: Int { 1_000 }
 

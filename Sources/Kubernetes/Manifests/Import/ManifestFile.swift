@@ -4,7 +4,7 @@ public import Documents
 public protocol ManifestFile: Sendable {
   var name: String { get }
 
-  /// Nil if the size is unknown.
+  /// The file's size; nil if it is unknown.
   var byteCount: Int? { get }
 
   /// Opens the file for reading from the start.

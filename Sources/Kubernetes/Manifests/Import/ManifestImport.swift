@@ -30,7 +30,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
   }
 
   public enum Event: Sendable {
-    /// `difference` is empty unless `showsDifferences` is set.
+    /// An object was applied. `difference` is empty unless `showsDifferences` is set.
     case imported(Manifest, ImportAction, difference: String)
     /// An object was not applied, or a file could not be read.
     case failed(ManifestError)
@@ -44,14 +44,14 @@ public struct ManifestImport<Store: WritableObjectStore> {
     public var created = 0
     public var configured = 0
     public var unchanged = 0
-    /// Nil if pruning was not requested.
+    /// The number of pruned objects; nil if pruning was not requested.
     public var pruned: Int?
     /// The number of objects and files with errors.
     public var failed = 0
 
     public var objects: Int { created + configured + unchanged + failed + (pruned ?? 0) }
 
-    /// For example `3 created, 1 configured, 0 unchanged, 0 failed`.
+    /// The summary, such as `3 created, 1 configured, 0 unchanged, 0 failed`.
     public var text: String {
       "\(created) created, \(configured) configured, \(unchanged) unchanged, "
         + (pruned.map { "\($0) pruned, " } ?? "") + "\(failed) failed"
@@ -64,7 +64,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
   private let options: Options
   private var checker: ManifestChecker
   private var recordCache: ImportRecordCache<Store>
-  /// Nil until first needed, and `.some(nil)` if the store defines no ClusterIP range.
+  /// The writer of Services; nil until first needed, and `.some(nil)` if the store defines no ClusterIP range.
   private var services: ServiceWriter<Store>??
   private var applied: AppliedSet?
   private var summary = Summary()
@@ -72,7 +72,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
   private var bytesRead = 0
   private var failure: StoreFailure?
 
-  /// `now` returns seconds since 1970, and `random` supplies the bits of UIDs.
+  /// Creates an import. `now` returns seconds since 1970, and `random` supplies the bits of UIDs.
   public init(
     into store: Store, options: Options = Options(), now: @escaping @Sendable () -> Int64,
     random: @escaping @Sendable () -> UInt64

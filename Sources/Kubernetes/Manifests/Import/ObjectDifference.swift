@@ -3,7 +3,7 @@ internal import Documents
 
 /// Renders the changes of an apply as a unified diff of YAML.
 enum ObjectDifference {
-  /// Returns an empty string if nothing changes.
+  /// Returns the diff of an applied manifest, or an empty string if nothing changes.
   static func text(_ manifest: Manifest, _ result: ImportResult) -> String {
     guard result.action != .unchanged, let after = result.after else { return "" }
     let path = [

@@ -38,7 +38,7 @@ struct ObjectPruning<Store: WritableObjectStore> {
     return outcomes
   }
 
-  /// Returns nil if the object is not to be pruned.
+  /// Deletes an object if it qualifies for pruning, and returns its title or the error; nil if it does not qualify.
   private func prune(
     _ record: StoredRecord, _ type: ResourceType
   ) async throws(StoreFailure) -> Result<String, ManifestError>? {

@@ -10,12 +10,12 @@ public struct FieldExplanation {
   private let type: ResourceType
   private let version: String
   private let path: [String]
-  /// Nil if the kind itself is explained.
+  /// The explained field; nil if the kind itself is explained.
   private let field: SchemaField?
   private let structure: SchemaType?
   private let description: String?
 
-  /// A nil `apiVersion` selects the preferred version. Throws if the version or the field path does not exist.
+  /// Resolves a field path in `apiVersion`, or in the preferred version if nil. Throws if either does not exist.
   public init(
     _ type: ResourceType, apiVersion: String?, path: [String], schema: Schema
   ) throws(SelectionError) {

@@ -1,7 +1,7 @@
 /// Computes line-based diffs in the unified format.
 public enum LineDiff {
   private static let contextLines = 3
-  /// Beyond this many inserted and deleted lines, the differing block is replaced as a whole.
+  /// The maximum number of edits to search for. Beyond it, the differing block is replaced as a whole.
   private static let editsMax = 500
 
   private enum Edit: Equatable {

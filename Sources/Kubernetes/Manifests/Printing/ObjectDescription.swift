@@ -8,7 +8,7 @@ public struct ObjectDescription {
   let context: CellContext
   var text = DescriptionText()
 
-  /// Ages are relative to `now`, in seconds since 1970.
+  /// Creates a renderer that shows ages relative to `now`, in seconds since 1970.
   public init(now: Int64) { context = CellContext(now: now, isWide: true) }
 
   /// Describes an object and its events, which may be in any order.
@@ -44,7 +44,7 @@ public struct ObjectDescription {
     text.pairs(
       "Annotations",
       Self.entries(value[path: "metadata", "annotations"], ": ").filter {
-        // This annotation repeats the whole object.
+        // Omit the last-applied annotation, which repeats the whole object.
         !$0.hasPrefix("kubectl.kubernetes.io/last-applied-configuration")
       })
   }

@@ -34,7 +34,7 @@ public struct FieldReader {
     case element(Int)
   }
 
-  /// Further strict decoding errors are dropped.
+  /// The maximum number of strict decoding errors that are reported.
   private static let strictErrorsMax = 100
 
   public init(_ wording: Wording = .json) { self.wording = wording }

@@ -26,11 +26,11 @@ public struct WriteOptions: Sendable {
   public var uid: String?
   /// The resourceVersion precondition.
   public var resourceVersion: String?
-  /// Nil for the kind's default policy.
+  /// The `propagationPolicy` option; nil for the kind's default.
   public var propagationPolicy: PropagationPolicy?
   /// The deprecated predecessor of `propagationPolicy`.
   public var orphansDependents: Bool?
-  /// Nil for the pod's own `terminationGracePeriodSeconds`.
+  /// The grace period; nil for the pod's own `terminationGracePeriodSeconds`.
   public var gracePeriodSeconds: Int64?
   public var requester = UserInfo()
 

@@ -63,7 +63,7 @@ public struct ContinueToken: Hashable, Sendable {
       switch byte {
       case UInt8(ascii: "-"): UInt8(ascii: "+")
       case UInt8(ascii: "_"): UInt8(ascii: "/")
-      // These characters are invalid here, but the standard decoder would accept them.
+      // Replace the characters that are invalid in a token, because the standard Base64 decoder would accept them.
       case UInt8(ascii: "+"), UInt8(ascii: "/"), UInt8(ascii: "="), 0x0a, 0x0d: UInt8(ascii: "!")
       default: byte
       }

@@ -11,7 +11,7 @@ public struct ListOptions: Hashable, Sendable {
   public enum Consistency: Hashable, Sendable {
     /// The latest revision: a linearizable read.
     case newest
-    /// Any revision from this one on. Zero allows any revision.
+    /// This revision or any later one. Zero allows any revision.
     case notOlderThan(Revision)
     case exactly(Revision)
   }

@@ -1,15 +1,15 @@
 /// One media range of an `Accept` header (RFC 9110, section 12.5.1).
 public struct MediaRange: Hashable, Sendable {
-  /// `application`, or `*`.
+  /// The top-level type, such as `application` or `*`.
   var type: String
-  /// `json`, or `*`.
+  /// The subtype, such as `json` or `*`.
   public var subtype: String
   /// The parameters other than `q`, such as `as=Table`.
   public var parameters: [QueryParameters.Parameter] = []
   /// The `q` weight, in thousandths.
   var quality = 1000
 
-  /// Further ranges in a header are ignored.
+  /// The maximum number of media ranges that are parsed from a header.
   private static let rangesMax = 64
 
   /// Parses an `Accept` header, and returns its ranges in order of preference.

@@ -4,9 +4,9 @@ internal import Documents
 /// A parsed resource path: a collection, a single object, or a subresource.
 public struct ObjectPath: Hashable, Sendable {
   public var resource: ServedResource
-  /// Nil for cluster-scoped resources, and for requests across all namespaces.
+  /// The namespace; nil for cluster-scoped resources, and for requests across all namespaces.
   public var namespace: String?
-  /// Nil for a collection.
+  /// The object's name; nil for a collection.
   public var name: String?
   public var subresource: String?
   /// The rest of the path after `proxy`, not decoded.

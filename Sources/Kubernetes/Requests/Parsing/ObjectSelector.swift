@@ -39,7 +39,7 @@ public struct ObjectSelector: Hashable, Sendable {
     fields.first { $0.term.isEqual && $0.field.paths == [["metadata", "name"]] }?.term.value
   }
 
-  /// - Parameter object: in its storage version.
+  /// Whether an object, which must be in its storage version, matches the selectors.
   public func matches(_ object: Value) -> Bool {
     labels.matches(object)
       && fields.allSatisfy { requirement in

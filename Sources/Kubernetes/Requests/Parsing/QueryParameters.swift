@@ -36,7 +36,7 @@ public struct QueryParameters: Hashable, Sendable {
   /// Returns a boolean parameter; nil if it is absent.
   public func flag(_ name: String) -> Bool? { self[name].map(Self.isTrue) }
 
-  /// Every value except `0` and `false` is true, including the empty string.
+  /// Parses a boolean parameter. Every value except `0` and `false` is true, including the empty string.
   static func isTrue(_ value: String) -> Bool { value != "0" && value.lowercased() != "false" }
 
   /// The terms of `fieldSelector`; empty if it is invalid, which is rejected later.

@@ -14,7 +14,7 @@ public struct RequestAttributes: Hashable, Sendable {
   public private(set) var group = ""
   public private(set) var version = ""
   public private(set) var namespace = ""
-  /// Empty for a non-resource request, as are the group, version, namespace and name.
+  /// The resource. For a non-resource request it is empty, as are the group, version, namespace and name.
   public private(set) var resource = ""
   public private(set) var name = ""
   public private(set) var subresource = ""
@@ -47,7 +47,7 @@ public struct RequestAttributes: Hashable, Sendable {
   /// The wildcard group or resource of an etcd API request whose key range spans several.
   public static let all = "*"
 
-  /// - Parameter path: not yet percent-decoded.
+  /// Derives the attributes of an HTTP request. `path` must not be percent-decoded yet.
   public init(method: String, path: String, _ query: QueryParameters) {
     self.path = (try? PercentEncoding.decoded(path[...])) ?? path
     verb = method.lowercased()

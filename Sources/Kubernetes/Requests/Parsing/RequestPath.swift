@@ -113,7 +113,7 @@ struct PathParts {
 
   private static let slash = UInt8(ascii: "/")
 
-  /// A trailing slash is ignored.
+  /// Creates an iterator over a path, ignoring a trailing slash.
   init(_ path: String) {
     bytes = Array(path.utf8)
     offset = bytes.first == Self.slash ? 1 : 0
@@ -133,7 +133,7 @@ struct PathParts {
     var stop = offset
     var isEscaped = false
     var text = unsafe bytes.withUnsafeBufferPointer { bytes in
-      // `end` never exceeds `bytes.count`.
+      // The unchecked accesses are safe, because `end` never exceeds `bytes.count`.
       while stop < end, unsafe bytes[stop] != Self.slash {
         if unsafe bytes[stop] == UInt8(ascii: "%") { isEscaped = true }
         stop += 1

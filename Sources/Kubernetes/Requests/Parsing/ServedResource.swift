@@ -11,7 +11,7 @@ public final class ServedResource: Sendable {
   public let version: String
   /// The name in paths, such as `pods` or `pods/status`.
   public let name: String
-  /// Empty for subresources.
+  /// The singular name; empty for subresources.
   public let singular: String
   public let isNamespaced: Bool
   /// The kind of the request and response bodies.

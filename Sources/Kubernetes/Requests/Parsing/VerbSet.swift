@@ -13,7 +13,7 @@ public struct VerbSet: OptionSet, Hashable, Sendable {
 
   public init(rawValue: UInt16) { self.rawValue = rawValue }
 
-  /// Creates an empty set for a nonstandard verb.
+  /// Creates the set of one verb, which is empty if the verb is not a standard one.
   public init(_ verb: String) {
     let index = Self.names.firstIndex { isSame($0, verb) }
     rawValue = index.map { 1 << UInt16($0) } ?? 0

@@ -19,8 +19,8 @@ public struct ConversionCall: WebhookRequest {
   let uid: String
   public let address: WebhookAddress
 
+  /// Creates a call. Throws if the webhook accepts neither v1 nor v1beta1 reviews.
   /// - Parameter stamp: must have different random bits for each call.
-  /// - Throws: if the webhook accepts neither v1 nor v1beta1 reviews.
   init(
     _ objects: [Value], _ type: ResourceType, to apiVersion: String, _ schema: Schema,
     at stamp: RequestStamp

@@ -30,7 +30,7 @@ public struct ConversionReply: Sendable {
   let call: ConversionCall
   /// The converted objects in the order of the request, or the error for the client.
   public let objects: Result<[Value], APIError>
-  /// Nil if the conversion succeeded.
+  /// The type of the failure; nil if the conversion succeeded.
   public let failure: Failure?
 
   /// Parses and validates a webhook's response. Cost: O(response size).

@@ -32,8 +32,7 @@ public struct RecordConversion: Sendable {
   /// The target `apiVersion` as a JSON string.
   private let name: Bytes
 
-  /// Returns nil if the kind has no conversion webhook.
-  /// - Parameter version: the target version, without its group.
+  /// Creates a conversion to `version`, which excludes the group; nil if the kind has no conversion webhook.
   public init?(_ type: ResourceType, version: String, in kinds: ResourceTable) {
     if type.conversion == nil { return nil }
     self.type = type

@@ -28,7 +28,7 @@ public struct WriteTarget: Sendable {
   }
 
   private var frame: Frame
-  /// Nil for cluster-scoped resources.
+  /// The object's namespace; nil for cluster-scoped resources.
   public var namespace: String?
   public var name: String
   public var stamp: RequestStamp
@@ -119,7 +119,7 @@ public struct WriteTarget: Sendable {
     try stored(object, losing: old.map { StoredValue($0.value).issues } ?? [])
   }
 
-  /// - Parameter issues: the fields of the old record that could not be decoded. Any such field fails the write.
+  /// Encodes an object for storage. Throws if `issues` lists fields of the old record that could not be decoded.
   /// - Parameter fields: the creator's `fieldsV1`, if the object's managedFields entry omits it.
   public func stored(
     _ object: Value, losing issues: [FieldIssue], ownedBy fields: Bytes? = nil

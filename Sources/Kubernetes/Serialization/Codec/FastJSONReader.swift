@@ -22,7 +22,7 @@ extension Value {
 
 /// A single-pass JSON parser that is driven by the schema.
 private struct FastJSONReader {
-  /// The input is unusual, but not necessarily invalid.
+  /// Thrown for input that needs the general parser. The input is not necessarily invalid.
   struct NeedsSlowPath: Error {}
 
   private let bytes: Bytes
@@ -31,7 +31,7 @@ private struct FastJSONReader {
   private let types = KubernetesSchema.shared.types
   private let forms = FlatFieldTypes.kubernetes
 
-  /// Deeper nesting takes the slow path.
+  /// The maximum nesting depth on the fast path.
   private static let depthMax = 64
 
   init(_ bytes: Bytes) { self.bytes = bytes }
@@ -158,7 +158,7 @@ private struct FastJSONReader {
     try take(UInt8(ascii: ":"))
   }
 
-  /// - Parameter form: the form of the map's values.
+  /// Parses a map whose values have the type `form`.
   private mutating func readMap(_ form: FlatFieldType) throws(NeedsSlowPath) -> Value {
     guard try begin(UInt8(ascii: "{"), UInt8(ascii: "}")) else { return .emptyObject }
     var members: [Value.Object.Member] = []

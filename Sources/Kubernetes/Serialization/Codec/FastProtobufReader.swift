@@ -23,7 +23,7 @@ extension Value {
 ///
 /// `MessageDecoder` handles all other input, and reports errors.
 struct FastProtobufReader {
-  /// The input is unusual, but not necessarily invalid.
+  /// Thrown for input that needs the general decoder. The input is not necessarily invalid.
   struct NeedsSlowPath: Error {}
 
   private let bytes: Bytes
@@ -32,7 +32,7 @@ struct FastProtobufReader {
   private let forms = FlatFieldTypes.kubernetes
   private let numbers = MessageNumbers.kubernetes
 
-  /// Deeper nesting takes the slow path.
+  /// The maximum nesting depth on the fast path.
   static let depthMax = 64
 
   init(_ bytes: Bytes) { self.bytes = bytes }
@@ -79,8 +79,8 @@ struct FastProtobufReader {
     return Value.Object(inOrder: parts.members)
   }
 
-  /// - Parameter start: the index of the type's first field in `forms`.
-  /// - Parameter message: the index of the message in `numbers`.
+  /// Decodes the fields of a message into `parts`. `start` is the index of the type's first field in `forms`, and
+  /// `message` is the index of the message in `numbers`.
   private mutating func readFields(
     _ fields: SchemaFields, _ start: Int, _ message: Int, in range: Range<Int>,
     into parts: inout Parts
@@ -279,7 +279,7 @@ struct FastProtobufReader {
     return byte < 0x80 ? UInt64(byte) : try readLongVarint(UInt64(byte & 0x7f), &offset, until: end)
   }
 
-  /// - Parameter start: the low seven bits, which are already read.
+  /// Reads the rest of a multi-byte varint, whose low seven bits are `start`.
   private func readLongVarint(
     _ start: UInt64, _ offset: inout Int, until end: Int
   ) throws(NeedsSlowPath) -> UInt64 {

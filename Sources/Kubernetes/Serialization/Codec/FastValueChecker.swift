@@ -15,7 +15,7 @@ extension Value {
 
 /// Checks parsed values against the types of their fields.
 private struct FastValueChecker {
-  /// The value is unusual, but not necessarily invalid.
+  /// Thrown for a value that needs the general decoder. The value is not necessarily invalid.
   struct NeedsSlowPath: Error {}
 
   private let types = KubernetesSchema.shared.types

@@ -10,7 +10,7 @@ extension MessageDecoder {
     case list([Value])
     case map([Value.Object.Member])
 
-    /// For duplicate map keys, the last entry wins.
+    /// The accumulated value; nil if there is none or it is not decoded yet. The last duplicate map key wins.
     var value: Value? {
       switch self {
       case .empty, .message: nil

@@ -59,7 +59,7 @@ struct MessageEncoder: ~Copyable {
 
   // MARK: Messages
 
-  /// - Parameter type: the index of the message's type in the schema.
+  /// Encodes an object's fields. `type` is the index of the message's type in the schema.
   private mutating func write(
     _ value: Value, _ type: Int, isWhole: Bool = false
   ) throws(CodecError) {

@@ -26,9 +26,9 @@ struct MessageOrder: Sendable {
   /// Each field's position in the write order, indexed like `FlatFieldTypes.all`; `none` if the field is not in the
   /// message.
   private(set) var ranks: [UInt8] = []
-  /// Indexed by the type's start in `FlatFieldTypes.all`, plus the rank.
+  /// The fields in write order, indexed by the type's start in `FlatFieldTypes.all` plus the field's rank.
   private(set) var steps: [Step] = []
-  /// Group 0 is the type's own message.
+  /// The embedded messages. Index 0 stands for the type's own message.
   private(set) var groups = [Group(number: 0, parent: 0, depth: 0)]
 
   static let none = UInt8.max

@@ -5,7 +5,7 @@ public import Primitives
 
 /// An object decoded from its storage format.
 public struct DecodedObject: Hashable, Sendable {
-  /// Includes `apiVersion` and `kind`.
+  /// The object, including `apiVersion` and `kind`.
   public var value: Value
   /// The unknown fields, and the values that JSON cannot represent. Encoding the object again loses them.
   public var issues: [FieldIssue]
@@ -15,7 +15,7 @@ public struct DecodedObject: Hashable, Sendable {
 public enum ObjectCodec {
   public enum Form: String, Hashable, Sendable {
     case json
-    /// Only for built-in kinds.
+    /// Protobuf, which only built-in kinds support.
     case protobuf
   }
 

@@ -16,7 +16,7 @@ struct ProtobufLayout: Sendable {
     var target: Target
   }
 
-  /// Sorted by number. Numbers are unique.
+  /// The entries, sorted by their unique field numbers.
   private(set) var entries: [Entry] = []
 
   init(_ fields: [SchemaField]) {

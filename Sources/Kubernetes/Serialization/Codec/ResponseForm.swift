@@ -31,7 +31,7 @@ public enum ResponseForm {
   /// Returns the fields that are serialized as null when unset, for the type at an index in the schema.
   public static func nullFields(_ typeIndex: Int) -> [String] { nullFields[typeIndex] }
 
-  /// Indexed like the schema's types.
+  /// The fields that are serialized as null when unset, by schema type index.
   private static let nullFields: [[String]] = KubernetesSchema.shared.types.map { type in
     type.fields.filter { field in
       switch field.type {

@@ -5,7 +5,7 @@ internal import Primitives
 /// It uses raw memory to avoid an array's uniqueness check on each write.
 @safe
 struct ReverseWriter: ~Copyable {
-  /// The output occupies `start..<capacity`.
+  /// The buffer, in which the output occupies `start..<capacity`.
   private var memory: UnsafeMutablePointer<UInt8>
   private var capacity = 2048
   private var start = 2048

@@ -4,7 +4,7 @@ public import Primitives
 
 /// The envelope in which kube-apiserver stores a protobuf object: a four-byte prefix and a `runtime.Unknown` message.
 public struct StorageEnvelope {
-  /// `k8s\0`.
+  /// The magic number `k8s\0`.
   public static let prefix: Bytes = [0x6b, 0x38, 0x73, 0x00]
 
   public var kind: GroupVersionKind

@@ -14,7 +14,7 @@ struct ValuePath: Sendable {
     }
   }
 
-  /// Deeper paths are truncated.
+  /// The maximum number of recorded steps. Deeper paths are truncated.
   private static let depthMax = 128
 
   private var steps = InlineArray<128, Int32>(repeating: 0)

@@ -36,7 +36,7 @@ public struct StoredRecord: Hashable, Sendable {
 
 /// One page of a range read.
 public struct RecordPage: Sendable {
-  /// In key order.
+  /// The records, in key order.
   public var records: [StoredRecord]
   /// Whether the limit truncated the range.
   public var hasMore: Bool

@@ -10,7 +10,7 @@ public struct StoredForm: Hashable, Sendable {
   /// The bytes of the envelope that precede the message's length.
   private let head: Bytes
 
-  /// Returns nil if the kind's storage version has no protobuf message.
+  /// Creates the header of a kind's storage version; nil if that version has no protobuf message.
   public init?(_ type: ResourceType) {
     guard let schema = type.storageSchema, schema.hasMessage, let typeIndex = schema.builtInIndex,
       let head = Self.heads[typeIndex]
@@ -19,7 +19,7 @@ public struct StoredForm: Hashable, Sendable {
     self.head = head
   }
 
-  /// Also returns nil if the served version has a different message than the storage version.
+  /// Creates the header for serving `version`; nil unless that version uses the stored protobuf message.
   public init?(_ type: ResourceType, servedAs version: String) {
     self.init(type)
     let apiVersion = type.apiVersion(version)
@@ -30,7 +30,7 @@ public struct StoredForm: Hashable, Sendable {
     else { return nil }
   }
 
-  /// Indexed like the schema's types; nil for a type that is not a kind.
+  /// The envelope header of each schema type; nil for a type that is not a kind.
   private static let heads: [Bytes?] = Schema.types.map { type in
     type.kind.map { kind in
       var head: Bytes = []
@@ -64,7 +64,7 @@ public struct StoredMessage {
   /// The range of the message in `bytes`.
   public let content: Range<Int>
 
-  /// Returns nil unless the object is stored as protobuf in its kind's storage version.
+  /// Locates the message in a stored value; nil unless it is protobuf in the kind's storage version.
   public init?(_ bytes: Bytes, _ form: StoredForm) {
     guard let content = form.content(of: bytes.span) else { return nil }
     self.bytes = bytes
@@ -136,7 +136,7 @@ public struct MessageLookup: Hashable, Sendable {
   private var numbers: [UInt32] = []
   private var isBoolean = false
 
-  /// Returns nil if the kind is not stored as protobuf, or the path does not lead to such a field.
+  /// Resolves a path; nil unless the kind is stored as protobuf and the path leads to a supported scalar field.
   public init?(_ path: [String], of type: ResourceType) {
     guard type.isStoredAsProtobuf,
       var schema = Schema.kubernetes.type(apiVersion: type.storageVersion, kind: type.kind)
