@@ -5,13 +5,13 @@ internal import NIOPosix
 
 /// The state that all workloads share: the server programs, the measurement durations, and the report.
 final class Bench {
-  /// Keelson first, then the baseline.
+  /// The server programs: Keelson first, then the baseline.
   let programs: [ServerProgram]
   /// Whether to finish in two minutes, with imprecise results.
   let isQuick: Bool
   let group: MultiThreadedEventLoopGroup
   var report = Report()
-  /// A correctness failure of a server. The run fails with it after the report is written.
+  /// A correctness failure of a server, which fails the run after the report is written.
   var failure: String?
   /// The working directory of servers and workloads.
   let folder: String
@@ -39,22 +39,22 @@ final class Bench {
     group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
   }
 
-  /// The etcd program; nil where Keelson is measured alone.
+  /// The etcd program; nil if only Keelson is measured.
   var etcd: ServerProgram? { programs.first { $0.name == "etcd" } }
 
   /// The one event loop of the load generator.
   var loop: any EventLoop { group.next() }
 
-  /// The number of measurement windows per server and row.
+  /// The number of measurement windows per server and report row.
   var windows: Int { isQuick ? 1 : 3 }
-  /// The length of a window.
+  /// The length of a measurement window.
   var seconds: Double { isQuick ? 0.3 : 1.5 }
   /// Seconds of unmeasured load before each window.
   var warmup: Double { isQuick ? 0.1 : 0.4 }
   /// The default size of a key space.
   var defaultKeys: Int { isQuick ? 1_000 : 10_000 }
 
-  /// Returns whether `--only` selects a row or a group of rows.
+  /// Returns whether `--only` selects a report row or a group of rows.
   func wants(_ row: String) -> Bool {
     only.isEmpty || only.contains { row.hasPrefix($0) || $0.hasPrefix(row + "-") || $0 == row }
   }
@@ -100,7 +100,7 @@ final class Bench {
     }
   }
 
-  /// The first port after those of single servers.
+  /// The first port for clusters, above the ports of standalone servers.
   var clusterPort: Int { firstPort + 500 }
 
   /// Creates a new directory for server data.
@@ -116,7 +116,7 @@ final class Bench {
 
   // MARK: Loads
 
-  /// Puts all keys of a key space from number `first` on.
+  /// Puts the keys of a key space, starting at key number `first`.
   func fill(_ server: some MeasuredTarget, _ keys: KeySpace, from first: Int = 0) async throws {
     let before = try await server.revision()
     let connections = try await server.connect(8)
@@ -201,7 +201,7 @@ final class Bench {
     return results
   }
 
-  /// Measures a load that is running.
+  /// Measures a running load for one time window.
   func window(
     _ run: LoadRun, _ server: any MeasuredTarget, seconds: Double
   ) async throws -> Window {

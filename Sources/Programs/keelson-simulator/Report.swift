@@ -79,10 +79,10 @@ struct Report {
   var duplicated = 0
   var late = 0
   var marks: [Mark: Int] = [:]
-  /// How often each kind of fault was injected by plan.
+  /// The number of injections of each kind of planned fault.
   var injected: [FaultPlan.Fault: Int] = [:]
 
-  /// Adds another run.
+  /// Adds the statistics of another run.
   mutating func add(_ other: Report) {
     simulatedSeconds += other.simulatedSeconds
     for path in Self.counts { self[keyPath: path] += other[keyPath: path] }
@@ -90,7 +90,7 @@ struct Report {
     for mark in Mark.allCases { marks[mark, default: 0] += other.marks[mark] ?? 0 }
   }
 
-  /// The marks that were never reached.
+  /// The coverage marks that no run reached.
   var missingMarks: [Mark] {
     Mark.allCases.filter { marks[$0] ?? 0 == 0 }
   }

@@ -21,7 +21,7 @@ final class EtcdPortExposure: Sendable {
       self = Self.isLoopback(host) ? .loopback : .network
     }
 
-    /// Host names other than `localhost` count as remote, so that doubtful cases cause a warning.
+    /// Whether a host is a loopback address. Names other than `localhost` count as remote, to err towards a warning.
     private static func isLoopback(_ host: String) -> Bool {
       var (version4, version6) = (in_addr(), in6_addr())
       if unsafe inet_pton(AF_INET, host, &version4) == 1 {
@@ -73,7 +73,7 @@ final class EtcdPortExposure: Sendable {
     ) { self.reach == .network && !self.access.isEnabled ? 1 : 0 }
   }
 
-  /// Starts logging. Before the member has joined, it may not have applied `auth enable` yet.
+  /// Enables the warning. Call this after the member has joined, because `auth enable` may not be applied earlier.
   func start() {
     hasWarned.withLock { $0 = $0 ?? false }
     update()

@@ -94,7 +94,7 @@ struct Keelson {
     logger.info(
       "the limits of this process for threads and memory",
       metadata: limits.metadata(memoryBudget: settings.member.memoryBytes))
-    // SwiftNIO's own sizing of its singletons reads fewer of the cgroup limits.
+    // Size SwiftNIO's singletons explicitly, because its defaults ignore some cgroup limits.
     NIOSingletons.groupLoopCountSuggestion = limits.threads
     NIOSingletons.blockingPoolThreadCountSuggestion = limits.threads
     warnIfWorldAccessible(settings.member.dataDirectory, logger)

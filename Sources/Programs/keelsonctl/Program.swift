@@ -8,7 +8,7 @@ internal import Primitives
 enum Program {
   static func main() async {
     let arguments = CommandLine.arguments.indices.dropFirst().map { index in
-      // The raw argument: `CommandLine.arguments` has replaced bytes that are not valid UTF-8.
+      // Use the raw argument, because `CommandLine.arguments` replaces bytes that are not valid UTF-8.
       guard let raw = unsafe CommandLine.unsafeArgv[index] else { return "" }
       return ArgumentText.text(
         unsafe Bytes(UnsafeRawBufferPointer(start: raw, count: strlen(raw))))
@@ -63,7 +63,7 @@ enum Program {
   }
 }
 
-/// Standard output and standard error, written at once and without buffers.
+/// Unbuffered writes to standard output and standard error.
 enum Output {
   /// Writes to standard output, and exits on failure: silently for a broken pipe, otherwise with the reason.
   static func write(_ bytes: Bytes) {
@@ -81,7 +81,7 @@ enum Output {
   }
 }
 
-/// Standard input, in bytes.
+/// Reads bytes from standard input.
 enum Input {
   /// The maximum size of the input. No server accepts a larger request.
   private static let bytesMax = 512 * 1024 * 1024

@@ -6,9 +6,8 @@ struct Session {
   let settings: Settings
   let client: StoreClient
 
-  /// - Parameter tables: whether the command can print a table.
-  /// - Parameter messages: whether its result is one message that can be printed as protobuf.
-  /// - Parameter fields: whether it can be printed as fields.
+  /// Creates the session, and rejects an output format that the command does not support. `tables`, `messages` and
+  /// `fields` state whether it supports the table, protobuf and fields formats.
   init(
     _ options: GlobalOptions, tables: Bool = false, messages: Bool = true, fields: Bool = true
   ) throws(Failure) {
@@ -24,7 +23,7 @@ struct Session {
     return session
   }
 
-  /// The session of a command that has an output format of its own.
+  /// Creates the session of a command that has its own output format.
   init(_ options: ConnectionOptions) throws(Failure) {
     try self.init(Settings(options, environment: Self.environment))
   }
@@ -65,7 +64,7 @@ struct Session {
   }
 }
 
-/// Runs `body` with each item at the same time; returns the results in the items' order.
+/// Runs `body` for all items concurrently, and returns the results in the items' order.
 func concurrently<Item: Sendable, Result: Sendable>(
   _ items: [Item], _ body: @escaping @Sendable (Item) async -> Result
 ) async -> [Result] {

@@ -3,9 +3,9 @@ struct Histogram: Sendable {
   private var counts = [UInt32](repeating: 0, count: Self.bucketCount)
   private(set) var count = 0
 
-  /// Buckets between two powers of two.
+  /// The number of buckets between two consecutive powers of two.
   private static let subBuckets = 64
-  /// The last bucket counts calls that never completed.
+  /// The total number of buckets. The last one counts calls that never completed.
   private static let bucketCount = 64 * 58 + 1
 
   /// Adds a value, in nanoseconds.

@@ -50,7 +50,7 @@ struct KeyOrder: Sendable {
 
   init(seed: UInt64 = 1) { state = seed }
 
-  /// A number below `count`.
+  /// Returns the next pseudorandom number below `count`.
   mutating func next(below count: Int) -> Int {
     state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
     return Int((state >> 33) % UInt64(count))

@@ -10,7 +10,7 @@ struct KubernetesRequest: Sendable {
   private let start: Bytes
   private let rest: Bytes
 
-  /// - Parameter missingBytes: how much shorter the body is than its content-length.
+  /// Encodes a request. `missingBytes` inflates its content-length, so that the body appears incomplete.
   init(
     _ method: String, _ path: String, accept: String = "application/json",
     acceptsGzip: Bool = false, contentType: String = "application/json", body: String = "",
@@ -24,7 +24,7 @@ struct KubernetesRequest: Sendable {
     rest = Bytes(("\r\n\r\n" + body).utf8)
   }
 
-  /// - Parameter token: the bearer token; nil if a client certificate authenticates the connection.
+  /// Writes the request with a bearer token, or without one if a client certificate authenticates the connection.
   func write(token: String?, to buffer: inout ByteBuffer) {
     buffer.writeBytes(start)
     if let token { buffer.writeString("\r\nauthorization: Bearer \(token)") }
@@ -53,6 +53,7 @@ final class KubernetesConnection: ChannelInboundHandler, @unchecked Sendable {
     self.token = token
   }
 
+  /// Opens a connection.
   /// - Parameter tls: verifies the server, and may have a client certificate.
   /// - Parameter token: the bearer token to send with each request.
   static func connect(
@@ -94,7 +95,7 @@ final class KubernetesConnection: ChannelInboundHandler, @unchecked Sendable {
   /// Stops reading from the socket. Callable from any thread.
   func stopReading() { _ = channel.setOption(.autoRead, value: false) }
 
-  /// Callable from any thread.
+  /// Closes the connection. Callable from any thread.
   func close() { channel.close(promise: nil) }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {

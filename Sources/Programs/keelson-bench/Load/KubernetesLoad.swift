@@ -31,7 +31,7 @@ final class KubernetesLoad: @unchecked Sendable {
     done = loop.makePromise()
   }
 
-  /// Callable from any thread.
+  /// Starts sending on all connections. Callable from any thread.
   func start() { loop.execute { for connection in self.connections { self.sendNext(connection) } } }
 
   /// Stops sending, and waits for the last response. Callable from any thread.

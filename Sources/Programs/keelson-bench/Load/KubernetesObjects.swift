@@ -12,7 +12,7 @@ enum KubernetesObjects {
       creation("v1", "ServiceAccount", "default", in: namespace + "/serviceaccounts"))
   }
 
-  /// - Parameter rest: additional JSON members of the object, with a leading comma.
+  /// Returns a request that creates an object. `rest` holds additional JSON members, with a leading comma.
   static func creation(
     _ apiVersion: String, _ kind: String, _ name: String, labels: String = "{}", in path: String,
     _ rest: String = ""

@@ -3,7 +3,7 @@ internal import Primitives
 
 /// Simulates kubelets that renew their Leases: each updates the last returned object with a new `renewTime`.
 final class KubernetesRenewals: @unchecked Sendable {
-  /// A node with a connection of its own. Used on the event loop.
+  /// A simulated node with its own connection. Confined to the event loop.
   private final class Node {
     let connection: KubernetesConnection
     let path: String

@@ -51,7 +51,7 @@ final class LoadRun: @unchecked Sendable {
   private var inFlight = 0
   private var isRunning = false
   private var remaining = Int.max
-  // The state of an open loop.
+  // The clients without a call in flight, in an open-loop load.
   private var idleClients: [Int] = []
   private var startedAt = NIODeadline.uptimeNanoseconds(0)
   private var issued = 0
@@ -143,7 +143,7 @@ final class LoadRun: @unchecked Sendable {
     }
   }
 
-  /// - Throws: `BenchError` if a call failed or got a wrong response.
+  /// Throws `BenchError` if a call failed or got a wrong response.
   func check() async throws {
     let (errors, wrong, first) = try await onLoop { (self.errors, self.wrong, self.firstError) }
     guard errors == 0, wrong == 0 else {

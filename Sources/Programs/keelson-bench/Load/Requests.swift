@@ -25,17 +25,17 @@ enum Requests {
     return writer.bytes
   }
 
-  /// kube-apiserver's creation: put, if the key does not exist.
+  /// Encodes kube-apiserver's create transaction, which puts the key if it does not exist.
   static func create(_ key: Bytes, _ value: Bytes, lease: Int64 = 0) -> Bytes {
     transaction(key, at: 0, success: (2, put(key, value, lease: lease)), failure: nil)
   }
 
-  /// kube-apiserver's update: put, if the key was last changed at `revision`; else read it.
+  /// Encodes kube-apiserver's update transaction, which puts the key if its mod revision matches, or else reads it.
   static func update(_ key: Bytes, _ value: Bytes, at revision: Int64) -> Bytes {
     transaction(key, at: revision, success: (2, put(key, value)), failure: range(key))
   }
 
-  /// kube-apiserver's deletion: delete, if the key was last changed at `revision`; else read it.
+  /// Encodes kube-apiserver's delete transaction, which deletes the key if its mod revision matches, or else reads it.
   static func delete(_ key: Bytes, at revision: Int64) -> Bytes {
     var writer = ByteWriter()
     writer.appendBytesField(1, key)
@@ -105,7 +105,7 @@ enum Requests {
     return writer.bytes
   }
 
-  /// The end of the range of all keys that begin with `prefix`, whose last byte is not 255.
+  /// Returns the range end for all keys with `prefix`, whose last byte must not be 255.
   static func end(ofPrefix prefix: Bytes) -> Bytes {
     var end = prefix
     end[end.count - 1] += 1
@@ -154,7 +154,7 @@ enum Responses {
   }
 }
 
-/// The paths of the methods.
+/// The gRPC method paths.
 enum Methods {
   static let range = "/etcdserverpb.KV/Range"
   static let rangeStream = "/etcdserverpb.KV/RangeStream"
@@ -180,7 +180,7 @@ extension Responses {
 }
 
 extension Responses {
-  /// The number of records in one message of a RangeStream: a RangeResponse in field 1.
+  /// Returns the number of records in a RangeStream message, whose field 1 is a RangeResponse.
   static func streamedRecords(_ message: Bytes) -> Int {
     var reader = ByteReader(message)
     guard let tag = try? reader.readTag(), tag.field == 1,

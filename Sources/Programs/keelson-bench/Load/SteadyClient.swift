@@ -7,7 +7,7 @@ struct SteadyClient: Sendable {
   struct Finding: Sendable {
     /// The latency of each request, including retries.
     var waits = Histogram()
-    /// Attempts that failed.
+    /// The number of failed attempts.
     var failures = 0
     /// The last error.
     var problem: String?

@@ -21,7 +21,7 @@ struct Window: Sendable {
   func quantile(_ share: Double) -> Double { latencies.quantile(share) }
 }
 
-/// Several windows of one server under one load.
+/// The measurement windows of one server under one load.
 struct Windows: Sendable {
   var list: [Window]
 

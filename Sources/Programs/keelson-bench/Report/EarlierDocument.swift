@@ -32,10 +32,9 @@ struct EarlierDocument {
     }
   }
 
-  /// Replaces the section with this title, or the workload's placeholder. Otherwise inserts the section after the last
-  /// one put.
+  /// Replaces the section with this title, or the workload's placeholder. If neither exists, inserts a new section.
   /// - Parameter text: the content, starting with the newline after the title.
-  /// - Parameter place: the index of the last section put.
+  /// - Parameter place: the index after which to insert. It is set to the index of the written section.
   mutating func put(_ title: String, _ text: String, of workload: String, behind place: inout Int?)
   {
     let missing = Self.missing(workload)

@@ -2,11 +2,11 @@
 struct PerformanceTarget: Sendable {
   /// The pass criterion.
   enum Limit: Sendable {
-    /// Ours divided by theirs is at most this.
+    /// The upper bound on the ratio of Keelson's result to the baseline's.
     case ratioAtMost(Double)
-    /// Ours divided by theirs is at least this.
+    /// The lower bound on the ratio of Keelson's result to the baseline's.
     case ratioAtLeast(Double)
-    /// Ours is at most this.
+    /// The upper bound on Keelson's result.
     case atMost(Double)
   }
 
@@ -14,7 +14,7 @@ struct PerformanceTarget: Sendable {
   let id: String
   /// The description of the metric.
   let what: String
-  /// The target in words.
+  /// The human-readable description of the limit.
   let demand: String
   let limit: Limit
 

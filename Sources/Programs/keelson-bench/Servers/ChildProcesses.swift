@@ -96,7 +96,7 @@ enum ChildProcesses {
   static func wait(for pid: pid_t) async throws -> Usage {
     var peakBytes = 0
     while true {
-      // Poll the peak, because `ru_maxrss` would include the memory of this process at the spawn.
+      // Poll the peak memory, because `ru_maxrss` would include the memory of this process at the spawn.
       peakBytes = max(peakBytes, Memory(pid: pid).peak)
       var status: Int32 = 0
       var usage = rusage()

@@ -11,10 +11,9 @@ struct KubernetesServer: Sendable {
   private let client: (certificate: String, key: String)
   private let port: Int
 
-  /// A member that serves the API itself.
-  /// - Parameters:
-  ///  - folder: contains the certificates of a `ServerSecurity`, and `tokens` for `--token-auth-file`.
-  ///   - port: the first of three.
+  /// Describes a Keelson member that serves the Kubernetes API itself.
+  /// - Parameter folder: contains the certificates of a `ServerSecurity`, and `tokens` for `--token-auth-file`.
+  /// - Parameter port: the first of three consecutive ports.
   init(
     member program: ServerProgram, folder: String, port: Int, group: any EventLoopGroup
   ) throws {
@@ -34,11 +33,10 @@ struct KubernetesServer: Sendable {
     ]
   }
 
-  /// A kube-apiserver and its etcd with kubeadm's flags, except those for kubelets and aggregated APIs.
-  /// - Parameters:
-  ///  - version: the output of `etcd --version`.
-  ///   - folder: with the files of `security`.
-  ///   - port: the first of three.
+  /// Describes a kube-apiserver and its etcd with kubeadm's flags, except those for kubelets and aggregated APIs.
+  /// - Parameter version: the output of `etcd --version`.
+  /// - Parameter folder: contains the files of `security`.
+  /// - Parameter port: the first of three consecutive ports.
   init(
     apiServer path: String, etcd: ServerProgram, version: String, security: ServerSecurity,
     folder: String, port: Int, group: any EventLoopGroup

@@ -2,8 +2,8 @@ internal import Glibc
 
 /// Cleans up after a run, even if it is killed.
 enum Leftovers {
-  /// Waits for EOF on its input, which comes when this process exits. It retries, because dying servers may still
-  /// write. It runs in the background, so that there is no child to reap.
+  /// The cleanup script. It waits for EOF on its input, which signals this process's exit, and retries the removal
+  /// while servers may still be writing. It runs in the background, so that there is no child to reap.
   private static let script = """
     exec 3<&0
     {

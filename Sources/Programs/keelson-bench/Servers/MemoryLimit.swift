@@ -2,7 +2,7 @@ internal import Glibc
 
 /// Limits a server's memory with a cgroup (cgroups(7)), or with `ulimit -d` if no cgroup can be created.
 struct MemoryLimit: Sendable {
-  /// The file names of a cgroup version.
+  /// The names of the control files in one cgroup version.
   private struct Version {
     var name: String
     var root: String

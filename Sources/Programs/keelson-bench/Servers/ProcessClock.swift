@@ -8,12 +8,12 @@ internal import Primitives
 struct ProcessClock: Sendable {
   private let clock: clockid_t
 
-  /// This process.
+  /// The CPU clock of this process.
   static let own = ProcessClock(clock: CLOCK_PROCESS_CPUTIME_ID)
 
   private init(clock: clockid_t) { self.clock = clock }
 
-  /// Returns nil if the process does not exist or its clock is not accessible.
+  /// Opens a process's CPU clock; nil if the process does not exist or its clock is not accessible.
   init?(pid: pid_t) {
     var clock = clockid_t()
     var time = timespec()

@@ -8,17 +8,17 @@ internal import SwiftProtobuf
 /// A local cluster of one server program, with one process per member.
 final class RunningCluster: MeasuredTarget, @unchecked Sendable {
   let program: ServerProgram
-  /// Sorted by name.
+  /// The members, sorted by name.
   private(set) var members: [RunningServer] = []
   private let folder: String
   private let firstPort: Int
   private let group: any EventLoopGroup
 
-  /// Milliseconds of the election timeout, the default of both programs.
+  /// The election timeout, which is the default of both Keelson and etcd.
   static let electionMilliseconds = 1_000.0
   private static let ports = 2
 
-  /// Describes a cluster whose members use ports from `port` on, two each.
+  /// Describes a cluster whose members each use two consecutive ports, starting at `port`.
   init(_ program: ServerProgram, count: Int, folder: String, port: Int, group: any EventLoopGroup) {
     self.program = program
     self.folder = folder
@@ -66,7 +66,7 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
   var name: String { program.name }
   var headers: Headers { [] }
 
-  /// The sum over all members.
+  /// The total memory of all members.
   var memory: Memory {
     members.map(\.memory).reduce(into: Memory()) { sum, memory in
       sum.resident += memory.resident

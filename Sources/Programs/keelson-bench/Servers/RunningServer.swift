@@ -32,7 +32,7 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
   /// The startup timeout, which allows for large data sets.
   private static let startSeconds = 90.0
 
-  /// - Parameter arguments: the server's flags; nil for a single-member cluster.
+  /// Describes a server without starting it. If `arguments` is nil, it gets the flags of a single-member cluster.
   init(
     _ program: ServerProgram, folder: String, port: Int, group: any EventLoopGroup,
     arguments: [String]? = nil
@@ -115,7 +115,7 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
     return pid > 0
   }
 
-  /// - Parameter loop: the connection's event loop; nil for the load generator's.
+  /// Opens a client connection on `loop`, or on the load generator's event loop if nil.
   func connect(on loop: (any EventLoop)? = nil) async throws -> ClientConnection {
     var configuration = ClientConfiguration()
     configuration.tls = program.security?.tls

@@ -5,10 +5,10 @@ struct ServerProgram: Sendable {
   let path: String
   /// The TLS and authentication setup, if any.
   var security: ServerSecurity?
-  /// Flags in addition to those that both programs share.
+  /// Flags in addition to those that Keelson and etcd share.
   var flags: [String] = []
 
-  /// The flags of one member with its data in a folder; the same for both programs.
+  /// Returns the flags of a single member with its data in `folder`. Keelson and etcd accept the same ones.
   func arguments(folder: String, port: Int) -> [String] {
     let client = "\(security?.tls == nil ? "http" : "https")://127.0.0.1:\(port)"
     let peer = "http://127.0.0.1:\(port + 1)"

@@ -16,7 +16,7 @@ struct ServerSecurity: Sendable {
   }
 
   let kind: Kind
-  /// The flags of both programs.
+  /// The server flags, which are the same for Keelson and etcd.
   let flags: [String]
   /// The clients' TLS configuration.
   let tls: TLSConfiguration?

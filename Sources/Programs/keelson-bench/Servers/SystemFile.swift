@@ -80,7 +80,7 @@ struct BlockDevice: Sendable {
   /// The sector size in /sys/block/*/stat, regardless of the device's own.
   private static let sectorBytes = 512
 
-  /// Returns nil if the directory is not on a block device, as with tmpfs.
+  /// Finds the block device of a directory; nil if it has none, as with tmpfs.
   init?(below folder: String) {
     var status = stat()
     guard unsafe stat(folder, &status) == 0 else { return nil }

@@ -1,7 +1,7 @@
 internal import HTTPTransport
 internal import Primitives
 
-/// Three members of each program on one machine: throughput, failover, and a member that joins.
+/// Measures throughput, failover and adding a member, with a three-member cluster on one machine.
 struct ClusterWorkload: Workload {
   let id = "cluster"
 

@@ -13,7 +13,7 @@ struct CompactionWorkload: Workload {
     case snapshot
   }
 
-  /// One server's load, and its windows by kind.
+  /// The load on one server, and its measurement windows by kind.
   private final class Part {
     let server: RunningServer
     let run: LoadRun

@@ -52,7 +52,7 @@ struct FanOutWorkload: Workload {
       theirs: results[1].serverSeconds / events * 1e6, unit: "µs")
   }
 
-  /// The latencies of one server's deliveries; on the event loop only.
+  /// The event delivery latencies of one server. Confined to the event loop.
   private final class Deliveries: @unchecked Sendable {
     var sentAt = NIODeadline.now()
     var latencies = Histogram()
@@ -67,7 +67,7 @@ struct FanOutWorkload: Workload {
 
   /// The latencies and CPU times of a series of puts.
   struct Result: Sendable {
-    /// From the sending of each put to its arrival at each watch.
+    /// The latencies from sending each put to its event's arrival at each watch.
     var latencies = Histogram()
     var serverSeconds = 0.0
     var ownSeconds = 0.0

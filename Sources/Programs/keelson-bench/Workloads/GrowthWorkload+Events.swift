@@ -36,7 +36,7 @@ extension GrowthWorkload {
   /// shut down, because a connection uses it once more when it is released.
   private static let bystanders = MultiThreadedEventLoopGroup(numberOfThreads: 1)
 
-  /// Tells the other clients when to start and stop.
+  /// Signals to the bystander clients when to start and stop.
   private final class Progress: Sendable {
     /// Whether all watches are established. The cost of creating and cancelling them is not measured.
     let hasBegun = Atomic<Bool>(false)
@@ -49,7 +49,7 @@ extension GrowthWorkload {
     }
   }
 
-  /// Returns the cells of a row from the third on.
+  /// Measures the fan-out of puts to many watches, and returns the result cells of a table row.
   private func tell(
     _ bench: Bench, _ server: RunningServer, watches: Int, puts: Int
   ) async throws -> [String] {

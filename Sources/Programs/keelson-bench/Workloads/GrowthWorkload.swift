@@ -5,7 +5,7 @@ internal import Primitives
 /// Checks scalability: the time and memory per key, lease or watch must not grow with their number.
 struct GrowthWorkload: Workload {
   let id = "growth"
-  /// Not run by default, because loading ten million keys is slow.
+  /// Off by default, because loading ten million keys is slow.
   let runsByDefault = false
 
   enum Subject: String, CaseIterable {
@@ -73,7 +73,7 @@ struct GrowthWorkload: Workload {
     section.rows.append(row)
   }
 
-  /// Returns the cells of a row from the fourth on.
+  /// Loads `count` items, measures the server, and returns the result cells of a table row.
   private func measure(
     _ bench: Bench, _ server: RunningServer, _ subject: Subject, _ count: Int
   ) async throws -> [String] {

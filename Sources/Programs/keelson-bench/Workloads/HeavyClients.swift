@@ -16,7 +16,7 @@ struct HeavyClients: Sendable {
   static let timeout: Int64 = 60
   /// How long a stalling client keeps its connections open.
   static let idleTime = Duration.seconds(10)
-  /// Keys that are created and deleted again and again.
+  /// The keys that are repeatedly created and deleted.
   private static let changing = KeySpace("changing", count: 20_000, valueBytes: 1_024)
   private static let watched = KeySpace("watched", count: 1, valueBytes: 100)
   private static let long = KeySpace("long", count: 20, valueBytes: 1_500_000)

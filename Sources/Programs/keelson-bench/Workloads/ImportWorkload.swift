@@ -1,5 +1,5 @@
-/// `keelsonctl apply` of many manifests, new at first and then unchanged: CPU of the client and of the server, and the
-/// client's memory.
+/// Measures the client's and the server's CPU time, and the client's memory, for `keelsonctl apply` of many manifests:
+/// first new ones, then unchanged ones.
 struct ImportWorkload: Workload {
   let id = "import"
 
@@ -82,7 +82,7 @@ struct ImportWorkload: Workload {
       guard usage.code == 0, let last = lines.last, last == summary else {
         throw BenchError("keelsonctl apply: \(lines.suffix(3).joined(separator: "; "))")
       }
-      // Include the server's background work.
+      // Wait until the server is idle, so that its CPU time includes its background work.
       try await server.waitUntilIdle(seconds: bench.isQuick ? 2 : 20)
       let finding = Finding(
         seconds: seconds, clientSeconds: usage.seconds,

@@ -11,7 +11,7 @@ extension KubernetesWorkload {
   private static let users = 2_000
   /// The number of concurrent puts.
   private static let writers = 32
-  /// The two users alternate this often, because their difference is smaller than the machine's noise.
+  /// The number of times that the two users alternate, because their difference is smaller than the machine's noise.
   private static let turns = 4
   private static let group = "rbac.authorization.k8s.io"
 
@@ -82,7 +82,7 @@ extension KubernetesWorkload {
 
   private static func binding(_ number: Int) -> (key: String, value: String) {
     let (namespace, name) = (namespace(number), "b\(number)")
-    // The first binding lets ann get pods in the load's namespace.
+    // The first binding lets the regular user, `ann`, get pods in the load's namespace.
     let user = number == 0 ? "ann" : "user\(number % users)"
     return (
       "/registry/rolebindings/\(namespace)/\(name)",

@@ -14,7 +14,7 @@ struct KubernetesWorkload: Workload {
   struct Findings {
     /// The CPU time per request, by target ID.
     var microseconds: [String: Double] = [:]
-    /// Mebibytes when idle, with 5,000 pods, and after the lists.
+    /// The memory in MiB when idle, with 5,000 pods, and after the list requests.
     var memory: [Double] = []
     /// Seconds from the start until ready, with 5,000 pods.
     var readySeconds = 0.0
@@ -64,7 +64,7 @@ struct KubernetesWorkload: Workload {
     ]
   }
 
-  /// A linearizable get of 1 KiB, in microseconds of etcd's CPU.
+  /// Measures etcd's CPU time for a linearizable get of 1 KiB, in microseconds.
   private func etcdGet(_ bench: Bench) async throws -> Double {
     guard let etcd = bench.etcd else {
       throw BenchError("there is no etcd to scale kube-apiserver's figures by")
@@ -120,7 +120,7 @@ struct KubernetesWorkload: Workload {
     noteMemory()
     let podCount = bench.isQuick ? 500 : 5_000
     try await compare("kube-create-pod", rounds: 1) { target, _ in
-      // The first tenth is to warm up.
+      // Create the first tenth of the pods unmeasured, as a warm-up.
       _ = try await cost(of: 0..<podCount / 10, bench, target, KubernetesObjects.pod)
       return try await cost(of: podCount / 10..<podCount, bench, target, KubernetesObjects.pod)
     }

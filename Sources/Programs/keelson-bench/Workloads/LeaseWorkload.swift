@@ -1,7 +1,7 @@
 internal import HTTPTransport
 internal import Primitives
 
-/// Grants of leases, and their renewals.
+/// Measures lease grants and renewals.
 struct LeaseWorkload: Workload {
   let id = "lease"
 

@@ -11,7 +11,7 @@ struct LoadRow: Sendable {
   /// The IDs of the targets for the server's CPU time and for throughput.
   var cpuBar: String?
   var rateBar: String?
-  /// The ID of the p99 target, which uses the median ratio of adjacent windows.
+  /// The ID of the p99 latency target, which is judged by the median ratio between adjacent measurement windows.
   var tailBar: String?
   /// The number of windows per server; nil for the default.
   var windows: Int?

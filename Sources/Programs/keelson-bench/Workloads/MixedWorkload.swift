@@ -146,7 +146,7 @@ final class MixedTraffic: Traffic, @unchecked Sendable {
     MixedTraffic.pods, end: Requests.end(ofPrefix: MixedTraffic.pods), limit: 100)
   private var clients: [Client]
   private var turn = 0
-  /// Writes of pods that have succeeded.
+  /// The number of successful pod writes.
   private(set) var podChanges = 0
   private(set) var writes = 0
 
@@ -157,7 +157,7 @@ final class MixedTraffic: Traffic, @unchecked Sendable {
 
   func request(_ client: Int) -> (method: String, message: Bytes) {
     turn += 1
-    // 37 and 100 share no factor, so the kinds are mixed evenly.
+    // 37 and 100 are coprime, so the request kinds are interleaved evenly.
     let draw = turn * 37 % 100
     let index = turn / 100 % clients[client].pods.count
     let known = clients[client].pods[index]

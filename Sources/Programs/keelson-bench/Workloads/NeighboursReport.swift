@@ -12,7 +12,7 @@ struct NeighboursReport {
     }
   }
 
-  /// Keelson first.
+  /// The results of each server, with Keelson first.
   var servers: [Server]
 
   /// The threshold for a slow sync in seconds, which is a bucket boundary of both servers.

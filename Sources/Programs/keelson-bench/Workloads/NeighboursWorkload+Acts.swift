@@ -120,7 +120,7 @@ private final class BatchTraffic: Traffic {
   private var next = 0
   private(set) var writes = 0
 
-  /// - Parameter lease: 0 for none.
+  /// Creates puts that attach their keys to `lease`, unless it is 0.
   init(_ keys: KeySpace, lease: Int64 = 0) { (self.keys, self.lease) = (keys, lease) }
 
   func request(_ client: Int) -> (method: String, message: Bytes) {

@@ -22,7 +22,7 @@ struct NeighboursWorkload: Workload {
     case revoke
   }
 
-  /// The sizes of the workload.
+  /// The key counts and other size parameters of the workload.
   struct Amounts {
     var keys: Int
     var leased: Int

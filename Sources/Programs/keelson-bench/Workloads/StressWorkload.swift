@@ -9,12 +9,11 @@ internal import Synchronization
 /// their responses, or never finish their requests.
 struct StressWorkload: Workload {
   let id = "stress"
-  /// Not run by default, because it must run long enough to reveal memory growth.
+  /// Off by default, because the workload must run long enough to reveal memory growth.
   let runsByDefault = false
 
   private static let memoryBytes = 512 << 20
-  /// Seconds for which clients repeat a request by default: `Configuration.requestTimeout`, and etcdctl's
-  /// `--command-timeout`.
+  /// How long clients retry a request by default: `Configuration.requestTimeout`, and etcdctl's `--command-timeout`.
   private static let retrySeconds = 5.0
 
   func run(_ bench: Bench) async throws {
@@ -42,7 +41,7 @@ struct StressWorkload: Workload {
       let (connector, _) = try await KubernetesConnector.whenReady(on: bench.loop) {
         try KubernetesConnector(data: folder + "/data", port: port + 2)
       }
-      // The data exceeds the value budget, which is half of the memory.
+      // Load more data than the member's memory budget for values, which is half of its memory.
       let keys = KeySpace("large", count: bench.isQuick ? 70_000 : 120_000, valueBytes: 4_096)
       try await NeighboursWorkload.fill(bench, server, keys)
       let heavy = HeavyClients(server: server, connector: connector, loop: bench.loop, keys: keys)
@@ -71,7 +70,7 @@ struct StressWorkload: Workload {
     var restBytes = 0
   }
 
-  /// Tells the small clients when to stop.
+  /// Signals to the small clients when to stop.
   private final class Progress: Sendable {
     let isFinished = Atomic<Bool>(false)
   }

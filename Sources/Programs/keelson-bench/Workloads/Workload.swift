@@ -4,7 +4,7 @@ protocol Workload: Sendable {
   var id: String { get }
   /// Whether the workload runs without `--only`.
   var runsByDefault: Bool { get }
-  /// - Throws: if there are no results. The report then shows the error.
+  /// Runs the measurements. Throws if there are no results, in which case the report shows the error.
   func run(_ bench: Bench) async throws
 }
 

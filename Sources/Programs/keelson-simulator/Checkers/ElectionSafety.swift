@@ -2,8 +2,8 @@ import ClientHistory
 import Primitives
 import Raft
 
-/// At most one member leads in a term, and it has every entry that was known to be committed before its term:
-/// Election Safety and Leader Completeness in figure 3 of the Raft paper.
+/// Checks Election Safety and Leader Completeness (figure 3 of the Raft paper): each term has at most one leader, whose
+/// log has every entry known to be committed in earlier terms.
 struct ElectionSafety {
   private var leaders: [Term: MemberID] = [:]
   private(set) var elections = 0

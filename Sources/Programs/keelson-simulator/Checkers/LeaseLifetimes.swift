@@ -67,7 +67,7 @@ struct LeaseLifetimes {
     ended += 1
     if incarnation.mayBeRevoked { return nil }
     let lived = (now - incarnation.renewedAt).saturatingNanoseconds
-    // The rates of two machines' clocks differ by up to a fortieth.
+    // Allow for clock drift: the rates of two machines' clocks differ by up to 2.5%.
     guard lived + lived / 40 < incarnation.seconds * 1_000_000_000 else { return nil }
     return Violation(
       .leases, "a lease of \(incarnation.seconds) s ended \(lived / 1_000_000) ms after its renewal"

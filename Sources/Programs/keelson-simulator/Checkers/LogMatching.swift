@@ -8,7 +8,7 @@ import ReplicaCore
 struct LogMatching {
   private struct Content: Equatable {
     var checksum: UInt32
-    /// The term of the entry before.
+    /// The term of the preceding entry.
     var previous: Term
   }
 

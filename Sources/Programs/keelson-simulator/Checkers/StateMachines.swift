@@ -40,7 +40,7 @@ struct StateMachines {
     hasher.combine(replica.store.compactedRevision)
     hasher.combine(replica.store.leases())
     hasher.combine(replica.cluster)
-    // Before the first timeline, times are each member's own estimates.
+    // Until a timeline is replicated, each member only estimates revision times, so they cannot be compared.
     if let timeline = replica.history.timeline {
       hasher.combine(timeline)
       hasher.combine(replica.history.time(of: replica.store.currentRevision))

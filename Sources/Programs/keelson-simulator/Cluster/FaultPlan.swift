@@ -42,7 +42,7 @@ struct FaultPlan {
 
   init(_ entropy: SeededEntropy) {
     for fault in Fault.allCases {
-      // A third of the kinds are disabled, and some are six times as likely.
+      // Disable about a third of the fault kinds, and give the others a weight of up to 6.
       let weight = [0, 0, 1, 1, 2, 6][Int(entropy.next(below: 6))]
       bag += Array(repeating: fault, count: weight)
     }

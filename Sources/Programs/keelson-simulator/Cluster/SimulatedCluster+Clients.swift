@@ -56,7 +56,7 @@ extension SimulatedCluster {
     if below(16) == 0 { readStale(members[below(members.count)]) }
   }
 
-  /// Picks the member for a request: usually the leader, or a member that believes it leads.
+  /// Picks the member for a request: usually one that is, or believes itself to be, the leader.
   private func wanted() -> SimulatedMember? {
     let up = members.filter(\.isUp)
     guard !up.isEmpty else { return nil }
@@ -236,7 +236,7 @@ extension SimulatedCluster {
     }
   }
 
-  /// A serializable read may be stale, so it has no real-time constraint, but it must match its revision.
+  /// Performs a serializable read, which may be stale but must be consistent with the revision that it reports.
   private func readStale(_ member: SimulatedMember) {
     guard let store = member.replica?.store else { return }
     let key = anyKey

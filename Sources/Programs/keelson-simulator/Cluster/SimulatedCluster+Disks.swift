@@ -6,8 +6,8 @@ import ReplicaCore
 import Simulation
 import Storage
 
-/// A disk that is rolled back to an older image. The member can only detect this through a leader that remembers its
-/// acknowledgements, so no other fault is injected from shortly before the rollback until then.
+/// A fault that restores a member's disk from an older image. Only a leader that has tracked the member's
+/// acknowledgements can reveal the loss, so other faults are suspended from shortly before until it is detected.
 struct Rollback {
   var member: MemberID
   var since: MonotonicTime
@@ -50,12 +50,12 @@ extension SimulatedCluster {
 
   /// Replaces the disks of the largest minority of voters, initial members first.
   ///
-  /// They may be a majority of the initial members. Nothing can stop their bootstrap unless a member with data reaches
-  /// them, so no further fault happens until then.
+  /// They may be a majority of the initial members, and would then bootstrap a second cluster. Other faults are
+  /// therefore suspended until a member with data has reached them.
   func replaceDisksOfMinority() -> Bool {
     guard let voters = leader?.replica?.cluster.raftConfiguration.voters else { return false }
     guard voters.count >= 5 else {
-      // The next time, the initial members may be a minority.
+      // Grow the cluster, so that a later attempt can replace the disks of most initial members.
       membership.voters = max(membership.voters, initialState.members.count == 3 ? 7 : 5)
       return false
     }
@@ -110,7 +110,7 @@ extension SimulatedCluster {
     let victim = member(rollback.member)
     if let mark = rollback.restoredAt {
       if let own = victim.replica, own.appliedIndex > mark {
-        // The member lost nothing that mattered.
+        // The member has applied new entries without detecting a loss, so the rollback is finished.
         victim.health = .sound
         self.rollback = nil
       } else if rollback.since + .seconds(5) < now {

@@ -80,7 +80,7 @@ extension SimulatedCluster {
     return usable.isEmpty ? members[0] : usable[below(usable.count)]
   }
 
-  /// Makes a machine's clock jump. A leader's only jumps backwards, because it measures lease expiry.
+  /// Makes a machine's clock jump. A leader's clock only jumps backwards, or leases would expire early.
   private func jump(_ victim: SimulatedMember) -> Bool {
     guard victim.isUp else { return false }
     mark(.clockJump)
@@ -127,7 +127,7 @@ extension SimulatedCluster {
 
   /// Crashes the leader, makes two members campaign at once, and crashes voters during the election.
   private func duel() {
-    // By then the election timeouts have expired.
+    // Start the campaigns just after the election timeout has expired.
     let begin = settings.electionMilliseconds * 1_050
     if let leader { crash(leader, losingPower: true, downMilliseconds: 60 + below(300)) }
     let voters = members.filter { $0.isUp && $0.busyUntil <= now }

@@ -68,7 +68,7 @@ extension SimulatedCluster {
   }
 
   /// Starts the machine of a member that was added directly as a voter, now or in a later call. Returns false if there
-  /// is none. The first voter cannot stay leader for long without it.
+  /// is no such member. Until it runs, the first voter has no quorum.
   private func startSecondVoter() -> Bool {
     let id = MemberID(UInt64(members.count + 1))
     let first = members.lazy.compactMap(\.replica).first {
@@ -99,7 +99,7 @@ extension SimulatedCluster {
     let known = cluster.member(id)
     switch member.health {
     case .rotten:
-      // Damage is found at a start, so the member must restart some time.
+      // Restart the member eventually, because log corruption is only detected at startup.
       if since + .seconds(2) < now { crash(member, losingPower: false, downMilliseconds: 1) }
       return true
     case .damagedEngine, .setBack: return true

@@ -10,9 +10,9 @@ import Simulation
 struct SimulatedPeers {
   var directory: PeerDirectory
   let gate: BootstrapGate
-  /// The directory's routes, which are needed for each message.
+  /// The routes of the `PeerDirectory`, cached because every message needs them.
   private(set) var routes: [ClusterMember]
-  /// The introductions on the open connections from other members.
+  /// The handshake that each other member sent on its open connection.
   private(set) var connections: [MemberID: PeerIntroduction] = [:]
 
   init(_ directory: PeerDirectory, gate: BootstrapGate) {
@@ -26,7 +26,7 @@ struct SimulatedPeers {
     routes = directory.routes
   }
 
-  /// Decides on traffic from a peer. A new introduction is admitted, as at the start of a connection.
+  /// Decides whether to accept a peer's traffic. A changed handshake is treated as a new connection.
   mutating func decide(on peer: PeerIntroduction, hasLeader: Bool) -> (PeerVerdict, veto: Message?)
   {
     let isNew = connections[peer.member] != peer
@@ -92,7 +92,7 @@ extension SimulatedCluster {
     }
   }
 
-  /// Delivers a message, or only the greeting of a connection.
+  /// Delivers a message, or only a connection's handshake if `message` is nil.
   func receive(_ message: Message?, from peer: PeerIntroduction, at member: SimulatedMember) {
     guard let replica = member.replica,
       let (verdict, veto) = member.peers?.decide(on: peer, hasLeader: replica.leader != .none)

@@ -151,7 +151,7 @@ extension SimulatedCluster {
 
   /// Draws a disk fault for one of the steps that create or open a data directory.
   func faultAtStart() -> DiskFault {
-    // An ordinary start rewrites the end of the log from its third call on.
+    // Often target the rewrite of the log's tail, which starts at the third disk call of an ordinary startup.
     if below(2) == 0 {
       return .kill(beforeWriteOrSync: below(3) > 0 ? 4 + below(2) : 1 + below(60))
     }

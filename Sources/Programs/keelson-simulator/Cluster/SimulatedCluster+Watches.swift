@@ -9,7 +9,7 @@ struct Watcher {
   let range: KeyRange
   var connection: (stream: WatchStream, member: MemberID, incarnation: Int)?
 
-  /// Watches all keys, or only a narrow range.
+  /// Creates a watcher of all keys, or of a narrow range.
   init(isNarrow: Bool = false) {
     let from = Bytes((isNarrow ? "/registry/pods/default/p1" : "/").utf8)
     let end = Bytes((isNarrow ? "/registry/pods/default/p3" : "0").utf8)
@@ -27,8 +27,8 @@ extension SimulatedCluster {
         disconnect(watcher)
         mark(.watchMoved)
       } else {
-        // A hash, a flush or a snapshot may have written the tombstones of a lazy range deletion since the last
-        // publication. A watch that reads history sees those events immediately.
+        // A hash, flush or snapshot may have written the tombstones of a lazy range deletion since events were last
+        // published. A watch that reads history sees them immediately, so update the expected history first.
         compareHistory(member)
         drain(watcher, present.stream)
       }

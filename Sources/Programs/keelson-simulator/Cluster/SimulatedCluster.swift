@@ -43,7 +43,7 @@ final class SimulatedCluster {
   let entropy: SeededEntropy
   let plantedBug: PlantedBug?
   let settings: SimulatedSettings
-  /// Whether clients write values that would pass for records of a log without a salt.
+  /// Whether clients write values that mimic log records, which only the log's salt tells apart from real ones.
   let hasForgers: Bool
   let plan: FaultPlan
   var network: SimulatedNetwork
@@ -56,7 +56,7 @@ final class SimulatedCluster {
   private(set) var violation: Violation?
   var report = Report()
 
-  // The clients' state.
+  // The client requests in flight.
   var requests: [RequestID: Request] = [:]
   var nextRequest: UInt64 = 0
   var nextValue: UInt64 = 0

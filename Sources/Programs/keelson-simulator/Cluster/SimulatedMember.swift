@@ -73,15 +73,15 @@ final class SimulatedMember {
   /// The flush in progress, and its last entry.
   private var flush: (engine: MemoryEngine, through: LogIndex)?
   var ticks = 0
-  /// How far the store has been compared with the other members' stores.
+  /// The revision up to which the store has been compared with the other members' stores.
   var compared = Revision(1)
   var comparedIndex = LogIndex.zero
   /// The cluster to bootstrap or join while the member has no data.
   var cluster: ClusterState
   var joins: Bool
   private var lock: (any DirectoryLock)?
-  /// Images of the disk and engines at the last two shutdowns. Nil if the member was unhealthy or the only voter: from
-  /// such an image it would become leader at once, and no known peer could correct it.
+  /// The images of the disk and engines at the last two shutdowns. None is taken of an unhealthy member, or of a sole
+  /// voter, which would elect itself from the stale image before any peer could detect the rollback.
   var images: (before: Image?, now: Image?)
 
   init(
@@ -215,7 +215,7 @@ final class SimulatedMember {
     _ id: MemberID, _ plantedBug: PlantedBug?
   ) -> StoreConfiguration {
     var configuration = StoreConfiguration()
-    // Some members defer their tombstones, which must not be observable.
+    // Some members write the tombstones of range deletions lazily, which clients must not be able to observe.
     if id.rawValue.isMultiple(of: 2) { configuration.keysDeletedAtOnce = 0 }
     configuration.tombstoneSliceKeys = 1
     // Members reclaim the space of old versions at different thresholds.
@@ -325,7 +325,7 @@ private struct Stage {
     engine = isMade ? member.disk.content(of: path + "/engine.current") ?? [] : nil
   }
 
-  /// Returns the mark for a crash between this stage and a later one.
+  /// Returns the coverage mark for a crash between this lifecycle stage and a later one.
   func markOfCrash(_ later: Stage) -> Mark? {
     if !isMade { return .crashWhileCreating }
     return isBeginningAnew || later.isBeginningAnew ? .crashWhileBeginningAnew : .crashWhileOpening

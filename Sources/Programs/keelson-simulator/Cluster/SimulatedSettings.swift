@@ -14,9 +14,9 @@ struct SimulatedSettings {
   /// The Raft tick interval.
   var tick: Duration
   var segmentBytes: Int
-  /// How writes to the log are split.
+  /// The block and piece sizes of direct I/O writes to the log.
   var directIO = DirectIOLayout()
-  /// How often the remaining time of longer leases is replicated.
+  /// The interval at which the remaining TTLs of long leases are checkpointed.
   var leaseCheckpointInterval: Duration
   /// The initial numbers of voters and learners.
   var voters: Int
@@ -25,7 +25,7 @@ struct SimulatedSettings {
   var keys: Int
   /// Whether followers forward writes, or reject them.
   var forwards: Bool
-  /// Whether each start of a member draws its own limits and timeouts.
+  /// Whether a member gets new random limits and timeouts at each start.
   var hasSkewedFlags: Bool
 
   init(_ entropy: SeededEntropy, forwards: Bool) {
@@ -46,7 +46,7 @@ struct SimulatedSettings {
     segmentBytes = draw([1_024, 4_096, 8_192, 8_192, 65_536, 1 << 20])
     // The production segment size is rare, because it costs much memory and time.
     if entropy.next(below: 100) == 0 { segmentBytes = LogConfiguration.defaultSegmentBytes }
-    // Small pieces would make the zeroing of large segments slow.
+    // Use small I/O sizes only with small log segments, because zeroing large ones would be slow.
     if segmentBytes <= 8_192 {
       let blockBytes = draw([32, 32, 32, 512])
       directIO = DirectIOLayout(blockBytes: blockBytes, pieceBytes: blockBytes * draw([2, 3]))

@@ -8,7 +8,7 @@ struct AuditFlags: Sendable {
   let policy: AuditPolicy
   let file: LogFile
 
-  /// Returns nil if audit logging is off.
+  /// Parses the audit flags; nil if audit logging is off.
   static func read(_ values: FlagValues) throws(FlagError) -> AuditFlags? {
     let (policyPath, path) = (values.text("audit-policy-file"), values.text("audit-log-path"))
     if path.isEmpty {

@@ -3,7 +3,7 @@ internal import Member
 
 /// Parses `--backup-dir`, `--backup-interval` and `--backup-retention`.
 enum BackupFlags {
-  /// Returns nil if scheduled backups are off.
+  /// Returns the backup settings, or nil if scheduled backups are off.
   static func read(
     _ values: FlagValues, _ member: MemberConfiguration
   ) throws(FlagError) -> BackupSettings? {

@@ -93,7 +93,7 @@ struct FlagValues: Sendable {
     let isValid: Bool
     switch flag.kind {
     case .text, .list: isValid = true
-    // Only the quota may be negative.
+    // Only `--quota-backend-bytes` may be negative.
     case .number:
       isValid = Int64(value).map { $0 >= 0 || flag.name == "quota-backend-bytes" } ?? false
     case .boolean: isValid = boolean(value) != nil

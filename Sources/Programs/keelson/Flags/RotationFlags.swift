@@ -2,7 +2,7 @@ internal import Telemetry
 
 /// Parses `--enable-log-rotation` and `--log-rotation-config-json`.
 enum RotationFlags {
-  /// Returns nil if log rotation is off.
+  /// Returns the rotation settings, or nil if log rotation is off.
   static func read(_ values: FlagValues) throws(FlagError) -> LogRotation? {
     guard values.flag("enable-log-rotation") else { return nil }
     var rotation = LogRotation()

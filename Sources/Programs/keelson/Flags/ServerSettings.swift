@@ -34,7 +34,7 @@ struct ServerSettings: Sendable {
   var kubernetesURLs: [ListenURL] = []
   var kubernetesControllers = ControllerSelection()
   var kubernetesAccess = KubernetesAccessFlags()
-  /// Nil if audit logging is off.
+  /// The audit settings; nil if audit logging is off.
   var audit: AuditFlags?
   /// Extra SANs for the serving certificate of the Kubernetes API, besides the hosts of `kubernetesURLs`.
   var kubernetesNames: [String] = []
@@ -44,7 +44,7 @@ struct ServerSettings: Sendable {
   var peers: PeerSettings
   /// How long the Kubernetes API serves superseded revisions; nil: until they are compacted.
   var revisionWindow: Duration?
-  /// Nil if scheduled backups are off.
+  /// The backup settings; nil if scheduled backups are off.
   var backups: BackupSettings?
   var keepalive = KeepalivePolicy()
   /// Seconds that an HTTP/1.1 client may take to send a request.
@@ -75,7 +75,8 @@ struct ServerSettings: Sendable {
     readWebAccess(values)
   }
 
-  /// etcd lets every web page use its gateway. With the Kubernetes API on, that would give the page the CA's key.
+  /// Reads the web origins and hosts that may use the gateway. etcd allows all by default, but with the Kubernetes API
+  /// on, the default is none, because any web page could otherwise read the CA's key.
   private mutating func readWebAccess(_ values: FlagValues) {
     let isStrict = !kubernetesURLs.isEmpty
     func allowed(_ flag: String) -> Set<String> {
@@ -156,7 +157,7 @@ struct ServerSettings: Sendable {
 
   private mutating func readStorage(_ values: FlagValues) throws(FlagError) {
     let quota = values.number("quota-backend-bytes")
-    // A negative quota switches the check off, as in etcd.
+    // A negative quota disables the storage quota, as in etcd.
     member.quotaBytes = quota == 0 ? ReplicaLimits.quotaBytes : quota < 0 ? Int64.max : quota
     let memory = Int(values.number("memory-budget"))
     member.memoryBytes = memory == 0 ? ResourceLimits.present.storeBytes : memory
@@ -166,7 +167,7 @@ struct ServerSettings: Sendable {
     member.syncsLog = !values.flag("unsafe-no-fsync")
     let mode = values.text("auto-compaction-mode")
     member.autoCompaction = try autoCompaction(mode, values.text("auto-compaction-retention"))
-    // There is no kube-apiserver to compact the store of a member that serves the Kubernetes API.
+    // Compact by default when serving the Kubernetes API, because no kube-apiserver compacts the store.
     if !values.isGiven("auto-compaction-retention"),
       mode == "adaptive" || !values.list("listen-kube-urls").isEmpty
     {

@@ -2,8 +2,8 @@ internal import HTTPTransport
 
 /// Parses the TLS flags of the client port.
 enum TLSFlags {
+  /// Returns the client port's TLS configuration; nil if no certificate file is set.
   /// - Parameter isNeeded: whether any listener uses TLS.
-  /// - Returns: nil if no certificate file is set: TLS is off, or the certificate is self-signed.
   static func read(_ values: FlagValues, isNeeded: Bool) throws(FlagError) -> TLSConfiguration? {
     let certificate = values.text("cert-file")
     let key = values.text("key-file")

@@ -33,7 +33,7 @@ enum TokenFlags {
     return rules
   }
 
-  /// Returns nil if no OIDC issuer is set.
+  /// Returns the OIDC configuration, or nil if no issuer is set.
   static func openID(
     _ values: FlagValues, besides issuers: [String]
   ) throws(FlagError) -> OpenIDConfiguration? {

@@ -20,7 +20,7 @@ struct ClusterCA: Sendable {
   var administratorNotBefore: Int64 = 0
 
   private static let key = StoredCA.key
-  /// Ten years.
+  /// The validity period of a new CA: ten years.
   static let usualSeconds: Int64 = 10 * 365 * 86_400
 
   /// The cluster's CA, which is created if the store has none.

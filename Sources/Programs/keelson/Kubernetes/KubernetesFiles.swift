@@ -12,9 +12,9 @@ struct KubernetesFiles: Sendable {
   let folder: String
 
   private static let usualSeconds: Int64 = 365 * 86_400
-  /// A certificate that expires sooner is reissued, unless the new one would expire as soon.
+  /// The remaining validity below which a certificate is reissued, unless the CA's expiry prevents a longer one.
   private static let renewBeforeSeconds: Int64 = 30 * 86_400
-  /// Certificates expire at least this long before their CA.
+  /// The minimum time by which a certificate expires before its CA.
   private static let marginSeconds: Int64 = 60
   /// The in-cluster names of the server, and the ClusterIP of the `kubernetes` Service, which is the first of the
   /// service CIDR.
@@ -83,7 +83,7 @@ struct KubernetesFiles: Sendable {
     try? CertificateDirectory(folder).read(name, name).certificate
   }
 
-  /// - Parameter least: the minimum remaining validity, in seconds.
+  /// Whether a certificate covers `names` and stays valid for at least `least` seconds.
   /// - Parameter earliest: certificates that start before this time are revoked. It may be in the future.
   private func isGood(
     _ certificate: Bytes?, _ least: Int64, for names: [String] = [], earliest: Int64 = 0

@@ -36,6 +36,7 @@ final class KubernetesServer: Sendable {
   /// The interval between reads of the cluster's CA.
   private static let pause = Duration.seconds(1)
 
+  /// Creates the server without opening its listeners.
   /// - Parameter keyAuthorizer: the RBAC index that the etcd API already maintains, if any.
   /// - Parameter log: receives the failures of background work, such as controllers.
   init(
@@ -120,7 +121,7 @@ final class KubernetesServer: Sendable {
     do {
       try prepareFiles(authority, hosts: hosts, url: first.reachable)
     } catch is InvalidAuthorityError where files.hasServingCertificate(from: authority) {
-      // If only this clock is wrong, clients still accept the existing certificate. `follow` logs the error.
+      // Keep the existing certificate, which clients accept if only this member's clock is wrong. `follow` logs it.
     }
     var tls = files.tls
     tls.otherAuthorityFile = access.clientCAFile
@@ -136,7 +137,7 @@ final class KubernetesServer: Sendable {
       keyAuthorizer: keyAuthorizer,
       serverAddress: address, metrics: metrics, auditLog: auditLog,
       slowRequestNanoseconds: slowRequestNanoseconds, revisionWindow: revisionWindow, log: log)
-    // Publish the API, so that `stop` can stop it.
+    // Store the API in the shared state, so that `stop` can shut it down.
     let isWanted = state.withLock { state in
       if !state.isStopped { state.api = new }
       return !state.isStopped

@@ -14,7 +14,7 @@ struct AutomaticTLS: Sendable {
   /// The TLS configuration from the flags, without the file paths.
   var options: TLSConfiguration
 
-  /// At the start, a certificate that expires within 30 days is replaced.
+  /// The remaining validity below which the certificate is replaced at startup.
   private static let renewBeforeSeconds: Int64 = 30 * 86_400
   private static let names = ["localhost", "127.0.0.1", "::1"]
 
@@ -47,7 +47,7 @@ struct AutomaticTLS: Sendable {
     }
   }
 
-  /// - Returns: whether it issued a certificate.
+  /// Issues a certificate unless the current one stays valid for `seconds`. Returns whether it issued one.
   @discardableResult
   private func renew(unlessValidFor seconds: Int64) throws(CertificateError) -> Bool {
     let directory = CertificateDirectory(folder)

@@ -5,7 +5,7 @@ struct RenewalSchedule {
   /// The Unix time of the last successful check.
   var lastCheck: Int64?
 
-  /// A step backwards always counts, because it can make a certificate not yet valid.
+  /// Whether a certificate check is due. It always is after the clock steps back, which can invalidate a certificate.
   func isDue(at now: Int64) -> Bool {
     lastCheck.map { !($0..<$0 + Self.intervalSeconds).contains(now) } ?? true
   }

@@ -21,7 +21,7 @@ struct CheckCleaning: ParsableArguments {
   @Flag(help: "Defragment the endpoints after the check.")
   var autoDefrag = false
 
-  /// - Throws: `invalidInput` if there are keys below the prefix, which the check would delete.
+  /// Throws `invalidInput` if there are keys with the prefix, because the check would delete them.
   func requireNothing(below prefix: Bytes, _ client: StoreClient) async throws {
     var request = RangeRequest(.prefix(prefix))
     request.limit = 1

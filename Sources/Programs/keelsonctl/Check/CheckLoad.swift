@@ -50,7 +50,7 @@ final class CheckLoad: Sendable {
   private let sent = Atomic<Int>(0)
   private let isOnTerminal = isatty(STDERR_FILENO) == 1
 
-  /// - Parameter perSecond: the combined rate of all clients; nil for no rate limit.
+  /// Prepares `total` puts at a combined rate of `perSecond`, or at an unlimited rate if nil.
   /// - Parameter limit: the time after which no more puts are sent, even if `total` is not reached.
   init(prefix: Bytes, total: Int, perSecond: Double? = nil, limit: Duration? = nil) {
     self.prefix = prefix

@@ -9,7 +9,7 @@ struct ClusterRenewal {
   private let clients: CertifiedKey
   private let peers: CertifiedKey
 
-  /// No certificate is issued in a CA's last hour, because it would expire almost at once.
+  /// The minimum remaining validity of a CA for issuing certificates, which would otherwise expire almost at once.
   private static let leastSecondsLeft: Int64 = 3_600
 
   init(_ options: ClusterRenew) throws {

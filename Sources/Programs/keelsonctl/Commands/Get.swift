@@ -169,7 +169,7 @@ struct Get: AsyncParsableCommand {
 
 /// Parses keys and ranges from arguments.
 enum KeyArguments {
-  /// One argument is a key, a prefix or the start of an open range. Two arguments are a range.
+  /// Parses one argument as a key, a prefix or the start of an open range, or two arguments as a range.
   static func selection(
     _ words: [String], prefix: Bool, fromKey: Bool, command: String
   ) throws(Failure) -> KeySelection {

@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// A lease that is kept alive while a command holds a lock, barrier, leadership or registration.
 struct HeldLeaseSession: Sendable {
-  /// The reason why holding stopped.
+  /// The reason why the command stopped holding its lock, leadership or registration.
   enum End: Sendable {
     case interrupted
     /// The lease expired, or the held key was deleted.
@@ -32,7 +32,7 @@ struct HeldLeaseSession: Sendable {
     }
   }
 
-  /// Waits in the queue of a lock or an election. A signal leaves the queue.
+  /// Waits in the queue of a lock or an election. A termination signal cancels the wait.
   func waitForTurn(_ name: Bytes, value: Bytes = []) async throws -> QueuePlace {
     try await unlessInterrupted { () async throws(KeelsonError) in
       try await client.waitForTurn(name, value: value, lease: lease)

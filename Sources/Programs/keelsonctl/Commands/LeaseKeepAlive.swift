@@ -43,7 +43,7 @@ struct LeaseKeepAlive: AsyncParsableCommand {
     } catch let error as KeelsonError where error.code != .leaseNotFound {
       throw error
     } catch is KeelsonError {
-      // The lease is gone, which is reported below, like the end of the stream.
+      // The lease no longer exists. Report that in the same way as the end of the keep-alive stream.
     }
     Output.write("lease \(lease) expired or revoked.\n")
   }

@@ -88,14 +88,14 @@ struct SnapshotSave: AsyncParsableCommand {
     for endpoint in session.settings.endpoints {
       do {
         let client = try session.settings.client(of: [endpoint])
-        // A linearizable call, so that a member that is cut off does not supply stale backups.
+        // Make a linearizable call first, so that a partitioned member does not supply a stale backup.
         _ = try await client.members()
         let backup = try DownloadedBackup(in: folder)
         let timeline = try await Self.timeline(of: client)
         for try await chunk in client.snapshot(timeout: timeout(session)) {
           try backup.write(chunk.bytes)
         }
-        // A restore between the two calls would give the file the wrong identity.
+        // If the cluster was restored during the download, the timeline ID may not match the file, so omit it.
         let isSame = try await Self.timeline(of: client) == timeline
         let saved = try backup.finish(timeline: isSame ? timeline : nil, retention: retention)
         return Output.write(

@@ -40,7 +40,7 @@ struct WatchArguments: ParsableArguments {
 
   private var words: [String] { [key, rangeEnd].compactMap { $0 } }
 
-  /// - Parameter environment: supplies the key if no argument does.
+  /// Builds the watch request. `environment` supplies the key if no argument does.
   func request(environment: [String: String] = [:]) throws(Failure) -> WatchRequest {
     var words = words
     if excess != nil { throw .badArguments(Self.usage) }

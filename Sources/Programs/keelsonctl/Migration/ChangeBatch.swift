@@ -1,7 +1,7 @@
 internal import KeelsonClient
 internal import Primitives
 
-/// Revisions of the source that become one transaction of the destination.
+/// Consecutive source revisions that are applied to the destination in one transaction.
 struct ChangeBatch {
   /// The changes of one revision of the source.
   struct Change {

@@ -47,7 +47,7 @@ struct MigrationVerdict {
     var lines = ["source:      \(source.text)", "destination: \(destination.text)"]
     lines += differences.map { "different: \($0)" }
     if isEqual {
-      // A store does not report its connected clients, and an idle one may write at any time.
+      // Warn the operator, because idle clients of the source cannot be detected and may write at any time.
       lines += [
         "equal: all keys, values and leases are the same",
         "Before you move clients, make sure that nobody writes to the source any more: later writes are not copied.",

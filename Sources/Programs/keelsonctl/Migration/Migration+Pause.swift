@@ -3,7 +3,7 @@ internal import KeelsonClient
 internal import Primitives
 
 extension Migration {
-  /// How long the pause outlives a command that was killed.
+  /// The TTL of the lease that pauses the controllers, so that they resume if the command is killed.
   private static let pauseSeconds: Int64 = 10
 
   /// Runs `body` while the destination's controllers are paused.
@@ -34,8 +34,8 @@ extension Migration {
   ) async throws {
     while !Task.isCancelled {
       do { for try await _ in destination.keepAlive(lease) {} } catch {}
-      // The migration outlasts an outage of the destination, so the pause must too. The final comparison finds whatever the
-      // controllers wrote in between.
+      // Restore the controller pause after an outage of the destination, which the migration survives. The final
+      // comparison detects anything that the controllers wrote in between.
       try await Task.sleep(for: .milliseconds(500))
       _ = try? await destination.grantLease(seconds: Self.pauseSeconds, lease: lease)
       _ = try? await destination.commit(pause)

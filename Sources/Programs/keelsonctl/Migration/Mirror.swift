@@ -42,7 +42,7 @@ final class Mirror: Sendable {
     self.operationsMax = operationsMax
   }
 
-  /// The first revision whose changes are not at the destination; nil while the first copy is not complete.
+  /// The first revision not yet applied to the destination; nil until the initial copy is complete.
   var nextRevision: Revision? { state.withLock { $0.nextRevision } }
 
   /// Copies all existing keys, and returns the revision of the copy.

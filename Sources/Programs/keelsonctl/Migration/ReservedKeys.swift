@@ -19,8 +19,8 @@ struct ReservedKeys: Sendable {
   /// Reserves every key under the prefix.
   init() {}
 
-  /// Exempts the credentials if the destination loses nothing by that. Without the source's revocations, it would accept
-  /// revoked certificates.
+  /// Reserves the keys, but allows copying the source's credentials if the destination has none, or has the same CA and
+  /// no revocation or current signing key that the source lacks.
   init(source: StoreClient, destination: StoreClient) async throws(KeelsonError) {
     do throws(KeelsonError) {
       guard let theirs = try await Credentials(of: source) else { return }
@@ -58,10 +58,10 @@ struct ReservedKeys: Sendable {
 private struct Credentials {
   let certificate: Bytes?
   private let revocations: StoredRevocations
-  /// Newest first.
+  /// The token signing keys, newest first.
   private let tokenKeys: [Bytes]
 
-  /// Nil if the store has no CA.
+  /// Reads a store's credentials; nil if it has no CA.
   init?(of store: StoreClient) async throws(KeelsonError) {
     guard let authority = try await store.get(StoredCA.key) else { return nil }
     let revoked = try await store.get(StoredRevocations.key)

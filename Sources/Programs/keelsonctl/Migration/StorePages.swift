@@ -3,12 +3,12 @@ internal import Primitives
 
 /// One page of a store's records.
 struct StorePage {
-  /// Sorted by key.
+  /// The records, sorted by key.
   var records: [KeyValue]
   /// The key range that the page covers completely.
   var keys: KeySelection
 
-  /// Bytes of keys and values.
+  /// The total size of the keys and values.
   var byteCount: Int { records.reduce(0) { $0 + $1.key.count + $1.value.count } }
 }
 
@@ -25,7 +25,7 @@ struct StorePages {
   /// The revision being read; zero before the first page.
   private(set) var revision = Revision.zero
 
-  /// - Parameter bytes: the target size of a page.
+  /// Creates a reader whose pages have a target size of `bytes`.
   init(_ store: StoreClient, bytes: Int, keys: KeySelection = .all) {
     self.store = store
     self.bytes = bytes

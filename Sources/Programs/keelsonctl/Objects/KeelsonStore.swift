@@ -113,7 +113,7 @@ extension StoredRecord {
 }
 
 extension StoreFailure {
-  /// A rejected request only affects one object. Any other failure is final, because the next request would fail too.
+  /// Converts a client error. A rejected request affects only one object, while any other failure is final.
   init(_ error: KeelsonError) {
     let isRefusal = [.invalidArgument, .resourceExhausted, .unknown].contains(error.code)
     self.init(error.message, isFinal: !isRefusal)

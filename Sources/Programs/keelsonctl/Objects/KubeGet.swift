@@ -168,7 +168,7 @@ struct KubeGet: AsyncParsableCommand {
     var printer = printer
     var missing: [String] = []
     var leftOut = 0
-    // List all kinds at the revision of the first.
+    // List all kinds at the same revision as the first kind.
     var revision = revision
     for request in query.requests {
       let namespace = scope.namespace(of: request.type)

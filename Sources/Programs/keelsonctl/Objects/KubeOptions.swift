@@ -32,7 +32,7 @@ struct KubeUserArgument: ParsableArguments {
   @Argument(help: ArgumentHelp("The user.", valueName: "name"))
   var words: [String] = []
 
-  /// - Parameter command: the command's name, for the error message.
+  /// Returns the single user name argument. `command` is the command's name for the error message.
   func name(for command: String) throws(Failure) -> String {
     guard words.count == 1, let name = words.first, !name.isEmpty else {
       throw .badArguments("kube \(command) command requires one user")

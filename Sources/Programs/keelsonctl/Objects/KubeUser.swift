@@ -73,7 +73,7 @@ struct KubeUser: AsyncParsableCommand {
     Output.write(path + "\n")
   }
 
-  /// - Parameter seconds: the requested validity; nil for the default.
+  /// Issues a user's client certificate, valid for `seconds`, or for the default period if nil.
   private func issue(
     _ name: String, by authority: StoredCA, _ seconds: Int64?, beginning earliest: Int64
   ) throws(Failure) -> CertifiedKey {

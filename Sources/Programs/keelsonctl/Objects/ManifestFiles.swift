@@ -10,8 +10,7 @@ enum ManifestFiles {
   private static let depthMax = 64
   private static let endings = [".yaml", ".yml", ".json"]
 
-  /// - Parameter names: files, folders, or `-` for standard input.
-  /// - Parameter isRecursive: whether to descend into subdirectories.
+  /// Resolves file names, directory names and `-` (standard input). `isRecursive` includes subdirectories.
   static func find(
     _ names: [String], isRecursive: Bool
   ) throws(Failure) -> [any ManifestFile] {
@@ -34,7 +33,7 @@ enum ManifestFiles {
         files += found
       case S_IFREG: files.append(PathFile(path: name))
       default:
-        // A pipe can be read only once.
+        // Spool the input to a file, because a pipe can be read only once.
         let descriptor = unsafe open(name, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw failure(name) }
         defer { close(descriptor) }
@@ -165,7 +164,7 @@ final class DescriptorSource: DocumentSource {
   private let descriptor: Int32
   private let isOwned: Bool
 
-  /// - Parameter isOwned: whether to close the descriptor on deinit.
+  /// Wraps a file descriptor, which is closed on deinit if `isOwned`.
   init(_ descriptor: Int32, isOwned: Bool) {
     self.descriptor = descriptor
     self.isOwned = isOwned

@@ -4,7 +4,7 @@ internal import Manifests
 internal import Primitives
 internal import Serialization
 
-/// Shows the objects of a kind, and then each that changes, until the program is interrupted.
+/// Prints the objects of a kind and then their changes, until the program is interrupted.
 struct ObjectWatch {
   let client: StoreClient
   let objectReader: ObjectReader<KeelsonStore>
@@ -13,8 +13,7 @@ struct ObjectWatch {
   let namespace: String?
   var printer: ObjectPrinter
 
-  /// - Parameter revision: the revision to start from; zero for the latest.
-  /// - Parameter listsFirst: whether to print the existing objects first.
+  /// Watches from `revision`, or from the latest if it is zero. `listsFirst` prints the existing objects first.
   mutating func run(from revision: Revision, listsFirst: Bool) async throws {
     var next: Revision
     if listsFirst {

@@ -9,14 +9,14 @@ struct PastTime {
   /// The time since the Unix epoch.
   let time: Duration
 
-  /// - Parameter now: the time since the Unix epoch.
+  /// Parses the flag's value. `now` is the current time since the Unix epoch.
   init(_ text: String, now: Duration = PastTime.now) throws(Failure) {
     self.text = text
     if let age = GoSyntax.duration(text), age >= .zero {
       time = now - age
     } else if let seconds = Timestamp.seconds(text) {
       guard .seconds(seconds) <= now else { throw .badArguments("--at \(text) is in the future") }
-      // A whole second includes all of its changes, so that a time from `kube history` shows that version.
+      // A time without a fraction means the end of that second, so a time from `kube history` selects that version.
       let digits = text.dropFirst(19).prefix { $0 == "." || $0.isNumber }
       let fraction = digits.isEmpty ? nil : GoSyntax.duration("0\(digits)s")
       time = .seconds(seconds) + (fraction ?? .nanoseconds(999_999_999))
@@ -27,12 +27,12 @@ struct PastTime {
     }
   }
 
-  /// The revision that was current at this time.
+  /// Returns the revision that was current at this time.
   func revision(in client: StoreClient) async throws -> Revision {
     let tooOld = Failure(.error, "--at \(text): the store's history does not reach back that far")
     do {
       guard let revision = try await client.revision(at: time) else { throw tooOld }
-      // A compacted revision fails here, where the error can name the time.
+      // Read at the revision now, so that a compaction error can name the requested time.
       _ = try await client.get(Bytes("/registry/".utf8), revision: revision)
       return revision
     } catch let error as KeelsonError where error.code == .compacted {

@@ -8,7 +8,7 @@ internal import SwiftProtobuf
 
 /// A key and its stored value.
 struct StoredPair {
-  /// Empty for a value from standard input.
+  /// The key; empty for a value from standard input.
   var key: Bytes
   var value: Bytes
 
@@ -35,7 +35,7 @@ struct StoredPair {
     self.init(key: [], value: Bytes(value))
   }
 
-  /// The records of a store at one revision, in the order of their keys.
+  /// Returns the matching records of a store at one revision, in key order.
   static func find(
     _ key: Bytes, isPrefix: Bool, revision: Revision, in store: KeelsonStore
   ) async throws(Failure) -> [StoredPair] {

@@ -21,7 +21,7 @@ struct TablePrinter {
   private var isNewTable = false
   private var hasPrinted = false
 
-  /// - Parameter columns: custom columns; nil for each kind's default columns.
+  /// Creates a printer with custom `columns`, or with each kind's default columns if nil.
   /// - Parameter showsEvents: whether the first column shows the watch event type.
   init(_ style: TableStyle, columns: CustomColumns?, showsTitles: Bool, showsEvents: Bool = false) {
     self.style = style

@@ -17,7 +17,7 @@ enum ArgumentNormalizer {
       let argument = arguments[position]
       position += 1
       if argument == "--", position == arguments.count, command == "watch" {
-        // The parser cannot distinguish a trailing separator from none.
+        // Reject a trailing `--` here, because ArgumentParser cannot detect it.
         throw .badArguments("bad number of arguments (found separator --, but no commands)")
       }
       if argument == "--" {

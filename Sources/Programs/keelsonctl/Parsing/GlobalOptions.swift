@@ -1,8 +1,6 @@
 internal import ArgumentParser
 
-/// The flags that every command takes; each may also come from the environment.
-///
-/// All are optional here: what is absent is looked up in `KEELSONCTL_*`, then in `ETCDCTL_*`.
+/// The flags that every command accepts. An absent flag is looked up in `KEELSONCTL_*`, then in `ETCDCTL_*`.
 struct GlobalOptions: ParsableArguments {
   @OptionGroup var connection: ConnectionOptions
 

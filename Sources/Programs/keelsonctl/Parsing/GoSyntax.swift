@@ -47,7 +47,7 @@ enum GoSyntax {
     return .nanoseconds(Int64(isNegative ? -nanoseconds : nanoseconds))
   }
 
-  /// A duration as Go prints it: `4.356722ms`, `1.5s`, `1m0.5s`.
+  /// Formats a duration as Go does: `4.356722ms`, `1.5s`, `1m0.5s`.
   static func text(_ duration: Duration) -> String {
     let (seconds, attoseconds) = duration.components
     let total = seconds * 1_000_000_000 + attoseconds / 1_000_000_000
@@ -76,7 +76,7 @@ enum GoSyntax {
     return "\(number / unit).\(decimals)"
   }
 
-  /// Bytes in quotes, as Go's `%q` prints them: what cannot be printed is escaped.
+  /// Quotes bytes like Go's `%q`, escaping unprintable characters.
   static func quoted(_ bytes: Bytes) -> String {
     var text = "\""
     var position = 0
@@ -138,7 +138,7 @@ enum GoSyntax {
     return (text.unicodeScalars.first, length)
   }
 
-  /// A number with at least `width` lower-case digits.
+  /// Formats a number in lowercase hexadecimal with at least `width` digits.
   static func hexadecimal(_ number: UInt32, width: Int) -> String {
     let digits = String(number, radix: 16)
     return String(repeating: "0", count: max(0, width - digits.count)) + digits

@@ -4,7 +4,7 @@ internal import ArgumentParser
 ///
 /// The parser only exposes its errors as strings. A test pins the phrases that are matched here.
 enum ParseFailure {
-  /// - Parameter message: the parser's message, without usage.
+  /// Returns the error lines for an ArgumentParser message, which must not include the usage text.
   static func lines(for message: String, arguments: [String]) -> [String] {
     if let flag = quoted(in: message, after: "Unknown option ") {
       if flag.hasPrefix("--") {

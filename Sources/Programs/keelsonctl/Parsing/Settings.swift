@@ -13,7 +13,7 @@ struct Settings {
   var isDebugging: Bool
   private var configuration: Configuration
 
-  /// - Throws: `badArguments` or `badFeature` for values that cannot be used.
+  /// Resolves the settings. Throws `badArguments` or `badFeature` for invalid values.
   init(_ options: GlobalOptions, environment: [String: String]) throws(Failure) {
     try self.init(
       options.connection, writeOut: options.writeOut, hex: options.hex, environment: environment)

@@ -14,7 +14,7 @@ enum CommandResult {
   /// The result of a health check.
   struct Health: Sendable {
     var took: Duration
-    /// Nil if the endpoint is healthy.
+    /// The error message; nil if the endpoint is healthy.
     var error: String?
   }
 
@@ -36,7 +36,7 @@ enum CommandResult {
   struct FileHash {
     var hash: UInt32
     var revision: Int64
-    /// -1 if nothing was compacted, as servers report it.
+    /// The compaction revision; -1 if nothing was compacted, as servers report it.
     var compactRevision: Int64
   }
 

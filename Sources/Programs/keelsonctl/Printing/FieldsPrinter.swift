@@ -187,7 +187,7 @@ struct FieldsPrinter {
     out += "\n"
   }
 
-  /// Omits the revision if the server did not set it.
+  /// Appends the fields of a response header, omitting the revision if it is unset.
   private mutating func header(_ header: Etcdserverpb_ResponseHeader) {
     field("ClusterID", header.clusterID)
     field("MemberID", header.memberID)

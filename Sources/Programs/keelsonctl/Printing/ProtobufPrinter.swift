@@ -3,7 +3,7 @@ internal import SwiftProtobuf
 
 /// Prints results as the protobuf message that the server sent.
 enum ProtobufPrinter {
-  /// Returns nil for results that are not a single message.
+  /// Returns a result's protobuf message, or nil if it is not a single message.
   static func message(_ result: CommandResult) -> (any Message)? {
     switch result {
     case .put(let message): message

@@ -163,7 +163,6 @@ struct SimplePrinter {
 }
 
 extension Etcdserverpb_AlarmType {
-  /// The name in etcd's messages.
   var label: String {
     switch self {
     case .none: "NONE"

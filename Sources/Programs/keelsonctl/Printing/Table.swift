@@ -12,7 +12,7 @@ struct Table {
     self.rows = rows
   }
 
-  /// Returns nil for results that have no table format.
+  /// Builds the table for a result; nil if the result has no table format.
   init?(_ result: CommandResult) {
     switch result {
     case .statuses(let statuses): self = Self.statuses(statuses)
@@ -108,11 +108,11 @@ struct Table {
   }
 }
 
-/// Sizes in decimal units.
+/// Formats byte counts in decimal units.
 enum ByteCount {
   private static let units = ["B", "kB", "MB", "GB", "TB", "PB", "EB"]
 
-  /// At most three digits: `512 B`, `2.1 GB`, `20 kB`.
+  /// Formats a size with at most three digits: `512 B`, `2.1 GB`, `20 kB`.
   static func text(_ bytes: Int64) -> String {
     guard bytes >= 10 else { return "\(bytes) B" }
     var unit = 0
