@@ -13,7 +13,7 @@ internal import Telemetry
 public struct APIConfiguration: Sendable {
   /// The size limit of a request. A larger one fails with InvalidArgument, "request is too large".
   public var maxRequestBytes = ProtocolLimits.requestBytes
-  /// The limit of operations in each list of a transaction.
+  /// The maximum number of compares, and of operations in each branch, of a transaction.
   public var maxTransactionOperations = EtcdLimits.transactionOperations
   /// The minimum lease TTL: 1.5 election timeouts, as in etcd.
   public var minimumLeaseSeconds: Int64 = 2
@@ -21,7 +21,7 @@ public struct APIConfiguration: Sendable {
   public var servesGateway = true
   /// The CORS and host name rules for plain HTTP requests on the client ports.
   public var access = AccessRules()
-  /// Unary requests that take longer are reported to `onSlowRequest`.
+  /// The latency above which a unary request is reported to `onSlowRequest`.
   public var slowRequestNanoseconds: Int64 = 300_000_000
   public var onSlowRequest: @Sendable (SlowRequest) -> Void = { _ in }
   /// Called on the replica thread after users or roles have changed, or authentication was switched on or off.
@@ -51,7 +51,7 @@ final class APIContext: Sendable {
   let openSnapshots = Atomic<Int>(0)
   /// The number of calls waiting for a lock or an election.
   let waitingCalls = Atomic<Int>(0)
-  /// Ranges of up to this many keys are read on the event loop, and larger ones on a reader thread.
+  /// The maximum number of keys in a range that is read on the event loop. Larger ranges use a reader thread.
   static let shortRangeKeys = 1_000
 
   init(
@@ -178,10 +178,10 @@ final class APIContext: Sendable {
     }
   }
 
-  /// Reads above this cost go to the bulk queue. It is twice `shortRangeKeys`, because a single-key read from the
-  /// engine is rated slightly above that.
+  /// The estimated number of keys above which a read uses the bulk queue. It exceeds `shortRangeKeys`, because a
+  /// single-key read from disk is estimated slightly above that.
   static let bulkRangeKeys = 2 * shortRangeKeys
-  /// Ranges of more keys count as long reads: they take about 50 ms or more.
+  /// The number of keys above which a range counts as a long read, which takes about 50 ms or more.
   static let longRangeKeys = 100_000
 
   /// Runs `body` on a reader thread. Fails the call if the queue is full or the server is stopping.

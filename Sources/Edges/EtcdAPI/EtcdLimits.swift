@@ -1,25 +1,24 @@
 /// The limits of the etcd API.
 public enum EtcdLimits {
-  /// The default of `--max-txn-ops`, for each list of a transaction. More fail with InvalidArgument.
+  /// The default of `--max-txn-ops`. A transaction with more compares, or a longer branch, fails with InvalidArgument.
   public static let transactionOperations = 128
-  /// Keys that a transaction reads in its compares and ranges, or that a delete returns. More fail with
-  /// ResourceExhausted.
+  /// The maximum number of keys that a transaction reads or a delete returns. More fail with ResourceExhausted.
   public static let keysReadByTransaction = 10_000_000
-  /// The TTL of the lease that is granted for a lock or campaign without one.
+  /// The TTL of the lease that the server grants if a lock or campaign request has no lease.
   public static let orphanLeaseSeconds: Int64 = 60
-  /// Calls that wait for a lock or an election. More fail with ResourceExhausted.
+  /// The maximum number of calls waiting for a lock or an election. More fail with ResourceExhausted.
   public static let waitingCalls = 10_000
-  /// Lease renewals in flight on one stream. At the limit, the member stops reading that stream.
+  /// The maximum number of lease renewals in flight on one stream. At the limit, the member stops reading the stream.
   public static let renewalsUnderWay = 256
-  /// Samples of metrics that are kept for the web page: half an hour. The oldest is dropped.
+  /// The number of metric samples retained for the web page, which cover half an hour.
   public static let recentSamples = 360
-  /// The interval between two samples.
+  /// The interval between two metric samples.
   public static let recentSampleSeconds = 5
-  /// Series in one sample; a cluster of three has about seventy. Further ones are omitted.
+  /// The maximum number of series in a metric sample. A cluster of three has about seventy.
   public static let recentSeries = 512
-  /// Keys in the first chunk of a streamed range.
+  /// The number of keys in the first chunk of a streamed range.
   public static let rangeStreamFirstKeys = 10
-  /// Snapshots that are streamed at once. More fail with ResourceExhausted.
+  /// The maximum number of concurrent snapshot streams. More fail with ResourceExhausted.
   public static let openSnapshots = 4
   /// How long a snapshot stream waits for a client that does not read. Then it fails with Aborted.
   public static let snapshotStallSeconds: Int64 = 60

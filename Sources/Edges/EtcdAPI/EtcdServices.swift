@@ -7,7 +7,7 @@ public import Telemetry
 /// The etcd v3 API of a member: its gRPC methods and its HTTP endpoints.
 public struct EtcdServices: Sendable {
   public let calls: CallRouter
-  /// /health, /livez, /readyz, /version, /metrics and /debug/vars.
+  /// The handler of /health, /livez, /readyz, /version, /metrics and /debug/vars.
   public let pages: any HTTPHandler
   /// The plain HTTP handler of the client ports: the JSON gateway, the status endpoints and the web page.
   public let httpHandler: any HTTPHandler
@@ -31,7 +31,7 @@ public struct EtcdServices: Sendable {
     AuthService(context: context).register(in: &router)
     MaintenanceService(context: context).register(in: &router)
     HistoryService(context: context).register(in: &router)
-    // These are composed of the methods above, so they must be registered later.
+    // Lock and Election call the methods above, so they must be registered after them.
     LockService(context: context).register(in: &router)
     ElectionService(context: context).register(in: &router)
     let services = Set(router.paths.map { String($0.dropFirst().prefix { $0 != "/" }) })

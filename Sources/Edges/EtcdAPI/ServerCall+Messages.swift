@@ -25,7 +25,7 @@ extension ServerCall {
     }
   }
 
-  /// Sends a message; its encoding can't fail, since no message here has required fields.
+  /// Sends a message. Encoding cannot fail, because no message has required fields.
   func send(_ response: some Message) {
     do { send(try response.serializedBytes() as Bytes) } catch {
       finish(CallStatus(.internalError, "grpc: error while marshaling: \(error)"))
@@ -40,7 +40,7 @@ extension ServerCall {
 }
 
 extension ResponseHeader {
-  /// The header as a generated message.
+  /// The header as a generated protobuf message.
   var message: Etcdserverpb_ResponseHeader {
     .with {
       $0.clusterID = cluster

@@ -116,7 +116,7 @@ final class StatusPages: HTTPHandler {
   private func readFailure() -> String? {
     var probe = RangeOperation(KeyRange(Bytes("health".utf8)))
     probe.limit = 1
-    // Skip the value, which may be on disk.
+    // Read only the key, because the value may be on disk.
     probe.keysOnly = true
     do {
       _ = try member.store.range(probe)

@@ -97,7 +97,7 @@ public struct KeelsonError: Error, Sendable, Hashable, CustomStringConvertible {
 }
 
 extension KeelsonError.Code {
-  /// The client's settings cannot be used.
+  /// The client's configuration is invalid.
   public static let invalidConfiguration = Self(rawValue: "invalidConfiguration")
   /// No endpoint could be reached; nothing was sent.
   public static let connectionFailed = Self(rawValue: "connectionFailed")
@@ -107,7 +107,7 @@ extension KeelsonError.Code {
   public static let unavailable = Self(rawValue: "unavailable")
   /// The task was cancelled, or the client was shut down; `outcome` says whether a write may have taken effect.
   public static let cancelled = Self(rawValue: "cancelled")
-  /// The request can never succeed.
+  /// The request is invalid, so a retry cannot succeed.
   public static let invalidArgument = Self(rawValue: "invalidArgument")
   /// The revision has been compacted.
   public static let compacted = Self(rawValue: "compacted")
@@ -123,7 +123,7 @@ extension KeelsonError.Code {
   public static let outOfSpace = Self(rawValue: "outOfSpace")
   /// A limit of the server was reached; try again later.
   public static let resourceExhausted = Self(rawValue: "resourceExhausted")
-  /// The state of the cluster does not allow this.
+  /// The cluster's current state does not allow the operation.
   public static let failedPrecondition = Self(rawValue: "failedPrecondition")
   /// The user lacks the required permission.
   public static let permissionDenied = Self(rawValue: "permissionDenied")
@@ -133,7 +133,7 @@ extension KeelsonError.Code {
   public static let unauthenticated = Self(rawValue: "unauthenticated")
   /// The server canceled the watch.
   public static let watchCancelled = Self(rawValue: "watchCancelled")
-  /// The server does not have this method.
+  /// The server does not implement the method.
   public static let unimplemented = Self(rawValue: "unimplemented")
   /// Data was lost or damaged.
   public static let dataLoss = Self(rawValue: "dataLoss")

@@ -2,7 +2,7 @@ internal import EtcdProtocol
 public import Primitives
 
 extension StoreClient {
-  /// The record of one key, or nil.
+  /// Returns the record of one key, or nil if the key does not exist.
   ///
   /// ```swift
   /// let record = try await client.get("/config/mode")
@@ -96,7 +96,7 @@ extension StoreClient {
       try await call(Method.compact, request, repeating: .unsent, timeout: timeout))
   }
 
-  /// The records of a range in chunks, so that neither side holds all of them; servers from 3.7 on.
+  /// Streams a range in chunks, so that neither side buffers all records. Requires the etcd 3.7 API.
   ///
   /// ```swift
   /// for try await chunk in client.rangeStream(RangeRequest(.prefix("/registry/"))) {

@@ -112,7 +112,7 @@ public final class StoreClient: Sendable {
     var refusal: String?
   }
 
-  /// - Parameter past: records the failed attempts.
+  /// Runs the retry loop, and records the failed attempts in `past`.
   private func exchange(
     _ path: String, _ message: Bytes, _ repetition: Repetition, _ needsLeader: Bool,
     _ timeout: Timeout, _ metadata: [(String, String)], _ past: inout PastAttempts
@@ -145,7 +145,7 @@ public final class StoreClient: Sendable {
           await tokens.discard(headers)
           continue
         }
-        // An endpoint that timed out is not tried first next time.
+        // Fail over, so that the next attempt starts with another endpoint.
         if failure.isTransient || failure.code == .deadlineExceeded {
           pool.reportFailure(of: slot)
         }
@@ -180,7 +180,7 @@ public final class StoreClient: Sendable {
         if closing { stream.halfClose() }
         return (stream, slot)
       } catch {
-        // Concurrent callers may have taken the connection's last stream slot.
+        // Concurrent callers may have used up the connection's stream limit, so get another connection.
         if !connection.hasRoom { continue }
         let failure = KeelsonError(error, endpoint: slot.address.text)
         if failure.isTransient { pool.reportFailure(of: slot) }
@@ -205,7 +205,7 @@ public final class StoreClient: Sendable {
     return bytes
   }
 
-  /// - Throws: a status, so that a decoding error is handled like a failed call.
+  /// Decodes a response. Throws a `CallStatus`, so that a decoding error is handled like a failed call.
   static func decoded<Response: Message>(_ bytes: Bytes) throws(CallStatus) -> Response {
     do {
       return try Response(serializedBytes: bytes)

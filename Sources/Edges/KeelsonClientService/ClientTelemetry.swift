@@ -36,7 +36,7 @@ public final class ClientTelemetry: ClientObserver {
     _ perform: ([(name: String, value: String)]) async throws(KeelsonError) -> Value
   ) async throws(KeelsonError) -> Value {
     let begin = ContinuousClock.now
-    // gRPC's conventions for traces leave the leading slash out.
+    // gRPC's tracing conventions omit the leading slash from the span name.
     let span = startSpan(String(method.dropFirst()), ofKind: .client)
     defer { span.end() }
     var fields: [(name: String, value: String)] = []

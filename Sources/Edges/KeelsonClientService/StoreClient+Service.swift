@@ -14,7 +14,7 @@ extension StoreClient: Service {
   /// Returns when the group shuts down gracefully or the task is cancelled, with all connections closed. Calls can be made
   /// before it runs.
   public func run() async throws {
-    // This throws on cancellation, which also means shutdown.
+    // `gracefulShutdown` throws on cancellation, which must shut the client down too.
     try? await gracefulShutdown()
     await shutdown()
   }

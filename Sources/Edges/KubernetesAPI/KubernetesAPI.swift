@@ -39,7 +39,7 @@ public struct KubernetesAPI: HTTPHandler {
 
   public func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     if !request.body.isEmpty, request.method == "GET" {
-      // The body of a GET has no meaning (RFC 9110, section 9.3.1), and a watch would retain it for hours.
+      // Drop the body of a GET: it has no meaning (RFC 9110, section 9.3.1), and a watch would retain it for hours.
       var request = request
       request.body = []
       return handle(request, responder: responder)
@@ -80,7 +80,7 @@ public struct KubernetesAPI: HTTPHandler {
     if try !controllers.start(thread, onReady: onReady) { onReady() }
   }
 
-  /// Stops the controllers for good. Call it before the member stops.
+  /// Stops the controllers permanently. Call it before the member stops.
   public func stopControllers() { controllers.stop() }
 
   /// Ends the watches whose client certificate or token is no longer valid. An idle watch would otherwise take up to a

@@ -5,7 +5,7 @@ internal import Member
 internal import Primitives
 internal import Requests
 
-/// Takes a request through its stages, from authentication to the handler of its verb.
+/// Runs a request through its stages, from authentication to the handler of its verb.
 ///
 /// Stages run synchronously on the connection's event loop. A stage that must wait returns `.suspend`, and the pipeline
 /// resumes behind that stage. The pipeline is a value on the stack, so a request that never waits allocates nothing here.
@@ -28,7 +28,7 @@ struct RequestPipeline: Sendable {
 
   private enum Outcome {
     case proceed
-    /// The request has a response, or belongs to a handler.
+    /// The request has been responded to, or passed to a handler.
     case finished
     /// Starts a wait, which either calls `resume` once or rejects the request.
     case suspend((KubernetesCall, _ resume: @escaping @Sendable () -> Void) -> Void)
@@ -42,7 +42,7 @@ struct RequestPipeline: Sendable {
   }
 
   private let call: KubernetesCall
-  /// Set by `resolve`.
+  /// The request's target, as set by `resolve`.
   private var route = Route.nonResource
 
   /// Serves a request, immediately or later.
@@ -109,7 +109,7 @@ struct RequestPipeline: Sendable {
     }
   }
 
-  /// Runs before `resolve`, so that anonymous clients cannot learn which resources exist.
+  /// Rejects anonymous requests for non-public paths. Runs before `resolve`, so that they cannot discover resources.
   private func denyAnonymous() throws(APIError) -> Outcome {
     try call.denyAnonymousUnlessPublic()
     return .proceed
@@ -122,7 +122,7 @@ struct RequestPipeline: Sendable {
     return .proceed
   }
 
-  /// Pins the resource table for the request. Suspends if the path may name a custom resource and CRDs have changed.
+  /// Selects the request's resource table. Suspends if the path may name a custom resource and CRDs have changed.
   private func syncCRDs() -> Outcome {
     if let kinds = call.context.kinds.version(for: call.request.path) {
       call.served = kinds
@@ -171,7 +171,7 @@ struct RequestPipeline: Sendable {
     return .suspend { call, resume in call.syncNodeGraph(then: resume) }
   }
 
-  /// Asks RBAC and the Node authorizer. Only `GET /version` is exempt.
+  /// Authorizes the request with RBAC and the Node authorizer. Only `GET /version` is exempt.
   private func authorize() throws(APIError) -> Outcome {
     if case .document(.version) = route, call.request.method == "GET" { return .proceed }
     try call.authorize(attributes)
@@ -222,7 +222,7 @@ struct RequestPipeline: Sendable {
     }
   }
 
-  /// The request as authorizers see it.
+  /// The request's authorization attributes.
   private var attributes: AuthorizationAttributes {
     switch route {
     case .resource(let verb, let path): AuthorizationAttributes(verb, path, call.query)

@@ -3,7 +3,7 @@ internal import Member
 internal import NIOCore
 public import Primitives
 
-/// Queries a peer for its cluster, before this member has an identity.
+/// Queries a peer for the cluster's membership, before this member has a member ID.
 public enum ClusterProbe {
   /// Returns the encoded cluster state, as `PeerHandler.serve` returns it for `.members`.
   /// - Parameter tls: the client certificate and the CA, for an `https` URL.

@@ -27,7 +27,7 @@ private enum ContentTag: UInt8 {
   case contradicts = 22
 }
 
-/// The vote flag that says that the last committed entry follows.
+/// The flag in a vote message that indicates that the last committed entry follows.
 private let committedFlag: UInt8 = 4
 
 extension Message {
@@ -227,7 +227,7 @@ extension ByteReader {
     for _ in 0..<count {
       guard let kind = LogEntry.Kind(rawValue: try readByte()) else { throw .malformed }
       let entryTerm = Term(try readVarint())
-      // Terms never fall in a log, and no leader has entries of a later term than its own.
+      // Terms never decrease within a log, and no entry has a later term than its leader.
       guard entryTerm >= last.term, entryTerm <= term else { throw .malformed }
       last = EntryID(index: last.index.next, term: entryTerm)
       entries.append(

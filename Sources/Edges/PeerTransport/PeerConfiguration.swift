@@ -9,7 +9,7 @@ public struct PeerConfiguration: Sendable {
   public var member: MemberID
   /// The ID of this member's data directory. It changes when the disk is replaced.
   public var instance = MemberInstance.unknown
-  /// The release that is reported in the handshake.
+  /// The Keelson version that is reported in the handshake.
   public var version = Version.keelson
   /// The TLS options for peers with an `https` URL.
   public var clientTLS: TLSConfiguration?

@@ -25,10 +25,10 @@ final class PeerConnection: @unchecked Sendable {
   }
 
   private enum Phase: Equatable {
-    /// The first attempt is in progress. Messages are queued.
+    /// The first connection attempt is in progress. Messages are queued.
     case connecting
     case open
-    /// The last attempt failed. Messages are dropped.
+    /// The last connection attempt failed. Messages are dropped.
     case failing
     case stopped
   }
@@ -38,7 +38,7 @@ final class PeerConnection: @unchecked Sendable {
     var urls: [PeerURL]
     /// The URL of the last connection that was made.
     var connectedURL: PeerURL?
-    /// Whether this member's introduction may have changed since the stream last carried it.
+    /// Whether this member's handshake data (`PeerIntroduction`) may have changed since it was last sent.
     var isIntroductionDue = false
     var phase = Phase.connecting
     var welcome: PeerWelcome?
@@ -58,7 +58,7 @@ final class PeerConnection: @unchecked Sendable {
   private let pause = RetryDelay()
   private let loop: any EventLoop
 
-  // Confined to the event loop.
+  // The open message stream, if any. Confined to the event loop.
   private var stream: ClientCallbackStream?
   private var protocolNumber = PeerProtocol.supported.lowerBound
   private var unsentBytes = 0
@@ -92,7 +92,7 @@ final class PeerConnection: @unchecked Sendable {
 
   var isOpen: Bool { shared.withLock { $0.phase == .open } }
 
-  /// Adopts the member's URLs, and sends this member's introduction ahead of later messages.
+  /// Updates the peer's URLs, and resends this member's handshake data ahead of later messages.
   func update(_ urls: [PeerURL]) {
     let (mustClose, isPumpNeeded) = shared.withLock { shared in
       shared.urls = urls
@@ -179,7 +179,7 @@ final class PeerConnection: @unchecked Sendable {
     loop.assertInEventLoop()
     while let stream {
       if unsentBytes >= TransportLimits.streamBufferBytes {
-        // Leave `isPumpDue` set. `didSend` resumes when the buffer drains.
+        // Leave `isPumpDue` set, because `didSend` resumes sending when the buffer drains.
         isStalled = true
         return
       }
@@ -383,7 +383,7 @@ final class PeerConnection: @unchecked Sendable {
   private struct Outage {
     let peerConnection: PeerConnection
     private var reasons: Set<String> = []
-    /// The limit of distinct reasons logged per outage.
+    /// The maximum number of distinct reasons logged per outage.
     private static let maxLoggedReasons = 4
 
     init(peerConnection: PeerConnection) { self.peerConnection = peerConnection }

@@ -13,7 +13,7 @@ final class PeerCounters: Sendable {
   let snapshotsFailed = Counter()
   let snapshotsReceived = Counter()
   let snapshotsRefused = Counter()
-  /// etcd's buckets, starting at 0.1 ms.
+  /// The round-trip times, with etcd's buckets starting at 0.1 ms.
   let roundTrips = Histogram(firstBoundMicroseconds: 100)
   let isSendingSnapshot = Atomic<Bool>(false)
   /// The last round trip in nanoseconds; 0 before the first.
@@ -23,7 +23,7 @@ final class PeerCounters: Sendable {
 /// The counters of all peers, including removed ones.
 final class PeerCounterTable: Sendable {
   private let table = Mutex<[MemberID: PeerCounters]>([:])
-  /// Shared by all peers beyond the limit, and not exported.
+  /// The counters that all further peers share once the table is full. They are not exported.
   private let others = PeerCounters()
   private static let bound = 1_024
 
@@ -37,7 +37,7 @@ final class PeerCounterTable: Sendable {
     }
   }
 
-  /// Sorted by member ID.
+  /// The counters of each peer, sorted by member ID.
   var all: [(member: MemberID, counters: PeerCounters)] {
     table.withLock { $0 }.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
   }

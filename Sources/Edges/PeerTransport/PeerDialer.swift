@@ -61,8 +61,8 @@ final class PeerDialer: Sendable {
     }
   }
 
-  /// Returns whether a peer with this protocol version must get no entries. It cannot read those of a cluster with a
-  /// timeline, and would accept them even if it holds the last copy of another history.
+  /// Returns whether a peer's protocol version predates timeline IDs, which this cluster uses. Such a peer must get no
+  /// log entries: it cannot read them, and would accept them even if its data belongs to another history.
   func isOutdated(_ protocolNumber: UInt32) -> Bool {
     protocolNumber < PeerProtocol.introductions && peerHandler.introduction.timeline != nil
   }
@@ -100,7 +100,7 @@ final class PeerDialer: Sendable {
   }
 }
 
-/// The methods of the peer ports.
+/// The gRPC method paths of the peer port.
 enum PeerPath {
   static let hello = "/keelson.peer.v1.Peer/Hello"
   static let messages = "/keelson.peer.v1.Peer/Messages"

@@ -4,11 +4,11 @@ public import Raft
 
 /// One item on a stream between two members.
 public enum PeerItem: Hashable, Sendable {
-  /// A Raft message. A `snapshot` message is never sent: the end of the snapshot stream replaces it.
+  /// A Raft message. A `snapshot` message is never sent, because completing the snapshot stream implies it.
   case message(Message)
-  /// A call. Its number is unique on the stream.
+  /// An RPC request. Its number is unique on the stream.
   case request(number: UInt64, PeerMethod, Bytes)
-  /// The response to the call with this number.
+  /// The response to the request with this number.
   case reply(number: UInt64, Result<Bytes, PeerRefusal>)
 
   /// The approximate encoded size.

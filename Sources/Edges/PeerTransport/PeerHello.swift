@@ -10,14 +10,14 @@ enum PeerProtocol {
 
   /// The first version in which vote requests and responses carry the last committed entry.
   static let commitsInVotes: UInt32 = 2
-  /// The first version in which a follower's ReadIndex request can also confirm the leader.
+  /// The first version in which a follower's ReadIndex request also counts as its acknowledgement of the leader.
   static let confirmingReadRequests: UInt32 = 2
 
-  /// The first version in which streams carry the sender's instance ID, and which has the bootstrap and removal
+  /// The first version in which streams carry the sender's data directory ID, and which has the bootstrap and removal
   /// messages.
   static let instances: UInt32 = 3
 
-  /// The first version in which members exchange introductions, and reject peers with another history.
+  /// The first version in which members exchange a `PeerIntroduction`, and reject peers with another timeline ID.
   static let introductions: UInt32 = 4
 
   /// Returns the newest version that both sides support, if any.
@@ -34,9 +34,9 @@ public struct PeerHello: Hashable, Sendable {
   public var to: MemberID
   /// The protocol versions that the sender supports.
   public var protocols: ClosedRange<UInt32>
-  /// The sender's release.
+  /// The sender's Keelson version.
   public var version: String
-  /// The sender's history and URLs. Earlier releases neither send nor read them.
+  /// The sender's timeline ID and peer URLs. Earlier releases neither send nor read them.
   public var introduction: PeerIntroduction
 
   public init(
@@ -87,7 +87,7 @@ public struct PeerHello: Hashable, Sendable {
 struct PeerWelcome: Hashable, Sendable {
   /// The negotiated protocol version.
   var protocolNumber: UInt32
-  /// The release of the responding member.
+  /// The Keelson version of the responding member.
   var version: String
 
   private static let accepted: UInt8 = 1
@@ -129,10 +129,10 @@ struct StreamIdentity: Hashable, Sendable {
   var from: MemberID
   var to: MemberID
   var protocolNumber: UInt32
-  /// The sender's instance ID. Unknown before protocol version `PeerProtocol.instances`.
+  /// The sender's data directory ID. Unknown before protocol version `PeerProtocol.instances`.
   var instance: MemberInstance
 
-  /// What is known about the sender until an introduction arrives on the stream.
+  /// The sender's handshake data, with only its IDs, for use until the full data arrives on the stream.
   var introduction: PeerIntroduction { PeerIntroduction(member: from, instance: instance) }
 
   var text: String {

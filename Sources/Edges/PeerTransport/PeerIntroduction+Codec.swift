@@ -4,7 +4,7 @@ internal import Raft
 internal import ReplicaCore
 
 extension ByteWriter {
-  /// Appends an introduction without its member ID, which the connection names.
+  /// Appends a member's handshake data, without the member ID, which the connection implies.
   mutating func append(_ introduction: PeerIntroduction) {
     appendVarint(introduction.instance.rawValue)
     append(introduction.timeline == nil ? 0 as UInt8 : 1)
@@ -18,7 +18,7 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-  /// Reads an introduction, and leaves what a later release has appended.
+  /// Reads a member's handshake data, ignoring trailing fields from later releases.
   mutating func readIntroduction(of member: MemberID) throws(DecodingError) -> PeerIntroduction {
     var introduction = PeerIntroduction(
       member: member, instance: MemberInstance(rawValue: try readVarint()), recordedInstances: [])
@@ -38,14 +38,14 @@ extension ByteReader {
 }
 
 extension PeerItem {
-  /// An introduction as the first item of a frame. It is the payload of a ping, which earlier releases echo.
+  /// Wraps handshake data as the first item of a frame. It is the payload of a ping, which earlier releases just echo.
   init(_ introduction: PeerIntroduction) {
     var writer = ByteWriter(capacity: 128)
     writer.append(introduction)
     self = .request(number: 0, .ping, writer.bytes)
   }
 
-  /// The introduction in this item, if it has one.
+  /// Returns the handshake data in this item, if it has any.
   func introduction(of member: MemberID) throws(DecodingError) -> PeerIntroduction? {
     guard case .request(0, let method, let payload) = self, method == .ping else { return nil }
     var reader = ByteReader(payload)

@@ -19,7 +19,7 @@ struct PeerSendQueue: Sendable {
   let limitBytes: Int
   private(set) var byteCount = 0
   private var items: Deque<PeerItem> = []
-  /// The largest length of the queue. Large storage is freed when the queue has drained.
+  /// The highest number of queued items so far. Large storage is freed when the queue has drained.
   private var peakCount = 0
   private(set) var calls: [UInt64: Call] = [:]
   private var lastCall: UInt64 = 0
@@ -112,8 +112,8 @@ struct PeerSendQueue: Sendable {
 }
 
 extension PeerMethod {
-  /// Handled by the transport itself.
+  /// The keepalive ping, which the transport handles itself.
   static let ping = PeerMethod(rawValue: 0)
-  /// Returns the member list to a process that has no identity yet.
+  /// The method that returns the member list to a process that has no member ID yet.
   static let memberList = PeerMethod(rawValue: 8)
 }

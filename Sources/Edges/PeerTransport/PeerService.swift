@@ -90,7 +90,7 @@ final class PeerService: Sendable {
     return isOutdated && peerHandler.introduction.timeline != nil ? .outdated : nil
   }
 
-  /// Why a connection has reached the wrong cluster or member; nil if it has not.
+  /// Returns the error if a connection has reached the wrong cluster or member, and otherwise nil.
   private func mismatch(of identity: StreamIdentity) -> PeerRefusal? {
     if identity.cluster != configuration.cluster {
       return PeerRefusal(
@@ -141,8 +141,8 @@ final class PeerService: Sendable {
     }
   }
 
-  /// Lets a certificate open streams for a member. Only an accepted handshake may do this, because the certificate of
-  /// an unknown member is checked against no URLs.
+  /// Caches a certificate as valid for a member's streams. Call it only after an accepted handshake, because an unknown
+  /// member's certificate is not checked against any peer URLs.
   private func remember(_ peer: PeerIdentity, as member: MemberID) {
     guard let cacheKey = cacheKey(peer, member) else { return }
     acceptedCertificates.withLock { acceptedCertificates in
@@ -226,7 +226,7 @@ extension PeerRefusal {
     "the member has been permanently removed from the cluster; add it again, and start it with an"
       + " empty data directory and --initial-cluster-state=existing")
 
-  /// The refusal for a verdict; nil if the member is accepted.
+  /// Creates the rejection for a handshake verdict, or returns nil if the member is accepted.
   init?(_ verdict: PeerVerdict, of member: MemberID) {
     switch verdict {
     case .accepted, .unverified: return nil

@@ -36,9 +36,9 @@ public final class PeerTransport: PeerMessenger {
   /// The event loop of all transports and peer listeners in the process. It is never shut down, because connections
   /// close asynchronously.
   public static let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-  /// Reads snapshots that are sent.
+  /// The thread that reads outgoing snapshots.
   private let readers = NIOThreadPool(numberOfThreads: 1)
-  /// Writes the snapshot that is received.
+  /// The thread that writes the incoming snapshot.
   private let writers = NIOThreadPool(numberOfThreads: 1)
   private let peersTable = Mutex(Peers())
   let counters = PeerCounterTable()

@@ -25,7 +25,7 @@ final class SnapshotReceiver: Sendable {
   private let peerHandler: any PeerHandler
   private let counters: PeerCounterTable
   let pool: NIOThreadPool
-  /// Used only on the pool's single thread, so the lock is uncontended.
+  /// The transfer in progress. Only the pool's single thread uses it, so the lock is uncontended.
   private let current = Mutex<Transfer?>(nil)
 
   init(peerHandler: any PeerHandler, counters: PeerCounterTable, pool: NIOThreadPool) {

@@ -162,7 +162,7 @@ struct SnapshotSender: Sendable {
 /// A rate limiter in bytes per second, shared by all callers.
 actor ByteRateLimiter {
   private let bytesPerSecond: Int
-  /// The time at which all bytes admitted so far are paid for.
+  /// The time by which all bytes admitted so far would have been sent at the configured rate.
   private var paidUntil = ContinuousClock.Instant.now
   /// The burst allowance after an idle period.
   private static let burst = Duration.milliseconds(20)

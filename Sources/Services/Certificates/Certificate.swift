@@ -41,7 +41,7 @@ final class Certificate {
     unsafe pointer = certificate
   }
 
-  /// Takes ownership of a reference.
+  /// Wraps an `X509`, and takes ownership of one reference to it.
   init(owned pointer: OpaquePointer) { unsafe self.pointer = pointer }
 
   deinit { unsafe X509_free(pointer) }
@@ -99,7 +99,7 @@ final class Certificate {
     guard isDone else { throw CertificateError("no certificate can be made: \(LibraryError.last)") }
   }
 
-  /// `MBSTRING_UTF8`, which is a macro with a cast: `MBSTRING_FLAG` alone.
+  /// libcrypto's `MBSTRING_UTF8`, a macro that Swift does not import. It equals `MBSTRING_FLAG`.
   private var MBSTRING_UTF8: Int32 { 0x1000 }
 
   /// Sets a random 159-bit serial number, which is unpredictable and positive (RFC 5280, section 4.1.2.2).

@@ -14,14 +14,14 @@ public struct CertificateDescription: Sendable, Hashable {
     public static let client = Usage(rawValue: 2)
   }
 
-  /// The subject's common name: the user, where `--client-cert-auth` is on.
+  /// The subject's common name, which is the user name with `--client-cert-auth`.
   public var commonName: String
-  /// The subject's organizations: for Kubernetes the groups that the user is in.
+  /// The subject's organizations, which Kubernetes treats as the user's groups.
   public var organizations: [String]
   /// DNS names, with an optional leading wildcard, and IP addresses.
   public var alternativeNames: [String]
   public var usage: Usage
-  /// Seconds from now until expiry.
+  /// The number of seconds from now until the certificate expires.
   public var validSeconds: Int64
   /// The lower bound of notBefore, in Unix time. Otherwise notBefore is backdated a few minutes, for clock skew.
   public var minNotBefore: Int64 = 0
@@ -42,7 +42,7 @@ public struct CertificateDescription: Sendable, Hashable {
 /// A certificate with its private key, both in PEM.
 public struct CertifiedKey: Sendable, Hashable {
   public var certificate: Bytes
-  /// Unencrypted PKCS #8.
+  /// The private key, as unencrypted PKCS #8.
   public var privateKey: Bytes
 
   public init(certificate: Bytes, privateKey: Bytes) {

@@ -7,7 +7,7 @@ public struct CertificateDirectory: Sendable {
   public let path: String
   private static let fileBytesMax = 1_048_576
 
-  /// The directory need not exist: `write` creates it.
+  /// Refers to a directory, which `write` creates if it does not exist.
   public init(_ path: String) { self.path = path }
 
   /// Writes and fsyncs a certificate (0644) and its key (0600). Neither file may exist yet.
@@ -59,12 +59,12 @@ public struct CertificateDirectory: Sendable {
     CertifiedKey(certificate: try read(certificateFile), privateKey: try read(keyFile))
   }
 
-  /// - Parameter former: an existing file whose owner, group and mode to copy.
+  /// Writes a new file. `former` is an existing file whose owner, group and mode to copy.
   private func write(
     _ bytes: Bytes, _ file: String, _ mode: mode_t, replacing former: String? = nil
   ) throws(CertificateError) {
     let full = path + "/" + file
-    // O_EXCL also protects a file that was created since the check.
+    // O_EXCL prevents overwriting a file that was created since the existence check.
     let descriptor = unsafe open(full, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode)
     guard descriptor >= 0 else { throw Self.failure("make", full) }
     defer { close(descriptor) }

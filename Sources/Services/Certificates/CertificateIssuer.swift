@@ -20,9 +20,7 @@ public enum CertificateIssuer {
     return try certificate.sign(by: key, key: key)
   }
 
-  /// Issues a certificate signed by a CA.
-  ///
-  /// - Throws: also if the CA expires before the requested validity ends.
+  /// Issues a certificate signed by a CA. Throws on failure, or if the certificate would outlive the CA.
   public static func issue(
     _ description: CertificateDescription, by authority: CertifiedKey
   ) throws(CertificateError) -> CertifiedKey {
@@ -91,7 +89,7 @@ public enum CertificateIssuer {
     (try? Certificate(pem: certificate))?.end
   }
 
-  /// The validity period of a certificate in PEM, in Unix time; nil if it cannot be parsed or the period is empty.
+  /// Returns a PEM certificate's validity period in Unix time; nil if it cannot be parsed or the period is empty.
   public static func validity(of certificate: Bytes) -> Range<Int64>? {
     guard let parsed = try? Certificate(pem: certificate), let begin = parsed.begin,
       let end = parsed.end, begin < end
@@ -114,7 +112,7 @@ public enum CertificateIssuer {
     return seconds
   }
 
-  /// Whether a certificate in PEM is for each of these hosts: names, addresses and `*.` with a domain.
+  /// Returns whether a PEM certificate is valid for all these hosts: DNS names, wildcard names and IP addresses.
   public static func isCertificate(
     _ certificate: Bytes, for hosts: [String]
   ) throws(CertificateError) -> Bool {

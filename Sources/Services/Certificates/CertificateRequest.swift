@@ -23,7 +23,7 @@ public final class CertificateRequest {
       throw CertificateError("there is no certificate request in it")
     }
     unsafe pointer = request
-    // Go refuses trailing data, so kubectl could not show such a request.
+    // Reject trailing data as Go does, because kubectl could not show such a request to its approver.
     guard unsafe i2d_X509_REQ(request, nil) == block.bytes.count else {
       throw CertificateError("the PEM block is not exactly one request in DER")
     }
@@ -39,7 +39,7 @@ public final class CertificateRequest {
   /// Whether its subject has more than one common name. A certificate with such a subject identifies no user.
   public var hasSeveralCommonNames: Bool { subject(NID_commonName).count > 1 }
 
-  /// The organizations of its subject: for Kubernetes the groups that the user is in.
+  /// The subject's organizations, which Kubernetes treats as the user's groups.
   public var organizations: [String] { subject(NID_organizationName) }
 
   private func subject(_ attribute: Int32) -> [String] {
@@ -55,7 +55,7 @@ public final class CertificateRequest {
 
   /// The requested SANs.
   public var alternativeNames: [AlternativeName] {
-    // libcrypto would fall back to Microsoft's attribute for extensions, which kubectl does not show.
+    // Require the standard extension attribute. libcrypto would fall back to Microsoft's, which kubectl does not show.
     guard unsafe X509_REQ_get_attr_by_NID(pointer, NID_ext_req, -1) >= 0 else { return [] }
     let extensions = unsafe X509_REQ_get_extensions(pointer)
     defer {

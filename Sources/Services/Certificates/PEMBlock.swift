@@ -1,9 +1,9 @@
 public import Primitives
 
-/// A block of PEM text (RFC 7468), found where Go's `encoding/pem` finds one.
+/// A PEM block (RFC 7468), parsed by the same rules as Go's `encoding/pem`.
 ///
-/// libcrypto finds blocks that Go skips, such as one behind a byte-order mark. Text from API clients is read with this type,
-/// so that a member acts on what kubectl shows.
+/// libcrypto accepts blocks that Go skips, such as one after a byte-order mark. Input from API clients is parsed with
+/// this type, so that a member sees the same blocks as kubectl.
 public struct PEMBlock: Sendable {
   /// The label, such as `CERTIFICATE`.
   public let type: String
@@ -30,7 +30,7 @@ public struct PEMBlock: Sendable {
     let lines = Self.lines(of: text)
     guard let last = lines.lastIndex(where: { !$0.isEmpty }) else { return nil }
     self.init(lines[...last])
-    // A header line could hold the start of another block.
+    // Reject headers, because a header line could hide the start of another block.
     if hasHeaders { return nil }
   }
 
@@ -58,7 +58,7 @@ public struct PEMBlock: Sendable {
 
   private static func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x09 }
 
-  /// The lines without their endings and trailing blanks.
+  /// Returns the lines without their line endings and trailing blanks.
   private static func lines(of text: Bytes) -> [ArraySlice<UInt8>] {
     text.split(separator: 0x0A, omittingEmptySubsequences: false).map { line in
       var line = line.last == 0x0D ? line.dropLast() : line

@@ -35,7 +35,7 @@ public struct PeerCertificateRules: Sendable, Hashable {
 
 /// Verifies peer certificates against rules whose files are loaded once.
 ///
-/// `@unchecked`: libcrypto's store is only read after it was filled, and counts its references itself.
+/// `@unchecked`: libcrypto's `X509_STORE` is read-only once it is loaded, and is reference-counted thread-safely.
 @safe
 public final class PeerCertificateVerifier: @unchecked Sendable {
   private let rules: PeerCertificateRules
@@ -90,7 +90,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     } while !rest.isEmpty
   }
 
-  /// Checks certificates as they were presented, leaf first, in DER.
+  /// Verifies the chain that a peer has presented, in DER with the leaf first.
   ///
   /// - Returns: the chain from the leaf to the CA.
   /// - Throws: the reason for rejecting the peer.
@@ -185,7 +185,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     switch code {
     case X509_V_ERR_CERT_HAS_EXPIRED, X509_V_ERR_CERT_NOT_YET_VALID:
       if let lapse = details.lapse { return lapse }
-      // Otherwise a CA in the chain is expired or not yet valid.
+      // The leaf is within its validity period, so a CA in the chain is expired or not yet valid.
       let above = unsafe X509_STORE_CTX_get_current_cert(context).flatMap { pointer in
         unsafe X509_up_ref(pointer)
         return unsafe CertificateDetails(Certificate(owned: pointer))

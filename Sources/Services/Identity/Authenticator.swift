@@ -14,14 +14,14 @@ public struct AuthenticatorConfiguration: Sendable {
     case signed(SignedTokenConfiguration)
   }
 
-  /// `--auth-token` and `--auth-token-ttl`.
+  /// The token type and lifetime (`--auth-token` and `--auth-token-ttl`).
   public var tokens = Tokens.simple(lifetime: .seconds(300))
-  /// `--bcrypt-cost`.
+  /// The bcrypt cost of new password hashes (`--bcrypt-cost`).
   public var hashCost = PasswordHash.standardCost
   /// Whether a verified client certificate authenticates the user in its common name (`--client-cert-auth`).
   public var usesCertificates = false
 
-  /// etcd's defaults.
+  /// Creates a configuration with etcd's defaults.
   public init() {}
 }
 

@@ -10,9 +10,9 @@ public struct CertificateLifetime: Hashable, Sendable {
 
   private static let sequence: UInt8 = 0x30
   private static let explicitVersion: UInt8 = 0xA0
-  /// `YYMMDDhhmmssZ`, for the years from 1950 to 2049.
+  /// The DER tag of UTCTime: `YYMMDDhhmmssZ`, for the years from 1950 to 2049.
   private static let shortTime: UInt8 = 0x17
-  /// `YYYYMMDDhhmmssZ`.
+  /// The DER tag of GeneralizedTime: `YYYYMMDDhhmmssZ`.
   private static let longTime: UInt8 = 0x18
 
   /// Reads a certificate in DER; nil if that fails.
@@ -23,7 +23,7 @@ public struct CertificateLifetime: Hashable, Sendable {
     guard var contents = outer.enter(Self.sequence), var fields = contents.enter(Self.sequence)
     else { return nil }
     if fields.nextTag == Self.explicitVersion { guard fields.skip() else { return nil } }
-    // Serial number, signature algorithm, issuer.
+    // Skip the serial number, the signature algorithm and the issuer.
     for _ in 0..<3 { guard fields.skip() else { return nil } }
     guard var times = fields.enter(Self.sequence),
       let begin = Self.time(&times, in: certificate), let end = Self.time(&times, in: certificate)

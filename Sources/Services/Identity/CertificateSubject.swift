@@ -61,7 +61,7 @@ public enum CertificateSubject {
       return false
     }
     if fields.nextTag == explicitVersion { guard fields.skip() else { return false } }
-    // Serial number, signature algorithm, issuer, validity.
+    // Skip the serial number, the signature algorithm, the issuer and the validity.
     for _ in 0..<4 { guard fields.skip() else { return false } }
     guard var names = fields.enter(sequence) else { return false }
     while !names.isAtEnd {

@@ -4,7 +4,7 @@ public enum IdentityError: Error, Hashable, Sendable, CustomStringConvertible {
   case key(file: String, reason: String)
   /// The options are invalid or inconsistent.
   case options(String)
-  /// Tokens can be checked here, but there is no key to sign them with.
+  /// Tokens can be verified, but no private key is configured to sign them.
   case verifyOnly
 
   public var description: String {

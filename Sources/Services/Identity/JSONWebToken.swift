@@ -12,7 +12,7 @@ public struct JSONWebToken: Sendable {
   let signed: Bytes
   let signature: Bytes
 
-  /// Returns nil if the token is malformed, is longer than `bytesMax`, or has an unknown algorithm or a `crit` header.
+  /// Parses a token; nil if it is malformed, exceeds `bytesMax`, or has an unknown algorithm or a `crit` header.
   public init?(_ token: Bytes, bytesMax: Int = IdentityLimits.signedTokenBytes) {
     guard token.count <= bytesMax else { return nil }
     let parts = token.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
@@ -30,8 +30,7 @@ public struct JSONWebToken: Sendable {
   /// Parses a header or the claims. Returns nil unless they are a JSON object with unique keys.
   static func members(_ json: Bytes) -> [String: RawJSON]? { RawJSON(json, depthMax: 17)?.members }
 
-  /// Signs claims.
-  /// - Parameter header: as JSON.
+  /// Returns a signed token with this JSON header and these claims.
   static func make(
     header: String, claims: Bytes, by key: SigningKey
   ) throws(IdentityError) -> Bytes {

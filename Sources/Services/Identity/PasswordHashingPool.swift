@@ -10,7 +10,7 @@ public struct LoginSource: Hashable, Sendable {
   let network: Bytes
   let user: AccessName
 
-  /// - Parameter remoteAddress: `1.2.3.4:50312` or `[2001:db8::1]:50312`; anything else is one address.
+  /// - Parameter remoteAddress: `1.2.3.4:50312` or `[2001:db8::1]:50312`. All other forms share one queue.
   public init(remoteAddress: String, user: AccessName) {
     self.user = user
     let host = remoteAddress.utf8.lastIndex(of: UInt8(ascii: ":")).map { remoteAddress[..<$0] }

@@ -30,7 +30,7 @@ final class SignedTokens: Sendable {
   private struct Verified: Sendable {
     var proof: VerifiedCaller
     var end: UInt64
-    /// Nil for tokens from etcd and from Keelson's first release, which have no `cluster` claim.
+    /// The cluster ID. Nil for tokens from etcd and from Keelson's first release, which have no `cluster` claim.
     var cluster: String?
 
     func stands(in cluster: ClusterID, at time: UInt64) -> Bool {

@@ -9,7 +9,7 @@ public struct SigningMethod: Hashable, Sendable {
   }
 
   let family: Family
-  /// Bits of the hash; 0 for EdDSA, which hashes by itself.
+  /// The size of the digest in bits; 0 for EdDSA, which needs no separate digest.
   let hashBits: Int
 
   /// The names of the supported algorithms.
@@ -17,7 +17,7 @@ public struct SigningMethod: Hashable, Sendable {
     ["RS", "PS", "ES", "HS"].flatMap { family in [256, 384, 512].map { "\(family)\($0)" } }
     + ["EdDSA"]
 
-  /// Returns nil for an unsupported name.
+  /// Looks up an algorithm by its `alg` name. Returns nil if it is unsupported.
   public init?(_ name: String) {
     guard Self.names.contains(name) else { return nil }
     if name == "EdDSA" {
@@ -35,9 +35,9 @@ public struct SigningMethod: Hashable, Sendable {
   /// Whether one secret both signs and verifies.
   public var isSymmetric: Bool { family == .hmac }
 
-  /// Bytes of each of the two numbers of an ECDSA signature.
+  /// The size in bytes of each of `r` and `s` in an ECDSA signature.
   var numberBytes: Int { hashBits == 512 ? 66 : hashBits / 8 }
 
-  /// Bits of the curve of an ECDSA key.
+  /// The size in bits of an ECDSA key's curve.
   var curveBits: Int { hashBits == 512 ? 521 : hashBits }
 }

@@ -27,7 +27,7 @@ public final class SimpleTokens: Sendable {
   /// The number of tokens, including expired ones that have not been removed yet.
   public var count: Int { entries.withLock { $0.count } }
 
-  /// Adds a token for a user. If the table is full, evicts expired tokens, and then the one that expires first.
+  /// Adds a token for a user. At the token limit, evicts expired tokens, and then the one that expires first.
   public func assign(_ token: Bytes, to user: AccessName) {
     let now = clock.now()
     entries.withLock { entries in

@@ -20,7 +20,7 @@ public struct StaticTokens: Sendable {
   /// several. The last line for a token wins.
   /// - Throws: `IdentityError.options` for malformed input.
   public init(_ text: Bytes) throws(IdentityError) {
-    // Replacing invalid UTF-8 could make two different names equal.
+    // Reject invalid UTF-8, because replacing it could make two different names equal.
     guard String(validating: text, as: UTF8.self) != nil else { throw .options("it is not UTF-8") }
     // Skip the byte-order mark that some editors add.
     let start = text.starts(with: Self.byteOrderMark) ? Self.byteOrderMark.count : 0

@@ -96,7 +96,7 @@ public struct TokenKey: Sendable {
     id = members["kid"]
   }
 
-  /// Whether the key has signed a token. Cost: tens of microseconds.
+  /// Returns whether this key has signed the token. Cost: tens of microseconds.
   public func hasSigned(_ token: JSONWebToken) -> Bool {
     keys.first { $0.method == token.method }?.key.verify(token.signature, of: token.signed) ?? false
   }

@@ -5,7 +5,7 @@ internal import Glibc
 public enum ServiceLookup {
   /// The maximum size of a DNS response over TCP.
   private static let responseBytes = 65_535
-  /// Names are at most 255 bytes on the wire, and at most four times as long in text, with escapes.
+  /// The buffer size for a DNS name, which is at most 255 bytes on the wire, and four times as long with escapes.
   private static let nameBytes = 1_025
 
   /// Returns the SRV records of `_SERVICE._tcp.DOMAIN`, in the order to try them.
@@ -66,7 +66,7 @@ public enum ServiceLookup {
 
   /// Resolves a host name through the hosts file or DNS. Returns an empty set on failure.
   ///
-  /// Cost: blocks as `records` does.
+  /// Cost: blocks until a name server responds, or for the resolver's timeout.
   public static func addresses(of host: String) -> Set<String> {
     var hints = unsafe addrinfo()
     unsafe hints.ai_socktype = Int32(SOCK_STREAM.rawValue)

@@ -23,7 +23,7 @@ package final class SHA256Stream {
     invariant(result == 1, "libcrypto refused to hash")
   }
 
-  /// The hash of all bytes so far; nothing may be added afterwards.
+  /// Returns the digest. No bytes may be added afterwards.
   package func finish() -> Bytes {
     var hash = Bytes(repeating: 0, count: Self.byteCount)
     let result = unsafe hash.withUnsafeMutableBufferPointer {

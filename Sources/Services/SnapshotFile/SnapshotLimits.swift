@@ -1,5 +1,5 @@
 /// The limits of snapshot files.
 public enum SnapshotLimits {
-  /// One chunk of a snapshot that is streamed to a client.
+  /// The size of one chunk of a snapshot that is streamed to a client.
   public static let snapshotChunkBytes = 32 * 1024
 }

@@ -32,10 +32,10 @@ final class EventLoopMailbox: @unchecked Sendable {
 
   init(eventLoop: (any EventLoop)?) { self.eventLoop = eventLoop }
 
-  // Recent activity on the loop.
+  // The connection that was read last, and the number of its consecutive non-overlapping calls.
   private var reader: ObjectIdentifier?
   private var loneCalls = 0
-  /// The number of consecutive non-overlapping calls after which the loop counts as quiet.
+  /// The number of consecutive non-overlapping calls from one connection after which `isCalm` is true.
   private static let calmCalls = 32
 
   /// Whether all recent calls came from one connection, one at a time.
@@ -81,7 +81,7 @@ final class EventLoopMailbox: @unchecked Sendable {
 
   /// The length of a time slice, in steps of about a microsecond.
   private static let stepsPerSlice = 1_024
-  /// The cost of flushing a connection, in steps.
+  /// The estimated cost of flushing a connection, in steps of about a microsecond.
   private static let stepsPerFlush = 8
 
   /// Returns whether `steps` and the pending flushes use up the time slice. Event loop only.
@@ -93,7 +93,7 @@ final class EventLoopMailbox: @unchecked Sendable {
 
   /// The buffer of the last response, for reuse.
   private var spareResponseBuffer = ByteBuffer()
-  /// The largest buffer that is reused.
+  /// The maximum size of a response buffer that is reused.
   private static let maxSpareBufferBytes = 65_536
 
   /// Returns an empty buffer of at least this capacity. Event loop only.

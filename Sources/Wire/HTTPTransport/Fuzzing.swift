@@ -3,8 +3,8 @@ internal import Primitives
 
 /// Feeds arbitrary bytes to the server's end of an HTTP/2 connection that serves an echo method.
 ///
-/// The first byte chooses how the rest is cut into reads, and whether the connection preface comes first.
-/// It must never crash, and what it buffers must stay within the bounds: both end the process if violated.
+/// The first byte selects how the rest is split into reads, and whether the connection preface is prepended. It traps
+/// if the session buffers more than its limits allow.
 public func fuzzHTTP2Server(_ bytes: [UInt8]) {
   var configuration = ServerConfiguration()
   configuration.calls.register("/f.F/Unary") { call in call.onRequest { call.finish($0) } }

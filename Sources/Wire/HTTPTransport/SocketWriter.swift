@@ -12,7 +12,7 @@ final class SocketWriter: @unchecked Sendable {
   private let channel: any Channel
   /// The socket, or nil if a handler such as TLS must process the output.
   private let descriptor: NIOBSDSocket.Handle?
-  /// Incomplete writes in NIO's queue.
+  /// The number of incomplete writes in NIO's queue.
   private(set) var pendingWrites = 0
 
   init(_ channel: any Channel, isPlain: Bool) {

@@ -16,7 +16,7 @@ final class Authorizer: Sendable {
   private let member: Member
   private let store: Store
   private let cluster: ClusterID
-  /// The RBAC rules that replace etcd's permissions for some keys, even with authentication disabled.
+  /// The Kubernetes RBAC rules, which replace etcd's permissions for some keys even with authentication disabled.
   private let rules: (any KeyAuthorizerSource)?
   private let authenticator: Authenticator
   private let invalidatedTokens = InvalidatedTokens()
@@ -93,7 +93,7 @@ final class Authorizer: Sendable {
     return held(subject ?? access.subject(nil), proof, for: call)
   }
 
-  /// Which access to the root-only keys requires root. Without the Kubernetes API's secrets, only writing does.
+  /// The protection of the root-only keys. Writes require root, and reads too once Kubernetes secrets are stored.
   private var rootKeys: RootKeys.Protection {
     if !isEnabled { return .none }
     if wereRootKeysSeen.load(ordering: .relaxed) { return .all }
@@ -103,7 +103,7 @@ final class Authorizer: Sendable {
     return .all
   }
 
-  /// Adds the root-only keys and the RBAC rules to a subject.
+  /// Returns the subject with the root-only key protection and the RBAC rules applied.
   private func held(
     _ subject: Subject, _ proof: VerifiedCaller?, for call: ServerCall
   ) -> Subject {
@@ -168,7 +168,7 @@ final class Authorizer: Sendable {
     try subject(of: call).allow { (subject) throws(AccessError) in try subject.check(demand) }
   }
 
-  /// Returns the client's error unless the caller has the permission.
+  /// Returns the error status if the caller lacks the permission, and otherwise nil.
   func refusal(of demand: RequiredPermission, for call: ServerCall) -> CallStatus? {
     do throws(CallStatus) {
       try check(demand, for: call)
@@ -176,7 +176,7 @@ final class Authorizer: Sendable {
     } catch { return error }
   }
 
-  /// Authorizes a command, and returns its author for the log entry.
+  /// Authorizes a command, and returns the user to record in its Raft log entry.
   func author(of command: Command, for call: ServerCall) throws(CallStatus) -> CommandAuthor {
     if !isChecking { return .unknown }
     let subject = try subject(of: call)
@@ -208,7 +208,7 @@ final class Authorizer: Sendable {
     fileprivate var generation: UInt64
   }
 
-  /// Authorizes an access that `renew` will recheck later.
+  /// Authorizes a long-running call, and returns the permission that `renew` rechecks later.
   func allowOngoing(_ demand: OngoingDemand, for call: ServerCall) throws(CallStatus)
     -> OngoingPermission
   {
@@ -239,7 +239,7 @@ final class Authorizer: Sendable {
     }
   }
 
-  /// Rechecks an optional permission.
+  /// Rechecks the permission of a running call, if it has one.
   func renew(
     _ ongoingPermission: inout OngoingPermission?, for call: ServerCall
   ) throws(CallStatus) {
@@ -276,7 +276,7 @@ final class Authorizer: Sendable {
       case .permission(let permission): try subject.check(permission)
       case .transaction(let transaction):
         try subject.check(.store(.transaction(transaction)), in: store)
-        // Even a transaction without keys reveals the revision.
+        // Require a login even for a transaction without keys, because it reveals the revision.
         try subject.check(.login)
       }
     }
@@ -306,7 +306,7 @@ final class Authorizer: Sendable {
     try reauthorize(&ongoingPermission, for: call)
   }
 
-  /// `undecided` while calls must wait for a refresh of the RBAC rules, and otherwise nil.
+  /// The status `undecided` while calls must wait for a refresh of the RBAC rules, and otherwise nil.
   var delay: CallStatus? { rules?.isUpToDate(through: .zero) ?? true ? nil : .undecided }
 
   /// Refreshes the RBAC rules. May block.

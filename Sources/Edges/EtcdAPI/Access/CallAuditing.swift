@@ -7,7 +7,7 @@ internal import Primitives
 struct CallAuditing: Sendable {
   let log: any CallAudit
   let access: Authorizer
-  /// The limit of operations in a transaction.
+  /// The maximum number of operations in a transaction.
   let operationsMax: Int
 
   /// The Watch stream is not audited as a call, because each watch on it is audited separately.
@@ -49,7 +49,7 @@ struct CallNames {
   private(set) var all: [(field: String, text: Bytes)] = []
   var uses: [(use: KeyUse, keys: KeyRange)] = []
 
-  /// The limits on the length of one name and on the names per request. "..." marks a truncation.
+  /// The maximum bytes of one logged name, and the maximum names per request. "..." marks a truncation.
   private static let nameBytes = 1_024
   private static let namesMax = 128
 
@@ -119,7 +119,7 @@ struct CallNames {
     }
   }
 
-  /// Adds a key, or the start and the end of a range.
+  /// Records a key, or the start and the end of a range, for the audit event.
   mutating func note(_ keys: KeyRange, as field: String) {
     note(field, keys.key)
     if !keys.end.isEmpty { note("range_end", keys.end) }
@@ -137,7 +137,7 @@ struct CallNames {
     all.append((field, isWhole ? text : Bytes(text.prefix(Self.nameBytes)) + Bytes("...".utf8)))
   }
 
-  /// Adds a transaction's operations. Compares are omitted, because they reveal only whether they held.
+  /// Records a transaction's operations. Compares are omitted, because they reveal only whether they held.
   private mutating func note(_ transaction: TransactionOperation) {
     let absent = transaction.comparisons.filter(\.isForAbsence).map(\.keys.key)
     for (steps, absent) in [(transaction.success, absent), (transaction.failure, [])] {

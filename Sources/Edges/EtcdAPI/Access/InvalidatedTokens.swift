@@ -12,14 +12,14 @@ final class InvalidatedTokens: Sendable {
 
   private let state = Mutex(State())
   private let number = Atomic<UInt64>(0)
-  /// The limit of tracked users. Beyond it, the oldest entry is treated as an invalidation of all tokens, so calls not
-  /// rechecked since then must authenticate again.
+  /// The maximum number of tracked users. Beyond it, the oldest entry is treated as an invalidation of all tokens, so
+  /// calls not rechecked since then must authenticate again.
   private static let usersMax = 10_000
 
-  /// The number of invalidations so far. Cost: one atomic load.
+  /// The number of token invalidations so far. Cost: one atomic load.
   var count: UInt64 { number.load(ordering: .acquiring) }
 
-  /// Records an invalidation.
+  /// Records that the tokens of one user, or of all users, were invalidated.
   func note(_ void: AccessOutcome.VoidTokens) {
     state.withLock { state in
       let count = number.load(ordering: .relaxed) + 1

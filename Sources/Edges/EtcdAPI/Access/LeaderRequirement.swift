@@ -14,7 +14,7 @@ extension APIContext {
     "/grpc.health.v1.Health/Watch",
   ]
 
-  /// The methods that a member serves before it has data.
+  /// The methods that a joining member serves before it has received the cluster's data.
   private static let methodsWithoutState: Set<String> = [
     "/etcdserverpb.Maintenance/Status", "/grpc.health.v1.Health/Check",
     "/grpc.health.v1.Health/Watch",
@@ -47,8 +47,8 @@ extension APIContext {
     }
   }
 
-  /// Returns whether a call reads or writes keys or leases, which a quarantined member must not serve. Administrative
-  /// calls stay available.
+  /// Returns whether a call reads or writes keys or leases, which a member with corrupt data must not serve.
+  /// Administrative calls stay available.
   static func showsHistory(_ call: ServerCall) -> Bool {
     historyServices.contains { call.path.hasPrefix($0) }
   }

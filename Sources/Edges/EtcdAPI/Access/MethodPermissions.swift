@@ -57,7 +57,7 @@ enum MethodPermissions {
     "/keelson.v1.History/Timeline": .demand(.login),
     "/keelson.v1.History/RevisionAt": .demand(.login),
     "/keelson.v1.History/TimeOf": .demand(.login),
-    // These are composed of other methods, which authorize the keys.
+    // Lock and Election call the KV, Watch and Lease methods, which authorize the keys.
     "/v3lockpb.Lock/Lock": .demand(.login),
     "/v3lockpb.Lock/Unlock": .demand(.login),
     "/v3electionpb.Election/Campaign": .demand(.login),
@@ -65,7 +65,7 @@ enum MethodPermissions {
     "/v3electionpb.Election/Leader": .demand(.login),
     "/v3electionpb.Election/Observe": .demand(.login),
     "/v3electionpb.Election/Resign": .demand(.login),
-    // Open for load balancers, like /health.
+    // Health checks need no authentication, like /health, because load balancers call them.
     "/grpc.health.v1.Health/Check": .open,
     "/grpc.health.v1.Health/Watch": .open,
   ]

@@ -1,7 +1,7 @@
 /// Releases the records of an abandoned response on a reader thread, because freeing many of them would block the event
 /// loop.
 struct RecordRelease: Sendable {
-  /// The most records that are released directly on the event loop.
+  /// The maximum number of records that are released directly on the event loop.
   private static let quickRecords = 4_096
 
   /// Runs work on the given number of records on another thread. Returns false if it cannot be queued.

@@ -1,6 +1,6 @@
-internal import ReplicaCore
 internal import MVCC
 internal import Primitives
+internal import ReplicaCore
 
 // Hand-written codecs for the hot path, which convert between protobuf bytes and store operations without a message
 // object. Tests check them against the generated code.
@@ -211,7 +211,8 @@ extension TransactionOperation {
   /// Unlike in etcd, a transaction with only compares is linearizable. Otherwise a client that checks whether it still
   /// holds a lock could get a stale result that it never opted into.
   ///
-  /// - Parameter limit: the limit of entries in a list, at which decoding stops. `check(limit:)` does the exact check.
+  /// - Parameter limit: the maximum number of compares, and of operations in each branch. Decoding stops beyond it, and
+  ///   `check(limit:)` does the exact check.
   static func decode(
     _ bytes: Bytes, in range: Range<Int>, limit: Int = .max
   ) throws(RequestDecodingError) -> (operation: TransactionOperation, isSerializable: Bool) {
@@ -220,7 +221,8 @@ extension TransactionOperation {
     return (operation, isSerializable ?? false)
   }
 
-  /// - Parameter isSerializable: the result so far, or nil before the first range.
+  /// Reads a transaction at a nesting depth.
+  /// - Parameter isSerializable: whether the request is serializable so far, or nil before its first range.
   fileprivate static func decode(
     _ bytes: Bytes, in range: Range<Int>, depth: Int, limit: Int, _ isSerializable: inout Bool?
   ) throws(RequestDecodingError) -> TransactionOperation {
@@ -251,7 +253,7 @@ extension TransactionOperation {
 
 extension TransactionOperation.Step {
   /// Reads an `etcdserverpb.RequestOp`. If several oneof fields are set, the last one wins, as protobuf specifies.
-  /// - Parameter left: the remaining capacity of its list, including this entry.
+  /// - Parameter left: the number of operations that the branch may still hold, including this one.
   fileprivate static func decode(
     _ bytes: Bytes, in range: Range<Int>, depth: Int, left: Int, _ isSerializable: inout Bool?
   ) throws(RequestDecodingError) -> TransactionOperation.Step {

@@ -8,7 +8,7 @@ struct ResponseHeader: Hashable, Sendable {
   var revision: Int64 = 0
   var term: UInt64 = 0
 
-  /// The header of a step inside a transaction, which carries the revision alone.
+  /// Creates the header of an operation inside a transaction, which has only the revision.
   init(revision: Revision) { self.revision = revision.rawValue }
 
   init(cluster: UInt64, member: UInt64, revision: Int64, term: UInt64) {
@@ -32,7 +32,7 @@ struct ResponseHeader: Hashable, Sendable {
     writer.appendVarintField(4, term)
   }
 
-  /// Bytes that `append` writes.
+  /// The encoded size in bytes, including the field's tag and length.
   var fieldSize: Int { nestedLength(length) }
 }
 
@@ -48,10 +48,10 @@ private func nestedLength(_ length: Int) -> Int {
 
 /// A store result that can be encoded as a response.
 protocol EncodedResult: Sendable {
-  /// The memory reservations of its records, which must be held until they are sent.
+  /// The memory reservations of the result's records, which must be held until the records are sent.
   var memoryShares: [MemoryShare] { get }
 
-  /// Bytes of the response with this header.
+  /// Returns the encoded size of the response with this header.
   func length(_ header: ResponseHeader) -> Int
 
   /// Appends the response with this header.
@@ -74,13 +74,13 @@ extension ByteWriter: ResponseSink {}
 extension MessageWriter: ResponseSink {}
 
 extension Record {
-  /// Bytes of the record as a `mvccpb.KeyValue`, with or without its value.
+  /// Returns the record's encoded size as a `mvccpb.KeyValue`, with or without its value.
   fileprivate func length(keysOnly: Bool) -> Int {
     if !keysOnly || valueCount == 0 { return byteCount }
     return byteCount - nestedLength(valueCount)
   }
 
-  /// Bytes of the record as a field of a response.
+  /// Returns the record's encoded size, including the field's tag and length.
   func fieldLength(keysOnly: Bool) -> Int { nestedLength(length(keysOnly: keysOnly)) }
 
   /// Appends the record as field `field` of a response.
@@ -116,12 +116,12 @@ extension Record? {
 extension RangeResult: EncodedResult {
   var memoryShares: [MemoryShare] { memory.map { [$0] } ?? [] }
 
-  /// Bytes of the result as an `etcdserverpb.RangeResponse`.
+  /// Returns the encoded size as an `etcdserverpb.RangeResponse`.
   func length(_ header: ResponseHeader) -> Int {
     header.fieldSize + recordsLength + (more ? 2 : 0) + fieldLength(UInt64(bitPattern: count))
   }
 
-  /// Bytes of the records alone.
+  /// The encoded size of the records, without the response's other fields.
   var recordsLength: Int {
     records.reduce(0) { $0 + $1.fieldLength(keysOnly: keysOnly) }
   }
@@ -139,14 +139,14 @@ extension RangeResult: EncodedResult {
     writer.appendVarintField(4, count)
   }
 
-  /// Appends the records alone, for a part of a result.
+  /// Appends only the records, for one chunk of a larger response.
   func appendRecords(to writer: inout some ResponseSink) {
     writer.append(records, as: 2, keysOnly: keysOnly)
   }
 }
 
 extension PutResult {
-  /// Bytes of the result as an `etcdserverpb.PutResponse`.
+  /// Returns the encoded size as an `etcdserverpb.PutResponse`.
   func length(_ header: ResponseHeader) -> Int {
     header.fieldSize + (previous.map { nestedLength($0.byteCount) } ?? 0)
   }
@@ -161,7 +161,7 @@ extension PutResult {
 extension DeleteRangeResult: EncodedResult {
   var memoryShares: [MemoryShare] { [] }
 
-  /// Bytes of the result as an `etcdserverpb.DeleteRangeResponse`.
+  /// Returns the encoded size as an `etcdserverpb.DeleteRangeResponse`.
   func length(_ header: ResponseHeader) -> Int {
     var length = header.fieldSize + fieldLength(UInt64(bitPattern: deleted))
     for record in previous { length += nestedLength(record.byteCount) }
@@ -181,7 +181,7 @@ struct RenewalResult {
   var lease: Int64
   var seconds: Int64
 
-  /// Bytes of the result as an `etcdserverpb.LeaseKeepAliveResponse`.
+  /// Returns the encoded size as an `etcdserverpb.LeaseKeepAliveResponse`.
   func length(_ header: ResponseHeader) -> Int {
     header.fieldSize + fieldLength(UInt64(bitPattern: lease))
       + fieldLength(UInt64(bitPattern: seconds))
@@ -218,7 +218,7 @@ extension TransactionResult: EncodedResult {
     }
   }
 
-  /// Bytes of the result as an `etcdserverpb.TxnResponse`.
+  /// Returns the encoded size as an `etcdserverpb.TxnResponse`.
   func length(_ header: ResponseHeader) -> Int {
     var length = header.fieldSize + (succeeded ? 2 : 0)
     for step in steps { length += nestedLength(nestedLength(step.length)) }
@@ -239,7 +239,7 @@ extension TransactionResult: EncodedResult {
 }
 
 extension TransactionResult.Step {
-  /// The number of this kind's field in an `etcdserverpb.ResponseOp`.
+  /// The field number of this result in an `etcdserverpb.ResponseOp`.
   fileprivate var field: UInt64 {
     switch self {
     case .range: 1

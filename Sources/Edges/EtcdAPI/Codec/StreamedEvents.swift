@@ -14,15 +14,15 @@ final class StreamedEvents: StreamedMessage, @unchecked Sendable {
   }
 
   let count: Int
-  /// The events after `parts`, in reverse order.
+  /// The events that are not yet encoded into `parts`, in reverse order.
   private var events: [WatchEvent]
   /// The parts being written, in reverse order.
   private var parts: [Part]
-  /// How much of the next part is written.
+  /// The number of bytes of the next part that are already written.
   private var offset = 0
   private let release: RecordRelease
 
-  /// Small events are encoded together in batches of this size.
+  /// The size in bytes of a batch of small events that are encoded together.
   private static let pieceBytes = 16_384
 
   /// - Parameters:
@@ -72,7 +72,7 @@ final class StreamedEvents: StreamedMessage, @unchecked Sendable {
     }
   }
 
-  /// Copies as much as fits, and returns whether the part is complete.
+  /// Copies as many bytes as fit into `writer`, and returns whether the current part is complete.
   private func copy(_ bytes: UnsafeRawBufferPointer, to writer: inout MessageWriter) -> Bool {
     let taken = min(writer.remaining, bytes.count - offset)
     unsafe writer.append(UnsafeRawBufferPointer(rebasing: bytes[offset..<offset + taken]))

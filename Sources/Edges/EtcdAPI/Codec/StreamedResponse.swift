@@ -5,7 +5,7 @@ internal import Primitives
 /// A large response that is encoded from its records as the connection drains, and never buffered whole.
 ///
 /// Records are immutable, so the response stays at one revision despite slow clients, writes and compactions. A slow
-/// client retains at most the records themselves, which is no more than a copy would take. Records read from the engine
+/// client retains at most the records themselves, which is no more than a copy would take. Records read from disk
 /// are accounted for by `MemoryShare`.
 ///
 /// `@unchecked Sendable`: created on one thread, and then confined to its call's event loop.
@@ -23,7 +23,7 @@ final class StreamedResponse: StreamedMessage, @unchecked Sendable {
   private let memory: [MemoryShare]
   private let release: RecordRelease
 
-  /// `length` is the size of the whole response. If it is nil, computing it visits every record.
+  /// - Parameter length: the encoded size of the whole response. If it is nil, computing it visits every record.
   init(
     _ result: some EncodedResult, header: ResponseHeader, length: Int? = nil,
     offload: @escaping RecordRelease.Offload

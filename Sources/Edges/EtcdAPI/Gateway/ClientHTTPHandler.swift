@@ -3,15 +3,15 @@ internal import Primitives
 
 /// The allowed origins and host names of a listener (`--cors`, `--host-whitelist`).
 public struct AccessRules: Sendable, Hashable {
-  /// Origins that a browser may come from; `*` for all.
+  /// The allowed CORS origins. `*` allows all.
   public var origins: Set<String> = ["*"]
-  /// Host names that requests without TLS may be addressed to; `*` for all.
+  /// The allowed host names of requests without TLS. `*` allows all.
   public var hosts: Set<String> = ["*"]
-  /// Set when the store holds the Kubernetes API's credentials. `hosts` then adds to the names that DNS rebinding cannot
-  /// use, and every request from an origin that is not allowed is refused.
+  /// Whether to reject every request from a disallowed origin, and allow only `localhost`, IP literals and `hosts`,
+  /// against DNS rebinding. Set when the store holds the Kubernetes API's credentials.
   public var isStrict = false
 
-  /// Allows everything, which is etcd's default.
+  /// Creates rules that allow every origin and host, which is etcd's default.
   public init() {}
 
   func allows(origin: String) -> Bool { origins.contains("*") || origins.contains(origin) }
@@ -53,9 +53,9 @@ struct ClientHTTPHandler: HTTPHandler {
     }
   }
 
-  /// The request's host name if it is not allowed.
+  /// Returns the request's host name if it is not allowed, and otherwise nil.
   func refusedHost(of request: HTTPRequest) -> String? {
-    // Probes and scrapes arrive under names that a member cannot know, and their pages show no keys.
+    // Exempt the status endpoints: probes and scrapers use arbitrary host names, and the responses contain no keys.
     let isExempt = request.peer.isSecure || rules.isStrict && StatusPages.isPage(request.path)
     let host = Self.hostName(of: request)
     return isExempt || rules.allows(host: host) ? nil : host
@@ -91,7 +91,7 @@ struct ClientHTTPHandler: HTTPHandler {
     guard origin == scheme + Self.authority(of: request) else { return false }
     let host = Self.hostName(of: request)
     if request.peer.isSecure || AccessRules.needsNoDNS(host) { return true }
-    // Unless the rules are strict, `*` is only the default, and says nothing about the name.
+    // Unless the rules are strict, `*` is only the default, so the host must be listed explicitly.
     return rules.isStrict ? rules.allows(host: host) : rules.hosts.contains(host)
   }
 

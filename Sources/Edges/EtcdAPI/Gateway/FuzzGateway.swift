@@ -6,7 +6,7 @@ internal import SwiftProtobuf
 /// accepted request does not survive a JSON round trip.
 public func fuzzGatewayBody(_ bytes: Bytes) {
   var values = JSONValueSplitter(bytes)
-  // Each value is at least a byte long, so this ends.
+  // Each value consumes at least one byte, so the loop terminates.
   while let text = (try? values.next()) ?? nil {
     for form in GatewayMethod.all { _ = try? form.request(text) }
     checkStable(text, Etcdserverpb_TxnRequest.self)

@@ -24,9 +24,9 @@ final class GatewayCall: @unchecked Sendable {
   private var hasBegun = false
   private var end: CallStatus?
 
-  /// Responses up to this size are converted on the event loop.
+  /// The maximum size of a response that is converted to JSON on the event loop.
   private static let shortResponseBytes = 65_536
-  /// Larger responses count as long reads, because they take more than 50 ms.
+  /// The response size above which JSON conversion counts as a long read, because it takes more than 50 ms.
   private static let longResponseBytes = 1_048_576
   /// The number of requests parsed from one body before yielding the event loop.
   private static let requestsPerSlice = 64
@@ -170,7 +170,7 @@ final class GatewayCall: @unchecked Sendable {
   }
 
   private func encoded(_ message: Bytes) -> Result<Bytes, CallStatus> {
-    // Skip the work, because shutdown waits for the reader threads.
+    // Skip converting a large response during shutdown, which waits for the reader threads.
     if message.count > Self.shortResponseBytes, context.streams.isStopping {
       return .failure(.stopped)
     }

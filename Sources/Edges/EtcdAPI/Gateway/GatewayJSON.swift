@@ -1,6 +1,6 @@
-internal import ReplicaCore
 internal import HTTPTransport
 internal import Primitives
+internal import ReplicaCore
 internal import SwiftProtobuf
 
 /// Converts between protobuf and the JSON of etcd's gateway: proto field names, 64-bit integers as strings, bytes in
@@ -61,7 +61,7 @@ enum GatewayJSON {
 
   private static func adding(_ zeros: [String], to text: Bytes) -> Bytes {
     var object = String(decoding: text, as: UTF8.self)
-    // This cannot match inside a string value, where quotes are escaped.
+    // The search cannot match inside a string value, where quotes are escaped.
     for name in zeros where !object.contains("\"\(name)\":") {
       object.removeLast()
       object += object == "{" ? "" : ","

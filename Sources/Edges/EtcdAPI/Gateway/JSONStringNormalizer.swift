@@ -76,7 +76,8 @@ struct JSONStringNormalizer {
     }
   }
 
-  /// Returns the character of the escape at an index, or 0 if it is irrelevant, and the escape's length.
+  /// Returns the code point and length of the escape at `index`. The code point is 0 unless it is `\n`, `\r`, `\/` or
+  /// `\u`.
   private func read(_ index: Int, end: Int) -> (character: UInt32, length: Int) {
     switch index + 1 < end ? text[index + 1] : 0 {
     case UInt8(ascii: "n"): return (0x0A, 2)

@@ -23,7 +23,7 @@ struct MetricHistory: Sendable {
     series = series.filter { !$0.value.allSatisfy(\.isNaN) }
   }
 
-  /// The samples after a time as JSON: `{"latest":…,"times":[…],"series":{NAME:[…],…},"current":{NAME:…,…}}`.
+  /// Returns the samples after `time` as JSON: `{"latest":…,"times":[…],"series":{NAME:[…],…},"current":{NAME:…,…}}`.
   ///
   /// `latest` is the time of the newest sample. A constant series is encoded as a single value instead of an array.
   /// - Parameter current: values without a history.

@@ -19,11 +19,11 @@ final class RecentMetrics: Sendable {
     "keelson_build_info", "keelson_slow_requests_by_step_total", "keelson_slow_requests_total",
     "process_cpu_seconds_total", "process_resident_memory_bytes", "process_start_time_seconds",
   ]
-  /// Histograms of which each bucket is kept, but only the sum over all labels.
+  /// The histograms that are sampled per bucket, summed over all other labels.
   private static let summed: Set = [
     "etcd_disk_wal_fsync_duration_seconds", "etcd_server_request_duration_seconds",
   ]
-  /// Metrics of which the page needs no history. They are read on request, because some of them read files.
+  /// The metrics that the web page shows without history. They are read on request, because some of them read files.
   private static let current: Set = [
     "keelson_backup_interval_seconds", "keelson_backup_last_success_timestamp_seconds",
     "keelson_certificate_end_timestamp_seconds", "keelson_etcd_port_unauthenticated",
@@ -34,7 +34,7 @@ final class RecentMetrics: Sendable {
 
   init(_ metrics: MetricRegistry) { self.metrics = metrics }
 
-  /// Takes a sample every few seconds until this object is released.
+  /// Samples the metrics every few seconds until this object is released.
   func follow() {
     Task { [weak self] in
       while self?.takeSample() != nil {

@@ -280,7 +280,7 @@ struct ServerMetrics {
 }
 
 extension StatusCode {
-  /// The code as go-grpc-prometheus names it.
+  /// The status code's name in go-grpc-prometheus labels.
   fileprivate var prometheusName: String {
     let names = [
       "OK", "Canceled", "Unknown", "InvalidArgument", "DeadlineExceeded", "NotFound",

@@ -2,7 +2,7 @@ internal import HTTPTransport
 internal import NIOCore
 internal import Telemetry
 
-/// The metrics that the services record themselves, for events that are rare compared with KV requests.
+/// The metrics that the services record themselves, for events that are much rarer than KV requests.
 struct ServiceCounters: Sendable {
   let leasesGranted = Counter()
   let leasesRenewed = Counter()

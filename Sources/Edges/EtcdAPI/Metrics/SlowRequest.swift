@@ -13,7 +13,7 @@ public struct SlowRequest: Sendable {
     public enum Kind: String, Sendable, CaseIterable {
       /// The request had arrived, but the event loop was busy.
       case receive
-      /// The request waited for the replica or for a reader thread.
+      /// The request waited for the replica thread or for a reader thread.
       case queue
       /// The request's batch was written to the log and synced.
       case log
@@ -41,7 +41,7 @@ public struct SlowRequest: Sendable {
   public var steps: [Step]
   /// The part of the latency spent in log syncs of 5 ms or more. Always 0 for reads.
   public var logSyncNanoseconds: Int64
-  /// A summary of the request in etcd's log format, without values. Nil if the path is enough.
+  /// A summary of the request in etcd's log format, without values. Nil if `path` alone describes it.
   public var request: String?
 
   /// The stage that took longest.
@@ -87,7 +87,7 @@ extension APIContext {
     report(call, until: now, ends, request: RequestSummary.describe(steps.operation))
   }
 
-  /// Returns the current time if the call has exceeded the threshold.
+  /// Returns the current time if the call has exceeded the slow request threshold, and otherwise nil.
   private func endOfSlow(_ call: ServerCall) -> UInt64? {
     let now = NIODeadline.now()
     let nanoseconds = (now - call.arrival).nanoseconds
@@ -161,7 +161,7 @@ enum RequestSummary {
     let counts =
       "compare:\(transaction.comparisons.count) success:\(transaction.success.count) "
       + "failure:\(transaction.failure.count)"
-    // Most transactions involve only one key.
+    // Log only the first key, because most transactions involve just one.
     let keys = transaction.comparisons.first?.keys ?? transaction.success.first?.keys
     return keys.map { "\(describe($0)) \(counts)" } ?? counts
   }

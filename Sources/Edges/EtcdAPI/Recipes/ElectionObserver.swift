@@ -25,7 +25,7 @@ final class ElectionObserver: @unchecked Sendable {
   func start() {
     call.assertInEventLoop()
     guard context.streams.add(call) else { return }
-    // The wait for a leader is unbounded, so the request must not hold up other requests' budget.
+    // The wait for a leader is unbounded, so stop counting this request against the shared request memory budget.
     guard call.yieldRequestBudget() else { return call.finish(.tooManyRequests) }
     call.onWritable = {
       guard let last = self.waiting else { return }

@@ -40,7 +40,7 @@ final class LockQueue: @unchecked Sendable {
     prefix = name + [UInt8(ascii: "/")]
     self.inner = inner
     self.context = context
-    // The call retains this object through the closure, and releases it when it ends.
+    // The closure makes the call retain this queue until the call ends.
     inner.caller.onCancel = { _ in self.leave() }
   }
 
@@ -99,7 +99,7 @@ final class LockQueue: @unchecked Sendable {
     }
   }
 
-  /// Waits until all earlier keys in the queue are gone.
+  /// Calls `body` once all earlier keys in the queue are deleted.
   func wait(before entry: Entry, _ body: @escaping @Sendable () -> Void) {
     inner.caller.assertInEventLoop()
     if !isWaiting {
@@ -164,7 +164,7 @@ final class LockQueue: @unchecked Sendable {
     inner.caller.assertInEventLoop()
     if hasLeft || hasAcquired { return }
     hasLeft = true
-    // A transaction in flight cannot be cancelled. Its key is deleted when it completes.
+    // The enqueuing transaction cannot be cancelled while in flight, so its completion deletes the key.
     if isTaking { return }
     inner.cancel()
     if let entry { remove(entry.key, createdAt: entry.revision) }
@@ -202,7 +202,7 @@ extension LockQueue.Entry {
 }
 
 extension Etcdserverpb_RangeRequest {
-  /// All keys that begin with `prefix`, which does not end in 0xff.
+  /// Creates a request for all keys with `prefix`, which must not end in 0xff.
   fileprivate init(prefix: Bytes) {
     self.init()
     key = .init(copying: prefix)

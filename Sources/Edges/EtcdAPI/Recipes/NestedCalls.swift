@@ -3,7 +3,7 @@ internal import HTTPTransport
 internal import Primitives
 internal import SwiftProtobuf
 
-/// The methods from which Lock and Election are composed.
+/// The KV, Watch and Lease methods that the Lock and Election services call.
 struct NestedMethods: Sendable {
   let range: InProcessMethod
   let deleteRange: InProcessMethod
@@ -11,7 +11,7 @@ struct NestedMethods: Sendable {
   let watch: InProcessMethod
   let grantLease: InProcessMethod
 
-  /// - Parameter calls: a router that has KV, Watch and Lease already.
+  /// - Parameter calls: a router in which KV, Watch and Lease are already registered.
   init(_ calls: CallRouter) {
     func method(_ path: String) -> InProcessMethod {
       guard let method = InProcessMethod("/etcdserverpb." + path, of: calls) else {

@@ -18,8 +18,8 @@ struct ClusterService: Sendable {
     router.unary("/etcdserverpb.Cluster/MemberPromote", promote)
   }
 
-  /// If this metadata is `true`, the new learner is promoted as soon as it has caught up. etcd's request has no field
-  /// for that.
+  /// The metadata key that, if `true`, promotes the new learner once it has caught up. etcd's request has no such
+  /// field.
   static let promotionHeader = "keelson-promote-when-ready"
 
   private func add(_ request: Etcdserverpb_MemberAddRequest, _ call: ServerCall) {
@@ -79,7 +79,7 @@ struct ClusterService: Sendable {
     }
   }
 
-  /// Authorizes a membership change and returns its author, or fails the call and returns nil.
+  /// Authorizes a membership change and returns the requesting user, or fails the call and returns nil.
   private func author(of call: ServerCall) -> CommandAuthor? {
     do throws(CallStatus) {
       return try context.access.author(of: .membership(.remove(.none)), for: call)

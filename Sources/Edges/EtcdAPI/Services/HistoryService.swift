@@ -5,7 +5,7 @@ internal import Primitives
 internal import ReplicaCore
 internal import SwiftProtobuf
 
-/// `keelson.v1.History`: the store's timeline, and the times of its revisions.
+/// `keelson.v1.History`: reports the store's timeline ID, and maps between revisions and wall-clock times.
 struct HistoryService: Sendable {
   let context: APIContext
 

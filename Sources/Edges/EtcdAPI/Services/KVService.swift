@@ -67,7 +67,7 @@ struct KVService: Sendable {
       && context.runRead(ofRecords: records) {
         finish(call, result, header, inPieces: inPieces) { call.execute($0) }
       }
-    // A completed operation must not fail because the readers are busy, so encode here.
+    // A completed operation must not fail because the reader queue is full, so encode on the event loop.
     if !isOffloaded { finish(call, result, header, inPieces: inPieces) { $0() } }
   }
 
@@ -151,7 +151,7 @@ struct KVService: Sendable {
   private func respond(_ get: PlainGet, in message: Bytes, _ call: ServerCall) {
     let (record, revision) = context.member.store.get(message, in: get.key)
     if let record, record.lacksValue {
-      // The value is on disk, and the event loop must not wait for the engine.
+      // The value is on disk, and the event loop must not wait for disk I/O.
       return read(.range(RangeOperation(KeyRange(Bytes(message[get.key])))), call)
     }
     let header = context.header(revision)
@@ -171,7 +171,7 @@ struct KVService: Sendable {
       cost = try operation.cost(in: context.member.store)
     } catch {
       if error != .undecided { return call.finish(error) }
-      // The RBAC rules changed during the read barrier.
+      // The RBAC rules changed during the read barrier, so refresh them and retry.
       return context.readRules(for: call, error) { read(operation, call, confirmed: confirmed) }
     }
     let inPieces = call.streamsLargeMessages
@@ -193,7 +193,7 @@ struct KVService: Sendable {
           steps.read = .now()
           call.execute { [steps] in
             context.noteDuration(of: call, steps)
-            // The permission may have been revoked during a long read.
+            // Recheck the permission, which may have been revoked during a long read.
             var ongoingPermission = ongoingPermission
             do throws(CallStatus) { try context.access.renew(&ongoingPermission, for: call) } catch
             {
@@ -246,7 +246,7 @@ struct KVService: Sendable {
       try request.operation.check()
       try request.operation.checkStream()
     } catch { return call.finish(error) }
-    // A target without an order means ascending, as in Range.
+    // A sort target without a sort order means ascending, as in Range.
     guard RangeCursor.isStreamable(request.operation) else {
       return read(.sortedStream(request.operation), isSerializable: request.isSerializable, call)
     }
@@ -292,7 +292,7 @@ struct KVService: Sendable {
 }
 
 extension CallStatus {
-  /// An internal error: the result does not match the command.
+  /// Returns the internal error for a result whose type does not match its command.
   static func mismatched(_ result: CommandResult) -> CallStatus {
     CallStatus(.internalError, "etcdserver: unexpected result of the command: \(result)")
   }

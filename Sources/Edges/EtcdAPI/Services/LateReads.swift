@@ -9,10 +9,10 @@ internal import ReplicaCore
 /// reports.
 struct LateReads: Sendable {
   private struct Read {
-    /// The index of the count among the transaction's results.
+    /// The index of the count-only range that replaces this read, among the transaction's results.
     let index: Int
     let range: RangeOperation
-    /// For a deletion, which follows its count, the keys as read just before the proposal. Nil for a range.
+    /// The records that a deletion will remove, read just before the proposal. Nil if the read is a range.
     var prefetched: RangeResult?
   }
 
@@ -22,8 +22,8 @@ struct LateReads: Sendable {
   private var success: [Read] = []
   private var failure: [Read] = []
 
-  /// Rewrites a command, or returns nil if it has no reads to defer. Small reads are not worth it, and a read between
-  /// two writes sees a state that no revision has. May block.
+  /// Rewrites a command, or returns nil if it has no reads to defer. Small reads stay in the command, as do reads
+  /// between two writes, whose intermediate state has no revision. May block.
   /// - Throws: a store error such as `noMemory`, before anything is written.
   init?(of command: Command, in store: Store) throws(StoreError) {
     var transaction = TransactionOperation()
@@ -43,7 +43,7 @@ struct LateReads: Sendable {
     self.command = .store(.transaction(transaction))
   }
 
-  /// Replaces the large reads in a branch with counts.
+  /// Replaces the large reads in a transaction branch with count-only ranges, and returns the deferred reads.
   private mutating func take(
     from steps: inout [TransactionOperation.Step], _ store: Store
   ) throws(StoreError) -> [Read] {
@@ -62,7 +62,7 @@ struct LateReads: Sendable {
         continue
       case .deleteRange(var deletion) where index == firstWrite:
         if store.keysRead(by: deletion) <= APIContext.shortRangeKeys { break }
-        // Read the keys now: after the deletion, each would be a separate read from the engine.
+        // Read the keys now: after the deletion, each would be a separate read from disk.
         let range = RangeOperation(deletion.keys)
         reads.append(Read(index: counted.count, range: range, prefetched: try store.range(range)))
         counted.append(.range(.count(of: deletion.keys)))

@@ -72,7 +72,7 @@ struct LeaseService: Sendable {
     guard request.keys, !context.member.isLearner else {
       return timeToLive(of: lease, withKeys: request.keys, for: subject, call)
     }
-    // The TTL comes from the leader, but the keys are read locally, where they could be stale.
+    // The TTL comes from the leader, but the keys are read locally, so they need a read barrier.
     context.afterReadBarrier(for: call) {
       timeToLive(of: lease, withKeys: true, for: subject, call)
     }
@@ -195,7 +195,7 @@ extension APIContext {
   }
 }
 
-/// Limits the memory of all lease and lease key lists. Unlike range responses, they are copies.
+/// Limits the total memory of responses that list leases or their keys. Unlike range responses, they copy their data.
 final class LeaseResponseBudget: Sendable {
   private let limit: Int
   private let taken = Atomic(0)
@@ -220,7 +220,7 @@ final class LeaseListResponse: StreamedMessage, @unchecked Sendable {
 
   private(set) var count = 0
   private var writer = ByteWriter()
-  /// In reverse order after `end`.
+  /// The encoded chunks, in reverse order once `end` has been called.
   private var pieces: [Bytes] = []
   private var offset = 0
   private let memory: LeaseResponseBudget
@@ -409,7 +409,7 @@ private final class KeepAliveStream: @unchecked Sendable {
 }
 
 extension Subject {
-  /// Throws unless the caller may renew a lease. Returns false if deciding that would take more than `most` keys.
+  /// Throws unless the caller may renew a lease. Returns false, undecided, if more than `most` keys need checking.
   fileprivate func canRenew(
     _ lease: LeaseID, in store: Store, atMost most: Int
   ) throws(CallStatus) -> Bool {

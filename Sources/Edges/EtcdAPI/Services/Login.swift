@@ -14,7 +14,7 @@ final class Login: Sendable {
   private let password: Bytes
   private let call: ServerCall
   private let context: APIContext
-  /// The verification is repeated up to this many times if users or roles change during it.
+  /// The maximum number of password verifications. One is repeated if users or roles change while it runs.
   private static let attemptsMax = 8
 
   init(_ request: Etcdserverpb_AuthenticateRequest, _ call: ServerCall, _ context: APIContext) {

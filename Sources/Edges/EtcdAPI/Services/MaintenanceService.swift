@@ -49,7 +49,7 @@ struct MaintenanceService: Sendable {
   /// Returns the `errors` of a status response, with etcd's messages where it has them.
   private static func errors(_ status: MemberStatus) -> [String] {
     let noLeader = status.leader == .none ? [CallStatus.noLeader.message] : []
-    // This is Go's text format of the message, including the trailing space.
+    // etcd reports an alarm in Go's protobuf text format, including the trailing space.
     let alarms = status.alarms.map { "memberID:\($0.member.rawValue) alarm:\($0.kind.name) " }
     return noLeader + alarms + status.errors
   }

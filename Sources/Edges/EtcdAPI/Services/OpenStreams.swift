@@ -4,7 +4,7 @@ internal import Synchronization
 /// Tracks long-lived streams, so that a stopping server can end them instead of waiting for them.
 final class OpenStreams: Sendable {
   private struct Entry: Sendable {
-    /// A strong reference until the call ends. A weak one would slow down every retain and release of the call.
+    /// The call, retained until it ends. A weak reference would slow down every retain and release of the call.
     var call: ServerCall
     /// Runs on the call's event loop when users or roles have changed.
     var onAccessChange: (@Sendable () -> Void)?
@@ -59,7 +59,7 @@ final class OpenStreams: Sendable {
     }
   }
 
-  /// Ends the streams that serve stored data, because the member is quarantined.
+  /// Ends the streams that serve stored data, because this member's data is corrupt.
   func endStreamsServingData() {
     for call in entries.map(\.call) {
       call.execute { if APIContext.showsHistory(call) { call.finish(.corrupt) } }

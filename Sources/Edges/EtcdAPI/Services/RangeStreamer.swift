@@ -15,7 +15,7 @@ final class RangeStreamer: @unchecked Sendable {
   private let call: ServerCall
   private let context: APIContext
   private let operation: RangeOperation
-  // Used by one reader thread at a time. A read starts only after the previous one has completed.
+  // The read position. Only one reader thread uses it at a time, because reads are sequential.
   private var cursor: RangeCursor?
   private var chunkKeys = EtcdLimits.rangeStreamFirstKeys
 
@@ -25,7 +25,7 @@ final class RangeStreamer: @unchecked Sendable {
     self.context = context
   }
 
-  // Used on the call's event loop only.
+  // The permission to recheck while streaming. Confined to the call's event loop.
   private var ongoingPermission: Authorizer.OngoingPermission?
 
   /// Authorizes the range, and sends the first chunk.
@@ -35,10 +35,10 @@ final class RangeStreamer: @unchecked Sendable {
       ongoingPermission = try context.access.allowOngoing(.read(operation.keys), for: call)
     } catch {
       if error != .undecided { return call.finish(error) }
-      // The RBAC rules changed during the read barrier.
+      // The RBAC rules changed during the read barrier, so refresh them and retry.
       return context.readRules(for: call, error) { self.start() }
     }
-    // All keys are counted first: at an older revision that may take seconds.
+    // The first read counts all keys, which at an older revision may take seconds and so needs the long-read queue.
     var count = operation
     count.countOnly = true
     readChunk(
@@ -88,7 +88,7 @@ final class RangeStreamer: @unchecked Sendable {
     } else if call.isWritable {
       readChunk()
     } else {
-      // The call retains the streamer until the client reads on or disconnects.
+      // The call retains the streamer until the client resumes reading or disconnects.
       call.onWritable = {
         self.call.onWritable = nil
         self.readChunk()

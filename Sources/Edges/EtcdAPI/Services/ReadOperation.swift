@@ -3,7 +3,7 @@ internal import MVCC
 internal import Primitives
 internal import Synchronization
 
-/// An operation that bypasses the log: a range, or a read-only transaction.
+/// An operation that bypasses the Raft log: a range, or a read-only transaction.
 enum ReadOperation: Sendable {
   case range(RangeOperation)
   /// A `RangeStream` call that must be sorted, and so cannot be read in chunks.
@@ -18,7 +18,7 @@ enum ReadOperation: Sendable {
     }
   }
 
-  /// Estimates the number of keys that the read visits. The estimate is high if it may need the engine.
+  /// Estimates the number of keys that the read visits. The estimate is inflated if the read may access the disk.
   /// - Throws: if it is a transaction that reads too many keys.
   func cost(in store: Store) throws(CallStatus) -> Int {
     switch self {
@@ -36,11 +36,11 @@ enum ReadOperation: Sendable {
 final class CallAbandonment: Sendable {
   private let flag = Atomic<Bool>(false)
 
-  /// Must be called on the call's event loop.
+  /// Starts tracking a call's cancellation. Call it on the call's event loop.
   init(of call: ServerCall) {
     call.onCancel = { _ in self.flag.store(true, ordering: .relaxed) }
   }
 
-  /// Thread-safe.
+  /// Whether the call has been cancelled. Thread-safe.
   var isAbandoned: Bool { flag.load(ordering: .relaxed) }
 }

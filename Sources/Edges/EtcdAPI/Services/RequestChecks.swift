@@ -43,14 +43,15 @@ extension DeleteRangeOperation {
 extension TransactionOperation {
   /// Throws etcd's error if the transaction is invalid, has too many operations, or writes a key twice.
   ///
-  /// - Parameter limit: the limit of entries in a list. A nested transaction gets what its parent leaves.
+  /// - Parameter limit: the maximum number of compares, and of operations in each branch. A nested transaction gets the
+  ///   remainder of its parent's limit.
   func check(limit: Int) throws(CallStatus) {
     try checkSteps(limit: limit)
     _ = try WrittenKeys(success)
     _ = try WrittenKeys(failure)
   }
 
-  /// Like `check`, but without the check for duplicate keys.
+  /// Throws etcd's error if the transaction is invalid or has too many operations. Duplicate keys are not checked.
   func checkSteps(limit: Int) throws(CallStatus) {
     let count = max(comparisons.count, success.count, failure.count)
     if count > limit { throw .tooManyOperations }
@@ -84,7 +85,7 @@ extension Command {
       default: 0
       }
     if count > most { throw .readsTooMuch(most) }
-    // The caller repeats the check on a reader thread.
+    // The memory check is too slow for an event loop, so the caller repeats it on a reader thread.
     if !mayTakeLong, count > APIContext.shortRangeKeys { return count }
     guard case .store(let change) = self else { return count }
     let hasMemory = store.hasMemory(for: change, mayTakeLong: mayTakeLong)

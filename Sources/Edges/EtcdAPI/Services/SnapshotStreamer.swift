@@ -10,18 +10,18 @@ internal import Telemetry
 /// Serves one `Maintenance.Snapshot` call: etcd's snapshot file, in chunks that are produced as the client consumes
 /// them, so that only one chunk is in memory.
 ///
-/// A snapshot pins history in the engine, so their number is limited, and a stalled client's snapshot is aborted.
+/// A snapshot keeps the storage engine from discarding old data, so few may be open, and stalled ones are aborted.
 ///
 /// `@unchecked Sendable`: each mutable property is confined as noted below.
 final class SnapshotStreamer: @unchecked Sendable {
   private let call: ServerCall
   private let context: APIContext
-  // Used by one reader thread at a time; the next read starts only after the last one has been sent.
+  // The snapshot's source. Only one reader thread uses it at a time, because reads are sequential.
   private var snapshot: SnapshotWriter?
   private var remaining: Int64 = 0
   private var isCounted = false
   private let begin = NIODeadline.now()
-  // Used on the call's event loop only.
+  // The permission to recheck while streaming. Confined to the call's event loop.
   private var ongoingPermission: Authorizer.OngoingPermission?
 
   init(_ call: ServerCall, _ context: APIContext) {
@@ -29,7 +29,7 @@ final class SnapshotStreamer: @unchecked Sendable {
     self.context = context
   }
 
-  /// Pins the store and sends the first chunk.
+  /// Opens a consistent view of the store, and sends the first chunk.
   func start() {
     call.assertInEventLoop()
     let count = context.openSnapshots.add(1, ordering: .relaxed).newValue
@@ -114,7 +114,7 @@ final class SnapshotStreamer: @unchecked Sendable {
   }
 }
 
-/// The writer ended before the size that it had announced.
+/// The error for a snapshot that is shorter than its announced size.
 private struct SnapshotCutShort: Error, CustomStringConvertible {
   let missingBytes: Int64
 

@@ -41,9 +41,9 @@ private final class WatchConnection: @unchecked Sendable {
   private var audited: [Int64: any AuditedResponse] = [:]
   /// The auth generation against which the watches were last checked.
   private var generation: UInt64
-  /// Requests that arrived during a fragment or an encoding. There are few, because reading is paused.
+  /// Requests that arrived while a response was partly sent or being encoded. Reading is paused, so there are few.
   private var deferred: [Bytes] = []
-  /// The size limit for the events of a response that may be split.
+  /// The maximum size in bytes of the events in one response, if the response may be split.
   private static let responseBytes = 256 * 1024
   /// The retry delay for reading history when the reader queue is full.
   private static let retryDelay = TimeAmount.milliseconds(100)
@@ -58,7 +58,7 @@ private final class WatchConnection: @unchecked Sendable {
   func start() {
     guard context.streams.add(call, onAccessChange: { self.pump() }) else { return }
     stream = context.member.watches.openStream(in: loop.group) { self.pump() }
-    // The stream retains this object until it is closed. `onEnd` fires however the call ends.
+    // The stream retains this object until it is closed, so close it in `onEnd`, which fires however the call ends.
     let onEnd = call.onEnd
     call.onEnd = {
       onEnd?()
@@ -105,11 +105,11 @@ private final class WatchConnection: @unchecked Sendable {
     pump()
   }
 
-  /// - Returns: false if the RBAC rules must be refreshed before the watch can be authorized.
+  /// Creates a watch. Returns false if the RBAC rules must be refreshed before it can be authorized.
   private func create(_ request: Etcdserverpb_WatchCreateRequest) -> Bool {
     guard let stream else { return true }
     var keys = KeyRange(Bytes(request.key), end: Bytes(request.rangeEnd))
-    // An empty key with an end means "from the first key on", as etcd reads it.
+    // As in etcd, an empty key is treated as the smallest key.
     if keys.key.isEmpty { keys.key = [0] }
     let ongoingPermission: Authorizer.OngoingPermission
     // Authorize the normalized range, so that an open-ended range cannot pass as a single key.
@@ -199,7 +199,7 @@ private final class WatchConnection: @unchecked Sendable {
         let messages = deferred
         deferred = []
         for message in messages { receive(message) }
-        // Resume only now, or later requests would overtake the deferred ones.
+        // Resume reading only after the deferred requests, or later requests would overtake them.
         if deferred.isEmpty { call.resumeReading() }
         continue
       }
@@ -271,7 +271,7 @@ private final class WatchConnection: @unchecked Sendable {
   ) {
     if events.count > APIContext.shortRangeKeys {
       isEncoding = true
-      // The reader thread also releases the events, which is slow too.
+      // The reader thread also frees the events, which is slow for a large batch.
       let count = events.count
       let encode: @Sendable () -> Void = {
         let response = self.response(events, of: id, revision, isFragment: isFragment)
@@ -319,7 +319,7 @@ private final class WatchConnection: @unchecked Sendable {
         for event in shown { StreamedEvents.append(event, to: &writer) }
       }
     }
-    // Only single events use the loop's cache, because larger batches may be encoded on a reader thread.
+    // Only single events use the event loop's response cache, because batches may be encoded on a reader thread.
     guard shown.count == 1, !isFragment, let only = shown.first else { return .whole(write()) }
     call.assertInEventLoop()
     let key = WatchLoop.Key(
@@ -334,7 +334,7 @@ private final class WatchConnection: @unchecked Sendable {
     context.meters.watchEventsEach.observe(nanoseconds: duration / Int64(max(1, events)))
   }
 
-  /// Removes compacted previous values from events, because members retain them for different times.
+  /// Removes compacted previous values from events, so that all members send the same, whenever they discard them.
   private func withoutCompacted(_ events: [WatchEvent]) -> [WatchEvent] {
     guard events.contains(where: { $0.previous != nil }) else { return events }
     let floor = context.member.store.compactedRevision
@@ -344,7 +344,7 @@ private final class WatchConnection: @unchecked Sendable {
     }
   }
 
-  /// Reads missed events on a reader thread, moving to the long queue if the read turns out to be slow.
+  /// Reads missed events on a reader thread, moving to the long-read queue if the read turns out to be slow.
   private func readHistory(_ stream: WatchStream, mayTakeLong: Bool = false) {
     if isReadingHistory { return }
     isReadingHistory = true
@@ -366,7 +366,7 @@ private final class WatchConnection: @unchecked Sendable {
     }
   }
 
-  /// Sends an `etcdserverpb.WatchResponse` whose fields after the identifier `body` writes.
+  /// Sends an `etcdserverpb.WatchResponse`. `body` writes the fields that follow the watch ID.
   private func send(_ id: Int64, _ revision: Revision, _ body: (inout ByteWriter) -> Void) {
     call.send(response(id, revision, body))
   }

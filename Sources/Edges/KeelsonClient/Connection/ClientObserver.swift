@@ -21,7 +21,7 @@ public protocol ClientObserver: Sendable {
 
 /// A connection or lease event of a client.
 public enum ClientEvent: Sendable {
-  /// There is a new connection to an endpoint.
+  /// A new connection to an endpoint was established.
   case connected(endpoint: String)
   /// An endpoint could not be reached; the next is tried.
   case failed(endpoint: String, reason: String)

@@ -20,7 +20,7 @@ struct Deadline: Sendable {
     remaining.map { .now() + .nanoseconds(max(0, $0.nanoseconds)) }
   }
 
-  /// Returns the deadline for the first of `count` remaining steps: a share of the remaining time, at most `longest`.
+  /// Returns the deadline for the first of `count` remaining steps: its fraction of the time left, at most `longest`.
   func share(of count: Int, longest: Duration) -> Deadline {
     let share = remaining.map { max(.zero, $0 / (count + 1)) } ?? longest
     return Deadline(ContinuousClock.now + min(share, longest))
@@ -73,7 +73,7 @@ extension Duration {
 }
 
 extension KeelsonError {
-  /// The task was cancelled before anything was sent.
+  /// The error for a task that was cancelled before anything was sent.
   static let taskCancelled = KeelsonError(
     .cancelled, "the call was cancelled", outcome: .notApplied)
   /// Returns the error for a cancelled call that may already have been sent.

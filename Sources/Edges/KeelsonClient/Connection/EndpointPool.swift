@@ -85,7 +85,7 @@ final class EndpointPool: Sendable {
         } catch {
           switch error.code {
           case .connectionFailed: failures[index] = error
-          // The dial continues in the background, and is checked again in the next round.
+          // The dial continues in the background, and is checked again in the next pass over the endpoints.
           case .deadlineExceeded: late = error
           default: throw error
           }

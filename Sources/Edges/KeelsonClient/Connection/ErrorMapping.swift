@@ -52,7 +52,7 @@ extension KeelsonError {
     }
   }
 
-  /// Errors with which a member rejects a request before executing it, so that it can be retried on another member.
+  /// The messages with which a member rejects a request before executing it, so that another member can be tried.
   private static let refusals: Set<String> = [
     "etcdserver: no leader", "etcdserver: rpc not supported for learner",
   ]

@@ -1,6 +1,6 @@
 internal import Synchronization
 
-/// A value that is set once and awaited by one task; what is set later is ignored.
+/// A value that is set once and awaited by one task. Later values are ignored.
 final class OneTimeValue<Value: Sendable>: Sendable {
   private enum State {
     case empty

@@ -5,10 +5,10 @@ struct ServerAddress: Sendable, Hashable {
   /// The endpoint as configured.
   let text: String
   let endpoint: Endpoint
-  /// Nil if the endpoint has no scheme.
+  /// Whether the endpoint's scheme requires TLS. Nil if it has no scheme.
   let isEncrypted: Bool?
 
-  /// Reads `host:port`, `http://host:port`, `https://…`, `unix:path`, `unix:///path`, `unixs:…`.
+  /// Parses `host:port`, `http://host:port`, `https://…`, `unix:path`, `unix:///path` or `unixs:…`.
   init(_ text: String) throws(KeelsonError) {
     self.text = text
     var rest = Substring(text)

@@ -111,7 +111,7 @@ final class LeaseRenewer: Sendable {
         } catch {}
         if !Task.isCancelled { pool.reportFailure(of: slot) }
       } catch {
-        // Retry in the next iteration. Shutting down the client cancels this task.
+        // Retry in the next iteration. Shutting down the client cancels this task, which ends the loop.
       }
       state.withLock { $0.schedule.resendOutstanding(at: .now) }
       try? await Task.sleep(for: Self.tick / 2)
@@ -151,7 +151,7 @@ final class LeaseRenewer: Sendable {
     }
   }
 
-  /// Returns true when a response is overdue, and false when the task is cancelled.
+  /// Waits until a renewal response is overdue and returns true, or returns false if the task is cancelled.
   private func waitForDelay() async -> Bool {
     while !state.withLock({ $0.schedule.isOverdue(at: .now) }) {
       guard (try? await Task.sleep(for: Self.tick)) != nil else { return false }

@@ -29,12 +29,12 @@ struct LeaseSchedule {
   /// The TTL to assume until a server reports one.
   private let assumedTime: Duration
   private var entries: [LeaseID: Entry] = [:]
-  /// Leases that have no subscriber yet. They are dropped after they expire.
+  /// The TTLs of granted leases that are not being kept alive yet. An entry is dropped after its lease expires.
   private var grants: [LeaseID: Grant] = [:]
   private var grantsMax = Self.minGrants
 
   private static let minGrants = 1_024
-  /// Beyond this number all grants are dropped, and their TTL is assumed.
+  /// The maximum number of entries in `grants`. Beyond it all are dropped, and those leases use `assumedTime`.
   private static let maxGrants = 1_048_576
 
   init(assumedTime: Duration = .seconds(5)) { self.assumedTime = assumedTime }
@@ -147,7 +147,7 @@ struct LeaseSchedule {
     return entry.mailboxes
   }
 
-  /// A century at most, so that adding it to a clock cannot overflow.
+  /// Converts a TTL to a duration of at most a century, so that adding it to a clock cannot overflow.
   private static func duration(_ seconds: Int64) -> Duration {
     .seconds(min(max(0, seconds), 3_155_760_000))
   }

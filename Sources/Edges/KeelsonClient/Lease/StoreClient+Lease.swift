@@ -121,12 +121,12 @@ public struct LeaseRenewals: AsyncSequence, Sendable {
 
     init(subscription: LeaseRenewer.Subscription) { self.subscription = subscription }
 
-    /// The next renewal; nil when the task is cancelled or the client shut down.
+    /// Returns the next renewal; nil when the task is cancelled or the client is shut down.
     public mutating func next() async throws(KeelsonError) -> LeaseRenewal? {
       try await subscription.mailbox.next()
     }
 
-    /// The next renewal; nil when the task is cancelled or the client shut down.
+    /// Returns the next renewal; nil when the task is cancelled or the client is shut down.
     public mutating func next(
       isolation actor: isolated (any Actor)?
     ) async throws(KeelsonError) -> LeaseRenewal? { try await next() }

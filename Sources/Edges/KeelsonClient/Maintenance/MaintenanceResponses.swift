@@ -15,7 +15,7 @@ public struct StatusResponse: Sendable, Hashable {
   public var storageVersion: String { message.storageVersion }
   /// The size of the database files, in bytes.
   public var databaseBytes: Int64 { message.dbSize }
-  /// Bytes that count towards the quota.
+  /// The number of bytes in use, which count towards the quota.
   public var databaseBytesInUse: Int64 { message.dbSizeInUse }
   /// The storage quota, in bytes.
   public var quotaBytes: Int64 { message.dbSizeQuota }
@@ -43,7 +43,7 @@ public struct HashKVResponse: Sendable, Hashable {
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The hash.
   public var hash: UInt32 { message.hash }
-  /// The revision up to which history had been compacted; negative if never.
+  /// The compacted revision; negative if the store was never compacted.
   public var compactRevision: Revision { Revision(message.compactRevision) }
   /// The last revision that the hash covers.
   public var hashRevision: Revision { Revision(message.hashRevision) }
@@ -65,7 +65,7 @@ public struct HashResponse: Sendable, Hashable {
 public struct Alarm: Sendable, Hashable {
   /// The type of an alarm.
   public enum Kind: Sendable, Hashable {
-    /// The quota is reached.
+    /// The storage quota is exhausted.
     case outOfSpace
     /// The members' data is inconsistent.
     case corrupt

@@ -1,18 +1,18 @@
 public import Primitives
 internal import SwiftProtobuf
 
-/// The store's timeline, and the times of its revisions. Times count from the start of 1970, UTC.
+/// Queries the store's timeline ID, and maps between revisions and times. Times are relative to the Unix epoch.
 ///
 /// etcd and earlier releases of Keelson refuse these calls with `unimplemented`.
 extension StoreClient {
-  /// The identity of the store's history; nil until all members run a release that has timelines.
+  /// Returns the timeline ID, which identifies the store's revision history; nil until all members support timelines.
   public func timeline(timeout: Timeout = .standard) async throws(KeelsonError) -> TimelineID? {
     let response: Google_Protobuf_UInt64Value = try await call(
       Method.timeline, Google_Protobuf_Empty(), repeating: .always, timeout: timeout)
     return response.value == 0 ? nil : TimelineID(rawValue: response.value)
   }
 
-  /// The newest revision that was written by a time, which may be compacted; nil if the store has no times that early.
+  /// Returns the newest revision written at or before a time, even if compacted; nil if no time that early is recorded.
   public func revision(
     at time: Duration, timeout: Timeout = .standard
   ) async throws(KeelsonError) -> Revision? {
@@ -24,7 +24,7 @@ extension StoreClient {
     return response.value == 0 ? nil : Revision(response.value)
   }
 
-  /// When a revision was written, by the leader's clock; nil if the member does not know.
+  /// Returns when a revision was written, by the leader's clock; nil if no time is recorded for it.
   public func time(
     of revision: Revision, timeout: Timeout = .standard
   ) async throws(KeelsonError) -> Duration? {

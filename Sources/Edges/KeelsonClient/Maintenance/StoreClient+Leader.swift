@@ -2,7 +2,7 @@ internal import EtcdProtocol
 package import Primitives
 
 extension StoreClient {
-  /// Returns the ID of the endpoint's member, and of the leader that it knows.
+  /// Returns the IDs of the endpoint's member and of its current leader.
   ///
   /// If Status requires authentication, only the absence of a leader can be detected: the member is nil, and the leader
   /// is `MemberID.none` or nil.

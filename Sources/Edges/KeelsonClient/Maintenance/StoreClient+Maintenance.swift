@@ -62,7 +62,7 @@ extension StoreClient {
     var request = Etcdserverpb_MemberUpdateRequest()
     request.id = member.rawValue
     request.peerUrls = peerURLs
-    // The update is idempotent.
+    // The update is idempotent, so it is safe to retry.
     let response: Etcdserverpb_MemberUpdateResponse = try await call(
       Method.memberUpdate, request, repeating: .always, timeout: timeout)
     return MembersResponse(header: response.header, response.members)
@@ -104,7 +104,7 @@ extension StoreClient {
       try await call(Method.downgrade, request, repeating: .unsent, timeout: timeout))
   }
 
-  /// The hash of the logical history up to `revision`; zero means the newest.
+  /// Returns the hash of the key-value history up to `revision`; zero means the current revision.
   public func hashKV(
     at revision: Revision = .zero, timeout: Timeout = .standard
   ) async throws(KeelsonError) -> HashKVResponse {
@@ -114,7 +114,7 @@ extension StoreClient {
       try await call(Method.hashKV, request, repeating: .always, timeout: timeout))
   }
 
-  /// The hash of the member's whole database.
+  /// Returns the hash of the member's whole database.
   public func hash(timeout: Timeout = .standard) async throws(KeelsonError) -> HashResponse {
     HashResponse(
       try await call(Method.hash, Etcdserverpb_HashRequest(), repeating: .always, timeout: timeout))

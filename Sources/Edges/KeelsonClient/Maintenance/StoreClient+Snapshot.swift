@@ -1,11 +1,11 @@
 internal import EtcdProtocol
 public import Primitives
 
-/// A piece of a snapshot file.
+/// A chunk of a snapshot file.
 public struct SnapshotChunk: Sendable, Hashable {
-  /// The bytes that come next in the file.
+  /// The next bytes of the file.
   public var bytes: Bytes
-  /// Bytes of the database that come after this chunk; the checksum at the end is not counted.
+  /// The number of database bytes after this chunk, excluding the trailing checksum.
   public var remainingBytes: UInt64
   /// The version of the storage format; empty from old servers.
   public var version: String
@@ -13,7 +13,7 @@ public struct SnapshotChunk: Sendable, Hashable {
 
 /// The progress of a snapshot download.
 public struct SnapshotProgress: Sendable, Hashable {
-  /// Bytes that were written.
+  /// The number of bytes written so far.
   public var writtenBytes: UInt64
   /// The remaining bytes, as reported by the server.
   public var remainingBytes: UInt64

@@ -28,7 +28,7 @@ extension StoreClient {
     return directory.view
   }
 
-  /// The instances of a service, now and after each change, until the task is cancelled.
+  /// Streams the instances of a service, initially and after each change, until the task is cancelled.
   ///
   /// ```swift
   /// for try await view in client.discover("/services/web") { balancer.use(view.instances) }
@@ -60,7 +60,7 @@ public struct Discovery: AsyncSequence, Sendable {
       self.directory = directory
     }
 
-    /// The instances after the next change; nil when the task is cancelled.
+    /// Returns the instances after the next change; nil when the task is cancelled.
     public mutating func next() async throws(KeelsonError) -> ServiceView? {
       while true {
         guard watch != nil else { return try await list() }
@@ -75,7 +75,7 @@ public struct Discovery: AsyncSequence, Sendable {
       }
     }
 
-    /// The instances after the next change; nil when the task is cancelled.
+    /// Returns the instances after the next change; nil when the task is cancelled.
     public mutating func next(
       isolation actor: isolated (any Actor)?
     ) async throws(KeelsonError) -> ServiceView? { try await next() }
@@ -103,7 +103,7 @@ private struct ServiceDirectory: Sendable {
     revision = response.header.revision
   }
 
-  /// Returns whether anything has changed.
+  /// Applies the events of a watch response, and returns whether any instance has changed.
   mutating func take(_ response: WatchResponse) -> Bool {
     for event in response.events {
       records[event.record.key] = event.kind == .delete ? nil : event.record

@@ -60,8 +60,8 @@ extension StoreClient {
         .then(.delete(DeleteRequest(.key(pass.key)))))
   }
 
-  /// Puts the participant's key between rounds, so that every key that exists when a round starts belongs to that
-  /// round.
+  /// Creates the participant's key while no round is in progress, so that every key that exists when a round starts
+  /// belongs to that round.
   private func join(
     to barrier: DoubleBarrier, as key: Bytes, _ lease: LeaseID
   ) async throws(KeelsonError) -> Revision {
@@ -78,7 +78,7 @@ extension StoreClient {
       }
       let state = try await readState(at: barrier)
       if state.roundRevision == .zero { continue }
-      // If all participants of the round are gone, no one else will finish it.
+      // Finish a round whose participants are all gone, because no other client will.
       if try await end(state, of: barrier) { continue }
       try await waitForChange(
         WatchRequest(.prefix(barrier.prefix), startRevision: state.revision.next))
@@ -158,9 +158,9 @@ private struct DoubleBarrier {
   /// The state of the barrier at one revision.
   struct State {
     var revision: Revision
-    /// Zero while no round is under way.
+    /// The revision at which the current round started; zero if none is in progress.
     var roundRevision = Revision.zero
-    /// Sorted by creation revision.
+    /// The participants' keys, sorted by create revision.
     var waiters: [KeyValue] = []
   }
 

@@ -8,7 +8,7 @@ public struct HeldLease: Sendable, Hashable {
   public let ttlSeconds: Int64
 }
 
-/// A lock or a leadership that is held.
+/// A lock or a leadership that this client holds.
 public struct HeldLock: Sendable, Hashable {
   /// The holder's entry, which is first in the queue.
   public let place: QueuePlace

@@ -6,9 +6,9 @@ public import Primitives
 public struct SequentialKey: Sendable, Hashable {
   /// The key.
   public var key: Bytes
-  /// Its number, from 1.
+  /// The sequence number, starting at 1.
   public var number: Int64
-  /// The revision that created it.
+  /// The revision that created the key.
   public var revision: Revision
 }
 

@@ -23,7 +23,7 @@ public struct SoftwareTransaction: Sendable {
 
   fileprivate init(_ client: StoreClient) { self.client = client }
 
-  /// The value of a key, with this transaction's own writes; nil if there is none.
+  /// Returns the value of a key, including this transaction's own writes; nil if the key does not exist.
   public mutating func get(_ key: some BytesConvertible) async throws(KeelsonError) -> Bytes? {
     let key = key.storedBytes
     switch writes[key] {
@@ -37,7 +37,7 @@ public struct SoftwareTransaction: Sendable {
     return record?.value
   }
 
-  /// The keys and values of a range in the order of the keys, with this transaction's own writes.
+  /// Returns the keys and values of a range in key order, including this transaction's own writes.
   ///
   /// Each key found adds a condition to the commit, and a server allows 128 conditions by default.
   public mutating func range(
@@ -82,7 +82,7 @@ public struct SoftwareTransaction: Sendable {
   /// Whether the transaction failed because its snapshot was compacted.
   fileprivate var mustBeRunAgain: Bool { isTooOld }
 
-  /// Commits; false if something that was read has changed.
+  /// Commits the buffered writes. Returns false if a key that was read has changed.
   fileprivate func commit() async throws(KeelsonError) -> Bool {
     if writes.isEmpty { return true }
     var transaction = Transaction()

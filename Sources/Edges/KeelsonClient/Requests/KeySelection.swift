@@ -13,24 +13,24 @@ public struct KeySelection: Sendable, Hashable {
     self.rangeEnd = rangeEnd
   }
 
-  /// One key.
+  /// Selects one key.
   public static func key(_ key: some BytesConvertible) -> Self {
     Self(key: key.storedBytes, rangeEnd: [])
   }
 
-  /// All keys that begin with `prefix`; an empty one means all keys.
+  /// Selects all keys with `prefix`; an empty prefix selects all keys.
   public static func prefix(_ prefix: some BytesConvertible) -> Self {
     let prefix = prefix.storedBytes
     return prefix.isEmpty ? .all : Self(key: prefix, rangeEnd: successor(ofPrefix: prefix))
   }
 
-  /// The keys from `first` up to, but not including, `end`.
+  /// Selects the keys from `first` up to, but not including, `end`.
   public static func range(_ first: some BytesConvertible, upTo end: some BytesConvertible) -> Self
   {
     Self(key: first.storedBytes, rangeEnd: end.storedBytes)
   }
 
-  /// The keys from `first` on.
+  /// Selects all keys greater than or equal to `first`.
   public static func from(_ first: some BytesConvertible) -> Self {
     let first = first.storedBytes
     return Self(key: first.isEmpty ? [0] : first, rangeEnd: [0])
@@ -39,7 +39,7 @@ public struct KeySelection: Sendable, Hashable {
   /// All keys.
   public static let all = Self(key: [0], rangeEnd: [0])
 
-  /// The first key after all that begin with `prefix`; one zero byte if there is none.
+  /// Returns the range end for a prefix: the first key after all keys with it, or one zero byte if there is none.
   static func successor(ofPrefix prefix: Bytes) -> Bytes {
     guard let last = prefix.lastIndex(where: { $0 < 0xff }) else { return [0] }
     var end = Bytes(prefix[...last])

@@ -46,9 +46,9 @@ public struct RangeRequest: Sendable, Hashable {
   public var sortTarget = SortTarget.key
   /// Whether the member may respond from its local state, which is faster but can be stale.
   public var isSerializable = false
-  /// Leaves the values out.
+  /// Whether to omit the values.
   public var keysOnly = false
-  /// Returns only the count, without records.
+  /// Whether to return only the count, without records.
   public var countOnly = false
   /// The lower bound on the mod revision of the records; zero means no bound.
   public var minModRevision = Revision.zero
@@ -59,7 +59,7 @@ public struct RangeRequest: Sendable, Hashable {
   /// The upper bound on the create revision of the records; zero means no bound.
   public var maxCreateRevision = Revision.zero
 
-  /// Reads these keys, at the newest or at the given revision.
+  /// Creates a request for these keys, at the current or the given revision.
   public init(_ keys: KeySelection, revision: Revision = .zero) {
     self.keys = keys
     self.revision = revision

@@ -20,7 +20,7 @@ public struct Transaction: Sendable, Hashable {
   /// The operations to run otherwise.
   public var failure: [StoreOperation] = []
 
-  /// A transaction without conditions and operations.
+  /// Creates an empty transaction.
   public init() {}
 
   /// Returns a copy with additional conditions.
@@ -87,7 +87,7 @@ public indirect enum StoreOperation: Sendable, Hashable {
   }
 }
 
-/// The short name, for files that do not import Foundation, which has an `Operation` of its own.
+/// A short name for `StoreOperation`. It is ambiguous in files that import Foundation.
 public typealias Operation = StoreOperation
 
 /// A comparison in a transaction, on one key or on all keys of a range.
@@ -140,7 +140,7 @@ public struct Condition: Sendable, Hashable {
     }
   }
 
-  /// Compares the number of writes since the key was created; 0 if it does not exist.
+  /// Compares the key's version: the number of writes since its creation, or 0 if it does not exist.
   public static func version(
     _ key: some BytesConvertible, _ relation: Relation, _ version: Int64
   ) -> Self {
@@ -160,7 +160,7 @@ public struct Condition: Sendable, Hashable {
     }
   }
 
-  /// Compares the revisions that created all these keys; zero if there is none.
+  /// Compares the create revision of every key in the range. An empty range compares as zero.
   public static func created(
     of keys: KeySelection, _ relation: Relation, _ revision: Revision
   ) -> Self {
@@ -170,7 +170,7 @@ public struct Condition: Sendable, Hashable {
     }
   }
 
-  /// Compares the revisions that last changed all these keys; zero if there is none.
+  /// Compares the mod revision of every key in the range. An empty range compares as zero.
   public static func modified(
     of keys: KeySelection, _ relation: Relation, _ revision: Revision
   ) -> Self {
@@ -190,7 +190,7 @@ public struct Condition: Sendable, Hashable {
     }
   }
 
-  /// Compares the lease of the key; none if it has none, or does not exist.
+  /// Compares the key's lease ID, which is `.none` if the key has no lease or does not exist.
   public static func lease(
     _ key: some BytesConvertible, _ relation: Relation, _ lease: LeaseID
   ) -> Self {

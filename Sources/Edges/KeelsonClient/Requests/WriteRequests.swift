@@ -2,7 +2,7 @@ package import EtcdProtocol
 internal import FoundationEssentials
 public import Primitives
 
-/// One key to write.
+/// A request to write one key.
 public struct PutRequest: Sendable, Hashable {
   /// The key; not empty.
   public var key: Bytes
@@ -12,12 +12,12 @@ public struct PutRequest: Sendable, Hashable {
   public var lease: LeaseID
   /// Whether the response includes the previous record.
   public var returnsPrevious = false
-  /// Keeps the key's current value; `value` must be empty.
+  /// Whether to keep the key's current value. If so, `value` must be empty.
   public var keepsValue = false
-  /// Keeps the key's current lease; `lease` must be `.none`.
+  /// Whether to keep the key's current lease. If so, `lease` must be `.none`.
   public var keepsLease = false
 
-  /// Writes a key, by default without a lease.
+  /// Creates a request to write a key, by default without a lease.
   public init(
     _ key: some BytesConvertible, _ value: some BytesConvertible, lease: LeaseID = .none
   ) {
@@ -38,14 +38,14 @@ public struct PutRequest: Sendable, Hashable {
   }
 }
 
-/// Keys to delete.
+/// A request to delete keys.
 public struct DeleteRequest: Sendable, Hashable {
   /// The keys to delete.
   public var keys: KeySelection
   /// Whether the response includes the deleted records.
   public var returnsPrevious: Bool
 
-  /// Deletes these keys.
+  /// Creates a request to delete these keys.
   public init(_ keys: KeySelection, returnsPrevious: Bool = false) {
     self.keys = keys
     self.returnsPrevious = returnsPrevious

@@ -9,9 +9,9 @@ public struct RangeResponse: Sendable, Hashable {
 
   /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
-  /// The records, at most as many as the limit. Cost: an array, sharing the contents.
+  /// The records, up to the request's limit. Cost: allocates an array, but does not copy keys or values.
   public var records: [KeyValue] { message.kvs.map(KeyValue.init) }
-  /// Whether the limit left records out.
+  /// Whether the range has more records than the limit allowed.
   public var hasMore: Bool { message.more }
   /// The number of keys in the range, regardless of the limit.
   public var count: Int64 { message.count }

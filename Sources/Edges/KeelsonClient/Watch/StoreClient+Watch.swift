@@ -41,7 +41,7 @@ public struct Watch: AsyncSequence, Sendable {
   public struct Iterator: AsyncIteratorProtocol {
     let session: WatchSession
 
-    /// The next response; nil when the task is cancelled.
+    /// Returns the next response; nil when the task is cancelled.
     public mutating func next() async throws(KeelsonError) -> WatchResponse? {
       do throws(KeelsonError) {
         return try await session.next()
@@ -51,7 +51,7 @@ public struct Watch: AsyncSequence, Sendable {
       }
     }
 
-    /// The next response; nil when the task is cancelled.
+    /// Returns the next response; nil when the task is cancelled.
     public mutating func next(
       isolation actor: isolated (any Actor)?
     ) async throws(KeelsonError) -> WatchResponse? { try await next() }

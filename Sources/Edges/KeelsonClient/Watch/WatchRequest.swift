@@ -6,7 +6,7 @@ public import Primitives
 public struct WatchRequest: Sendable, Hashable {
   /// The keys to watch.
   public var keys: KeySelection
-  /// The first revision whose changes are wanted; zero means from now on.
+  /// The first revision to watch; zero starts after the current revision.
   public var startRevision: Revision
   /// Whether events include the previous record.
   public var returnsPrevious = false
@@ -14,12 +14,12 @@ public struct WatchRequest: Sendable, Hashable {
   public var notifiesProgress = false
   /// Whether the sequence starts with a response without events, once the watch is established.
   public var announcesCreation = false
-  /// Leaves puts out.
+  /// Whether to filter out put events.
   public var omitsPuts = false
-  /// Leaves deletions out.
+  /// Whether to filter out delete events.
   public var omitsDeletions = false
 
-  /// Watches these keys, from now on or from a revision.
+  /// Creates a request to watch these keys, from now on or from a revision.
   public init(_ keys: KeySelection, startRevision: Revision = .zero) {
     self.keys = keys
     self.startRevision = startRevision

@@ -48,7 +48,7 @@ final class WatchSession: Sendable {
     try? await stream.send(bytes)
   }
 
-  /// The next response for the user; nil after the end.
+  /// Returns the next response for the caller; nil once the watch has ended.
   func next() async throws(KeelsonError) -> WatchResponse? {
     let hadReader = state.withLock { state in
       defer { state.hasReader = true }

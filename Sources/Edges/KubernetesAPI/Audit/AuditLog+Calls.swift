@@ -93,7 +93,7 @@ private struct KeyedObject {
   private(set) var namespace = ""
   private(set) var name = ""
 
-  /// Returns nil if the range is outside `/registry/`.
+  /// Parses a key range. Returns nil if it is outside `/registry/`.
   init?(_ keys: KeyRange) {
     guard keys.divided(by: KeyRequests.keys).inside != nil else { return nil }
     let location = KeyRequests(.kubernetes).location(of: keys)

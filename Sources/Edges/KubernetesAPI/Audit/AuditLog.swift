@@ -18,7 +18,7 @@ public final class AuditLog: Sendable {
 
   private struct State {
     var events: [Event] = []
-    /// The approximate memory of the queued events and of the batch that is being written.
+    /// The approximate size in bytes of the queued events and of the batch that is being written.
     var byteCount = 0
     var isClosed = false
   }
@@ -42,7 +42,7 @@ public final class AuditLog: Sendable {
   /// How long shutdown waits for a stalled disk.
   private static let stopTimeoutMilliseconds = 2_000
 
-  /// - Parameter log: receives warnings about dropped events.
+  /// Creates an audit log. `log` receives warnings about dropped events.
   public init(
     _ policy: AuditPolicy, to file: LogFile, log: @escaping @Sendable (MemberNotice) -> Void
   ) {

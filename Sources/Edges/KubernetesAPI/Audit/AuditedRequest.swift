@@ -14,7 +14,7 @@ final class AuditedRequest: @unchecked Sendable {
   private let log: AuditLog
   private let received = AuditLog.now
   private var isAuthenticated = false
-  /// Nil before the audit policy is evaluated, and if the policy skips the request.
+  /// The audit record. Nil before the audit policy is evaluated, and if the policy skips the request.
   private var record: AuditRecord?
 
   init(_ id: String, _ request: HTTPRequest, _ query: QueryParameters, in log: AuditLog) {
@@ -56,7 +56,7 @@ final class AuditedRequest: @unchecked Sendable {
     by authorizer: any Authorizer
   ) {
     guard record != nil else { return }
-    // If the authorizer would allow a denied request, the denial has another cause, which the response states.
+    // Omit the authorizer's reason if its decision differs, because the denial then has another cause.
     let matchesAuthorizer = authorizer.allows(access, to: requester) == isAllowed
     record?.setDecision(
       isAllowed, because: matchesAuthorizer ? authorizer.reason(for: access, of: requester) : "")

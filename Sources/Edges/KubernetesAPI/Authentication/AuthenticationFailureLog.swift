@@ -7,8 +7,7 @@ final class AuthenticationFailureLog: Sendable {
 
   init(_ log: @escaping @Sendable (MemberNotice) -> Void) { self.log = log }
 
-  /// - Parameter credential: the kind of credential, such as `a bearer token`.
-  /// - Parameter address: the client's address.
+  /// Logs that the client at `address` presented an invalid `credential`, such as `a bearer token`.
   func note(_ credential: String, _ reason: String, from address: String) {
     guard let suppressed = allowance.take() else { return }
     var details = [

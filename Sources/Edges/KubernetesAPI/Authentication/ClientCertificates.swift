@@ -19,7 +19,7 @@ final class ClientCertificates: Sendable {
   /// Whether the cached revocations are current. Cheap enough for an event loop.
   var isUpToDate: Bool { revocations.current != nil }
 
-  /// Reads the revocations if they have changed. May block on the engine.
+  /// Reads the revocations if they have changed. May block on disk I/O.
   func refresh() throws(APIError) { _ = try revocations.refresh() }
 
   /// Returns why the client's certificate is no longer valid, or nil if it is valid or absent.

@@ -15,7 +15,7 @@ public struct OpenIDConfiguration: Sendable {
   public var rules: OpenIDRules
   /// The accepted signing algorithms, by their JWS names.
   public var allowedMethods: [String]
-  /// Verifies the issuer's TLS certificate.
+  /// The CAs that verify the issuer's TLS certificate.
   public var trust: ServerTrust
 
   /// The supported signing algorithms.
@@ -42,7 +42,7 @@ final class OpenIDIssuer: Sendable {
     var keys: [TokenKey] = []
     /// The time of the last successful fetch.
     var arrival: MonotonicTime?
-    /// The start of the last fetch.
+    /// The start time of the last key fetch.
     var attempt: MonotonicTime?
     /// The error of the last fetch, if it failed.
     var failure: String?
@@ -60,7 +60,7 @@ final class OpenIDIssuer: Sendable {
 
   /// The minimum interval between fetches, however many tokens name unknown keys.
   private static let fetchInterval = Duration.seconds(10)
-  /// Keys are fetched again after this time, because the issuer may have revoked some.
+  /// The maximum age of the cached keys. They are then fetched again, because the issuer may have revoked some.
   private static let lifetime = Duration.seconds(3_600)
   private static let fetchSeconds = 10.0
   private static let keysMax = 100
@@ -100,7 +100,7 @@ final class OpenIDIssuer: Sendable {
     let (keys, arrival, failure) = state.withLock { ($0.keys, $0.arrival, $0.failure) }
     let named = keys.filter { token.keyID == nil || $0.id == token.keyID }
     guard named.contains(where: { $0.hasSigned(token) }) else {
-      // A new key may reuse the ID of an old one.
+      // A new key may reuse the ID of an old one, so fetch the keys before rejecting the signature.
       if !isFinalAttempt, canFetch { return nil }
       return .unauthenticated(
         failure ?? "oidc: verify token: no key of the issuer matches the signature")
@@ -108,7 +108,7 @@ final class OpenIDIssuer: Sendable {
     do throws(OpenIDRules.ValidationError) {
       let (requester, end) = try configuration.rules.user(of: token.claims, at: now)
       verified.note(Verified(requester: requester, end: end), for: text)
-      // A concurrent fetch may have removed the signing key.
+      // A concurrent fetch may have removed the signing key, so discard the cached verifications.
       if state.withLock({ $0.arrival }) != arrival { verified.forgetAll() }
       return TokenResult(requester, for: audiences, rules)
     } catch {

@@ -24,7 +24,7 @@ final class RequestAuthenticator: Sendable {
   /// The audiences that a token must match to authenticate a request.
   private let audiences: [String]
 
-  /// - Parameter log: receives authentication failures.
+  /// Creates an authenticator that reports authentication failures to `log`.
   init(
     _ configuration: AuthenticationOptions, _ member: Member, _ readers: ReaderScheduler,
     _ metrics: AuthenticationMetrics, log: @escaping @Sendable (MemberNotice) -> Void
@@ -47,7 +47,7 @@ final class RequestAuthenticator: Sendable {
 
   // MARK: Requests
 
-  /// Authenticates a request without blocking. Returns nil if `findSender` is needed.
+  /// Authenticates a request without blocking. Returns nil if it must wait, in which case use `findSender`.
   /// - Throws: 401 for an invalid certificate or token.
   func sender(
     of request: HTTPRequest, at seconds: Int64? = nil
@@ -135,7 +135,7 @@ final class RequestAuthenticator: Sendable {
   /// Returns a 401 with the reason. The client has proved that it holds the certificate's key, so it may learn why.
   private func unauthorized(of request: HTTPRequest, certificate reason: String) -> APIError {
     var error = unauthorized(of: request, "a client certificate", reason)
-    // The text after the colon is advice for the server's operator.
+    // Omit the text after the colon, which is advice for the server's operator.
     let end = reason.firstRange(of: ": ")?.lowerBound ?? reason.endIndex
     error.message = String(reason[..<end])
     return error
@@ -144,7 +144,7 @@ final class RequestAuthenticator: Sendable {
   // MARK: Long-running requests
 
   /// Verifies again the certificate or token that authenticated `sender`.
-  /// - Parameter isFinalAttempt: whether this thread may block on the engine.
+  /// - Parameter isFinalAttempt: whether this thread may block on disk I/O.
   /// - Returns: false if the check would block, which never happens with `isFinalAttempt`.
   /// - Throws: 401 if the credential is no longer valid.
   func reverify(
@@ -208,7 +208,7 @@ final class RequestAuthenticator: Sendable {
       if !isAccepted { completion(.failure(.tooManyRequests)) }
     }
     if let openID, issuer(of: token) == .openID { return openID.fetch(last) }
-    // Another member may just have created the service account and signed the token.
+    // Wait for a read barrier: another member may just have created the service account and signed the token.
     member.linearizableRead { result in
       if case .failure(let error) = result { return completion(.failure(APIError(error))) }
       last()
@@ -245,7 +245,7 @@ final class RequestAuthenticator: Sendable {
       record = try? member.store.readRecord(key)
     }
     let requester = record.flatMap { token.requester(by: $0, at: Int64(time(nil))) }
-    // Another member may just have created the Secret.
+    // Another member may just have created the Secret, so retry after a read barrier.
     if requester == nil, !isFinalAttempt { return nil }
     return TokenResult(requester, for: audiences, rules)
   }
@@ -256,7 +256,7 @@ final class RequestAuthenticator: Sendable {
 
   /// Returns the issuer that a JWT claims, without verifying it. Nil if the issuer is not trusted.
   private func issuer(of token: String) -> Issuer? {
-    // Cached tokens need no parsing.
+    // A token in a verification cache needs no parsing.
     if accounts.hasVerified(token) { return .accounts }
     if let openID, openID.hasVerified(token) { return .openID }
     guard let read = JSONWebToken(Bytes(token.utf8), bytesMax: KubernetesLimits.bearerTokenBytes)

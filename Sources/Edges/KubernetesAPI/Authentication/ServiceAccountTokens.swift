@@ -19,7 +19,7 @@ final class ServiceAccountTokens: Sendable {
     let requester: UserInfo
     /// The mod revisions of the bound objects at the last successful validation. Empty before the first.
     var revisions: [Revision] = []
-    /// When that validation expires even if the objects do not change.
+    /// The Unix time at which the cached validation expires, even if the bound objects do not change.
     var end = Int64.max
   }
 
@@ -43,7 +43,7 @@ final class ServiceAccountTokens: Sendable {
   func hasVerified(_ token: String) -> Bool { verified.finding(for: token) != nil }
 
   /// Authenticates a token for `audiences`. Returns nil if the result must wait.
-  /// - Parameter isFinalAttempt: whether a read barrier has passed and this thread may block on the engine. Otherwise a
+  /// - Parameter isFinalAttempt: whether a read barrier has passed and this thread may block on disk I/O. Otherwise a
   ///   rejection that depends on the store is not final.
   func review(_ text: String, for audiences: [String], isFinalAttempt: Bool) -> TokenResult? {
     do throws(APIError) {

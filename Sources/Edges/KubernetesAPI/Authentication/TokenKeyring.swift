@@ -35,10 +35,10 @@ final class TokenKeyring: Sendable {
   /// The keys, with the signing key first, or nil if `refresh` is needed. Cheap enough for an event loop.
   var current: [TokenKey]? { cache.current }
 
-  /// Reads the keys if they have changed. May block on the engine.
+  /// Reads the keys if they have changed. May block on disk I/O.
   func refresh() throws(APIError) -> [TokenKey] { try cache.refresh() }
 
-  /// Signs `claims` as a JWT. If there is no key yet, generates one and returns nil. May block on the engine.
+  /// Signs `claims` as a JWT. If there is no key yet, generates one and returns nil. May block on disk I/O.
   func sign(_ claims: Bytes) -> String? {
     guard let keys = try? refresh() else { return nil }
     if keys.isEmpty { prepare { _ in } }
@@ -62,7 +62,7 @@ final class TokenKeyring: Sendable {
 
   private func makeFirst() {
     do throws(APIError) {
-      // Another caller may just have stored a key.
+      // Read the keys again, because another caller may just have stored one.
       let keys = try refresh()
       if !keys.isEmpty { return finish(.success(keys)) }
       guard let key = try? makeKey() else {

@@ -10,7 +10,7 @@ final class AdmissionRecordCache: Sendable {
   private struct Needs: Hashable {
     let keys: [Bytes]
 
-    // `Array` would hash byte by byte.
+    // Hashes each key as a whole, because `Array` would hash it byte by byte.
     func hash(into hasher: inout Hasher) {
       for key in keys { unsafe key.withUnsafeBytes { unsafe hasher.combine(bytes: $0) } }
     }
@@ -19,11 +19,11 @@ final class AdmissionRecordCache: Sendable {
   private let store: Store
   private let cache: PrefixCache<[Needs: [Bytes: StoredRecord]]>
 
-  /// The most records under one prefix that are read on an event loop.
+  /// The maximum number of records under one prefix that are read on an event loop.
   private static let recordsMax = 16
-  /// At this limit the cache is cleared.
+  /// The maximum number of cache entries. At the limit, the cache is cleared.
   private static let entriesMax = 512
-  /// Only records under these prefixes are cached.
+  /// The key prefixes whose records are cached.
   private static let prefixes = [
     "ingressclasses", "limitranges", "namespaces", "priorityclasses", "runtimeclasses",
     "serviceaccounts", "storageclasses",

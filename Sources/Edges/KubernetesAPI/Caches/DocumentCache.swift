@@ -43,7 +43,7 @@ final class DocumentCache: Sendable {
     var kinds = ResourceTable.kubernetes
     var documents: [Key: Document] = [:]
     var byteCount = 0
-    /// The first job is running.
+    /// The queue of document builds. The first one is running.
     var jobs: [Job] = []
 
     mutating func reset(_ new: ResourceTable) {
@@ -53,7 +53,7 @@ final class DocumentCache: Sendable {
     }
   }
 
-  /// Above this size the cache is cleared.
+  /// The maximum size of the cache in bytes. Above it, the cache is cleared.
   private static let bytesMax = 32 * 1024 * 1024
   private static let overheadBytes = 512
 
@@ -135,7 +135,7 @@ final class DocumentCache: Sendable {
   private static func insert(_ document: Document, as key: Key, in state: inout State) {
     if state.byteCount > bytesMax { state.reset(state.kinds) }
     state.documents[key] = document
-    // The key counts too, because it comes from the client's `Accept` header and may be long.
+    // Count the cache key too, because it comes from the client's `Accept` header and may be long.
     state.byteCount +=
       document.response.body.count + (document.compressed?.count ?? 0) + key.form.utf8.count
       + overheadBytes

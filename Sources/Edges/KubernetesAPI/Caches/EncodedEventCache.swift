@@ -7,7 +7,7 @@ internal import Synchronization
 
 /// Caches recently encoded watch events, so that the watches of a resource encode each event only once.
 final class EncodedEventCache: Sendable {
-  /// One encoding of an event. An event has few, because it concerns a single object.
+  /// A watch event, encoded in one API version and format.
   private struct Event {
     var kind: ChangeKind
     var apiVersion: String
@@ -26,7 +26,7 @@ final class EncodedEventCache: Sendable {
     var byteCount = 0
   }
 
-  /// The cache is small, because watches deliver the same event at about the same time.
+  /// The maximum number of cached events. Few are needed, because watches deliver an event at about the same time.
   private static let changesMax = 256
   private static let bytesMax = 16 * 1024 * 1024
 

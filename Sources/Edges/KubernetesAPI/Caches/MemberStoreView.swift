@@ -3,7 +3,7 @@ internal import MVCC
 internal import Primitives
 internal import Serialization
 
-/// The view of a member's store that controllers and quota admission use. Reads may block on the engine.
+/// The view of a member's store that controllers and quota admission use. Reads may block on disk I/O.
 struct MemberStoreView: StoreView {
   let kinds: ResourceTable
   let store: Store

@@ -13,7 +13,7 @@ final class QuotaIndex: Sendable {
   private let changes: ChangeCounter
   /// The value of `changes` when the store was last found to have no quotas.
   private let emptyCount = Atomic<Int64>(-1)
-  /// One lock for each namespace.
+  /// One lock for each namespace, which serializes the writes that are subject to its quotas.
   let locks = KeyedMutex(waitingMax: KubernetesLimits.waitingQuotaChanges)
 
   init(_ store: Store) {
@@ -24,7 +24,7 @@ final class QuotaIndex: Sendable {
   /// Returns the namespace whose quotas apply to a write, or nil if none apply. Cheap enough for an event loop.
   /// - Parameter exists: whether the object exists. With nil, it is looked up.
   func namespace(limiting write: @autoclosure () -> WriteRequest, exists: Bool?) -> String? {
-    // Read the counter first, so that a concurrently created quota invalidates the result.
+    // Read the change counter first, so that a concurrently created quota invalidates the cached result.
     let count = changes.count
     if emptyCount.load(ordering: .relaxed) == count { return nil }
     let write = write()

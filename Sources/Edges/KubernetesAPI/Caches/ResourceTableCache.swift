@@ -10,13 +10,13 @@ internal import Synchronization
 ///
 /// CRDs are large and rarely change, so they are read on demand, and again only after a change.
 final class ResourceTableCache: Sendable {
-  /// An immutable table, which many requests share.
+  /// An immutable resource table, which many requests share.
   final class Version: Sendable {
     let table: ResourceTable
 
     fileprivate init(_ table: ResourceTable) { self.table = table }
 
-    /// The built-in resources alone.
+    /// The resource table without CRDs.
     static let kubernetes = Version(.kubernetes)
   }
 
@@ -29,25 +29,25 @@ final class ResourceTableCache: Sendable {
     cache = PrefixCache(store, prefixes: [Self.crdPrefix], empty: .kubernetes)
   }
 
-  /// Returns a table that can resolve `path`, or nil if CRDs must be read first. Cheap enough for an event loop.
+  /// Returns a resource table that can resolve `path`, or nil if CRDs must be read first. Does not block.
   func version(for path: String) -> Version? {
     Self.isBuiltInGroup(path) ? cache.last : cache.current
   }
 
-  /// Reads the CRDs if they have changed. May be slow, and block on the engine.
-  /// - Throws: if the store cannot be read. A stale table would make callers overlook objects.
+  /// Reads the CRDs if they have changed. May be slow, and block on disk I/O.
+  /// - Throws: if the store cannot be read. A stale resource table would make callers overlook objects.
   func refresh() throws(StoreError) -> Version {
     try cache.refresh { last, records in
       var table = ResourceTable.kubernetes
       for crd in StoredCRDs.served(records.map { ($0.key, StoredValue($0.value)) }) {
         table.define(crd)
       }
-      // Reuse an equal table's storage, which makes later comparisons cheap.
+      // Reuse the previous resource table if it is equal, which makes later comparisons cheap.
       return table == last.table ? last : Version(table)
     }
   }
 
-  /// Like `refresh`, but throws the error that restarts the controllers.
+  /// Returns the current resource table for the controllers, which restart if it throws.
   func current() throws(StoreFailure) -> ResourceTable {
     do throws(StoreError) { return try refresh().table } catch {
       throw StoreFailure("the store cannot be read: \(error)", isFinal: true)

@@ -13,11 +13,11 @@ final class ServiceIndex: Sendable {
   private struct State {
     /// The allocations of each Service, by its key.
     var claims: [Bytes: ServiceAllocations] = [:]
-    /// `claims` and the allocator's IPAddress objects include all changes up to this revision.
+    /// The revision up to which `claims` and the allocator's IPAddress objects are current.
     var revision = Revision.zero
     /// All allocations, and the state that the range records will have once all in-flight writes are committed.
     var allocator = ServiceAllocator(ranges: ServiceIndex.ranges)
-    /// The allocations of uncommitted writes, by the number that `begin` returned.
+    /// The allocations of uncommitted writes, by the reservation ID that `begin` returned.
     var inFlight: [Int: ServiceAllocations] = [:]
     var lastNumber = 0
     /// Allocations that a Service has released, but that another one may still hold.
@@ -30,7 +30,7 @@ final class ServiceIndex: Sendable {
   static let kubernetesClusterIP = "10.96.0.1"
   private static let prefix = ResourceType.builtIn("services").prefix()
 
-  /// Up to this many store events of any kind are replayed. Beyond that, all Services are scanned.
+  /// The maximum number of store events, for any key, to replay. Beyond it, all Services are scanned instead.
   private static let changesMax = 4_096
 
   private let store: Store
@@ -38,10 +38,11 @@ final class ServiceIndex: Sendable {
 
   init(_ store: Store) { self.store = store }
 
-  /// Returns an allocator with the current allocations. May block on the engine.
+  /// Returns an allocator with the current allocations. May block on disk I/O.
   func allocator() throws(StoreError) -> ServiceAllocator {
     try state.withLock { (state) throws(StoreError) in
-      // Read the range records before the Services. If they are unchanged at commit time, no allocation was missed.
+      // Read the RangeAllocation records before the Services: if they are unchanged at commit, no allocation was
+      // missed.
       var states: [Bytes: RecordState] = [:]
       var newest = Revision.zero
       for key in state.allocator.rangeKeys {
@@ -57,24 +58,25 @@ final class ServiceIndex: Sendable {
     }
   }
 
-  /// Reserves the allocations of a plan that is about to be proposed. Call it before the next `allocator()`.
-  /// - Returns: the number to pass to `end`, or nil if there is nothing to track.
+  /// Reserves the allocations of a write that is about to be proposed. Call it before the next `allocator()`.
+  /// - Returns: the reservation ID to pass to `end`, or nil if there is nothing to track.
   func begin(_ plan: WritePlan) -> Int? {
     state.withLock { state in
       guard let claims = state.allocator.reserve(plan) else { return nil }
       state.lastNumber += 1
-      // A Service that is being deleted holds nothing afterwards.
+      // A deleted Service has no allocations.
       state.inFlight[state.lastNumber] = plan.change == .delete ? ServiceAllocations() : claims
       return state.lastNumber
     }
   }
 
-  /// Reports whether a reserved plan was committed. Thread-safe.
+  /// Ends a reservation, and frees its allocations unless the write was committed. Thread-safe.
   func end(_ number: Int, isWritten: Bool) {
     state.withLock { state in
       let claims = state.inFlight.removeValue(forKey: number)
       if !isWritten, let claims { state.released.formUnion(claims) }
-      // The next plan is compared with the store again. Plans that were proposed after a failed one fail too.
+      // Drop the predicted range record states, so that the next write reads the store. Writes proposed after a failed
+      // one fail too.
       if !isWritten || state.inFlight.isEmpty { state.allocator.rangeStates = [:] }
     }
   }
@@ -145,7 +147,7 @@ final class ServiceIndex: Sendable {
     return Set(try store.range(present).records.map(\.key))
   }
 
-  /// - Parameter claims: the Service's allocations, or nil if it was deleted.
+  /// Records a Service's allocations, which are nil if it was deleted.
   private func note(_ claims: ServiceAllocations?, of key: Bytes, in state: inout State) {
     let previous = state.claims[key]
     if previous == claims { return }

@@ -11,7 +11,7 @@ final class PrefixCache<Value: Sendable>: Sendable {
   private let store: Store
   private let prefixes: [Bytes]
   private let changes: ChangeCounter
-  /// The value, and the `generation` that it was read at.
+  /// The cached value, and the `generation` at which it was read.
   private let state: Mutex<(value: Value, generation: Int64?)>
   /// Serializes `refresh`.
   private let reading = Mutex<Void>(())
@@ -25,10 +25,10 @@ final class PrefixCache<Value: Sendable>: Sendable {
     state = Mutex((empty, prefixes.allSatisfy(store.hasNoKeys) ? generation : nil))
   }
 
-  /// The value, or nil if `refresh` is needed. Cheap enough for an event loop.
+  /// The cached value, or nil if `refresh` is needed. Cheap enough for an event loop.
   var current: Value? { lookup(at: generation) { $0 } }
 
-  /// Rebuilds a stale value from its predecessor and all records. May be slow, and block on the engine.
+  /// Rebuilds a stale value from its predecessor and all records. May be slow, and block on disk I/O.
   func refresh(_ build: (Value, [StoredRecord]) -> Value) throws(StoreError) -> Value {
     try reading.withLock { (_) throws(StoreError) in
       if let current { return current }
@@ -47,10 +47,10 @@ final class PrefixCache<Value: Sendable>: Sendable {
     }
   }
 
-  /// Increases with every change. Read it before the store, so that a concurrent change invalidates the result.
+  /// The number of changes to the keys. Read it before the store, so that a concurrent change invalidates the result.
   var generation: Int64 { changes.count }
 
-  /// The value that was stored last, even if it is stale.
+  /// The most recently cached value, even if it is stale.
   var last: Value { state.withLock { $0.value } }
 
   /// Returns a part of the value, or nil if the value was not read at `generation`.
@@ -72,7 +72,7 @@ final class PrefixCache<Value: Sendable>: Sendable {
 final class RecordCache<Value: Sendable>: Sendable {
   private struct Entry: Sendable {
     var value: Value
-    /// Zero if the key does not exist.
+    /// The key's mod revision, or zero if the key does not exist.
     var modRevision = Revision.zero
     /// The store's revision at the last successful validation.
     var validatedAt: Revision?
@@ -94,7 +94,7 @@ final class RecordCache<Value: Sendable>: Sendable {
     entry = Mutex(Entry(value: absent))
   }
 
-  /// The value, or nil if `refresh` is needed. Cheap enough for an event loop.
+  /// The cached value, or nil if `refresh` is needed. Cheap enough for an event loop.
   var current: Value? {
     // Read the revision first, so that the next call notices a concurrent write.
     let revision = store.currentRevision
@@ -110,7 +110,7 @@ final class RecordCache<Value: Sendable>: Sendable {
   /// The value that was read last, even if it is stale.
   var last: Value { entry.withLock { $0.value } }
 
-  /// Reads the key if it has changed. May block on the engine.
+  /// Reads the key if it has changed. May block on disk I/O.
   func refresh() throws(APIError) -> Value {
     if let current { return current }
     var new = Entry(value: absent)

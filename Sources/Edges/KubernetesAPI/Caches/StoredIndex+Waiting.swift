@@ -3,7 +3,7 @@ internal import Environment
 internal import Primitives
 internal import Synchronization
 
-/// The threads on which an index is read and waited for.
+/// The threads that load a `StoredIndex` and serve the requests that wait for it.
 struct IndexThreads: Sendable {
   let readers: ReaderScheduler
   /// Whether the server is shutting down, and so waits for all queued work.
@@ -25,7 +25,7 @@ struct IndexWaiters: Sendable {
   /// Whether a `serveWaiters` loop is active.
   var isServing = false
 
-  /// The oldest waiter. If there is none, reading this clears `isServing`.
+  /// The oldest waiting request. If there is none, reading this clears `isServing`.
   var first: Waiter? {
     mutating get {
       if all.isEmpty { isServing = false }

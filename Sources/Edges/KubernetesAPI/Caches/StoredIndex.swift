@@ -17,14 +17,14 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     case partial
     /// Older events must be read from the store's history first.
     case behind(WatchStream)
-    /// There is no watch.
+    /// The watch was cancelled or never started, so a full load is needed.
     case lost
   }
 
   private struct Feed {
-    /// Nil if there is no watch.
+    /// The watch that keeps the index current, if any.
     var stream: WatchStream?
-    /// A value of the change counter, and a revision that includes all the changes that it counted.
+    /// A sampled count of changes to the indexed keys, and a revision that includes all those changes.
     var counted: (changes: Int64, revision: Revision) = (-1, .zero)
   }
 
@@ -32,10 +32,10 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   private let watches: WatchHub
   private let changes: ChangeCounter
   private let index = Mutex(Index())
-  /// Held only briefly, because event loops wait for it.
+  /// The watch state. Hold the lock only briefly, because event loops wait for it.
   private let feed = Mutex(Feed())
-  /// Whether older events are still unread, so that an idle watch does not mean a current index. Set while `feed` is
-  /// locked.
+  /// Whether events must still be read from history, so that the index is stale even if the watch is idle. Set while
+  /// `feed` is locked.
   private let isBehind = Atomic<Bool>(false)
   /// Serializes slow reads.
   private let reading = Mutex<Void>(())
@@ -43,20 +43,20 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   /// The duration of the last full load.
   private let readingNanoseconds = Atomic<Int64>(0)
   private let hasPendingEvents = Atomic<Bool>(true)
-  /// The value of the change counter up to which the index is complete.
+  /// The number of changes to the indexed keys, as counted by `changes`, that the index includes.
   private let appliedCount = Atomic<Int64>(-1)
-  /// Every change up to this revision is in the index.
+  /// The revision up to which the index includes every change.
   private let reached = Atomic<Int64>(0)
-  /// The revision of the last relevant write through this member, which must be enforced once it is acknowledged.
+  /// The revision of this member's last write to an indexed object. Authorization must see it once it is acknowledged.
   private let written = Atomic<Int64>(0)
 
-  /// The size and the number of the event batches that an event loop applies in one call.
+  /// The size in bytes, and the number, of the event batches that an event loop applies in one call.
   private static var shortBytes: Int { 8_192 }
   private static var shortRounds: Int { 4 }
-  /// The batch size on reader threads.
+  /// The size in bytes of an event batch on a reader thread.
   private static var longBytes: Int { 1 << 20 }
   private static var pageRecords: Int64 { 1_000 }
-  /// The number of attempts at a full load that compaction interrupts.
+  /// The maximum number of attempts at a full load, which a compaction can interrupt.
   private static var attemptsMax: Int { 3 }
 
   init(_ store: Store, _ watches: WatchHub) {
@@ -89,7 +89,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
       : max(revision, Revision(written.load(ordering: .sequentiallyConsistent)))
   }
 
-  /// Like `isUpToDate`, for a result of `requiredRevision`.
+  /// Returns whether the index includes a revision from `requiredRevision`, after applying a few pending events.
   func tryCatchUp(through revision: Revision) -> Bool {
     if hasAllChanges { return true }
     if covers(revision), !hasPendingEvents.load(ordering: .acquiring) { return true }
@@ -159,7 +159,8 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     if feed.counted.revision <= revision { appliedCount.max(count, ordering: .releasing) }
   }
 
-  /// Returns whether the watch has yet to deliver `revision`, and the wait is still shorter than a full load.
+  /// Returns whether to keep waiting for the watch to deliver `revision`. The wait is limited to a full load's
+  /// duration.
   /// - Parameter since: the start of the wait.
   func expectsWatchDelivery(of revision: Revision, since: MonotonicTime) -> Bool {
     watches.published < revision && feed.withLock { $0.stream != nil }
@@ -188,14 +189,14 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     return cost > ReaderScheduler.longReadObjects && revisions <= Int64(cost)
   }
 
-  /// Updates the index up to `revision`, as defined by `isUpToDate`. May be slow and block on the engine, but never
+  /// Updates the index up to `revision`, as defined by `isUpToDate`. May be slow and block on disk I/O, but never
   /// waits for watch delivery.
   /// - Throws: if the store cannot be read. Authorization must not guess.
   func refresh(through revision: Revision = .zero) throws(APIError) {
     try read(through: requiredRevision(through: revision))
   }
 
-  /// Like `refresh`, for a result of `requiredRevision`.
+  /// Updates the index up to a revision from `requiredRevision`. May block on disk I/O.
   func read(through revision: Revision) throws(APIError) {
     try reading.withLock { (_) throws(APIError) in
       if hasAllChanges { return }
@@ -218,7 +219,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
         }
       }
       if covers(revision) { return }
-      // Watches lag behind readers, by seconds after a very large deletion.
+      // The watch has not delivered the revision, and can lag by seconds after a very large deletion, so reload.
       do throws(StoreError) { try readAll() } catch { throw .unreadableStore }
       if !covers(revision) {
         throw .unavailable("this member's authorization index is not up to date yet; try again")
@@ -232,12 +233,12 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     while true {
       do throws(StoreError) {
         let startTime = RequestTimes.now
-        // Read the counter first, so that concurrent changes are not marked as applied.
+        // Read the change counter first, so that concurrent changes are not marked as applied.
         let count = changes.count
         var (index, revision) = try read()
         let stream = follow(from: revision)
         let unneeded = feed.withLock { feed in
-          // The old watch may have advanced further, even if it has ended since. The index must never go back.
+          // Discard this load if the previous watch has advanced further, because the index must never move backwards.
           let last = Revision(reached.load(ordering: .acquiring))
           if last > revision || last == revision && feed.stream != nil {
             return stream

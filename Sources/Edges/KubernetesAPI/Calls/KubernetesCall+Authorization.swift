@@ -81,11 +81,11 @@ extension KubernetesCall {
         for: attributes, from: sender, context.authorizer)
       audit?.impersonate(requester)
     }
-    // Anonymous users never get resources, whatever RBAC grants them.
+    // Anonymous users may not access resources, regardless of their RBAC bindings.
     if requester.isAnonymous, attributes.path == nil {
       throw attributes.forbidden(for: requester.name)
     }
-    // RBAC denies the request here: `check` throws 403 unless a role or the Node authorizer allows it.
+    // `check` throws 403 unless RBAC or the Node authorizer allows the request.
     try context.authorizer.check(attributes, for: requester)
   }
 
@@ -180,7 +180,7 @@ extension KubernetesCall {
 
   // MARK: Waiting for indexes
 
-  /// Returns whether the indexes that decide this request include `revision`. Zero means the current revision.
+  /// Returns whether the RBAC index and, if needed, the node graph include `revision`. Zero means the current revision.
   func areAuthorizersCurrent(through revision: Revision = .zero) -> Bool {
     if authorization.isBypassed { return true }
     guard context.roles?.isUpToDate(through: revision) ?? true else { return false }
@@ -201,7 +201,7 @@ extension KubernetesCall {
   func needsNodeGraphSync(for attributes: @autoclosure () -> AuthorizationAttributes) -> Bool {
     guard !authorization.isBypassed, let nodes = context.nodes else { return false }
     if let impersonation = authorization.impersonation {
-      // The effective user is not known before `enforce`.
+      // The effective user is not known yet, so use the node graph if the impersonated user could be a node.
       authorization.usesNodeGraph = impersonation.mayBeNode
       return impersonation.mayBeNode
     }
@@ -218,7 +218,7 @@ extension KubernetesCall {
     reauthorize(through: context.member.store.currentRevision, then: body)
   }
 
-  /// Runs `body` once the indexes that decide about `subject` are current. Used by access reviews.
+  /// Runs `body` once the authorization indexes for `subject` are current. Used by access reviews.
   func withCurrentAuthorizers(
     for subject: UserInfo, _ body: @escaping @Sendable () throws(APIError) -> Void
   ) throws(APIError) {

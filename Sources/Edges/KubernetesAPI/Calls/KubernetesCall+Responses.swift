@@ -5,7 +5,7 @@ internal import Primitives
 internal import Requests
 
 extension KubernetesCall {
-  /// From this size, compression counts as a long read.
+  /// The response size in bytes from which compression counts as a long read.
   private static let longCompressedBytes = 4 * 1024 * 1024
 
   /// Returns the value of a request header, or an empty string.
@@ -51,7 +51,7 @@ extension KubernetesCall {
     send(status, all, body)
   }
 
-  /// Sends an object from borrowed memory. Event loop only.
+  /// Sends an encoded object from a borrowed buffer. Event loop only.
   func respond(lending body: Span<UInt8>) {
     assertOnLoop()
     if body.count >= SizeThreshold.compression {
@@ -86,7 +86,7 @@ extension KubernetesCall {
     [("content-type", contentType), ("cache-control", "no-cache, private")]
   }
 
-  /// Prebuilt, because most responses are JSON.
+  /// The headers of a JSON response, prebuilt because most responses are JSON.
   private static let jsonHeaders = headers(ObjectEncoding.json.mediaType)
 
   /// Sends a response without adding headers or compression. Callable from any thread.

@@ -34,12 +34,12 @@ final class KubernetesCall: @unchecked Sendable {
   var authorization = AuthorizationState()
   /// The continue token for a 410 response, with which a list resumes at the newest revision.
   var restart: ContinueToken?
-  /// Nil if there is no audit log.
+  /// The request's audit events, or nil if there is no audit log.
   let audit: AuditedRequest?
 
   var kinds: ResourceTable { served.table }
 
-  /// Larger bodies use the bulk lane, because they take many times as long as a Pod.
+  /// The body size in bytes above which a request uses the readers' bulk queue, because it takes far longer than a Pod.
   private static let bulkBytes = 65_536
 
   init(_ context: KubernetesContext, _ request: HTTPRequest, _ responder: HTTPResponder) {
@@ -144,7 +144,7 @@ final class KubernetesCall: @unchecked Sendable {
 
   var readerLane: ReaderScheduler.Lane { request.body.count > Self.bulkBytes ? .bulk : .single }
 
-  /// Runs `body` on a reader thread, which may block on the engine. Responds with 429 if the queue is full.
+  /// Runs `body` on a reader thread, which may block on disk I/O. Responds with 429 if the queue is full.
   /// - Parameter lane: defaults to the lane for the size of the request body.
   func onReaderThread(
     in lane: ReaderScheduler.Lane? = nil, isLong: Bool = false,

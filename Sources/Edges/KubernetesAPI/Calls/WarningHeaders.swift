@@ -1,7 +1,7 @@
 /// Fits warnings into response headers as kube-apiserver does: without duplicates, and truncated if their total is too
 /// long.
 enum WarningHeaders {
-  /// The limit on all warnings together, and the length that each is then truncated to, in Unicode scalars.
+  /// The maximum total length of all warnings, and the length to which each is truncated beyond it, in Unicode scalars.
   private static let lengthMax = 4_096
   private static let shortLength = 256
 

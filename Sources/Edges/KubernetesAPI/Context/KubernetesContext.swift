@@ -20,14 +20,14 @@ public enum AuthorizationMode: String, CaseIterable, Sendable {
 final class KubernetesContext: Sendable {
   let member: Member
   let authenticator: RequestAuthenticator
-  /// Nil if RBAC is disabled.
+  /// The RBAC index. Nil if RBAC is disabled.
   let roles: StoredRBACIndex?
   /// The node graph. Nil if RBAC is disabled.
   let nodes: StoredNodeIndex?
   let authorizer: any Authorizer
   let kinds: ResourceTableCache
   let discovery: DocumentCache
-  /// Separate from `discovery`, so that discovery requests do not wait for these slower builds.
+  /// The OpenAPI documents, cached separately so that discovery requests do not wait for their slower builds.
   let openAPI: DocumentCache
   let metrics: RequestMetrics
   let auditLog: AuditLog?
@@ -38,7 +38,7 @@ final class KubernetesContext: Sendable {
   let convertedRecords = ConvertedRecordCache()
   /// One group of watches for each event loop.
   let watchGroups = PerLoop { loop in
-    // Writing an event to one client takes several microseconds.
+    // Count each event as 8 µs of the time slice, because writing it to one client takes several microseconds.
     WatchGroup(execute: loop.execute, executeInNextSlice: loop.executeInNextSlice) {
       loop.isTimeSliceExpired(after: 8 * $0)
     }
@@ -51,7 +51,7 @@ final class KubernetesContext: Sendable {
   let webhooks: WebhookClient
   /// Calls conversion webhooks for reads. It has its own limits, so that reads cannot starve writes.
   let readWebhooks: WebhookClient
-  /// Bounds the response chunks that are buffered while a webhook converts the rest.
+  /// The memory budget for response chunks that are buffered while a webhook converts the rest.
   let bufferedChunks = ByteBudget(limit: ChunkLimits.totalBufferedBytes)
   let objects = ObjectCache()
   let serverAddress: String
@@ -112,7 +112,7 @@ final class KubernetesContext: Sendable {
     readWebhooks = WebhookClient(member.store, metrics.webhooks, readers)
   }
 
-  /// Returns a view of the store with the current resource table. May block on the engine.
+  /// Returns a view of the store with the current resource table. May block on disk I/O.
   func storeView() throws(StoreFailure) -> MemberStoreView {
     MemberStoreView(kinds: try kinds.current(), store: member.store)
   }

@@ -11,9 +11,9 @@ struct ControllerChangeFeed {
   private let changes: PrefixWatch
   private let kinds: ResourceTableCache
 
-  /// The most batches, of a few hundred events each, that one call reads.
+  /// The maximum number of event batches, of a few hundred events each, that one call reads.
   private static let pullsMax = 64
-  /// The approximate limit on the keys that one call returns.
+  /// The approximate maximum number of keys that one call returns.
   private static let keysMax = 2_000
 
   /// - Parameter onReady: called on any thread when events may be available, and not again until the watch is drained.
@@ -25,7 +25,7 @@ struct ControllerChangeFeed {
       watches, below: [Bytes(ResourceType.root.utf8)], onReady: onReady)
   }
 
-  /// Returns the next batch of distinct changed keys that concern a controller. May block on the engine.
+  /// Returns the next batch of distinct changed keys that concern a controller. May block on disk I/O.
   /// - Throws: if events were lost, or the store cannot be read.
   func next(for controllers: inout ObjectControllers) throws(StoreFailure) -> [Bytes] {
     var keys: [Bytes] = []

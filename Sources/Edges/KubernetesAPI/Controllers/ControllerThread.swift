@@ -29,7 +29,7 @@ final class ControllerThread: Sendable {
   private static let pollSeconds: Int64 = 1
   /// The minimum interval between reads of the change feed, which limits a busy cluster to forty reads a second.
   private static let batchInterval = Duration.milliseconds(25)
-  /// For this long after a controller's write, `batchInterval` is skipped, so that follow-up work runs immediately.
+  /// How long `batchInterval` is skipped after a controller's write, so that follow-up work runs immediately.
   private static let fastFollowWindow = Duration.milliseconds(100)
   /// How long a reconcile step waits for its writes. Controllers with unfinished writes are then skipped.
   private static let stepTimeout = Duration.seconds(1)
@@ -96,7 +96,7 @@ final class ControllerThread: Sendable {
               [.init("reason", error.message)]))
         }
       } else {
-        // Observations of leases go stale while they are not polled.
+        // Forget the other control planes' leader election Leases, because a follower does not poll them.
         leases = ControlPlaneLeases()
       }
       signalReady()
@@ -230,7 +230,7 @@ final class ControllerThread: Sendable {
   // MARK: Writing
 
   private func execute(_ write: ControllerWrite, _ completion: @escaping () -> Void) {
-    // The pause is stored before the first copied key, so this drops every write that was decided on a partial copy.
+    // A migration pauses the controllers before it copies keys, so this drops every write based on a partial copy.
     if isPaused { return completion() }
     let threads = ObjectTransaction.Threads(
       execute: { self.perform($0) },

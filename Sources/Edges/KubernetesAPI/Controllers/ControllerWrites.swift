@@ -17,7 +17,7 @@ final class ControllerWrites {
   private let execute: (ControllerWrite, _ completion: @escaping () -> Void) -> Void
   private var queues: [String: Queue] = [:]
 
-  /// The most independent writes of one controller that are in flight at once.
+  /// The maximum number of independent writes in flight for one controller.
   static let independentMax = 64
 
   /// - Parameter execute: starts a write, and calls the completion on this thread, possibly synchronously.
@@ -43,7 +43,7 @@ final class ControllerWrites {
         queues[controller] = nil
         return
       }
-      // A create may depend on an earlier create. Independent writes run concurrently.
+      // Batch only independent writes. Others run one at a time, because a create may depend on an earlier one.
       let independent = queue.waiting.prefix(Self.independentMax).prefix { $0.write.isIndependent }
         .count
       let batch = queue.waiting.prefix(max(1, independent))

@@ -6,7 +6,7 @@ internal import Serialization
 final class PrefixWatch: Sendable {
   private let stream: WatchStream
 
-  /// The size of one batch of events.
+  /// The maximum size in bytes of one batch of events.
   private static let bytesMax = 1 << 20
 
   /// Starts watching at the current revision.
@@ -24,7 +24,7 @@ final class PrefixWatch: Sendable {
     }
   }
 
-  /// Returns the next batch of events, in order. May block on the engine.
+  /// Returns the next batch of events, in order. May block on disk I/O.
   /// - Throws: if events were lost.
   func nextEvents() throws(StoreFailure) -> [WatchEvent] {
     var isReading = false

@@ -4,7 +4,7 @@ internal import Requests
 
 /// `/healthz`, `/livez` and `/readyz`, and their individual checks.
 enum HealthEndpoints {
-  /// Serves a health endpoint. Returns false if the request is not one that this call may serve.
+  /// Serves a health endpoint. Returns false if the request is for another path, or needs authorization first.
   /// - Parameter isAuthorized: if false, only a GET of a top-level endpoint is served, which is public.
   static func serve(_ call: KubernetesCall, isAuthorized: Bool) -> Bool {
     // The fast path for nearly all requests.
@@ -14,7 +14,7 @@ enum HealthEndpoints {
       return false
     }
     if !isAuthorized, parts.count > 1 || call.request.method != "GET" { return false }
-    // Unlike kube-apiserver's, /livez has no check of the store: a restart does not bring a quorum back.
+    // Unlike in kube-apiserver, /livez does not check the store, because a restart does not restore a quorum.
     var checks = ["ping", "log"]
     if page != "livez" { checks.append("etcd") }
     if page == "readyz" { checks += ["etcd-readiness", "shutdown"] }

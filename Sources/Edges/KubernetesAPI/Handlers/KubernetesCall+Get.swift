@@ -20,7 +20,7 @@ extension KubernetesCall {
     if let requested { afterReaching(requested, resume) } else { afterReadBarrier(resume) }
   }
 
-  /// - Parameter requested: the minimum revision of the store, if any.
+  /// Responds with an object. `requested` is the minimum revision of the store, if any.
   private func serve(
     _ key: Bytes, since requested: Revision?, _ path: ObjectPath, _ type: ResourceType
   ) {
@@ -29,7 +29,7 @@ extension KubernetesCall {
       return reject(.tooLargeRevision(requested, current: revision))
     }
     guard let record else { return reject(.notFound(type, path.name ?? "")) }
-    // An event loop must not block on the engine, or encode a large object.
+    // Use a reader thread, because an event loop must not read from disk or encode a large object.
     if record.lacksValue || record.valueCount > SizeThreshold.inlineRead {
       return onReaderThread { self.serveFromEngine(key, path, type) }
     }

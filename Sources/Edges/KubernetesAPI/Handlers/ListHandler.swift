@@ -15,7 +15,7 @@ final class ListHandler: Sendable {
   private let prefix: Bytes
   private let converter: RecordConverter?
 
-  /// A page with a higher limit is encoded as a long read.
+  /// The page limit above which encoding a page counts as a long read.
   private static let longPageObjects: Int64 = 1_000
 
   init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType) throws(APIError) {
@@ -41,10 +41,10 @@ final class ListHandler: Sendable {
     }
   }
 
-  /// False for a list without a limit, which is streamed in short time slices.
+  /// Whether the page is large enough to be a long read. A list without a limit is streamed in short slices instead.
   private var hasLongPage: Bool { options.limit > Self.longPageObjects }
 
-  /// Whether very many keys must be counted first, at a past revision.
+  /// Whether the list must first count very many keys at a past revision, which is slow.
   private var countsMany: Bool {
     guard case .exactly(let requested) = options.consistency else { return false }
     var operation = RangeOperation(keys)

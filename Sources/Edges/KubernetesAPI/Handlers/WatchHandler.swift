@@ -22,7 +22,7 @@ final class WatchHandler: @unchecked Sendable {
   private var changes: WatchEventEncoder
   private let converter: RecordConverter?
   private var stream: WatchStream?
-  /// All events up to this revision have been taken from the stream.
+  /// The revision up to which all events have been read from the watch stream.
   private var revision = Revision.zero
   private var isReading = false
   private var isPumping = false
@@ -44,13 +44,13 @@ final class WatchHandler: @unchecked Sendable {
   private var secondsLeft: Double
   private var token: OpenStreams.Token?
 
-  /// The minimum default timeout. Jitter is added, so that clients do not all reconnect at once.
+  /// The minimum default timeout of a watch. Jitter is added, so that clients do not all reconnect at once.
   private static let secondsMin = 1_800.0
   /// The interval between bookmarks, and how long before the timeout the last one is sent for the client to resume
   /// from.
   private static let bookmarkSeconds = 60.0
   private static let lastBookmarkSeconds = 2.0
-  /// The stored size of one batch, and the most events that are encoded on the event loop.
+  /// The maximum stored size in bytes of one batch, and the maximum number of events encoded on the event loop.
   private static let batchBytes = 65_536
   private static let batchEvents = 256
 
@@ -182,7 +182,7 @@ final class WatchHandler: @unchecked Sendable {
 
   private func pump() {
     call.assertOnLoop()
-    // A write can trigger `onWritable` synchronously.
+    // Prevent re-entry, because a write can trigger `onWritable` synchronously.
     if isPumping { return }
     isPumping = true
     defer { isPumping = false }
@@ -191,7 +191,7 @@ final class WatchHandler: @unchecked Sendable {
       if needsRecheck {
         needsRecheck = false
         call.markTokenStale()
-        // Use the current revision, because the watch may have started at a future one.
+        // Reauthorize at the current revision, because the watch may have started at a future one.
         deliver([], .zero)
         continue
       }
@@ -282,7 +282,7 @@ final class WatchHandler: @unchecked Sendable {
     guard let kinds = call.context.kinds.cache.current else {
       return refreshCRDs { self.convert(events) }
     }
-    // The client resumes from its last event, with the new CRD.
+    // End the watch if the CRD's conversion has changed. The client then resumes from its last event.
     if !hasSameConversion(in: kinds.table) { return end() }
     let visible = VisibleRecords(of: events, needsPrevious: !options.selector.selectsAll)
     guard let converter, visible.records.contains(where: { converter.changes($0.value) }) else {
@@ -394,6 +394,6 @@ final class WatchHandler: @unchecked Sendable {
     token = nil
   }
 
-  // The request may be rejected before the watch starts.
+  // Closes the watch if the request was rejected before the watch started.
   deinit { close() }
 }

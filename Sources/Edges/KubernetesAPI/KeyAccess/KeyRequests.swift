@@ -19,11 +19,11 @@ struct KeyRequests {
 
   /// The resource, namespace and name that a key range addresses.
   struct Location {
-    /// Nil if the range spans several resources, or an unknown one.
+    /// The resource. Nil if the range spans several resources, or an unknown one.
     var type: ResourceType?
-    /// Empty if the range spans several namespaces, or is cluster-scoped.
+    /// The namespace. Empty if the range spans several namespaces, or is cluster-scoped.
     var namespace = ""
-    /// Empty unless the range is the key of a single object.
+    /// The object's name. Empty unless the range is the key of a single object.
     var name = ""
   }
 
@@ -36,12 +36,12 @@ struct KeyRequests {
     switch use {
     case .read: return [Self.request(isSingle ? "get" : "list", location)]
     case .watch: return [Self.request("watch", location)]
-    // The write that a comparison guards is authorized separately.
+    // A compare needs no permission, because the write that it guards is authorized separately.
     case .condition: return []
     case .delete: return [Self.request(isSingle ? "delete" : "deletecollection", location)]
     case .write(let isThere, let value):
       var target = location
-      // An API server serves a value as the object that it claims to be, whatever its key.
+      // An API server trusts the value's kind and name over its key, so a mismatch requires access to all resources.
       let isForeign = !isSingle || value.map { Self.isForeign($0, to: location) } ?? false
       if isForeign { target = Location() }
       var requests = Self.extraPermissions(in: location)
@@ -112,7 +112,7 @@ struct KeyRequests {
         AuthorizationAttributes($0, "signers", apiGroup: type.group)
       }
     case ("admissionregistration.k8s.io", let plural) where plural.contains("admissionpolic"):
-      // A policy's expressions can read parameter objects of any resource.
+      // A policy's expressions can read parameter objects of any resource, so require `get` on all resources.
       return [AuthorizationAttributes("get", "*", apiGroup: "*")]
     default: return []
     }

@@ -11,7 +11,7 @@ final class ConversionMetrics: Sendable {
     0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 30, 45, 60,
   ]
 
-  /// Keyed by failure type, which is empty for success.
+  /// The webhook latencies by failure type, which is empty for success.
   private let durations = Mutex<[String: BucketedDurations]>([:])
 
   func note(_ reply: ConversionReply, seconds: Double) {

@@ -8,7 +8,7 @@ final class InflightRequests: Sendable {
 
   func begin(method: String) { add(1, method) }
 
-  /// Call it when the response starts, or the request is abandoned.
+  /// Stops counting a request, when its response starts or it is abandoned.
   func end(method: String) { add(-1, method) }
 
   private func add(_ count: Int, _ method: String) {

@@ -17,7 +17,7 @@ public final class RequestMetrics: Sendable {
     /// The resource, with its subresource.
     var resource = ""
 
-    /// Hashes two labels only, because few series share both.
+    /// Hashes only the resource and the verb, because few series share both.
     func hash(into hasher: inout Hasher) {
       hasher.combine(resource)
       hasher.combine(verb)
@@ -32,7 +32,7 @@ public final class RequestMetrics: Sendable {
   private struct Counts {
     /// Responses by status code. An array suffices for the few codes.
     var codes: [(code: Int, count: Int)] = []
-    /// Nil for watches, whose duration the client chooses.
+    /// The latency histogram. Nil for watches, whose duration the client chooses.
     var durations: BucketedDurations?
     /// The durations without webhook time. Nil until a request has called a webhook.
     var ownDurations: BucketedDurations?

@@ -17,7 +17,7 @@ final class SlowRequestLog: Sendable {
   private let log: @Sendable (MemberNotice) -> Void
   private let allowance = LogRateLimiter()
 
-  /// Client-supplied strings are truncated to this many bytes.
+  /// The maximum number of bytes logged of a client-supplied string.
   private static let textMax = 256
 
   /// - Parameter nanosecondsMax: the latency threshold.

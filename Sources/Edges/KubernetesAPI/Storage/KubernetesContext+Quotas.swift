@@ -18,7 +18,7 @@ extension KubernetesContext {
       hasController: countsQuotas.load(ordering: .acquiring))
   }
 
-  /// Returns the quotas that apply to a write. May be slow, and block on the engine.
+  /// Returns the quotas that apply to a write. May be slow, and block on disk I/O.
   func quotas(for write: WriteRequest) throws(APIError) -> NamespaceQuotas {
     do throws(StoreFailure) {
       return try NamespaceQuotas(

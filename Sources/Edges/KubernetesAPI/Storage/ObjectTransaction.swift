@@ -12,7 +12,7 @@ internal import Serialization
 /// It reads the object and the records that admission needs, plans the write, and proposes a transaction that succeeds
 /// only if those records are unchanged. On a conflict it plans again.
 ///
-/// `@unchecked Sendable`: handed between its `Threads`, and used by one at a time.
+/// `@unchecked Sendable`: moves between the threads in `Threads`, and is used by one at a time.
 final class ObjectTransaction: @unchecked Sendable {
   /// The executed plan and its revision.
   typealias Outcome = Result<(plan: WritePlan, revision: Revision), APIError>
@@ -34,7 +34,7 @@ final class ObjectTransaction: @unchecked Sendable {
   private let type: ResourceType
   private var write: WriteRequest
   private var attempts = 0
-  /// Whether the request is too large for an event loop, whatever is stored.
+  /// Whether the request is too large to process on an event loop, regardless of the stored object's size.
   private let isLong: Bool
   /// Whether the write may allocate a ClusterIP or NodePort.
   private let needsAllocator: Bool
@@ -42,23 +42,24 @@ final class ObjectTransaction: @unchecked Sendable {
   /// Accumulates the waiting times, for the slow request log.
   private let times: RequestTimes?
   private let completion: (Outcome) -> Void
-  /// Whether the store is full, and the write is retried as part of a deletion.
+  /// Whether this is a retry that may bypass the storage quota, because the write is part of a deletion.
   private var isCleanup = false
   private var holdsServiceLock = false
   /// The namespace whose quota lock this write holds, if any.
   private var quotaNamespace: String?
   /// When waiting for a lock times out.
   private lazy var deadline = ContinuousClock.now + Self.waitTimeout
-  /// Nil until the first webhook is called.
+  /// The deadline for all webhooks of this write. Nil until the first one is called.
   private var webhookDeadline: ContinuousClock.Instant?
   /// The memory budget for this write's webhook requests and responses.
   private lazy var webhookMemory = context.webhooks.share()
 
-  /// The limit on attempts after conflicts.
+  /// The maximum number of attempts of a write that keeps conflicting.
   private static let attemptsMax = 64
   /// How long a write may wait for a lock. It equals kube-apiserver's request timeout.
   private static let waitTimeout = Duration.seconds(60)
-  /// The limit on attempts for a quota recount, which is low because it blocks all creates in the namespace.
+  /// The maximum number of attempts of a quota recount. It is low, because a recount blocks all creates in the
+  /// namespace.
   private static let recountsMax = 4
 
   /// - Parameter isLong: whether the request is too large for an event loop.
@@ -111,7 +112,7 @@ final class ObjectTransaction: @unchecked Sendable {
 
   private func lockAllocator(_ current: Current) {
     guard needsAllocator else { return attempt(current) }
-    // Concurrent allocations would keep conflicting.
+    // Serialize ClusterIP and NodePort allocations, because concurrent ones would keep conflicting.
     acquire(in: context.serviceLock) {
       self.holdsServiceLock = true
     } then: {
@@ -119,7 +120,7 @@ final class ObjectTransaction: @unchecked Sendable {
     }
   }
 
-  /// - Parameter onAcquire: records that the lock is held and must be released.
+  /// Acquires a lock. `onAcquire` records that it is held and must be released.
   private func acquire(
     in queue: KeyedMutex, for name: String = "", onAcquire: @escaping @Sendable () -> Void,
     then body: @escaping @Sendable () -> Void
@@ -154,7 +155,7 @@ final class ObjectTransaction: @unchecked Sendable {
 
   private func attempt(_ current: Current) {
     write.quotas = nil
-    // Small records in memory are not worth a thread hop.
+    // Continue on this thread if the records are small and in memory, which saves a thread hop.
     if let (record, others) = inMemory(current), loadCachedQuotas() {
       return change(record, others, nil)
     }
@@ -257,7 +258,7 @@ final class ObjectTransaction: @unchecked Sendable {
       commit(plan, current, at: request.key)
     } catch {
       attempts += 1
-      // A name from `generateName` may already exist.
+      // Retry if a name from `generateName` already exists.
       if error.reason == "AlreadyExists", attempts < Self.attemptsMax, write.rename(at: .now) {
         return threads.execute { self.attempt(.unread) }
       }
@@ -347,7 +348,7 @@ final class ObjectTransaction: @unchecked Sendable {
     return attempts >= Self.attemptsMax && !canKeepRetrying
   }
 
-  /// - Parameter number: the plan's reservation in the `ServiceIndex`, if any.
+  /// Handles a proposal's result. `number` is the write's reservation ID in the `ServiceIndex`, if any.
   private func finish(
     _ plan: WritePlan, _ current: StoredRecord?, _ result: Result<CommandResult, ProposalError>,
     _ number: Int?

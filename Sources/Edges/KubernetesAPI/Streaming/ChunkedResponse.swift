@@ -10,7 +10,7 @@ enum ResponseProgress {
   case partial
   /// The last chunk is ready.
   case complete
-  /// `source` must be converted before encoding can continue.
+  /// The pending records must be converted by a webhook before encoding can continue.
   case unconverted
 }
 
@@ -35,7 +35,7 @@ extension ResponseChunks {
 /// `@unchecked Sendable`: a reader thread encodes a chunk, and then the event loop sends it. They never overlap.
 final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
   private let call: KubernetesCall
-  /// Whether chunks are encoded as long reads.
+  /// Whether encoding a chunk counts as a long read.
   private let isLong: Bool
   /// Runs on the event loop after the last chunk. If nil, the response ends there.
   private let continuation: ((Chunks) -> Void)?

@@ -20,7 +20,7 @@ enum ListSource: Sendable {
     }
   }
 
-  /// - Parameter isContinuation: whether the request has a continue token.
+  /// Returns the next batch of records. `isContinuation` is whether the request has a continue token.
   mutating func next(isContinuation: Bool) throws(APIError) -> RecordSource.Batch {
     switch self {
     case .store(var cursor):
@@ -41,8 +41,8 @@ struct ListChunks: ResponseChunks {
   private let selector: ObjectSelector
   var source: RecordSource
   private var list: ListResponse?
-  /// The records that are not measured yet, because a protobuf list starts with its length. Protobuf is only used for
-  /// built-in resources, which need no conversion webhook.
+  /// The records whose encoded size is not summed yet. A protobuf list starts with its length, and needs no conversion
+  /// webhook because only built-in resources use protobuf.
   private var unmeasured: RecordSource?
   private var byteCount = 0
 
@@ -108,7 +108,7 @@ struct ListChunks: ResponseChunks {
     return selector.matches(stored) ? try ListResponse.itemByteCount(of: stored, writer) : 0
   }
 
-  /// Measures records for one time slice. Returns whether all are measured.
+  /// Sums the records' encoded sizes for one time slice. Returns whether the sum is complete.
   private mutating func measure() throws(APIError) -> Bool {
     for _ in 0..<ChunkLimits.batchesPerSlice {
       guard let (records, isLast) = try unmeasured?.next() else { return true }
@@ -185,7 +185,7 @@ struct PageChunks: ResponseChunks {
     return .pending
   }
 
-  /// - Parameter last: the key of the page's last object, if more follow.
+  /// Encodes the page. `last` is the key of its last object, if more objects follow.
   private func page(_ last: Bytes?) throws(APIError) -> Bytes {
     var page = ListPage(revision: source.revision)
     // With a selector, the number of remaining items is unknown.
@@ -206,7 +206,7 @@ struct PageChunks: ResponseChunks {
 }
 
 extension RangeCursor {
-  /// Reads the next batch. The last one has a summary.
+  /// Reads the next batch of records.
   /// - Parameter isContinuation: whether the request has a continue token.
   mutating func next(isContinuation: Bool = false) throws(APIError) -> Chunk {
     do throws(StoreError) {

@@ -7,7 +7,7 @@ struct RecordSource: Sendable {
   typealias Batch = (records: [Record], isLast: Bool)
 
   private var list: ListSource
-  /// Nil if the resource needs no conversion.
+  /// The webhook converter. Nil if the resource needs no conversion.
   private let converter: RecordConverter?
   /// The batch that is held back for conversion.
   private var batch: Batch?
@@ -39,7 +39,7 @@ struct RecordSource: Sendable {
     return next
   }
 
-  /// Converts the pending batch. May block on the engine.
+  /// Converts the pending batch. May block on disk I/O.
   func convert(completion: @escaping RecordConverter.Completion) {
     guard let converter, let batch else { fatalError("there is nothing to convert") }
     converter.convert(batch.records, completion: completion)

@@ -18,7 +18,7 @@ struct VisibleRecords {
     event.record.isTombstone ? nil : event.record
   }
 
-  /// A deletion event carries the object's last state.
+  /// Returns the event's previous record if the watch needs it: for a deletion, or to evaluate a selector.
   private func previous(in event: WatchEvent) -> Record? {
     event.record.isTombstone || needsPrevious ? event.previous : nil
   }

@@ -8,16 +8,16 @@ internal import Serialization
 /// Encodes store events as Kubernetes watch events.
 struct WatchEventEncoder {
   private(set) var writer: ResponseEncoder
-  /// Only the first event of a Table watch includes the column definitions.
+  /// Whether an event was sent. Only the first event of a Table watch includes the column definitions.
   var hasSentEvent = false
-  /// Set if the watch starts before the oldest readable revision. It fails only if it would show a change from that
-  /// time, so that a quiet watch can resume.
+  /// The revisions of a watch that starts before the oldest readable revision. It fails only if it has an event from
+  /// that interval, so that an idle watch can resume.
   var expired: (start: Revision, oldestReadable: Revision)?
   private let version: String
   private let selector: ObjectSelector
   private let events: EncodedEventCache
 
-  /// Events from this size are sent as separate chunks, so that watches share their bytes. Smaller ones are coalesced.
+  /// The event size in bytes from which an event is its own chunk, shared between watches. Smaller ones are coalesced.
   private static let sharedBytes = 16_384
 
   init(

@@ -13,11 +13,11 @@ extension APIError {
 
   static let unreadableStore = unavailable("the store cannot be read")
 
-  /// The server is shutting down. With `Retry-After`, clients retry and resume where they were, whereas a plain error
-  /// would make them restart their watches.
+  /// The error during shutdown. With `Retry-After`, clients resume their watches, whereas a plain error would make them
+  /// relist.
   static let stopping = retryable(503, "ServiceUnavailable", "the server stops")
 
-  /// A queue or a concurrency limit is full.
+  /// The error for a full queue or a reached concurrency limit.
   static let tooManyRequests = retryable(
     429, "TooManyRequests", "the server has received too many requests; try again later")
 
@@ -28,7 +28,7 @@ extension APIError {
     return APIError(code, reason, message, details)
   }
 
-  /// The admission webhooks have used up the request's time.
+  /// The error for admission webhooks that exceed the request's timeout.
   static let webhookTimeout = APIError(
     504, "Timeout",
     "Timeout: request did not complete within requested timeout - context deadline exceeded",

@@ -7,7 +7,7 @@ final class ByteBudget: Sendable {
 
   init(limit: Int) { self.limit = limit }
 
-  /// The bytes that are currently reserved.
+  /// The number of bytes that are currently reserved.
   var count: Int { held.load(ordering: .relaxed) }
 
   /// One holder's reservation, which is released on `deinit`. Thread-safe.
@@ -20,7 +20,7 @@ final class ByteBudget: Sendable {
 
     deinit { budget.held.subtract(own.load(ordering: .relaxed), ordering: .relaxed) }
 
-    /// Whether any `take` has failed.
+    /// Whether any attempt to reserve more bytes has failed.
     var isRefused: Bool { refusal.load(ordering: .acquiring) }
 
     /// Reserves more bytes, or returns false if the budget is exhausted. A sole holder may exceed the limit.

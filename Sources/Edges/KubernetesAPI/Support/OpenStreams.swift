@@ -4,7 +4,6 @@ internal import Synchronization
 
 /// Tracks the open watches and streamed lists, so that shutdown can end them before the store closes.
 final class OpenStreams: Sendable {
-  /// Identifies a stream.
   typealias Token = UInt64
 
   private struct Stream: Sendable {

@@ -5,7 +5,7 @@ internal import Synchronization
 enum RequestIdentifier {
   /// The header in which a client may choose the ID, and in which the response returns it.
   static let header = "audit-id"
-  /// A longer client-supplied ID is replaced.
+  /// The maximum length of a client-supplied audit ID. A longer one is replaced.
   private static let bytesMax = 256
 
   private static let process = UInt64.random(in: .min ... .max)

@@ -6,7 +6,7 @@ internal import Member
 ///
 /// `@unchecked Sendable`: like its request, used by one thread at a time.
 final class RequestTimes: @unchecked Sendable {
-  /// The causes. Their names appear in the slow request log.
+  /// The causes of waiting. Their names appear in the slow request log.
   enum Part: Int, CaseIterable {
     case authentication
     /// Waiting for a thread, a lock or an index.

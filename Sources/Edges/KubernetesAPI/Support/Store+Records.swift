@@ -7,13 +7,13 @@ internal import ReplicaCore
 internal import Serialization
 
 extension Store {
-  /// Returns the record at `key`, if there is one. May block on the engine.
+  /// Returns the record at `key`, if there is one. May block on disk I/O.
   func readRecord(_ key: Bytes) throws(APIError) -> StoredRecord? {
     guard let found = try? range(RangeOperation(KeyRange(key))) else { throw .unreadableStore }
     return found.records.first.map(StoredRecord.init)
   }
 
-  /// Returns the records at `keys`, where a key that ends with a slash is a prefix. May block on the engine.
+  /// Returns the records at `keys`, where a key that ends with a slash is a prefix. May block on disk I/O.
   func readRecords(at keys: [Bytes]) throws(StoreError) -> [StoredRecord] {
     var records: [StoredRecord] = []
     for key in keys {
@@ -38,7 +38,7 @@ extension StoredRecord {
 }
 
 extension Member {
-  /// In whose name objects are written: root's, once etcd's users count.
+  /// The etcd user that writes Kubernetes objects: root if etcd authentication is enabled, and otherwise none.
   var administrator: CommandAuthor {
     guard access.isEnabled else { return .unknown }
     return .user(Caller(user: "root", revision: access.revision))

@@ -7,7 +7,7 @@ final class KeyedMutex: Sendable {
   /// The waiters for each locked name. A name without an entry is unlocked.
   private let waiting = Mutex<[String: WaitingWork]>([:])
 
-  /// - Parameter waitingMax: the limit on waiters for each name.
+  /// - Parameter waitingMax: the maximum number of waiters for each name.
   init(waitingMax: Int) { self.waitingMax = waitingMax }
 
   /// Calls `body` once the lock is acquired, on this thread or on the one that unlocks it. `unlock` must follow.

@@ -21,12 +21,12 @@ final class ReaderScheduler: Sendable {
   private let short: ReaderSlots
   private let long: ReaderSlots
 
-  /// Counting this many keys, or scanning this many objects, takes about 50 ms and counts as a long read.
+  /// The number of keys to count, and of objects to scan, that takes about 50 ms and so counts as a long read.
   static let longCountKeys = 100_000
   static let longReadObjects = 5_000
 
   init(_ member: Member) {
-    // The pool has four threads and allows three long reads, one of which lagging members need.
+    // The pool has four threads and allows three long reads. Leave one of each, the long one for followers that lag.
     short = ReaderSlots(3) { member.runRead($0) }
     long = ReaderSlots(2) { member.runLongRead($0) }
   }
@@ -40,19 +40,19 @@ final class ReaderScheduler: Sendable {
   }
 }
 
-/// A fixed number of slots in the reader pool, and the work that waits for them.
+/// A fixed number of concurrent jobs in the reader pool, and the queues of jobs that wait to run.
 private final class ReaderSlots: Sendable {
   private struct State {
-    /// The number of occupied slots.
+    /// The number of jobs submitted to the reader pool.
     var busy = 0
-    /// One queue for each lane.
+    /// The queued jobs, for each `Lane`.
     var waiting = ReaderScheduler.Lane.allCases.map { _ in WaitingWork() }
-    /// The lane that was served last.
+    /// The index of the queue that was served last.
     var lastLane = 0
 
     var waitingCount: Int { waiting.reduce(0) { $0 + $1.count } }
 
-    /// Dequeues from the next non-empty lane.
+    /// Dequeues a job from the next non-empty queue, in round-robin order.
     mutating func popNext() -> (@Sendable () -> Void)? {
       for _ in waiting.indices {
         lastLane = (lastLane + 1) % waiting.count
@@ -66,7 +66,7 @@ private final class ReaderSlots: Sendable {
   private let submit: @Sendable (@escaping @Sendable () -> Void) -> Bool
   private let state = Mutex(State())
 
-  /// - Parameter busyMax: the number of slots.
+  /// - Parameter busyMax: the maximum number of concurrent jobs.
   /// - Parameter submit: queues work in the pool, and returns false if the pool's queue is full.
   init(_ busyMax: Int, _ submit: @escaping @Sendable (@escaping @Sendable () -> Void) -> Bool) {
     self.busyMax = busyMax
@@ -85,12 +85,12 @@ private final class ReaderSlots: Sendable {
     }
     guard let startsNow else { return false }
     if !startsNow || submit({ self.work(body) }) { return true }
-    // The remaining occupied slots drain any work that was queued meanwhile.
+    // The pool has rejected the job. Jobs that were queued meanwhile are run when the other running jobs finish.
     state.withLock { $0.busy -= 1 }
     return false
   }
 
-  /// Runs `body`, and submits the next work to the pool, where it queues behind the reads of etcd clients.
+  /// Runs `body`, and submits the next job to the pool, where it queues behind the reads of etcd clients.
   private func work(_ body: @Sendable () -> Void) {
     body()
     while let next = takeNext() {
@@ -99,7 +99,7 @@ private final class ReaderSlots: Sendable {
     }
   }
 
-  /// Dequeues the next work, or frees the slot and returns nil.
+  /// Dequeues the next job, or decrements the number of running jobs and returns nil.
   private func takeNext() -> (@Sendable () -> Void)? {
     state.withLock { state in
       let next = state.popNext()

@@ -18,7 +18,7 @@ final class ConvertedRecordCache: Sendable {
   private final class Request: @unchecked Sendable {
     var records: [Record]
     var missing = 0
-    /// Nil once the request has completed.
+    /// The callback, or nil once the request has completed.
     var completion: RecordConverter.Completion?
 
     init(_ records: [Record], _ completion: @escaping RecordConverter.Completion) {
@@ -45,13 +45,13 @@ final class ConvertedRecordCache: Sendable {
     var byteCount = 0
   }
 
-  /// The cache is small, because watches need the same record at about the same time.
+  /// The maximum number of cached records. Few are needed, because watches need a record at about the same time.
   private static let recordsMax = 1_024
   private static let bytesMax = 16 * 1024 * 1024
 
   private let state = Mutex(State())
 
-  /// Converts records. May block on the engine.
+  /// Converts records. May block on disk I/O.
   /// - Parameter completion: called once, on any thread. After `tooManyRequests`, the caller should retry.
   func convert(
     _ records: [Record], by converter: RecordConverter,
@@ -110,7 +110,7 @@ final class ConvertedRecordCache: Sendable {
         }
         guard let completion = request.completion.take() else { continue }
         var result = outcome.map { _ in request.records }
-        // A request must not fail on, or see errors about, objects that it did not ask for. It retries instead.
+        // A request must not see errors about objects that it did not request, so make it retry instead.
         if case .failure = outcome, !requested.isSubset(of: request.records.map(\.revision)) {
           result = .failure(.tooManyRequests)
         }

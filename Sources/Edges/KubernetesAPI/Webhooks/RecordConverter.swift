@@ -7,14 +7,14 @@ internal import Requests
 ///
 /// No thread blocks on the webhook.
 struct RecordConverter: Sendable {
-  /// Called once, on any thread.
+  /// Receives the converted records. Called once, on any thread.
   typealias Completion = @Sendable (Result<[Record], APIError>) -> Void
 
   let conversion: RecordConversion
   let readers: ReaderScheduler
   let webhooks: WebhookClient
 
-  /// Distinguishes conversions that may yield different objects.
+  /// The cache key of this conversion. It differs between conversions that may yield different objects.
   var identity: String { conversion.identity }
 
   /// Whether the storage version differs from the requested one, so that most objects need the webhook.
@@ -25,7 +25,7 @@ struct RecordConverter: Sendable {
 
   func needsWebhook(_ value: Bytes) -> Bool { conversion.needsWebhook(value) }
 
-  /// Converts records. May block on the engine.
+  /// Converts records. May block on disk I/O.
   /// - Parameter isWanted: checked between webhook calls. Returning false cancels the conversion.
   func convert(
     _ records: [Record], while isWanted: @escaping @Sendable () -> Bool = { true },
@@ -39,7 +39,7 @@ struct RecordConverter: Sendable {
     }
   }
 
-  /// Converts values in batches. May block on the engine.
+  /// Converts values in batches. May block on disk I/O.
   /// - Parameter completion: called once, on any thread, with each value's replacement, or nil if it is unchanged.
   func convert(
     _ values: [Bytes], behind done: [Bytes?] = [],

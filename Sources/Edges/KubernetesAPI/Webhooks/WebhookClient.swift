@@ -15,14 +15,14 @@ internal import Synchronization
 /// to reader threads.
 final class WebhookClient: Sendable {
   private struct State {
-    /// The calls in flight, in total and for each webhook.
+    /// The number of calls in flight, in total and for each webhook.
     var count = 0
     var counts: [String: Int] = [:]
     /// Parsed CA bundles, keyed by their PEM.
     var trusts: [Bytes: ServerTrust] = [:]
   }
 
-  /// At this limit the cache of CA bundles is cleared.
+  /// The maximum number of cached CA bundles. At the limit, the cache is cleared.
   private static let trustsMax = 64
 
   private let store: Store
@@ -44,7 +44,7 @@ final class WebhookClient: Sendable {
   /// Returns the memory reservation for all webhook calls of one request.
   func share() -> ByteBudget.Share { ByteBudget.Share(of: memory) }
 
-  /// Calls admission webhooks concurrently. May block on the engine.
+  /// Calls admission webhooks concurrently. May block on disk I/O.
   /// - Parameter seconds: the time that remains for the request.
   /// - Parameter share: accounts for the request and response bodies. Retain it as long as the replies.
   /// - Parameter completion: called once, on any thread, with the replies in the order of `calls`.
@@ -60,7 +60,7 @@ final class WebhookClient: Sendable {
     }
   }
 
-  /// Calls a conversion webhook, under the same conditions as admission webhooks.
+  /// Calls a conversion webhook. Throws 429 if a concurrency or memory limit is reached. May block on disk I/O.
   func invoke(
     _ call: ConversionCall, seconds: Double, holding share: ByteBudget.Share,
     completion: @escaping @Sendable (Result<ConversionReply, APIError>) -> Void
@@ -75,7 +75,7 @@ final class WebhookClient: Sendable {
     }
   }
 
-  /// - Parameter read: decodes a call's response, given the call's duration in seconds.
+  /// Sends webhook requests. `read` decodes a call's response, given the call's duration in seconds.
   private func send<Call: WebhookRequest, Reply: Sendable>(
     _ calls: [Call], seconds: Double, holding share: ByteBudget.Share,
     completion: @escaping @Sendable (Result<[Reply], APIError>) -> Void,

@@ -5,7 +5,7 @@ public import Primitives
 /// The pairs are read in two passes, first their sizes and then their contents, because the file's first pages point to
 /// its last ones. Each closure serves one pass, and is called until it returns nil.
 public struct BoltBucket {
-  /// A file's buckets are sorted by name.
+  /// The bucket's name, by which a file's buckets are sorted.
   public let name: Bytes
   let nextSize: () throws -> (key: Int, value: Int)?
   let nextPair: () throws -> (key: Bytes, value: Bytes)?

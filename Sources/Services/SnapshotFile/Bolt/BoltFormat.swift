@@ -5,10 +5,10 @@ enum Bolt {
   static let magic: UInt32 = 0xED0C_DAED
   static let version: UInt32 = 2
   static let pageSize = 4_096
-  /// A page's header: id u64, flags u16, count u16, overflow u32.
+  /// The size of a page header: id u64, flags u16, count u16, overflow u32.
   static let headerBytes = 16
-  /// An element of a leaf (flags, position, key size, value size: u32 each) or of a branch (position u32, key
-  /// size u32, page u64).
+  /// The size of a leaf element (flags, position, key size, value size: u32 each), and of a branch element (position
+  /// u32, key size u32, page u64).
   static let elementBytes = 16
   static let metaBytes = 64
   /// Marks a file without a stored freelist, which bbolt then rebuilds on opening.
@@ -32,7 +32,7 @@ enum Bolt {
     (bytes + pageSize - 1) / pageSize
   }
 
-  /// FNV-1a in 64 bits, which protects a meta page.
+  /// Returns the 64-bit FNV-1a checksum of a meta page.
   static func checksum(_ bytes: ArraySlice<UInt8>) -> UInt64 {
     var hash: UInt64 = 0xCBF2_9CE4_8422_2325
     for byte in bytes { hash = (hash ^ UInt64(byte)) &* 0x0000_0100_0000_01B3 }
@@ -57,7 +57,7 @@ enum Bolt {
     return writer.bytes
   }()
 
-  /// The value of a bucket whose tree begins at `rootPage`.
+  /// Returns the value of a bucket whose tree is rooted at `rootPage`.
   static func bucket(rootPage: UInt64) -> Bytes {
     var writer = ByteWriter(capacity: 16)
     writer.appendLittleEndian(rootPage)
@@ -75,7 +75,7 @@ struct BoltMeta: Hashable {
   var highWater: UInt64
   var transaction: UInt64
 
-  /// Meta page `number`, 0 or 1, padded to a page.
+  /// Encodes meta page `number`, 0 or 1, padded to the page size.
   func page(_ number: UInt64) -> Bytes {
     var writer = ByteWriter(capacity: pageSize)
     Bolt.appendHeader(number, flags: Bolt.PageFlags.meta, count: 0, overflow: 0, to: &writer)

@@ -2,7 +2,7 @@ internal import Primitives
 
 /// Decides which elements share a page. The layout pass and the writer both use it, so they agree.
 struct PageFill {
-  /// A branch needs two children, or the levels would never converge to a root.
+  /// The minimum number of elements on a page. A branch needs two, or the levels would never converge to a root.
   let leastElements: Int
   private(set) var bytes = Bolt.headerBytes
   private(set) var count = 0

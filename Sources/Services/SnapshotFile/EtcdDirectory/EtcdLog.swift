@@ -10,7 +10,7 @@ struct EtcdLog {
     var isMembership: Bool
   }
 
-  /// Only entries after this index are tracked.
+  /// The index after which entries are tracked.
   let base: LogIndex
   /// The commit index of the last hard state.
   private(set) var commit = LogIndex.zero

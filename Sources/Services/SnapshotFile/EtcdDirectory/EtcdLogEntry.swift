@@ -61,7 +61,7 @@ struct EtcdVoters: Hashable {
     do throws(DecodingError) {
       while let (field, content) = try fields.next() {
         if case (1, .number(let id)) = (field, content) { voters.insert(MemberID(id)) }
-        // Newer writers may use the packed encoding.
+        // Accept packed repeated fields too, which newer etcd versions may write.
         if case (1, .bytes(let range)) = (field, content) {
           var reader = ByteReader(bytes, in: range)
           while !reader.isAtEnd { voters.insert(MemberID(try reader.readVarint())) }

@@ -29,7 +29,7 @@ struct EtcdLogFile {
   /// The result of reading at an offset.
   enum Step {
     case record(Record, next: Int64)
-    /// Nothing was written from here on.
+    /// The end of the written records.
     case end
     /// The file ends inside a record.
     case cutOff(reason: String)
@@ -37,7 +37,7 @@ struct EtcdLogFile {
     case unreadable(reason: String)
   }
 
-  /// etcd preallocates WAL files with zeros, and disks write whole sectors.
+  /// The size of a disk sector. WAL files are preallocated with zeros, so a torn write leaves a sector of zeros.
   private static let sectorBytes: Int64 = 512
   private static let lengthBytes: Int64 = 8
 

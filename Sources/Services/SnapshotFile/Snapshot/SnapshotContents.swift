@@ -4,7 +4,7 @@ public import Primitives
 public struct SnapshotRecord: Hashable, Sendable {
   public var revision: SubRevision
   public var isTombstone: Bool
-  /// The encoded `mvccpb.KeyValue`; a deletion's holds the key alone.
+  /// The encoded `mvccpb.KeyValue`. For a tombstone, it has only the key.
   public var stored: Bytes
 
   public init(revision: SubRevision, isTombstone: Bool, stored: Bytes) {
@@ -49,7 +49,7 @@ public struct SnapshotLease: Hashable, Sendable {
 /// A member as stored in etcd's database.
 public struct SnapshotMember: Hashable, Sendable {
   public var id: MemberID
-  /// Empty until the member has started.
+  /// The member's name; empty until the member has started.
   public var name: String
   public var peerURLs: [String]
   public var clientURLs: [String]
@@ -80,7 +80,7 @@ public struct SnapshotAlarm: Hashable, Sendable {
   }
 }
 
-/// A named message of `authpb`: a user or a role, encoded.
+/// An encoded `authpb` user or role, with its name.
 public struct SnapshotAuthEntry: Hashable, Sendable {
   /// The user's or the role's name.
   public var name: Bytes
@@ -95,16 +95,16 @@ public struct SnapshotAuthEntry: Hashable, Sendable {
 
 /// The contents of a snapshot other than key-value records.
 public struct SnapshotState: Hashable, Sendable {
-  /// The last applied entry.
+  /// The index of the last applied Raft entry.
   public var consistentIndex = LogIndex.zero
   /// The term of the last applied entry.
   public var term = Term.zero
   /// The voters in Raft's `ConfState`.
   public var voters: [MemberID] = []
   public var learners: [MemberID] = []
-  /// The revision that was compacted last; zero if none was.
+  /// The compacted revision; zero if the store was never compacted.
   public var compacted = Revision.zero
-  /// The format's version, since etcd 3.6 (`3.6.0`); empty before.
+  /// The storage version, such as `3.6.0`; empty before etcd 3.6.
   public var storageVersion = ""
   /// The cluster's version (`3.5.0`); empty if it is not known.
   public var clusterVersion = ""

@@ -7,7 +7,7 @@ public struct SnapshotHash: Hashable, Sendable {
   public var hash: UInt32
   /// The revision up to which history was hashed.
   public var revision: Revision
-  /// The revision that was compacted last; zero if none was.
+  /// The compacted revision; zero if the store was never compacted.
   public var compacted: Revision
 
   /// Hashes a snapshot's history up to a revision; zero means all of it.
@@ -45,7 +45,7 @@ public struct SnapshotHash: Hashable, Sendable {
       return true
     }
     hash = crc
-    // Where the last writes were compacted away, no record has the store's revision.
+    // If the last writes were compacted, no record has the store's revision, so use the compacted revision.
     self.revision = revision == .zero ? max(target, floor) : target
     compacted = floor
   }

@@ -4,7 +4,7 @@ internal import Primitives
 public struct SnapshotReader {
   /// Whether a file must end with its SHA-256.
   public enum Integrity: Hashable, Sendable {
-    /// A snapshot that was streamed ends in its SHA-256. Costs one more read of the file.
+    /// Requires and verifies the trailing hash, which every streamed snapshot has. Costs one more read of the file.
     case required
     /// Verifies the hash if the file has one.
     case present

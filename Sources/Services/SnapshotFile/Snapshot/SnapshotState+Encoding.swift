@@ -1,9 +1,9 @@
 internal import Primitives
 
-/// The sizes of a record, for the pass that lays a snapshot out.
+/// The size of a record, for the pass that computes a snapshot's layout.
 public struct SnapshotRecordSize: Hashable, Sendable {
   public var isTombstone: Bool
-  /// Bytes of its encoded `mvccpb.KeyValue`.
+  /// The size in bytes of the encoded `mvccpb.KeyValue`.
   public var storedCount: Int
 
   public init(isTombstone: Bool, storedCount: Int) {
@@ -14,7 +14,7 @@ public struct SnapshotRecordSize: Hashable, Sendable {
 
 extension SnapshotWriter {
   /// Creates a writer for a snapshot that etcd 3.5 and later can read. The records are read twice in revision order:
-  /// first their sizes, then their contents. Throws as `init(buckets:)` does.
+  /// first their sizes, then their contents. Throws `.invalidSource` for data that violates the format.
   public convenience init(
     state: SnapshotState,
     nextSize: @escaping () throws -> SnapshotRecordSize?,

@@ -10,10 +10,10 @@ public struct SnapshotStatus: Hashable, Sendable {
   public var totalKeys = 0
   /// The size of the database, without the trailing hash.
   public var totalSize: Int64 = 0
-  /// The format's version; empty before etcd 3.6.
+  /// The storage version; empty before etcd 3.6.
   public var version = ""
 
-  /// Reads the whole database. Throws as `BoltReader` does.
+  /// Reads the whole database. Throws `.corrupt` if it is malformed.
   public init(of database: BoltReader) throws {
     totalSize = database.totalBytes
     try database.forEachBucket { name, value in

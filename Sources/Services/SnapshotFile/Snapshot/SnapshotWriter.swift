@@ -56,7 +56,7 @@ public final class SnapshotWriter {
     byteCount = databaseByteCount + Int64(SHA256Stream.byteCount)
   }
 
-  /// The next piece of the file, at least a page unless it is the last one; nil at the end.
+  /// Returns the next chunk of the file, at least a page unless it is the last one; nil at the end.
   ///
   /// Throws `.sourceChanged` if a source's second pass differs from its first, `.invalidSource` for keys out of
   /// order, and any error of a source. The file is then invalid.
@@ -97,7 +97,7 @@ public final class SnapshotWriter {
     }
   }
 
-  /// Passes the whole file to `sink`, in pieces of about `chunkBytes`.
+  /// Passes the whole file to `sink`, in chunks of about `chunkBytes`.
   public func write(
     chunkBytes: Int = SnapshotLimits.snapshotChunkBytes, to sink: (Bytes) throws -> Void
   ) throws {

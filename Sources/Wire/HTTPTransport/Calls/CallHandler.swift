@@ -14,7 +14,7 @@ public struct CallRouter: Sendable {
   /// Handles a unary call, once its request message has arrived.
   public typealias UnaryBody = @Sendable (_ call: ServerCall, _ message: Bytes) -> Void
 
-  /// Takes over a rejected call. `again` repeats the check.
+  /// Defers a call that an interceptor has rejected. Calling `again` repeats the interceptor's check.
   public typealias Postponement =
     @Sendable (_ call: ServerCall, _ status: CallStatus, _ again: @escaping @Sendable () -> Void) ->
     Void

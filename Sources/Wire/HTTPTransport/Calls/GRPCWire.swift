@@ -6,7 +6,7 @@ enum GRPCTimeout {
   /// The largest number that the eight digits can hold.
   private static let largest: Int64 = 99_999_999
 
-  /// Units from small to large, in nanoseconds.
+  /// The timeout units in ascending order, with their length in nanoseconds.
   private static let units: [(letter: Character, nanoseconds: Int64)] = [
     ("n", 1), ("u", 1_000), ("m", 1_000_000), ("S", 1_000_000_000), ("M", 60_000_000_000),
     ("H", 3_600_000_000_000),

@@ -8,10 +8,10 @@ public import Primitives
 @safe public final class GzipStream {
   /// zlib's default memory level.
   private static let memoryLevel: Int32 = 8
-  /// The fastest level, because clients are usually on a local network.
+  /// The fastest compression level, because clients are usually on a local network.
   private static let level: Int32 = 1
 
-  // Heap-allocated, because zlib keeps a pointer to the stream.
+  // The zlib stream. It is heap-allocated, because zlib keeps a pointer to it.
   private let state: UnsafeMutablePointer<z_stream>
   private var isOpen = true
 

@@ -14,7 +14,8 @@ public final class InProcessCall: @unchecked Sendable {
     let headers: Headers
     let deadline: NIODeadline?
     let context: ConnectionContext
-    /// The request's reservation in the request budget. It is retained because the method may outlive the request.
+    /// The request's memory reservation in the `RequestBudget`. It is retained because the method may outlive the
+    /// request.
     var allowance: RequestAllowance?
     /// The budget for fully buffered responses. Nil for a nested call, whose outer call accounts for them.
     fileprivate var requests: RequestBudget?
@@ -46,7 +47,7 @@ public final class InProcessCall: @unchecked Sendable {
   public var onEnd: ((CallStatus) -> Void)?
   /// Called when `wantsMessages` has become true again.
   public var onReadable: (() -> Void)?
-  /// Backpressure: the method calls this before it sends more. Nil means always writable.
+  /// Returns whether the caller can accept more responses, for backpressure. Nil means always writable.
   public var hasRoom: (() -> Bool)?
 
   /// The budget reservation of a fully buffered response.
@@ -181,7 +182,7 @@ public final class InProcessCall: @unchecked Sendable {
     action?(status)
   }
 
-  /// Called when the method resumes reading.
+  /// Notifies the caller that the method has resumed reading.
   func deliver() { onReadable?() }
 }
 

@@ -4,7 +4,7 @@ internal import Primitives
 struct MessageAssembler {
   /// The maximum message size.
   let limit: Int
-  /// The buffer's capacity is at most this multiple of the received bytes. A higher factor means fewer copies of large
+  /// The maximum ratio of the buffer's capacity to the received bytes. A higher one means fewer copies of large
   /// messages.
   private let growth: Int
   private var prefix: UInt64 = 0
@@ -14,7 +14,7 @@ struct MessageAssembler {
   private(set) var length = 0
   private var isCompressed = false
 
-  /// The most capacity that is reserved before a message's bytes arrive.
+  /// The maximum capacity in bytes that is reserved before a message's bytes arrive.
   private static let firstReservation = 65_536
 
   init(limit: Int, growth: Int = 2) {
@@ -28,7 +28,7 @@ struct MessageAssembler {
   /// Whether the current message is large enough to need a reservation in the request budget.
   var isLong: Bool { prefixCount == SendQueue.prefixBytes && length > RequestBudget.shortBytes }
 
-  /// The buffered bytes of the incomplete message.
+  /// The number of buffered bytes of the incomplete message.
   var heldBytes: Int { body.count }
 
   /// Returns the message if the chunk is exactly one uncompressed message.

@@ -5,22 +5,22 @@ struct RequestMessageBuffer {
   var assembler: MessageAssembler
   /// Bytes received while the handler was not reading, bounded by the stream's flow-control window.
   private var held: Bytes = []
-  /// How many of the held bytes have already been credited to the connection's window.
+  /// The number of buffered bytes that were already credited to the connection's flow-control window.
   private var returned = 0
 
   init(limit: Int) { assembler = MessageAssembler(limit: limit) }
 
   var isHolding: Bool { !held.isEmpty }
-  /// Held bytes that still count against the connection's window.
+  /// The number of buffered bytes that still count against the connection's flow-control window.
   var unreturned: Int { held.count - returned }
 
-  /// - Parameter isReturned: whether the bytes have already been credited to the connection's window.
+  /// Buffers bytes. `isReturned` is whether they were already credited to the connection's flow-control window.
   mutating func hold(_ bytes: UnsafeRawBufferPointer, isReturned: Bool) {
     unsafe held.append(contentsOf: bytes)
     if isReturned { returned += bytes.count }
   }
 
-  /// Removes and returns the held bytes, with the count already credited to the connection's window.
+  /// Removes and returns the buffered bytes, with the count already credited to the connection's flow-control window.
   mutating func takeHeld() -> (bytes: Bytes, returned: Int) {
     defer { (held, returned) = ([], 0) }
     return (held, returned)

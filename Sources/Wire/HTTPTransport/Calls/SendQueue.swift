@@ -14,11 +14,11 @@ struct SendQueue {
 
   private struct Item {
     var bytes: Bytes = []
-    /// Encodes the message lazily. If it is set, `bytes` is empty.
+    /// A message that is encoded lazily. If it is set, `bytes` is empty.
     var source: (any StreamedMessage)?
     var framing: Framing
 
-    /// The length without the prefix.
+    /// The message's length without the gRPC prefix.
     var count: Int { source?.count ?? bytes.count }
     var prefixBytes: Int { framing == .none ? 0 : SendQueue.prefixBytes }
     var length: Int { count + prefixBytes }
@@ -29,9 +29,9 @@ struct SendQueue {
   private var first: Item?
   private var rest: [Item] = []
   private var restHead = 0
-  /// How much of the first item has been sent.
+  /// The number of bytes of the first item that were already sent.
   private var offset = 0
-  /// The unsent bytes, including prefixes.
+  /// The number of unsent bytes, including gRPC prefixes.
   private(set) var byteCount = 0
 
   mutating func append(_ bytes: Bytes, _ framing: Framing) {
@@ -91,7 +91,7 @@ struct SendQueue {
     }
   }
 
-  /// The fast path for a queue with a single message.
+  /// Moves a whole message to `output`. This is the fast path for a queue with a single message.
   private mutating func moveWhole(_ item: Item, to output: inout ByteBuffer) {
     first = nil
     byteCount = 0

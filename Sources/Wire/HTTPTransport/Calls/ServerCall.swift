@@ -74,7 +74,7 @@ public final class ServerCall: @unchecked Sendable {
   private var request: Bytes?
   /// A large request's reservation in the request budget, held until the response starts or the call is released.
   var allowance: RequestAllowance?
-  /// The bytes of an incomplete request without a reservation that the session has accounted for.
+  /// The number of this call's buffered request bytes that are included in the session's `assembledBytes`.
   private(set) var countedBytes = 0
 
   /// The call's flags.
@@ -88,7 +88,7 @@ public final class ServerCall: @unchecked Sendable {
     /// Whether `input` holds a partial message or undelivered bytes.
     var hasInput = false
     var hasSentHeaders = false
-    /// Whether trailers are to follow what is in `output`.
+    /// Whether trailers follow the data in `output`.
     var endsWithTrailers = false
     var isDeferred = false
     var awaitsWritable = false
@@ -99,7 +99,7 @@ public final class ServerCall: @unchecked Sendable {
     var isDelivering = false
     var compressesResponses = false
     var readsGzip = false
-    /// Bytes in `output`, prefixes included.
+    /// The number of bytes in `output`, including gRPC prefixes.
     var unsentBytes = 0
   }
 
@@ -227,8 +227,7 @@ public final class ServerCall: @unchecked Sendable {
     countedBytes = bytes
   }
 
-  /// Sends the response's headers now, with `headers` among them; otherwise they go with the first
-  /// message.
+  /// Sends the response headers now, including `headers`. Otherwise they are sent with the first message.
   public func sendHeaders(_ headers: Headers = []) {
     assertOnLoop()
     guard let session, !isFinished, !state.hasSentHeaders else { return }
@@ -269,11 +268,10 @@ public final class ServerCall: @unchecked Sendable {
     return true
   }
 
-  /// Releases the reservation of a fully received request, because the response stream may last for hours.
+  /// Releases a fully received request's memory reservation, because the response stream may last for hours.
   private func releaseAllowance() { if allowance != nil, !isIncomplete { allowance = nil } }
 
-  /// Sends the only message, of exactly `count` bytes, which `body` writes, and ends the call with
-  /// OK.
+  /// Sends the only response message and ends the call with OK. `body` must write exactly `count` bytes.
   public func finish(count: Int, _ body: (inout MessageWriter) -> Void) {
     finish(Bytes.message(count: count, body))
   }
@@ -350,7 +348,7 @@ public final class ServerCall: @unchecked Sendable {
   /// outstanding per call, because the queue has no other bound.
   public func execute(_ body: @escaping @Sendable () -> Void) { context.mailbox.execute(body) }
 
-  /// - Parameter status: the call's final status.
+  /// Releases the handler's callbacks after the call has ended with `status`.
   func releaseHandlers(after status: CallStatus = .ok) {
     if request != nil { request = nil }
     guard let handlers else { return }

@@ -37,7 +37,7 @@ public struct StatusCode: RawRepresentable, Hashable, Sendable, CustomStringConv
 /// The final status of a gRPC call.
 public struct CallStatus: Error, Hashable, Sendable, CustomStringConvertible {
   public var code: StatusCode
-  /// Any Unicode string. The transport percent-encodes it.
+  /// The error message, which may be any Unicode string. The transport percent-encodes it.
   public var message: String
 
   public init(code: StatusCode, message: String) {

@@ -21,7 +21,7 @@ final class ClientCall {
   var isPaused = false
   var hasResponse = false
   var acceptsCompressed = false
-  /// Bytes received while paused, and not yet credited to the stream's window.
+  /// The number of bytes received while paused, and not yet credited to the stream's flow-control window.
   var unconsumed = 0
   /// The status from the server's trailers, or the error for a malformed response.
   var status: CallStatus?
@@ -51,11 +51,11 @@ final class ClientCall {
     self.onSent = onSent
     self.onMessage = onMessage
     self.onEnd = onEnd
-    // Grow quickly: a list that the client has requested may have hundreds of megabytes.
+    // Grow the buffer quickly, because a range response may have hundreds of megabytes.
     assembler = MessageAssembler(limit: maxMessageBytes, growth: 16)
   }
 
-  /// Records the start of the call, and returns the time of its first check.
+  /// Records the start of the call, and returns the time of its first deadline or liveness check.
   func begin(at instant: NIODeadline, _ deadline: NIODeadline, probes: Bool) -> NIODeadline {
     startedAt = instant
     guard probes else { return deadline }
@@ -119,7 +119,7 @@ struct ResponseHead {
   /// Whether this is the final response, not a 1xx interim response.
   var isFinal: Bool { httpStatus.map { $0 >= 200 } ?? false }
 
-  /// The mapping of gRPC's `http-grpc-status-mapping.md`.
+  /// Maps an HTTP status to a gRPC status code, as in gRPC's `http-grpc-status-mapping.md`.
   private static func code(forHTTPStatus status: Int) -> StatusCode {
     switch status {
     case 400: .internalError

@@ -6,7 +6,7 @@ public import Primitives
 /// call lasts until the server ends it, or until `cancel`.
 public final class ClientCallbackStream: @unchecked Sendable {
   private let connection: ClientConnection
-  /// Confined to the event loop, which is why the class is `@unchecked Sendable`.
+  /// The call's state. Confined to the event loop, which is why the class is `@unchecked Sendable`.
   private var call: ClientCall?
 
   init(

@@ -1,14 +1,14 @@
 /// The options and limits of a client connection.
 public struct ClientConfiguration: Sendable {
-  /// TLS; nil means plain text.
+  /// The TLS options, or nil for plain text.
   public var tls: TLSConfiguration?
   /// The connect timeout, including the TLS handshake.
   public var connectSeconds = 5.0
   /// The size limit of response messages. A larger one fails the call with RESOURCE_EXHAUSTED.
   public var maxMessageBytes = Int(Int32.max)
-  /// Seconds without a byte from the server after which the client pings; nil means never.
+  /// The idle time after which the client pings the server. Nil disables keepalive pings.
   public var keepaliveIntervalSeconds: Double?
-  /// The connection is closed if a ping is not acknowledged within this time.
+  /// The time to wait for a ping's acknowledgement before closing the connection.
   public var keepaliveTimeoutSeconds = 10.0
   /// The minimum interval between pings, unless the server has sent a response in between.
   ///
@@ -19,11 +19,11 @@ public struct ClientConfiguration: Sendable {
   /// Whether a call with a deadline pings a silent server after a quarter of its timeout, and treats the server as dead
   /// after another quarter.
   public var probesSilentServers = false
-  /// What to send as `:authority`; nil means the host and port.
+  /// The `:authority` header, or nil for the host and port.
   public var authority: String?
   /// Whether requests are compressed with gzip, and compressed responses are accepted.
   public var compressesMessages = false
-  /// What to send as `user-agent`.
+  /// The `user-agent` header.
   public var userAgent = "keelson"
 
   public init() {}

@@ -107,7 +107,7 @@ public final class ClientConnection: Sendable {
     }
   }
 
-  /// Like `unary`, but the error tells a retrying caller whether the server may have processed the call.
+  /// Makes a unary call whose error reports whether the server may have processed it, for callers that retry.
   /// - Parameter isRepeatable: fails the call with UNAVAILABLE after half of its timeout without any sign of life
   ///   (`ClientConfiguration.probesSilentServers`), so that another server can be tried.
   public func attempt(
@@ -134,7 +134,7 @@ public final class ClientConnection: Sendable {
     return try result.get()
   }
 
-  /// Like `unary`, with a `completion` that runs on the connection's event loop. The caller must retain the connection,
+  /// Makes a unary call, and runs `completion` on the connection's event loop. The caller must retain the connection,
   /// which closes when it is released.
   public func call(
     _ path: String, headers: Headers = [], message: Bytes, deadline: NIODeadline? = nil,

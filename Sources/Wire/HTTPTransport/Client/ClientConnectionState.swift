@@ -27,7 +27,7 @@ final class ClientConnectionState: Sendable {
     openStreams.load(ordering: .relaxed) < roomMax
   }
 
-  /// At least 1. Otherwise a server with a limit of 0 would cause an endless series of new connections.
+  /// The maximum number of long-lived streams. It is at least 1, or a server limit of 0 would cause endless reconnects.
   private var roomMax: Int {
     let most = streamsMax.load(ordering: .relaxed)
     return max(1, most - most / 8)

@@ -11,7 +11,7 @@ final class ClientHandshakeHandler: ChannelInboundHandler, RemovableChannelHandl
 {
   typealias InboundIn = ByteBuffer
 
-  /// Nil for plain text.
+  /// The TLS options, or nil for plain text.
   private let tls: TLSConfiguration?
   private let host: String?
   private let seconds: Double

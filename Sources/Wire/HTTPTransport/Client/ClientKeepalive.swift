@@ -13,17 +13,17 @@ struct ClientKeepalive {
     case giveUp
   }
 
-  /// The action for a call that has waited long.
+  /// The action for a call that is still waiting for its response.
   enum Verdict {
     /// Check again at the given time.
     case wait(until: NIODeadline)
-    /// Send a ping, and check again after the same wait.
+    /// Send a ping, and check again after the call's `patience`.
     case ping
     /// The server does not acknowledge pings.
     case gone
   }
 
-  /// Silence after which a connection with open calls is probed; nil: never.
+  /// The idle time after which a connection with open calls is pinged. Nil disables these pings.
   private let interval: TimeAmount?
   /// How long a ping may stay unacknowledged.
   private let timeout: TimeAmount
@@ -32,10 +32,10 @@ struct ClientKeepalive {
   /// When the pending ping was sent. Nil if data has arrived since.
   private var pendingSince: NIODeadline?
   private var lastPing: NIODeadline?
-  /// Whether response headers have arrived since the last ping, which resets the server's ping strikes.
+  /// Whether response headers have arrived since the last ping, which resets a grpc-go server's count of excess pings.
   private var hasReceivedResponse = false
 
-  /// The least time between two pings.
+  /// The minimum interval between two pings.
   private let pingInterval: TimeAmount
 
   init(_ configuration: ClientConfiguration, at instant: NIODeadline) {
@@ -64,7 +64,7 @@ struct ClientKeepalive {
     return max(quietSince + interval, nextPing)
   }
 
-  /// The earliest time at which the server would not count a ping as a strike.
+  /// The earliest time at which the server would not count a ping as too frequent.
   private var nextPing: NIODeadline {
     hasReceivedResponse ? .distantPast : lastPing.map { $0 + pingInterval } ?? .distantPast
   }

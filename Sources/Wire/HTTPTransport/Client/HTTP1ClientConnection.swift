@@ -46,7 +46,7 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     self.connections = connections
   }
 
-  /// Thread-safe.
+  /// Closes the connection. Thread-safe.
   func close() { channel.close(promise: nil) }
 
   // MARK: Requests

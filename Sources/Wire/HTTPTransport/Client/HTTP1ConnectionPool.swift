@@ -52,9 +52,9 @@ public final class HTTP1ConnectionPool: Sendable {
 /// The pool's key: an endpoint, and how its certificate is verified.
 struct HTTP1Server: Sendable {
   var endpoint: Endpoint
-  /// The name that the server's certificate must have; nil: the address that is connected to.
+  /// The name that the server's certificate must have, or nil for the endpoint's address.
   var name: String?
-  /// Nil for plain text.
+  /// The CAs that verify the server, or nil for plain text.
   var trust: ServerTrust?
 
   /// Returns whether connections to the two servers are interchangeable.

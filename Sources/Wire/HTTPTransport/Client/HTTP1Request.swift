@@ -11,7 +11,7 @@ public struct HTTP1Request: Sendable {
   public var path: String
   /// The `Host` header, or nil for the endpoint.
   public var host: String?
-  /// The name that the server's certificate must have; nil: the endpoint's host.
+  /// The name that the server's certificate must have, or nil for the endpoint's host.
   public var serverName: String?
   public var headers: Headers = []
   public var body: Bytes = []
@@ -56,7 +56,7 @@ private struct HTTP1Dispatch: Sendable {
   let group: any EventLoopGroup
   let completion: @Sendable (Result<HTTPResponse, TransportError>) -> Void
 
-  /// - Parameter pooled: a pooled connection, or nil to open a new one.
+  /// Sends the request over a pooled connection, or over a new one if `pooled` is nil.
   func send(over pooled: HTTP1ClientConnection?) {
     let loop = pooled?.channel.eventLoop ?? group.any()
     let response = loop.makePromise(of: HTTPResponse.self)

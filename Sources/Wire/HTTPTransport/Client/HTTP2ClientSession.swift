@@ -229,7 +229,7 @@ final class HTTP2ClientSession: HTTP2Session {
   }
 
   override func didDropHeaders(stream: Int32) {
-    // nghttp2 reports a refused stream, which callers would retry in vain.
+    // Set a permanent error: nghttp2 reports a refused stream, which callers would retry in vain.
     call(stream)?.status = CallStatus(.internalError, "the request's header list is too large")
   }
 
@@ -241,7 +241,7 @@ final class HTTP2ClientSession: HTTP2Session {
     call.end(call.status ?? Self.status(forReset: code))
   }
 
-  /// The mapping of gRPC's `PROTOCOL-HTTP2.md`, "Errors".
+  /// Maps a RST_STREAM error code to a status, as in gRPC's `PROTOCOL-HTTP2.md`, "Errors".
   private static func status(forReset code: UInt32) -> CallStatus {
     let text = "stream terminated by RST_STREAM with error code \(code)"
     switch code {

@@ -9,15 +9,15 @@ struct HTTP2Callbacks: @unchecked Sendable {
   static let shared = HTTP2Callbacks()
 
   let table: OpaquePointer?
-  /// Disables nghttp2's HTTP validation, which `RequestHeaderRules` replaces.
+  /// The options for server sessions. They disable nghttp2's HTTP validation, which `RequestHeaderRules` replaces.
   let serverOptions: OpaquePointer?
   let clientOptions: OpaquePointer?
 
-  /// The limit of queued SETTINGS and PING acknowledgements. Above it, nghttp2 reports a flood.
+  /// The maximum number of queued SETTINGS and PING acknowledgements. Above it, nghttp2 reports a flood.
   private static let queuedAcknowledgements = 1_000
-  /// The limit of entries in a SETTINGS frame.
+  /// The maximum number of entries in a SETTINGS frame.
   private static let settingsEntries = 32
-  /// nghttp2's own bound on resets, a backstop behind the server session's.
+  /// nghttp2's burst limit on stream resets, as a backstop for the server session's own rate limit.
   private static let resetBurst: UInt64 = 10 * UInt64(TransportLimits.resetsPerSecond)
 
   private init() {
@@ -30,7 +30,7 @@ struct HTTP2Callbacks: @unchecked Sendable {
     unsafe serverOptions = Self.makeOptions()
     unsafe nghttp2_option_set_no_http_messaging(serverOptions, 1)
     unsafe clientOptions = Self.makeOptions()
-    // Other servers may send a `grpc-message` with a trailing space.
+    // Accept leading and trailing whitespace, because some servers send a `grpc-message` with a trailing space.
     unsafe nghttp2_option_set_no_rfc9113_leading_and_trailing_ws_validation(clientOptions, 1)
   }
 
@@ -141,7 +141,7 @@ struct HTTP2Callbacks: @unchecked Sendable {
     }
     unsafe nghttp2_session_callbacks_set_on_frame_not_send_callback(callbacks) {
       _, frame, error, context in
-      // With the other errors, the stream or the connection is already closing.
+      // Handle only an oversized frame. With any other error, the stream or the connection is already closing.
       guard let frame = unsafe frame, error == NGHTTP2_ERR_FRAME_SIZE_ERROR.rawValue else {
         return 0
       }

@@ -26,7 +26,7 @@ class HTTP2Session {
   var connection: (any Flushable)?
   /// The bytes that `produce` has serialized. Accesses span calls, so they have dynamic exclusivity checks.
   private(set) var output = ByteBuffer()
-  /// Bytes in `output`.
+  /// The number of bytes in `output`.
   private(set) var gathered = 0
   /// The first fatal error of the connection.
   private(set) var failure: String?
@@ -38,16 +38,16 @@ class HTTP2Session {
   private var isBusy = false
   private var isTouched = false
   private var outputLimit = 0
-  /// Whether `didProduce` has anything to do.
+  /// Whether `didProduce` must be called after the next output.
   final var hasFollowUp = false
   /// Whether bytes have arrived since the last tick.
   var hasReceived = false
 
-  /// The limit of queued outbound frames, beyond one per stream. A peer that causes more is disconnected.
+  /// The maximum number of queued outbound frames, beyond one per stream. A peer that causes more is disconnected.
   private static let queuedFrames = 20_000
-  /// How far the last serialized frame may exceed the requested limit.
+  /// The number of bytes by which the last serialized frame may exceed the limit passed to `produce`.
   private static let frameBytes = 16_384 + 9
-  /// Above this the output buffer is not kept for reuse.
+  /// The maximum size of an output buffer that is reused.
   private static let maxRetainedOutputBytes = 65_536
 
   init(
@@ -159,8 +159,8 @@ class HTTP2Session {
 
   // MARK: Sending
 
-  /// Sends a response, or a request if `streamID` is nil; `hasBody` says whether DATA follows.
-  /// - Returns: the stream, or nil if nghttp2 refused.
+  /// Sends the headers of a response, or of a request if `streamID` is nil. `hasBody` is whether DATA frames follow.
+  /// - Returns: the stream ID, or nil if nghttp2 rejects the headers.
   final func submitHeaders(
     stream streamID: Int32?, _ headers: HeaderBlock, hasBody: Bool
   ) -> Int32? {
@@ -249,7 +249,7 @@ class HTTP2Session {
   // MARK: Hooks for subclasses
 
   var openStreams: Int { 0 }
-  /// The known number of unsent bytes of all streams.
+  /// The number of unsent bytes of all streams, as a hint for sizing the output buffer.
   var bytesToSend: Int { 0 }
   func willReceive(_ bytes: UnsafeRawBufferPointer) {}
   func didBeginHeaders(stream: Int32, isRequest: Bool) {}
@@ -266,7 +266,7 @@ class HTTP2Session {
   /// Called for a frame that makes no progress: SETTINGS, PRIORITY or empty DATA.
   func didReceiveIdleFrame() {}
   func didSendEnd(stream: Int32) {}
-  /// nghttp2 has dropped a header block of more than 64 KiB. It closes the stream only if the block is a request.
+  /// Called when nghttp2 drops a header block above 64 KiB. nghttp2 closes the stream only if the block is a request.
   func didDropHeaders(stream: Int32) {}
   func didClose(stream: Int32, code: UInt32) {}
   func didFinishReceiving() {}

@@ -3,7 +3,7 @@ internal import Primitives
 
 /// Header fields to submit to nghttp2.
 enum HeaderBlock {
-  /// Fields of one call.
+  /// Header fields that are specific to one call.
   case fields(Headers)
   /// Fields that live as long as the process and are not copied.
   case constant(ConstantHeaders)

@@ -5,7 +5,7 @@ internal import Primitives
 ///
 /// All fields share one byte array, so a request's headers cost one allocation, and strings are created only on access.
 public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStringConvertible {
-  /// For each field: the two lengths as 32-bit numbers, then name and value.
+  /// The packed fields: for each, the name and value lengths as 32-bit integers, and then the name and the value.
   private var storage: [UInt8] = []
   public private(set) var count = 0
 
@@ -58,7 +58,7 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
   /// Adds a field whose name is made lower-case.
   mutating func append(mixedName name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
     unsafe append(name: name, value: value)
-    // Names are ASCII (RFC 9110, section 5.1).
+    // Header names are ASCII (RFC 9110, section 5.1), so they can be lower-cased bytewise.
     let end = storage.count - value.count
     for index in end - name.count..<end
     where (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(storage[index]) {
@@ -69,7 +69,7 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
   /// Reserves capacity. Each field needs eight bytes in addition to its name and value.
   public mutating func reserve(_ bytes: Int) { storage.reserveCapacity(bytes) }
 
-  /// Adds a field whose name is lower-case already.
+  /// Adds a field whose name is already lower-case.
   mutating func append(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
     var lengths = (UInt32(name.count), UInt32(value.count))
     unsafe withUnsafeBytes(of: &lengths) { unsafe storage.append(contentsOf: $0) }
@@ -78,7 +78,7 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
     count += 1
   }
 
-  /// The value of the first field of this lower-case name.
+  /// Returns the value of the first field with this lower-case name.
   public func first(named name: String) -> String? {
     var found: String?
     unsafe visit { fieldName, value in
@@ -89,7 +89,7 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
     return found
   }
 
-  /// The values of all fields of this lower-case name, in order.
+  /// Returns the values of all fields with this lower-case name, in order.
   public func all(named name: String) -> [String] {
     var found: [String] = []
     unsafe visit { fieldName, value in
@@ -111,7 +111,7 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
     return isFound
   }
 
-  /// All fields in order. Cost: two strings a field.
+  /// All fields in order. Cost: two strings per field.
   public var fields: [(name: String, value: String)] {
     var all: [(name: String, value: String)] = []
     all.reserveCapacity(count)

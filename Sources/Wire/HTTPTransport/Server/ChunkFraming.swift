@@ -10,7 +10,7 @@ final class ChunkFraming {
   private var piece: Bytes = []
   private var chunk = ByteBuffer()
 
-  /// The largest payload that is framed and cached here.
+  /// The maximum size of a payload whose framed chunk is cached.
   static let pieceBytes = 16_384
   /// The maximum framing overhead of a chunk.
   static let overhead = 20

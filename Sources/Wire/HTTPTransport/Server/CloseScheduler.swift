@@ -11,7 +11,7 @@ final class CloseScheduler: @unchecked Sendable {
     let run: () -> Void
   }
 
-  /// Connections closed in one time slice, which takes about half a millisecond.
+  /// The number of connections closed in one time slice, which takes about half a millisecond.
   static let closesPerSlice = 16
 
   private let slicer: TimeSlicer

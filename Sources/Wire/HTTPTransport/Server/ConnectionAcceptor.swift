@@ -207,7 +207,7 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
 
   func beginShutdown() { closeNow() }
 
-  /// There is no request yet.
+  /// Does nothing, because no request has started yet.
   func endStalledRequests() {}
 
   func closeNow() { channel.closeAtOnce() }

@@ -10,7 +10,7 @@ final class ConnectionTimers: @unchecked Sendable {
   /// `@unchecked Sendable`: confined to the event loop.
   final class Timer: @unchecked Sendable {
     fileprivate let deadline: NIODeadline
-    /// Released when the timer fires or is cancelled, because it usually retains the timer's owner.
+    /// The timer's action. It is released when the timer fires or is cancelled, because it usually retains its owner.
     fileprivate var body: (() -> Void)?
     fileprivate var scheduled: Scheduled<Void>?
 

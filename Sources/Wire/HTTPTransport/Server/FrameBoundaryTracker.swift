@@ -3,9 +3,9 @@
 /// It follows only the frame lengths (RFC 9113, section 4.1), and leaves validation to nghttp2. Cost: a few
 /// instructions per frame.
 struct FrameBoundaryTracker {
-  /// The outstanding bytes of the preface or of the current frame's payload.
+  /// The number of outstanding bytes of the preface or of the current frame's payload.
   private var missing = Self.prefaceBytes
-  /// The received bytes of the current frame's header.
+  /// The number of received bytes of the current frame's header.
   private var headerCount = 0
   /// The current frame's header fields.
   private var length = 0
@@ -18,7 +18,7 @@ struct FrameBoundaryTracker {
 
   /// The length of the connection preface (section 3.4).
   private static let prefaceBytes = 24
-  /// Length, type, flags and stream.
+  /// The size of a frame header: length, type, flags and stream ID.
   private static let headerBytes = 9
   private static let headersType: UInt8 = 1
   private static let pushPromiseType: UInt8 = 5

@@ -31,7 +31,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadConsumer {
   private let readScheduler: ReadScheduler
   private var context: ChannelHandlerContext?
   private var known = Fields()
-  /// The outstanding bytes of the request body.
+  /// The number of outstanding bytes of the request body.
   private var missing = 0
   /// Whether the connection has fallen back to SwiftNIO's parser.
   private var isParsing = false
@@ -41,10 +41,10 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadConsumer {
   /// The fast path's limits on the size of the request line and headers, and on the number of fields.
   private static let headBytes = 16_384
   private static let fieldsMax = 64
-  /// The bytes passed to SwiftNIO's parser at a time, because it cannot be paused.
+  /// The number of bytes passed to SwiftNIO's parser at a time, because it cannot be paused.
   private static let parsedBytes = 2_048
-  /// Allows as many header fields as HTTP/2, because a user may be in hundreds of groups. Slightly oversized heads are
-  /// still parsed, so that the client gets a 431.
+  /// The limits of SwiftNIO's parser. They allow as many header fields as HTTP/2, because a user may be in hundreds of
+  /// groups. Slightly oversized heads are still parsed, so that the client gets a 431.
   private static let parserLimits = {
     var limits = NIOHTTPDecoderLimitConfiguration()
     limits.maxHeaderFieldCount = TransportLimits.headerListBytes / 32
@@ -186,7 +186,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadConsumer {
     guard offset + 16 <= bytes.count else { return false }
     func all(_ byte: Int8) -> SIMD16<Int8> { SIMD16(repeating: byte) }
     let block = unsafe bytes.loadUnaligned(fromByteOffset: offset, as: SIMD16<Int8>.self)
-    // Non-ASCII bytes are negative as Int8.
+    // The signed comparison also catches non-ASCII bytes, which are negative as Int8.
     var special = block .< all(0x21)
     special .|= block .== all(0x7f)
     special .|= block .== all(0x3f)  // ?

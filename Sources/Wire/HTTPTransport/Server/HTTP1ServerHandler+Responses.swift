@@ -44,7 +44,7 @@ extension HTTP1ServerHandler: HTTPResponseSink {
       if !keepsAlive {
         text.append("connection: close\r\n")
       } else if !knowsChunks {
-        // Otherwise HTTP/1.0 clients wait for the connection to close.
+        // Confirm keep-alive explicitly, or HTTP/1.0 clients wait for the connection to close.
         text.append("connection: keep-alive\r\n")
       }
       if isChunked { text.append("transfer-encoding: chunked\r\n") }

@@ -25,7 +25,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   private let peer: PeerIdentity
   let mailbox: EventLoopMailbox
   let delivery: StalledClientMonitor
-  /// Copied from the configuration, which is a large struct that each request would otherwise copy.
+  /// The request handler, stored separately so that each request need not copy the large configuration struct.
   private let http: (any HTTPHandler)?
   let metrics: TransportMetrics
   /// The size limit of a request body.
@@ -63,7 +63,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   /// The unsent part of the response, and whether it is the last.
   var output = SendQueue()
   var hasEnded = false
-  /// The bytes written in the current time slice, and whether the connection is waiting for a slice or running in one.
+  /// The number of bytes written in the current time slice, and whether the connection awaits a slice or runs in one.
   var bytesInSlice = 0
   var waitsForSlice = false
   var isInSlice = false
@@ -322,7 +322,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
 
   /// Continues with the next request, or closes the connection.
   func didRespond() {
-    // A write may have closed the connection. The handler of a further request would never learn of that.
+    // Stop if a write has closed the connection, because the next request's handler would never be notified of that.
     if case .closing = state { return }
     if allowance != nil { allowance = nil }
     if keepsAlive, !isShuttingDown {

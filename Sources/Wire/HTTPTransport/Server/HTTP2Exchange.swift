@@ -13,9 +13,9 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   private var request: HTTPRequest
   /// The budget reservation of a large request, possibly still pending, and later that of its response.
   private var allowance: RequestAllowance?
-  /// The body bytes without a reservation that the session has accounted for.
+  /// The number of this request's body bytes that are included in the session's `assembledBytes`.
   private(set) var countedBytes = 0
-  /// Received bytes not yet credited to the stream's window.
+  /// The number of received bytes not yet credited to the stream's flow-control window.
   private var unread = 0
   private weak var session: HTTP2ServerSession?
   private var responder: HTTPResponder?

@@ -29,7 +29,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
   /// Whether the connection is waiting for its next time slice to write.
   private var waitsForSlice = false
 
-  /// The bytes passed to the session at a time, because it cannot be paused.
+  /// The number of bytes passed to the session at a time, because it cannot be paused.
   private static let readBytes = 8_192
   /// The delay between the two GOAWAY frames of a graceful shutdown: about one round trip.
   private static let shutdownNotice = TimeAmount.milliseconds(20)
@@ -97,8 +97,8 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
       let count = session.gathered
       written += count
       socket.write(session.output, context)
-      // A short result means that the session is drained. Producing again while NIO holds the buffer would allocate a
-      // new one.
+      // A short write means that the session has no more output. Producing again while NIO holds the buffer would
+      // allocate a new one.
       if count < WriteScheduler.writeBytes { break }
       let bound = isInSlice ? WriteScheduler.sliceBytes : mailbox.writeScheduler.bytesAtOnce
       if written >= bound {
@@ -117,7 +117,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
   }
 
   private func awaitSlice() {
-    // A write can change the channel's writability, and re-enter `flush`, which may already have got here.
+    // A write can change the channel's writability and re-enter `flush`, which may already have requested a time slice.
     if waitsForSlice { return }
     waitsForSlice = true
     mailbox.writeScheduler.wait {
@@ -128,7 +128,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
 
   /// Closes the connection, gracefully unless the session has failed.
   private func close(_ context: ChannelHandlerContext) {
-    // Writing can make the channel writable, which flushes, which may have closed it already.
+    // A write can re-enter `flush`, which may already have closed the connection.
     if isClosing { return }
     isClosing = true
     if session.failure != nil { channel.close(promise: nil) } else { leave() }

@@ -1,10 +1,11 @@
 internal import NIOCore
 internal import Primitives
 
-/// Bounds the memory of incomplete requests. Each large request needs its own reservation in the budget, and small ones
-/// share some.
+/// Bounds the memory of incomplete requests. Each large request needs its own reservation in the request budget, and a
+/// connection's small requests share reservations.
 extension HTTP2ServerSession {
-  /// The bytes of small requests that need no reservation, and the unit in which a connection reserves more.
+  /// The number of bytes of small requests that a connection may buffer without a reservation, and the size of each
+  /// further reservation.
   private static let freeBytes = 65_536
   private static let portionBytes = 1_048_576
 

@@ -13,7 +13,7 @@ extension HTTP2ServerSession {
       {
         let message = isCompressed ? try decompress(body, call) : body
         if message.count > RequestBudget.shortBytes, call.allowance == nil {
-          // The message arrived completely while reading was paused, so it has no reservation yet.
+          // The message arrived completely while reading was paused, so reserve its memory now.
           call.allowance = requests.hold(message.count)
         }
         call.route.metrics?.receivedMessages.add(1, ordering: .relaxed)

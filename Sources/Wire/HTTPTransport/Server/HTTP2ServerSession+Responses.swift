@@ -24,7 +24,7 @@ extension HTTP2ServerSession {
     call.state.compressesResponses && count <= TransportLimits.wholeAnswerBytes
   }
 
-  /// Sends a message; the last one ends the call with OK.
+  /// Sends a message. With `isLast`, the call ends with OK.
   func send(_ message: Bytes, on call: ServerCall, isLast: Bool = false) {
     if !call.state.hasSentHeaders { submitHeaders(call, []) }
     let isCompressed = compresses(message.count, on: call)

@@ -66,7 +66,7 @@ struct PingPolicy {
   private var pingSentAt: NIODeadline?
   private(set) var nextWake = NIODeadline.distantFuture
 
-  /// The number of tolerated strikes for early pings.
+  /// The number of too frequent pings that are tolerated.
   private static let forgivenPings = 2
   /// The minimum ping interval while no call is open.
   private static let idlePingInterval = TimeAmount.hours(2)
@@ -78,7 +78,7 @@ struct PingPolicy {
       ? instant + .lasting(policy.intervalSeconds) : .distantFuture
   }
 
-  /// Sending data makes the client's pings legitimate again.
+  /// Records that data was sent, which resets the count of too frequent pings.
   mutating func didSendData() { shouldResetStrikes = true }
 
   /// Records a client's ping, and returns whether it exceeds the limit.

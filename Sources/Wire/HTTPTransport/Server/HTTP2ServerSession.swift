@@ -18,11 +18,11 @@ final class HTTP2ServerSession: HTTP2Session {
   let requests: RequestBudget
   let maxMessageBytes: Int
   let context: ConnectionContext
-  /// The unsent response bytes of all streams.
+  /// The number of unsent response bytes of all streams.
   var bufferedBytes = 0
   /// The total response bytes sent so far.
   private(set) var movedBytes = 0
-  /// The bytes of incomplete requests without their own budget reservation, and the reservations that they share.
+  /// The total size of the small incomplete requests, and the memory reservations that they share.
   var assembledBytes = 0
   var shortRequests: [RequestAllowance] = []
   private let streams = StreamTable<Stream>()
@@ -33,7 +33,7 @@ final class HTTP2ServerSession: HTTP2Session {
   /// The timestamp of the current socket read.
   private var arrival: NIODeadline?
   var pings = PingPolicy()
-  /// Whether data was sent since the client's last ping, which makes the next one legitimate.
+  /// Whether data was sent since the client's last ping, which resets the count of too frequent pings.
   private var hasSentData = false
   private var resets = RateCounter(limit: TransportLimits.resetsPerSecond)
   private var idleFrames = RateCounter(limit: TransportLimits.resetsPerSecond)
@@ -76,7 +76,7 @@ final class HTTP2ServerSession: HTTP2Session {
       && bufferedBytes < TransportLimits.connectionBufferBytes
   }
 
-  /// The unsent response bytes at which further requests are left unread.
+  /// The number of unsent response bytes at which the session stops reading requests.
   private var responseLimit: Int {
     budget.isExceeded
       ? TransportLimits.connectionBufferBytes : TransportLimits.connectionAnswerBytes
@@ -113,7 +113,7 @@ final class HTTP2ServerSession: HTTP2Session {
     stream: Int32, name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer
   ) -> Bool {
     if unsafe request.add(name: name, value: value) { return true }
-    // Otherwise nghttp2 would reset the stream with INTERNAL_ERROR.
+    // Reset with PROTOCOL_ERROR, because nghttp2 would use INTERNAL_ERROR.
     if request.isMalformed { reset(stream: stream, NGHTTP2_PROTOCOL_ERROR) }
     return false
   }
@@ -279,7 +279,7 @@ final class HTTP2ServerSession: HTTP2Session {
     hasFollowUp = true
   }
 
-  /// Notifies handlers that have become writable, and resumes starved requests.
+  /// Notifies handlers whose calls have become writable, and resumes requests that were paused by unsent responses.
   override func didProduce() -> Bool {
     let resumesReading = !waiting.isEmpty && bufferedBytes < responseLimit / 2
     if mayBeWritable.isEmpty && !resumesReading { return false }
@@ -337,7 +337,7 @@ final class HTTP2ServerSession: HTTP2Session {
         call.cancel(CallStatus(.cancelled, "context canceled"))
       }
       call.releaseHandlers()
-      // A complete request keeps its reservation, because its handler may still be executing it.
+      // A complete request keeps its memory reservation, because its handler may still be executing it.
       if call.state.hasInput { dropInput(of: call) } else { call.recount() }
       call.session = nil
     case .exchange(let exchange):

@@ -41,7 +41,7 @@ public protocol HTTPHandler: Sendable {
 ///
 /// `@unchecked Sendable`: confined to the connection's event loop, except for `execute` and `perform`.
 public final class HTTPResponder: @unchecked Sendable {
-  /// Where the bytes go: an HTTP/1.1 connection or an HTTP/2 stream.
+  /// The response's destination: an HTTP/1.1 connection or an HTTP/2 stream.
   private var sink: (any HTTPResponseSink)?
   let mailbox: EventLoopMailbox
   /// A large request's budget reservation, held until the response starts or the responder is released.
@@ -96,7 +96,7 @@ public final class HTTPResponder: @unchecked Sendable {
     mailbox.assertInEventLoop()
     guard let sink, !hasBegun else { return }
     hasBegun = true
-    // Release the request's reservation, because a streamed response may last for hours.
+    // Release the request's memory reservation, because a streamed response may last for hours.
     allowance = nil
     sink.begin(status: status, headers: joined(headers), bodyLength: nil)
   }
@@ -127,7 +127,7 @@ public final class HTTPResponder: @unchecked Sendable {
     finish()?.abort()
   }
 
-  /// Detaches and returns the sink, and releases the callbacks and the reservation.
+  /// Detaches and returns the sink, and releases the callbacks and the memory reservation.
   private func finish() -> (any HTTPResponseSink)? {
     defer { (sink, onCancel, onWritable, allowance) = (nil, nil, nil, nil) }
     return sink
@@ -149,7 +149,7 @@ public final class HTTPResponder: @unchecked Sendable {
   func peerLost() {
     let (action, room) = (onCancel, allowance)
     if finish() != nil { action?() }
-    // Keep the reservation, because the request may still be executing.
+    // Keep the memory reservation, because the request may still be executing.
     allowance = room
   }
 }

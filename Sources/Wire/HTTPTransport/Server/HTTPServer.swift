@@ -7,7 +7,7 @@ internal import Synchronization
 /// Serves gRPC and HTTP/1.1 on any number of listeners.
 public final class HTTPServer: Sendable {
   private let group: MultiThreadedEventLoopGroup
-  /// Whether the server shuts the group down.
+  /// Whether the server owns the event loop group, and so shuts it down.
   private let ownsGroup: Bool
   private let mailboxes: [ObjectIdentifier: EventLoopMailbox]
   private let connections = ConnectionRegistry()
@@ -76,7 +76,7 @@ public final class HTTPServer: Sendable {
       .serverChannelOption(.backlog, value: Self.backlog)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .childChannelOption(.maxMessagesPerRead, value: 4)
-      // Otherwise SwiftNIO closes each disconnected connection immediately, however many there are. See `CloseScheduler`.
+      // Allow half-closure, or SwiftNIO closes all disconnected connections at once and bypasses `CloseScheduler`.
       .childChannelOption(.allowRemoteHalfClosure, value: true)
       .childChannelOption(
         .writeBufferWaterMark,

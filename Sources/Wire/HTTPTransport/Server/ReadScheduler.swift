@@ -24,7 +24,7 @@ final class ReadScheduler {
   private(set) var isWaiting = false
 
   private static let sliceDuration = TimeAmount.milliseconds(1)
-  /// Input up to this size is always processed within one slice, so the clock is not read.
+  /// The input size up to which processing always fits in one time slice, so that the clock is not read.
   private static let shortBytes = 1_024
   private static let restBytes = 65_536
 

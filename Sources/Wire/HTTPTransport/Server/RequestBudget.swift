@@ -10,31 +10,31 @@ final class RequestBudget: Sendable {
   private struct Waiter {
     var number: UInt64
     var bytes: Int
-    /// Nil for a connection with one request at a time.
+    /// The request's connection, for fair queuing. Nil if the connection has one request at a time.
     var connection: ObjectIdentifier?
-    /// The round-robin round. Each request of a connection is in a later round than its previous one. No request joins
-    /// the current round, because newcomers could then starve the next one.
+    /// The fair-queuing round in which the request is granted. It is later than that of the connection's previous
+    /// request, and than the current round, so that new requests cannot starve queued ones.
     var round = 0
     var onGranted: @Sendable () -> Void
   }
 
   private struct State {
     var held = 0
-    /// Bytes reserved for fully buffered responses. They never block requests, because clients may read them
-    /// arbitrarily slowly.
+    /// The number of bytes reserved for fully buffered responses. They never block requests, because clients may read
+    /// them arbitrarily slowly.
     var heldResponses = 0
-    /// Bytes reserved by requests that wait for other clients, as for a lock. They must not block those clients'
-    /// requests.
+    /// The number of bytes reserved by requests that wait for other clients, as for a lock. They must not block those
+    /// clients' requests.
     var heldAside = 0
     /// The queued requests, ordered by round and then by arrival.
     var waiting: [Waiter] = []
-    /// The round of the last granted request.
+    /// The fair-queuing round of the last granted request.
     var round = 0
     var lastNumber: UInt64 = 0
     /// Whether the periodic check for stalled uploads is running.
     var isMonitored = false
 
-    /// A request above the limit is admitted if it is the only one.
+    /// Returns whether a request fits in the budget. A request above the limit fits if it is the only one.
     func hasRoom(for bytes: Int, _ limit: Int) -> Bool { held == 0 || bytes <= limit - held }
 
     /// Queues a request.
@@ -59,7 +59,7 @@ final class RequestBudget: Sendable {
   }
 
   private let limit: Int
-  /// The limit for fully buffered responses.
+  /// The maximum total size of fully buffered responses.
   private let responseLimit: Int
   /// The HTTP/2 stream window, which is about the memory that a queued request uses.
   let windowBytes: Int
@@ -67,7 +67,7 @@ final class RequestBudget: Sendable {
   private let metrics: TransportMetrics
   private let onWait: @Sendable (RequestBudget) -> Void
 
-  /// The largest request that needs no reservation.
+  /// The maximum size of a request that needs no reservation.
   static let shortBytes = 16_384
   private static let shortestWindow = 65_536
 
@@ -220,7 +220,7 @@ final class RequestAllowance: @unchecked Sendable {
   private let budget: RequestBudget
   private var holder: RequestBudget.Holder
   private var bytes: Int
-  /// Whether the reservation is still queued. The `onGranted` callback's target clears this.
+  /// Whether the reservation is still queued. Its owner clears this after `onGranted` is called.
   var isWaiting: Bool
   /// The last observed upload progress and its time, and the time of the first check.
   private var seen = -1

@@ -29,15 +29,15 @@ final class RequestHead {
   private(set) var route: Route?
   private var otherPath: Bytes = []
 
-  /// The previous block's list, with a copy of its raw bytes for comparison.
+  /// The previous request's header list, with a copy of its raw bytes for comparison.
   private var known = Headers()
   private var knownFacts = Facts()
-  /// The cached client version counter for that list.
+  /// The cached client version counter for the previous request's header list.
   private var knownClient: ClientVersionCounter?
   private var knownBytes: UnsafeMutableRawBufferPointer
   /// The length of the prefix of `knownBytes` that the current block has matched.
   private var matched = 0
-  /// Whether the current block has matched so far. If not, it is in `fields` and `facts`.
+  /// Whether the current header block has matched the previous one so far. If not, it is in `fields` and `facts`.
   private var repeats = true
   private var fields = Headers()
   private var facts = Facts()
@@ -112,7 +112,7 @@ final class RequestHead {
     unsafe note(name: name, value: value)
   }
 
-  /// Starts a new list with the fields that have matched so far.
+  /// Starts a new header list with the fields that have matched the previous block so far.
   private func stopRepeating() {
     repeats = false
     fields = Headers()
@@ -165,8 +165,7 @@ final class RequestHead {
 
   // MARK: The finished block
 
-  /// The header fields, `:authority` among them; without the other pseudo-header fields and
-  /// `grpc-timeout`.
+  /// The header fields, including `:authority`, but without the other pseudo-headers and `grpc-timeout`.
   var headers: Headers { known }
 
   var isGRPC: Bool { knownFacts.isGRPC }
@@ -189,12 +188,12 @@ final class RequestHead {
     knownFacts.encodingText == nil || knownFacts.encodingText != "gzip" ? .identity : .gzip
   }
 
-  /// The route of a gRPC call.
+  /// Returns the route of a gRPC call.
   func route(in configuration: ServerConfiguration) -> Route {
     route ?? routes.resolve(otherPath, in: configuration)
   }
 
-  /// Why a gRPC request cannot be served at all.
+  /// The error for a gRPC request that cannot be served, or nil.
   var refusal: CallStatus? {
     if let text = knownFacts.encodingText, text != "identity", text != "gzip" {
       return CallStatus(
@@ -207,7 +206,7 @@ final class RequestHead {
     return nil
   }
 
-  /// The request as one that is not gRPC, without its body.
+  /// Returns the request as a plain HTTP request, without its body.
   func httpRequest(peer: PeerIdentity) -> HTTPRequest {
     HTTPRequest(
       method: isPost ? "POST" : String(decoding: otherMethod, as: UTF8.self),

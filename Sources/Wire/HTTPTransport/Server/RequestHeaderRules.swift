@@ -47,7 +47,7 @@ struct RequestHeaderRules {
     return wanted.filter { $0 != " " && $0 != "\t" } == "trailers"
   }
 
-  /// Whether a value has no control characters.
+  /// Returns whether a value has no control characters.
   static func allows(value: UnsafeRawBufferPointer) -> Bool {
     unsafe nghttp2_check_header_value(
       value.baseAddress?.assumingMemoryBound(to: UInt8.self), value.count) != 0

@@ -6,9 +6,9 @@ public struct KeepalivePolicy: Sendable, Hashable {
   public var minimumPingIntervalSeconds: Double = 5
   /// Whether clients may ping at that interval without an open call. Otherwise the minimum is two hours.
   public var permitsPingsWithoutCalls = false
-  /// After this long without a byte from the client the server pings; 0 means never.
+  /// The idle time after which the server pings the client. 0 disables keepalive pings.
   public var intervalSeconds: Double = 7_200
-  /// The connection is closed if a ping is not acknowledged within this time.
+  /// The time to wait for a ping's acknowledgement before closing the connection.
   public var timeoutSeconds: Double = 20
 
   public init() {}
@@ -20,9 +20,9 @@ public struct ServerConfiguration: Sendable {
   public var calls = CallRouter()
   /// The handler for requests that are not gRPC. Without one they get 404.
   public var http: (any HTTPHandler)?
-  /// TLS; nil means plain text.
+  /// The TLS options, or nil for plain text.
   public var tls: TLSConfiguration?
-  /// Whether connections that do not begin with a TLS handshake are served as plain text beside `tls`.
+  /// Whether a TLS listener also serves connections that do not start with a TLS handshake, as plain text.
   public var acceptsPlainText = false
   /// Called before each TLS handshake. If the result has changed, the TLS files are reloaded.
   ///
@@ -32,9 +32,9 @@ public struct ServerConfiguration: Sendable {
   public var onTLSProblem: (@Sendable (String) -> Void)?
   /// Called on an event loop with the reason when a connection is rejected or dropped.
   public var onConnectionProblem: (@Sendable (String) -> Void)?
-  /// File descriptors that connections must leave for files, scaled down if the process limit is below 1,024.
+  /// The number of file descriptors reserved for files, scaled down if the process limit is below 1,024.
   public var reservedDescriptors = TransportLimits.reservedDescriptors
-  /// The largest request body. A gRPC message may be `ProtocolLimits.messageOverheadBytes` longer.
+  /// The maximum size of a request body. A gRPC message may be `ProtocolLimits.messageOverheadBytes` longer.
   public var maxRequestBytes = ProtocolLimits.requestBytes
   /// The size limit of a body that is not gRPC, because JSON is larger than protobuf. Nil means `maxRequestBytes`.
   public var maxBodyBytes: Int?
@@ -44,19 +44,19 @@ public struct ServerConfiguration: Sendable {
   )
   public var maxConcurrentStreams = TransportLimits.concurrentStreams
   public var keepalive = KeepalivePolicy()
-  /// Seconds for the TLS handshake, for the first bytes of a connection, and for the preface and settings of HTTP/2.
+  /// The timeout of the TLS handshake, of a connection's first bytes, and of the HTTP/2 preface and SETTINGS.
   public var handshakeSeconds = Double(TransportLimits.handshakeSeconds)
-  /// Seconds that an HTTP/2 frame, or a header block, may take to arrive whole.
+  /// The timeout for receiving the rest of an HTTP/2 frame or header block.
   public var frameSeconds = Double(TransportLimits.frameSeconds)
-  /// Seconds that an HTTP/1.1 connection may be idle between requests, or take to send one.
+  /// The idle timeout of an HTTP/1.1 connection, which also bounds the time to receive a request.
   public var httpIdleSeconds = 120.0
-  /// May be shared by several listeners.
+  /// The transport's counters, which several listeners may share.
   public var metrics = TransportMetrics()
 
-  /// The largest gRPC message.
+  /// The maximum size of a gRPC message.
   var maxMessageBytes: Int { maxRequestBytes + ProtocolLimits.messageOverheadBytes }
 
-  /// The largest body of a request that is not gRPC.
+  /// The maximum body size of a request that is not gRPC.
   var bodyLimit: Int { maxBodyBytes ?? maxRequestBytes }
 
   public init() {}

@@ -33,13 +33,13 @@ public final class SharedHealthCheck: Sendable {
     self.check = check
   }
 
-  /// Calls `completion` once, within the timeout. Both run on the responder's event loop.
+  /// Calls `completion` once, within the timeout. Call it on the responder's event loop, where `completion` also runs.
   public func run(for responder: HTTPResponder, completion: @escaping Completion) {
     let now = NIODeadline.now()
     let step = state.withLock { state -> Step in
       let deadline = state.deadline ?? now + timeout
       if deadline <= now { return .complete(failure: Self.overdue) }
-      // A failure here would let a flood of probes take a healthy server out of its load balancer.
+      // With too many waiters, reuse the last result, or a flood of probes could make a healthy server look down.
       if state.waiters.count >= TransportLimits.waitingProbes {
         return .complete(failure: state.lastFailure)
       }

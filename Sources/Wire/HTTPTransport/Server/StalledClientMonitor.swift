@@ -13,16 +13,16 @@ final class StalledClientMonitor: @unchecked Sendable {
   private let budget: ResponseBudget
   private let onStall: () -> Void
   private let descriptor: NIOBSDSocket.Handle?
-  /// Response bytes written to the channel. Control frames are excluded, because they do not show that the client reads
-  /// responses.
+  /// The number of response bytes written to the channel. Control frames are excluded, because they do not show that
+  /// the client reads responses.
   private var sentBytes = 0
-  /// Response bytes not yet written to the channel, and the total that is accounted for in the budget.
+  /// The number of response bytes not yet written to the channel, and the total counted in the `ResponseBudget`.
   private var waitingBytes = 0
   private var accountedBytes = 0
   /// The client's last observed read progress, and when it changed.
   private var taken = -1
   private var takenAt = NIODeadline.distantPast
-  /// The progress at the last throughput check.
+  /// The client's read progress at the last throughput check.
   private var pace = (taken: 0, at: NIODeadline.distantPast)
   private var isCheckScheduled = false
   private var isFinishing = false
@@ -30,7 +30,7 @@ final class StalledClientMonitor: @unchecked Sendable {
   /// Whether the client has closed its side, and may still read.
   var hasClientEnded = false
 
-  /// The backlog that is tolerated indefinitely.
+  /// The number of unread response bytes that is tolerated indefinitely.
   private static let negligibleBytes = 65_536
   private static let checkInterval = TimeAmount.seconds(1)
   /// How long a client may read nothing: normally, and while the response budget is exceeded.
@@ -67,7 +67,7 @@ final class StalledClientMonitor: @unchecked Sendable {
     channel.eventLoop.scheduleTask(in: Self.checkInterval) { self.check() }
   }
 
-  /// Releases the connection's share of the budget after it has closed.
+  /// Removes a closed connection's bytes from the `ResponseBudget`.
   func end() { account(0) }
 
   private func account(_ bytes: Int) {
@@ -75,7 +75,7 @@ final class StalledClientMonitor: @unchecked Sendable {
     accountedBytes = bytes
   }
 
-  /// Bytes that the channel buffers because the socket is full.
+  /// The number of bytes that the channel buffers because the socket is full.
   private var bufferedBytes: Int {
     (try? channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0
   }
@@ -124,8 +124,8 @@ final class StalledClientMonitor: @unchecked Sendable {
     awaitEnd()
   }
 
-  /// Half-closes the connection. If the client has half-closed too, that closes the channel and would drop buffered
-  /// writes.
+  /// Half-closes the connection. If the client has half-closed too, it waits for buffered writes, which closing the
+  /// channel would drop.
   private func closeOutput() {
     if hasClosedOutput || hasClientEnded && bufferedBytes > 0 { return }
     hasClosedOutput = true
@@ -135,7 +135,7 @@ final class StalledClientMonitor: @unchecked Sendable {
   /// Whether written bytes have not reached the client yet.
   var hasRest: Bool { restBytes > 0 }
 
-  /// Written bytes that are buffered or unacknowledged.
+  /// The number of written bytes that are buffered or unacknowledged.
   private var restBytes: Int { bufferedBytes + unacknowledgedBytes }
 
   private func awaitEnd() {
@@ -149,7 +149,7 @@ final class StalledClientMonitor: @unchecked Sendable {
     channel.eventLoop.scheduleTask(in: Self.endInterval) { self.awaitEnd() }
   }
 
-  /// Bytes in the socket's send queue that the client has not acknowledged.
+  /// The number of bytes in the socket's send queue that the client has not acknowledged.
   private var unacknowledgedBytes: Int {
     guard let descriptor else { return 0 }
     var count: Int32 = 0

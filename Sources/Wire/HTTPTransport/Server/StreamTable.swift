@@ -21,7 +21,7 @@ final class StreamTable<Stream> {
 
   deinit { unsafe Self.free(slots) }
 
-  /// Setting nil removes the stream.
+  /// Accesses a stream by its ID. Setting nil removes the stream.
   subscript(number: Int32) -> Stream? {
     get {
       let slot = find(number)
@@ -70,7 +70,7 @@ final class StreamTable<Stream> {
     return slot
   }
 
-  /// Drops the lowest bit, because client stream IDs are odd.
+  /// Returns a stream's home slot. The lowest bit of the ID is dropped, because client stream IDs are odd.
   @inline(__always)
   private func home(of number: Int32, _ mask: Int) -> Int { Int(number >> 1) & mask }
 

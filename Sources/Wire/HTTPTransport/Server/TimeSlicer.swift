@@ -12,7 +12,7 @@ final class TimeSlicer: @unchecked Sendable {
     let run: () -> Void
   }
 
-  /// Without an event loop, no slice ever runs.
+  /// The event loop. If it is nil, no time slice ever runs.
   let eventLoop: (any EventLoop)?
   /// A FIFO queue with at most one entry for each kind of work.
   private var waiting = CircularBuffer<Slice>()

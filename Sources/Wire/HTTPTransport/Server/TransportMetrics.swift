@@ -10,11 +10,11 @@ public final class TransportMetrics: Sendable {
   public let sentBytes = Atomic<Int>(0)
   public let openConnections = Atomic<Int>(0)
   public let acceptedConnections = Atomic<Int>(0)
-  /// Connections rejected to preserve the file descriptor reserve.
+  /// The number of connections rejected to preserve the file descriptor reserve.
   public let refusedConnections = Atomic<Int>(0)
-  /// Connections dropped because the client stopped reading.
+  /// The number of connections dropped because the client stopped reading.
   public let stalledConnections = Atomic<Int>(0)
-  /// Large requests currently queued for the request budget.
+  /// The number of large requests currently waiting for the request budget.
   public let waitingRequests = Atomic<Int>(0)
   /// The total number of large requests that were queued.
   public let delayedRequests = Atomic<Int>(0)
@@ -48,7 +48,7 @@ public final class TransportMetrics: Sendable {
 
 /// The counters of one gRPC method.
 public final class MethodMetrics: Sendable {
-  /// Calls whose headers arrived.
+  /// The number of calls whose headers have arrived.
   public let started = Atomic<Int>(0)
   public let receivedMessages = Atomic<Int>(0)
   public let sentMessages = Atomic<Int>(0)
@@ -60,7 +60,7 @@ public final class MethodMetrics: Sendable {
 
   init() {}
 
-  /// Calls that ended, by status code.
+  /// The number of finished calls, by status code.
   public var handled: [StatusCode: Int] {
     var counts: [StatusCode: Int] = [:]
     let succeeded = ok.load(ordering: .relaxed)

@@ -1,7 +1,7 @@
 internal import NIOCore
 
-/// Gives the connections of an event loop that have much to write or read time slices of about a millisecond, in
-/// round-robin order. The loop polls its sockets before each slice.
+/// Schedules an event loop's busy connections round-robin, in time slices of about a millisecond. The loop polls its
+/// sockets before each slice.
 ///
 /// `@unchecked Sendable`: confined to the event loop.
 final class WriteScheduler: @unchecked Sendable {
@@ -11,7 +11,7 @@ final class WriteScheduler: @unchecked Sendable {
 
   /// The size of one socket write.
   static let writeBytes = 131_072
-  /// The bytes written in one time slice.
+  /// The number of bytes written in one time slice.
   static let sliceBytes = 524_288
 
   private let slicer: TimeSlicer
@@ -20,7 +20,7 @@ final class WriteScheduler: @unchecked Sendable {
 
   init(_ slicer: TimeSlicer) { self.slicer = slicer }
 
-  /// The bytes that a connection may write without waiting: a whole slice, or a single write if others are queued.
+  /// The number of bytes that a connection may write without waiting: a whole slice, or one write if others are queued.
   var bytesAtOnce: Int { waiting.isEmpty ? Self.sliceBytes : Self.writeBytes }
 
   /// Queues `run` for a time slice.

@@ -9,7 +9,7 @@ final class EncryptedOutput: ChannelOutboundHandler {
 
   init(_ channel: any Channel) { socket = SocketWriter(channel, isPlain: true) }
 
-  /// The handshake went through NIO.
+  /// Delays direct writes until NIO has written the TLS handshake.
   func handlerAdded(context: ChannelHandlerContext) { socket.awaitEarlierWrites(context) }
 
   func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {

@@ -20,7 +20,7 @@ final class ReloadingServerTLS: Sendable {
   private struct State {
     var reading: Reading
     var generation: Int
-    /// The generation that failed to load, so that the error is logged only once.
+    /// The `tlsGeneration` of the files that failed to load, so that the error is logged only once.
     var failedGeneration: Int?
   }
 
@@ -38,7 +38,7 @@ final class ReloadingServerTLS: Sendable {
     self.options = options
     generation = configuration.tlsGeneration
     onProblem = configuration.onTLSProblem
-    // Read the generation before the files, so that a concurrent change is detected next time.
+    // Read `tlsGeneration` before the files, so that a concurrent change is detected next time.
     let first = generation?() ?? 0
     state = Mutex(State(reading: try Reading(options), generation: first))
   }
@@ -113,7 +113,7 @@ final class ReloadingServerTLS: Sendable {
   private func admit(
     _ channel: any Channel, _ chain: [Bytes], by verifier: PeerCertificateVerifier
   ) throws(CertificateError) {
-    // Register first, then compare. A reload does both in the opposite order, so at least one of them sees the other.
+    // Register before checking for a reload. A reload does these in the opposite order, so one side sees the other.
     connections.add(channel, chain)
     let present = state.withLock { $0.reading.verifier }
     if let present, present !== verifier, let reason = present.revocationError(of: chain) {

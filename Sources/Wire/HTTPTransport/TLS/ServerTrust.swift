@@ -34,7 +34,7 @@ public struct ServerTrust: Sendable {
   init(_ options: TLSConfiguration, protocols: [String] = ["http/1.1"]) throws(TransportError) {
     context = try TLSFiles.clientContext(options, protocols: protocols)
     isChecked = options.verification != .none
-    // Hand-made server certificates often have only a common name.
+    // Accept the common name, because manually created server certificates often have no SANs.
     takesCommonNames = true
   }
 

@@ -26,7 +26,7 @@ public struct TLSConfiguration: Sendable, Hashable {
   public var authorityFile: String?
   public var verification: CertificateVerification
   public var minimumVersion: Version
-  /// Nil means the newest supported version.
+  /// The highest TLS version, or nil for the newest supported one.
   public var maximumVersion: Version?
   /// A server's TLS 1.2 cipher suites by IANA name, or empty for the secure defaults. TLS 1.3 suites are not
   /// configurable.
@@ -35,11 +35,11 @@ public struct TLSConfiguration: Sendable, Hashable {
   public var crlFile: String?
   /// Additional client CAs. If set, `crlFile` applies only to them. Servers only.
   public var otherAuthorityFile: String?
-  /// Common names of which a client's certificate must have one; empty means any. Servers only.
+  /// The allowed common names of client certificates. Empty allows any. Servers only.
   public var allowedCommonNames: [String] = []
-  /// Hosts of which a client's certificate must name one; empty means any. Servers only.
+  /// The allowed host names, one of which a client certificate must match. Empty allows any. Servers only.
   public var allowedHostNames: [String] = []
-  /// The name that a client expects in the server's certificate, where it is not the host it connects to.
+  /// The name that a client expects in the server's certificate, if it differs from the endpoint's host.
   public var serverName: String?
 
   /// All files that this configuration reads.

@@ -5,7 +5,7 @@ internal import NIOSSL
 internal import Primitives
 internal import Synchronization
 
-/// Turns our TLS options into those of swift-nio-ssl.
+/// Converts a `TLSConfiguration` to swift-nio-ssl's options.
 enum TLSFiles {
   static func serverContext(_ options: TLSConfiguration) throws(TransportError) -> NIOSSLContext {
     guard let certificateFile = options.certificateFile, let keyFile = options.privateKeyFile
@@ -63,7 +63,7 @@ enum TLSFiles {
     return host
   }
 
-  /// The other end's certificates in DER, leaf first: the validated chain where there is one.
+  /// Returns the client's certificates in DER, leaf first: the validated chain if there is one.
   static func chain(of handler: NIOSSLServerHandler) -> [Bytes] {
     if let chain = handler.peerValidatedCertificateChain {
       return chain.compactMap { try? $0.toDERBytes() }
