@@ -71,7 +71,6 @@ final class APIContext: Sendable {
     }
   }
 
-  /// Returns a response header with the given revision.
   func header(_ revision: Revision) -> ResponseHeader {
     ResponseHeader(
       cluster: member.cluster.rawValue, member: member.id.rawValue,

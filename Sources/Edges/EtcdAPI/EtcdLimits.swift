@@ -1,4 +1,3 @@
-/// The limits of the etcd API.
 public enum EtcdLimits {
   /// The default of `--max-txn-ops`. A transaction with more compares, or a longer branch, fails with InvalidArgument.
   public static let transactionOperations = 128

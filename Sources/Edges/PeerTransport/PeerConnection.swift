@@ -135,7 +135,6 @@ final class PeerConnection: @unchecked Sendable {
     }
   }
 
-  /// Queues a request.
   func call(
     _ method: PeerMethod, _ payload: Bytes, timeout: Duration,
     completion: @escaping PeerSendQueue.Completion

@@ -8,7 +8,6 @@ public enum SnapshotRequest: Hashable, Sendable {
   /// Starts a transfer, or resumes it on a new connection. A sender never reuses a transfer number.
   case begin(transfer: UInt64, metadata: SnapshotMetadata)
   case chunk(RaftSnapshotChunk)
-  /// Cancels the transfer.
   case abandon
 
   private static let format: UInt8 = 1

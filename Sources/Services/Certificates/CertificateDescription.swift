@@ -26,7 +26,7 @@ public struct CertificateDescription: Sendable, Hashable {
   /// The lower bound of notBefore, in Unix time. Otherwise notBefore is backdated a few minutes, for clock skew.
   public var minNotBefore: Int64 = 0
 
-  /// - Parameter organization: the subject's organization; empty for none.
+  /// Creates a template. An empty `organization` means none.
   public init(
     commonName: String, organization: String = "", alternativeNames: [String] = [],
     usage: Usage, validSeconds: Int64

@@ -9,7 +9,6 @@ public struct PEMBlock: Sendable {
   public let type: String
   /// Whether `Key: value` lines precede the data.
   public let hasHeaders: Bool
-  /// The decoded data.
   public let bytes: Bytes
 
   private static let (begin, end) = (Bytes("-----BEGIN ".utf8), Bytes("-----END ".utf8))

@@ -63,7 +63,6 @@ enum PEMText {
   }
 }
 
-/// Reads whole files.
 enum BinaryFile {
   static func contents(of path: String) throws(CertificateError) -> Bytes {
     guard let file = unsafe BIO_new_file(path, "rb") else {

@@ -4,9 +4,7 @@ internal import Glibc
 public import LinuxEnvironment
 public import Primitives
 
-/// The configuration of client authentication.
 public struct AuthenticatorConfiguration: Sendable {
-  /// The type of auth tokens.
   public enum Tokens: Sendable {
     /// Random tokens that every member stores, and that expire `lifetime` after their last use.
     case simple(lifetime: Duration)

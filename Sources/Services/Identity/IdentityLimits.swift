@@ -1,4 +1,3 @@
-/// The limits of password checks and tokens.
 public enum IdentityLimits {
   /// The maximum number of queued password hashing requests. At the limit, the newest request of the client address
   /// with the longest queue fails with ResourceExhausted.

@@ -10,7 +10,6 @@ public struct SignedTokenConfiguration: Sendable {
   public var publicKeyFiles: [String]
   /// Files with PEM private keys or HMAC secrets. The first one signs, and all of them verify.
   public var privateKeyFiles: [String]
-  /// The TTL of a token.
   public var lifetime: Duration
 
   public init(

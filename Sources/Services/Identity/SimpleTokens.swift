@@ -15,7 +15,7 @@ public final class SimpleTokens: Sendable {
   private let clock: any Clock
   private let maxCount: Int
 
-  /// - Parameter lifetime: the TTL since a token's last use (`--auth-token-ttl`).
+  /// Creates a token store whose tokens expire `lifetime` after their last use (`--auth-token-ttl`).
   public init(
     lifetime: Duration, clock: any Clock, maxCount: Int = IdentityLimits.simpleTokens
   ) {
@@ -55,11 +55,9 @@ public final class SimpleTokens: Sendable {
     }
   }
 
-  /// Invalidates the tokens of a user.
   public func void(_ user: AccessName) {
     entries.withLock { $0 = $0.filter { $0.value.user != user } }
   }
 
-  /// Invalidates all tokens.
   public func invalidateAll() { entries.withLock { $0.removeAll() } }
 }

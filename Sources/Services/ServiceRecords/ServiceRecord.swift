@@ -26,11 +26,9 @@ public struct ServiceLookupError: Error, Hashable, CustomStringConvertible {
     case unknown
     /// The lookup timed out or the server failed. A retry may succeed.
     case unavailable
-    /// The response is malformed.
     case malformed
   }
 
-  /// The queried name.
   public var name: String
   public var reason: Reason
 

@@ -2,7 +2,6 @@
 public enum Endpoint: Sendable, Hashable, CustomStringConvertible {
   /// A host name or address, and a port; port 0 lets the system choose when listening.
   case tcp(host: String, port: Int)
-  /// A Unix domain socket.
   case unix(path: String)
 
   /// `host:port` or `unix:path`; IPv6 addresses in brackets.

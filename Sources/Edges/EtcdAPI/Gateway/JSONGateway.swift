@@ -28,7 +28,6 @@ struct JSONGateway: Sendable {
     self.routes = routes
   }
 
-  /// The paths that are served.
   var paths: [String] { routes.keys.sorted() }
 
   /// Handles a request for a path under `/v3/`.

@@ -31,9 +31,7 @@ public struct SlowRequest: Sendable {
     public var nanoseconds: Int64
   }
 
-  /// The method's path.
   public var path: String
-  /// The client's address.
   public var remoteAddress: String
   /// The latency from arrival to response.
   public var nanoseconds: Int64

@@ -15,7 +15,6 @@ internal import Synchronization
 ///
 /// `@unchecked Sendable`: confined to the call's event loop.
 final class LockQueue: @unchecked Sendable {
-  /// An entry in the queue.
   struct Entry {
     var key: Bytes
     /// The key's create revision, which orders the queue and serves as the holder's fencing token.

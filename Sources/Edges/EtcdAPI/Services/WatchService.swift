@@ -287,7 +287,6 @@ private final class WatchConnection: @unchecked Sendable {
     send(response(events, of: id, revision, isFragment: isFragment), events.count, since: begin)
   }
 
-  /// A response with events.
   private enum Response: Sendable {
     case whole(Bytes)
     /// A large response, whose events all slow clients share.

@@ -47,7 +47,6 @@ final class ConnectionIdentity: Sendable {
 /// The header values that nearly every request needs.
 final class ParsedHeaders: Sendable {
   let headers: Headers
-  /// The bearer token, if any.
   let token: String?
   /// The `Audit-ID` that the client chose, or empty.
   let identifier: String

@@ -7,7 +7,6 @@ internal import Requests
 internal import Serialization
 
 extension KubernetesCall {
-  /// Serves `get`.
   func get(_ path: ObjectPath, _ type: ResourceType) throws(APIError) {
     guard let name = path.name else { throw .unknownResource }
     try negotiateFormat(for: .object, isCustom: type.isCustom)

@@ -6,7 +6,7 @@ struct BucketedDurations {
   private var counts: [Int]
   private var sum = 0.0
 
-  /// - Parameter bounds: the upper bounds in seconds, ascending.
+  /// Creates a histogram with these upper bucket bounds, in seconds and ascending.
   init(_ bounds: [Double]) {
     self.bounds = bounds
     counts = Array(repeating: 0, count: bounds.count + 1)

@@ -63,7 +63,6 @@ public final class RequestMetrics: Sendable {
     60,
   ]
 
-  /// The open watches and streamed lists.
   let streams = OpenStreams()
   let authentication = AuthenticationMetrics()
   let webhooks = WebhookMetrics()

@@ -1,4 +1,3 @@
-/// The limits of a streamed response.
 enum ChunkLimits {
   /// The size in bytes at which a chunk is sent.
   static let bytes = 262_144

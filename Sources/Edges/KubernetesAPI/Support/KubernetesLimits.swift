@@ -1,4 +1,3 @@
-/// The limits of the Kubernetes API.
 public enum KubernetesLimits {
   /// The maximum size of a bearer token, which may name many groups. A larger one gets 401.
   public static let bearerTokenBytes = 32_768

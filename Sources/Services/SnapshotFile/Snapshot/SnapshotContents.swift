@@ -82,7 +82,6 @@ public struct SnapshotAlarm: Hashable, Sendable {
 
 /// An encoded `authpb` user or role, with its name.
 public struct SnapshotAuthEntry: Hashable, Sendable {
-  /// The user's or the role's name.
   public var name: Bytes
   /// The encoded `authpb.User` or `authpb.Role`.
   public var encoded: Bytes
@@ -119,7 +118,6 @@ public struct SnapshotState: Hashable, Sendable {
   public var users: [SnapshotAuthEntry] = []
   public var roles: [SnapshotAuthEntry] = []
 
-  /// The state of an empty store.
   public init() {}
 }
 

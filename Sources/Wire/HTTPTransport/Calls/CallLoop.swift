@@ -44,7 +44,7 @@ public final class PerLoop<Value: Sendable>: Sendable {
   private let values = Mutex<[CallLoop: Value]>([:])
   private let make: @Sendable (CallLoop) -> Value
 
-  /// - Parameter make: creates a loop's value on first use.
+  /// Creates a container that calls `make` for each event loop on first use.
   public init(_ make: @escaping @Sendable (CallLoop) -> Value) { self.make = make }
 
   public subscript(loop: CallLoop) -> Value {

@@ -2,7 +2,6 @@ internal import Primitives
 
 /// Reassembles the length-prefixed gRPC messages of one stream from DATA chunks.
 struct MessageAssembler {
-  /// The maximum message size.
   let limit: Int
   /// The maximum ratio of the buffer's capacity to the received bytes. A higher one means fewer copies of large
   /// messages.

@@ -1,4 +1,3 @@
-/// The options and limits of a client connection.
 public struct ClientConfiguration: Sendable {
   /// The TLS options, or nil for plain text.
   public var tls: TLSConfiguration?
@@ -23,7 +22,6 @@ public struct ClientConfiguration: Sendable {
   public var authority: String?
   /// Whether requests are compressed with gzip, and compressed responses are accepted.
   public var compressesMessages = false
-  /// The `user-agent` header.
   public var userAgent = "keelson"
 
   public init() {}

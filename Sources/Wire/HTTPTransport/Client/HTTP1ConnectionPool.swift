@@ -5,7 +5,6 @@ internal import Synchronization
 /// A server may close an idle connection at any time. A request that gets no response on a reused connection is retried
 /// on a new one, so use the pool only for requests that may be delivered twice.
 public final class HTTP1ConnectionPool: Sendable {
-  /// The idle timeout.
   let idleSeconds: Double
   private let countMax: Int
   /// The idle connections, least recently used first.
@@ -19,7 +18,6 @@ public final class HTTP1ConnectionPool: Sendable {
 
   deinit { for connection in idle.withLock({ $0 }) { connection.close() } }
 
-  /// The number of idle connections.
   public var count: Int { idle.withLock { $0.count } }
 
   /// Removes and returns an idle connection to `server`, if there is one.

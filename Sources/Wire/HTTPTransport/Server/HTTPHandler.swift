@@ -117,7 +117,6 @@ public final class HTTPResponder: @unchecked Sendable {
     sink.write(bytes)
   }
 
-  /// Ends the body.
   public func end() {
     if hasBegun { finish()?.end() }
   }

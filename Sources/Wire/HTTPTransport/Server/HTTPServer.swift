@@ -16,7 +16,6 @@ public final class HTTPServer: Sendable {
   private let listeners = Mutex<[any Channel]>([])
   private let isClosed = Atomic<Bool>(false)
 
-  /// The listen backlog.
   private static let backlog: ChannelOptions.Types.BacklogOption.Value = 1_024
 
   /// Creates a server without listeners.
@@ -160,7 +159,6 @@ public final class HTTPServer: Sendable {
   }
 }
 
-/// The connections of a server.
 final class ConnectionRegistry: Sendable {
   private struct State {
     var connections: [ObjectIdentifier: any ServerConnection] = [:]
@@ -209,6 +207,5 @@ protocol ServerConnection: AnyObject, Sendable {
   func beginShutdown()
   /// Rejects requests whose upload has stalled.
   func endStalledRequests()
-  /// Closes the socket.
   func closeNow()
 }

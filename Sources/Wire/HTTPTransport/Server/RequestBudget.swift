@@ -49,7 +49,6 @@ final class RequestBudget: Sendable {
     }
   }
 
-  /// The kind of a reservation.
   fileprivate enum Holder {
     case request(UInt64)
     /// A part of a request's reservation. The request keeps the rest.

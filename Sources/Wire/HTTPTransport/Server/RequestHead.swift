@@ -188,7 +188,6 @@ final class RequestHead {
     knownFacts.encodingText == nil || knownFacts.encodingText != "gzip" ? .identity : .gzip
   }
 
-  /// Returns the route of a gRPC call.
   func route(in configuration: ServerConfiguration) -> Route {
     route ?? routes.resolve(otherPath, in: configuration)
   }

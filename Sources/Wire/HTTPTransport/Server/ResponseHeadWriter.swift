@@ -12,7 +12,6 @@ struct ResponseHeadWriter {
 
   init(_ memory: UnsafeMutableRawBufferPointer) { unsafe self.memory = unsafe memory }
 
-  /// Appends the status line.
   mutating func append(_ status: Int, _ version: HTTPVersion) {
     if status == 200, version == .http1_1 { return append("HTTP/1.1 200 OK\r\n") }
     let reason = HTTPResponseStatus(statusCode: status).reasonPhrase
@@ -20,7 +19,6 @@ struct ResponseHeadWriter {
     line.withUTF8 { unsafe append(UnsafeRawBufferPointer($0)) }
   }
 
-  /// Appends a header line.
   mutating func append(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
     guard let nameStart = name.baseAddress, let valueStart = value.baseAddress,
       let start = unsafe memory.baseAddress

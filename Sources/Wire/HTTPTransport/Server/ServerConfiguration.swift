@@ -16,7 +16,6 @@ public struct KeepalivePolicy: Sendable, Hashable {
 
 /// The handlers and limits of a listener.
 public struct ServerConfiguration: Sendable {
-  /// The gRPC methods.
   public var calls = CallRouter()
   /// The handler for requests that are not gRPC. Without one they get 404.
   public var http: (any HTTPHandler)?

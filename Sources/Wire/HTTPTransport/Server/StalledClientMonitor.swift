@@ -45,7 +45,7 @@ final class StalledClientMonitor: @unchecked Sendable {
   private static let endInterval = TimeAmount.milliseconds(20)
   private static let linger = TimeAmount.milliseconds(200)
 
-  /// - Parameter onStall: called before a stalled client is disconnected.
+  /// Creates a monitor that calls `onStall` before it disconnects a stalled client.
   init(_ channel: any Channel, budget: ResponseBudget, onStall: @escaping () -> Void) {
     self.channel = channel
     self.budget = budget
