@@ -7,7 +7,7 @@ public final class CELValidator: Hashable, Sendable {
   private let schema: Value
   private let compiled = Mutex<SchemaRules?>(nil)
 
-  /// Returns nil if the schema has no rules, as is usual.
+  /// Creates the validator for a schema; nil if the schema has no rules, as is usual.
   public init?(_ schema: Value) {
     guard Self.hasRules(schema) else { return nil }
     self.schema = schema

@@ -153,7 +153,7 @@ private struct FieldTree: Sendable {
 
   private init() {}
 
-  /// - Parameter paths: sequences of field numbers. No path may be a prefix of another.
+  /// Builds the trie from paths of field numbers. No path may be a prefix of another.
   init(_ paths: [[UInt32]]) {
     for (index, path) in paths.enumerated() { add(path[...], index) }
   }

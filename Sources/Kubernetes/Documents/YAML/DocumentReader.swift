@@ -27,7 +27,7 @@ public struct DocumentReader {
     self.init(MemorySource(bytes), limits: limits)
   }
 
-  /// - Parameter splitsLists: whether the items of a `List` are returned one at a time.
+  /// Creates a reader that returns the items of a `List` one at a time if `splitsLists` is set.
   /// - Parameter words: if not empty, YAML documents that contain none of these words may be skipped.
   public init(
     _ source: any DocumentSource, limits: DocumentLimits, splitsLists: Bool,

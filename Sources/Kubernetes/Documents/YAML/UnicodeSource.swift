@@ -94,7 +94,7 @@ final class UnicodeSource: DocumentSource {
           continue
         }
         if !isFinished, rest.count < 3, Self.mark.starts(with: rest) {
-          // Only UTF-8 input can end inside a mark, because UTF-16 is decoded in whole characters.
+          // Only UTF-8 input can end inside a byte-order mark, because UTF-16 is decoded in whole characters.
           pending = Bytes(rest)
           return result
         }

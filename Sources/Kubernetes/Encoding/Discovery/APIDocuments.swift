@@ -10,8 +10,8 @@ public struct APIDocuments: Sendable {
   private let serverAddress: String
   private let otherPaths: [String]
 
-  /// - Parameter serverAddress: the server's address for clients, as `HOST:PORT`.
-  /// - Parameter otherPaths: further paths to list at `/`, such as `/healthz`.
+  /// Creates the generator. `serverAddress` is the server's `HOST:PORT` for clients, and `otherPaths` are further paths
+  /// to list at `/`, such as `/healthz`.
   public init(_ table: ResourceTable, serverAddress: String, otherPaths: [String] = []) {
     self.table = table
     self.serverAddress = serverAddress

@@ -16,7 +16,7 @@ struct MessageJSON: ~Copyable {
   var depth = 0
   private var parts: MessageCache
 
-  /// - Parameter capacity: the expected size of the output.
+  /// Creates a transcoder with room for `capacity` bytes of output.
   /// - Parameter isList: whether many objects from one input buffer follow, which enables the message cache.
   init(capacity: Int, isList: Bool = false) {
     text = TextBuffer(capacity: capacity)

@@ -24,8 +24,7 @@ public struct ResponseEncoder: Sendable {
   /// The writer of `Table` responses; nil unless the client requested a table.
   let table: TableWriter?
 
-  /// - Parameter version: the version in the request path.
-  /// - Parameter now: the current Unix time, for the ages in tables.
+  /// Creates an encoder for the version in the request path. `now` is the Unix time for the ages in tables.
   public init(_ type: ResourceType, version: String, form: ResponseFormat, now: Int64) {
     self.type = type
     self.version = version

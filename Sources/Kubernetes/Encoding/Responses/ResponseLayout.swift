@@ -211,8 +211,8 @@ final class ResponseLayout: Sendable {
 }
 
 extension ResponseLayout.Field {
+  /// Computes a field's layout, and appends its JSON fragments to `text`.
   /// - Parameter isNull: whether the field is written as null if it is absent.
-  /// - Parameter text: receives the field's JSON fragments.
   fileprivate init(_ field: SchemaField, isNull: Bool, isRevision: Bool, _ text: inout Bytes) {
     let start = Int32(text.count)
     let label = Value.string(field.name).goJSON + [UInt8(ascii: ":")]

@@ -88,7 +88,7 @@ public enum ValueJSON {
     }
   }
 
-  /// - Parameter isOfList: whether the value is in a list kind, whose items omit `kind` and `apiVersion`.
+  /// Appends a value. `isOfList` is whether it is in a list kind, whose items omit `kind` and `apiVersion`.
   private static func append(
     _ value: Value, _ type: FieldType, isOfList: Bool = false, to output: inout TextBuffer
   ) {

@@ -7,7 +7,7 @@ internal import Serialization
 /// The result of reading one key or prefix. Declared outside the generic type, where dictionaries of it would be slow.
 private struct CachedRead {
   var records: [StoredRecord]
-  /// In seconds since 1970.
+  /// When the records were read, in seconds since 1970.
   var time: Int64
 }
 

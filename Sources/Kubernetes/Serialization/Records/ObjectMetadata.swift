@@ -36,8 +36,8 @@ public struct ObjectMetadata: Hashable, Sendable {
 
   // MARK: Prefilter
 
-  /// Returns false only if a stored object certainly has no owner references, finalizers or deletion timestamp. It
-  /// scans the bytes without decoding them.
+  /// Whether a stored object may have owner references, finalizers or a deletion timestamp. It scans the bytes without
+  /// decoding them, and can give false positives.
   public static func mayAffectDeletion(_ value: Bytes) -> Bool {
     if value.first == UInt8(ascii: "{") { return mayAffectDeletion(json: value) }
     guard value.starts(with: StorageEnvelope.prefix) else { return true }
