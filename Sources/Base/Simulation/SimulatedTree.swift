@@ -83,8 +83,8 @@ struct SimulatedTree {
 
   // MARK: Durability
 
-  /// Makes a directory's entries durable, along with the changes that they depend on: earlier changes in the other
-  /// directory of a rename.
+  /// Simulates an fsync of a directory. If a file was renamed between it and another directory, that directory's
+  /// earlier changes become durable too.
   mutating func synchronize(_ directory: Int) {
     var concerned = [directory]
     var written = Set<Int>()

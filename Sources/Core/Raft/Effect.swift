@@ -22,7 +22,7 @@ public enum Event: Sendable {
   case transfer(to: MemberID)
   /// The entries that a `load` effect requested, in order, or as many of them as fit.
   case loaded(for: MemberID, [LogEntry])
-  /// The log was truncated up to and including this entry, which must have been applied.
+  /// The log was compacted: the entries up to and including this one, which must have been applied, were discarded.
   case truncated(through: LogIndex)
   /// A `sendSnapshot` finished. `last` is the snapshot's last index, or nil if it failed.
   case snapshotSent(to: MemberID, last: LogIndex?)

@@ -177,7 +177,7 @@ public struct ObjectDefaults {
       let entry = next
       next += 1
       if !applies(defaults[entry]) { continue }
-      // An inserted structure gets its own defaults.
+      // If the missing field is a struct, insert an empty object with the defaults of its own fields applied.
       let value = defaults[entry].structure.map { Value.object(defaulted(Value.Object(), $0)) }
       members.insert(
         .init(

@@ -33,10 +33,13 @@ public final class WatchGroup: @unchecked Sendable {
     self.init(execute: execute, executeInNextSlice: execute, isTimeSliceExpired: { _ in false })
   }
 
+  /// Creates a group that serves its ready clients in time slices.
   /// - Parameters:
-  ///   - execute: runs a closure on the thread, soon; called from any thread and without a lock held.
-  ///   - executeInNextSlice: runs a closure on the thread after other waiting work; called on the thread.
-  ///   - isTimeSliceExpired: whether the time slice has ended after that many consecutive calls of `WatchStream.next`.
+  ///   - execute: schedules a closure on the group's thread. Called from any thread, with no lock held.
+  ///   - executeInNextSlice: schedules a closure on the group's thread, after other pending work. Called on that
+  ///     thread.
+  ///   - isTimeSliceExpired: returns whether the time slice has expired, given the number of `WatchStream.next` calls
+  ///     made in it.
   public init(
     execute: @escaping Execute, executeInNextSlice: @escaping Execute,
     isTimeSliceExpired: @escaping @Sendable (_ steps: Int) -> Bool

@@ -212,8 +212,8 @@ public final class WatchHub: Sendable {
     return position == nil
   }
 
-  /// Returns the next event to publish (nil if there are no watches), and the streams that have part of its
-  /// transaction.
+  /// Returns the revision of the next event to publish (nil if there are no watches), and the streams that have already
+  /// queued earlier events of the same transaction.
   private func takeUnfinished(after last: Revision) -> (SubRevision?, [WatchStream]) {
     state.withLock { state in
       defer { (state.position, state.unfinished) = (nil, []) }

@@ -34,7 +34,8 @@ extension RaftNode {
     if transferee != .none, !new.isVoter(transferee) { transferee = .none }
     // With fewer voters, more entries may have a quorum.
     advanceCommit(into: &effects)
-    // Pending reads may have a quorum too. A sole remaining member gets no responses, and would never confirm them.
+    // Recheck the quorum for pending ReadIndex requests too. If the leader is now the only member, no heartbeat
+    // response will arrive to trigger that check.
     confirm(rounds.number, into: &effects)
     for slot in progress.indices { sendEntries(to: slot) }
   }

@@ -128,8 +128,8 @@ extension Replica {
     effects.append(.prepareLog(.segment(work)))
   }
 
-  /// Schedules a sync mark on another thread, one second after the first unmarked sync, so that writes do not wait for
-  /// it.
+  /// Schedules a write of the sync mark, which records how much of the WAL is durable. It runs on another thread, so
+  /// that client writes do not wait for it, one second after the mark becomes stale unless `atOnce` is set.
   func markLog(atOnce: Bool = false, into effects: inout [ReplicaEffect]) {
     guard log.hasUnmarkedSync, !hasFailed else {
       nextMark = nil

@@ -103,7 +103,9 @@ public struct ClusterState: Hashable, Sendable {
     return true
   }
 
-  /// Records a member's data directory ID and `takesPart`. Returns false if the member does not exist.
+  /// Records a member's data directory ID. Returns false if the member does not exist.
+  /// - Parameter takesPart: whether the member may have voted or acknowledged entries. Once true, the stored flag stays
+  ///   true.
   mutating func setInstance(
     _ id: MemberID, _ instance: MemberInstance, takesPart: Bool
   ) -> Bool {

@@ -168,7 +168,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
         < readingNanoseconds.load(ordering: .relaxed)
   }
 
-  /// Returns whether `refresh` should run as a long read.
+  /// Returns whether `refresh` may scan so many objects that it should be queued separately from fast reads.
   func mayTakeLong(through revision: Revision) -> Bool {
     let readsMuch =
       isBehind.load(ordering: .acquiring) || watches.published < revision

@@ -20,7 +20,7 @@ struct AuthorizationState {
   fileprivate var granted: AuthorizationAttributes?
   /// Whether the decision depends on the node graph: which pods run on a node, and which objects they reference.
   fileprivate var usesNodeGraph = false
-  /// Whether the sender's token must be verified again before the next reauthorization.
+  /// Whether the next reauthorization must verify the client's bearer token again.
   fileprivate var isTokenStale = false
 }
 
@@ -129,7 +129,7 @@ extension KubernetesCall {
     }
   }
 
-  /// Makes the next reauthorization verify the sender's token again.
+  /// Makes the next reauthorization verify the client's bearer token again.
   func markTokenStale() { authorization.isTokenStale = true }
 
   private func enforceGranted() throws(APIError) {

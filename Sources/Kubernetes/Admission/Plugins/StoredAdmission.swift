@@ -34,7 +34,7 @@ final class StoredAdmission: Sendable {
       }
     }
 
-    /// The compiled objects, sorted by name.
+    /// The compiled policies, bindings or webhook configurations, sorted by name.
     var all: [Part] {
       items.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map(\.value.part)
     }

@@ -168,7 +168,8 @@ final class ResponseLayout: Sendable {
     zip(paths, paths.dropFirst()).allSatisfy { $0.lexicographicallyPrecedes($1) }
   }
 
-  /// Builds the table of a type's message, followed by the tables of its embedded messages.
+  /// Builds the lookup tables that map protobuf field numbers to a type's fields: one for its message, followed by one
+  /// for each embedded message.
   /// - Parameter paths: for each field, the numbers of the enclosing embedded messages and its own number.
   /// - Parameter first: the index that the first table will have.
   private static func tables(_ paths: [[UInt32]], behind first: Int) -> [[Target]] {

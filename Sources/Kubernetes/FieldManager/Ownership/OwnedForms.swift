@@ -10,7 +10,7 @@ struct OwnedForms: Sendable {
   static let kubernetes = OwnedForms()
 
   enum Parts: Sendable {
-    /// The value is atomic.
+    /// A scalar or atomic value, which a field manager owns as a whole.
     case none
     /// A structure, with the index of its type in the schema.
     case fields(Int32)

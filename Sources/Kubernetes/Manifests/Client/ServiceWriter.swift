@@ -47,7 +47,7 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
 
   mutating func plan(_ service: inout Service) async throws(WriteFailure) -> Step {
     if service.attempts >= Self.attemptsMax { throw .tooManyConflicts(times: service.attempts) }
-    // Restart the chain of pipelined plans only if the conflict was in the current chain.
+    // After a conflict, resync the allocator with the store, unless that has happened since this Service was planned.
     if service.attempts > 0, service.chain == chain { try await catchUp(&service) }
     do throws(APIError) { return try next(&service) } catch {
       let isTaken = error.details?.causes.contains { $0.message.hasSuffix("already allocated") }

@@ -38,7 +38,8 @@ struct ObjectPruning<Store: WritableObjectStore> {
     return outcomes
   }
 
-  /// Deletes an object if it qualifies for pruning, and returns its title or the error; nil if it does not qualify.
+  /// Deletes an object if it qualifies for pruning. Returns its display name, such as `deployment.apps/web`, or the
+  /// error; nil if it does not qualify or no longer exists.
   private func prune(
     _ record: StoredRecord, _ type: ResourceType
   ) async throws(StoreFailure) -> Result<String, ManifestError>? {

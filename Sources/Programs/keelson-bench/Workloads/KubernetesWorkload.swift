@@ -20,7 +20,7 @@ struct KubernetesWorkload: Workload {
     var readySeconds = 0.0
   }
 
-  /// A running server and its connector.
+  /// A running server, with the address and credentials for connecting to it.
   struct Target {
     let server: KubernetesServer
     var connector: KubernetesConnector

@@ -39,7 +39,7 @@ struct CertificateExpiryMonitor: Sendable {
   }
 
   let entries: [Entry]
-  /// The self-signed certificates, which `follow` keeps valid.
+  /// The self-signed certificates, which are reissued automatically before they expire.
   private var automatic: [AutomaticTLS] = []
 
   private static let warningSeconds: Int64 = 30 * 86_400

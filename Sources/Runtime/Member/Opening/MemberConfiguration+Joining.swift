@@ -2,7 +2,7 @@ public import Primitives
 internal import ReplicaCore
 internal import Storage
 
-/// Processes the responses of peers before this member has an identity.
+/// Configures a member that has no data yet to join or rejoin a cluster, from the member list that a peer returns.
 extension MemberConfiguration {
   /// The ID that this member gets if it bootstraps a cluster.
   public var initialMember: MemberID {

@@ -63,7 +63,8 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   /// The unsent part of the response, and whether it is the last.
   var output = SendQueue()
   var hasEnded = false
-  /// The number of bytes written in the current time slice, and whether the connection awaits a slice or runs in one.
+  /// The number of bytes written since the connection last yielded the event loop. The next two flags are set while it
+  /// waits for a time slice from the write scheduler, and while it runs in one.
   var bytesInSlice = 0
   var waitsForSlice = false
   var isInSlice = false
@@ -152,7 +153,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   var isIdle: Bool { if case .idle = state { true } else { false } }
   /// Whether a response is in progress, so that further requests must wait.
   var isResponding: Bool { if case .responding = state { true } else { false } }
-  /// Whether a large request is waiting for the request budget.
+  /// Whether a large request is waiting to reserve memory for its body.
   var awaitsBudget: Bool { allowance?.isWaiting ?? false }
 
   /// Handles a request from the fast parser.
