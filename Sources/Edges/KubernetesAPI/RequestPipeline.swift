@@ -8,7 +8,8 @@ internal import Requests
 /// Runs a request through its stages, from authentication to the handler of its verb.
 ///
 /// Stages run synchronously on the connection's event loop. A stage that must wait returns `.suspend`, and the pipeline
-/// resumes behind that stage. The pipeline is a value on the stack, so a request that never waits allocates nothing here.
+/// resumes after that stage. The pipeline is a value on the stack, so a request that never waits allocates nothing
+/// here.
 struct RequestPipeline: Sendable {
   /// The stages, in order. An error that one of them throws becomes the response.
   private enum Stage: UInt8 {
@@ -87,7 +88,7 @@ struct RequestPipeline: Sendable {
 
   // MARK: Stages
 
-  /// Identifies the sender by its client certificate or bearer token. Suspends if that needs the store or an OIDC issuer.
+  /// Identifies the user by client certificate or bearer token. Suspends if that needs the store or an OIDC issuer.
   private func authenticate() throws(APIError) -> Outcome {
     if let sender = try call.context.authenticator.sender(
       of: call.request, call.client, call.fields)
@@ -222,7 +223,6 @@ struct RequestPipeline: Sendable {
     }
   }
 
-  /// The request's authorization attributes.
   private var attributes: AuthorizationAttributes {
     switch route {
     case .resource(let verb, let path): AuthorizationAttributes(verb, path, call.query)

@@ -14,7 +14,6 @@ public struct Expression: Sendable {
   }
 
   public let source: String
-  /// The static type of the result.
   public let type: ExpressionType
   /// The depth of the syntax tree, which determines how much stack an evaluation needs.
   public let height: Int
@@ -50,7 +49,6 @@ public struct Expression: Sendable {
     names = compiler.used.sorted().map { variables[$0].name }
   }
 
-  /// Returns whether the expression references a variable.
   public func uses(_ variable: String) -> Bool { names.contains(variable) }
 
   /// Evaluates the expression, and deducts its cost from the budget.

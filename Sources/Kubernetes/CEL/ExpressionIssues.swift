@@ -1,7 +1,5 @@
-/// The compile errors of an expression.
 public struct ExpressionIssues: Error, Hashable, Sendable {
   public struct Issue: Hashable, Sendable {
-    /// The error message, such as "undefined field 'a'".
     public let message: String
     /// The 1-based line number.
     public let line: Int

@@ -2,9 +2,10 @@ internal import APIMachinery
 internal import Primitives
 internal import Serialization
 
-/// Deletes all objects of some types in bounded steps, sweeping repeatedly until none is left.
+/// Deletes all objects of some types in bounded steps. It repeats its sweep (one listing of every type) until no object
+/// is left.
 struct ContentDeleter: Sendable {
-  /// The types left in this sweep, with the next one last.
+  /// The types that remain to be listed in this sweep, in reverse order.
   private var types: [ResourceType] = []
   /// The key at which the next page of the current type starts; nil for its first page.
   private var position: Bytes?
@@ -13,7 +14,6 @@ struct ContentDeleter: Sendable {
   /// The number of sweeps that issued deletions, for backoff.
   private var attempts: Int64 = 0
 
-  /// The number of deletions issued in this sweep.
   private(set) var deletions = 0
   /// The number of objects that are terminating or failed to delete, by resource.
   private(set) var remaining: [String: Int] = [:]
@@ -29,8 +29,8 @@ struct ContentDeleter: Sendable {
   /// Whether this sweep found no objects.
   var isEmpty: Bool { deletions == 0 && remaining.isEmpty }
 
-  /// Continues the sweep within the pass's budget, and requeues until nothing is left. Returns true at the end of a
-  /// sweep.
+  /// Deletes as many objects as the limits of `pass` allow, and requeues until none is left. Returns true once all
+  /// types have been listed.
   ///
   /// Pods are deleted first, because the objects that protect them must outlive them. A nil `namespace` means all.
   mutating func advance(

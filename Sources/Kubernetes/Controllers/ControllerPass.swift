@@ -23,7 +23,7 @@ struct ControllerPass: ReadBudget {
 
   /// The field manager of controllers that are part of the API server.
   static let server = "kube-apiserver"
-  /// Soft limits on the reads and writes of one pass.
+  /// Soft limits on the reads and writes of one controller run.
   static let recordsMax = 1_000
   static let writesMax = 250
 
@@ -36,7 +36,7 @@ struct ControllerPass: ReadBudget {
 
   var time: Value { .string(Timestamp.text(stamp.seconds)) }
 
-  /// The number of records that the pass can still process if each causes a write.
+  /// The number of records that this controller run can still process if each causes a write.
   var room: Int { max(0, min(recordsLeft, Self.writesMax - writes.count)) }
 
   mutating func spend(_ records: Int) { recordsLeft -= records }

@@ -40,7 +40,6 @@ public struct ControllerSelection: Hashable, Sendable {
     return types.map { $0.names }
   }()
 
-  /// Whether the ResourceQuota controller is enabled.
   public var countsQuotas: Bool { includes(QuotaController.self) }
 
   func includes(_ type: any ObjectController.Type) -> Bool {

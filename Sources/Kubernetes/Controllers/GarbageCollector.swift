@@ -175,7 +175,6 @@ struct GarbageCollector: ObjectController {
     return states
   }
 
-  /// Removes the owner references whose index satisfies `isRemoved`.
   private func removeOwners(
     _ object: Dependent, _ pass: inout ControllerPass, where isRemoved: (Int) -> Bool
   ) {
@@ -184,7 +183,6 @@ struct GarbageCollector: ObjectController {
     }
   }
 
-  /// Patches the object's owner references.
   private func change(
     _ object: Dependent, _ pass: inout ControllerPass, _ body: ([Value]) -> [Value]
   ) {

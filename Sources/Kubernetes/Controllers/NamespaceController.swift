@@ -68,7 +68,7 @@ struct NamespaceController: ObjectController {
 }
 
 extension ContentDeleter {
-  /// Sets the namespace's deletion conditions from the last sweep.
+  /// Sets the namespace's deletion conditions from the results of the last attempt to delete its contents.
   fileprivate func describe(in conditions: inout StatusConditions) {
     func list(_ counts: [String: Int], _ words: String) -> String {
       counts.map { "\($0.key) \(words) \($0.value) resource instances" }.sorted()

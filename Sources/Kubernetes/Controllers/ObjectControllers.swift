@@ -103,7 +103,6 @@ public struct ObjectControllers: Sendable {
     return step
   }
 
-  /// Returns the indices of the controllers that watch a type.
   private func subscribers(of type: ResourceType) -> [Int] {
     entries.indices.filter { entries[$0].controller.watches(type) }
   }
@@ -169,7 +168,6 @@ public struct ControllerStep: Sendable {
 }
 
 public struct ControllerWrite: Sendable {
-  /// The controller's name.
   public var controller: String
   public var type: ResourceType
   public var write: WriteRequest

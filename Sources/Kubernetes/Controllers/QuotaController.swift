@@ -23,7 +23,7 @@ struct QuotaController: ObjectController {
   private static let delaySeconds: Int64 = 5
   /// The resync interval, which also retries a failed recount.
   private static let pauseSeconds: Int64 = 60
-  /// The number of objects per second of delay before a recount, which keeps recounts from monopolizing the thread.
+  /// A recount is delayed by one second per this number of objects, so that other controllers get time to run.
   private static let objectsPerSecond = 20_000
 
   private var namespaces: [String: Namespace] = [:]

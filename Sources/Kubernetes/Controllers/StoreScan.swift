@@ -4,7 +4,7 @@ internal import Serialization
 
 /// The initial scan of all watched objects, one page at a time.
 struct StoreScan: Sendable {
-  /// The remaining types, with the next one last; nil before the first page.
+  /// The types that remain to be scanned, in reverse order; nil before the first page.
   private var types: [ResourceType]?
   /// The key at which the next page of the current type starts; nil for its first page.
   private var position: Bytes?

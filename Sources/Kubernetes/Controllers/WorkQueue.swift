@@ -6,7 +6,7 @@ internal import Primitives
 struct WorkQueue: Sendable {
   private var ready = Deque<Bytes>()
   private var isReady: Set<Bytes> = []
-  /// The due time of each delayed key.
+  /// The due time of each delayed key, in seconds since 1970.
   private var times: [Bytes: Int64] = [:]
   /// The due times in order, including stale entries that `times` no longer has.
   private var timers = Heap<Timer>()

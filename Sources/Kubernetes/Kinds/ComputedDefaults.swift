@@ -12,7 +12,7 @@ enum ComputedDefaults {
     return KubernetesSchema.shared.types.map { computations[$0.name] }
   }()
 
-  /// The full names of the types in the table.
+  /// The full names of the schema types that have computed defaults.
   static var names: [String] { table.map { KubernetesSchema.fullName($0.key) } }
 
   private static let table = Strategies.all.flatMap { Array($0.computedDefaults) }

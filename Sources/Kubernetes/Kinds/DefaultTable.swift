@@ -12,7 +12,6 @@ enum DefaultTable {
     var value: Value
     /// Whether an explicit zero value is kept. Otherwise it is replaced by the default.
     var keepsZero: Bool
-    /// Whether the default applies to Pods, but not to pod templates.
     var isForPodsOnly = false
     /// Whether this is only the zero value of a field that kube-apiserver never omits, and not a real default.
     var isZeroValue = false
@@ -65,7 +64,7 @@ enum DefaultTable {
     }
   }()
 
-  /// The full names of the types in the table.
+  /// The full names of the schema types that have constant defaults.
   static var names: [String] {
     (table.map(\.key) + PodStrategy.podOnlyDefaults.map(\.key)).flatMap { $0.split(separator: " ") }
       .map(KubernetesSchema.fullName).sorted()

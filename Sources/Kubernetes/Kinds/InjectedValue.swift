@@ -10,7 +10,6 @@ public struct InjectedValue: Sendable {
   public var value: Value { .object(object) }
   public let object: Value.Object
 
-  /// The index of this value in `all`.
   public let index: Int
 
   private init(_ index: Int, _ type: String, _ object: Value.Object) {
@@ -60,17 +59,16 @@ public struct InjectedValue: Sendable {
 
   public static let all = tolerations + [token]
 
-  /// Whether each schema type has an injected value, by type index.
+  /// Whether admission injects a constant of each schema type into Pods, by type index.
   public static let types: [Bool] = {
     var types = [Bool](repeating: false, count: KubernetesSchema.shared.types.count)
     for part in all { types[part.type] = true }
     return types
   }()
 
-  /// Returns whether the schema type with this index has an injected value.
   public static func exist(of type: Int) -> Bool { types[type] }
 
-  /// Returns the injected value of which `object` is an unmodified copy.
+  /// Returns the admission-injected constant of which `object` is an unmodified copy, if any.
   public static func find(_ object: Value.Object, _ type: Int) -> InjectedValue? {
     types[type] ? all.first { $0.type == type && $0.object.isCopy(of: object) } : nil
   }

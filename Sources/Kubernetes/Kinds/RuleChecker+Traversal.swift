@@ -12,7 +12,6 @@ extension RuleChecker {
     return checker.errors
   }
 
-  /// Validates a value recursively.
   mutating func check(_ value: Value, _ type: FieldType) {
     switch (type, value) {
     case (.structure(let type), .object(let object)):

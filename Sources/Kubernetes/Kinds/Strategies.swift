@@ -1,7 +1,6 @@
 public import APIMachinery
 internal import Documents
 
-/// The strategies of all built-in kinds.
 enum Strategies {
   static let all: [any ResourceStrategy] = [
     CustomResourceDefinitionStrategy(),

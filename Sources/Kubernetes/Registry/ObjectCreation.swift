@@ -6,7 +6,7 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Plans the creation of an object.
+/// Computes the store transaction and the response for creating an object.
 struct ObjectCreation: Sendable {
   var target: WriteTarget
   var admission: AdmissionChain

@@ -7,7 +7,7 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Plans an update of an object or one of its subresources.
+/// Computes the store transaction and the response for updating an object or one of its subresources.
 struct ObjectUpdate: Sendable {
   var target: WriteTarget
   var subresource: String?

@@ -107,7 +107,6 @@ extension ServiceAllocator {
     return true
   }
 
-  /// The keys of the RangeAllocation records.
   public var rangeKeys: [Bytes] { ranges.map(\.key) + [Self.portsKey] }
 
   /// Returns the writes for the ClusterIPs and NodePorts that a Service allocates or releases. `old` is nil on create,

@@ -20,7 +20,6 @@ public struct ServiceAllocator: Sendable {
 
   /// One IPv4 or IPv6 range, or one of each. The first is the primary range.
   private(set) var ranges: [AddressRange] = []
-  /// The NodePort range.
   public let ports: ClosedRange<Int64>
   private(set) var recordedPorts = AllocationBitmap()
   /// The ClusterIPs of all Services, in canonical form.
@@ -221,8 +220,8 @@ public struct ServiceAllocator: Sendable {
     return offset != 0 && (address.isVersion6 || offset != mask)
   }
 
-  /// Returns the first free address after a random one, so that addresses are not reused soon. It skips the first and
-  /// last address of the window.
+  /// Returns the first free address after a random one, so that addresses are not reused soon. It searches only the
+  /// start of a large range, and skips the first and last address of the searched part.
   private func freeAddress(in range: IPRange, _ target: WriteTarget) -> String? {
     let rest = range.address.bitCount - range.length
     let wanted = max(Self.addressesMin, 4 * allocatedAddresses.count)

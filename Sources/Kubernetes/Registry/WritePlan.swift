@@ -16,7 +16,6 @@ public struct WritePlan: Sendable {
 
   /// The change to the store. It applies only if the object's record has not changed since planning.
   public var change: Change
-  /// The HTTP status code of the response.
   public var status = 200
   public var warnings: [String] = []
   /// Whether the object is removed, or would be without dry run.
@@ -31,7 +30,7 @@ public struct WritePlan: Sendable {
   var stored: Bytes?
   /// The response in the requested version.
   private var object: Value
-  /// The schema with which to complete `object` on demand. Most responses are encoded from the stored bytes instead.
+  /// The schema for adding never-omitted fields to `object` on demand. Most responses use the stored bytes instead.
   private var completionSchema: SchemaType?
   /// The creator's field set as JSON, if the object's `managedFields` entry omits it.
   var creatorFields: Bytes?
@@ -45,7 +44,7 @@ public struct WritePlan: Sendable {
     self.warnings = warnings
   }
 
-  /// Creates a plan that responds with `object`, to which the response-only fields are added on demand.
+  /// Creates a plan that responds with `object`. The fields that responses never omit are added on demand.
   init(
     _ change: Change, unfinished object: Value, _ target: WriteTarget, status: Int = 200,
     warnings: [String] = []
@@ -88,7 +87,7 @@ public struct WritePlan: Sendable {
     return bytes
   }
 
-  /// The allocations of the object, if it is a Service.
+  /// The ClusterIPs and NodePorts of the object, if it is a Service.
   var claims: ServiceAllocations { ServiceAllocations(object) }
 
   public var annotations: Value? { object[path: "metadata", "annotations"] }

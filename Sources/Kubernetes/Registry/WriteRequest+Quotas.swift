@@ -8,7 +8,7 @@ extension WriteRequest {
 
   var namespace: String? { target.namespace }
 
-  /// Whether the write stores a recount in a quota's status.
+  /// Whether the write stores recomputed usage in a ResourceQuota's status.
   public var isQuotaRecount: Bool { quotaCounter != nil }
 
   /// Returns the namespace whose quotas may apply, or nil if none do. `exists` tells whether the object is stored.

@@ -39,7 +39,6 @@ public struct WriteRequest: Sendable {
   public var quotaCounter: QuotaCounter?
   /// Whether this is the API server's own cleanup, which bypasses admission policies and webhooks.
   public var isInternal = false
-  /// Whether one of the built-in controllers makes the request.
   public var isByController = false
   /// The authorizer for privilege escalation checks; nil skips them.
   public var authorizer: (any Authorizer)?
@@ -156,7 +155,7 @@ public struct WriteRequest: Sendable {
     target.inResponseForm(try target.read(record))
   }
 
-  /// Whether the write needs no ordering with concurrent writes. For example, a binding may precede its role.
+  /// Whether the write may run concurrently with other writes. For example, a RoleBinding may precede its Role.
   public var isIndependent: Bool {
     verb == .delete && !isService || quotaCounter != nil || RBACIndex.follows(target.type)
   }

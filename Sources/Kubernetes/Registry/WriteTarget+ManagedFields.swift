@@ -28,7 +28,7 @@ extension WriteTarget {
       areDefaulted: true, otherVersions: elsewhere)
   }
 
-  /// The fast path of `owned` for a new object whose managed fields are not read before it is stored.
+  /// The fast path for computing the `managedFields` of a new object, if nothing reads them before it is stored.
   /// - Returns: the object with an empty entry, and the entry's fields as JSON; nil if `owned` must be used.
   func created(_ object: Value, _ proposed: ProposedObject) -> (object: Value, fields: Bytes)? {
     guard proposed.applied == nil, proposed.object["metadata"]?["managedFields"] == nil,

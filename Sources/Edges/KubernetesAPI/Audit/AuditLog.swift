@@ -33,7 +33,7 @@ public final class AuditLog: Sendable {
   private let thread = Mutex<MemberThread?>(nil)
   private let hasEnded = Atomic<Bool>(false)
 
-  /// The approximate size of one write.
+  /// The approximate size in bytes of one write to the log file.
   private static let batchBytes = 262_144
   /// How long events accumulate before a write, so that a busy server writes rarely.
   private static let batchMicroseconds: UInt32 = 10_000

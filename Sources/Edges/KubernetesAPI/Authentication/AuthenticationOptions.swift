@@ -4,9 +4,7 @@ public import Identity
 internal import Primitives
 internal import Synchronization
 
-/// Configures how clients of the Kubernetes API authenticate.
 public struct AuthenticationOptions: Sendable {
-  /// How service account tokens are issued and validated.
   public var tokenRules = TokenRules()
   /// The trusted OIDC issuer, if any.
   public var openID: OpenIDConfiguration?

@@ -9,7 +9,6 @@ internal import Member
 internal import Primitives
 internal import Synchronization
 
-/// A trusted OpenID Connect issuer.
 public struct OpenIDConfiguration: Sendable {
   /// Maps a token's claims to a user.
   public var rules: OpenIDRules
@@ -18,7 +17,6 @@ public struct OpenIDConfiguration: Sendable {
   /// The CAs that verify the issuer's TLS certificate.
   public var trust: ServerTrust
 
-  /// The supported signing algorithms.
   public static let methods =
     ["RS", "PS", "ES"].flatMap { family in [256, 384, 512].map { "\(family)\($0)" } }
 

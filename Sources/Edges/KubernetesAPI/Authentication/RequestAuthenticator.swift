@@ -143,7 +143,7 @@ final class RequestAuthenticator: Sendable {
 
   // MARK: Long-running requests
 
-  /// Verifies again the certificate or token that authenticated `sender`.
+  /// Verifies again the certificate or token that authenticated the request's user.
   /// - Parameter isFinalAttempt: whether this thread may block on disk I/O.
   /// - Returns: false if the check would block, which never happens with `isFinalAttempt`.
   /// - Throws: 401 if the credential is no longer valid.

@@ -10,7 +10,6 @@ internal import Serialization
 /// Authenticates service account tokens. The signature is verified once, and every request checks that the bound
 /// objects still exist.
 final class ServiceAccountTokens: Sendable {
-  /// A token with a valid signature.
   private struct Verified: Sendable {
     let claims: ServiceAccountClaims
     let keyID: String?

@@ -6,7 +6,7 @@ internal import Serialization
 /// Caches the records that admission reads: namespaces, LimitRanges, service accounts and classes. Most writes need the
 /// same few, which rarely change.
 final class AdmissionRecordCache: Sendable {
-  /// The keys of one lookup.
+  /// The store keys and prefixes that admission reads for one write. They form the cache key.
   private struct Needs: Hashable {
     let keys: [Bytes]
 

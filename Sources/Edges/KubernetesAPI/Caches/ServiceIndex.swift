@@ -15,12 +15,12 @@ final class ServiceIndex: Sendable {
     var claims: [Bytes: ServiceAllocations] = [:]
     /// The revision up to which `claims` and the allocator's IPAddress objects are current.
     var revision = Revision.zero
-    /// All allocations, and the state that the range records will have once all in-flight writes are committed.
+    /// All allocations, and the state that the RangeAllocation records will have once in-flight writes are committed.
     var allocator = ServiceAllocator(ranges: ServiceIndex.ranges)
     /// The allocations of uncommitted writes, by the reservation ID that `begin` returned.
     var inFlight: [Int: ServiceAllocations] = [:]
     var lastNumber = 0
-    /// Allocations that a Service has released, but that another one may still hold.
+    /// The ClusterIPs and NodePorts that a Service has released, but that another Service may still hold.
     var released = ServiceAllocations()
   }
 
@@ -75,8 +75,8 @@ final class ServiceIndex: Sendable {
     state.withLock { state in
       let claims = state.inFlight.removeValue(forKey: number)
       if !isWritten, let claims { state.released.formUnion(claims) }
-      // Drop the predicted range record states, so that the next write reads the store. Writes proposed after a failed
-      // one fail too.
+      // Drop the predicted state of the RangeAllocation records, so that the next write reads the store. Writes
+      // proposed after a failed one fail too.
       if !isWritten || state.inFlight.isEmpty { state.allocator.rangeStates = [:] }
     }
   }

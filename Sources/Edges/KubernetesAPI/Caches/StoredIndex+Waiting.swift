@@ -22,7 +22,7 @@ struct IndexWaiters: Sendable {
   }
 
   var all: [Waiter] = []
-  /// Whether a `serveWaiters` loop is active.
+  /// Whether the loop that updates the index and resumes waiting requests is running.
   var isServing = false
 
   /// The oldest waiting request. If there is none, reading this clears `isServing`.

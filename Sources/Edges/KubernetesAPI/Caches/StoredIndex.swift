@@ -37,7 +37,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   /// Whether events must still be read from history, so that the index is stale even if the watch is idle. Set while
   /// `feed` is locked.
   private let isBehind = Atomic<Bool>(false)
-  /// Serializes slow reads.
+  /// Serializes the loads and history reads that may block.
   private let reading = Mutex<Void>(())
   let waiters = Mutex(IndexWaiters())
   /// The duration of the last full load.
@@ -50,7 +50,8 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   /// The revision of this member's last write to an indexed object. Authorization must see it once it is acknowledged.
   private let written = Atomic<Int64>(0)
 
-  /// The size in bytes, and the number, of the event batches that an event loop applies in one call.
+  /// The maximum size in bytes of an event batch, and the maximum number of batches, that an event loop applies at
+  /// once.
   private static var shortBytes: Int { 8_192 }
   private static var shortRounds: Int { 4 }
   /// The size in bytes of an event batch on a reader thread.
@@ -147,7 +148,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     }
   }
 
-  /// Advances `appliedCount`, given that the index now includes `revision`.
+  /// Updates the number of key changes that the index is known to include, given that it now includes `revision`.
   private func compareCounts(_ feed: inout Feed, through revision: Revision) {
     if feed.counted.revision <= revision {
       appliedCount.max(feed.counted.changes, ordering: .releasing)

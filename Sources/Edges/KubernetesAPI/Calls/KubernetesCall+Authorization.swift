@@ -10,11 +10,10 @@ internal import Requests
 struct AuthorizationState {
   /// The authenticated user.
   fileprivate var sender = UserInfo.anonymous
-  /// The `Impersonate-*` headers, if any.
   fileprivate var impersonation: Impersonation?
-  /// The impersonated user, once the sender has been authorized to impersonate it.
+  /// The impersonated user, once the authenticated user has been authorized to impersonate it.
   fileprivate var impersonated: UserInfo?
-  /// Whether the sender is an administrator and impersonates no one.
+  /// Whether authorization is skipped: the authenticated user is an administrator and does not impersonate.
   fileprivate var isBypassed = false
   /// The attributes that were authorized, for reauthorization.
   fileprivate var granted: AuthorizationAttributes?
@@ -31,7 +30,7 @@ struct AuthorizationState {
 extension KubernetesCall {
   var sender: UserInfo { authorization.sender }
 
-  /// The effective user: the impersonated one, or else the sender.
+  /// The effective user: the impersonated one, or else the authenticated one.
   var requester: UserInfo { authorization.impersonated ?? authorization.sender }
 
   var bypassesAuthorization: Bool { authorization.isBypassed }
@@ -76,7 +75,7 @@ extension KubernetesCall {
     authorization.impersonated = nil
     if authorization.isBypassed { return }
     if let impersonation = authorization.impersonation {
-      // Throws unless RBAC lets the sender impersonate this user.
+      // Throws unless RBAC lets the authenticated user impersonate this user.
       authorization.impersonated = try impersonation.requester(
         for: attributes, from: sender, context.authorizer)
       audit?.impersonate(requester)

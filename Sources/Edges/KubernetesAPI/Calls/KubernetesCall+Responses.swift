@@ -5,7 +5,7 @@ internal import Primitives
 internal import Requests
 
 extension KubernetesCall {
-  /// The response size in bytes from which compression counts as a long read.
+  /// The response size in bytes from which compression is scheduled as slow work, apart from short reads.
   private static let longCompressedBytes = 4 * 1024 * 1024
 
   /// Returns the value of a request header, or an empty string.

@@ -39,7 +39,7 @@ final class KubernetesCall: @unchecked Sendable {
 
   var kinds: ResourceTable { served.table }
 
-  /// The body size in bytes above which a request uses the readers' bulk queue, because it takes far longer than a Pod.
+  /// The body size in bytes above which a request queues with lists, because it takes far longer than a typical write.
   private static let bulkBytes = 65_536
 
   init(_ context: KubernetesContext, _ request: HTTPRequest, _ responder: HTTPResponder) {
@@ -87,7 +87,6 @@ final class KubernetesCall: @unchecked Sendable {
     logIfSlow(after: nanoseconds)
   }
 
-  /// The time since the request arrived.
   private var nanoseconds: Int64 { context.metrics.nanoseconds(since: arrival) }
 
   private func endInFlight() {
@@ -145,7 +144,7 @@ final class KubernetesCall: @unchecked Sendable {
   var readerLane: ReaderScheduler.Lane { request.body.count > Self.bulkBytes ? .bulk : .single }
 
   /// Runs `body` on a reader thread, which may block on disk I/O. Responds with 429 if the queue is full.
-  /// - Parameter lane: defaults to the lane for the size of the request body.
+  /// - Parameter lane: the queue to wait in. By default, the size of the request body selects it.
   func onReaderThread(
     in lane: ReaderScheduler.Lane? = nil, isLong: Bool = false,
     _ body: @escaping @Sendable () -> Void

@@ -13,7 +13,7 @@ final class ControllerLifecycle: Sendable {
 
   private let state = Mutex(State.idle)
 
-  /// Starts `thread`. Returns false if `stop` was called before.
+  /// Starts the controller thread. Returns false if `stop` was called before.
   func start(
     _ thread: ControllerThread, onReady: @escaping @Sendable () -> Void
   ) throws(MemberError) -> Bool {

@@ -20,7 +20,7 @@ final class ControllerThread: Sendable {
   private let log: @Sendable (MemberNotice) -> Void
   private let wake = FutexSignal()
   private let isStopping = Atomic<Bool>(false)
-  /// Closures that other threads have queued for this one.
+  /// Closures that other threads have queued to run on the controller thread.
   private let waiting = Mutex(WaitingWork())
   private let thread = Mutex<MemberThread?>(nil)
   private let clock = LinuxClock()
@@ -47,7 +47,7 @@ final class ControllerThread: Sendable {
     self.log = log
   }
 
-  /// Starts the thread. Call it once.
+  /// Starts the controller thread. Call it once.
   /// - Parameter onReady: called once, when the default namespaces and service accounts exist, or this member is not
   ///   the leader.
   func start(onReady: @escaping @Sendable () -> Void) throws(MemberError) {
@@ -56,7 +56,7 @@ final class ControllerThread: Sendable {
     thread.withLock { $0 = started }
   }
 
-  /// Abandons the work in progress, and joins the thread. Call it before the member stops.
+  /// Abandons the work in progress, and joins the controller thread. Call it before the member stops.
   func stop() {
     context.countsQuotas.store(false, ordering: .releasing)
     isStopping.store(true, ordering: .releasing)
@@ -113,7 +113,7 @@ final class ControllerThread: Sendable {
 
   // MARK: Leading
 
-  /// Reconciles until leadership is lost, the controllers are paused, or the thread is stopped.
+  /// Reconciles until leadership is lost, or the controllers are paused or stopped.
   /// - Throws: if the store cannot be read, or watch events were lost.
   private func lead(
     _ leases: inout ControlPlaneLeases, _ signalReady: () -> Void
@@ -267,7 +267,7 @@ final class ControllerThread: Sendable {
 
   private func drainQueue() { while let body = waiting.withLock({ $0.popFirst() }) { body() } }
 
-  /// Runs queued closures until `condition` holds. Returns false on timeout, or if the thread is stopped.
+  /// Runs queued closures until `condition` holds. Returns false on timeout, or if the controllers are stopped.
   private func wait(atMost time: Duration? = nil, until condition: () -> Bool) -> Bool {
     let end = time.map { clock.now() + $0 }
     while isRunning {

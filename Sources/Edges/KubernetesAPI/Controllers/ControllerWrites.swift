@@ -6,7 +6,6 @@ internal import Registry
 /// A write may wait up to a minute for a leader or a lock, which stalls only its own controller. Confined to the
 /// controller thread.
 final class ControllerWrites {
-  /// The writes of one controller.
   private struct Queue {
     var waiting: ArraySlice<ControllerWrite> = []
     var inFlight = 0
@@ -20,7 +19,7 @@ final class ControllerWrites {
   /// The maximum number of independent writes in flight for one controller.
   static let independentMax = 64
 
-  /// - Parameter execute: starts a write, and calls the completion on this thread, possibly synchronously.
+  /// - Parameter execute: starts a write, and calls the completion on the controller thread, possibly synchronously.
   init(execute: @escaping (ControllerWrite, _ completion: @escaping () -> Void) -> Void) {
     self.execute = execute
   }
@@ -28,7 +27,6 @@ final class ControllerWrites {
   /// The names of the controllers that have unfinished writes.
   var controllers: Set<String> { Set(queues.keys) }
 
-  /// Appends writes to their controllers' queues.
   func add(_ writes: [ControllerWrite]) {
     for write in writes { queues[write.controller, default: Queue()].waiting.append(write) }
     for controller in queues.keys.sorted() { startNext(controller) }

@@ -44,7 +44,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
     }
   }
 
-  /// Whether the collection is large enough to be scanned as a long read.
+  /// Whether the collection is so large that its scan is scheduled as slow work, apart from short reads.
   private var isLong: Bool {
     let all = RangeOperation(.prefix(type.prefix(namespace: path.namespace)))
     return call.context.member.store.estimatedCost(of: all) > ReaderScheduler.longReadObjects

@@ -4,7 +4,6 @@ internal import HTTPTransport
 internal import Requests
 
 extension KubernetesCall {
-  /// Serves a discovery, OpenAPI or version document.
   func serve(_ document: APIDocument) {
     let cache = document.isOpenAPI ? context.openAPI : context.discovery
     onReaderThread {

@@ -9,7 +9,6 @@ internal import Requests
 
 /// Service account tokens, and the OIDC discovery documents that other services verify them with.
 extension KubernetesCall {
-  /// Serves a TokenRequest.
   func issueToken(_ path: ObjectPath) throws(APIError) {
     try negotiateFormat(for: .object)
     let options = try writeOptions(.create)

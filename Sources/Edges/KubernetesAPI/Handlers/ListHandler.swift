@@ -15,7 +15,7 @@ final class ListHandler: Sendable {
   private let prefix: Bytes
   private let converter: RecordConverter?
 
-  /// The page limit above which encoding a page counts as a long read.
+  /// The page limit above which encoding a page is scheduled as slow work, apart from short reads.
   private static let longPageObjects: Int64 = 1_000
 
   init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType) throws(APIError) {
@@ -41,7 +41,8 @@ final class ListHandler: Sendable {
     }
   }
 
-  /// Whether the page is large enough to be a long read. A list without a limit is streamed in short slices instead.
+  /// Whether the requested page is large enough to be slow to encode. A list without a limit is streamed in small
+  /// chunks instead.
   private var hasLongPage: Bool { options.limit > Self.longPageObjects }
 
   /// Whether the list must first count very many keys at a past revision, which is slow.

@@ -26,7 +26,7 @@ final class WatchHandler: @unchecked Sendable {
   private var revision = Revision.zero
   private var isReading = false
   private var isPumping = false
-  /// Whether a batch waits for authorization, conversion or encoding. A reader thread may own `changes` meanwhile.
+  /// Whether an event batch awaits authorization, conversion or encoding. A reader thread may own `changes` meanwhile.
   private var isEncoding = false
   /// Whether the batch waits for a conversion webhook, which `end` does not wait for.
   private var isConverting = false

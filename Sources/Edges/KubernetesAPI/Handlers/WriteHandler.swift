@@ -90,7 +90,6 @@ extension WritePlan {
 }
 
 extension KubernetesCall {
-  /// Parses the write options in the query.
   func writeOptions(_ verb: Verb) throws(APIError) -> WriteOptions {
     let kind =
       switch verb {

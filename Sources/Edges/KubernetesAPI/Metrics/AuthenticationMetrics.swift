@@ -8,7 +8,6 @@ final class AuthenticationMetrics: Sendable {
   private let valid = Atomic<Int>(0)
   private let stale = Atomic<Int>(0)
 
-  /// Counts an authentication attempt.
   func note(isSuccess: Bool) {
     if isSuccess {
       successes.add(1, ordering: .relaxed)

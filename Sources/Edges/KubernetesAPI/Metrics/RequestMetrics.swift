@@ -125,7 +125,6 @@ public final class RequestMetrics: Sendable {
   /// A snapshot of all series.
   private var present: [Series: Counts] { state.withLock { $0.counts.mapValues(\.counts) } }
 
-  /// Registers all metrics of the Kubernetes API.
   public func register(in registry: MetricRegistry) {
     authentication.register(in: registry)
     webhooks.register(in: registry)

@@ -20,7 +20,6 @@ final class SlowRequestLog: Sendable {
   /// The maximum number of bytes logged of a client-supplied string.
   private static let textMax = 256
 
-  /// Creates a log for requests that take longer than `nanosecondsMax`.
   init(nanosecondsMax: Int64, _ log: @escaping @Sendable (MemberNotice) -> Void) {
     self.nanosecondsMax = nanosecondsMax
     self.log = log

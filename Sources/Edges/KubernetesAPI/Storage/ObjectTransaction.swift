@@ -14,17 +14,17 @@ internal import Serialization
 ///
 /// `@unchecked Sendable`: moves between the threads in `Threads`, and is used by one at a time.
 final class ObjectTransaction: @unchecked Sendable {
-  /// The executed plan and its revision.
+  /// The executed write plan, and the revision of the write.
   typealias Outcome = Result<(plan: WritePlan, revision: Revision), APIError>
 
   struct Threads: Sendable {
-    /// Runs a closure on the owner's thread, which must not block: an event loop, or the controller thread.
+    /// Runs a closure on the thread that started the write, which must not block: an event loop, or the controller
+    /// thread.
     var execute: @Sendable (@escaping @Sendable () -> Void) -> Void
     /// Runs a closure that may block. Returns false if the queue is full.
     var read: @Sendable (@escaping @Sendable () -> Void) -> Bool
   }
 
-  /// The object's stored record.
   private enum Current {
     case unread
     case found(StoredRecord?)
@@ -80,7 +80,7 @@ final class ObjectTransaction: @unchecked Sendable {
     self.completion = completion
   }
 
-  /// Starts the write. Call it on the owner's thread.
+  /// Starts the write. Call it on the request's event loop, or on the controller thread for a controller's write.
   func run() {
     if write.isInternal { return begin() }
     if let policies = context.policies.current {

@@ -16,7 +16,7 @@ enum ResponseProgress {
 
 /// Encodes a response in chunks. Used by one thread at a time.
 protocol ResponseChunks: Sendable {
-  /// Reads for at most one time slice, and appends the encoded output.
+  /// Reads a bounded number of records, and appends the encoded output.
   mutating func appendNext(to chunk: inout Bytes) throws(APIError) -> ResponseProgress
   var source: RecordSource { get set }
   /// Returns the bytes that report an error in mid-response, or nil if the format cannot express one.
@@ -35,7 +35,7 @@ extension ResponseChunks {
 /// `@unchecked Sendable`: a reader thread encodes a chunk, and then the event loop sends it. They never overlap.
 final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
   private let call: KubernetesCall
-  /// Whether encoding a chunk counts as a long read.
+  /// Whether encoding a chunk is scheduled as slow work, apart from short reads.
   private let isLong: Bool
   /// Runs on the event loop after the last chunk. If nil, the response ends there.
   private let continuation: ((Chunks) -> Void)?
@@ -68,7 +68,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
   /// Encodes the first chunk. Call it on a reader thread.
   func start() { makeChunk() }
 
-  /// Queues `makeChunk` for a reader thread. Returns false if the queue is full.
+  /// Queues the encoding of the next chunk for a reader thread. Returns false if the queue is full.
   private func scheduleChunk() -> Bool {
     call.context.readers.run(in: .stream, isLong: isLong) { self.makeChunk() }
   }

@@ -108,7 +108,7 @@ struct ListChunks: ResponseChunks {
     return selector.matches(stored) ? try ListResponse.itemByteCount(of: stored, writer) : 0
   }
 
-  /// Sums the records' encoded sizes for one time slice. Returns whether the sum is complete.
+  /// Adds up the encoded sizes of a bounded number of records. Returns whether the sum is complete.
   private mutating func measure() throws(APIError) -> Bool {
     for _ in 0..<ChunkLimits.batchesPerSlice {
       guard let (records, isLast) = try unmeasured?.next() else { return true }

@@ -28,7 +28,6 @@ public enum KubernetesLimits {
   public static let webhookBytes = 128 * 1024 * 1024
   /// The maximum number of idle webhook connections. At the limit, the least recently used one is closed.
   public static let idleWebhookConnections = 64
-  /// The idle timeout of a webhook connection.
   public static let idleWebhookSeconds: Int64 = 30
   /// The total timeout of all admission webhooks of one request, which then gets 504.
   public static let webhookSeconds: Int64 = 34

@@ -6,7 +6,7 @@ internal import Synchronization
 ///
 /// The pool is fair between kinds of reads, but does not know which API submitted one. This layer caps the threads that
 /// the Kubernetes API occupies, and keeps its backlog out of the pool's queues, where etcd clients would wait behind
-/// it. Long reads have separate slots, so they cannot block short ones.
+/// it. Slow reads have their own concurrency limit, so they cannot block short ones.
 final class ReaderScheduler: Sendable {
   /// The queues, which are served round-robin, so that a get does not wait behind a chunk of each of a hundred lists.
   enum Lane: Int, CaseIterable {
@@ -21,18 +21,19 @@ final class ReaderScheduler: Sendable {
   private let short: ReaderSlots
   private let long: ReaderSlots
 
-  /// The number of keys to count, and of objects to scan, that takes about 50 ms and so counts as a long read.
+  /// The number of keys to count, and of objects to scan, that takes about 50 ms and so is scheduled as slow work.
   static let longCountKeys = 100_000
   static let longReadObjects = 5_000
 
   init(_ member: Member) {
-    // The pool has four threads and allows three long reads. Leave one of each, the long one for followers that lag.
+    // The pool runs four reads at once, of which three may be slow. Leave room for one of each, the slow one for
+    // lagging followers.
     short = ReaderSlots(3) { member.runRead($0) }
     long = ReaderSlots(2) { member.runLongRead($0) }
   }
 
   /// Queues work that may block or be slow. Returns false if the queue is full.
-  /// - Parameter isLong: whether the work uses the slots for long reads.
+  /// - Parameter isLong: whether the work is slow, and so runs under a separate concurrency limit.
   func run(
     in lane: Lane = .single, isLong: Bool = false, _ body: @escaping @Sendable () -> Void
   ) -> Bool {

@@ -78,7 +78,6 @@ struct RecordConverter: Sendable {
 }
 
 extension Record {
-  /// Returns a copy of the record with another value.
   fileprivate func replacing(value: Bytes) -> Record {
     Record.make(
       revision: revision, createRevision: createRevision, version: version, lease: lease, key: key,

@@ -46,7 +46,7 @@ final class WebhookClient: Sendable {
 
   /// Calls admission webhooks concurrently. May block on disk I/O.
   /// - Parameter seconds: the time that remains for the request.
-  /// - Parameter share: accounts for the request and response bodies. Retain it as long as the replies.
+  /// - Parameter share: the memory reservation for the request and response bodies. Retain it as long as the replies.
   /// - Parameter completion: called once, on any thread, with the replies in the order of `calls`.
   /// - Throws: 429 if a concurrency or memory limit is reached.
   func invoke(

@@ -65,7 +65,6 @@ public enum LastApplied {
     return value
   }
 
-  /// Returns whether an object has the annotation.
   public static func isIn(_ object: Value) -> Bool {
     object[path: "metadata", "annotations", annotation]?.text != nil
   }

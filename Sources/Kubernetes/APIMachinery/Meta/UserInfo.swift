@@ -1,6 +1,5 @@
 public import Documents
 
-/// The identity of the user who sends a request.
 public struct UserInfo: Sendable {
   public var name = ""
   public var uid = ""

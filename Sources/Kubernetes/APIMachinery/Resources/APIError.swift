@@ -4,7 +4,6 @@ public import Documents
 ///
 /// Source: `Status` in https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/status.
 public struct APIError: Error, Hashable, Sendable {
-  /// The HTTP status.
   public var code: Int
   /// The machine-readable reason, such as `NotFound`.
   public var reason: String
@@ -39,7 +38,6 @@ public struct APIError: Error, Hashable, Sendable {
     APIError(400, "BadRequest", message)
   }
 
-  /// Returns the error for a request body that exceeds the size limit.
   public static func tooLarge(bytesMax: Int) -> APIError {
     APIError(413, "RequestEntityTooLarge", "Request entity too large: limit is \(bytesMax)")
   }

@@ -12,7 +12,7 @@ extension ResourceType {
   /// Whether this is the `events` resource of either the core group or `events.k8s.io`.
   public var isEvent: Bool { !isCustom && storagePath == Self.events.storagePath }
 
-  /// Matches with `isA` in a `switch`.
+  /// Lets a `switch` match resource types with `isA`.
   public static func ~= (pattern: ResourceType, type: ResourceType) -> Bool { type.isA(pattern) }
 
   /// Returns a built-in type. An unknown name is a programming error.

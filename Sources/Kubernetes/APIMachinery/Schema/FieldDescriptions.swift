@@ -34,7 +34,6 @@ public struct FieldDescriptions: Sendable {
     return type.name.split(separator: ".").suffix(3).joined(separator: ".")
   }
 
-  /// The names of all documented types and fields.
   var names: [(type: String, fields: [String])] {
     fields.map { ($0.key, $0.value.keys.sorted()) }.sorted { $0.0 < $1.0 }
   }

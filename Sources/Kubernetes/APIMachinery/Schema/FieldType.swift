@@ -18,7 +18,6 @@ public indirect enum FieldType: Hashable, Sendable {
   /// An RFC 3339 timestamp with a precision of microseconds.
   case microTime
   case any
-  /// An object with declared fields.
   case structure(SchemaType)
   case list(FieldType)
   /// An object with arbitrary keys and values of one type.

@@ -1,4 +1,3 @@
-/// A column of the `Table` response for a resource.
 public struct ResourceColumn: Hashable, Sendable {
   public enum Kind: String, Hashable, Sendable {
     case string

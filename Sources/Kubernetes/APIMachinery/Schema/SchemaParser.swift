@@ -11,7 +11,7 @@ struct SchemaParser {
 
   private let bytes: Bytes
   private var offset = 0
-  /// The line and the package of each type, by type index.
+  /// The line range and the package index of each type, by type index.
   private var lines: [(range: Range<Int>, package: Int)] = []
   private var packages: [(name: String, version: String, types: [String: Int])] = []
 

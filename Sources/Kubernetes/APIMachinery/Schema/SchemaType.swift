@@ -81,7 +81,6 @@ public struct SchemaType: Hashable, Sendable {
   /// Whether the type's CRD has CEL validation rules.
   public var hasRules: Bool { contents.rules != nil }
 
-  /// Whether the type has a protobuf message.
   public var hasMessage: Bool { contents.hasMessage }
 
   /// Whether a merge replaces values of this type as a whole.
@@ -116,9 +115,9 @@ public final class SchemaFields: Sendable {
   let openAPI: Value?
   /// Whether merges replace values of this type as a whole. The schema marks this on each of the type's fields.
   let isAtomic: Bool
-  /// The prefix of each field's name, for fast lookup.
+  /// The `StringKey` (packed name prefix) of each field, for fast lookup.
   @usableFromInline let keys: [StringKey]
-  /// The most frequently read properties of each field.
+  /// Bit flags for each field, which hot paths read instead of the `SchemaField`.
   private let flags: [Flags]
 
   private struct Flags: OptionSet {
@@ -196,7 +195,6 @@ public final class SchemaFields: Sendable {
     fields[fieldIndex].keepsZero || fields[fieldIndex].defaultValue != nil
   }
 
-  /// Creates the object member for the field at an index.
   public func member(at index: Int, _ value: Value) -> Value.Object.Member {
     Value.Object.Member(fields[index].name, value, key: keys[index], at: index)
   }

@@ -2,7 +2,7 @@ public import Documents
 
 /// How unknown and duplicate fields are handled: the `fieldValidation` parameter.
 public enum ValidationMode: String, Hashable, Sendable, CaseIterable {
-  /// The request is rejected.
+  /// Unknown and duplicate fields cause the request to be rejected.
   case strict
   /// Unknown fields are dropped. Unknown and duplicate fields cause warnings.
   case warn

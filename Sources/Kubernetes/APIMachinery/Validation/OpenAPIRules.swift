@@ -29,7 +29,7 @@ extension SchemaChecker {
     }
   }
 
-  /// Reports violated constraints. `unit` names the things that a size constraint counts.
+  /// Reports violated constraints. `unit` is the noun for a size constraint's message.
   private mutating func report(_ violations: [OpenAPIViolation], _ node: Node, unit: String) {
     for violation in violations {
       let message =

@@ -81,7 +81,6 @@ public struct SchemaChecker {
       isStrictOnly: true)
   }
 
-  /// Checks that a value has the declared type.
   private mutating func check(_ node: Node, _ type: FieldType) {
     switch type {
     case .any: break

@@ -64,7 +64,7 @@ extension AdmissionChain {
   }
 }
 
-/// A built-in admission plugin. It reads only the records that it has named in `requiredKeys`.
+/// A built-in admission plugin. It can read only the records whose keys it returns from `requiredKeys`.
 protocol AdmissionPlugin: Sendable {
   /// The resources that the plugin handles; nil for all.
   var resources: [ResourceType]? { get }

@@ -12,7 +12,6 @@ public struct AdmissionPolicies: Sendable {
 
   public init() {}
 
-  /// The key prefixes of the stored policies, bindings and webhook configurations.
   public static let prefixes: [Bytes] = StoredAdmission.types.map { $0.prefix() }
 
   /// Whether a type belongs to `admissionregistration.k8s.io`.

@@ -162,7 +162,7 @@ public struct ObjectMutation {
     request.kind.kind == request.target.type.kind ? request.target.inResponseForm(object) : object
   }
 
-  /// Makes a mutated object current, and marks the policies and webhooks that ran earlier for reinvocation.
+  /// Replaces the request's object with a mutated one, and marks earlier policies and webhooks for reinvocation.
   private mutating func accept(_ object: Value) {
     changed = object
     request.object = shown(object)
@@ -170,7 +170,8 @@ public struct ObjectMutation {
     invoked = []
   }
 
-  /// Decodes an object that was patched in the `matched` version, converts it back and makes it current.
+  /// Decodes an object that was patched in the `matched` version, converts it back, and uses it as the request's
+  /// object.
   private mutating func accept(
     _ patched: Value, from matched: MatchedResource, _ completed: Completion
   ) throws(APIError) {
@@ -192,10 +193,8 @@ public struct ObjectMutation {
   }
 }
 
-/// Collects the errors of mutating policies.
 private struct PolicyFailures {
   private var messages: [String] = []
-  /// The reason of the first error.
   private var reason = ""
 
   mutating func add(

@@ -97,7 +97,6 @@ final class StoredAdmission: Sendable {
   var isEmpty: Bool { validating.isEmpty && mutating.isEmpty && webhooks.isEmpty }
 }
 
-/// A validating or mutating policy.
 protocol CompiledPolicy: Sendable {
   var base: PolicyBase { get }
 }

@@ -3,7 +3,8 @@ internal import Authorization
 internal import Documents
 internal import Requests
 
-/// Supplies webhook replies while a write is planned. It is used by one thread, for one plan.
+/// Supplies webhook replies while a write is planned (its transaction is computed). It is used by one thread, for one
+/// planning attempt.
 ///
 /// Planning aborts at the first call without a reply, and restarts when the reply arrives. Planning is deterministic,
 /// so the next attempt makes the same calls up to that point.
@@ -27,7 +28,7 @@ public final class WebhookDispatcher: @unchecked Sendable {
       if let reply = received.last(where: { $0.call.isSame(as: call) }) {
         replies.append(reply)
       } else {
-        // The offset keeps these UIDs distinct from the other random values derived from the request's stamp.
+        // The offset keeps these UIDs distinct from the other values that are derived from the request's random bits.
         let random = stamp.numbered(1 << 32 + received.count + pendingCalls.count).random
         call.uid = RequestStamp.uniqueIdentifier(
           UInt64(truncatingIfNeeded: random >> 64), UInt64(truncatingIfNeeded: random))

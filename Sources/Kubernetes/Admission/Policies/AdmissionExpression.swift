@@ -19,7 +19,6 @@ struct AdmissionExpression: Sendable {
   let source: String
   /// The compiled expression; nil if it cannot be evaluated.
   let code: Expression?
-  /// The validation error, if any.
   let problem: String?
 
   /// Compiles an expression. `results` lists the allowed result types, and allows any type if empty.

@@ -2,11 +2,9 @@ internal import APIMachinery
 internal import CEL
 internal import Documents
 
-/// The fields that validating and mutating policies have in common.
 struct PolicyBase: Sendable {
   let name: String
   let matcher: RequestMatcher
-  /// Whether `failurePolicy` is `Ignore`.
   let ignoresFailures: Bool
   let parameterKind: GroupVersionKind?
   let conditions: MatchConditions

@@ -7,7 +7,6 @@ internal import Serialization
 
 /// A policy binding: the requests that a policy applies to, its parameters and its validation actions.
 struct PolicyBinding: Sendable {
-  /// The binding's `paramRef`.
   struct Parameters: Sendable {
     /// The name of the parameter object; empty if `selector` is used.
     var name: String

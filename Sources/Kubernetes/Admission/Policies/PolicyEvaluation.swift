@@ -12,7 +12,6 @@ struct PolicyEvaluation {
   let records: [Bytes: StoredRecord]
   let annotations: AuditAnnotations?
   private(set) var warnings: [String] = []
-  /// The error for the first denial.
   private(set) var rejection: APIError?
 
   init(

@@ -17,7 +17,6 @@ struct ValidatingPolicy: Sendable {
   struct Denial: Sendable {
     var message: String
     var reason = "Invalid"
-    /// The index of the failed validation.
     var index = 0
   }
 

@@ -1,6 +1,5 @@
 public import Documents
 
-/// The quotas that apply to a write in a namespace.
 public struct NamespaceQuotas: Sendable {
   public let quotas: [Quota]
   /// For a quota recount, the ResourceQuota with its recomputed status.

@@ -2,7 +2,6 @@ public import APIMachinery
 public import Documents
 public import Serialization
 
-/// A stored ResourceQuota.
 public struct Quota: Sendable {
   let record: StoredRecord
   /// The decoded object, including its `resourceVersion`.

@@ -10,7 +10,6 @@ public final class QuotaCounter: Sendable {
 
   public init() {}
 
-  /// The number of cached objects.
   public var size: Int { count.withLock { $0.size } }
 
   public func used(
@@ -21,7 +20,7 @@ public final class QuotaCounter: Sendable {
     }
   }
 
-  /// Fills the usage cache within the read budget of `pass`, to speed up the first recount. Returns true when done.
+  /// Caches object usage up to the read limit of `pass`, to speed up the first recount. Returns true when done.
   public func prepare(
     for quota: Quota, in namespace: String, of view: some StoreView, _ pass: inout some ReadBudget
   ) throws(StoreFailure) -> Bool {
@@ -136,7 +135,7 @@ public struct QuotaCount: Sendable {
     return kind
   }
 
-  /// Caches more objects within the budget. Returns false if some remain.
+  /// Caches the usage of more objects, up to the read limit. Returns false if some remain.
   mutating func prepare(
     for quota: Quota, in namespace: String, of view: some StoreView, _ pass: inout some ReadBudget
   ) throws(StoreFailure) -> Bool {

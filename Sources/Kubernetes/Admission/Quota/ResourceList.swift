@@ -1,6 +1,5 @@
 internal import Documents
 
-/// Quantities by resource name.
 public struct ResourceList: Equatable, Sendable {
   private var quantities: [String: Quantity] = [:]
 

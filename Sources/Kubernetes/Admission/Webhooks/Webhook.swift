@@ -14,7 +14,6 @@ struct Webhook: Sendable {
   let timeoutSeconds: Int64
   /// The `AdmissionReview` version to send; nil if the webhook accepts no supported version.
   let reviewVersion: String?
-  /// Whether `failurePolicy` is `Ignore`.
   let ignoresFailures: Bool
   let supportsDryRun: Bool
   let allowsReinvocation: Bool

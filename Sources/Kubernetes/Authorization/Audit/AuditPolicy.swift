@@ -35,7 +35,7 @@ public struct AuditPolicy: Sendable {
     }
   }
 
-  /// Returns the first rule that matches, or nil if the request is not logged. `sender` is nil if unauthenticated.
+  /// Returns the first matching rule, or nil if the request is not logged. `sender` is the authenticated user, if any.
   func rule(for request: RequestAttributes, by sender: UserInfo?) -> AuditRule? {
     let rule = rules.first { $0.matches(request, by: sender) }
     return rule?.level == AuditLevel.none ? nil : rule

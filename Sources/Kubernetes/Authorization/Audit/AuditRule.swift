@@ -2,7 +2,6 @@ internal import APIMachinery
 internal import Documents
 internal import Requests
 
-/// One rule of an audit policy.
 struct AuditRule: Sendable {
   private struct Resources: Sendable {
     let group: String
@@ -86,7 +85,7 @@ struct AuditRule: Sendable {
     return found
   }
 
-  /// Whether the rule matches a request. `sender` is nil if the request is unauthenticated.
+  /// Whether the rule matches a request. `sender` is the authenticated user, if any.
   func matches(_ request: RequestAttributes, by sender: UserInfo?) -> Bool {
     if !users.isEmpty, !(sender.map { containsExact(users, $0.name) } ?? false) { return false }
     if !groups.isEmpty, !(sender?.groups.contains { containsExact(groups, $0) } ?? false) {

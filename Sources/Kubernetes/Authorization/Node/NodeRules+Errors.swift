@@ -2,7 +2,6 @@ public import APIMachinery
 internal import Documents
 
 extension NodeRules {
-  /// The namespace of node leases.
   public static let leases = "kube-node-lease"
 
   public static let leasesMessage =

@@ -8,7 +8,6 @@ internal import Documents
 public struct NodeRules: Sendable {
   enum Verdict: Hashable {
     case allowed
-    /// A denial with its reason, which may be empty.
     case denied(String)
   }
 

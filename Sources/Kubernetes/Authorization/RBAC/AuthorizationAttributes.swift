@@ -2,7 +2,6 @@ public import APIMachinery
 internal import Documents
 public import Requests
 
-/// The attributes of a request that an authorizer decides on.
 public struct AuthorizationAttributes: Hashable, Sendable {
   /// A verb such as `get`; for a non-resource request, the lowercase HTTP method.
   public var verb: String { didSet { commonVerb = VerbSet(verb) } }
@@ -39,7 +38,6 @@ public struct AuthorizationAttributes: Hashable, Sendable {
     self.path = path
   }
 
-  /// The resource without the subresource.
   var baseResource: String {
     subresource.isEmpty
       ? resource
@@ -81,7 +79,6 @@ public struct AuthorizationAttributes: Hashable, Sendable {
       apiGroup: attributes.group, name: attributes.name, namespace: attributes.namespace)
   }
 
-  /// Reads the spec of a SubjectAccessReview.
   init(review spec: Value) {
     if let path = spec["nonResourceAttributes"] {
       self.init(path.text("verb"), path: path.text("path"))

@@ -39,7 +39,6 @@ struct SlotList<Element: Sendable>: Sendable {
     }
   }
 
-  /// Adds an element and returns its slot.
   mutating func insert(_ element: Element) -> Int {
     if let slot = free.popLast() {
       elements[slot] = element

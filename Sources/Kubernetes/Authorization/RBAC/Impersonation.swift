@@ -67,7 +67,7 @@ public struct Impersonation: Sendable {
     var verb: String { self == .any ? "impersonate" : "impersonate:\(rawValue)" }
   }
 
-  /// Returns the impersonated user, or throws if `sender` may not impersonate that user for `request`.
+  /// Returns the impersonated user. Throws if the authenticated user (`sender`) may not impersonate it for `request`.
   public func requester(
     for request: AuthorizationAttributes, from sender: UserInfo,
     _ authorizer: some Authorizer

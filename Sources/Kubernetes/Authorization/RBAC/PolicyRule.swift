@@ -13,7 +13,7 @@ public struct PolicyRule: Hashable, Sendable {
   public let resourceNames: [String]
   /// The URL patterns, in which a trailing `*` matches any suffix.
   public let nonResourceURLs: [String]
-  /// The common verbs in `verbs` as a bit set, so that most rules are skipped without comparing strings.
+  /// The standard verbs in `verbs` as a bit set, so that most rules are skipped without comparing strings.
   let commonVerbs: VerbSet
 
   public init(

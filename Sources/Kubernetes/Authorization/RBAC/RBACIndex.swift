@@ -25,7 +25,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
 
   private struct Permissions: Sendable {
     let rules: [PolicyRule]
-    /// The common verbs of the resource rules and of the non-resource rules, used to skip most roles quickly.
+    /// Bit sets of the standard verbs in the role's resource and non-resource rules, to skip most roles quickly.
     let objectVerbs: VerbSet
     let pathVerbs: VerbSet
 

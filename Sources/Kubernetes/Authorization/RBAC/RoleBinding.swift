@@ -1,12 +1,11 @@
 internal import APIMachinery
 internal import Documents
 
-/// A RoleBinding or ClusterRoleBinding.
 struct RoleBinding: Sendable {
   struct Subject: Hashable, Sendable {
     /// `User`, `Group` or `ServiceAccount`.
     var kind: String
-    /// The name for messages; `NAME/NAMESPACE` for a service account.
+    /// The subject's name in messages; `NAME/NAMESPACE` for a service account.
     var title: String
     /// The user or group name to match.
     var name: ExactString

@@ -1,7 +1,6 @@
 public import APIMachinery
 internal import Documents
 
-/// A human-readable explanation of why a request is allowed or denied.
 public struct AccessExplanation: Hashable, Sendable {
   public let isAllowed: Bool
   public let lines: [String]
@@ -46,8 +45,8 @@ public struct AccessExplanation: Hashable, Sendable {
     lines = missing
   }
 
-  /// Describes the rules of a role that would allow the request but for their verbs or resource names. `rules` is nil
-  /// if the role is missing.
+  /// Describes the rules of a role that would allow the request if their verbs or resource names matched. `rules` is
+  /// nil if the role is missing.
   private static func shortfalls(of rules: [PolicyRule]?, _ request: AuthorizationAttributes)
     -> [String]
   {

@@ -21,7 +21,6 @@ public struct LegacyReview: Sendable {
     request = Self.rewritten(review, Self.currentVersion, from: "group", to: "groups").json
   }
 
-  /// Converts a `v1` response to `v1beta1`.
   public func downgrade(_ response: Value) -> Value {
     Self.rewritten(response, Self.version, from: "groups", to: "group")
   }

@@ -24,7 +24,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   var id = ""
   /// The `iat` and `nbf` claims, in seconds since 1970.
   var start: Int64
-  /// The `exp` claim.
+  /// The `exp` claim, in seconds since 1970.
   var end: Int64
   /// The `warnafter` claim: when the client should have refreshed a token with an extended lifetime.
   public var renewal: Int64?

@@ -1,10 +1,8 @@
 public import APIMachinery
 
-/// The result of authenticating a bearer token.
 public enum TokenResult: Sendable {
-  /// The token is valid for these of the requested audiences.
+  /// The token is valid. `audiences` lists the requested audiences that it is valid for.
   case user(UserInfo, audiences: [String])
-  /// The token is invalid, with an optional reason.
   case unauthenticated(String?)
 
   /// Creates the result for a token without audiences of its own, which is valid for the API audiences only.

@@ -1,5 +1,4 @@
 extension Compiler {
-  /// The fields of a `JSONPatch` operation.
   private static let stepFields: [String: ExpressionType] = [
     "op": .string, "path": .string, "from": .string, "value": .dyn,
   ]

@@ -1,10 +1,8 @@
 /// Type-checks a syntax tree, and compiles it into closures.
 struct Compiler {
-  /// A compiled subexpression and its static type.
   struct Part {
     var code: Code
     var type: ExpressionType
-    /// The value, if the subexpression is a constant.
     var constant: ExpressionValue?
 
     init(_ type: ExpressionType, _ code: @escaping Code) {

@@ -1,4 +1,3 @@
-/// The declaration of a variable that an expression can reference, such as `self`.
 public struct ExpressionVariable: Hashable, Sendable {
   public var name: String
   public var type: ExpressionType

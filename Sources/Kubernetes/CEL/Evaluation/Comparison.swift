@@ -3,7 +3,7 @@ internal import Documents
 /// Equality and ordering of CEL values.
 ///
 /// Source: https://github.com/google/cel-spec/blob/master/doc/langdef.md, "Equality" and "Ordering". Numbers compare by
-/// value across their types; values of different types are unequal, which is no error.
+/// value across their types. Comparing other values of different types for equality yields false, not an error.
 enum Comparison {
   static func areEqual(
     _ left: ExpressionValue, _ right: ExpressionValue, _ frame: inout Frame

@@ -9,6 +9,6 @@ public struct CostBudget: Hashable, Sendable {
   /// Creates a budget, by default the limit for all validation rules of one object.
   public init(units: Int = ExpressionLimits.objectCost) { self.units = units }
 
-  /// Deducts a cost, and stops at zero.
+  /// Deducts a cost. The budget never drops below zero.
   public mutating func spend(_ cost: Int) { units = max(0, units - cost) }
 }

@@ -1,4 +1,4 @@
-/// The state of one evaluation.
+/// The state of one evaluation of an expression: its variables and its remaining cost budget.
 struct Frame {
   /// The variables that macros bind, indexed by their compiler-assigned slots.
   var locals: [ExpressionValue]

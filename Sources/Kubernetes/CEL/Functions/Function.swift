@@ -31,7 +31,6 @@ struct Function: Sendable {
     return true
   }
 
-  /// The overloads of all functions, by name.
   static let all: [String: [Function]] = {
     let libraries: [[Function]] = [
       ConversionFunctions.all, StringFunctions.all, TimeFunctions.all, OptionalFunctions.all,

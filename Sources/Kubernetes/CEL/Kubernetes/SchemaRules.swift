@@ -101,7 +101,6 @@ public final class SchemaRules: Sendable {
     return check.violations
   }
 
-  /// The state of validating one object.
   private struct RuleCheck {
     var budget: CostBudget
     let timeZones: TimeZoneSource?

@@ -9,7 +9,7 @@ struct Matcher {
   private let expression: RegularExpression
   let text: [Unicode.Scalar]
   private var pending: [Int] = []
-  /// The last input position at which each step was reached. A step runs at most once per position.
+  /// The last input position at which each instruction was reached. An instruction runs at most once per position.
   private var seen: [Int]
   private var work = 0
 
@@ -63,7 +63,7 @@ struct Matcher {
     return found
   }
 
-  /// Adds the epsilon closure of a step to `list`, in priority order.
+  /// Adds the epsilon closure of an instruction to `list`, in priority order.
   private mutating func follow(
     _ step: Int, from start: Int, at offset: Int, into list: inout [Thread]
   ) {

@@ -1,4 +1,3 @@
-/// An error in compiling a regular expression.
 public struct RegularExpressionError: Error, Hashable, Sendable {
   public let message: String
 

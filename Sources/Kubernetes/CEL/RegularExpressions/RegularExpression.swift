@@ -12,7 +12,7 @@ public struct RegularExpression: Sendable {
 
   private(set) var steps: [Step] = []
 
-  /// Compiles a pattern. Counted repetitions are expanded, up to `ExpressionLimits.patternStates` steps.
+  /// Compiles a pattern. Counted repetitions are expanded, up to `ExpressionLimits.patternStates` instructions.
   public init(_ pattern: String) throws(RegularExpressionError) {
     try add(try PatternParser.parse(pattern))
     try append(.match)
@@ -62,7 +62,7 @@ public struct RegularExpression: Sendable {
     for _ in 0..<least {
       let before = steps.count
       try add(pattern)
-      // Repeating an empty pattern adds no steps.
+      // Repeating an empty pattern adds no instructions.
       if steps.count == before { return }
     }
     guard let most else {

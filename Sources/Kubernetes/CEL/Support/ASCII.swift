@@ -4,7 +4,6 @@ func isLetter(_ byte: UInt8) -> Bool { (byte | 0x20) &- 0x61 < 26 }
 
 func isLetterOrDigit(_ byte: UInt8) -> Bool { isLetter(byte) || isDigit(byte) }
 
-/// Returns the value of a hexadecimal digit, or nil for any other byte.
 func hexadecimalValue(_ byte: UInt8) -> UInt8? {
   if isDigit(byte) { return byte - 0x30 }
   let letter = byte | 0x20

@@ -1,6 +1,4 @@
-/// A run-time error of a CEL expression.
 public struct EvaluationError: Error, Hashable, Sendable {
-  /// The error message, such as "no such key: a".
   public var message: String
   /// Whether evaluation exceeded the cost limit. `&&` and `||` never absorb this error.
   public var isOverBudget = false

@@ -1,10 +1,8 @@
-/// Limits for compiling and evaluating CEL expressions.
 public enum ExpressionLimits {
   /// The cost limit of one evaluation.
   public static let callCost = 1_000_000
   /// The cost limit of all rules of one object. Exceeding it stops validation and rejects the object.
   public static let objectCost = 10_000_000
-  /// The maximum length of an expression.
   public static let sourceBytes = 100_000
   /// The maximum nesting depth of brackets.
   public static let nesting = 100
@@ -12,6 +10,6 @@ public enum ExpressionLimits {
   public static let height = 250
   /// The maximum nesting depth of lists and maps that an expression builds.
   public static let valueDepth = 250
-  /// The maximum number of steps in a compiled regular expression.
+  /// The maximum number of instructions in a compiled regular expression.
   public static let patternStates = 20_000
 }

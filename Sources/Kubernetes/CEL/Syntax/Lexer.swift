@@ -17,7 +17,6 @@ struct Lexer {
     position + distance < source.count ? source[position + distance] : nil
   }
 
-  /// Returns the next token and its offset.
   mutating func next() throws(SyntaxError) -> (token: Token, offset: Int) {
     skipSpace()
     let start = position

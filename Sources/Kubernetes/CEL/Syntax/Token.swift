@@ -1,7 +1,5 @@
-/// A lexical token of CEL.
 enum Token: Hashable {
   case identifier(String)
-  /// A field name in backquotes.
   case quotedName(String)
   /// The magnitude of an integer literal.
   case int(UInt64)

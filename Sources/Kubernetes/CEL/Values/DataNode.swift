@@ -9,7 +9,6 @@ public protocol DataNode: Sendable {
   func element(at index: Int) -> any DataNode
   /// Returns a member of a map. The index is less than the count in `form`.
   func member(at index: Int) -> (name: String, value: any DataNode)
-  /// Returns the member of a map with this name, if any.
   func member(named name: String) -> (any DataNode)?
 }
 

@@ -1,6 +1,5 @@
 public import Documents
 
-/// A run-time value of CEL.
 public enum ExpressionValue: Sendable {
   case null
   case bool(Bool)

@@ -68,7 +68,6 @@ public final class MapValue: Sendable {
     return try value(named: name)
   }
 
-  /// Returns the value for a string key, if any.
   public func value(named name: String) throws(EvaluationError) -> ExpressionValue? {
     switch storage {
     case .entries(let entries, let positions):

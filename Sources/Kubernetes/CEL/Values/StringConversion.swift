@@ -1,6 +1,5 @@
 internal import Documents
 
-/// Converts CEL values to strings.
 enum StringConversion {
   /// Implements `string()` for a scalar.
   static func text(_ value: ExpressionValue) throws -> String {

@@ -13,7 +13,6 @@ public struct SourceError: Error, Hashable, Sendable {
   public init(_ message: String) { self.message = message }
 }
 
-/// A source that reads from an array.
 public final class MemorySource: DocumentSource {
   public let bytes: Bytes
   private var offset = 0

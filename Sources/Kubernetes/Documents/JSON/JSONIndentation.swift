@@ -8,7 +8,6 @@ public struct JSONIndentation {
   /// Whether the previous byte opened an object or array, which may turn out to be empty.
   private var isOpen = false
 
-  /// Starts indenting at a nesting depth.
   public init(depth: Int = 0) { self.depth = depth }
 
   /// Appends a chunk of compact JSON. The state carries over to the next chunk.

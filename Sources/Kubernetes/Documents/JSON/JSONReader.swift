@@ -9,14 +9,14 @@ extension Value {
   }
 }
 
-/// Parses JSON (RFC 8259) from memory, or from a stream through a sliding window.
+/// Parses JSON (RFC 8259) from memory, or from a stream through a refillable buffer.
 struct JSONReader<Tree: DocumentTree> {
   private var bytes: Bytes
-  /// Refills the window; nil once all input is in `bytes`.
+  /// The source that refills the input buffer; nil once all input is in `bytes`.
   private var source: (any DocumentSource)?
   private let limits: DocumentLimits
   private(set) var cursor = 0
-  /// The number of bytes that were dropped from the front of the window.
+  /// The number of consumed bytes that were dropped from the front of the input buffer.
   private var released = 0
   private(set) var line = 1
   private var lineStart = 0
@@ -58,7 +58,7 @@ struct JSONReader<Tree: DocumentTree> {
 
   var bytesRead: Int { released + cursor }
 
-  /// Resets the node count, and drops consumed bytes from the window.
+  /// Resets the node count, and drops consumed bytes from the input buffer.
   mutating func startPart() {
     nodes = 0
     guard cursor >= Self.windowBytes else { return }
@@ -88,7 +88,7 @@ struct JSONReader<Tree: DocumentTree> {
 
   func error(_ message: String) -> SyntaxError { SyntaxError(position, message) }
 
-  /// Appends more input to the window. Returns false at the end of the input.
+  /// Reads more input into the buffer. Returns false at the end of the input.
   private mutating func refill() throws(SyntaxError) -> Bool {
     guard let source else { return false }
     guard bytes.count <= limits.bytes + Self.windowBytes else {
@@ -236,7 +236,6 @@ struct JSONReader<Tree: DocumentTree> {
     return value
   }
 
-  /// Consumes digits and returns their count.
   private mutating func takeDigits() throws(SyntaxError) -> Int {
     let start = cursor
     while let byte = try next(), (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) {
@@ -318,7 +317,7 @@ struct JSONReader<Tree: DocumentTree> {
     lineContinuations += bytes[range].count { $0 & 0xc0 == 0x80 }
   }
 
-  /// Returns the offset of the next quote, backslash or control character, or the end of the window.
+  /// Returns the offset of the next quote, backslash or control character, or the end of the buffer.
   private func plainEnd(from start: Int) -> Int { PlainBytes.end(in: bytes.span, from: start) }
 
   private mutating func readEscape() throws(SyntaxError) -> Unicode.Scalar {

@@ -8,7 +8,6 @@ extension Value {
     return writer.bytes
   }
 
-  /// The compact JSON as a string, for messages.
   public var jsonText: String { String(decoding: json, as: UTF8.self) }
 
   /// The value as JSON with Go's escaping of `<`, `>`, `&`, U+2028 and U+2029.

@@ -16,7 +16,6 @@ public struct TextBuffer: ~Copyable {
 
   deinit { unsafe memory.deallocate() }
 
-  /// A copy of the contents.
   public var bytes: Bytes { unsafe Bytes(UnsafeBufferPointer(start: memory, count: count)) }
 
   /// Calls `body` with the contents, without copying them.
@@ -25,7 +24,6 @@ public struct TextBuffer: ~Copyable {
     unsafe body(UnsafeBufferPointer(start: memory, count: count).span)
   }
 
-  /// Appends the contents to an array.
   public func append(to output: inout Bytes) {
     // Reserve some slack, so that appending the end of a list does not reallocate the array.
     let needed = output.count + count + 64

@@ -1,4 +1,3 @@
-/// Evaluates a JSONPath template against a value.
 struct JSONPathEvaluation {
   /// The maximum number of visited values. A bound is needed because `..` inside `range` multiplies them.
   private static let stepsMax = 16_000_000

@@ -1,4 +1,3 @@
-/// A node of a parsed JSONPath template.
 enum JSONPathNode: Hashable, Sendable {
   /// Literal text outside braces, or a quoted string inside them.
   case text(String)
@@ -20,7 +19,6 @@ enum JSONPathNode: Hashable, Sendable {
   /// `{range}`: the nodes up to `{end}` are evaluated for each result.
   case range
   case end
-  /// An unrecognized identifier.
   case unknown(String)
 }
 

@@ -1,4 +1,3 @@
-/// An IPv4 or IPv6 address.
 public struct IPAddress: Hashable, Sendable {
   /// The address as an integer. IPv4 uses the low 32 bits.
   public var bits: UInt128
@@ -100,7 +99,6 @@ public struct IPRange: Hashable, Sendable {
     self.length = length
   }
 
-  /// Parses CIDR notation.
   public init?(_ text: String) {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false)
     guard parts.count == 2, let address = IPAddress(String(parts[0])),
@@ -116,7 +114,6 @@ public struct IPRange: Hashable, Sendable {
     return IPAddress(bits: (address.bits >> hostBits) << hostBits, isVersion6: address.isVersion6)
   }
 
-  /// Whether the address has bits set after the prefix.
   public var hasHostBits: Bool { address != network }
 
   public func contains(_ other: IPAddress) -> Bool {

@@ -29,7 +29,6 @@ public struct StringKey: Hashable, Comparable, Sendable {
     unsafe self.init(bytes.span.bytes)
   }
 
-  /// Creates the key of the string in a range of `bytes`.
   @inlinable @inline(__always)
   public init(_ bytes: Span<UInt8>, in range: Range<Int>) {
     unsafe self.init(bytes.extracting(range).bytes)

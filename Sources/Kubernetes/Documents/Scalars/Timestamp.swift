@@ -1,6 +1,6 @@
 /// A point in time, as in `google.protobuf.Timestamp`. Its string form is RFC 3339, in UTC.
 public struct Timestamp: Hashable, Sendable {
-  /// Unix time.
+  /// The seconds since 1970.
   public var seconds: Int64
   /// The fraction of a second, from 0 to 999,999,999.
   public var nanoseconds: Int32

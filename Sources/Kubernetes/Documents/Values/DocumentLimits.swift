@@ -1,6 +1,6 @@
 /// Limits for parsing one document. Exceeding any of them is a syntax error.
 public struct DocumentLimits: Hashable, Sendable {
-  /// The maximum input size. A stored object has at most 1.5 MiB, but a `List` holds many objects.
+  /// The maximum input size in bytes. A stored object has at most 1.5 MiB, but a `List` holds many objects.
   public var bytes = 64 * 1024 * 1024
   /// The maximum nesting depth of maps and lists.
   public var depth = 100

@@ -1,4 +1,3 @@
-/// The path of a field in an object.
 public struct FieldPath: Sendable {
   public enum Step: Sendable {
     case field(String)
@@ -39,11 +38,9 @@ public struct FieldIssue: Hashable, Sendable, CustomStringConvertible {
     self.message = message
   }
 
-  /// The issue as `PATH: MESSAGE`.
   public var description: String { path.isEmpty ? message : "\(path): \(message)" }
 }
 
-/// An error in encoding or decoding an object.
 public struct CodecError: Error, Hashable, Sendable, CustomStringConvertible {
   public var issue: FieldIssue
 

@@ -10,7 +10,7 @@ public struct Node: Hashable, Sendable {
 
   public struct Member: Hashable, Sendable {
     public var name: String
-    /// The position of the name.
+    /// The source position of the member's name.
     public var position: Position
     public var node: Node
   }

@@ -1,4 +1,3 @@
-/// A line and column in a source file.
 public struct Position: Hashable, Sendable, Comparable, CustomStringConvertible {
   /// The 1-based line number.
   public var line: Int

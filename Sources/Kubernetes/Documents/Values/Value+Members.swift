@@ -25,7 +25,6 @@ extension Value {
 
   public func value(at path: [String]) -> Value? { path.reduce(Optional(self)) { $0?[$1] } }
 
-  /// Returns the object after applying `change` to its `metadata`.
   @inlinable
   public func withMetadata(_ change: (inout Value.Object) -> Void) -> Value {
     guard case .object(var object) = self else { return self }

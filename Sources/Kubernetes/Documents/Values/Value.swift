@@ -116,7 +116,6 @@ public enum Value: Hashable, Sendable {
         fieldIndexHint = UInt16(truncatingIfNeeded: fieldIndex)
       }
 
-      /// Returns a member with the same name and a new value.
       @inlinable
       public func with(_ value: Value, at fieldIndex: Int) -> Member {
         Member(name, value, key: key, at: fieldIndex)

@@ -4,10 +4,10 @@ internal import Primitives
 /// Splits a YAML stream into documents at its `---` and `...` lines.
 ///
 /// YAML allows neither line inside a document, not even in a multi-line string, so splitting needs no parser. It
-/// confines a syntax error to one document, and lets documents be skipped without parsing. Memory use is one window for
-/// any document size.
+/// confines a syntax error to one document, and lets documents be skipped without parsing. Memory use is bounded by the
+/// lookahead buffer, whatever the document's size.
 final class DocumentSplitter {
-  /// The size of one read, and of the lookahead into a document.
+  /// The size in bytes of one read, and of the lookahead into a document.
   private static let windowBytes = 128 * 1024
 
   private let source: any DocumentSource
@@ -72,8 +72,8 @@ final class DocumentSplitter {
   /// The escape sequences that can hide a word from a plain search.
   private static let escapes: [StaticString] = ["\\x", "\\u", "\\U", "\\\n", "\\\r"]
 
-  /// Returns whether the current document may contain one of the words. It is also true if the document does not fit in
-  /// the window, or has escapes that could spell a word.
+  /// Returns whether the current document may contain one of the words. It is also true if the document exceeds the
+  /// lookahead, or has escapes that could spell a word.
   func mayMention(_ words: [StaticString]) -> Bool {
     guard isAtEnd || (isSourceExhausted && scanned == buffer.count) else { return true }
     return unsafe buffer.withUnsafeBytes { bytes in

@@ -15,7 +15,7 @@ enum YAMLEvent {
   case mappingEnd
 }
 
-/// Runs libyaml's parser over one document. It holds only a window of the input and the current token.
+/// Runs libyaml's parser over one document. It holds only an input buffer and the current token in memory.
 @safe
 final class YAMLEventReader {
   private let parser: UnsafeMutablePointer<yaml_parser_t>

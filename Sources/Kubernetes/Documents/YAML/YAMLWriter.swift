@@ -168,7 +168,6 @@ public enum YAMLText {
     return text != "..." && !text.hasPrefix("... ") && !looksLikeNonString(text)
   }
 
-  /// Returns whether an unquoted string would resolve to another type.
   static func looksLikeNonString(_ text: String) -> Bool {
     guard case .string? = try? YAMLScalar.plain(text) else { return true }
     return looksLikeDateOrTime(Array(text.utf8))

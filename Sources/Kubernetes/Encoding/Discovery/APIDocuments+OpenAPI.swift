@@ -31,7 +31,6 @@ extension APIDocuments {
     MediaRange.ranges(accept).first?.subtype.hasPrefix("com.github.proto-openapi.spec.v2") == true
   }
 
-  /// Generates an OpenAPI document.
   func openAPI(
     _ document: APIDocument, accept: String
   ) throws(APIError) -> DocumentResponse {

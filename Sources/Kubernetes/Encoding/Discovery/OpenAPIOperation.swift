@@ -61,13 +61,11 @@ struct OpenAPIOperation {
       statuses: ["201"]),
   ]
 
-  /// Returns the operations on a collection.
   static func collection(_ verbs: [String]) -> [OpenAPIOperation] {
     [("list", list), ("create", create), ("deletecollection", deleteCollection)]
       .filter { verbs.contains($0.0) }.map(\.1)
   }
 
-  /// Returns the operations on one object or subresource.
   static func object(_ verbs: [String], isSubresource: Bool) -> [OpenAPIOperation] {
     let verb = ["get": "get", "put": "update", "delete": "delete", "patch": "patch"]
     let known = single.filter { verbs.contains(verb[$0.method] ?? "") }
@@ -100,7 +98,6 @@ struct OpenAPIOperation {
   }
 }
 
-/// A query or path parameter.
 struct OpenAPIParameter: Hashable {
   var name: String
   var type: String

@@ -7,10 +7,8 @@ struct OpenAPIPaths {
   let group: String
   let version: String
 
-  /// A path and its operations.
   struct Entry {
     var path: String
-    /// The resource or subresource that the path serves.
     var resource: ServedResource
     var operations: [OpenAPIOperation]
     /// The part of each `operationId` after the kind.
@@ -108,7 +106,6 @@ extension OpenAPIPaths.Entry {
     group.prefix(1).lowercased() + group.dropFirst() + "_" + resource.version
   }
 
-  /// Returns the `operationId`.
   func identifier(_ operation: OpenAPIOperation) -> String {
     let version = resource.version.prefix(1).uppercased() + resource.version.dropFirst()
     let method = operation.method.prefix(1).uppercased() + operation.method.dropFirst()

@@ -7,7 +7,6 @@ struct OpenAPISchemas {
   enum SpecVersion {
     case v2, v3
 
-    /// The prefix of a `$ref`.
     var prefix: String {
       switch self {
       case .v2: "#/definitions/"

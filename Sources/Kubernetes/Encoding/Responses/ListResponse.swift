@@ -140,7 +140,6 @@ public struct ListResponse: Sendable {
     }
   }
 
-  /// Appends the end of the list.
   public func end(to output: inout Bytes) {
     switch writer.form.encoding {
     case .json:

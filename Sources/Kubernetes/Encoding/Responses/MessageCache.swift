@@ -49,7 +49,7 @@ struct MessageCache {
     return part.text
   }
 
-  /// Records the input range and the output range of a message.
+  /// Caches a message by its range in the input and the range of its JSON in the output.
   mutating func note(_ source: Range<Int>, as type: Int, writtenAs text: Range<Int>) {
     parts[Self.slot(type, source.count)] = Part(type: type, source: source, text: text)
   }

@@ -12,7 +12,6 @@ struct MessageJSON: ~Copyable {
   /// The `resourceVersion` to write into the object's metadata.
   private(set) var revision = Revision.zero
   var slots = FieldSlots()
-  /// The nesting depth of the current message.
   var depth = 0
   private var parts: MessageCache
 
@@ -61,7 +60,6 @@ struct MessageJSON: ~Copyable {
     }
   }
 
-  /// Truncates the output to an earlier length.
   mutating func rollBack(to count: Int) {
     text.truncate(to: count)
     // Clear the message cache, whose entries may point into the removed output.
@@ -82,7 +80,7 @@ struct MessageJSON: ~Copyable {
     return true
   }
 
-  /// Appends the precomputed JSON of a message if it is an `InjectedValue`.
+  /// Appends the precomputed JSON of a message if it is a constant that admission adds to every Pod (`InjectedValue`).
   private mutating func appendInjected(
     _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>
   ) -> Bool {
@@ -124,7 +122,7 @@ private struct InjectedValueJSON {
   let json: Bytes
 
   static let all = InjectedValue.all.map { part in
-    // List mode does not look up injected values, which would re-enter this initializer.
+    // `isList` disables the lookup of `InjectedValueJSON`, which would re-enter this initializer.
     var json = MessageJSON(capacity: 1_024, isList: true)
     do throws(TranscodingError) {
       try json.append(

@@ -63,7 +63,6 @@ struct ResponseMessage {
   let message: VersionedMessage
   let isWhole: Bool
 
-  /// The encoded size.
   var count: Int { isWhole ? message.count : message.metadataFieldCount }
 
   func append(to output: inout Bytes) {

@@ -35,7 +35,6 @@ public struct ResponseFormat: Hashable, Sendable {
   public var encoding: ObjectEncoding
   public var shape = Shape.whole
   public var rowObject = RowObject.metadata
-  /// Whether JSON is indented.
   public var isPretty = false
   /// Whether the response is a watch stream.
   var isStream = false

@@ -145,7 +145,7 @@ extension ResponseLayout {
     }
   }
 
-  /// Looks up a tag in the table of `count` field numbers that starts at `start`.
+  /// Returns the field that a protobuf tag refers to, using the `count` entries of `targets` from `start`.
   @inline(__always)
   private func target(of tag: UInt64, _ start: Int, _ count: UInt64) -> Target {
     tag >> 3 < count

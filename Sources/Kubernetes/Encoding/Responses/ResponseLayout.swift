@@ -24,7 +24,7 @@ final class ResponseLayout: Sendable {
 
   /// The code path that writes a field. The most common kinds of fields have their own.
   enum Strategy: Sendable {
-    /// A string whose label and opening quote fit in `labelStart`.
+    /// A string field whose quoted name, colon and opening quote fit in 32 bytes.
     case text
     /// `metadata.resourceVersion`, which is not stored in the object.
     case revision
@@ -72,7 +72,7 @@ final class ResponseLayout: Sendable {
     case unknown
     /// A field, by its index within the type.
     case field(Int32)
-    /// An embedded message whose fields belong to the same type, by the index of its table.
+    /// An embedded message whose fields belong to the same type, with the index of its field-number lookup table.
     case embedded(Int32)
   }
 
@@ -81,7 +81,7 @@ final class ResponseLayout: Sendable {
     let fields: Range<Int>
     /// A bitmask of the fields that are written even if absent.
     let alwaysPresent: UInt64
-    /// The index in `tables` of the type's message.
+    /// The index in `tables` of the lookup table that maps this type's protobuf field numbers to its fields.
     let table: Int
     /// Whether the field numbers ascend in output order, which allows transcoding in a single pass.
     let isAscending: Bool
@@ -97,12 +97,11 @@ final class ResponseLayout: Sendable {
   /// The names and types of the fields, indexed like `fields`.
   let names: [String]
   let types: [FieldType]
-  /// For each message, its range in `targets`, which is indexed by field number.
+  /// The field-number lookup table of each protobuf message, as a range of `targets`.
   let tables: FixedTable<Range<Int>>
   let targets: FixedTable<Target>
   /// The concatenated JSON fragments that other tables refer to by range.
   let text: Bytes
-  /// The maximum nesting depth of messages.
   let depthMax = DocumentLimits().depth
 
   /// The index of `ObjectMeta` in the schema.
@@ -251,7 +250,8 @@ extension ResponseLayout.Field {
 }
 
 extension ResponseLayout.Strategy {
-  /// Selects the strategy for a field. `hasShortLabel` is whether its label and an opening quote fit in 32 bytes.
+  /// Selects the code path for a field. `hasShortLabel` is whether its quoted name, colon and opening quote fit in 32
+  /// bytes.
   fileprivate init(
     _ shape: ResponseLayout.Shape, _ element: ResponseLayout.Element, hasShortLabel: Bool
   ) {

@@ -12,7 +12,6 @@ struct VersionedMessage {
     parts = try VersionedMessageLayout(bytes.span, content, revision: revision)
   }
 
-  /// The encoded size of the message.
   var count: Int { parts.count }
 
   /// The encoded size of the metadata field, including its tag and length.
@@ -20,7 +19,6 @@ struct VersionedMessage {
 
   func append(to output: inout Bytes) { parts.append(bytes.span, to: &output) }
 
-  /// Appends only the metadata field.
   func appendMetadataField(to output: inout Bytes) {
     parts.appendMetadataField(bytes.span, to: &output)
   }

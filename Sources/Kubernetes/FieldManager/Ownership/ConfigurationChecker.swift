@@ -6,7 +6,6 @@ public struct ConfigurationChecker {
   private var path: [PathElement] = []
   private var errorMessages: [String] = []
 
-  /// The maximum number of errors that are reported.
   private static let errorsMax = 100
 
   /// Returns kube-apiserver's message for an invalid configuration; nil if it is valid.

@@ -68,8 +68,8 @@ public struct CreatorFields: ~Copyable {
     if text.last != UInt8(ascii: "{") { text.append(UInt8(ascii: ",")) }
   }
 
-  /// Writes the children and the closing brace of a branch whose name and opening brace have been written.
-  /// - Parameter start: the branch's offset. The branch is removed if neither it nor any child is owned.
+  /// Writes the children and the closing brace of a `fieldsV1` entry whose name and opening brace have been written.
+  /// - Parameter start: the entry's offset. The entry is removed if neither it nor any child is owned.
   private mutating func close(
     _ value: Value, _ parts: OwnedForms.Parts, _ ownership: Ownership, besides former: Value?,
     _ level: Level, since start: Int
@@ -168,7 +168,7 @@ public struct CreatorFields: ~Copyable {
     close(value, field.parts, ownership, besides: former, inner, since: start)
   }
 
-  /// Extracts the field's name from its label, `"f:NAME":{`.
+  /// Extracts the field's name from its `fieldsV1` prefix, `"f:NAME":{`.
   private func name(of field: OwnedForms.Field) -> String {
     let label = field.label
     return String(

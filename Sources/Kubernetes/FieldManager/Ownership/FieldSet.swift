@@ -43,7 +43,7 @@ public struct FieldSet: Sendable {
 
   var isEmpty: Bool { branches.isEmpty }
 
-  /// Looks up a branch. Cost: O(log branches).
+  /// Looks up a direct child of the set's root. Cost: O(log children).
   subscript(element: PathElement) -> Branch? {
     var low = 0
     var high = branches.count

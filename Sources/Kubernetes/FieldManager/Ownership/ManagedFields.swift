@@ -197,7 +197,6 @@ public struct ManagedFields {
 }
 
 extension ManagedFields.Entry {
-  /// The encoded `ManagedFieldsEntry`.
   public var value: Value {
     var value = Value.Object()
     value.set(

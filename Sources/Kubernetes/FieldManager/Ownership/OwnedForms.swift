@@ -27,7 +27,7 @@ struct OwnedForms: Sendable {
     let marks: Marks
   }
 
-  /// The special meanings of a field's name at the top level or in `metadata`.
+  /// Flags for field names that are handled specially at the top level or in `metadata`.
   struct Marks: OptionSet {
     let rawValue: UInt8
 

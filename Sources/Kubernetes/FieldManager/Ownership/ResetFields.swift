@@ -20,7 +20,7 @@ public enum ResetFields {
     return paths == usual.paths ? usual.fields : FieldSet(paths: paths)
   }
 
-  /// The reset fields of most writes.
+  /// The fields that most writes cannot change: only `status`.
   private static let usual = (paths: [["status"]], fields: FieldSet(paths: [["status"]]))
 
   /// Returns whether writes to the kind's main resource reset exactly `status`.

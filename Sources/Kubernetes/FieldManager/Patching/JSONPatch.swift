@@ -13,7 +13,6 @@ public struct JSONPatch: Sendable {
     var value: Value
   }
 
-  /// The maximum number of operations in one patch.
   static let stepsMax = 10_000
 
   private static let members = ["from", "op", "path", "value"]
@@ -74,7 +73,6 @@ public struct JSONPatch: Sendable {
 
   public var isEmpty: Bool { steps.isEmpty }
 
-  /// Applies all operations, or throws if one of them fails.
   func applied(to object: Value) throws(APIError) -> Value {
     var document = PatchedDocument(object)
     for step in steps { try Self.take(step, in: &document) }
@@ -99,9 +97,7 @@ public struct JSONPatch: Sendable {
     }
   }
 
-  /// The failure of one operation.
   public struct OperationError: Error {
-    /// Whether the operation is a `test`.
     public let isTest: Bool
     /// A message that names the operation and its path.
     public let message: String

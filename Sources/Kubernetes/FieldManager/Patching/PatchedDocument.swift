@@ -42,7 +42,6 @@ struct PatchedDocument {
     try spend(shifted)
   }
 
-  /// Removes a value and returns it.
   mutating func remove(at pointer: JSONPointer) throws(APIError) -> Value {
     let (value, shifted) = try Self.change(
       &root, pointer.steps[...],
@@ -77,7 +76,6 @@ struct PatchedDocument {
       })
   }
 
-  /// Throws unless the value at the pointer equals `value`.
   func test(_ value: Value, at pointer: JSONPointer) throws(APIError) {
     let existing = pointer.steps.isEmpty ? root : try existing(at: pointer) ?? .null
     guard existing.isIdentical(to: value) else { throw .patchFailed }

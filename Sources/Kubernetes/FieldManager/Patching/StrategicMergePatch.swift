@@ -147,7 +147,6 @@ enum StrategicMergePatch {
     private static let badNames = APIError.badRequest("invalid patch format of retainKeys")
   }
 
-  /// The type and the patch strategy of a member.
   private struct Field {
     var type: FieldType?
     var strategy: PatchStrategy?

@@ -118,7 +118,6 @@ struct ThreeWayMerge {
     }
   }
 
-  /// Merges one list element.
   private func merged(
     element original: Value?, _ modified: Value, _ current: Value, _ field: FieldReference
   ) -> Value {

@@ -44,7 +44,6 @@ struct CertificateSigningRequestStrategy: ResourceStrategy {
 }
 
 extension RuleChecker {
-  /// The valid values of `spec.usages`.
   private static let usages = [
     "any", "cert sign", "client auth", "code signing", "content commitment", "crl sign",
     "data encipherment", "decipher only", "digital signature", "email protection", "encipher only",

@@ -18,7 +18,6 @@ extension RuleChecker {
     "persistentvolumeclaims", "services.nodeports", "services.loadbalancers",
   ]
 
-  /// The context in which a resource name is validated.
   enum ResourceUse: String {
     case container, quota
   }

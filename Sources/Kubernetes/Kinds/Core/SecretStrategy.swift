@@ -42,7 +42,7 @@ struct SecretStrategy: ResourceStrategy {
 }
 
 extension RuleChecker {
-  /// The required keys of each Secret type.
+  /// The required data keys of each Secret type.
   private static let secretKeys: [String: [String]] = [
     "kubernetes.io/tls": ["tls.crt", "tls.key"], "kubernetes.io/ssh-auth": ["ssh-privatekey"],
     "kubernetes.io/dockerconfigjson": [".dockerconfigjson"],

@@ -130,7 +130,6 @@ extension RuleChecker {
 }
 
 extension Value {
-  /// Whether a Service with this `spec` needs a `healthCheckNodePort`.
   public var hasHealthCheckPort: Bool {
     self["type"] == "LoadBalancer" && self["externalTrafficPolicy"] == "Local"
   }

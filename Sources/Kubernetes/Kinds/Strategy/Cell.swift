@@ -8,7 +8,7 @@ public struct CellContext: Sendable {
   var now: Int64
   var isWide: Bool
 
-  /// Creates the context. `isWide` is whether long values are printed in full.
+  /// `isWide` is whether long values are printed in full.
   public init(now: Int64, isWide: Bool) {
     self.now = now
     self.isWide = isWide

@@ -28,7 +28,6 @@ public indirect enum FieldRule: Hashable, Sendable {
   case port
   /// Like `port`, but zero is reported as a missing value.
   case presentPort
-  /// A port number or a port name.
   case portOrName
   /// At most 15 lower-case letters, digits and dashes, with a letter.
   case portName

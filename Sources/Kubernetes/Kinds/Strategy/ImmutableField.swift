@@ -1,7 +1,6 @@
 internal import APIMachinery
 internal import Documents
 
-/// A field that an update must not change.
 public struct ImmutableField: Sendable {
   var path: [String]
   var reason = FieldError.Reason.invalid
@@ -22,7 +21,6 @@ public struct ImmutableField: Sendable {
         : "Invalid value: \(FieldError.text(value)): field is immutable")
   }
 
-  /// Returns the error if the update changes the field.
   func validate(from old: Value, to new: Value) -> FieldError? {
     let (before, after) = (old.value(at: path), new.value(at: path))
     return before == after || before == nil && canBeSet ? nil : error(after)

@@ -55,7 +55,6 @@ public protocol ResourceStrategy: Sendable {
   var errorGroup: String? { get }
   /// Returns the forbidden changes that `immutableFields` cannot express. Both objects have their defaults.
   func validateUpdate(from old: Value, to new: Value) -> [FieldError]
-  /// Validates a write to the `status` subresource.
   func validateStatus(of object: Value) -> [FieldError]
   /// Validates embedded data, such as PEM blocks. It runs only for an object without other errors.
   func validateContent(of new: Value, replacing old: Value?, subresource: String?) -> [FieldError]
@@ -102,7 +101,7 @@ public protocol ResourceStrategy: Sendable {
   var marksCompletedRows: Bool { get }
 }
 
-/// Constant defaults by field. The keys of these tables are short names of schema types, separated by spaces.
+/// Constant defaults by field. Each key lists the short names of schema types, separated by spaces.
 public typealias DefaultValues = KeyValuePairs<String, Value.Object>
 /// Defaults that depend on other fields, and the removal of fields whose feature gates are off by default.
 public typealias DefaultFunctions = KeyValuePairs<

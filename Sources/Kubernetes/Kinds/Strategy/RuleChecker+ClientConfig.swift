@@ -2,7 +2,6 @@ internal import APIMachinery
 internal import Documents
 
 extension RuleChecker {
-  /// Validates the `clientConfig` of a webhook.
   mutating func checkClientConfig(_ client: Value, at field: String) {
     let address = client["url"]?.text
     if (address == nil) == (client["service"] == nil) {

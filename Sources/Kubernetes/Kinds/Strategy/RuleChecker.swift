@@ -7,7 +7,6 @@ internal import Documents
 public struct RuleChecker {
   private(set) var errors: [FieldError] = []
   var path = FieldPath()
-  /// The top-level object.
   let root: Value
   /// The object's kind with its group: `apps/Deployment`, `/Pod`.
   let kind: String
@@ -109,7 +108,6 @@ public struct RuleChecker {
 
 /// The context that the validation of containers needs from the enclosing pod spec.
 struct PodScope {
-  /// The names of the pod's volumes.
   var volumes: Set<String> = []
   var graceSeconds: Int64 = 30
 }

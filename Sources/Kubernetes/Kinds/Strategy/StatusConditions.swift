@@ -37,7 +37,6 @@ public struct StatusConditions {
     conditions.contains { $0["type"]?.text == type && $0["status"] == "True" }
   }
 
-  /// Returns the object with these conditions.
   public func applied(to object: Value) -> Value {
     let status = (object["status"] ?? .emptyObject)
       .with("conditions", conditions.isEmpty ? nil : .array(conditions))

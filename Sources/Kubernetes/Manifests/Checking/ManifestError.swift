@@ -1,7 +1,6 @@
 public import APIMachinery
 public import Documents
 
-/// An error in a manifest, with its source position.
 public struct ManifestError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The file name as given; `-` for standard input.
   public var file: String

@@ -33,7 +33,7 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
 
   struct Done: Sendable {
     var plan: WritePlan
-    /// The record that the plan was made for; nil on create.
+    /// The stored record before the write; nil on create.
     var former: StoredRecord?
     var revision: Revision
   }

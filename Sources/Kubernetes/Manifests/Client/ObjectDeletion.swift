@@ -29,12 +29,12 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
   /// Whether running pods and undecodable objects are removed immediately. Finalizers still apply.
   public var isForced = false
 
-  /// Creates a deleter. `now` returns seconds since 1970.
+  /// `now` returns seconds since 1970.
   public init(in store: Store, now: @escaping @Sendable () -> Int64) {
     self.init(in: store, now: now, policies: nil)
   }
 
-  /// Creates a deleter. If `policies` is nil, the admission policies are read from the store on first use.
+  /// If `policies` is nil, the admission policies are read from the store on first use.
   init(in store: Store, now: @escaping @Sendable () -> Int64, policies: AdmissionPolicies?) {
     self.store = store
     self.now = now

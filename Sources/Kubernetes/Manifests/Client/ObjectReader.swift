@@ -4,7 +4,6 @@ internal import Kinds
 public import Primitives
 public import Serialization
 
-/// Reads objects out of a store, by kind.
 public struct ObjectReader<Store: ObjectStore>: Sendable {
   public let store: Store
 
@@ -117,7 +116,6 @@ public struct StoredObject: Sendable {
   public var name: String
   public var stored: StoredValue
   public var key: Bytes
-  /// The size of the stored value.
   public var byteCount: Int
 
   /// Decodes a record, using its revision as the `resourceVersion`; nil if its key does not belong to `type`.

@@ -14,9 +14,8 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
     /// The records at the write's `requiredKeys`.
     var others: [Bytes: StoredRecord]
     var current: StoredRecord?
-    /// The number of conflicts so far.
     var attempts = 0
-    /// The number of the chain of pipelined plans in which the Service was last planned.
+    /// The allocator's resync count when the Service was last planned.
     fileprivate var chain = 0
 
     init(write: WriteRequest, others: [Bytes: StoredRecord]) {
@@ -34,7 +33,8 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
 
   private let store: Store
   private var allocator: ServiceAllocator
-  /// The number of the current chain of pipelined plans. When one plan fails, the rest of its chain fails too.
+  /// The number of times that the allocator was resynced with the store after a conflict. Each transaction planned
+  /// since the last resync succeeds only if the earlier ones did.
   private var chain = 0
 
   /// The maximum number of attempts. It is high because every concurrent Service allocation causes a conflict.
@@ -75,7 +75,7 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
       ?? .rejected(error)
   }
 
-  /// Starts a new chain of pipelined plans from the current state of the store.
+  /// Resyncs the allocator with the store after a conflict, and rereads the records that the Service's admission needs.
   private mutating func catchUp(_ service: inout Service) async throws(WriteFailure) {
     chain += 1
     let requiredKeys = service.write.requiredKeys

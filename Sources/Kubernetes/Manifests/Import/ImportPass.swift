@@ -17,7 +17,7 @@ enum ImportPass: CaseIterable {
     }
   }
 
-  /// Every document of this pass contains one of these strings. Empty means that no document can be skipped.
+  /// Every document that this import phase handles contains one of these strings. If empty, no document can be skipped.
   var keywords: [StaticString] {
     switch self {
     case .namespacesAndCRDs: ["Namespace", "CustomResourceDefinition"]

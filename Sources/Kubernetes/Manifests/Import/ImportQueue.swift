@@ -30,7 +30,6 @@ struct ImportQueue<Store: WritableObjectStore> {
     var others: [Bytes: StoredRecord]
   }
 
-  /// The result of a task.
   enum Finished: Sendable {
     case completed([(Ticket, Outcome)])
     /// A Service that is ready to be planned.
@@ -43,7 +42,6 @@ struct ImportQueue<Store: WritableObjectStore> {
   private var waiting: [Int: Slot] = [:]
   private var nextIndex = 0
   private var nextReport = 0
-  /// The number of tasks in flight.
   private var tasks = 0
   /// The objects for the next task.
   private var batch: [Item] = []
@@ -55,7 +53,6 @@ struct ImportQueue<Store: WritableObjectStore> {
     self.concurrency = max(1, concurrency)
   }
 
-  /// Whether every result has been reported.
   var isEmpty: Bool { nextReport == nextIndex }
 
   /// The number of objects per task. It starts small, so that a short import uses all tasks.

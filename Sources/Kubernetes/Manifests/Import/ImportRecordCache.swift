@@ -11,7 +11,7 @@ private struct CachedRead {
   var time: Int64
 }
 
-/// The merged records for one list of required keys.
+/// The records that admission reads for one write, cached together under their list of keys.
 private struct Gathered {
   var records: [Bytes: StoredRecord]
   /// When the oldest of the records was read.
@@ -22,14 +22,14 @@ private struct Gathered {
 struct ImportRecordCache<Store: WritableObjectStore> {
   private let store: Store
   private let now: @Sendable () -> Int64
-  /// Read once, for the first object.
+  /// The admission policies, read once when the first object is imported.
   private(set) var policies: AdmissionPolicies?
   private var reads: [Bytes: CachedRead] = [:]
   private var gathered: [[Bytes]: Gathered] = [:]
   /// The objects that a dry run would have created, which later objects may depend on.
   private var dryRunObjects: [Bytes: StoredRecord] = [:]
 
-  /// How long cached records are used.
+  /// How long, in seconds, cached records are used.
   private static var secondsMax: Int64 { 2 }
   /// The maximum numbers of entries in the two caches. A full cache is cleared.
   private static var readsMax: Int { 10_000 }

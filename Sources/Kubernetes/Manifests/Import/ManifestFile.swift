@@ -7,7 +7,6 @@ public protocol ManifestFile: Sendable {
   /// The file's size; nil if it is unknown.
   var byteCount: Int? { get }
 
-  /// Opens the file for reading from the start.
   func open() throws(SourceError) -> any DocumentSource
 }
 

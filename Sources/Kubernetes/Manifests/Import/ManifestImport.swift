@@ -10,7 +10,7 @@ public import Serialization
 /// Invalid objects are skipped, and the others are written concurrently. Each object is written in one transaction, so
 /// rerunning an interrupted import reaches the same state.
 public struct ManifestImport<Store: WritableObjectStore> {
-  /// How many times each file is read.
+  /// The number of times that each file is read.
   public static var readings: Int { ImportPass.allCases.count }
 
   public struct Options: Sendable {

@@ -12,8 +12,8 @@ struct ObjectPruning<Store: WritableObjectStore> {
 
   private static var pageRecords: Int { 500 }
 
-  /// Prunes one kind, and returns the pruned objects' titles and the errors. A namespaced kind is pruned only in the
-  /// namespaces that the files use.
+  /// Prunes one kind, and returns the pruned objects' display names and the errors. A namespaced kind is pruned only in
+  /// the namespaces that the files use.
   func prune(
     _ type: ResourceType
   ) async throws(StoreFailure) -> [Result<String, ManifestError>] {

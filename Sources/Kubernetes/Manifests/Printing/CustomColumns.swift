@@ -9,7 +9,7 @@ public struct CustomColumns: Hashable, Sendable {
 
   let columns: [Column]
 
-  /// Parses comma-separated `TITLE:PATH` pairs.
+  /// Parses comma-separated `HEADER:PATH` pairs.
   public init(_ text: String) throws(SelectionError) {
     guard !text.isEmpty else {
       throw SelectionError("custom-columns format specified but no custom columns given")
@@ -26,7 +26,7 @@ public struct CustomColumns: Hashable, Sendable {
     self.columns = columns
   }
 
-  /// Parses a template with one line of titles and one line of paths, separated by whitespace.
+  /// Parses a template with one line of column headers and one line of paths, separated by whitespace.
   public init(template: String) throws(SelectionError) {
     let lines = template.split(separator: "\n").map { line in
       line.split { $0 == " " || $0 == "\t" || $0 == "\r" }.map(String.init)

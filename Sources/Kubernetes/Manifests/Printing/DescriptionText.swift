@@ -28,7 +28,7 @@ struct DescriptionText {
     lines.append(cells)
   }
 
-  /// Adds a table with underlined titles.
+  /// Adds a table with underlined column headers.
   mutating func table(_ titles: [String], _ rows: [[String]], indent: Int) {
     add(titles, indent: indent)
     add(titles.map { String(repeating: "-", count: $0.count) }, indent: indent)

@@ -3,7 +3,6 @@ internal import Documents
 internal import Kinds
 internal import Serialization
 
-/// The display options of an `ObjectTable`.
 public struct TableStyle: Sendable {
   /// The reference time for ages, in seconds since 1970.
   public var now: Int64

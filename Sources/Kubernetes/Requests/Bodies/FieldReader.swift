@@ -34,7 +34,6 @@ public struct FieldReader {
     case element(Int)
   }
 
-  /// The maximum number of strict decoding errors that are reported.
   private static let strictErrorsMax = 100
 
   public init(_ wording: Wording = .json) { self.wording = wording }

@@ -22,9 +22,7 @@ public struct WriteOptions: Sendable {
   public private(set) var rawFieldValidation = ""
   /// The `force` parameter of server-side apply; nil if unset.
   public var isForced: Bool?
-  /// The UID precondition.
   public var uid: String?
-  /// The resourceVersion precondition.
   public var resourceVersion: String?
   /// The `propagationPolicy` option; nil for the kind's default.
   public var propagationPolicy: PropagationPolicy?

@@ -81,7 +81,6 @@ public struct ContinueToken: Hashable, Sendable {
   /// The same position at the latest revision, for clients that continue inconsistently after a compaction.
   public var atLatestRevision: ContinueToken { ContinueToken(revision: nil, start: start) }
 
-  /// The encoded token.
   public var text: String {
     // kube-apiserver writes a leading slash if the token has a revision, and reads both forms.
     let path = (revision == nil ? "" : "/") + start

@@ -24,7 +24,6 @@ public struct ListOptions: Hashable, Sendable {
   /// The revision that a list reads, or after which a watch starts.
   public var consistency = Consistency.newest
   public var isWatch = false
-  /// The `allowWatchBookmarks` parameter.
   public var allowsBookmarks = false
   /// Whether a watch starts with an `ADDED` event for each existing object.
   public var sendsInitialEvents = false

@@ -1,7 +1,6 @@
 public import APIMachinery
 internal import Documents
 
-/// The parsed query string of a request.
 public struct QueryParameters: Hashable, Sendable {
   public struct Parameter: Hashable, Sendable {
     public var name: String

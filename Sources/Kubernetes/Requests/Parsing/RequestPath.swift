@@ -85,7 +85,6 @@ public enum RequestPath: Hashable, Sendable {
 public enum APIDocument: Hashable, Sendable {
   /// `/`: the list of all paths.
   case paths
-  /// `/version`.
   case version
   /// `/api`: the versions of the core group.
   case coreVersions
@@ -106,7 +105,6 @@ public enum APIDocument: Hashable, Sendable {
 /// Iterates over the segments of a path, and percent-decodes each.
 struct PathParts {
   private let bytes: [UInt8]
-  /// The offset of the next segment.
   private var offset: Int
   private let end: Int
   private(set) var isAtEnd: Bool

@@ -8,7 +8,6 @@ public import Primitives
 public struct ConversionCall: WebhookRequest {
   /// The objects to convert. Never empty.
   let objects: [Value]
-  /// The desired API version.
   let apiVersion: String
   let type: ResourceType
   /// The schema of the desired version; nil if it has none.

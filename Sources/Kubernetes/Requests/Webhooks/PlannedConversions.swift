@@ -30,7 +30,7 @@ public final class PlannedConversions: @unchecked Sendable {
     _ objects: [Value], _ type: ResourceType, to apiVersion: String, isNeeded: Bool = true
   ) throws(APIError) -> [Value] {
     do throws(APIError) {
-      // The offset keeps this UID distinct from the other random values derived from the request's stamp.
+      // The offset keeps this UID distinct from the other values that are derived from the request's random bits.
       let call = try ConversionCall(
         objects, type, to: apiVersion, schema, at: stamp.numbered(1 << 33 + replies.count))
       if let reply = replies.last(where: { $0.call.isSame(as: call) }) {

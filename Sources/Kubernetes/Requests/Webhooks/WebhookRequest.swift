@@ -1,6 +1,5 @@
 public import Primitives
 
-/// A request to an admission or conversion webhook.
 public protocol WebhookRequest: Sendable {
   var address: WebhookAddress { get }
   var timeoutSeconds: Int64 { get }

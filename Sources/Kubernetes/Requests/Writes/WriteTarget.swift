@@ -48,7 +48,7 @@ public struct WriteTarget: Sendable {
   }
 
   public var type: ResourceType { frame.type }
-  /// The version in the request's path.
+  /// The API version in the request's path.
   public var version: String { frame.version }
   public var apiVersion: String { frame.apiVersion }
 

@@ -230,7 +230,6 @@ private struct FastJSONReader {
     return .bool(boolValue)
   }
 
-  /// Parses an integer that fits in 32 bits.
   private mutating func readInt32() throws(NeedsSlowPath) -> Int64 {
     let number = try readNumber()
     guard Int32(exactly: number) != nil else { throw NeedsSlowPath() }

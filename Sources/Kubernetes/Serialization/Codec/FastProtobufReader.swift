@@ -301,7 +301,6 @@ struct FastProtobufReader {
 /// `ProtobufLayout` as a lookup table from field numbers to fields.
 struct MessageNumbers: Sendable {
   enum Target: Sendable {
-    /// An unknown field.
     case none
     /// The index of a field of the type.
     case field(Int)
@@ -309,13 +308,13 @@ struct MessageNumbers: Sendable {
     case message(Int)
   }
 
-  /// The table for the built-in types, computed on first use. Cost: about 1 ms.
+  /// The field-number lookup tables of the built-in types, computed on first use. Cost: about 1 ms.
   static let kubernetes = MessageNumbers(ProtobufLayout.kubernetes)
 
-  /// The concatenated tables of all messages, each indexed by field number. The schema's types come first, in order,
-  /// and then the embedded messages.
+  /// The field-number lookup tables of all messages, concatenated. The schema's types come first, in order, and then
+  /// the embedded messages.
   private var targets: [Target] = []
-  /// The offset of each message's table in `targets`, followed by the end offset.
+  /// The offset in `targets` of each message's field-number lookup table, followed by the end offset.
   private var starts: [Int32] = [0]
 
   private init(_ layouts: [ProtobufLayout]) {

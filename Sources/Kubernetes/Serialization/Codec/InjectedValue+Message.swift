@@ -4,7 +4,6 @@ public import Kinds
 public import Primitives
 
 extension InjectedValue {
-  /// The value, encoded as a protobuf message.
   public var message: Bytes { Self.messages[index] }
 
   private static let messages = all.map { part in
@@ -16,7 +15,7 @@ extension InjectedValue {
     }
   }
 
-  /// Returns the injected value whose encoding equals a range of bytes, if any.
+  /// Returns the admission-injected Pod constant whose protobuf encoding equals a range of bytes, if any.
   static func find(_ range: Range<Int>, in bytes: Span<UInt8>, _ type: Int) -> Value.Object? {
     types[type] ? all.first { $0.type == type && $0.isAt(range, in: bytes) }?.object : nil
   }

@@ -14,12 +14,12 @@ struct MessageEncoder: ~Copyable {
   /// The object being encoded and the current position in it, for error messages.
   private var root = Value.null
   private var path = ValuePath()
-  /// A stack with one frame per open message. A frame maps each field's rank to the index of its member.
+  /// A stack with one frame per open message. A frame holds each field's member index, in write order.
   private var memberIndices: [Int32] = []
   private var memberIndexCount = 0
   /// Precomputed `fieldsV1` JSON for the object's only field manager; nil to encode the object's own value.
   private let creatorFields: Bytes?
-  /// Whether to reuse the precomputed encodings of `InjectedValue`.
+  /// Whether to reuse the precomputed encodings of the constants that admission adds to every Pod.
   private let usesInjectedValues: Bool
   private let types = KubernetesSchema.shared.types
   private let forms = FlatFieldTypes.kubernetes
@@ -96,7 +96,7 @@ struct MessageEncoder: ~Copyable {
 
   /// Records the member index of each field to encode.
   /// - Parameter start: the index of the type's first field in the global field tables.
-  /// - Returns: a bitmask of the ranks of these fields.
+  /// - Returns: a bitmask of these fields' positions in the write order.
   private mutating func locateFields(
     _ members: [Value.Object.Member], _ contents: SchemaFields, _ start: Int, _ base: Int,
     isWhole: Bool
@@ -119,7 +119,7 @@ struct MessageEncoder: ~Copyable {
     return found
   }
 
-  /// Closes and opens embedded messages to move from one group to the next.
+  /// Closes and opens embedded messages to move from the one at index `group` to the one at `next`.
   /// - Parameter ends: for each depth, the writer's byte count when the message was opened.
   private mutating func leave(
     _ group: inout Int, for next: Int, _ ends: inout InlineArray<4, Int>

@@ -15,18 +15,18 @@ struct MessageOrder: Sendable {
   /// An embedded message, whose fields JSON inlines into the enclosing type.
   struct Group: Sendable {
     let number: UInt32
-    /// The index of the enclosing group.
+    /// The index in `groups` of the enclosing message.
     let parent: Int
     let depth: Int
   }
 
-  /// The tables for the built-in types, computed on first use. Cost: about 1 ms.
+  /// The write order of the built-in types, computed on first use. Cost: about 1 ms.
   static let kubernetes = MessageOrder()
 
   /// Each field's position in the write order, indexed like `FlatFieldTypes.all`; `none` if the field is not in the
   /// message.
   private(set) var ranks: [UInt8] = []
-  /// The fields in write order, indexed by the type's start in `FlatFieldTypes.all` plus the field's rank.
+  /// The fields in write order. Each type's fields start at the same index as in `FlatFieldTypes.all`.
   private(set) var steps: [Step] = []
   /// The embedded messages. Index 0 stands for the type's own message.
   private(set) var groups = [Group(number: 0, parent: 0, depth: 0)]
@@ -72,7 +72,7 @@ struct MessageOrder: Sendable {
     }
   }
 
-  /// Returns whether `other` is `group` or is nested in it.
+  /// Returns whether the embedded message at index `other` is the one at `group`, or is nested in it.
   func contains(_ group: Int, _ other: Int) -> Bool {
     var other = other
     while groups[other].depth > groups[group].depth { other = groups[other].parent }

@@ -16,7 +16,6 @@ struct ReverseWriter: ~Copyable {
 
   var count: Int { capacity - start }
 
-  /// A copy of the output.
   var bytes: Bytes { unsafe Bytes(UnsafeBufferPointer(start: memory + start, count: count)) }
 
   mutating func prepend(_ bytes: Bytes) {

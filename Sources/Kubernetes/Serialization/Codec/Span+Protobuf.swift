@@ -2,7 +2,6 @@ public import Primitives
 
 /// An error in transcoding stored protobuf directly to a response.
 public enum TranscodingError: Error, Hashable {
-  /// The bytes are malformed.
   case damaged
   /// The message needs the slow path, which decodes it into a value first.
   case unsupported

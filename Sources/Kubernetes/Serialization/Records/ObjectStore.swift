@@ -50,7 +50,6 @@ public struct RecordPage: Sendable {
   }
 }
 
-/// An error of a store operation.
 public struct StoreFailure: Error, Hashable, Sendable {
   public var message: String
   /// Whether other requests would fail too, so that the caller should stop.

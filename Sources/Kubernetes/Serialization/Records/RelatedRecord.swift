@@ -15,7 +15,6 @@ public struct RelatedRecord: Hashable, Sendable {
   public var state: RecordState?
   /// The new value; nil if the record is unchanged or deleted.
   public var value: Bytes?
-  /// Whether the write deletes the record.
   public var isRemoved = false
 
   public init(key: Bytes, state: RecordState, value: Bytes? = nil) {

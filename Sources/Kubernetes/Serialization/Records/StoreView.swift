@@ -9,7 +9,6 @@ public protocol StoreView {
   /// The built-in resources, and those of all stored CRDs.
   var kinds: ResourceTable { get }
 
-  /// Returns the record of a key, if it exists.
   func record(_ key: Bytes) throws(StoreFailure) -> StoredRecord?
 
   /// Returns up to `limit` records with a prefix, in key order, starting at `key`.
@@ -22,7 +21,6 @@ public protocol StoreView {
     below prefix: Bytes
   ) throws(StoreFailure) -> [(key: Bytes, revision: Revision)]
 
-  /// Returns the number of keys with a prefix.
   func count(below prefix: Bytes) throws(StoreFailure) -> Int
 }
 
