@@ -3,7 +3,6 @@ public import Primitives
 /// Checks that a watch client receives every event exactly once and in order, and that no progress notification runs
 /// ahead of the events, even across reconnections to different members.
 public struct WatchChecker: Sendable {
-  /// The number of events received.
   public private(set) var events = 0
   /// The last revision whose events have all been received.
   public private(set) var last: Revision

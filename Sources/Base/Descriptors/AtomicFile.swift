@@ -5,7 +5,6 @@ internal import Glibc
 /// With a predictable name, another user with write access to the directory could plant a symlink or file there, and
 /// receive the contents.
 public struct AtomicFile: Sendable {
-  /// The file name suffix of temporary files.
   public static let ending = ".part"
   public let path: String
   /// The open file descriptor, which the caller must close.

@@ -74,7 +74,7 @@ package final class DirectIOFile: File, @unchecked Sendable {
 
   package func synchronizeData() throws(FileError) { try file.synchronizeData() }
 
-  /// Writes the blocks that `piece` overlaps, in one direct write.
+  /// Writes the blocks that the bytes at `offset` overlap, in one direct write.
   private func writePiece(_ piece: UnsafeRawBufferPointer, at offset: Int64) throws(FileError) {
     let blockBytes = layout.blockBytes
     let head = Int(offset % Int64(blockBytes))

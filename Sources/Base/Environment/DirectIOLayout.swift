@@ -12,7 +12,6 @@ public struct DirectIOLayout: Hashable, Sendable {
     package var splitsInsideBlocks = false
   #endif
 
-  /// The defaults are those of production.
   public init(blockBytes: Int = FileAccess.directBlockBytes, pieceBytes: Int = 1 << 20) {
     invariant(blockBytes.nonzeroBitCount == 1, "blocks of \(blockBytes) bytes")
     invariant(

@@ -1,6 +1,5 @@
 /// A thread-safe source of random numbers.
 public protocol Entropy: AnyObject, Sendable {
-  /// Returns 64 random bits.
   func next() -> UInt64
 }
 

@@ -1,4 +1,3 @@
-/// The file system operation that failed.
 public enum FileOperation: String, Hashable, Sendable {
   case open, read, write, preallocate, truncate, synchronize, size, rename, remove, list
   case createDirectory = "create directory"
@@ -23,13 +22,10 @@ public struct FileAttempt: Hashable, Sendable, CustomStringConvertible {
 public enum FileError: Error, Hashable, Sendable {
   /// The file or a directory on its path does not exist.
   case notFound(FileAttempt)
-  /// A path component is not a directory.
   case notDirectory(FileAttempt)
-  /// A file that was to be created exists already.
   case alreadyExists(FileAttempt)
   /// The file system, or the quota on it, is full.
   case noSpace(FileAttempt)
-  /// The file system is mounted read-only.
   case readOnly(FileAttempt)
   case permissionDenied(FileAttempt)
   /// Another process, or another part of this one, holds the directory's lock.

@@ -18,7 +18,6 @@ public enum FileAccess: Hashable, Sendable {
 /// The storage layers do all I/O through this protocol, so that a simulated disk can replace it. Creating, renaming or
 /// removing a file is durable only after `synchronizeDirectory` on its directory. Calls block, and are thread-safe.
 public protocol FileSystem: AnyObject, Sendable {
-  /// Opens or creates a file.
   func open(_ path: String, _ access: FileAccess) throws(FileError) -> any File
 
   /// Renames a file atomically, replacing any file at the new path.
@@ -30,7 +29,6 @@ public protocol FileSystem: AnyObject, Sendable {
   /// Returns the names of a directory's entries, without `.` and `..`, in bytewise order.
   func list(_ directory: String) throws(FileError) -> [String]
 
-  /// Returns the size of a file in bytes.
   func size(of path: String) throws(FileError) -> Int64
 
   /// Creates a directory and any missing parents. An existing directory is not an error.
@@ -57,7 +55,6 @@ package protocol SimulatedFileSystem: FileSystem {}
 ///
 /// Reads and writes take an explicit offset, and may run concurrently.
 public protocol File: AnyObject, Sendable {
-  /// The path that the file was opened by.
   var path: String { get }
 
   /// Reads at `offset` until `buffer` is full or the file ends, and returns the number of bytes read.
@@ -115,7 +112,6 @@ extension File {
     return bytes
   }
 
-  /// Writes all of `bytes` at `offset`.
   public func write(_ bytes: [UInt8], at offset: Int64) throws(FileError) {
     try unsafe bytes.span.bytes.withUnsafeBytes {
       (buffer: UnsafeRawBufferPointer) throws(FileError) in

@@ -1,7 +1,6 @@
 public import Environment
 internal import Glibc
 
-/// The system's monotonic and real-time clocks.
 public final class LinuxClock: Clock {
   public init() {}
 

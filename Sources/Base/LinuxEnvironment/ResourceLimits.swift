@@ -35,7 +35,8 @@ public struct ResourceLimits: Hashable, Sendable {
     (memoryBytes, memorySource) = memory
   }
 
-  /// The memory from which budgets are computed. Below 1 GiB it is half the limit, because fixed overhead dominates.
+  /// The memory size from which cache and buffer limits are computed. Below 1 GiB it is half the limit, because fixed
+  /// overhead dominates.
   public var budgetBytes: Int { memoryBytes < 1 << 30 ? memoryBytes / 2 : memoryBytes }
 
   /// The store's default memory budget. Below 1 GiB it is only an eighth of the limit, to leave room for requests and

@@ -1,7 +1,6 @@
 internal import Environment
 internal import Glibc
 
-/// Maps an errno value to a typed error.
 func fileError(_ attempt: FileAttempt, _ number: Int32) -> FileError {
   switch number {
   case ENOENT: .notFound(attempt)

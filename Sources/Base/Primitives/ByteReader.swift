@@ -52,7 +52,6 @@ public struct ByteReader: DecodingReader, Sendable {
     }
   }
 
-  /// Reads `count` bytes into a new array.
   public mutating func readBytes(_ count: Int) throws(DecodingError) -> Bytes {
     Bytes(bytes[try readRange(count)])
   }

@@ -12,7 +12,6 @@ public struct ByteWriter: ByteSink, Sendable {
 
   public var count: Int { bytes.count }
 
-  /// Reserves capacity for `extra` more bytes.
   public mutating func reserve(_ extra: Int) { bytes.reserveCapacity(bytes.count + extra) }
 
   public mutating func append(_ byte: UInt8) { bytes.append(byte) }

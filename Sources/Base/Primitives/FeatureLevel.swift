@@ -15,7 +15,6 @@ public struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
   public static let instances = FeatureLevel(rawValue: 2)
   /// Adds timeline IDs, the write times of revisions, and cleanup transactions.
   public static let timelines = FeatureLevel(rawValue: 3)
-  /// The highest level that this release supports.
   public static let newest = timelines
 
   public static func < (left: FeatureLevel, right: FeatureLevel) -> Bool {

@@ -1,11 +1,9 @@
-/// One entry of the replicated log.
 public struct LogEntry: Hashable, Sendable {
   public enum Kind: UInt8, Hashable, Sendable {
     /// A no-op that a new leader appends, so that entries of earlier terms can be committed.
     case empty = 0
     /// A command for the state machine.
     case command = 1
-    /// A change of the cluster's membership.
     case membership = 2
   }
 

@@ -6,7 +6,7 @@ public enum PlantedBug: String, CaseIterable, Hashable, Sendable {
   case skippedSync = "skipped-sync"
   /// A leader commits an entry of an earlier term by counting replicas (figure 8 of the Raft paper).
   case oldTermCommit = "old-term-commit"
-  /// A member that restarts forgets whom it voted for.
+  /// A member that restarts forgets its vote.
   case forgottenVote = "forgotten-vote"
   /// A leader serves a read without confirming its leadership with a quorum.
   case unconfirmedRead = "unconfirmed-read"
@@ -24,7 +24,7 @@ public enum PlantedBug: String, CaseIterable, Hashable, Sendable {
   case oldLeaseClock = "old-lease-clock"
   /// A member that has lost its state votes as if it had not.
   case forgetfulVoter = "forgetful-voter"
-  /// A sync mark is written before the log write that it covers is synced.
+  /// A log write is recorded as synced before it is.
   case earlyMark = "early-mark"
   /// An initial member with a new disk votes as if it still had its original data.
   case newDiskVoter = "new-disk-voter"

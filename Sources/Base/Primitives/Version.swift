@@ -1,6 +1,4 @@
-/// The version numbers that Keelson reports.
 public enum Version {
-  /// This release of Keelson.
   public static let keelson = "0.2.0"
   /// The version of the etcd v3 API that is served, as reported to version probes.
   public static let etcdAPI = "3.7.1"

@@ -26,7 +26,6 @@ public struct DiskFault: Hashable, Sendable {
 
   /// Which calls are counted to select the one that fails.
   public enum Counting: Hashable, Sendable {
-    /// All calls of the disk and its files.
     case allCalls
     /// Syncs, and calls that change a file or a directory.
     case writesAndSyncs

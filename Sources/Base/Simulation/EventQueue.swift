@@ -17,7 +17,6 @@ public struct EventQueue<Payload> {
   /// The time of the next event, or nil if the queue is empty.
   public var nextTime: MonotonicTime? { heap.min?.time }
 
-  /// Schedules an event.
   public mutating func plan(_ payload: Payload, at time: MonotonicTime) {
     let slot: Int32
     if let free = freeSlots.popLast() {
@@ -44,7 +43,6 @@ private struct ScheduledEvent: Comparable {
   var time: MonotonicTime
   /// The insertion sequence number, which breaks ties.
   var order: UInt64
-  /// The index of the payload.
   var slot: Int32
 
   static func < (left: Self, right: Self) -> Bool {

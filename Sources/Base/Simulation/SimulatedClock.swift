@@ -10,7 +10,7 @@ public final class SimulatedClock: Clock {
 
   private let times: Mutex<Times>
 
-  /// By default, the monotonic time is one second and the wall clock is at 2026-01-01.
+  /// Creates a clock whose monotonic time is one second and whose wall clock is at 2026-01-01, by default.
   public init(
     now: MonotonicTime = MonotonicTime(nanoseconds: 1_000_000_000),
     wallTime: WallTime = WallTime(nanoseconds: 1_767_225_600_000_000_000)

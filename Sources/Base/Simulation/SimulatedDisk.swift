@@ -348,7 +348,6 @@ public final class SimulatedDisk: SimulatedFileSystem {
   private static let isDirectory: Int32 = 21
   private static let notEmpty: Int32 = 39
 
-  /// Returns the inode of a directory.
   private static func directory(
     _ state: State, _ path: String, _ attempt: FileAttempt
   ) throws(FileError) -> Int {
@@ -388,7 +387,6 @@ public final class SimulatedDisk: SimulatedFileSystem {
   }
 }
 
-/// A lock on a directory of a simulated disk.
 private final class SimulatedLock: DirectoryLock {
   private let disk: SimulatedDisk
   private let directory: Int

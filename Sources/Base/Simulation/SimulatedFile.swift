@@ -1,6 +1,5 @@
 internal import Environment
 
-/// An open file of a simulated disk.
 final class SimulatedFile: File {
   let path: String
   private let disk: SimulatedDisk

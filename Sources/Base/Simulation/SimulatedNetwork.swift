@@ -16,7 +16,7 @@ public struct SimulatedNetwork {
     public var jitter: Duration
     public var stragglerDelay: Duration
 
-    /// A network that loses nothing.
+    /// The conditions of a network that loses no messages.
     public static let calm = Conditions(
       lossPerMille: 0, duplicatesPerMille: 0, stragglersPerMille: 0, delay: .microseconds(200),
       jitter: .microseconds(300), stragglerDelay: .zero)

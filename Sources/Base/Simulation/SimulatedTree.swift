@@ -7,7 +7,6 @@ struct SimulatedTree {
     var entries: [(directory: Int, name: String, inode: Int?)]
   }
 
-  /// The root directory's inode.
   static let root = 0
 
   /// The entries of each directory.
@@ -19,7 +18,6 @@ struct SimulatedTree {
 
   // MARK: Reading
 
-  /// Splits a path into its components.
   static func names(of path: String) -> [String] { path.split(separator: "/").map(String.init) }
 
   func inode(at path: String) -> Int? { inode(at: Self.names(of: path)[...]) }

@@ -101,7 +101,6 @@ public struct LineLogHandler: LogHandler {
   }
 }
 
-/// Timestamps for logs.
 public enum Timestamp {
   /// Returns the current time in UTC with microseconds: `2026-01-02T15:04:05.123456Z`.
   public static func now() -> String {

@@ -13,7 +13,7 @@ public struct LogRotation: Sendable, Hashable {
   /// Whether the names of rotated files use local time instead of UTC.
   public var usesLocalTime: Bool
 
-  /// The defaults match etcd's.
+  /// Creates rotation settings whose defaults match etcd's.
   public init(
     maxBytes: Int = 100 * 1_048_576, maxAgeDays: Int = 0, maxBackups: Int = 0,
     usesLocalTime: Bool = false
@@ -37,7 +37,6 @@ public final class LogFile: Sendable {
 
   private let path: String
   private let rotation: LogRotation?
-  /// The permissions of new files.
   private let mode: mode_t
   private let state: Mutex<State>
 

@@ -62,9 +62,7 @@ public final class MetricRegistry: Sendable {
     add(name, help, "histogram", labels, .histogram(histogram))
   }
 
-  /// Adds a metric whose value is computed at each scrape.
-  ///
-  /// - Parameter isCounter: whether it is a counter instead of a gauge.
+  /// Adds a gauge, or a counter if `isCounter`, whose value is computed at each scrape.
   public func computed(
     _ name: String, help: String, labels: Labels = [], isCounter: Bool = false,
     _ value: @escaping @Sendable () -> Double
@@ -72,9 +70,7 @@ public final class MetricRegistry: Sendable {
     add(name, help, isCounter ? "counter" : "gauge", labels, .computed(value))
   }
 
-  /// Adds a metric whose series, including their labels, are collected at each scrape.
-  ///
-  /// - Parameter isCounter: whether it is a counter instead of a gauge.
+  /// Adds a gauge, or a counter if `isCounter`, whose series and their labels are collected at each scrape.
   public func collected(
     _ name: String, help: String, isCounter: Bool = false,
     _ values: @escaping @Sendable () -> [(labels: Labels, value: Double)]

@@ -29,7 +29,6 @@ public struct AccessOutcome: Hashable, Sendable {
   public internal(set) var hasNewRevision = false
   public internal(set) var voidTokens = VoidTokens.none
 
-  /// The tokens that a change invalidates.
   public enum VoidTokens: Hashable, Sendable {
     case none
     case of(AccessName)

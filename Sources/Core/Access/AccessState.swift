@@ -35,7 +35,7 @@ public struct AccessState: Sendable {
 
   public func role(_ name: AccessName) -> Role? { rolesByName[name] }
 
-  /// Returns the user's merged permissions, or nil if the user does not exist.
+  /// Returns the merged permissions of the user's roles, or nil if the user does not exist.
   public func grants(_ user: AccessName) -> EffectivePermissions? { grantsByUser[user] }
 
   /// Returns a snapshot of the caller's permissions. Cost: one lookup by name.
@@ -45,7 +45,7 @@ public struct AccessState: Sendable {
       caller: caller, grants: caller.flatMap { grantsByUser[$0.user] }, revision: revision)
   }
 
-  /// Throws unless `caller` has the required permission.
+  /// Throws unless `caller` has the required permission. A nil caller is an unauthenticated client.
   public func check(_ demand: RequiredPermission, by caller: Caller?) throws(AccessError) {
     try subject(caller).check(demand)
   }

@@ -20,7 +20,6 @@ public struct AuditedCall: Sendable {
   public init(path: String) { self.path = path }
 }
 
-/// An audit log for etcd API calls.
 public protocol CallAudit: Sendable {
   /// Records the start of a call. Must not block.
   /// - Returns: the object that records the response, or nil if the call is not audited.

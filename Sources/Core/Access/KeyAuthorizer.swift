@@ -31,13 +31,13 @@ public protocol KeyAuthorizer: Sendable {
   func allows(_ use: KeyUse, of keys: KeyRange) -> Bool?
 }
 
-/// Provides a key authorizer for each caller, from cached rules.
+/// Creates a `KeyAuthorizer` for each caller from cached authorization rules, such as RBAC roles and bindings.
 public protocol KeyAuthorizerSource: Sendable {
   /// The key range that the authorizers govern.
   var keys: KeyRange { get }
 
-  /// Returns whether the cached rules include all changes up to `revision`; false if a refresh may be slow. Cheap
-  /// enough for an event loop.
+  /// Returns whether the cached authorization rules include all changes up to `revision`. Returns false if a refresh
+  /// may be slow. Cheap enough for an event loop.
   func isUpToDate(through revision: Revision) -> Bool
 
   /// Loads rule changes up to `revision`. May be slow and block on the engine.

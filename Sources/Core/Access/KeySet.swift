@@ -10,7 +10,7 @@ public struct KeySet: Hashable, Sendable {
     func reaches(_ key: Bytes) -> Bool { end.map { !isOrdered($0, before: key) } ?? true }
   }
 
-  /// Sorted, and neither overlapping nor adjacent.
+  /// The key intervals, sorted, and neither overlapping nor adjacent.
   private var intervals: [Interval] = []
 
   /// Creates the union of the ranges. Inverted ranges are empty. Cost: O(n log n).

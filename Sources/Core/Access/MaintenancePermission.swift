@@ -23,7 +23,7 @@ public struct MaintenancePermission: OptionSet, Hashable, Sendable {
 
   public static let keyPrefix = "keelson.dev/maintenance/"
 
-  /// The name under which each right is granted, and whether it requires write permission.
+  /// The name of each maintenance permission, and whether it requires write permission on its reserved key.
   public static let named: [(name: String, right: MaintenancePermission, changes: Bool)] = [
     ("alarm", .alarm, true), ("compact", .compact, true), ("defragment", .defragment, true),
     ("hash", .hash, false), ("snapshot", .snapshot, false),
@@ -36,7 +36,7 @@ public struct MaintenancePermission: OptionSet, Hashable, Sendable {
       }
     )
 
-  /// Returns the maintenance right that a key permission grants. Only permissions on the reserved keys grant one.
+  /// Returns the maintenance permission that a key permission grants: none, unless its key is a reserved one.
   static func given(by permission: KeyPermission) -> MaintenancePermission {
     guard permission.keys.isSingleKey, let entry = byKey[permission.keys.key] else { return [] }
     let isAllowed = entry.changes ? permission.kind.allowsWrite : permission.kind.allowsRead

@@ -19,11 +19,11 @@ public struct Caller: Hashable, Sendable {
 
 /// The permission that one part of a request requires.
 public enum RequiredPermission: Hashable, Sendable {
-  /// Any authenticated user.
+  /// Requires any authenticated user.
   case login
-  /// The root role.
+  /// Requires the root role.
   case root
-  /// The root role, or a delegated maintenance right.
+  /// Requires the root role, or a delegated maintenance permission.
   case maintenance(MaintenancePermission)
   /// Permission for an operation on every key of a range.
   case keys(KeyUse, KeyRange)
@@ -44,7 +44,6 @@ public enum AccessError: Error, Hashable, Sendable {
   case revisionOld
   /// The external authorizer is still loading its rules.
   case undecided
-  /// Authentication is disabled.
   case notEnabled
   /// The name or password is wrong, or the user was deleted.
   case authenticationFailed
@@ -60,7 +59,6 @@ public enum AccessError: Error, Hashable, Sendable {
   case roleEmpty
   case roleExists
   case roleNotFound
-  /// The user does not have the role.
   case roleNotGranted
   /// The role has no permission for exactly this key range.
   case permissionNotGranted

@@ -2,7 +2,7 @@ public import Primitives
 
 /// A role's permission on a key range.
 public struct KeyPermission: Hashable, Sendable {
-  /// The raw values match etcd's.
+  /// The access that a permission grants. The raw values match etcd's.
   public enum Kind: UInt8, CaseIterable, Hashable, Sendable {
     case read = 0
     case write = 1
@@ -24,10 +24,10 @@ public struct KeyPermission: Hashable, Sendable {
 /// A named set of permissions.
 public struct Role: Hashable, Sendable {
   public let name: AccessName
-  /// Sorted by key range. Each range occurs once.
+  /// The permissions, sorted by key range. Each range occurs once.
   public private(set) var permissions: [KeyPermission]
 
-  /// If several permissions have the same key range, the last one wins.
+  /// Creates a role. If several permissions have the same key range, the last one wins.
   public init(name: AccessName, permissions: [KeyPermission] = []) {
     self.name = name
     self.permissions = []

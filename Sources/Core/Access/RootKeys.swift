@@ -7,7 +7,7 @@ public enum RootKeys {
   /// The keys that hold secrets. The CA is written first, but is missing while an operator replaces it.
   public static let secrets = ["authority", "token-keys"].map { all.key + Bytes($0.utf8) }
 
-  /// Which operations on these keys require root, regardless of other roles.
+  /// Which operations on the CA and token signing keys require root, regardless of other roles.
   public enum Protection: Sendable {
     case none
     /// Only root may write the keys. A client that stored a CA before the members did would know its private key.

@@ -7,7 +7,7 @@ public struct Subject: Sendable {
   private let grants: EffectivePermissions?
   /// The auth revision of the snapshot, or nil while authentication is disabled.
   private let revision: AuthRevision?
-  /// Which operations on `RootKeys` require root. Checks during log apply do not use this protection.
+  /// Which operations on the CA and token signing keys require root. Not enforced when log entries are applied.
   public var rootKeys = RootKeys.Protection.none
   /// The external authorizer, which replaces etcd permissions in its key range.
   private var authority: (any KeyAuthorizer)?

@@ -6,14 +6,13 @@ public enum Table: UInt8, CaseIterable, Hashable, Sendable {
   case records = 0x10
   /// One record for each lease, by identifier.
   case leases = 0x20
-  /// Applied index, compaction floor, membership, alarms and the like, by name.
+  /// Metadata by name, such as the applied index, the compacted revision, the members and the alarms.
   case meta = 0x30
 }
 
 public enum EngineError: Error, Hashable, Sendable {
   /// Stored data fails its integrity checks. `detail` names the file if it is known.
   case corrupt(detail: String)
-  /// The disk is full.
   case noSpace(detail: String)
   /// Any other error from the operating system or the storage library.
   case failed(detail: String)
@@ -160,7 +159,7 @@ public protocol Engine: AnyObject, Sendable {
   /// Schedules a background `reclaim` of the flushed deletions from `from` to `to`, and returns immediately.
   func reclaimSoon(_ table: Table, from: Bytes, to: Bytes) throws(EngineError)
 
-  /// Returns the units in which a table is stored, sorted by first key. Unflushed data may be missing.
+  /// Returns the SST files, or equivalent units, of a table, sorted by first key. Unflushed data may be missing.
   func parts(of table: Table) throws(EngineError) -> [ReclaimUnit]
 
   /// The size of the engine's files in bytes, or of its contents if it has no files.
@@ -169,7 +168,7 @@ public protocol Engine: AnyObject, Sendable {
   /// Whether the engine was opened without changing its files, and rejects writes until `enableWrites`.
   var isReadOnly: Bool { get }
 
-  /// Leaves read-only mode, which may rewrite and delete files. No snapshot may exist.
+  /// Leaves read-only mode, which may rewrite and delete files. No engine snapshot may be open.
   func enableWrites() throws(EngineError)
 
   /// Aborts reads in progress, invalidates snapshots, and releases files and memory, without flushing. Later calls
@@ -199,10 +198,8 @@ extension EngineSnapshot {
 }
 
 extension Engine {
-  /// False, for engines without a read-only mode.
   public var isReadOnly: Bool { false }
 
-  /// Does nothing, for engines without a read-only mode.
   public func enableWrites() throws(EngineError) {}
 
   /// Like `visit`, but passes copies of the keys and values.

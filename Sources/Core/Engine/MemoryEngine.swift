@@ -169,7 +169,6 @@ private final class MemorySnapshot: EngineSnapshot {
   }
 }
 
-/// The contents of all tables.
 private struct Tables: Sendable {
   private var records = SortedTable()
   private var leases = SortedTable()

@@ -38,7 +38,7 @@ public final class RocksEngine: Engine {
   public struct Statistics: Hashable, Sendable {
     /// The number of completed calls of `flush`.
     public var flushes = 0
-    /// The total time that callers of `flush` waited.
+    /// The total time that callers have waited for `flush`.
     public var flushSeconds = 0.0
     public var batches = 0
     public var memtableBytes: Int64 = 0
@@ -57,7 +57,7 @@ public final class RocksEngine: Engine {
       UInt(bitPattern: unsafe rocksdb_writebatch_create())
     }
 
-    /// Empties the batch. A large batch is replaced, or it would hold its memory until the engine is closed.
+    /// Empties the write batch. A large batch is replaced, or it would hold its memory until the engine is closed.
     mutating func clear() {
       let present = unsafe OpaquePointer(bitPattern: batch)
       var length = 0
@@ -72,7 +72,7 @@ public final class RocksEngine: Engine {
 
   private let directory: String
   private let handle: RocksHandle
-  /// Held by every write, and by every call that can flush.
+  /// The writer lock, held by every write and by every call that can flush.
   ///
   /// Before release 8.1, RocksDB selects the non-empty column families for an atomic flush before it stops writers (its
   /// pull request 11148). A batch that arrives in between becomes durable in the selected families only.
@@ -228,7 +228,7 @@ public final class RocksEngine: Engine {
     try writer.withLock { (_) throws(EngineError) in try unsafe handle.use(body) }
   }
 
-  /// Copies the changes from the batch's buffer, where keys already have their table prefix.
+  /// Copies a batch's changes into the RocksDB write batch. The keys already have their table prefix.
   private static func add(
     _ batch: EngineBatch, to target: OpaquePointer?, of database: RocksDatabase
   ) {

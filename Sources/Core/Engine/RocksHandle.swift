@@ -96,7 +96,7 @@ final class RocksHandle: @unchecked Sendable {
   }
 }
 
-/// Copies RocksDB's message and frees it.
+/// Copies an error message that RocksDB allocated, and frees the original.
 func takeMessage(_ message: UnsafeMutablePointer<CChar>?) -> String {
   guard let message = unsafe message else { return "" }
   defer { unsafe rocksdb_free(message) }

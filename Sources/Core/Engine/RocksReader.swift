@@ -115,7 +115,6 @@ func withCharacters<Output>(
   }
 }
 
-/// Copies a `CChar` buffer into a byte array.
 func copied(_ start: UnsafePointer<CChar>?, _ count: Int) -> Bytes {
   unsafe Bytes(unsafeUninitializedCapacity: count) { buffer, initialized in
     if count > 0, let start = unsafe start, let target = buffer.baseAddress {

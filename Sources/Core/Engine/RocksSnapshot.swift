@@ -78,7 +78,7 @@ final class PinnedState: @unchecked Sendable {
     unsafe self.state = state
   }
 
-  /// Destroys the iterators. No read may follow.
+  /// Destroys the iterators. The snapshot must not be read afterwards.
   func end() {
     unsafe rocksdb_iter_destroy(records)
     unsafe rocksdb_iter_destroy(state)

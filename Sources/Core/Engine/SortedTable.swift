@@ -5,7 +5,7 @@ internal import Primitives
 /// Cost: a search is two binary searches; an insertion moves at most `chunkLength` entries, none when keys
 /// arrive in order.
 struct SortedTable: Sendable {
-  /// A run of entries; never empty inside a table.
+  /// A run of consecutive entries. A table never contains an empty chunk.
   private struct Chunk: Sendable {
     var keys: [Bytes]
     var values: [Bytes]
@@ -17,7 +17,7 @@ struct SortedTable: Sendable {
   /// The total size in bytes of the keys and values.
   private(set) var byteCount: Int64 = 0
 
-  /// One reclaim unit for each chunk.
+  /// The table's chunks, described as the equivalent of SST files.
   var parts: [ReclaimUnit] {
     chunks.map { chunk in
       let keyBytes = chunk.keys.reduce(0) { $0 + $1.count }

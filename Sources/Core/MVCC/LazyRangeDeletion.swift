@@ -17,7 +17,7 @@ final class LazyRangeDeletion: @unchecked Sendable {
     var changes: [WatchEvent]?
   }
 
-  /// The placeholders that are reserved for this deletion's tombstones in the compaction queues.
+  /// The positions reserved for this deletion's tombstones in the queues that compaction consumes.
   struct Gaps {
     let superseded: PlaceholderQueue<StoreState.Superseded>.Gap
     let tombstones: PlaceholderQueue<Record>.Gap
@@ -30,7 +30,7 @@ final class LazyRangeDeletion: @unchecked Sendable {
   let gaps: Gaps
   /// The key index of the revoked lease, if any. Freeing it is slow, so it is deferred until this object is released.
   let leased: LeaseTable.Index?
-  /// The placeholder for this deletion's events in `RecentRecords`, set when the transaction commits.
+  /// The position reserved for this deletion's watch events in `RecentRecords`, set when the transaction commits.
   fileprivate(set) var recentGap: RecentRecords.Gap?
   fileprivate(set) var parts: [Part]
   /// The index of the first leaf whose tombstones are not yet enqueued.
@@ -112,7 +112,7 @@ extension StoreState {
     if let leaf = index.leafWithDeferredTombstones(of: key) { writeTombstones(of: leaf) }
   }
 
-  /// Returns the pending deletion that a leaf refers to.
+  /// Returns the unfinished range deletion with the ID that an index leaf stores.
   private func deletion(_ deletionPart: KeyIndex.Node.DeletionPart) -> LazyRangeDeletion {
     guard let deletion = deletions.first(where: { $0.number == deletionPart.number }) else {
       fatalError(

@@ -9,7 +9,6 @@ struct LeaseTable: Sendable {
     var records = KeyIndex()
   }
 
-  /// The keys of one lease.
   private enum Keys: Sendable {
     /// A small set of keys. Its iteration order is not deterministic, so it must never be observable.
     case few(Set<Bytes>)
@@ -118,7 +117,6 @@ struct LeaseTable: Sendable {
     }
   }
 
-  /// Returns whether a key is attached to a lease.
   func holds(_ key: Bytes, of id: LeaseID) -> Bool {
     switch entries[id]?.keys {
     case nil: false
@@ -127,7 +125,7 @@ struct LeaseTable: Sendable {
     }
   }
 
-  /// The number of keys on all leases.
+  /// The total number of keys attached to leases.
   var attachedKeys: Int {
     entries.values.reduce(0) { sum, entry in
       switch entry.keys {

@@ -1,4 +1,3 @@
-/// The limits of the MVCC store and its watches.
 public enum StoreLimits {
   /// The longest TTL of a lease. A longer one fails with OutOfRange.
   public static let leaseSeconds: Int64 = 9_000_000_000
@@ -11,8 +10,8 @@ public enum StoreLimits {
   /// The size of compacted versions in the engine above which its files are rewritten. In a large store, the threshold
   /// is half the size of the uncompacted versions.
   public static let droppedBytes: Int64 = 64 * 1024 * 1024
-  /// The number of compacted versions, at 16 bytes of memory each, that triggers a purge if it also exceeds the key
-  /// count.
+  /// The number of compacted versions that triggers their deletion from the engine, if it also exceeds the key count.
+  /// Each costs 16 bytes of memory until then.
   public static let droppedVersions = 1_000_000
   /// The number of records that a read collects before it yields to the writer.
   public static let rangeSliceRecords = 1_000

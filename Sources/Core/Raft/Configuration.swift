@@ -23,7 +23,6 @@ public struct Configuration: Hashable, Sendable {
       "a member appears twice in voters \(voters) and learners \(learners)")
   }
 
-  /// The number of voters that form a majority.
   public var quorum: Int { voters.count / 2 + 1 }
 
   public var members: [MemberID] { voters + learners }
@@ -36,7 +35,6 @@ public struct Configuration: Hashable, Sendable {
     return instances[member].map { $0 == instance } ?? true
   }
 
-  /// Returns whether a member is a voter or a learner.
   public func contains(_ member: MemberID) -> Bool {
     voters.contains(member) || learners.contains(member)
   }

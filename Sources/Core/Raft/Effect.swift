@@ -6,7 +6,6 @@ public enum Event: Sendable {
   case tick
   /// Start an election now, without waiting for the timeout.
   case campaign
-  /// A message for this member arrived.
   case message(Message)
   /// Entries to append. Allowed only if `acceptsProposals`. The node assigns their indexes and term.
   case propose([ProposedEntry])
@@ -32,17 +31,16 @@ public enum Event: Sendable {
   case unreachable(MemberID)
   /// Another member rejects this member's messages, because it has applied this member's removal.
   case removalKnown(by: MemberID)
-  /// The demotion of a member reported by `memberLostState` has been applied.
+  /// The membership change that demotes a member with lost state (see `memberLostState`) has been applied.
   case demoted(MemberID, MemberInstance)
-  /// The data directory ID reported by `memberLostState` has been recorded as the member's first, and that entry is
-  /// applied. With two voters, it is enough that the other has never voted or acknowledged entries.
+  /// A member reported by `memberLostState` is new, so it may vote: the entry that records its first data directory ID
+  /// is applied. With two voters, it is enough that the member has never voted or acknowledged entries.
   case admitted(MemberID, MemberInstance)
 }
 
 /// An entry that has no index or term yet.
 public struct ProposedEntry: Hashable, Sendable {
   public var kind: LogEntry.Kind
-  /// The encoded command or membership change.
   public var payload: Bytes
 
   public init(kind: LogEntry.Kind = .command, payload: Bytes) {
@@ -77,8 +75,8 @@ public enum Effect: Hashable, Sendable {
   case serveReads([ReadID], at: LogIndex)
   /// These reads cannot be confirmed, because there is no leader or the leader changed. They may be retried.
   case refuseReads([ReadID])
-  /// A member may have lost its durable state. If it has participated before, demote it to a learner and report
-  /// `demoted`. Otherwise record its instance and report `admitted`. The effect repeats until then.
+  /// A member may have lost its durable state. If it has voted or acknowledged entries, demote it to a learner and
+  /// report `demoted`. Otherwise record its data directory ID and report `admitted`. The effect repeats until then.
   case memberLostState(MemberID, MemberInstance)
   /// A member runs on an outdated data directory, and has been notified. Each leader emits this once per directory.
   case superseded(MemberID, MemberInstance)
@@ -110,7 +108,7 @@ public enum StateLoss: Hashable, Sendable, CustomStringConvertible {
 
 /// Changes that must become durable atomically.
 public struct Persist: Hashable, Sendable {
-  /// The number to report with `persisted`.
+  /// The sequence number to report with `persisted` once the changes are durable.
   public var number: PersistNumber
   /// If set, first drop the log's entries from this index on.
   public var truncateFrom: LogIndex?

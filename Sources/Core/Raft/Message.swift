@@ -17,7 +17,7 @@ public struct Message: Hashable, Sendable {
     /// InstallSnapshot, delivered once the leader's whole snapshot has been received and verified.
     case snapshot(SnapshotMetadata)
     /// A follower's ReadIndex request. With `confirms`, it also confirms the receiver's leadership at the time of
-    /// sending. A recovering member does not set that.
+    /// sending. A member that may have lost its state does not set that.
     case readRequest(ReadContext, confirms: Bool)
     /// The response to `readRequest`: the reads may be served once `index` is applied.
     case readResponse(ReadContext, index: LogIndex)
@@ -25,12 +25,13 @@ public struct Message: Hashable, Sendable {
     case campaignNow
     /// Notifies the leader of an earlier term that there is a newer term.
     case deposed
-    /// A recovering member's response to any message from a leader. The member may have forgotten votes or acknowledged
-    /// entries, so its vote must not count.
+    /// The response of a member with a new data directory to any message from a leader. The member may have forgotten
+    /// votes or acknowledged entries, so its vote must not count.
     case lostState(MemberInstance)
-    /// Tells a recovering member that it was demoted as of that index, and can install a snapshot.
+    /// Tells a member that has lost its state that it was demoted to a learner at that index, and can install a
+    /// snapshot.
     case demoted(MemberInstance, at: LogIndex)
-    /// Notifies a recovering member that no earlier data directory is recorded for it, so it may vote and accept
+    /// Notifies a member with a new data directory that no earlier one is recorded for it, so it may vote and accept
     /// entries.
     case admitted(MemberInstance)
     /// Announces an initial member that has neither voted nor acknowledged entries. Unless `isNormal`, the sender is
@@ -103,7 +104,6 @@ public struct VoteResponse: Hashable, Sendable {
   }
 }
 
-/// An AppendEntries request.
 public struct AppendRequest: Hashable, Sendable {
   /// The entry before the first of `entries`.
   public var previous: EntryID
@@ -111,7 +111,8 @@ public struct AppendRequest: Hashable, Sendable {
   public var entries: [LogEntry]
   /// The leader's commit index.
   public var commit: LogIndex
-  /// The leader's `Progress.attempt`. A rejection echoes it, so that stale rejections can be recognized.
+  /// The leader's count of replication restarts for this follower. A rejection echoes it, so that stale ones are
+  /// ignored.
   public var attempt: UInt32
 
   public init(previous: EntryID, entries: [LogEntry], commit: LogIndex, attempt: UInt32 = 0) {
@@ -132,7 +133,7 @@ public enum AppendResponse: Hashable, Sendable {
 
 /// The number of a heartbeat round that confirms reads. It increases within a term.
 public struct HeartbeatRound: RawRepresentable, Hashable, Comparable, Sendable {
-  /// The round number, starting at 1. Round 0 confirms nothing.
+  /// The heartbeat round's number, starting at 1. Round 0 confirms no reads.
   public var rawValue: UInt64
 
   public init(rawValue: UInt64) { self.rawValue = rawValue }

@@ -1,4 +1,3 @@
-/// The limits of replication.
 public enum RaftLimits {
   /// The maximum size of the entries in one message to a follower. A larger entry is sent alone.
   public static let raftAppendBytes = 1_048_576

@@ -1,6 +1,5 @@
 internal import Primitives
 
-/// The timeouts and limits of a Raft node.
 public struct RaftSettings: Hashable, Sendable {
   /// The minimum election timeout. The actual timeout is random in `electionTicks..<2 * electionTicks`. A member that
   /// has heard from a leader within this time also rejects vote requests.

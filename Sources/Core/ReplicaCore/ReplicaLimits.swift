@@ -1,4 +1,3 @@
-/// The limits of the replica.
 public enum ReplicaLimits {
   /// The maximum nesting depth of transactions. Deeper ones fail with InvalidArgument.
   public static let transactionDepth = 16

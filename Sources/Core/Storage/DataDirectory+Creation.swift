@@ -4,7 +4,6 @@ public import Primitives
 internal import Raft
 public import ReplicaCore
 
-/// Initializing a data directory at a member's first start.
 extension DataDirectory {
   /// Bootstraps a new cluster. Each initial member creates the same state independently.
   public func begin(_ cluster: ClusterState, as member: MemberID) throws(StorageError) {
@@ -16,10 +15,7 @@ extension DataDirectory {
     }
   }
 
-  /// Writes the initial state of a new cluster to a batch.
-  ///
-  /// - Parameter revision: the store's revision.
-  /// - Returns: the entry after which the log starts.
+  /// Writes the initial state of a new cluster to a batch, and returns the entry after which the log starts.
   public static func put(
     beginning cluster: ClusterState, at revision: Revision, into batch: inout EngineBatch
   ) -> (appliedIndex: LogIndex, term: Term) {

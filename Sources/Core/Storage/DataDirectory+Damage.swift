@@ -12,7 +12,7 @@ extension DataDirectory {
   private static let clusterName = "cluster"
   private static let reinitializationName = "anew"
   static let damagedName = "damaged"
-  /// The maximum size of the member list file that is read.
+  /// The maximum number of bytes read from the saved member list.
   private static let clusterBytes = 1 << 20
 
   private var damagedLogPath: String {
@@ -99,7 +99,7 @@ extension DataDirectory {
     try files.createDirectory(damagedLogPath)
     for name in try files.list(logPath) where name != Self.damagedName {
       let newPath = "\(damagedLogPath)/\(name)"
-      // Keep a file that an earlier repair has moved there: it is older, and has more data.
+      // Keep a log file that an earlier repair has moved to `damaged`: it is older, and has more data.
       let hasOlder = try files.exists(newPath)
       if isDone || hasOlder {
         try files.remove("\(logPath)/\(name)")

@@ -14,7 +14,7 @@ public struct DataDirectory: Sendable {
   /// A marker file in a separate log directory, present until the member is completely created.
   private static let incompleteName = "keelson-member-incomplete"
 
-  /// The remedy for a member that cannot repair itself.
+  /// The operator advice for a member that cannot repair itself.
   static let replacementAdvice =
     "if the other members have a quorum, delete this member's data and start it again; if not, restore it from a "
     + "snapshot (keelsonctl snapshot restore)"
@@ -109,7 +109,6 @@ public struct DataDirectory: Sendable {
     return Identity(cluster: ClusterID(rawValue: cluster), member: MemberID(member))
   }
 
-  /// The error for a `member` directory without a version file.
   private var missingVersionError: StorageError {
     let content = (try? files.list(memberPath)) ?? []
     if content.contains("snap") { return .ofEtcd(directory: path) }

@@ -14,7 +14,6 @@ public struct EngineDirectories: Sendable {
   let memberPath: String
   let files: any FileSystem
 
-  /// Returns the name of the engine directory in use.
   public func currentName() throws(StorageError) -> String { try read(Self.current) ?? "engine" }
 
   /// Returns the directory of a received snapshot that is not in use yet, but to which the log may already have been

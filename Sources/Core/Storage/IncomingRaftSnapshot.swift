@@ -25,7 +25,6 @@ public final class IncomingRaftSnapshot: Sendable {
 
   public let sender: MemberID
   public let metadata: SnapshotMetadata
-  /// The name of the snapshot's engine directory.
   let name: String
   /// The random seed of the replica that is created when this snapshot is installed.
   let seed: UInt64

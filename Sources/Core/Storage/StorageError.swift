@@ -14,7 +14,6 @@ public enum StorageError: Error, Hashable, Sendable {
   case ofEtcd(directory: String)
   /// Stored data is corrupt. `reason` names the file.
   case damaged(reason: String)
-  /// A file system operation failed.
   case file(reason: String)
 
   public init(_ error: StoreError) { self.init(EngineError(error)) }

@@ -6,12 +6,10 @@ public import Raft
 internal import ReplicaCore
 public import WriteAheadLog
 
-/// The opened contents of a data directory.
 public struct OpenedStorage {
   public let store: Store
   /// The log, which starts no later than the entry after the store's applied index.
   public let log: WriteAheadLog
-  /// The ID of the data directory.
   public let instance: MemberInstance
 }
 
@@ -28,16 +26,13 @@ public protocol PendingLogRead: Sendable {
 /// the log or engine is corrupt and other members have the data, the member is reinitialized. Otherwise corruption is
 /// an error, and no file is changed.
 public struct StorageOpener {
-  /// A report of corruption.
   public struct Damage: Hashable, Sendable {
-    /// The file or directory.
     public var file: String
     /// The offset in the file, if known.
     public var offset: Int64?
     public var reason: String
   }
 
-  /// An event to report to the operator.
   public enum Notice: Hashable, Sendable {
     /// A torn write at the end of the log was truncated. Nothing in it had been acknowledged.
     case tornTail(TornTail)
@@ -85,7 +80,6 @@ public struct StorageOpener {
   private let member: MemberID
   /// Whether corrupt data may be recovered from other members.
   public var canRecoverFromPeers = true
-  /// The file system through which the log is accessed.
   public var logFiles: any FileSystem
   public var storeConfiguration: (any Engine) -> StoreConfiguration = { _ in StoreConfiguration() }
   /// Runs the log scan while the engine is being opened.

@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// An entry's record offset, payload length and term.
+/// The file offset, payload length and term of a log entry.
 struct EntryPosition: Hashable {
   var offset: UInt32
   var length: UInt32
@@ -39,7 +39,6 @@ struct EntryLocations: Hashable {
     lastTerm = baseTerm
   }
 
-  /// Starts an empty list of entry positions for the next segment.
   mutating func beginRange() { ranges.append(EntryRange()) }
 
   /// Adds the next entry to the last range.

@@ -12,18 +12,17 @@ public struct LogConfiguration: Hashable, Sendable {
   ///
   /// It seeds the checksums of new segments, so that a stored value cannot be mistaken for a log record.
   public var salt: UInt64
-  /// Whether to write sync marks. Enable this only if syncs are really durable.
+  /// Whether to record in a separate file how far the log is synced. Enable this only if syncs are really durable.
   public var keepsMarks: Bool
   #if DEBUG || PLANTED_BUGS
     /// A deliberate bug that tests must detect.
     package var plantedBug: PlantedBug?
   #endif
 
-  /// The segment size in production.
   public static let defaultSegmentBytes = 64 * 1024 * 1024
 
-  /// The defaults are those of production. The salt has no default, because a missing salt would go unnoticed until a
-  /// client stored a forged record.
+  /// Creates a configuration with production defaults. The salt has no default, because a missing salt would go
+  /// unnoticed until a client stored a forged record.
   public init(
     segmentBytes: Int = Self.defaultSegmentBytes, batchBytes: Int = LogLimits.logBatchBytes,
     spareSegments: Int = 2, salt: UInt64, keepsMarks: Bool = true
@@ -47,7 +46,6 @@ public struct LogConfiguration: Hashable, Sendable {
 
 /// An incomplete write that was truncated on open. Nothing in it was acknowledged.
 public struct TornTail: Hashable, Sendable {
-  /// The segment file.
   public var file: String
   /// The offset of the incomplete write.
   public var offset: Int64

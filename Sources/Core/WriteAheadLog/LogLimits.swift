@@ -1,4 +1,3 @@
-/// The limits of the write-ahead log.
 public enum LogLimits {
   /// The maximum size of one log write. A larger batch is split.
   public static let logBatchBytes = 8 * 1024 * 1024

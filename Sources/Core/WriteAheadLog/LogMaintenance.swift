@@ -4,7 +4,7 @@ internal import Environment
 public enum LogMaintenance: Sendable {
   /// Preallocates the next segment.
   case segment(SegmentPreallocation)
-  /// Writes the sync mark.
+  /// Records how far the log is synced, in the file `sync.mark`.
   case mark(SyncMarkWrite)
 
   /// Runs the task, blocking on disk I/O.
@@ -16,13 +16,13 @@ public enum LogMaintenance: Sendable {
   }
 }
 
-/// A pending write of a sync mark.
+/// A pending write of the file that records how far the log is synced.
 public struct SyncMarkWrite: Sendable {
   let mark: SyncMark
   let file: SyncMarkFile
 
-  /// Writes the sync mark, unless the log has written a later one in the meantime.
+  /// Writes the synced position, unless the log has written a later one in the meantime.
   ///
-  /// Failures are ignored: the log itself is intact, and any earlier mark remains valid.
+  /// Failures are ignored: the log itself is intact, and any earlier position remains valid.
   public func run() { try? file.write(mark) }
 }

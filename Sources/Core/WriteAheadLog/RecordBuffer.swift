@@ -4,7 +4,7 @@ internal import Primitives
 @safe
 final class RecordBuffer {
   private var memory: UnsafeMutableRawBufferPointer
-  /// The total size of the records.
+  /// The total size of the records in bytes.
   private(set) var count = 0
 
   init() { unsafe memory = .allocate(byteCount: 65_536, alignment: 8) }

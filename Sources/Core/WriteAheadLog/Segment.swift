@@ -24,7 +24,6 @@ struct Segment {
   static let spareSuffix = ".spare"
   static let newSuffix = ".new"
 
-  /// Returns the file name of a segment.
   static func name(_ sequence: UInt64) -> String { hexadecimal(sequence) + nameSuffix }
 
   /// Parses the sequence number in a segment's file name. Returns nil for any other file.

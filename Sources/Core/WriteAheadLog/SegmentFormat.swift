@@ -11,7 +11,7 @@ struct SegmentHeader: Hashable {
   private static let checksumOffset = 120
   private static let endMark: UInt32 = 0xA5A5_A5A5
 
-  /// The format of the records.
+  /// The format version of the segment's records.
   var version = formatVersion
   /// Whether the log restarts with this segment, which makes all earlier segments obsolete.
   var isReset: Bool
@@ -23,7 +23,6 @@ struct SegmentHeader: Hashable {
   var salt: UInt64
   /// The last entry before this segment.
   var previousIndex: LogIndex
-  /// The term of `previousIndex`.
   var previousTerm: Term
   /// The durable hard state when the segment was created.
   var hardState: HardState
@@ -57,7 +56,6 @@ struct SegmentHeader: Hashable {
     return writer.bytes
   }
 
-  /// The result of parsing a header.
   enum Reading: Hashable {
     case header(SegmentHeader)
     case newer(version: UInt32)

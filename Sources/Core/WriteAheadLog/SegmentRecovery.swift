@@ -4,7 +4,7 @@ internal import Primitives
 /// Reads a log's segments, classifies their data as intact, torn or corrupt, and only then truncates a torn write.
 struct SegmentRecovery {
   private let directory: SegmentDirectory
-  /// The live segments.
+  /// The segments that belong to the log, excluding obsolete ones.
   private(set) var segments: [Segment] = []
   private(set) var contents = EntryLocations(base: .zero, baseTerm: .zero, hardState: HardState())
   private(set) var tornTail: TornTail?
@@ -143,7 +143,7 @@ struct SegmentRecovery {
       "the log ends with entry \(contents.lastIndex), but entry \(mark) was durable")
   }
 
-  /// Checks that the log reaches the sync mark, if the mark belongs to this log.
+  /// Checks that the log reaches the synced position recorded in `mark`, if that belongs to this log.
   func checkReaches(_ mark: SyncMark) throws {
     guard let last = segments.last else {
       throw damage(directory.path, 0, "there is no log, but segment \(mark.sequence) was synced")

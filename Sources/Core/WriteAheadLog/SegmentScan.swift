@@ -22,7 +22,6 @@ struct SegmentScan: Hashable {
   var lastBatch = SegmentHeader.byteCount
   /// The end offset of the last intact batch.
   var end = SegmentHeader.byteCount
-  /// The number of intact batches.
   var batches: UInt32 = 0
   var rest = Rest.nothing
 
@@ -96,8 +95,8 @@ struct SegmentScan: Hashable {
   }
 
   #if DEBUG || PLANTED_BUGS
-    /// Implements the planted bug `trustedHeader`: anything that matches 12 bits of a header checksum counts as a later
-    /// write. A full match would be too rare in small segments.
+    /// Implements a deliberate bug for tests (`trustedHeader`): anything that matches 12 bits of a header checksum
+    /// counts as a later write. A full match would be too rare in small segments.
     private mutating func trustHeader(
       _ bytes: UnsafeRawBufferPointer, from bad: Int, seed: UInt32
     ) -> Bool {

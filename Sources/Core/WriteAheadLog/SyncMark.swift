@@ -6,13 +6,13 @@ internal import Primitives
 /// are little-endian. A mark that is unreadable or has a later format is ignored.
 struct SyncMark: Hashable, Sendable {
   static let byteCount = 256
-  /// The maximum number of segment salts in a sync mark.
+  /// The maximum number of segment checksum salts that are stored to identify the log.
   static let saltsMax = 16
   private static let magic: UInt64 = 0x4B52_414D_4C45_454B  // "KEELMARK"
   private static let formatVersion: UInt32 = 1
   private static let checksumOffset = 252
 
-  /// A sequence number that identifies the latest sync mark in the file.
+  /// A counter that increases with each write, to tell which of the file's two slots is newer.
   var number: UInt64
   /// The sequence number of the last segment.
   var sequence: UInt64
@@ -26,7 +26,7 @@ struct SyncMark: Hashable, Sendable {
   /// since each log restarts its sequence numbers.
   var salts: [UInt64]
 
-  /// Creates a sync mark for the last batch of `segments`.
+  /// Records the end of the last batch of `segments` as the synced position.
   init(number: UInt64, segments: [Segment], hardState: HardState) {
     let last = segments[segments.count - 1]
     self.number = number
@@ -37,13 +37,13 @@ struct SyncMark: Hashable, Sendable {
     salts = segments.suffix(Self.saltsMax).reversed().map(\.header.salt)
   }
 
-  /// Returns whether this sync mark matches the last batch of `segments` and this hard state.
+  /// Returns whether this synced position is the end of the last batch of `segments`, with this hard state.
   func names(_ segments: [Segment], _ hardState: HardState) -> Bool {
     self == SyncMark(number: number, segments: segments, hardState: hardState)
   }
 
-  /// Returns whether this sync mark belongs to the log with these segments. Unsalted segments of earlier releases never
-  /// match.
+  /// Returns whether this record was written by the log with these segments, judging by their checksum salts. Unsalted
+  /// segments of earlier releases never match.
   func isOf(_ segments: [Segment]) -> Bool {
     segments.contains { segment in
       let header = segment.header
@@ -71,7 +71,7 @@ struct SyncMark: Hashable, Sendable {
     return writer.bytes
   }
 
-  /// Decodes a sync mark. Returns nil if the bytes are invalid.
+  /// Decodes the stored form. Returns nil if the bytes are invalid.
   init?(_ bytes: Bytes) {
     guard bytes.count == Self.byteCount else { return nil }
     var reader = ByteReader(bytes)

@@ -2,27 +2,27 @@ internal import Environment
 internal import Primitives
 internal import Synchronization
 
-/// The file that stores the latest sync mark. It has two slots in separate blocks, written alternately, so a torn write
-/// leaves the previous mark intact.
+/// The file that records how far the log is synced. It has two slots in separate blocks, written alternately, so a torn
+/// write leaves the previous record intact.
 final class SyncMarkFile: Sendable {
   private struct State {
     var file: (any File)?
     var last: SyncMark?
-    /// The slot that holds the latest sync mark, 0 or 1.
+    /// The slot that was written last, 0 or 1.
     var slot = 0
   }
 
-  /// Earlier releases ignore a file with this name.
+  /// The file name, which earlier releases ignore.
   static let name = "sync.mark"
   private static let slotBytes = 4_096
 
   private let directory: String
   private let fileSystem: any FileSystem
-  /// Holds the directory lock until a pending sync mark is written, even if the log is closed earlier.
+  /// Holds the directory lock until a pending write of this file is done, even if the log is closed earlier.
   private let lock: any DirectoryLock
   private let state: Mutex<State>
 
-  /// Reads the sync marks in a log directory without changing anything. An unreadable one is ignored.
+  /// Reads both slots of the file in a log directory without changing anything. An unreadable slot is ignored.
   init(_ log: SegmentDirectory) throws(FileError) {
     directory = log.path
     fileSystem = log.fileSystem
@@ -44,7 +44,7 @@ final class SyncMarkFile: Sendable {
     state = Mutex(found)
   }
 
-  /// Removes the sync mark file of an earlier log. The next sync of the directory makes that durable.
+  /// Removes the `sync.mark` file of an earlier log. The next sync of the directory makes that durable.
   static func remove(from log: SegmentDirectory) throws(FileError) {
     do throws(FileError) {
       try log.fileSystem.remove(log.pathOf(name))
@@ -55,7 +55,7 @@ final class SyncMarkFile: Sendable {
 
   var last: SyncMark? { state.withLock { $0.last } }
 
-  /// Durably writes a sync mark, unless a later one exists. The data that it covers must already be synced.
+  /// Durably records a synced position, unless a later one is recorded. The data that it covers must already be synced.
   func write(_ mark: SyncMark) throws(FileError) {
     try state.withLock { state throws(FileError) in
       if let last = state.last, last.number >= mark.number { return }

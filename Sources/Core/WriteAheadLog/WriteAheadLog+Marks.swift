@@ -1,22 +1,22 @@
 internal import Environment
 internal import Primitives
 
-/// Sync marks, which let startup distinguish bit rot in the last batch from a torn write.
+/// Recording how far the log is synced, so that startup can tell bit rot in the last batch from a torn write.
 extension WriteAheadLog {
-  /// Whether the log has been synced beyond its last sync mark.
+  /// Whether the log has been synced beyond the position last recorded for the `sync.mark` file.
   public var hasUnmarkedSync: Bool { !isMarked && keepsMarks }
 
-  /// Returns a task that writes a sync mark, to run on any thread, or nil if the mark is up to date or pending.
+  /// Returns a task that records the synced position, to run on any thread. Nil if that is up to date or pending.
   ///
-  /// `sync` itself writes one only for a new term or vote. Call this only occasionally, because it costs an extra
+  /// `sync` itself records it only for a new term or vote. Call this only occasionally, because it costs an extra
   /// fsync.
   public func beginMark() -> SyncMarkWrite? {
     if failure != nil || !hasUnmarkedSync { return nil }
     return SyncMarkWrite(mark: takeMark(), file: markFile)
   }
 
-  /// Whether sync marks are written. They start with the first salted segment, because an unsalted one of an earlier
-  /// release cannot be distinguished from another log's.
+  /// Whether the synced position is recorded. That starts with the first salted segment, because an unsalted one of an
+  /// earlier release cannot be distinguished from another log's.
   private var keepsMarks: Bool {
     directory.configuration.keepsMarks && segments[segments.count - 1].header.salt != 0
   }
@@ -30,7 +30,7 @@ extension WriteAheadLog {
   }
 
   #if DEBUG || PLANTED_BUGS
-    /// Implements the planted bug `earlyMark`: writes the sync mark before the batch is synced.
+    /// Implements a deliberate bug for tests (`earlyMark`): records a batch as synced before it is.
     func markEarly(_ state: HardState) throws(FileError) {
       var ahead = segments
       ahead[ahead.count - 1].end += buffer.count
@@ -41,8 +41,8 @@ extension WriteAheadLog {
     }
   #endif
 
-  /// Records a sync. A new term or vote gets a sync mark immediately, because they are rare and a lost vote could elect
-  /// two leaders.
+  /// Handles a completed sync. After a new term or vote, the synced position is recorded immediately, because those are
+  /// rare and a lost vote could elect two leaders.
   func noteSync() throws(FileError) {
     isMarked = false
     let state = durable.hardState
@@ -51,7 +51,7 @@ extension WriteAheadLog {
     do throws(FileError) {
       try markFile.write(takeMark())
     } catch {
-      // On a full disk the log continues in its preallocated space, and a later sync mark may succeed.
+      // On a full disk the log continues in its preallocated space, and a later write of `sync.mark` may succeed.
       guard case .noSpace = error else { throw error }
       isMarked = false
     }

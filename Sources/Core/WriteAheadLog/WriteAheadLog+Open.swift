@@ -6,7 +6,7 @@ extension WriteAheadLog {
   ///
   /// `durableMark` is the highest entry known to have been durable here: the engine's applied index. A torn write at
   /// the end was never acknowledged, and is truncated and reported. Any other mismatch throws `damaged` and changes
-  /// nothing, as does a log that ends before `durableMark`, its own commit index or its sync mark.
+  /// nothing, as does a log that ends before `durableMark`, its own commit index or its recorded synced position.
   ///
   /// The caller must check that `recovery.firstIndex` is at most one past the applied index. Cost: that of a
   /// `ScannedLog`.
@@ -58,7 +58,7 @@ extension WriteAheadLog {
         path: path, fileSystem: fileSystem, configuration: configuration)
       if try directory.sequences().isEmpty {
         try directory.cleanUp()
-        // Any existing sync marks belong to a deleted log.
+        // An existing `sync.mark` file belongs to a deleted log.
         try SyncMarkFile.remove(from: directory)
         return try begin(
           directory, SyncMarkFile(directory), after: index, term: term, hardState: hardState)

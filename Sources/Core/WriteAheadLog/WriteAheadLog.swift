@@ -20,9 +20,9 @@ public final class WriteAheadLog {
   /// The last entry, its term and the hard state, as of the last sync.
   private(set) var durable: (index: LogIndex, term: Term, hardState: HardState)
   let markFile: SyncMarkFile
-  /// The last sync mark that was written or scheduled.
+  /// The last synced position that was written, or scheduled for writing, to the `sync.mark` file.
   var lastMark: SyncMark?
-  /// Whether `lastMark` covers all synced data.
+  /// Whether the recorded synced position (`lastMark`) covers all synced data.
   var isMarked: Bool
   private var hasNewHardState = false
   /// Whether the buffer has a truncation that is not yet durable.

@@ -2,7 +2,6 @@ internal import MVCC
 internal import Primitives
 internal import SnapshotFile
 
-/// Verifies a backup file.
 enum BackupCheck {
   /// Verifies a snapshot file's SHA-256 and bbolt pages, and hashes its history.
   static func read(_ path: String) throws(BackupFailure) -> SnapshotHash {

@@ -1,7 +1,6 @@
 internal import Descriptors
 internal import Glibc
 
-/// The directory that holds a member's backups.
 struct BackupFolder: Sendable {
   let path: String
   /// The part of the file names that distinguishes members that share the directory.
@@ -23,7 +22,7 @@ struct BackupFolder: Sendable {
     }
   }
 
-  /// Lists this member's backups of all timelines.
+  /// Lists this member's backups, including those from before a restore or a new bootstrap.
   func backups() throws(BackupFailure) -> [BackupName] {
     try files().compactMap { BackupName($0, of: memberName) }
   }

@@ -6,7 +6,7 @@ struct BackupName: Hashable, Sendable {
   /// Unix time at which the backup started.
   var time: Int64
   var revision: Revision
-  /// The store's timeline ID, or nil if it had none yet.
+  /// The random ID of the store's history, or nil if it had none yet.
   var timeline: TimelineID?
 
   private static let stampCount = 16

@@ -1,4 +1,3 @@
-/// The configuration of scheduled backups.
 public struct BackupSettings: Hashable, Sendable {
   /// The backup directory. It is created if needed.
   public var folder: String
@@ -24,7 +23,6 @@ public struct BackupSettings: Hashable, Sendable {
   }
 }
 
-/// A backup error, with a message for the operator.
 public struct BackupFailure: Error, CustomStringConvertible {
   public let description: String
 }

@@ -1,7 +1,6 @@
 internal import Synchronization
 public import Telemetry
 
-/// The status and metrics of a member's backups.
 public final class BackupStatus: Sendable {
   /// The newest verified backup, and counters since the member started.
   public struct State: Hashable, Sendable {

@@ -19,7 +19,6 @@ public final class DownloadedBackup {
     file = try BackupFile(BackupName(time: time, revision: .zero).file(of: Self.source), in: path)
   }
 
-  /// Appends a chunk of the snapshot.
   public func write(_ bytes: Bytes) throws(BackupFailure) { try file.write(bytes) }
 
   /// Verifies the file on disk, renames it into place, and then deletes expired backups of the same timeline.

@@ -16,7 +16,7 @@ package final class LogRateLimiter: Sendable {
   private let clock = LinuxClock()
   private let state = Mutex(State())
 
-  /// The maximum number of lines per second.
+  /// The maximum number of log lines per second.
   private static let linesMax = 10
 
   package init() {}

@@ -3,7 +3,7 @@ public import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// An event that the authenticator must process.
+/// A change that the authenticator's cache of tokens must process.
 public enum TokenInvalidation: Sendable {
   /// Users, roles or the auth-enabled flag have changed, which invalidates some tokens.
   case changed(AccessOutcome.VoidTokens)

@@ -3,7 +3,6 @@ public import Primitives
 public import ReplicaCore
 internal import Synchronization
 
-/// Cluster membership.
 extension Member {
   /// Adds a member, which must then be started, and completes with the new member.
   ///
@@ -69,8 +68,8 @@ extension Member {
     if shared.hasJoined.load(ordering: .acquiring) { shared.notifyJoiningObserver(true) }
   }
 
-  /// Registers an observer that is called when this member is quarantined. It runs on the replica thread and must not
-  /// block.
+  /// Registers an observer that is called when this member stops serving because its data may be corrupt. It runs on
+  /// the replica thread and must not block.
   public func observeQuarantine(_ observer: @escaping @Sendable () -> Void) {
     shared.quarantineObserver.withLock { $0 = observer }
   }

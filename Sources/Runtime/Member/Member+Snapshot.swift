@@ -10,7 +10,7 @@ public struct PinnedSnapshot {
   /// Produces the file in chunks. It retains the engine snapshot until it is released.
   public let writer: SnapshotWriter
   public let revision: Revision
-  /// The compacted revision, or zero.
+  /// The compacted revision, or 0 before the first compaction.
   public let compacted: Revision
 }
 

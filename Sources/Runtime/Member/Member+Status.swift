@@ -31,7 +31,7 @@ extension Member {
   /// The members of the cluster, by ascending identifier.
   public var members: [ClusterMember] { shared.cluster.withLock { $0.members } }
 
-  /// The highest feature level that all members support.
+  /// The highest version of the log and state formats that all members support.
   public var level: FeatureLevel { shared.cluster.withLock { $0.level } }
 
   /// The random ID of the store's history. Nil until all members run a release that supports timelines.
@@ -89,10 +89,8 @@ extension Member {
   /// Whether linearizable reads need no round trip to other members. Cost: one atomic load.
   public var servesReadsLocally: Bool { shared.servesReads.load(ordering: .acquiring) }
 
-  /// Whether a snapshot that the leader sent is being installed.
   public var isInstallingSnapshot: Bool { shared.isInstallingSnapshot.load(ordering: .relaxed) }
 
-  /// How long the log's syncs took.
   public var logSyncDurations: Histogram { logSyncs.histogram }
 
   /// Returns how much of the last `nanoseconds` was spent in log syncs of 5 ms or more, to explain slow requests. Cost:

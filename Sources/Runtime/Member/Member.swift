@@ -226,7 +226,7 @@ public final class Member: Sendable {
   /// Runs a read on a reader thread, where it may block. Returns false, without running it, if the queue is full.
   public func runRead(_ body: @escaping @Sendable () -> Void) -> Bool { readers.run(body) }
 
-  /// Like `runRead`, for thousands of keys or one chunk of a stream. Bulk reads alternate with short reads.
+  /// Like `runRead`, for thousands of keys or one chunk of a stream. Such reads alternate with short ones.
   public func runBulkRead(_ body: @escaping @Sendable () -> Void) -> Bool {
     readers.run(body, as: .bulk)
   }

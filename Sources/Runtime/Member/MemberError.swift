@@ -15,11 +15,9 @@ public enum MemberError: Error, Hashable, Sendable {
   case damaged(reason: String)
   /// A file operation failed, or the configuration does not match the cluster.
   case file(reason: String)
-  /// The member was removed from its cluster.
   case removed
-  /// The cluster's feature level is higher than this release supports.
+  /// The cluster uses a newer data format version than this release supports.
   case tooOld(FeatureLevel, cluster: FeatureLevel)
-  /// A thread could not be started.
   case noThread(errno: Int32)
 }
 

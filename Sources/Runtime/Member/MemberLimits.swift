@@ -1,4 +1,3 @@
-/// The limits of the queues between a member's threads.
 public enum MemberLimits {
   /// The maximum memory of writes delayed by backpressure; lower with little memory. More fail with ResourceExhausted.
   public static let delayedWriteBytes = 256 * 1024 * 1024

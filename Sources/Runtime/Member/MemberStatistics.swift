@@ -11,7 +11,6 @@ public struct MemberStatistics: Hashable, Sendable {
   /// The total time that batches waited for log syncs.
   public var logSyncNanoseconds: UInt64 = 0
   public var engineFlushes: UInt64 = 0
-  /// The total duration of engine flushes.
   public var engineFlushNanoseconds: UInt64 = 0
   public var leaderChanges: UInt64 = 0
   public var expiredLeases: UInt64 = 0

@@ -20,7 +20,6 @@ public struct MemberStatus: Sendable {
   /// The number of bytes that count towards the quota.
   public var logicalBytes: Int64
   public var quotaBytes: Int64
-  /// The active alarms.
   public var alarms: [Alarm]
   /// Current problems, for the `errors` field of the Status RPC.
   public var errors: [String]

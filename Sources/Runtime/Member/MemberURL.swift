@@ -73,7 +73,6 @@ public struct MemberURL: Hashable, Sendable {
   }
 }
 
-/// An invalid member URL.
 public struct MemberURLError: Error, Hashable, Sendable, CustomStringConvertible {
   public let description: String
 

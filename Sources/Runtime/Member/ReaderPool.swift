@@ -4,8 +4,8 @@ internal import Synchronization
 
 /// A thread pool for slow reads, so that they block neither the event loops nor the apply path.
 ///
-/// Long reads never occupy all threads, so watch catch-up and medium-sized lists always make progress. Bulk reads
-/// alternate with short reads, so a get does not wait behind a hundred lists or watch chunks.
+/// Reads that take seconds never occupy all threads, so watch catch-up and medium-sized lists always make progress.
+/// Reads of many keys alternate with short reads, so a get does not wait behind a hundred lists or watch chunks.
 final class ReaderPool: Sendable {
   /// The size class of a read. Each class has its own queue.
   enum Kind: Int, CaseIterable {
@@ -18,9 +18,9 @@ final class ReaderPool: Sendable {
 
   private struct State {
     private var queues = Kind.allCases.map { _ in WaitingWork() }
-    /// Whether a bulk read goes before the next short read.
+    /// Whether a read of many keys is dequeued before the next short read.
     var isBulkDue = false
-    /// The number of running long reads.
+    /// The number of running reads of the class that may take seconds.
     var runningLongReads = 0
     /// Idle threads that have not been woken yet. The list shares the lock with the queues. Otherwise a read could wake
     /// a thread that has just become busy, and wait for it while the other threads sleep.
@@ -38,7 +38,7 @@ final class ReaderPool: Sendable {
   private let readers: [FutexSignal]
   private let threads = Mutex<[MemberThread]>([])
 
-  /// - Parameter count: the number of threads. At least two are started, or long reads would never run.
+  /// - Parameter count: the number of threads. At least two are started, because slow reads may never occupy all.
   init(threads count: Int) throws(MemberError) {
     readers = (0..<max(2, count)).map { _ in FutexSignal() }
     for reader in readers {
@@ -93,7 +93,7 @@ final class ReaderPool: Sendable {
 
   /// Dequeues the next read to run.
   private func take(from state: inout State) -> (body: @Sendable () -> Void, isLong: Bool)? {
-    // Give one thread to waiting long reads, which could otherwise starve.
+    // Give one thread to the queue of reads that may take seconds, which could otherwise starve.
     let isLongDue = state.runningLongReads == 0 && state[.long].count > 0
     let isBulk = state[.bulk].count > 0 && (state.isBulkDue || state[.short].count == 0)
     if !isLongDue, let body = state[isBulk ? .bulk : .short].popFirst() {

@@ -14,7 +14,6 @@ struct FollowerProgress: Hashable, Sendable {
   var isActive: Bool
 }
 
-/// The state that a member's threads share.
 final class SharedMemberState: Sendable {
   struct Counters: ~Copyable, Sendable {
     let applied = Atomic<UInt64>(0)
@@ -57,15 +56,14 @@ final class SharedMemberState: Sendable {
   private let routePublication = Mutex<Void>(())
   /// The followers' replication progress, while this member is the leader.
   let followers = Mutex<[FollowerProgress]>([])
-  /// See `Member.observeLeader`.
+  /// Called when the member loses or regains a leader. See `Member.observeLeader`.
   let leaderObserver = Mutex<(@Sendable (Bool) -> Void)?>(nil)
-  /// See `Member.observeQuarantine`.
+  /// Called when the member's data becomes suspect. See `Member.observeQuarantine`.
   let quarantineObserver = Mutex<(@Sendable () -> Void)?>(nil)
-  /// See `Member.observeJoining`.
+  /// Called until the member has joined its cluster. See `Member.observeJoining`.
   let joiningObserver = Mutex<(@Sendable (Bool) -> Void)?>(nil)
   /// Whether the cluster has an outdated name, client URLs or feature level for this member.
   let needsPublication = Atomic<Bool>(false)
-  /// The pending leadership transfers.
   let transfers = Mutex<[MembershipChanges.Transfer]>([])
   /// The messages of current problems, for the member's status.
   let problems = Mutex<[String]>([])
@@ -88,7 +86,6 @@ final class SharedMemberState: Sendable {
   let hasJoined = Atomic<Bool>(false)
   /// Whether the store holds the cluster's data, possibly stale, and is neither empty nor awaiting confirmation.
   let hasData = Atomic<Bool>(false)
-  /// Whether a snapshot from the leader is being installed.
   let isInstallingSnapshot = Atomic<Bool>(false)
   /// Whether `Member.stop` has been called.
   let isStopping = Atomic<Bool>(false)
@@ -203,7 +200,7 @@ final class SharedMemberState: Sendable {
       }
   }
 
-  /// Runs a long read on a reader thread. Returns false if the queue is full.
+  /// Runs a read that may take seconds on a reader thread. Returns false if the queue is full.
   func runLongRead(_ body: @escaping @Sendable () -> Void) -> Bool {
     readers.withLock { $0 }?.run(body, as: .long) ?? false
   }

@@ -41,7 +41,6 @@ extension KeyIndex {
       return unsafe blocks[blocks.count - 1] + (blockNodesUsed - 1) * nodeBytes
     }
 
-    /// Adds a node's memory to the free list.
     mutating func free(_ node: UnsafeMutableRawPointer) {
       nodesInUse -= 1
       unsafe node.storeBytes(of: freeList, as: UnsafeMutableRawPointer?.self)

@@ -15,7 +15,7 @@ extension KeyIndex {
     let parts = isSmall ? [parts.flatMap { $0 }] : parts
     if parts.allSatisfy(\.isEmpty) { return }
     var nodes: [Node] = []
-    /// The separators between `nodes`.
+    /// The separator key between each pair of adjacent `nodes`.
     var separators: [Separator] = []
     unsafe leaves.free(root.base)
     for share in parts.flatMap({ part in KeyIndex.shares(of: part.count).map { part[$0] } }) {

@@ -3,7 +3,7 @@ import Primitives
 /// Lazy range deletion, at a few nanoseconds per key: keys are marked as deleted at once, and their tombstones are
 /// written later, one leaf at a time.
 extension KeyIndex {
-  /// The keys that one lazy range deletion deleted in a leaf.
+  /// The keys that one range deletion marked as deleted in a leaf, and whose tombstones are written later.
   @safe
   struct DeletedKeys {
     let leaf: Node
@@ -103,7 +103,7 @@ extension KeyIndex {
 }
 
 extension KeyIndex.Node {
-  /// Returns whether a pending deletion has deleted the record in `slot`.
+  /// Returns whether the record in `slot` is marked as deleted, with its tombstone not yet written.
   @inline(__always)
   func isDeleted(_ slot: Int) -> Bool { (deleted >> UInt64(slot)) & 1 == 1 }
 

@@ -1,7 +1,7 @@
 import Primitives
 
 extension KeyIndex {
-  /// Traps unless key order, fences, node sizes, links and counts are valid. Cost: O(n), reading every key.
+  /// Traps unless key order, separator bounds, node sizes, links and counts are valid. Cost: O(n), reading every key.
   func checkInvariants() {
     var walk = Walk(leaf: firstLeaf)
     invariant(walk.leaf?.previous == nil, "a leaf before the first")

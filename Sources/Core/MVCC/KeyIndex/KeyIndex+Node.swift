@@ -117,7 +117,7 @@ extension KeyIndex {
       nonmutating set { unsafe header.pointee.deleted = newValue }
     }
 
-    /// Identifies a lazy range deletion, and this leaf's index in that deletion's list of leaves.
+    /// The ID of a range deletion with unwritten tombstones, and this leaf's index in that deletion's list of leaves.
     typealias DeletionPart = (number: UInt32, part: UInt32)
 
     /// The latest deletion with pending tombstones in this leaf. Earlier ones are linked from it.
@@ -175,7 +175,8 @@ extension KeyIndex {
       unsafe (base + Node.recordsOffset).assumingMemoryBound(to: Unmanaged<Record.Storage>.self)
     }
 
-    /// A one-byte hash of each key in a leaf. It finds a key among those with equal `heads` without reading them all.
+    /// A one-byte hash of each key in a leaf, to find a key among those with equal cached bytes without reading them
+    /// all.
     @inline(__always)
     var tags: UnsafeMutablePointer<UInt8> {
       unsafe (base + Node.tagsOffset).assumingMemoryBound(to: UInt8.self)

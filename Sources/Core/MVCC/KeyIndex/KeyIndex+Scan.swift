@@ -158,7 +158,7 @@ extension KeyIndex {
     }
   }
 
-  /// Returns the live key with rank `offset`, or nil if there are not that many. Cost: O(log n).
+  /// Returns the live key with rank `offset`, or nil if `offset` is past the last live key. Cost: O(log n).
   func key(atLiveOffset offset: Int) -> Bytes? {
     guard offset >= 0, offset < liveCount else { return nil }
     var left = offset

@@ -1,6 +1,5 @@
 import Primitives
 
-/// Evicting values from the index, and restoring them.
 extension KeyIndex {
   /// A record that was in the index, and its replacement: the same version with or without the value.
   typealias Exchange = (old: Record, new: Record)

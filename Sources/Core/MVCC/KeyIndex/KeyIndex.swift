@@ -20,7 +20,7 @@ struct KeyIndex: ~Copyable {
   /// The maximum number of inner levels. The minimum fan-out is 16.
   static let heightMax = 15
 
-  /// The root is a leaf, possibly empty, while all keys fit in one.
+  /// The root node. It is a leaf, possibly empty, while all keys fit in one leaf.
   var root: Node
   /// The number of levels of inner nodes.
   var height = 0

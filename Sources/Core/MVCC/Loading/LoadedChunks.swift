@@ -18,7 +18,7 @@ final class LoadedChunks: Sendable {
   }
 
   private struct Chunk: Sendable {
-    /// The chunk's records for each key partition. `take` empties an element.
+    /// The chunk's records for each key partition. `take` leaves a partition's element empty.
     var shares: [Share]
     var first: SubRevision?
     var last: SubRevision?

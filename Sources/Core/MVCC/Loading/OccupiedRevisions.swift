@@ -1,7 +1,7 @@
 public import Engine
 public import Primitives
 
-/// The ranges of revisions in which an engine has records, for dividing work on them evenly.
+/// The ranges of revisions in which an engine has records, used to split a scan into equal parts.
 ///
 /// A restore leaves a gap of a billion revisions or more. Equal parts of `1...current` would put nearly all records
 /// into one part.

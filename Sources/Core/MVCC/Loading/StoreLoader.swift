@@ -53,7 +53,6 @@ struct StoreLoader: ~Copyable {
     }
   }
 
-  /// The rebuilt state.
   consuming func finish() -> StoreState { state }
 
   private mutating func loadLeases(_ engine: any Engine) throws(EngineError) {
@@ -110,7 +109,6 @@ struct StoreLoader: ~Copyable {
 }
 
 extension Engine {
-  /// Writes the format version to an empty engine.
   func writeStoreFormat() throws(EngineError) {
     var batch = EngineBatch()
     batch.put(
@@ -137,7 +135,7 @@ private func merge<Element, Order: Comparable>(
   }
 }
 
-/// The key partitions. Each is used by one thread at a time.
+/// The key ranges that are loaded in parallel. Each is used by one thread at a time.
 private final class LoadedParts: Sendable {
   private let parts: Mutex<[LoadedVersions]>
 
@@ -160,7 +158,7 @@ private final class LoadedParts: Sendable {
   }
 }
 
-/// The versions in one key partition.
+/// The loaded versions of the keys in one key range.
 private struct LoadedVersions: Sendable {
   /// The newest record of each key, sorted by key.
   var sorted: [Record] = []

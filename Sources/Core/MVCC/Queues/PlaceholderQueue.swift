@@ -7,19 +7,19 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
 
   private struct Segment: Sendable {
     var elements = ChunkedQueue<Element>()
-    /// Whether the segment is a gap that is still being filled.
+    /// Whether the segment is a reserved position that is still being filled.
     var isGap = false
   }
 
-  /// The runs of elements before, in and after each gap. There is just one once all gaps have been dequeued.
+  /// The runs of elements before, in and after each reserved position. There is only one run if nothing is reserved.
   private var segments = [Segment()]
-  /// The sequence number of the first segment, which keeps gap numbers stable as segments are removed.
+  /// The sequence number of the first segment, which keeps `Gap` handles valid as segments are removed.
   private var firstNumber = 0
   private(set) var count = 0
 
   init() {}
 
-  /// The oldest element, skipping empty gaps.
+  /// The oldest element, skipping reserved positions that are still empty.
   var first: Element? { segments.lazy.compactMap(\.elements.first).first }
 
   /// Returns the element at `position`, counted from the oldest, or nil.
@@ -37,7 +37,7 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
     count += 1
   }
 
-  /// Removes the oldest element, skipping empty gaps.
+  /// Removes the oldest element, skipping reserved positions that are still empty.
   mutating func removeFirst() {
     guard let index = segments.firstIndex(where: { !$0.elements.isEmpty }) else {
       fatalError("an element of an empty queue")
@@ -55,14 +55,14 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
 
   // MARK: Gaps
 
-  /// Reserves a gap at the end of the queue. The caller must eventually `close` it.
+  /// Reserves a position at the end of the queue for elements added later. The caller must eventually `close` it.
   mutating func openGap() -> Gap {
     segments.append(Segment(isGap: true))
     segments.append(Segment())
     return Gap(number: firstNumber + segments.count - 2)
   }
 
-  /// Appends an element inside a gap.
+  /// Appends an element at a position that `openGap` reserved.
   mutating func append(_ element: Element, in gap: Gap) {
     let index = gap.number - firstNumber
     invariant(segments[index].isGap, "an element for a gap that was closed")
@@ -70,7 +70,7 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
     count += 1
   }
 
-  /// Marks a gap as complete.
+  /// Marks a reserved position as completely filled.
   mutating func close(_ gap: Gap) {
     segments[gap.number - firstNumber].isGap = false
     dropEmptySegments()

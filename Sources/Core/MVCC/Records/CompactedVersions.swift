@@ -62,7 +62,6 @@ struct CompactedVersions: Sendable {
       tombstoneTimes.last = max(tombstoneTimes.last, tombstone.time)
     }
 
-    /// Merges the next interval into this one.
     mutating func take(_ next: Interval) {
       bytes += next.bytes
       versions += next.versions
@@ -127,7 +126,7 @@ struct CompactedVersions: Sendable {
 
   // MARK: Tracking the engine's files
 
-  /// Accounts for records that were written to the engine.
+  /// Adds the size of newly written records to the last revision interval.
   mutating func noteWritten(_ bytes: Int64) { intervals[intervals.count - 1].bytes += bytes }
 
   /// Records a file boundary: records before and from `revision` share a file only if they are rewritten together.
@@ -153,7 +152,7 @@ struct CompactedVersions: Sendable {
 
   // MARK: Choosing what to purge
 
-  /// Removes and returns the batch whose purge reclaims the most space per rewritten byte.
+  /// Removes and returns the compacted versions whose deletion reclaims the most disk space per rewritten byte.
   mutating func takeMostWorthwhile() -> Share? {
     var oldest: Int?
     var worst = (index: 0, worth: 0.0)
@@ -221,7 +220,7 @@ struct CompactedVersions: Sendable {
     return share
   }
 
-  /// Requeues a batch after the engine failed to purge it, even if part of it was purged.
+  /// Requeues compacted versions after the engine failed to delete them, even if some were deleted.
   mutating func putBack(_ share: Share) {
     let index = index(of: share.first)
     share.forEach { insert($0, at: index, since: $0.isTombstone ? time : share.since) }

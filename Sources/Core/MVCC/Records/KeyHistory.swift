@@ -33,14 +33,13 @@ public final class KeyHistory: @unchecked Sendable {
 
   private var versions: [Version] = []
   private var head = 0
-  /// The number of tombstones that `removeTombstone` removed early. `removeSuperseded` skips as many calls.
+  /// The number of tombstones that `removeTombstone` removed early. Each makes one `removeSuperseded` call a no-op.
   private var skips = 0
 
   init() {}
 
   var count: Int { versions.count - head }
 
-  /// The oldest version.
   var first: Version? { head < versions.count ? versions[head] : nil }
 
   /// Adds the version that has just been superseded.

@@ -14,7 +14,7 @@ final class RecentRecords: Sendable {
     var byteCount = 0
     /// The size of the versions that the changes replaced.
     var replacedBytes = 0
-    /// No change at or after this revision has been evicted.
+    /// The revision from which on all changes are still buffered.
     var completeFrom: Revision
     /// The revision up to which all changes have been written to the engine.
     var engineRevision: Revision
@@ -38,12 +38,12 @@ final class RecentRecords: Sendable {
 
   /// The maximum number of events evicted per lock acquisition, since the writer may be waiting for the lock.
   private static let evictedAtOnce = 512
-  /// How many more events the writer evicts than it appends. The engine thread evicts the rest.
+  /// How many more events a write may evict than it appends. The engine thread evicts the rest.
   private static let evictedByWriter = 64
 
   private let state: Mutex<State>
   private let maxBytes: Int
-  /// The bytes of replaced versions evicted since `shouldContinue` was last called.
+  /// The size of the previous versions evicted since `setWritten` last called its `shouldContinue` callback.
   private let released = Atomic<Int>(0)
   private let pause: @Sendable () -> Void
 
@@ -61,7 +61,7 @@ final class RecentRecords: Sendable {
   /// The size in bytes of the replaced versions that the buffered events retain.
   var replacedBytes: Int { state.withLock { $0.replacedBytes } }
 
-  /// No change at or after this revision has been evicted.
+  /// The revision from which on all changes are still buffered.
   var completeFrom: Revision { state.withLock { $0.completeFrom } }
 
   /// Adds changes of one transaction.

@@ -234,7 +234,6 @@ public struct Record: @unchecked Sendable {
   /// The key's older versions. Only the store accesses them, under its lock.
   var previous: KeyHistory? { unsafe field { unsafe $0.pointee.previous } }
 
-  /// Whether both are the same version in the same memory.
   public static func === (left: Record, right: Record) -> Bool { left.storage === right.storage }
 
   /// The revision of the write that created this version.

@@ -1,6 +1,5 @@
 public import Primitives
 
-/// A read of a range of keys.
 public struct RangeOperation: Hashable, Sendable {
   public enum SortOrder: UInt8, Hashable, Sendable { case none, ascending, descending }
   public enum SortTarget: UInt8, Hashable, Sendable { case key, version, create, mod, value }
@@ -52,7 +51,6 @@ public struct RangeResult: Sendable {
   }
 }
 
-/// A write of one key.
 public struct PutOperation: Hashable, Sendable {
   /// The key, at least one byte.
   public var key: Bytes
@@ -83,7 +81,6 @@ public struct PutResult: Sendable {
   }
 }
 
-/// A deletion of a range of keys.
 public struct DeleteRangeOperation: Hashable, Sendable {
   public var keys: KeyRange
   /// Whether to return the deleted versions (`prev_kv`).
@@ -93,7 +90,6 @@ public struct DeleteRangeOperation: Hashable, Sendable {
 }
 
 public struct DeleteRangeResult: Sendable {
-  /// The number of keys deleted.
   public var deleted: Int64
   /// The last versions of the deleted keys, if requested.
   public var previous: [Record]
@@ -133,7 +129,6 @@ public struct Comparison: Hashable, Sendable {
 
 /// A transaction: comparisons, and the steps to run on success and on failure.
 public struct TransactionOperation: Hashable, Sendable {
-  /// One step of a branch.
   public enum Step: Hashable, Sendable {
     case range(RangeOperation)
     case put(PutOperation)
@@ -142,9 +137,7 @@ public struct TransactionOperation: Hashable, Sendable {
   }
 
   public var comparisons: [Comparison] = []
-  /// Runs if all comparisons hold.
   public var success: [Step] = []
-  /// Runs if any comparison fails.
   public var failure: [Step] = []
 
   public init() {}
@@ -158,7 +151,6 @@ public struct TransactionResult: Sendable {
     indirect case transaction(TransactionResult)
   }
 
-  /// Whether all conditions held.
   public var succeeded: Bool
   /// One result for each step of the branch that ran.
   public var steps: [Step]

@@ -8,13 +8,12 @@ internal import Synchronization
 public struct RangeCursor: Sendable {
   public struct Chunk: Sendable {
     public var records: [Record]
-    /// Set in the last chunk: the response's count, `more` and revision, without records.
+    /// The response's count, `more` and revision, without records. Set only in the last chunk.
     public var summary: RangeResult?
   }
 
   /// The number of keys in the whole range, ignoring the limit.
   public let count: Int
-  /// The revision that is read.
   public var revision: Revision { pin }
 
   private let store: Store

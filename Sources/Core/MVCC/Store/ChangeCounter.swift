@@ -21,7 +21,7 @@ public final class ChangeCounter: Sendable {
   /// The number of changes. It increases before any change becomes visible, and sometimes spuriously. Lock-free.
   public var count: Int64 { changes.load(ordering: .acquiring) }
 
-  /// Counts an operation that may have changed any key.
+  /// Increments the count unconditionally, for an operation that may have changed any key.
   func add() { changes.add(1, ordering: .releasing) }
 
   /// Counts a new record if its key has one of the prefixes.

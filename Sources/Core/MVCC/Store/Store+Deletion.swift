@@ -1,13 +1,13 @@
 public import Primitives
 internal import Synchronization
 
-/// Lazy range deletions, whose tombstones are written in the background.
+/// Large range deletions, which take effect at once and write their tombstones in the background.
 extension Store {
   /// The revision up to which watches and hashes can read every change. It lags behind `currentRevision` only while a
-  /// lazy range deletion is pending.
+  /// large range deletion is still writing its tombstones.
   public var completeRevision: Revision { Revision(complete.load(ordering: .acquiring)) }
 
-  /// The number of completed lazy range deletions. When it changes, new events are available for watches.
+  /// The number of large range deletions that have written all tombstones. A change means new events for watches.
   public var writtenDeletions: Int64 { written.load(ordering: .acquiring) }
 
   /// Writes some pending tombstones, and returns whether more work may remain. Blocks the writer for about 0.2 ms.
@@ -36,7 +36,7 @@ extension StoreState {
     return part
   }
 
-  /// The last revision of a finished batch that precedes all lazy range deletions with pending tombstones.
+  /// The last published revision before any range deletion whose tombstones are not yet written.
   var completeRevision: Revision {
     guard let first = deletions.first else { return publishedRevision }
     return min(publishedRevision, Revision(first.revision.rawValue - 1))

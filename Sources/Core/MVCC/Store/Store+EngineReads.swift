@@ -1,7 +1,7 @@
 internal import Primitives
 internal import Synchronization
 
-/// Versions that were read from the engine for a command.
+/// The key versions that were prefetched from the engine to apply a command.
 typealias FetchedRecords = [SubRevision: Record]
 
 /// Prefetching what a command needs from the engine, so that the writer does not hold the lock during disk reads, and

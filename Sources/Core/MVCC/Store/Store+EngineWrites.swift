@@ -2,7 +2,6 @@ internal import Engine
 public import Primitives
 internal import Synchronization
 
-/// Writing in-memory changes to the engine.
 extension Store {
   /// Makes a read-only engine writable. Call it once the loaded data has been validated.
   public func enableWrites() throws(StoreError) {
@@ -16,8 +15,8 @@ extension Store {
 
   /// Applies all finished batches to the engine, merged into larger batches.
   ///
-  /// Stops at the first batch with a pending lazy deletion. Do not call this on the writer thread. If the engine fails,
-  /// the unwritten batches stay queued for the next call.
+  /// Stops at the first batch with a range deletion whose tombstones are not yet created. Do not call this on the
+  /// writer thread. If the engine fails, the unwritten batches stay queued for the next call.
   public func writeToEngine() throws(StoreError) {
     try engineWriteLock.withLock { (_) throws(StoreError) in try writeQueuedBatches() }
   }
@@ -116,7 +115,7 @@ extension Store {
     recent.setWritten(revision) { configuration.canReleaseMore(heldBytes) }
   }
 
-  /// Resumes freeing replaced values after `StoreConfiguration.canReleaseMore` paused that.
+  /// Resumes evicting recent changes and their old values, after `StoreConfiguration.canReleaseMore` paused that.
   public func releaseValues() {
     recent.setWritten(.zero) { configuration.canReleaseMore(heldBytes) }
   }

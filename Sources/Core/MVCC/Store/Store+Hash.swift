@@ -2,7 +2,7 @@ internal import Engine
 public import Primitives
 internal import Synchronization
 
-/// Hashes over history, by which members are compared.
+/// Hashing the store's history, to detect members that have diverged.
 extension Store {
   /// The revisions that stay fixed during one attempt to compute the hash.
   private struct HashPin {

@@ -3,7 +3,7 @@ public import Primitives
 internal import Synchronization
 
 extension Store: WatchSource {
-  /// Returns recent events, up to `completeRevision` at most. See `WatchSource`.
+  /// Returns the in-memory events of `from...through`, up to `completeRevision` at most. See `WatchSource`.
   public func recentEvents(from: Revision, through: Revision, maxEvents: Int, longest: Int)
     -> WatchEventSlice?
   {
@@ -22,7 +22,6 @@ extension Store: WatchSource {
   /// Allows recent events up to `revision` to be evicted.
   public func notePublished(through revision: Revision) { recent.setPublished(revision) }
 
-  /// Returns the recent events at `positions`. See `WatchSource`.
   public func recentEvents(at positions: ArraySlice<SubRevision>) -> [WatchEvent]? {
     recent.events(at: positions)
   }

@@ -2,7 +2,6 @@ internal import Engine
 public import Primitives
 internal import Synchronization
 
-/// Reading key ranges, at the current revision or an older one.
 extension Store {
   /// Reads a range with etcd's semantics: filter, then sort, then limit. With a sort target other than the key but no
   /// sort order, the limit is applied before sorting.
@@ -103,7 +102,6 @@ extension Store {
     }
   }
 
-  /// Reads the current version of a single key.
   private func get(_ operation: RangeOperation) throws(StoreError) -> RangeResult {
     while true {
       var (record, revision) = state.withLock { ($0.live(operation.keys.key), $0.revision) }

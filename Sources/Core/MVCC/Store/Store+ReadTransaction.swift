@@ -50,10 +50,10 @@ extension Store {
 private struct SlicedTransaction {
   let store: Store
   let pin: Revision
-  /// The remaining size budget for records.
+  /// The number of bytes of records that the result may still grow by.
   var bytesLeft: Int
 
-  /// Nothing is written, so nested comparisons can be evaluated when they are reached.
+  /// Executes the transaction. Nothing is written, so nested comparisons are evaluated when they are reached.
   mutating func run(
     _ transaction: TransactionOperation
   ) throws(StoreError) -> TransactionResult? {

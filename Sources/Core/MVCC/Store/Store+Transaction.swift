@@ -3,7 +3,7 @@ internal import Synchronization
 
 /// Write transactions. Comparisons are evaluated, and everything that could fail is checked, before the first write.
 extension Store {
-  /// The decisions and reads that precede a transaction's writes.
+  /// The branch decisions and historical reads that are computed before a transaction's first write.
   private struct Plan {
     /// Whether the conditions hold, for the transaction and those nested in the branches that run, in order.
     var branches: [Bool] = []

@@ -25,7 +25,6 @@ extension Store {
         keysRead(by: transaction.failure, atMost: left))
   }
 
-  /// Estimates how many keys a deletion reads.
   public func keysRead(by deletion: DeleteRangeOperation) -> Int {
     deletion.returnsPrevious ? keysRead(in: deletion.keys) : 1
   }
@@ -43,7 +42,6 @@ extension Store {
     return count
   }
 
-  /// Estimates how many keys a range read visits.
   public func keysRead(by range: RangeOperation) -> Int {
     // At an older revision the whole range may have to be counted, regardless of the limit.
     if range.keys.isSingleKey || range.revision > .zero { return keysRead(in: range.keys) }

@@ -11,7 +11,7 @@ extension Store {
   private static let sliceRecords = 256
   /// The number of revisions that `loadValues` reads in one scan.
   private static let sliceRevisions: Int64 = 8_192
-  /// Records more revisions apart than this are read individually: a point read costs as much as scanning this many.
+  /// The revision distance above which records are fetched with point reads, which then cost less than a scan.
   private static let scanGap: Int64 = 32
 
   /// Whether a read of newest values may have to wait for the engine.
@@ -59,7 +59,7 @@ extension Store {
       try loadValues(Revision(from), Revision(end), while: shouldContinue)
       end = from
     }
-    // An eviction sets the flag under the same lock, so this cannot overwrite it with a stale value.
+    // Update `mayLackValues` under the store lock, as an eviction does, so that a stale result cannot overwrite it.
     state.withLock { mayLackValues.store($0.newest.withoutValue > 0, ordering: .relaxed) }
   }
 

@@ -15,7 +15,7 @@ public final class Store: Sendable {
 
   let state: Mutex<StoreState>
   let recent: RecentRecords
-  /// The engine write lock, which serializes writes to the engine and flushes.
+  /// Serializes writes to the engine and flushes.
   let engineWriteLock = Mutex(())
   let currentEngine: Mutex<any Engine>
   /// Whether any key's value may be evicted.

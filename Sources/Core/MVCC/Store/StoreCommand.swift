@@ -38,13 +38,10 @@ public enum StoreResult: Sendable {
 
 /// A store failure. The API layer maps each case to a gRPC status and message.
 public enum StoreError: Error, Hashable, Sendable {
-  /// The requested revision has been compacted.
   case compacted
-  /// The requested revision does not exist yet.
   case futureRevision
   case leaseNotFound
   case leaseExists
-  /// The requested TTL exceeds the maximum.
   case leaseTimeTooLong
   /// `ignoresValue` or `ignoresLease` was given for a key that does not exist.
   case keyNotFound

@@ -10,9 +10,11 @@ public struct StoreConfiguration: Sendable {
   public var keysDeletedAtOnce = StoreLimits.keysDeletedAtOnce
   /// The approximate number of tombstones per call of `Store.writeTombstones`.
   public var tombstoneSliceKeys = 200
-  /// A purge is due when compacted versions in the engine exceed both this size and half of the store's logical size.
+  /// The size of compacted versions in the engine that triggers their deletion, if it also exceeds half of the store's
+  /// logical size.
   public var droppedBytes = StoreLimits.droppedBytes
-  /// A purge is due when the number of compacted versions in the engine exceeds both this and the number of live keys.
+  /// The number of compacted versions in the engine that triggers their deletion, if it also exceeds the number of live
+  /// keys.
   public var droppedVersions = StoreLimits.droppedVersions
   /// The maximum number of versions that one call of `Store.compactSlice` drops.
   public var compactionSliceVersions = 250
@@ -20,7 +22,7 @@ public struct StoreConfiguration: Sendable {
   public var engineBatchBytes = 4 * 1024 * 1024
   /// The size at which a history read for a watch stops, at the next transaction boundary.
   public var historyReadBytes = 4 * 1024 * 1024
-  /// Runs the decoding of records when a store is opened. The default is sequential.
+  /// The parallel-for loop that decodes records when a store is opened. The default is sequential.
   public var concurrently: ConcurrentLoop = { count, body in
     for number in 0..<count { body(number) }
   }
@@ -29,7 +31,7 @@ public struct StoreConfiguration: Sendable {
   /// nearly independent of the length of its history.
   public var chunksAtOnce = 32
 
-  /// Like `concurrently`, but for installing a snapshot, which is not urgent.
+  /// The parallel-for loop that decodes records when a snapshot is installed, which is not urgent.
   public var snapshotLoop: ConcurrentLoop = { count, body in
     for number in 0..<count { body(number) }
   }

@@ -17,7 +17,6 @@ public enum StoreLayout {
   /// The `meta` key of the revision up to which compaction has finished, a big-endian i64.
   public static let finishedCompactionKey = Bytes("mvcc/compact-finished".utf8)
 
-  /// Returns the engine key of a record.
   public static func recordKey(_ revision: SubRevision) -> Bytes {
     var writer = ByteWriter(capacity: 12)
     writer.appendBigEndian(revision.main.rawValue)
@@ -51,7 +50,6 @@ public enum StoreLayout {
     Int64(stored + (revision.sub == 0 ? 8 : 12))
   }
 
-  /// Returns the engine key of a lease.
   public static func leaseKey(_ lease: LeaseID) -> Bytes { bigEndian(lease.rawValue) }
 
   /// Encodes a lease as a `leasepb.Lease`. The owner, if any, goes into a field that etcd does not define.
@@ -107,7 +105,7 @@ public enum StoreLayout {
     return writer.bytes
   }
 
-  /// Reads a number that `bigEndian` wrote.
+  /// Decodes an integer from eight big-endian bytes.
   public static func number(_ bytes: Bytes) throws(DecodingError) -> Int64 {
     var reader = ByteReader(bytes)
     let number: Int64 = try reader.readBigEndian()

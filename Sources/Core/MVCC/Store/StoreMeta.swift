@@ -51,7 +51,6 @@ struct StoreMeta {
 }
 
 extension StoreLayout {
-  /// Reads one entry of the `records` table.
   static func decodeRecord(
     key: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer,
     leavingValuesFrom minimum: Int = .max
@@ -67,7 +66,6 @@ extension StoreLayout {
     }
   }
 
-  /// Reads one entry of the `leases` table.
   static func decodeLease(key: Bytes, value: Bytes) throws(EngineError) -> Lease {
     do throws(DecodingError) {
       let lease = try decodeLease(value)

@@ -7,9 +7,9 @@ struct StoreState: ~Copyable {
   struct SealedBatch: Sendable {
     var records: [Record] = []
     var changes = EngineBatch()
-    /// The lazy range deletions of this batch, whose tombstones are written with it.
+    /// The large range deletions of this batch, whose tombstones are written with it.
     var deletions: [LazyRangeDeletion] = []
-    /// Lease indexes that are slow to free. The engine thread frees them.
+    /// The key indexes of revoked leases. They are slow to free, so the engine thread frees them.
     var released: [LeaseTable.Index] = []
     /// The applied index and revision at the end of this batch. Nil until it is sealed.
     var applied: (index: LogIndex, revision: Revision)?
@@ -22,7 +22,7 @@ struct StoreState: ~Copyable {
     var recordCount: Int { deletions.reduce(records.count) { $0 + $1.records.count } }
   }
 
-  /// A version that was superseded at revision `by`. When compaction reaches it, it is the oldest in `history`.
+  /// A version that was superseded at revision `by`. Once that is compacted, the version is the oldest in `history`.
   struct Superseded: Sendable {
     let by: Int64
     let history: KeyHistory
@@ -60,17 +60,16 @@ struct StoreState: ~Copyable {
   var tombstones = PlaceholderQueue<Record>()
   /// Versions that compaction has dropped and that the engine still holds.
   var dropped: CompactedVersions
-  /// The lazy range deletions with pending tombstones, in revision order.
+  /// The range deletions whose tombstones are not yet written, in revision order.
   var deletions: [LazyRangeDeletion] = []
-  /// The ID of the next lazy range deletion.
   var nextDeletion: UInt32 = 0
-  /// The events of the current transaction, excluding those of lazy range deletions.
+  /// The events of the current transaction, excluding those of deletions whose tombstones are written later.
   var events: [WatchEvent] = []
-  /// The current transaction's lazy range deletions, each with the number of `events` that precede it.
+  /// The current transaction's large range deletions, each with the number of `events` that precede it.
   var started: [(position: Int, deletion: LazyRangeDeletion)] = []
   /// The records prefetched from the engine for the current command.
   var fetched: FetchedRecords = [:]
-  /// The number of changes in the current transaction, including lazily deleted keys.
+  /// The number of changes in the current transaction, including deleted keys whose tombstones are written later.
   var changeCount: Int64 = 0
   var logicalBytes: Int64 = 0
   /// The memory usage of the records in the index.

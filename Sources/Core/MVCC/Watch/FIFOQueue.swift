@@ -35,7 +35,6 @@ struct FIFOQueue<Element> {
     }
   }
 
-  /// Removes all elements and frees the storage.
   mutating func removeAll() {
     elements = []
     head = 0

@@ -20,7 +20,7 @@ struct RangeMatcher<Element: Sendable>: Sendable {
     var node: IntervalTree.Index = -1
   }
 
-  /// The current location of a registration.
+  /// The position of a subscriber: its range's group, and its index in that group.
   private struct Location: Sendable {
     var group: Int32
     var position: Int32
@@ -34,7 +34,6 @@ struct RangeMatcher<Element: Sendable>: Sendable {
   private var ranges: [KeyRange: Int32] = [:]
   private var tree = IntervalTree()
 
-  /// The number of registrations.
   private(set) var count = 0
 
   /// Registers a subscriber for a non-empty range.

@@ -12,7 +12,6 @@ struct WatchReference: Sendable {
   let handle: WatchHandle
 }
 
-/// The state of one watch.
 struct Watch: Sendable {
   enum Phase: Sendable {
     /// The watch is being registered. New events are not queued, and only advance `target`.
@@ -23,14 +22,13 @@ struct Watch: Sendable {
     case behind
   }
 
-  /// Whether this slot of the stream holds a watch.
   var isLive = false
   /// The number of times the slot has been reused.
   var generation: UInt32 = 0
   /// The watch ID on the wire.
   var id: Int64 = 0
   var request = WatchRequest(KeyRange([]))
-  /// The registration with the hub, once there is one.
+  /// The handle of the watch's registration in `WatchHub`. Nil until it is registered.
   var token: RangeMatcher<WatchReference>.Token?
   var phase = Phase.starting
   /// The first requested revision.
@@ -45,13 +43,13 @@ struct Watch: Sendable {
   var fetched = FIFOQueue<WatchEvent>()
   /// The revision up to which the client has all events once `fetched` has been sent.
   var fetchedThrough = Revision.zero
-  /// Whether the watch is in the stream's `ready` list.
+  /// Whether the watch is in the stream's list of watches that have events to send.
   var isListedReady = false
-  /// Whether the watch is in the stream's `behind` list.
+  /// Whether the watch is in the stream's list of unsynced watches.
   var isListedBehind = false
   /// Whether anything was sent since the last round of progress notifications.
   var hasSentEvents = false
-  /// Whether the watch is in the stream's `idle` list.
+  /// Whether the watch is in the stream's list of watches that are due a progress notification.
   var isListedIdle = false
 
   /// Returns whether the watch's filters accept an event.
@@ -60,7 +58,6 @@ struct Watch: Sendable {
   }
 }
 
-/// The limits of a hub's streams.
 struct WatchLimits: Sendable {
   /// The maximum number of watches on a stream. More are rejected.
   var watches = StoreLimits.watchesPerStream
@@ -68,7 +65,7 @@ struct WatchLimits: Sendable {
   var pendingEvents = 8192
   /// The additional event positions that a stream may queue for each of its watches.
   var pendingEventsPerWatch = 16
-  /// The work per `publish` call, counted in events plus matching watches. It blocks writes for about 2 ms.
+  /// The maximum work per `publish` call, counted in events plus matching watches. It blocks writes for about 2 ms.
   var publicationSteps = 16_384
   /// The maximum number of events to move while holding the stream lock or on the client's thread. `readHistory` moves
   /// larger amounts in slices.

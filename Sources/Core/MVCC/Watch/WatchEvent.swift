@@ -15,7 +15,6 @@ public struct WatchEvent: Sendable {
   /// Whether the previous version's value is evicted. `WatchSource.historyEvents` loads it.
   var lacksPreviousValue: Bool { previous?.lacksValue ?? false }
 
-  /// The revision of the write that the event reports.
   public var revision: SubRevision { record.revision }
 
   /// Appends the event as an `mvccpb.Event`: its type, `kv` and `prev_kv`, from the stored bytes.

@@ -21,7 +21,7 @@ public final class WatchGroup: @unchecked Sendable {
   private var served: [Client] = []
   /// The number of `WatchStream.next` calls in the current time slice. Confined to the group's thread.
   var steps = 0
-  /// The event that was pulled last. Confined to the group's thread.
+  /// A cache of the event that a stream read last. Confined to the group's thread.
   let lastEvent = LastWatchEvent()
 
   /// The maximum buffer capacity that is retained for reuse.

@@ -16,7 +16,7 @@ public final class WatchHub: Sendable {
     var awaitingProgress: [WatchStream] = []
     /// The next event to publish, if the last `publish` call stopped early.
     var position: SubRevision?
-    /// The streams that have part of a partially published transaction. They can send it once it is fully published.
+    /// The streams that have queued some events of a transaction, and must wait until the rest is published.
     var unfinished: [WatchStream] = []
     /// The accumulated statistics of closed streams.
     var past = WatchStatistics()
@@ -135,7 +135,7 @@ public final class WatchHub: Sendable {
     state.withLock { $0.awaitingProgress.append(stream) }
   }
 
-  /// Removes a closed stream.
+  /// Removes a closed stream, and adds its statistics to the totals.
   func forget(hubIndex: Int, statistics: WatchStatistics) {
     state.withLock { state in
       state.past.add(statistics)
@@ -146,10 +146,10 @@ public final class WatchHub: Sendable {
 
   // MARK: Publication
 
-  /// The backlog, in revisions, above which `publish` no longer yields except in a long transaction. Otherwise the
-  /// backlog would grow without bound when writes outpace publication.
+  /// The backlog, in revisions, from which `publish` ignores its work limit, except inside a very large transaction.
+  /// Otherwise the backlog would grow without bound when writes outpace publication.
   private static let revisionsBehind: Int64 = 1_024
-  /// The number of events from which a transaction counts as long.
+  /// The number of events from which `publish` may stop inside a transaction, however large its backlog.
   private static let longTransaction: Int64 = 4_096
 
   /// Publishes the events up to `revision`. Returns false if it stopped early and must be called again. Call it from

@@ -1,6 +1,5 @@
 public import Primitives
 
-/// A client's request to create a watch.
 public struct WatchRequest: Hashable, Sendable {
   /// The keys to watch. A range whose end is not after its key is rejected.
   public var keys: KeyRange
@@ -27,7 +26,6 @@ public enum WatchCreationResult: Hashable, Sendable {
   case refused(reason: String, revision: Revision)
 }
 
-/// The next thing to send on a stream.
 public enum WatchOutput: Sendable {
   /// Nothing to send. `onReady` is called when there is more.
   case none

@@ -53,7 +53,6 @@ extension WatchSource {
   }
 }
 
-/// Consecutive events of a store.
 public struct WatchEventSlice: Sendable {
   /// The events, in order; transactions are whole.
   public var events: [WatchEvent]

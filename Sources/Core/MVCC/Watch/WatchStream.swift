@@ -156,7 +156,8 @@ public final class WatchStream: Sendable {
     case isTooLong
   }
 
-  /// Builds a response that is too large for `next` to build inline. Returns false if none is pending.
+  /// Builds the response for a transaction that is too large for `next` to build inline. Returns false if none is
+  /// pending.
   private func makeLongResponse() -> Bool {
     guard let started = state.withLock({ $0.beginLongResponse() }) else { return false }
     var events = started.events

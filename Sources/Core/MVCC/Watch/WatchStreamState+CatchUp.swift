@@ -7,7 +7,7 @@ extension WatchStreamState {
     var handles: [WatchHandle]
     /// The key range of each watch. Empty if `interests` already covers these watches.
     var ranges: [KeyRange]
-    /// The range matcher. It is up to date for these watches once `finds` has been called.
+    /// An index of the watches by key range. It covers exactly these watches once `finds` has been called.
     var interests: Interests?
     /// The lowest revision that any of the watches is missing.
     var from: Revision
@@ -37,7 +37,7 @@ extension WatchStreamState {
     }
   }
 
-  /// A range matcher for a fixed set of watches.
+  /// An index of a fixed set of watches by key range.
   final class Interests: Sendable {
     let handles: [WatchHandle]
     let matcher: RangeMatcher<WatchHandle>
@@ -53,7 +53,7 @@ extension WatchStreamState {
   mutating func catchUp() -> CatchUp? {
     pruneBehind()
     guard !behind.isEmpty else { return nil }
-    // The plan retains even an outdated range matcher, so that the matcher is not freed under the lock.
+    // The plan retains even an outdated index of watches, so that the index is not freed under the lock.
     defer { interests = nil }
     let isGathered = interests?.handles == behind
     return CatchUp(

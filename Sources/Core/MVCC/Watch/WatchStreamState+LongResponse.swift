@@ -9,7 +9,8 @@ extension WatchStreamState {
   /// Whether the response for a very large transaction is waiting for `readHistory` to build it.
   var wantsLongResponse: Bool { if case .wanted = longResponse { true } else { false } }
 
-  /// Returns whether a watch's next response must be built by `readHistory`, and requests that if possible.
+  /// Returns whether a watch's next transaction is so large that `readHistory` must build its response, and requests
+  /// that unless another such response is pending.
   mutating func leavesResponse(to handle: WatchHandle, in slot: Int) -> Bool {
     switch longResponse {
     case .wanted(handle), .inProgress(handle): return true

@@ -1,6 +1,5 @@
 internal import Primitives
 
-/// Producing a stream's next output.
 extension WatchStreamState {
   /// Returns the next output. `published` must have been read with the lock held, so that every event up to it is
   /// queued.
@@ -206,8 +205,8 @@ extension WatchStreamState {
     return .progress(watchID: -1, revision: published)
   }
 
-  /// Returns whether progress was requested, and every watch has been sent everything up to `published` apart from the
-  /// events in the `ready` list.
+  /// Returns whether a progress notification was requested, and every watch has been sent all events up to `published`,
+  /// apart from those already queued for sending.
   mutating func canReportProgress(_ published: Revision) -> Bool {
     guard let requested = requestedProgress, requested <= published, !slotOfID.isEmpty else {
       return false

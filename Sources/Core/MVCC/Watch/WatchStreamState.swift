@@ -29,9 +29,9 @@ struct WatchStreamState: Sendable {
   /// The state of the response for a very large transaction. Until it is sent, its watch sends nothing else.
   enum LongResponseState: Sendable {
     case none
-    /// Waiting for `readHistory` to build it.
+    /// The response is waiting for `readHistory` to build it.
     case wanted(WatchHandle)
-    /// Being built by `readHistory`.
+    /// `readHistory` is building the response.
     case inProgress(WatchHandle)
     case made(LongResponse)
   }
@@ -54,14 +54,14 @@ struct WatchStreamState: Sendable {
 
   /// The revision that a requested progress notification must reach, if one was requested.
   var requestedProgress: Revision?
-  /// An upper bound on the `first` revisions of all watches.
+  /// An upper bound on the start revisions of all watches.
   var highestFirst = Revision.zero
   var isWaitingForProgress = false
   /// The highest revision sent. Catch-up can run ahead of the published revision, and progress must never go backwards.
   var sentThrough = Revision.zero
 
   var history = HistoryRead.idle
-  /// The range matcher of the last catch-up read, if the next read can reuse it.
+  /// The index of watches by key range from the last catch-up read, if the next read can reuse it.
   var interests: Interests?
   /// The number of events for the next catch-up read.
   var sliceLength: Int
@@ -255,7 +255,7 @@ struct WatchStreamState: Sendable {
     }
   }
 
-  /// Adds a watch to the `ready` list, unless it is already there.
+  /// Adds a watch to the list of those with events to send, unless it is already there.
   mutating func listReady(_ slot: Int) {
     if slots[slot].isListedReady { return }
     slots[slot].isListedReady = true
@@ -270,8 +270,8 @@ struct WatchStreamState: Sendable {
     behind.append(handle(of: slot))
   }
 
-  /// Adds to the `idle` list the watches that requested progress notifications and were sent nothing since the last
-  /// call. Returns whether the list is non-empty.
+  /// Schedules a progress notification for each watch that requested them and was sent nothing since the last call.
+  /// Returns whether any is scheduled.
   mutating func listIdle() -> Bool {
     for slot in slots.indices where slots[slot].isLive && slots[slot].request.progressNotify {
       if slots[slot].hasSentEvents {

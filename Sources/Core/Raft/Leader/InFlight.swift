@@ -11,7 +11,7 @@ struct InFlight: Sendable {
   }
 
   private var batches: Deque<Batch> = []
-  /// The total size of the batches.
+  /// The total size of the unacknowledged batches.
   private(set) var bytes = 0
 
   var count: Int { batches.count }

@@ -2,7 +2,7 @@ internal import Primitives
 
 /// A leader's replication state for one follower: "volatile state on leaders" in figure 2 of the Raft paper.
 struct Progress: Sendable {
-  /// How entries are sent.
+  /// How the leader sends entries to the follower.
   enum State: Hashable, Sendable {
     /// The match index is unknown: send one append, and wait for its response.
     case probe
@@ -18,7 +18,7 @@ struct Progress: Sendable {
     let instance: MemberInstance
     /// An index at or after the member's demotion, once the leader has applied that.
     var demotedAt: LogIndex?
-    /// Whether the member was admitted without a demotion, because this is its first data directory.
+    /// Whether the member may vote without being demoted first, because this is its first data directory.
     var isAdmitted = false
     /// Whether the member had acknowledged entries to this leader before it lost its state.
     var hasForgottenEntries = false
@@ -27,7 +27,7 @@ struct Progress: Sendable {
   }
 
   let member: MemberID
-  /// The highest entry known to be durable on that member and equal to the leader's.
+  /// The highest entry known to be durable on the follower and equal to the leader's.
   var matchIndex: LogIndex
   /// The next entry to send.
   var nextIndex: LogIndex
@@ -36,7 +36,7 @@ struct Progress: Sendable {
   var attempt: UInt32 = 0
   /// The unacknowledged appends.
   var inFlight = InFlight()
-  /// Whether a probe is in flight.
+  /// Whether an append that probes for the match index awaits its response.
   var hasProbe = false
   /// Whether entries for this follower are being read from the log.
   var isLoading = false
@@ -123,10 +123,10 @@ struct Progress: Sendable {
     inFlight.removeAll()
   }
 
-  /// Whether the member has reported lost state, and has neither been admitted nor installed a snapshot since.
+  /// Whether the member has reported lost state, and has neither been confirmed as new nor installed a snapshot since.
   var isRecovering: Bool { recovery.map { !$0.isFinished && !$0.isAdmitted } ?? false }
 
-  /// Returns whether this leader has admitted the follower with this data directory ID.
+  /// Returns whether this leader has confirmed that this data directory is the follower's first, so that it may vote.
   func hasAdmitted(_ instance: MemberInstance) -> Bool {
     recovery.map { $0.isAdmitted && $0.instance == instance } ?? false
   }

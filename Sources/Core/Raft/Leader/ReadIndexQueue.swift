@@ -8,22 +8,22 @@ struct ReadIndexQueue: Sendable {
     case remote(MemberID, ReadContext)
   }
 
-  /// The reads that arrived after the current round started, and wait for the next one.
+  /// The reads that arrived after the current heartbeat round started, and wait for the next one.
   private(set) var waiting: [Reader] = []
-  /// The reads that the current round confirms.
+  /// The reads that the current heartbeat round confirms.
   private var current: [Reader] = []
-  /// The number of the current or last round.
+  /// The number of the current or last heartbeat round.
   private(set) var number = HeartbeatRound(rawValue: 0)
-  /// The commit index when the current round started.
+  /// The commit index when the current heartbeat round started.
   private(set) var index = LogIndex.zero
-  /// Whether a round is awaiting a quorum.
+  /// Whether a heartbeat round is awaiting responses from a quorum.
   private(set) var isInProgress = false
 
   var count: Int { waiting.count + current.count }
 
   mutating func add(_ reader: Reader) { waiting.append(reader) }
 
-  /// Starts the next round for all waiting reads.
+  /// Starts the next heartbeat round for all waiting reads.
   mutating func begin(at commit: LogIndex) {
     swap(&waiting, &current)
     number = HeartbeatRound(rawValue: number.rawValue + 1)
@@ -31,14 +31,14 @@ struct ReadIndexQueue: Sendable {
     isInProgress = true
   }
 
-  /// Finishes the current round, and returns the reads that may be served at `index`.
+  /// Finishes the current heartbeat round, and returns the reads that may be served at `index`.
   mutating func confirm() -> [Reader] {
     isInProgress = false
     defer { current.removeAll(keepingCapacity: true) }
     return current
   }
 
-  /// Removes all reads, and returns the local ones.
+  /// Removes all reads, and returns those that were not forwarded by a follower.
   mutating func removeAllLocal() -> [ReadID] {
     if count == 0 { return [] }
     let reads = (current + waiting).compactMap { reader in
@@ -51,13 +51,13 @@ struct ReadIndexQueue: Sendable {
 
 /// A follower's pending reads, batched into ReadIndex requests to the leader.
 struct ForwardedReads: Sendable {
-  /// The ID of the current request. IDs differ across restarts.
+  /// The ID of the current ReadIndex request. IDs differ across restarts.
   private(set) var context: ReadContext
-  /// The reads that the current request covers.
+  /// The reads that the current ReadIndex request covers.
   private(set) var requested: [ReadID] = []
-  /// The reads that arrived after the current request was sent, and wait for the next one.
+  /// The reads that arrived after the current ReadIndex request was sent, and wait for the next one.
   private(set) var waiting: [ReadID] = []
-  /// Ticks since the current request was first sent.
+  /// The number of ticks since the current ReadIndex request was first sent.
   var age = 0
 
   init(first: UInt64) { context = ReadContext(rawValue: first) }
@@ -67,20 +67,19 @@ struct ForwardedReads: Sendable {
 
   mutating func add(_ read: ReadID) { waiting.append(read) }
 
-  /// Starts the next request for all waiting reads.
+  /// Starts the next ReadIndex request for all waiting reads.
   mutating func begin() {
     swap(&waiting, &requested)
     context = ReadContext(rawValue: context.rawValue &+ 1)
     age = 0
   }
 
-  /// Finishes the current request, and returns the reads that it covers.
+  /// Finishes the current ReadIndex request, and returns the reads that it covers.
   mutating func confirm() -> [ReadID] {
     defer { requested.removeAll(keepingCapacity: true) }
     return requested
   }
 
-  /// Removes and returns all reads.
   mutating func removeAll() -> [ReadID] {
     if count == 0 { return [] }
     defer {

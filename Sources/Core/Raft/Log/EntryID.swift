@@ -4,7 +4,6 @@ public import Primitives
 /// paper).
 public struct EntryID: Hashable, Sendable, CustomStringConvertible {
   public var index: LogIndex
-  /// The term of the leader that appended it.
   public var term: Term
 
   public init(index: LogIndex, term: Term) {
@@ -23,7 +22,6 @@ public struct EntryID: Hashable, Sendable, CustomStringConvertible {
   public var description: String { "\(index)@\(term)" }
 }
 
-/// Describes a snapshot of the state machine.
 public struct SnapshotMetadata: Hashable, Sendable {
   /// The last entry that the snapshot contains.
   public var last: EntryID

@@ -18,7 +18,6 @@ struct RaftLog: Sendable {
   private(set) var unappliedMembership: [LogIndex]
   /// The entries from `windowFirst` to the end of the log, which include all that are not yet durable.
   private(set) var window: [LogEntry] = []
-  /// The total payload size of the entries in `window`.
   private(set) var windowBytes = 0
 
   init(_ start: RaftNode.Start) {
@@ -92,7 +91,6 @@ struct RaftLog: Sendable {
 
   // MARK: Progress
 
-  /// Marks entries as durable.
   mutating func stabilize(through index: LogIndex) {
     invariant(index <= lastIndex, "durable index \(index) is past the last entry \(lastIndex)")
     stableIndex = max(stableIndex, index)
@@ -128,7 +126,7 @@ struct RaftLog: Sendable {
     }
   }
 
-  /// Records that the owner truncated the log up to `index`.
+  /// Records that the log was compacted up to and including `index`.
   mutating func drop(through index: LogIndex) {
     invariant(index <= lastApplied, "the log was cut at \(index), \(lastApplied) are applied")
     terms.drop(through: index)

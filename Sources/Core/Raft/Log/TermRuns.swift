@@ -12,7 +12,6 @@ public struct TermRuns: Hashable, Sendable {
 
   /// The entry before the first one in the log.
   public private(set) var base: EntryID
-  /// The last entry in the log.
   public private(set) var lastIndex: LogIndex
   private var runs: [Run] = []
 

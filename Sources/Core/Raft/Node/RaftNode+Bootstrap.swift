@@ -51,7 +51,8 @@ extension RaftNode {
       take(initialMember: sender, isNormal: isNormal)
     case .hasBegun:
       bootstrap.hasBegun = true
-      // Raise the term, so that after a restart it shows that the cluster exists. No leader has a lower term than that.
+      // Raise the term, so that it shows after a restart that the cluster exists. No leader has a term below the raised
+      // one.
       if recoveryStatus == .bootstrapping, currentTerm == log.terms.base.term {
         currentTerm = currentTerm.next
       }

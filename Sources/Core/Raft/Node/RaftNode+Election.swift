@@ -66,7 +66,7 @@ extension RaftNode {
       && recoveryStatus == .normal
   }
 
-  /// Whether the state machine lacks entries that were committed.
+  /// Whether the state machine has not yet applied all entries that it was told to apply.
   private var isBehind: Bool { log.lastApplied < log.handedToApply }
 
   mutating func campaign() {
@@ -155,7 +155,7 @@ extension RaftNode {
     case .campaignNow: campaignForTransfer(of: message.from)
     case .lostState(let instance): take(instance, from: message.from, into: &effects)
     case .deposed, .demoted, .admitted: break
-    // Already handled by `receiveTermless`.
+    // `receiveTermless` has already handled these messages.
     case .bootstrap, .hasBegun, .superseded, .removalNotice, .removalNoticeAcknowledged,
       .contradicts:
       break

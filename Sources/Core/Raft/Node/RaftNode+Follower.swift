@@ -1,6 +1,5 @@
 internal import Primitives
 
-/// A follower's handling of entries and snapshots.
 extension RaftNode {
   // MARK: Entries
 

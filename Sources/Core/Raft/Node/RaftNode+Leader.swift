@@ -154,7 +154,7 @@ extension RaftNode {
       progress[slot].nextIndex = max(progress[slot].nextIndex, min(last, lastIndex).next)
       sendEntries(to: slot)
     } else {
-      // The next heartbeat response starts another attempt.
+      // Pause until the next heartbeat response, which retries the snapshot.
       progress[slot].hasProbe = true
     }
   }

@@ -48,10 +48,10 @@ extension RaftNode {
   ) {
     guard role == .leader, let slot = slot(of: member) else { return }
     if progress[slot].hasAdmitted(instance) {
-      // Repeat the admission: the member may have restarted before it persisted anything.
+      // Confirm again that the member is new and may vote: it may have restarted before it persisted anything.
       if progress[slot].matchIndex == .zero { return send(.admitted(instance), to: member) }
-      // The member has acknowledged entries since its admission, so this report is stale. But if it has stopped
-      // responding otherwise, its disk was rolled back to its initial state.
+      // The member has acknowledged entries since it was confirmed as new, so this report of lost state is stale. But
+      // if it sends no other responses, its disk was rolled back to its initial state.
       guard progress[slot].isSilent else { return }
       progress[slot].recovery = Progress.Recovery(instance: instance, hasForgottenEntries: true)
     }
@@ -60,14 +60,14 @@ extension RaftNode {
   }
 
   /// Returns whether a member has reported lost state to this leader with this data directory ID, and has neither been
-  /// admitted nor installed a snapshot since.
+  /// confirmed as new nor installed a snapshot since.
   public func isRecovering(_ member: MemberID, in instance: MemberInstance) -> Bool {
     progress.contains {
       $0.member == member && $0.isRecovering && $0.recovery?.instance == instance
     }
   }
 
-  /// Returns whether a recovering member has been neither admitted nor notified of its demotion.
+  /// Returns whether a member that reported lost state has been neither confirmed as new nor notified of its demotion.
   public func awaitsDecision(_ member: MemberID, in instance: MemberInstance) -> Bool {
     isRecovering(member, in: instance)
       && progress.contains { $0.member == member && $0.recovery?.demotedAt == nil }
@@ -105,8 +105,8 @@ extension RaftNode {
 
   // MARK: As the only other voter
 
-  /// Returns whether this member may admit another without being leader. A second voter that starts late finds no
-  /// leader, and none can be elected without its vote.
+  /// Returns whether this member may confirm another as new, and so let it vote, without being leader. A second voter
+  /// that starts late finds no leader, and none can be elected without its vote.
   ///
   /// Two voters commit nothing without each other, so this one has every committed entry, whatever the other has lost.
   /// That holds unless a committed membership change is unapplied here. There is none if this member wrote its last

@@ -1,12 +1,11 @@
 internal import Primitives
 
-/// The announcement that a removed leader must deliver before it stops.
+/// A removed leader's announcement that its removal is committed, which it must deliver before it stops.
 struct RemovalNotice: Sendable {
   /// The last committed entry when the leader stepped down. Its removal is at or before this entry.
   let committed: EntryID
   /// The voter with the longest log, which should be the next leader. Nil if the member had already stepped down.
   let successor: MemberID?
-  /// The members that have acknowledged the notice.
   var acknowledgedBy: [MemberID] = []
 }
 

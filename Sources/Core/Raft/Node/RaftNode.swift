@@ -11,7 +11,7 @@ public import Primitives
 public struct RaftNode: Sendable {
   public enum Role: Hashable, Sendable {
     case follower
-    /// Runs a pre-vote before incrementing its term.
+    /// The member runs a pre-vote before it increments its term.
     case preCandidate
     case candidate
     case leader
@@ -20,9 +20,11 @@ public struct RaftNode: Sendable {
   /// Whether a member is known to have all of its earlier votes and acknowledged entries.
   public enum RecoveryStatus: Hashable, Sendable {
     case normal
-    /// The member may have forgotten votes or acknowledged entries, and waits for a leader to admit or demote it.
+    /// The member may have forgotten votes or acknowledged entries, and waits for a leader to confirm it as new or
+    /// demote it.
     case recovering
-    /// Like `recovering`, but the cluster may not exist yet, so a majority of new initial members is also enough.
+    /// The member is new and the cluster may not exist yet. It waits for a leader, or a majority of new initial
+    /// members.
     case bootstrapping
   }
 
@@ -33,7 +35,6 @@ public struct RaftNode: Sendable {
     public var terms: TermRuns
     /// The indexes of the membership changes in the log. Applied ones may be included.
     public var membershipEntries: [LogIndex]
-    /// The last entry that the state machine has applied.
     public var appliedIndex: LogIndex
     /// The ID of this member's data directory.
     public var instance: MemberInstance
@@ -69,7 +70,7 @@ public struct RaftNode: Sendable {
   public internal(set) var votedFor: MemberID
   /// The ID of this member's data directory. It changes when the disk is replaced.
   public let instance: MemberInstance
-  /// Unless this is `normal`, the member neither votes nor acknowledges entries.
+  /// Whether the member may have lost state. Unless this is `normal`, it neither votes nor acknowledges entries.
   public internal(set) var recoveryStatus: RecoveryStatus
 
   var log: RaftLog
@@ -160,17 +161,13 @@ public struct RaftNode: Sendable {
   public var hasUnappliedMembership: Bool { !log.unappliedMembership.isEmpty }
   /// The first membership change in the log that is not applied.
   public var nextMembershipIndex: LogIndex? { log.unappliedMembership.first }
-  /// The highest entry known to be committed.
   public var commitIndex: LogIndex { log.commitIndex }
-  /// The highest entry that the state machine has applied.
   public var lastApplied: LogIndex { log.lastApplied }
   /// The last entry of the log, durable or not.
   public var lastIndex: LogIndex { log.lastIndex }
-  /// The last entry's index and term.
   public var lastEntry: EntryID { log.last }
   /// The last durable entry.
   public var stableIndex: LogIndex { log.stableIndex }
-  /// The terms of all entries in the log.
   public var terms: TermRuns { log.terms }
 
   /// The entries that are not known to be durable, in order; they end at `lastIndex`.

@@ -22,7 +22,7 @@ extension Command {
     case revokeLease = 6
     case checkpointLeases = 7
     case alarm = 16
-    /// Member attributes from releases before feature levels.
+    /// Member attributes without a feature level, as earlier releases wrote them.
     case unleveledAttributes = 17
     case leaseExpire = 18
     case memberPeerURLs = 19

@@ -8,13 +8,12 @@ public import Raft
 public enum Command: Hashable, Sendable {
   /// A change of keys or leases.
   case store(StoreCommand)
-  /// Raises or clears an alarm.
   case alarm(AlarmAction, MemberID, AlarmKind)
-  /// Records a member's name, client URLs and supported feature level.
+  /// Records a member's name, its client URLs, and the newest data format version that it supports.
   case memberAttributes(MemberID, name: String, clientURLs: [String], level: FeatureLevel)
-  /// Records a member's first data directory ID or, with `takesPart`, that it has started to vote and accept entries.
+  /// Records a member's first data directory ID or, if `takesPart` is true, that it has started to vote and accept
+  /// entries.
   case memberInstance(MemberID, MemberInstance, takesPart: Bool)
-  /// Updates a member's peer URLs.
   case memberPeerURLs(MemberID, [String])
   /// Changes users or roles, or enables or disables authentication.
   case access(AccessChange)
@@ -38,7 +37,6 @@ public enum MembershipChange: Hashable, Sendable {
   /// Adds a voter or a learner. The ID of a removed member must not be reused.
   case add(ClusterMember)
   case remove(MemberID)
-  /// Promotes a learner to a voter.
   case promote(MemberID)
   /// Temporarily demotes a voter whose new data directory may lack its earlier votes and log.
   case demote(MemberID, MemberInstance)
@@ -71,7 +69,6 @@ public enum AlarmKind: UInt8, CaseIterable, Hashable, Sendable {
   case corrupt = 2
 }
 
-/// An active alarm.
 public struct Alarm: Hashable, Comparable, Sendable {
   public var member: MemberID
   public var kind: AlarmKind

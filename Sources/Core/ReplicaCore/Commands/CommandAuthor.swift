@@ -1,6 +1,6 @@
 public import Access
 
-/// The originator of a command.
+/// The user or member that proposed a command.
 public enum CommandAuthor: Hashable, Sendable {
   /// No authenticated user: authentication was disabled, or the leader proposed the entry on a timer.
   case unknown

@@ -8,7 +8,7 @@ public struct Envelope: Hashable, Sendable {
 
   /// The member that received the client's request.
   public var origin: MemberID
-  /// The request number on the origin member.
+  /// The number that the forwarding member assigned to the request.
   public var number: UInt64
 
   public init(origin: MemberID, number: UInt64) {
@@ -16,7 +16,7 @@ public struct Envelope: Hashable, Sendable {
     self.number = number
   }
 
-  /// Returns the payload with this envelope prepended. Cost: one copy.
+  /// Returns the payload with this forwarding header prepended. Cost: one copy.
   public func around(_ payload: Bytes) -> Bytes {
     var writer = ByteWriter(capacity: payload.count + 21)
     writer.append(Self.version)

@@ -32,13 +32,10 @@ public enum ProposalError: Error, Hashable, Sendable {
   case memberExists
   /// The change would leave no voter, promote a voter, or reuse the ID of a removed member.
   case invalidMembership
-  /// A member has one of these peer URLs already.
   case peerURLExists
-  /// The member to promote is not a learner.
   case notLearner
   /// The learner has not caught up with the leader yet.
   case learnerNotReady
-  /// The cluster already has the maximum number of learners.
   case tooManyLearners
   /// Too few of the voting members have started for the change to be safe.
   case notEnoughStarted

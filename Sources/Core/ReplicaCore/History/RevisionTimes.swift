@@ -4,8 +4,9 @@ public import Primitives
 
 /// When revisions were written, by the leader's wall clock.
 ///
-/// The table is built from time marks in the log, so it is the same on all members and survives restarts. In the
-/// engine's meta table each span is `replica/time/FIRST` with the value `START END`, all 64 bits, big-endian.
+/// The leader logs its clock in timestamp entries (time marks), so the times are the same on all members and survive
+/// restarts. In the engine's meta table each span is `replica/time/FIRST` with the value `START END`, all 64 bits,
+/// big-endian.
 public struct RevisionTimes: Hashable, Sendable {
   /// The revisions from `first` up to the next span's `first`, all proposed between `start` and `end`.
   struct Span: Hashable, Sendable {
@@ -14,7 +15,7 @@ public struct RevisionTimes: Hashable, Sendable {
     var end: WallTime
   }
 
-  /// How long a time mark covers new revisions. The leader logs a new mark before any later write.
+  /// The resolution of revision times. The leader logs a new timestamp before a write if the last one is this old.
   static let resolutionNanoseconds: Int64 = 100_000_000
   /// The number of time spans at which old ones are merged. Constant writes reach it in 109 minutes without compaction.
   static let spansMax = 65_536
@@ -24,12 +25,12 @@ public struct RevisionTimes: Hashable, Sendable {
   private static let clockProbation = Duration.seconds(3_600)
   private static let keyPrefix = Bytes("replica/time/".utf8)
 
-  /// The time spans, in order of revision and time. One at revision 0 covers everything before the first time mark.
+  /// The time spans, in order of revision and time. One at revision 0 covers everything before the first logged
+  /// timestamp.
   private(set) var spans: [Span] = []
 
   public init() {}
 
-  /// Loads the revision times that are stored in an engine.
   init(_ engine: any Engine) throws(ReplicaError) {
     var isDamaged = false
     do throws(EngineError) {
@@ -75,7 +76,7 @@ public struct RevisionTimes: Hashable, Sendable {
     return low
   }
 
-  /// Returns whether a write at `now` needs a new time mark in the log.
+  /// Returns whether the leader must log a new timestamp before a write at `now`.
   static func needsMark(at now: WallTime, last: WallTime?) -> Bool {
     guard let last else { return true }
     return now < last || now.nanoseconds - resolutionNanoseconds >= last.nanoseconds

@@ -2,7 +2,7 @@ public import Environment
 public import Primitives
 internal import Synchronization
 
-/// The store's timeline and the times of its revisions. The replica writes them, and any thread may read them.
+/// The ID of the store's history and the write times of its revisions. The replica writes them; any thread may read.
 public final class StoreHistory: Sendable {
   let id = Mutex<TimelineID?>(nil)
   let times = Mutex(RevisionTimes())

@@ -8,7 +8,7 @@ struct Timeline: Hashable, Sendable {
   private static let idKey = Bytes("replica/timeline".utf8)
   private static let forkKey = Bytes("replica/fork".utf8)
 
-  /// The timeline ID, or nil until a leader has assigned one.
+  /// The random ID of the store's history, or nil until a leader has assigned one.
   var id: TimelineID?
   /// The last log entry of the old history, after a restore or `--force-new-cluster`.
   ///
@@ -21,7 +21,7 @@ struct Timeline: Hashable, Sendable {
     forkIndex = try Self.number(Self.forkKey, in: engine).map { LogIndex($0) }
   }
 
-  /// Applies the log entry that starts a timeline.
+  /// Applies the log entry that assigns a new ID to the store's history.
   mutating func start(_ id: TimelineID, at index: LogIndex, into batch: inout EngineBatch) {
     self.id = id
     Self.put(id.rawValue, key: Self.idKey, into: &batch)

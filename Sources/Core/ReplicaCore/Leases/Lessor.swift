@@ -16,7 +16,7 @@ struct Lessor {
     case notFound
     /// The lease's checkpoint must be cleared first, or a restart would shorten its TTL again.
     case checkpointed
-    /// The lease has its full TTL again.
+    /// The lease was reset to its full TTL.
     case renewed(seconds: Int64)
   }
 
@@ -99,7 +99,6 @@ struct Lessor {
     }
   }
 
-  /// Removes a revoked lease.
   mutating func remove(_ id: LeaseID) {
     if leases.removeValue(forKey: id)?.isExpiring == true { expiring -= 1 }
     // Rebuild a queue when its stale entries outnumber the valid ones.
@@ -119,7 +118,8 @@ struct Lessor {
   }
 
   /// Resets a lease to its full TTL, unless its checkpoint must be cleared first. Pass `removes` if the caller will
-  /// then propose that. No new checkpoint is taken until it is applied, or a crash could undo the waiting renewal.
+  /// then propose clearing it. No new checkpoint is taken until that is applied, or a crash could undo the waiting
+  /// renewal.
   mutating func renew(_ id: LeaseID, now: MonotonicTime, removes: Bool = false) -> Renewal {
     guard let index = leases.index(forKey: id) else { return .notFound }
     let lease = leases.values[index]

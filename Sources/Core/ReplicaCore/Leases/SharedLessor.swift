@@ -7,9 +7,7 @@ internal import Synchronization
 /// If the leader is the only voter, the thread that receives a keep-alive renews the lease directly. Otherwise renewals
 /// go through the replica, which first confirms its leadership with a quorum.
 public final class SharedLessor: Sendable {
-  /// The result of a direct renewal.
   public enum Renewal: Hashable, Sendable {
-    /// The lease has its full TTL again.
     case renewed(seconds: Int64)
     /// The lease does not exist, or has expired.
     case notFound
@@ -59,7 +57,6 @@ public final class SharedLessor: Sendable {
     withClock { $0.deadlines }.sorted().map(\.lease)
   }
 
-  /// Runs `body` with the lessor under the lock.
   func withClock<Result>(_ body: (inout Lessor) -> Result) -> Result {
     state.withLock { body(&$0.clock) }
   }

@@ -51,7 +51,7 @@ public final class BootstrapGate: Sendable {
         case .bootstrap where others.contains(message.from) && !isOpen.load(ordering: .relaxed):
           state.messages[message.from] = message
           state.mismatched.remove(message.from)
-          // Without a majority Raft cannot bootstrap, so deliver the message. Raft then reports who is missing.
+          // Without a majority Raft cannot bootstrap, so deliver the message. Raft then reports the missing members.
           if !isMajority(state.messages.count), state.mismatched.isEmpty { passed.append(message) }
         case .hasBegun, .append, .heartbeat, .snapshot:
           // The cluster already exists, so stop holding messages.

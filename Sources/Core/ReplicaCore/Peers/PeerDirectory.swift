@@ -77,8 +77,8 @@ public struct PeerDirectory: Sendable {
   public func verdict(on peer: PeerIntroduction) -> PeerVerdict {
     let isVerified = sharesHistory(with: peer)
     let isForeign = !isVerified && peer.hasHistory
-    // A removal applies only to a peer with the same history, which `--force-new-cluster` keeps despite a new timeline
-    // ID.
+    // Report a removal only to a peer whose data has the same origin. After `--force-new-cluster` the timeline IDs
+    // differ, but a shared data directory ID still proves that origin.
     if removed.contains(peer.member), !isForeign || sharesInstance(with: peer) { return .removed }
     if isForeign { return .otherHistory }
     guard isListed(peer.member) || introduced.contains(where: { $0.member == peer.member }) else {

@@ -15,7 +15,7 @@ public struct PeerIntroduction: Hashable, Sendable {
   /// Clients never see these IDs, so knowing one proves membership. The timeline ID is public, and proves nothing.
   public var recordedInstances: [MemberInstance]?
 
-  /// The default arguments match what an earlier release sends.
+  /// Creates handshake data. The default arguments match what an earlier release sends.
   public init(
     member: MemberID, instance: MemberInstance = .unknown, timeline: TimelineID? = nil,
     peerURLs: [String] = [], recordedInstances: [MemberInstance]? = nil
@@ -27,7 +27,7 @@ public struct PeerIntroduction: Hashable, Sendable {
     self.recordedInstances = recordedInstances
   }
 
-  /// Whether the sender has data that identifies its history.
+  /// Whether the sender has a timeline ID or recorded data directory IDs, which identify the origin of its data.
   var hasHistory: Bool { timeline != nil || recordedInstances?.isEmpty == false }
 }
 
@@ -35,7 +35,7 @@ public struct PeerIntroduction: Hashable, Sendable {
 public enum PeerVerdict: Hashable, Sendable {
   /// All messages are accepted.
   case accepted
-  /// The sender has not shown yet that it shares this member's history, so it may not act as a leader.
+  /// The sender has not yet proved that its data has the same origin as this member's, so it may not act as a leader.
   case unverified
   /// Rejected: the sender was removed from the cluster.
   case removed
@@ -44,7 +44,6 @@ public enum PeerVerdict: Hashable, Sendable {
   /// Rejected: the sender's data comes from another bootstrap or restore under the same cluster ID.
   case otherHistory
 
-  /// Whether the connection is rejected.
   public var isRefusal: Bool { self != .accepted && self != .unverified }
 
   /// Returns whether a message from the sender may be passed to Raft.

@@ -6,7 +6,6 @@ internal import Primitives
 internal import Raft
 internal import WriteAheadLog
 
-/// Applying committed entries to the replicated state.
 extension Replica {
   /// The maximum size of the entries that the startup replay reads at once.
   private static let replayBytes = 4 * 1024 * 1024
@@ -188,7 +187,7 @@ extension Replica {
       }
       clusterChanged(into: &effects)
       stepNode(.reconfigured(cluster.raftConfiguration), into: &effects)
-      // A member that waits for admission is notified in the next step.
+      // Track the member as recovering, so that the next step notifies it that it may vote.
       if isServing, !takesPart { note(member, recovering: instance) }
       return .success(.memberUpdated)
     case .memberPeerURLs(let member, let peerURLs):
@@ -219,7 +218,7 @@ extension Replica {
     _ change: StoreCommand, by author: CommandAuthor = .unknown, at index: LogIndex,
     into effects: inout [ReplicaEffect]
   ) -> Result<StoreResult, StoreError> {
-    // Earlier releases do not record lease owners.
+    // Record the lease's owner only if all members support that: earlier releases do not.
     let user = cluster.level >= .instances ? author.caller?.user.bytes ?? [] : []
     let result = store.apply(change, at: index, for: user)
     switch result {

@@ -31,7 +31,6 @@ struct ForwardedRequests {
 
   var count: Int { requests.count }
 
-  /// Adds a request and returns its number.
   mutating func add(_ request: Request) -> UInt64 {
     next &+= 1
     requests[next] = request

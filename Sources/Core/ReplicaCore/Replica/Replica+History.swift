@@ -5,7 +5,7 @@ internal import Primitives
 internal import Raft
 internal import Synchronization
 
-/// Timelines and time marks (ADR 17).
+/// Assigning an ID to the store's history, and logging the times of its revisions (ADR 17).
 extension Replica {
   /// The revision bump after a restore if the wall clock is implausible.
   private static let fallbackJump: Int64 = 1_000_000_000
@@ -45,7 +45,7 @@ extension Replica {
     history.id.withLock { $0 = id }
   }
 
-  /// Returns the time mark that must be logged before a batch of commands, if one is due.
+  /// Returns the timestamp entry that the leader must log before a batch of commands, if one is due.
   func takeTimeMark(before commands: some Sequence<Command>) -> Command? {
     guard let wallTime, RevisionTimes.needsMark(at: wallTime, last: lastTimeMark),
       cluster.level >= .timelines, commands.contains(where: \.mayMakeRevision)
@@ -75,7 +75,7 @@ extension Replica {
       if $0.spans.isEmpty { $0.mark(WallTime(nanoseconds: 0), after: revision, into: &unused) }
       $0.mark(time, after: revision, into: &unused)
     }
-    // Until the log has time marks, estimate the times of revisions from this member's wall clock.
+    // Until the log has timestamp entries, estimate the times of revisions from this member's wall clock.
     if !hasReplicatedTimes, let wallTime {
       history.times.withLock { $0.mark(wallTime, after: revision, into: &unused) }
     }

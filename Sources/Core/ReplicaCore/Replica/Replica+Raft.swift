@@ -4,7 +4,6 @@ internal import Primitives
 public import Raft
 internal import WriteAheadLog
 
-/// Executing Raft's effects.
 extension Replica {
   /// Passes an event to Raft, and executes the resulting effects until there are no more.
   func stepRaft(_ event: Raft.Event, into effects: inout [ReplicaEffect]) {
@@ -128,8 +127,8 @@ extension Replica {
     effects.append(.prepareLog(.segment(work)))
   }
 
-  /// Schedules a write of the sync mark, which records how much of the WAL is durable. It runs on another thread, so
-  /// that client writes do not wait for it, one second after the mark becomes stale unless `atOnce` is set.
+  /// Schedules a write of the file that records how far the log is synced. It runs on another thread, so that client
+  /// writes do not wait for it, one second after the file becomes stale unless `atOnce` is set.
   func markLog(atOnce: Bool = false, into effects: inout [ReplicaEffect]) {
     guard log.hasUnmarkedSync, !hasFailed else {
       nextMark = nil

@@ -7,7 +7,7 @@ struct PendingReads {
   /// What to do once the read index is applied.
   enum Purpose {
     case read(RequestID)
-    /// A renewal needs confirmation too: a deposed leader must not tell a client that its lease was extended.
+    /// A lease renewal, which needs a quorum too: a deposed leader must not tell a client that its lease was extended.
     case renewal(RequestID, LeaseID)
 
     var request: RequestID {
@@ -20,7 +20,7 @@ struct PendingReads {
   private var lastID: UInt64 = 0
   private var waiting: [ReadID: Purpose] = [:]
   private var confirmed: [(index: LogIndex, deadline: MonotonicTime, purposes: [Purpose])] = []
-  /// The confirmed renewals that are ready to execute.
+  /// The lease renewals that are ready to execute, because a quorum has confirmed the leader.
   var renewals: [(request: RequestID, lease: LeaseID)] = []
 
   /// Adds a request, and returns the read ID to pass to Raft.

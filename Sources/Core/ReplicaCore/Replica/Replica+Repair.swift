@@ -31,9 +31,9 @@ public enum DamageRepair: Hashable, Sendable {
   }
 }
 
-/// The leader's handling of members that may have lost their state. A member that never participated is admitted. Any
-/// other is demoted, receives a snapshot, and is promoted again once it has caught up. Learners that were added for
-/// automatic promotion are promoted in the same way.
+/// The leader's handling of members that may have lost their state. A member that has never voted or acknowledged
+/// entries may vote at once. Any other is demoted, receives a snapshot, and is promoted again once it has caught up.
+/// Learners that were added for automatic promotion are promoted in the same way.
 extension Replica {
   /// A member within this many entries of the leader's commit index counts as caught up.
   private static let caughtUpEntries: UInt64 = 16
@@ -76,7 +76,7 @@ extension Replica {
     proposeRepair(.promote(member.id), into: &effects)
   }
 
-  /// Admits the second of two voters if it has never participated, because no leader can be elected without it.
+  /// Lets the second of two voters vote if it has never participated, because no leader can be elected without it.
   private func admitSecondVoter(into effects: inout [ReplicaEffect]) {
     for (member, instance) in recoveringMembers where node.canAdmitAsCandidate(member) {
       guard let known = cluster.member(member), !hasParticipated(known) else { continue }
@@ -85,7 +85,7 @@ extension Replica {
   }
 
   /// Whether the only other voter has acknowledged nothing to this leader. A membership change could then not commit.
-  /// It would stay in the log, and after a restart prevent this member from admitting the other.
+  /// It would stay in the log, and after a restart prevent this member from confirming the other as new.
   var awaitsSecondVoter: Bool {
     let voters = cluster.voters
     return voters.count == 2

@@ -43,7 +43,7 @@ extension Replica {
 
   /// The approximate overhead that a put adds to the quota, besides its key and value.
   private static let recordOverheadBytes: Int64 = 32
-  /// The minimum number of bytes that cleanup transactions may add to a full store.
+  /// The minimum number of bytes that transactions which finish deleting objects may add to a store that is over quota.
   private static let cleanupBytesMin: Int64 = 16 << 20
 
   func take(_ requests: [ReplicaRequest], into effects: inout [ReplicaEffect]) {
@@ -51,7 +51,7 @@ extension Replica {
     var forwards: [ForwardedProposal] = []
     admission.entries.reserveCapacity(requests.count)
     admission.origins.reserveCapacity(requests.count)
-    // Read this once: each access copies the node.
+    // Read `acceptsProposals` only once: each access copies the Raft node.
     let takesCommands = node.acceptsProposals
     // Computed once per batch, because listing a million leases is slow.
     var listed: [LeaseID]?
@@ -112,7 +112,7 @@ extension Replica {
     return acceptsMembershipChange && !admission.changesMembership
   }
 
-  /// Executes renewals for which a quorum has confirmed leadership.
+  /// Executes the lease renewals for which a quorum has confirmed leadership.
   func renew(
     _ renewals: [(request: RequestID, lease: LeaseID)], into effects: inout [ReplicaEffect]
   ) {
@@ -255,7 +255,8 @@ extension Replica {
     configuration.quotaCountsHistory ? store.logicalBytes : store.liveBytes
   }
 
-  /// Bounds what cleanup transactions add to a full store, so that a client cannot use them to fill the disk.
+  /// Rejects a transaction that is a step of a deletion, if such transactions have already added too much to a store
+  /// that is over quota. Otherwise a client could use them to fill the disk.
   private func refusal(ofCleanup proposal: Proposal, _ admission: inout Admission) -> ProposalError?
   {
     let (used, size) = (usedBytes, Int64(proposal.payload.count))

@@ -48,9 +48,9 @@ public final class Replica {
   }
   /// The replicated users and roles.
   public let access: AccessStore
-  /// The replicated timeline ID, and the times at which revisions were written.
+  /// The replicated ID of the store's history, and the times at which revisions were written.
   public let history: StoreHistory
-  /// The wall clock time, which the owner sets before each step. If nil, no time marks or timeline IDs are proposed.
+  /// The wall clock time, which the owner sets before each step. If nil, no timestamps or timeline IDs are proposed.
   public var wallTime: WallTime?
   /// The lease timers, which run while this member is the leader.
   public let leases: SharedLessor
@@ -95,18 +95,18 @@ public final class Replica {
   /// The bytes appended to the log since startup.
   var appendedBytes = 0
   var nextPreparation = MonotonicTime(nanoseconds: 0)
-  /// When the log's sync mark must next be written, or nil if it is up to date.
+  /// When the file that records the log's synced position must next be written, or nil if it is up to date.
   var nextMark: MonotonicTime?
   /// Whether a proposal to raise or clear the NOSPACE alarm is pending.
   var hasQuotaProposal = false
   /// The size of the largest put rejected since the alarm was raised. That much must be free to clear it.
   var refusedBytes: Int64 = 0
-  /// The lowest quota usage at a cleanup transaction since the store became full. Their growth is measured from it.
+  /// The lowest quota usage seen since the store became full, from which the growth by `Command.cleanup` is measured.
   var cleanupBaseBytes = Int64.max
   var timeline: Timeline
-  /// Whether this leader has proposed a timeline that is not applied yet.
+  /// Whether this leader has proposed a new ID for the store's history that is not applied yet.
   var hasTimelineProposal = false
-  /// The last time mark that this leader has proposed.
+  /// The last timestamp that this leader has proposed for dating revisions.
   var lastTimeMark: WallTime?
   /// Whether `history` has times from the log, and not this member's estimates.
   var hasReplicatedTimes: Bool
@@ -150,7 +150,7 @@ public final class Replica {
       leases: SharedLessor(checkpointInterval: configuration.leaseCheckpointInterval))
   }
 
-  /// Creates the successor of a replica that ended with `installSnapshot`. It reloads users and roles from the
+  /// Creates the replica that replaces one that emitted `installSnapshot`. It reloads users and roles from the
   /// snapshot.
   public convenience init(
     following last: Replica, configuration: ReplicaConfiguration
@@ -227,7 +227,6 @@ public final class Replica {
   /// nil if it is not waiting.
   public var awaited: [MemberID]? { node.awaited }
   public var role: RaftNode.Role { node.role }
-  /// The terms of the entries in the log.
   public var logTerms: TermRuns { node.terms }
   /// Returns the log entries from `first` on, for checks in tests.
   package func logEntries(from first: LogIndex) throws(LogError) -> [LogEntry] {
@@ -239,7 +238,6 @@ public final class Replica {
   package var acceptsMembershipChange: Bool {
     isServing && node.acceptsMembershipChange && !awaitsSecondVoter
   }
-  /// Whether the log has a membership change that is not applied.
   package var hasUnappliedMembership: Bool { node.hasUnappliedMembership }
   /// Whether this removed leader is still waiting for a quorum to acknowledge its removal.
   package var isAnnouncingRemoval: Bool { node.isAnnouncingRemoval }
@@ -255,7 +253,7 @@ public final class Replica {
     return index <= node.lastApplied
   }
 
-  /// Whether a read confirmation is waiting for other members.
+  /// Whether linearizable reads are waiting for other members to confirm the read index.
   public var awaitsReads: Bool { node.awaitsReads }
 
   /// Whether the group has other members, so that ticks are needed.

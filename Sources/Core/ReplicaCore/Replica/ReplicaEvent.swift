@@ -19,7 +19,6 @@ public struct Proposal: Sendable {
   /// The encoded command, with the identity of its proposer.
   public var payload: Bytes { content.payload }
 
-  /// Whether the command adds, removes or promotes a member.
   var changesMembership: Bool { content.changesMembership }
   /// Whether the command may increase the store's size.
   var mayGrow: Bool { content.mayGrow }
@@ -66,7 +65,6 @@ public enum ReplicaRequest: Sendable {
   case read(RequestID)
 }
 
-/// The response to a `ReplicaRequest`.
 public enum ReplicaResponse: Sendable {
   case command(CommandResult)
   case leaseRenewed(seconds: Int64)
@@ -87,7 +85,7 @@ public enum ReplicaEvent: Sendable {
   case timer(MonotonicTime)
   /// The engine has flushed all entries up to this index.
   case engineFlushed(through: LogIndex)
-  /// A lazy range deletion has written all its tombstones (`Store.writeTombstones`), so more events can be published.
+  /// A large range deletion has written all its tombstones (`Store.writeTombstones`), so more events can be published.
   case deletionsWritten
   /// One tick of Raft's logical clock. A group of one member needs none.
   case tick(MonotonicTime)
@@ -119,8 +117,8 @@ public enum ReplicaEffect: Sendable {
   /// Write to the engine, flush it, and report with `engineFlushed`, so that the log can be truncated. Not repeated
   /// until then.
   case flushEngine
-  /// Run this once, off the replica thread. It preallocates the next log segment or writes the sync mark. Only the
-  /// latest of each kind matters.
+  /// Run this once, off the replica thread. It preallocates the next log segment, or records how far the log is synced.
+  /// Only the latest of each kind matters.
   case prepareLog(LogMaintenance)
   /// Send these to other members. Any state that they depend on is already durable.
   case send([Message])
@@ -136,7 +134,7 @@ public enum ReplicaEffect: Sendable {
   /// Emitted once per data directory.
   case superseded(MemberID)
   /// The member has lost durable state, for the given reason. It must restart with an empty log, an engine initialized
-  /// by `ClusterTable.bootstrap(joining:as:into:)`, and a new instance. This replica does nothing more.
+  /// by `ClusterTable.bootstrap(joining:as:into:)`, and a new data directory ID. This replica does nothing more.
   case reinitialize(String)
   /// This member and another have committed different entries from the given index on. Neither overwrites the other:
   /// alert an operator. May be repeated.
@@ -192,12 +190,12 @@ public struct ReplicaConfiguration: Sendable {
   public var leaseCheckpointInterval = Duration.seconds(300)
   /// The maximum number of learners, enforced while this member is the leader.
   public var learnersMax = Int.max
-  /// The highest feature level that this member's release supports.
+  /// The newest version of the log and state formats that this member's release supports.
   public var level = FeatureLevel.newest
   /// Whether membership changes in the log are ignored, for `--force-new-cluster`.
   public var ignoresMembership = false
 
-  /// The defaults match etcd's.
+  /// Creates a configuration whose defaults match etcd's.
   public init(
     member: MemberID, quotaBytes: Int64 = ReplicaLimits.quotaBytes, snapshotCount: UInt64 = 10_000,
     snapshotLogBytes: Int = 64 * 1024 * 1024, catchUpEntries: UInt64 = 5_000,
@@ -226,7 +224,6 @@ public enum ReplicaError: Error, Hashable, Sendable {
   case unreadableClusterState
   /// The engine's users and roles are unreadable, or of a later release.
   case unreadableAccessState
-  /// The member is not in its own member list.
   case notAMember(MemberID)
   /// The cluster's feature level is higher than this release supports.
   case tooOld(FeatureLevel, cluster: FeatureLevel)
@@ -235,7 +232,6 @@ public enum ReplicaError: Error, Hashable, Sendable {
   /// The engine could not be read.
   case engine(String)
 
-  /// Returns the error message for a release that is too old for the cluster.
   public static func describe(tooOld level: FeatureLevel, cluster: FeatureLevel) -> String {
     "the cluster has reached feature level \(cluster), and this release knows level \(level) at most; run the "
       + "release that the other members run"

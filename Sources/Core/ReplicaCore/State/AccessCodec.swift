@@ -15,7 +15,6 @@ public enum AccessCodec {
     return writer.bytes
   }
 
-  /// Encodes an `authpb.Role`.
   public static func encode(_ role: Role) -> Bytes {
     var writer = ByteWriter(capacity: 96)
     writer.appendBytesField(1, role.name.bytes)
@@ -35,7 +34,6 @@ public enum AccessCodec {
     }
   }
 
-  /// Reads an `authpb.User`.
   public static func user(_ encoded: Bytes) throws(DecodingError) -> User {
     var reader = ByteReader(encoded)
     var (name, hash): (Bytes, Bytes) = ([], [])
@@ -63,7 +61,6 @@ public enum AccessCodec {
     return User(name: AccessName(name), passwordHash: hasNoPassword ? nil : hash, roles: roles)
   }
 
-  /// Reads an `authpb.Role`.
   public static func role(_ encoded: Bytes) throws(DecodingError) -> Role {
     var reader = ByteReader(encoded)
     var name: Bytes = []

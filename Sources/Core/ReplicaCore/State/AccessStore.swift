@@ -35,7 +35,6 @@ public final class AccessStore: Sendable {
     state.withLock { ($0.user(name), $0.revision) }
   }
 
-  /// A copy of the current state.
   public var snapshot: AccessState { state.withLock { $0 } }
 
   public func user(_ name: AccessName) -> User? { state.withLock { $0.user(name) } }

@@ -64,7 +64,6 @@ public enum AccessTable {
       })
   }
 
-  /// Reads the users and roles of an engine snapshot.
   public static func load(_ engine: any EngineSnapshot) throws(ReplicaError) -> AccessState {
     try load(
       value: { (key) throws(EngineError) in try engine.value(.meta, key) },

@@ -26,9 +26,7 @@ extension ClusterState {
     return writer.bytes
   }
 
-  /// Decodes a state.
-  ///
-  /// - Throws: `DecodingError` for any bytes that are not a state of a known version.
+  /// Decodes a cluster state, and throws if the bytes are malformed or have an unknown version.
   public static func decode(_ bytes: Bytes) throws(DecodingError) -> ClusterState {
     var reader = ByteReader(bytes)
     let version = try reader.readByte()

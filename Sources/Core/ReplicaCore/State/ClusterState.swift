@@ -12,7 +12,7 @@ public struct ClusterMember: Hashable, Sendable {
   public var isLearner: Bool
   /// The highest feature level that the member's release supports. Unknown until it has started for the first time.
   public internal(set) var level = FeatureLevel.unknown
-  /// The ID of the member's data directory. Responses from other instances are ignored. Unknown until the member
+  /// The ID of the member's data directory. Responses with another ID are ignored. Unknown until the member
   /// participates, and below feature level `instances`.
   public internal(set) var instance = MemberInstance.unknown
   /// Whether the member may have voted or acknowledged entries, which a new data directory would lack.
@@ -43,8 +43,8 @@ public struct ClusterState: Hashable, Sendable {
   public private(set) var members: [ClusterMember]
   /// The active alarms, sorted.
   public private(set) var alarms: [Alarm]
-  /// The highest feature level that all members have supported at some time. It never decreases, because written data
-  /// stays.
+  /// The highest data format version that all members have supported at some time. It never decreases, because written
+  /// data stays.
   public private(set) var level: FeatureLevel
   /// The last `ReplicaLimits.removedMembers` removed members, in order of removal. One that restarts with its old data
   /// is notified of its removal.
@@ -70,10 +70,8 @@ public struct ClusterState: Hashable, Sendable {
 
   public func member(_ id: MemberID) -> ClusterMember? { members.first { $0.id == id } }
 
-  /// Returns whether any member has an active alarm of a kind.
   public func hasAlarm(_ kind: AlarmKind) -> Bool { alarms.contains { $0.kind == kind } }
 
-  /// Returns whether a member has an active alarm of a kind.
   public func hasAlarm(_ kind: AlarmKind, of member: MemberID) -> Bool {
     alarms.contains(Alarm(member: member, kind: kind))
   }
@@ -162,7 +160,7 @@ public struct ClusterState: Hashable, Sendable {
     return nil
   }
 
-  /// Records removed members.
+  /// Adds member IDs to the list of removed members.
   mutating func noteRemoved(_ gone: [MemberID]) {
     removed = (removed + gone).suffix(ReplicaLimits.removedMembers)
   }

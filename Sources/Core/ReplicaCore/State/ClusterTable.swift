@@ -32,7 +32,7 @@ public enum ClusterTable {
     batch.put(.meta, key: initialMemberKey, value: [])
   }
 
-  /// Clears the initial-member marker, once the member has applied an entry.
+  /// Deletes `initialMemberKey`, once the member has applied its first entry.
   static func forgetBootstrap(_ batch: inout EngineBatch) {
     batch.delete(.meta, key: initialMemberKey)
   }
@@ -118,7 +118,6 @@ public enum ClusterTable {
     try load { (key) throws(EngineError) in try engine.value(.meta, key) }
   }
 
-  /// Reads the cluster state and applied term of an engine snapshot.
   static func load(
     _ snapshot: any EngineSnapshot
   ) throws(ReplicaError) -> (state: ClusterState, term: Term) {

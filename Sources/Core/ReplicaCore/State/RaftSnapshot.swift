@@ -20,7 +20,6 @@ public struct RaftSnapshotChunk: Hashable, Sendable {
     checksum = Self.checksum(number, isLast, content)
   }
 
-  /// Whether the checksum matches.
   public var isIntact: Bool { checksum == Self.checksum(number, isLast, content) }
 
   private static func checksum(_ number: UInt32, _ isLast: Bool, _ content: Bytes) -> UInt32 {
@@ -87,7 +86,6 @@ public enum RaftSnapshotError: Error, Hashable, Sendable {
   case outOfOrder(expected: UInt32, found: UInt32)
   /// A chunk fails its checksum, or cannot be decoded.
   case damaged(chunk: UInt32)
-  /// The new engine failed.
   case engine(EngineError)
 }
 
@@ -97,7 +95,6 @@ public final class RaftSnapshotBuilder {
   public let engine: any Engine
   /// Whether the last chunk has been applied and flushed.
   public private(set) var isComplete = false
-  /// The sequence number of the next expected chunk.
   public private(set) var expected: UInt32 = 0
 
   public init(engine: any Engine) { self.engine = engine }

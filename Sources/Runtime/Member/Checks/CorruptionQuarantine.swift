@@ -87,7 +87,6 @@ final class CorruptionQuarantine: Sendable {
 enum HashComparison {
   struct Response: Hashable, Sendable {
     var hash: Int64
-    /// The member's compacted revision.
     var floor: Int64
   }
 

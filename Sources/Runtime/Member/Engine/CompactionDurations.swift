@@ -6,9 +6,9 @@ public import Telemetry
 
 /// How long the engine thread took to compact history and to reclaim disk space.
 public final class CompactionDurations: Sendable {
-  /// How long each slice of a compaction blocked writes.
+  /// How long each step of a compaction blocked writes.
   public let indexPauses = Histogram(firstBoundMicroseconds: 500)
-  /// How long writing each slice to the engine took. This blocks no requests.
+  /// How long writing each step of a compaction to the engine took. This blocks no requests.
   public let enginePauses = Histogram(firstBoundMicroseconds: 1_000)
   /// The total duration of each compaction, including pauses.
   public let totals = Histogram(firstBoundMicroseconds: 100_000)

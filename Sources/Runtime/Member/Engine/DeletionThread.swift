@@ -2,7 +2,7 @@ internal import Environment
 internal import Glibc
 internal import MVCC
 
-/// Writes the tombstones of lazy range deletions in batches, and triggers the notification of watches. It also admits
+/// Writes the tombstones of large range deletions in batches, and triggers the notification of watches. It also admits
 /// or times out the writes that backpressure has delayed.
 ///
 /// All watches wait for the tombstones, and clients wait for their writes. So this does not run on the engine thread,

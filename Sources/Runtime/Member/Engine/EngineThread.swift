@@ -13,8 +13,8 @@ internal import Telemetry
 final class EngineThread: @unchecked Sendable {
   /// The longest delay before an applied change is written to the engine.
   private static let pollMilliseconds: Int64 = 500
-  /// The pause after a compaction slice as a multiple of the slice's duration, and its bounds in milliseconds. The
-  /// upper bound keeps history from growing faster than it is compacted on a slow disk.
+  /// The pause after a compaction step as a multiple of the step's duration, and its bounds in milliseconds. The upper
+  /// bound keeps history from growing faster than it is compacted on a slow disk.
   private static let pauseFactor: Int64 = 4
   private static let minPause: Int64 = 1
   private static let maxPause: Int64 = 10
@@ -29,7 +29,6 @@ final class EngineThread: @unchecked Sendable {
   private var compactor: AutoCompactor
   private var problem: String?
   private var refusedSince: MonotonicTime?
-  /// When the running compaction started.
   private var compactionBegin: MonotonicTime?
 
   /// `propose` is called with each revision to auto-compact. `periodic` is called about twice a second.
@@ -140,7 +139,7 @@ final class EngineThread: @unchecked Sendable {
     return true
   }
 
-  /// Runs a pending compaction in slices.
+  /// Runs a pending compaction in short steps, with pauses between them.
   private func compact() -> Bool {
     let floor = shared.store.finishedCompactRevision
     let isDue = shared.store.compactedRevision > floor

@@ -28,7 +28,7 @@ final class EngineWork: Sendable {
   private static let eagerBytes = 4 * 1024 * 1024
   private let state = Mutex(State())
   private let wake = FutexSignal()
-  /// Wakes the deletion thread.
+  /// Wakes the thread that writes the tombstones of large deletions and resumes delayed writes.
   private let deletionWake = FutexSignal()
   /// The bytes not yet written to the engine, as last measured.
   private let backlog = Atomic<Int>(0)
@@ -77,8 +77,8 @@ final class EngineWork: Sendable {
   /// Wakes the engine thread, because a compaction may be pending.
   func noteCompaction() { wake.signal() }
 
-  /// Schedules the preallocation of the next log segment, or a write of the sync mark. Only the former wakes the
-  /// thread.
+  /// Schedules the preallocation of the next log segment, or a write of the log's synced position. Only the former
+  /// wakes the engine thread.
   func prepare(_ work: LogMaintenance) {
     switch work {
     case .segment(let preparation):

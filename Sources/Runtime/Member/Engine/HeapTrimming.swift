@@ -39,10 +39,8 @@ final class HeapTrimming: Sendable {
   }
 }
 
-/// Decides when to trim the heap.
 struct TrimmingSchedule {
   enum Decision {
-    /// There is nothing to trim.
     case nothing
     /// There is memory to trim, but the last trim was too recent.
     case wait
@@ -54,9 +52,9 @@ struct TrimmingSchedule {
   /// The minimum pause between trims, absolute and as a multiple of the last trim's duration.
   private static let pause = Duration.milliseconds(500)
   private static let pausePerDuration: Int64 = 40
-  /// The store size above which loading leaves enough free memory for a trim.
+  /// The store size above which startup leaves enough freed memory to be worth a heap trim.
   private static let loadedBytes = 128 << 20
-  /// The delay of the trim after startup.
+  /// The delay between startup and the first heap trim.
   private static let afterStart = Duration.seconds(10)
   /// The interval between checks for memory pressure, because requests can leave free memory behind even if the store
   /// does not shrink. The interval grows if a trim was slow or freed little.
@@ -79,7 +77,6 @@ struct TrimmingSchedule {
     startupTrimTime = now + Self.afterStart
   }
 
-  /// Decides whether to trim now, given the store's size in memory.
   mutating func decide(
     _ bytes: Int, now: MonotonicTime, isMemoryShort: @autoclosure () -> Bool = false
   ) -> Decision {

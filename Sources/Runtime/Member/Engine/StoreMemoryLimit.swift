@@ -12,7 +12,6 @@ final class StoreMemoryLimit: Sendable {
   /// The number of bytes that writes may add between two checks of the memory limit.
   private static let checkIntervalBytes = 4 << 20
 
-  /// The memory limit of the process.
   let memoryBytes = Atomic(ResourceLimits.present.memoryBytes)
   private let reached = Atomic(false)
   private let unseenBytes = Atomic(0)

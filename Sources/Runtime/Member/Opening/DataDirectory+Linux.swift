@@ -9,8 +9,7 @@ extension DataDirectory {
   /// Creates a data directory on the local file system, with RocksDB as the engine.
   ///
   /// - Parameters:
-  ///   - segmentBytes: the size of one log segment.
-  ///   - syncsLog: whether the log is synced, and therefore keeps a sync mark.
+  ///   - syncsLog: whether the log is synced, and therefore records its synced position.
   ///   - cacheBytes: the size of the engine's block cache.
   init(
     _ path: String, separateLog: String? = nil,

@@ -29,7 +29,7 @@ public struct RestoreOptions: Sendable {
   /// Marks all history up to the new revision as compacted, so that old watchers must relist (`--mark-compacted`).
   public var marksCompacted = true
 
-  /// Whether the revision bump is deferred until the restored cluster starts.
+  /// Whether the revision is raised when the restored cluster starts, instead of during the restore.
   public var jumpsAtStart: Bool { bumpRevision == nil && marksCompacted }
 
   /// How far the revision is raised in the new data directory. With a deferred bump it is 1, so that a member restored

@@ -4,7 +4,6 @@ internal import Storage
 
 /// The initial members of a cluster. Each member derives the same list independently.
 struct InitialCluster {
-  /// The ID of the local member.
   let own: MemberID
   private let members: [ClusterMember]
 
@@ -50,7 +49,6 @@ struct InitialCluster {
     )
   }
 
-  /// Returns the initial cluster state.
   func state(_ cluster: ClusterID) -> ClusterState {
     ClusterState(cluster: cluster, members: members, level: .newest)
   }

@@ -39,7 +39,6 @@ public enum AutoCompaction: Hashable, Sendable {
   var quotaCountsHistory: Bool { if case .adaptive = self { false } else { true } }
 }
 
-/// The configuration of a member.
 public struct MemberConfiguration: Sendable {
   /// The data directory (`--data-dir`). It is created if needed.
   public var dataDirectory: String
@@ -92,7 +91,7 @@ public struct MemberConfiguration: Sendable {
   public var onRemoved: @Sendable () -> Void = {}
   /// The size of one log segment. The log is truncated by whole segments.
   public var logSegmentBytes = 64 * 1024 * 1024
-  /// The part of the request timeout that is added to two election timeouts.
+  /// The base of the request timeout, to which two election timeouts are added.
   public var patience = Duration.seconds(5)
   /// Whether an empty data directory bootstraps a new cluster. If false, starting with one is an error
   /// (`--initial-cluster-state existing`).
@@ -121,7 +120,6 @@ public struct MemberConfiguration: Sendable {
   /// Terminates the process after an error that must not be retried, such as a failed fsync or a corrupt log or engine.
   /// The argument is a message for the operator.
   public var onFatal: @Sendable (String) -> Void
-  /// Receives the member's log messages.
   public var log: @Sendable (MemberNotice) -> Void
 
   /// Creates a configuration with etcd's defaults.
@@ -165,7 +163,6 @@ extension MemberConfiguration {
 public struct MemberNotice: Hashable, Sendable {
   public enum Level: Hashable, Sendable { case information, warning, error }
 
-  /// A structured log field.
   public struct Detail: Hashable, Sendable {
     public var name: String
     public var value: String

@@ -19,7 +19,8 @@ struct MemberOpener {
   let directory: DataDirectory
   let logSyncs: SyncDurations
 
-  /// How long background work yields the store's lock, in microseconds: about one slice of a long read.
+  /// How long background work sleeps when the store's lock is contended, in microseconds: about as long as a range read
+  /// holds that lock at a time.
   private static let slicePause: UInt32 = 50
 
   init(_ configuration: MemberConfiguration) throws(MemberError) {

@@ -90,7 +90,6 @@ struct MembershipChanges: Sendable {
     shared.transfers.withLock { $0.append(Transfer(to: member, deadline, completion)) }
   }
 
-  /// A pending leadership transfer.
   struct Transfer: Sendable {
     var successor: MemberID
     var deadline: MonotonicTime
@@ -146,7 +145,8 @@ struct MembershipChanges: Sendable {
   }
 
   /// Whether a quorum of the enlarged cluster would need the new voter. That would deadlock, because a new voter does
-  /// not vote until a leader has admitted it. Only the strict check prevents it. A cluster's second voter is exempt.
+  /// not vote until a leader has confirmed it as new. Only `--strict-reconfig-check` prevents it. A cluster's second
+  /// voter is exempt.
   private var wouldNeedNewVoter: Bool {
     let voters = voters
     return voters.count > 1 && reachable(voters) < (voters.count + 1) / 2 + 1

@@ -103,7 +103,6 @@ public struct PeerMethod: RawRepresentable, Hashable, Sendable {
   public static let renewLease = PeerMethod(rawValue: 2)
   /// Gets a lease's remaining TTL from the leader.
   public static let leaseTimeToLive = PeerMethod(rawValue: 3)
-  /// Lists all leases in order of expiry.
   public static let leases = PeerMethod(rawValue: 4)
   /// Gets the hash of the history up to a revision.
   public static let hash = PeerMethod(rawValue: 5)
@@ -159,7 +158,6 @@ public struct PeerRefusal: Error, Hashable, Sendable, CustomStringConvertible {
       + " If the others are not a majority, start one of them once with --force-new-cluster")
 }
 
-/// The error of a call to a peer.
 public enum PeerCallError: Error, Hashable, Sendable {
   /// There is no connection, so the peer has not received the request.
   case unreachable
@@ -170,7 +168,6 @@ public enum PeerCallError: Error, Hashable, Sendable {
   case refused(PeerRefusal)
 }
 
-/// The status of the connection to a peer.
 public struct PeerStatus: Hashable, Sendable {
   public var member: MemberID
   public var isConnected: Bool

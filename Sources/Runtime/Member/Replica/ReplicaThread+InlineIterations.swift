@@ -3,7 +3,7 @@ internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// Inline iterations, which run on the thread that has queued the work.
+/// Running the replica's loop inline, on the thread that has queued the work.
 ///
 /// A sequential client would pay for two wake-ups per request: the replica thread's, and the event loop's for the
 /// response. So in a single-member cluster with an idle replica, the event loop runs the iteration itself, including
@@ -12,8 +12,8 @@ internal import Synchronization
 /// Linearizable reads need no disk, so the thread that queues them, or receives messages about them, also runs their
 /// iteration. A follower's ReadIndex request then wakes one thread on the leader, and the response one on the follower.
 extension ReplicaThread {
-  /// Runs an iteration for the queued work on the caller's thread, unless one is running or it would not be worthwhile.
-  /// - Returns: whether the iteration ran. If not, the caller must wake the replica thread.
+  /// Runs the replica's loop once on the caller's thread, unless it is already running or that would not be worthwhile.
+  /// - Returns: whether the loop ran. If not, the caller must wake the replica thread.
   func runInlineIteration(_ reason: InlineIterationRunner.Reason) -> Bool {
     let isDone = iterationLock.withLockIfAvailable { _ in
       // The member has stopped, and already drained the queue.
@@ -52,20 +52,20 @@ extension ReplicaThread {
 struct SingleClientDetector {
   /// The number of loop iterations since requests last overlapped.
   private var quietIterations = 0
-  /// Inline iterations are disabled until this time, because one was slow.
+  /// The time until which event loops must not run the replica's loop themselves, because the last such run was slow.
   private var holdUntil: MonotonicTime?
   private var wasBusy = false
 
-  /// The number of iterations without overlapping requests after which inline iterations are allowed.
+  /// The number of loop iterations without overlapping requests after which event loops may run the replica's loop.
   private static let quiet = 16
-  /// The time limit of an inline iteration, because a slow fsync blocks the event loop.
+  /// The time limit for running the replica's loop on an event loop, which a slow fsync blocks.
   private static let iterationTimeLimit = Duration.milliseconds(20)
-  /// How long inline iterations stay disabled after a slow one.
+  /// How long event loops stop running the replica's loop after a run exceeded `iterationTimeLimit`.
   private static let hold = Duration.milliseconds(500)
 
-  /// Records an iteration of the replica thread.
+  /// Records a loop iteration that ran on the replica thread.
   mutating func note(submissions: Int, hadWork: Bool) {
-    // A submission found right after a busy iteration arrived during that iteration.
+    // A request found right after an iteration that had work arrived during that iteration.
     if submissions > 1 || (submissions > 0 && wasBusy) {
       quietIterations = 0
     } else if submissions == 1 {
@@ -79,7 +79,7 @@ struct SingleClientDetector {
     return holdUntil.map { $0 <= now } ?? true
   }
 
-  /// Records an inline iteration. `isCrowded` means that other requests arrived during it.
+  /// Records a loop iteration that ran on an event loop. `isCrowded` means that other requests arrived during it.
   mutating func noteInlineIteration(
     from start: MonotonicTime, to end: MonotonicTime, isCrowded: Bool
   ) {

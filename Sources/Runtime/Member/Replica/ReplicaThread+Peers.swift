@@ -7,14 +7,13 @@ internal import ReplicaCore
 internal import Storage
 internal import Synchronization
 
-/// The replica thread's handling of peers.
 extension ReplicaThread {
   // MARK: Ticks and peer events
 
   /// Whether Raft needs clock ticks. Even a member that has lost all its peers needs them until it has become leader.
   private var needsTicks: Bool { replica.hasPeers || replica.role != .leader }
 
-  /// Starts the ticks, if the replica needs them.
+  /// Starts Raft's logical clock, if the replica needs ticks.
   func beginTicks(_ now: MonotonicTime) {
     guard nextTick == nil, needsTicks, shared.peers != nil else { return }
     nextTick = now + shared.configuration.tickInterval
@@ -38,7 +37,7 @@ extension ReplicaThread {
     }
   }
 
-  /// Publishes the followers' progress.
+  /// Publishes the followers' replication progress to other threads.
   private func noteFollowers() {
     guard replica.role == .leader else { return }
     let followers = replica.followers.map {

@@ -29,7 +29,7 @@ final class ReplicaThread: @unchecked Sendable {
   private var free: [Int] = []
   /// Requests that wait for a leader.
   var parked: [Submission] = []
-  /// When the next tick is due; nil while there are no other members.
+  /// When Raft's next tick is due; nil while there are no other members.
   var nextTick: MonotonicTime?
   /// The number of ticks since the leader was lost.
   var leaderlessTicks = 0
@@ -42,25 +42,24 @@ final class ReplicaThread: @unchecked Sendable {
   var contradictions: [MemberID: LogIndex] = [:]
   /// The snapshot that is being installed.
   var incomingSnapshot: IncomingRaftSnapshot?
-  /// When a member that has not joined next logs what it waits for.
+  /// When to log next what this member is waiting for, until it has joined the cluster.
   var nextReport = MonotonicTime(nanoseconds: 0)
   /// When this removed member exits.
   var removalDeadline: MonotonicTime?
-  /// How long a stopping member waits for the leadership transfer and for its forwarded requests.
+  /// The time until which a stopping member waits for the leadership transfer and for its forwarded requests.
   private var stopDeadline: MonotonicTime?
-  /// Held during each iteration.
+  /// Held during each iteration of the replica's loop, on whichever thread runs it.
   let iterationLock = Mutex<Void>(())
   /// When the replica thread wakes up by itself. Nil if it sleeps until it is signalled.
   var sleepsUntil: MonotonicTime?
-  /// Whether the final iteration has run.
+  /// Whether the replica's loop has run for the last time.
   var isFinished = false
   /// The revision up to which events remain to be published to watches, if that takes several iterations.
   private(set) var unpublished: Revision?
-  /// The last revision passed to `publish`.
   private var lastPublication = Revision.zero
   var singleClient = SingleClientDetector()
 
-  /// What the thread does after an iteration.
+  /// What the replica thread does after an iteration of its loop.
   private enum Next {
     case iterate
     case sleep(nanoseconds: Int64?)
@@ -108,7 +107,7 @@ final class ReplicaThread: @unchecked Sendable {
     }
   }
 
-  /// Runs one iteration on the replica thread itself, which also handles shutdown.
+  /// Runs the replica's loop once on the replica thread itself, which also handles shutdown.
   private func runThreadIteration() -> Next {
     let hadWork = runIteration(clock.now())
     singleClient.note(submissions: contents.submissions.count, hadWork: hadWork)
@@ -278,7 +277,7 @@ final class ReplicaThread: @unchecked Sendable {
     return RequestID(rawValue: UInt64(slot))
   }
 
-  /// Records the local log sync time for this iteration's proposals, which now wait for a quorum.
+  /// Records when this batch's proposals became durable in the local log. They now wait for a quorum.
   private func noteLogged() {
     let logged = logged
     if logged == marks.taken { return }
@@ -288,7 +287,7 @@ final class ReplicaThread: @unchecked Sendable {
     }
   }
 
-  /// The end of the last log sync in this iteration, or the iteration's start if there was none.
+  /// The end of the last log sync for the current batch, or the time that the batch was dequeued if there was none.
   private var logged: MonotonicTime { max(marks.taken, logSyncs.lastEnd) }
 
   func executeEffects() {

@@ -17,7 +17,6 @@ struct Submission: Sendable {
     var logged: MonotonicTime
   }
 
-  /// The request and its completion.
   enum Kind: Sendable {
     /// A write. The replica thread assigns the proposal's request ID.
     case propose(Proposal, ProposalCompletion)
@@ -39,7 +38,6 @@ struct Submission: Sendable {
     marks = Marks(asked: asked, taken: asked, logged: asked)
   }
 
-  /// Completes the request with an error.
   func refuse(_ error: ProposalError) {
     switch kind {
     case .propose(_, let completion): completion(.failure(error), nil)

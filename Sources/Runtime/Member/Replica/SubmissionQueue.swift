@@ -5,7 +5,6 @@ internal import ReplicaCore
 internal import Storage
 internal import Synchronization
 
-/// A peer-related event for the replica thread.
 enum PeerEvent: Sendable {
   case unreachable(MemberID)
   /// A forwarded request had no effect, and must be retried.
@@ -60,10 +59,9 @@ final class SubmissionQueue: Sendable {
 
   init(bound: Int) { self.bound = bound }
 
-  /// The number of queued submissions.
   var count: Int { state.withLock { $0.submissions.count } }
 
-  /// Queues a request, or returns the error. With `isSilent`, the caller must run an iteration or call `signal`.
+  /// Queues a request, or returns the error. With `isSilent`, the caller must run the replica's loop or call `signal`.
   func add(_ submission: Submission, isSilent: Bool = false) -> ProposalError? {
     let refusal = state.withLock { (state) -> ProposalError? in
       if state.isClosed { return .stopped }
@@ -87,7 +85,7 @@ final class SubmissionQueue: Sendable {
     return refusals
   }
 
-  /// Queues a linearizable read, or returns the error. The caller must ensure that an iteration follows.
+  /// Queues a linearizable read, or returns the error. The caller must then run the replica's loop or call `signal`.
   func add(read completion: @escaping ReadCompletion) -> ProposalError? {
     state.withLock { (state) -> ProposalError? in
       if state.isClosed { return .stopped }
@@ -97,8 +95,8 @@ final class SubmissionQueue: Sendable {
     }
   }
 
-  /// Queues peer messages. The caller must ensure that an iteration follows. Messages beyond the limit are dropped,
-  /// which Raft treats as network loss.
+  /// Queues peer messages. The caller must then run the replica's loop or call `signal`. Messages beyond the size limit
+  /// are dropped, which Raft treats as network loss.
   func add(_ messages: [Message]) {
     state.withLock { state in
       for message in messages {
@@ -200,7 +198,6 @@ extension Message {
     }
   }
 
-  /// The approximate memory size of the message.
   fileprivate var estimatedBytes: Int {
     guard case .append(let request) = content else { return 128 }
     return request.entries.reduce(128) { $0 + $1.payload.count + 48 }

@@ -16,7 +16,7 @@ final class SyncDurations: Sendable {
 
   /// The duration from which a sync is recorded individually.
   private static let longNanoseconds: Int64 = 5_000_000
-  /// The maximum number of recorded slow syncs. That many cover at least half a second.
+  /// The maximum number of recorded slow syncs. At 5 ms or more each, a full list covers at least half a second.
   private static let longMax = 128
 
   /// - Parameter slowNanoseconds: syncs that take longer are logged.
@@ -27,7 +27,6 @@ final class SyncDurations: Sendable {
     self.log = log
   }
 
-  /// When the last sync ended.
   var lastEnd: MonotonicTime { MonotonicTime(nanoseconds: end.load(ordering: .relaxed)) }
 
   func observe(from begin: MonotonicTime, to end: MonotonicTime) {
@@ -108,7 +107,7 @@ final class LogFile: File {
   private let clock: any Clock
   private let durations: SyncDurations
   private let syncs: Bool
-  /// Whether this is an active log segment. Clients do not wait for the sync mark or for preallocated files.
+  /// Whether this is an active log segment. Clients do not wait for syncs of the directory's other files.
   private let isSegment: Bool
   /// The start of the first unsynced write, or 0.
   private let writeBegin = Atomic<UInt64>(0)

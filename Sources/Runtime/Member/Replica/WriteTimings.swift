@@ -33,7 +33,7 @@ public struct WriteTimings: Sendable {
   }
 }
 
-/// The timestamps of the replica's current iteration.
+/// The timestamps of the batch of requests that the replica is processing.
 struct IterationTimes {
   /// When the queue was drained.
   var taken = MonotonicTime(nanoseconds: 0)
