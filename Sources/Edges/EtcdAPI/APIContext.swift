@@ -9,7 +9,6 @@ internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
 
-/// The limits and hooks of the etcd API.
 public struct APIConfiguration: Sendable {
   /// The size limit of a request. A larger one fails with InvalidArgument, "request is too large".
   public var maxRequestBytes = ProtocolLimits.requestBytes
@@ -47,7 +46,6 @@ final class APIContext: Sendable {
   let auditing: CallAuditing?
   let streams = OpenStreams()
   let meters = ServiceCounters()
-  /// The number of snapshots being streamed.
   let openSnapshots = Atomic<Int>(0)
   /// The number of calls waiting for a lock or an election.
   let waitingCalls = Atomic<Int>(0)
@@ -180,12 +178,12 @@ final class APIContext: Sendable {
   /// The estimated number of keys above which a read uses the bulk queue. It exceeds `shortRangeKeys`, because a
   /// single-key read from disk is estimated slightly above that.
   static let bulkRangeKeys = 2 * shortRangeKeys
-  /// The number of keys above which a range counts as a long read, which takes about 50 ms or more.
+  /// The number of keys above which a range takes about 50 ms or more, and so uses the reader queue for slow reads.
   static let longRangeKeys = 100_000
 
   /// Runs `body` on a reader thread. Fails the call if the queue is full or the server is stopping.
   ///
-  /// The flags select `Member.runLongRead`, `runBulkRead` or `runWriteResultRead`.
+  /// The flags select the queue: that of `Member.runLongRead`, `runBulkRead` or `runWriteResultRead`.
   func onReaderThread(
     for call: ServerCall, isLong: Bool = false, isBulk: Bool = false, isOwed: Bool = false,
     _ body: @escaping @Sendable () -> Void

@@ -25,14 +25,13 @@ extension ServerCall {
     }
   }
 
-  /// Sends a message. Encoding cannot fail, because no message has required fields.
+  /// Encoding cannot fail, because no message has required fields.
   func send(_ response: some Message) {
     do { send(try response.serializedBytes() as Bytes) } catch {
       finish(CallStatus(.internalError, "grpc: error while marshaling: \(error)"))
     }
   }
 
-  /// Sends the only message and ends the call.
   func respond(_ response: some Message) {
     send(response)
     finish()
@@ -40,7 +39,6 @@ extension ServerCall {
 }
 
 extension ResponseHeader {
-  /// The header as a generated protobuf message.
   var message: Etcdserverpb_ResponseHeader {
     .with {
       $0.clusterID = cluster

@@ -16,7 +16,6 @@ internal import Telemetry
 ///
 /// `@unchecked Sendable`: a mutex guards `shared`. All other mutable state is confined to the event loop.
 final class PeerConnection: @unchecked Sendable {
-  /// The traffic class of the connection.
   enum Purpose: Sendable {
     /// Small, latency-sensitive messages and calls.
     case prompt
@@ -36,7 +35,6 @@ final class PeerConnection: @unchecked Sendable {
   private struct Shared {
     var queue: PeerSendQueue
     var urls: [PeerURL]
-    /// The URL of the last connection that was made.
     var connectedURL: PeerURL?
     /// Whether this member's handshake data (`PeerIntroduction`) may have changed since it was last sent.
     var isIntroductionDue = false
@@ -68,7 +66,6 @@ final class PeerConnection: @unchecked Sendable {
   private var framesReceived = 0
   private var bytesSent = 0
 
-  /// The size of gRPC's message prefix.
   private static let prefixBytes = 5
 
   init(
@@ -161,7 +158,7 @@ final class PeerConnection: @unchecked Sendable {
     return true
   }
 
-  /// Reports the peer as unreachable, with a rate limit.
+  /// Reports the peer to Raft as unreachable, with a rate limit.
   private func report() {
     let now = ContinuousClock.Instant.now
     let isDue = shared.withLock { shared in

@@ -2,7 +2,6 @@ internal import Primitives
 internal import Synchronization
 internal import Telemetry
 
-/// The traffic metrics of one peer.
 final class PeerCounters: Sendable {
   let sentBytes = Counter()
   let receivedBytes = Counter()

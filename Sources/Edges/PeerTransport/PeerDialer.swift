@@ -100,7 +100,6 @@ final class PeerDialer: Sendable {
   }
 }
 
-/// The gRPC method paths of the peer port.
 enum PeerPath {
   static let hello = "/keelson.peer.v1.Peer/Hello"
   static let messages = "/keelson.peer.v1.Peer/Messages"

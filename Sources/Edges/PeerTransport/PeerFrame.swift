@@ -11,7 +11,6 @@ public enum PeerItem: Hashable, Sendable {
   /// The response to the request with this number.
   case reply(number: UInt64, Result<Bytes, PeerRefusal>)
 
-  /// The approximate encoded size.
   var byteCount: Int {
     switch self {
     case .message(let message):
@@ -103,7 +102,6 @@ public enum PeerFrame {
 }
 
 extension ByteWriter {
-  /// Appends length-prefixed bytes.
   mutating func append(counted bytes: Bytes) {
     appendVarint(UInt64(bytes.count))
     append(bytes)

@@ -3,9 +3,7 @@ public import Primitives
 internal import Raft
 public import ReplicaCore
 
-/// The versions of the peer protocol.
 enum PeerProtocol {
-  /// The versions that this release supports.
   static let supported: ClosedRange<UInt32> = 1...4
 
   /// The first version in which vote requests and responses carry the last committed entry.
@@ -32,9 +30,7 @@ public struct PeerHello: Hashable, Sendable {
   public var cluster: ClusterID
   public var from: MemberID
   public var to: MemberID
-  /// The protocol versions that the sender supports.
   public var protocols: ClosedRange<UInt32>
-  /// The sender's Keelson version.
   public var version: String
   /// The sender's timeline ID and peer URLs. Earlier releases neither send nor read them.
   public var introduction: PeerIntroduction
@@ -85,9 +81,7 @@ public struct PeerHello: Hashable, Sendable {
 
 /// The response to an accepted handshake.
 struct PeerWelcome: Hashable, Sendable {
-  /// The negotiated protocol version.
   var protocolNumber: UInt32
-  /// The Keelson version of the responding member.
   var version: String
 
   private static let accepted: UInt8 = 1

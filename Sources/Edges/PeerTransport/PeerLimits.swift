@@ -1,4 +1,3 @@
-/// The limits of the traffic between members.
 public enum PeerLimits {
   /// The maximum number of unacknowledged snapshot chunks to one member.
   public static let stateChunksInFlight = 4

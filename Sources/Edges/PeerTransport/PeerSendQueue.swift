@@ -7,7 +7,6 @@ internal import Raft
 struct PeerSendQueue: Sendable {
   typealias Completion = @Sendable (Result<Bytes, PeerCallError>) -> Void
 
-  /// A call that awaits its response.
   struct Call: Sendable {
     let deadline: ContinuousClock.Instant
     let completion: Completion

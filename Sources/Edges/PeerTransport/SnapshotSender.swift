@@ -19,7 +19,6 @@ struct SnapshotSender: Sendable {
   let pool: NIOThreadPool
   let limiter: ByteRateLimiter
   let counters: PeerCounters
-  /// Returns the peer's current URLs.
   let urls: @Sendable () -> [PeerURL]
 
   private enum Failure: Error {

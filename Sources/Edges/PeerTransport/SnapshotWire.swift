@@ -3,7 +3,6 @@ public import Primitives
 public import Raft
 public import ReplicaCore
 
-/// A request on a snapshot stream.
 public enum SnapshotRequest: Hashable, Sendable {
   /// Starts a transfer, or resumes it on a new connection. A sender never reuses a transfer number.
   case begin(transfer: UInt64, metadata: SnapshotMetadata)

@@ -51,7 +51,6 @@ final class Bench {
   var seconds: Double { isQuick ? 0.3 : 1.5 }
   /// Seconds of unmeasured load before each window.
   var warmup: Double { isQuick ? 0.1 : 0.4 }
-  /// The default size of a key space.
   var defaultKeys: Int { isQuick ? 1_000 : 10_000 }
 
   /// Returns whether `--only` selects a report row or a group of rows.

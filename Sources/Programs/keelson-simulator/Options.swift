@@ -5,12 +5,11 @@ struct UsageError: Error {
   var text: String
 }
 
-/// The planted bugs that `--plant` accepts.
+/// The deliberate bugs that `--plant` can enable, to verify that the checkers detect them.
 enum SimulatorPlants {
   static let all = PlantedBug.allCases
 }
 
-/// The parsed command line.
 struct Options {
   var seed: UInt64 = 1
   var seeds: UInt64 = 1

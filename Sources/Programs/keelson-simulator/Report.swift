@@ -1,4 +1,4 @@
-/// Coverage marks for rare code paths. A set of runs that never reaches a mark has not tested that path.
+/// Coverage points on rare code paths. A set of runs that never reaches a point has not tested that path.
 enum Mark: String, CaseIterable {
   case leaderCrash = "a leader crashed"
   case tornTail = "a torn write was truncated from the log"
@@ -61,7 +61,6 @@ enum Mark: String, CaseIterable {
   case twoStates = "a snapshot arrived while another waited to be installed"
 }
 
-/// The statistics of one or more runs.
 struct Report {
   var simulatedSeconds = 0.0
   var seeds = 0
@@ -82,7 +81,6 @@ struct Report {
   /// The number of injections of each kind of planned fault.
   var injected: [FaultPlan.Fault: Int] = [:]
 
-  /// Adds the statistics of another run.
   mutating func add(_ other: Report) {
     simulatedSeconds += other.simulatedSeconds
     for path in Self.counts { self[keyPath: path] += other[keyPath: path] }
@@ -90,7 +88,7 @@ struct Report {
     for mark in Mark.allCases { marks[mark, default: 0] += other.marks[mark] ?? 0 }
   }
 
-  /// The coverage marks that no run reached.
+  /// The coverage points that no run reached.
   var missingMarks: [Mark] {
     Mark.allCases.filter { marks[$0] ?? 0 == 0 }
   }

@@ -42,7 +42,8 @@ final class EtcdPortExposure: Sendable {
     }
   }
 
-  /// The widest reach of the listeners that require no client certificate; nil without any, or without the Kubernetes API.
+  /// The most exposed address scope (such as loopback) of the listeners that require no client certificate; nil without
+  /// any, or without the Kubernetes API.
   private let reach: Reach?
   private let urls: [ListenURL]
   private let access: AccessStore

@@ -145,7 +145,6 @@ struct Keelson {
       ])
   }
 
-  /// Returns whether a data directory contains a member.
   static func hasMember(_ dataDirectory: String) -> Bool {
     unsafe access(dataDirectory + "/member/version", F_OK) == 0
   }

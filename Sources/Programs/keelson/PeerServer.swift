@@ -69,7 +69,6 @@ final class PeerServer: Sendable {
     }
   }
 
-  /// Closes all peer connections.
   func close() async {
     await transport.withLock { $0 }?.stop()
     await server.shutdown(graceSeconds: 0.2)

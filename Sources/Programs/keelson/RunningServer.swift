@@ -12,7 +12,6 @@ internal import Primitives
 internal import ReplicaCore
 internal import Telemetry
 
-/// A running member and its listeners.
 struct RunningServer: Sendable {
   private let member: Member
   private let server: HTTPServer

@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import Primitives
 
-/// The root command.
 struct Keelsonctl: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "keelsonctl",

@@ -81,7 +81,6 @@ enum Output {
   }
 }
 
-/// Reads bytes from standard input.
 enum Input {
   /// The maximum size of the input. No server accepts a larger request.
   private static let bytesMax = 512 * 1024 * 1024
@@ -111,7 +110,6 @@ enum Input {
     }
   }
 
-  /// Reads standard input line by line.
   struct Lines {
     private var pending: Bytes = []
     private var isAtEnd = false

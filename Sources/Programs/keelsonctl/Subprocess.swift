@@ -2,7 +2,6 @@ internal import Glibc
 internal import Primitives
 internal import Synchronization
 
-/// Runs other programs.
 enum Subprocess {
   enum Outcome: Equatable {
     case exited(Int32)
@@ -117,7 +116,6 @@ final class RunningProgram: Sendable {
   }
 }
 
-/// Runs `body` on a new detached thread.
 func detachThread(_ body: @escaping @Sendable () -> Void) {
   final class Box {
     let body: @Sendable () -> Void

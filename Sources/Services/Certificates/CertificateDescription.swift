@@ -2,7 +2,6 @@ public import Primitives
 
 /// The template for a new certificate.
 public struct CertificateDescription: Sendable, Hashable {
-  /// The extended key usages.
   public struct Usage: OptionSet, Sendable, Hashable {
     public let rawValue: UInt8
 

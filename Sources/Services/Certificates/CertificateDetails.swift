@@ -8,7 +8,6 @@ public struct CertificateDetails: Hashable, Sendable {
   public let subject: String
   /// The full subject in DER. CAs with the same subject are interchangeable.
   public let name: Bytes
-  /// The issuer's common name.
   public let issuer: String
   /// The DNS names and IP addresses among the SANs.
   public let hosts: [String]

@@ -2,7 +2,6 @@ internal import Descriptors
 internal import Glibc
 internal import Primitives
 
-/// A directory of certificate and key files.
 public struct CertificateDirectory: Sendable {
   public let path: String
   private static let fileBytesMax = 1_048_576

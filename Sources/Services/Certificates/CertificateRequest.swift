@@ -53,7 +53,6 @@ public final class CertificateRequest {
     }
   }
 
-  /// The requested SANs.
   public var alternativeNames: [AlternativeName] {
     // Require the standard extension attribute. libcrypto would fall back to Microsoft's, which kubectl does not show.
     guard unsafe X509_REQ_get_attr_by_NID(pointer, NID_ext_req, -1) >= 0 else { return [] }

@@ -3,7 +3,6 @@ public import Primitives
 
 /// The requirements for a TLS peer's certificate: signed by a trusted CA, not revoked, and with an allowed name.
 public struct PeerCertificateRules: Sendable, Hashable {
-  /// The role of the peer that presents the certificate.
   public enum Role: Sendable, Hashable {
     case client
     case server

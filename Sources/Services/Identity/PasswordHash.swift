@@ -8,7 +8,6 @@ public import Primitives
 ///
 /// Cost: about 50 ms at cost 10, doubling with each step, on the caller's thread.
 public enum PasswordHash {
-  /// The valid bcrypt costs.
   public static let costs = 4...31
   /// etcd's default cost.
   public static let standardCost = 10

@@ -12,7 +12,6 @@ public struct SigningMethod: Hashable, Sendable {
   /// The size of the digest in bits; 0 for EdDSA, which needs no separate digest.
   let hashBits: Int
 
-  /// The names of the supported algorithms.
   public static let names =
     ["RS", "PS", "ES", "HS"].flatMap { family in [256, 384, 512].map { "\(family)\($0)" } }
     + ["EdDSA"]

@@ -6,7 +6,6 @@ internal import Synchronization
 public final class TokenVerificationCache<Finding: Sendable>: Sendable {
   private struct State {
     var findings: [String: Finding] = [:]
-    /// The total size of the cached tokens.
     var byteCount = 0
   }
 

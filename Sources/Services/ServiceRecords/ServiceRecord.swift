@@ -19,7 +19,6 @@ public struct ServiceRecord: Hashable, Sendable {
   public var address: String { "\(host):\(port)" }
 }
 
-/// A failed SRV lookup.
 public struct ServiceLookupError: Error, Hashable, CustomStringConvertible {
   public enum Reason: Hashable, Sendable {
     /// The name does not exist, or has no SRV records.

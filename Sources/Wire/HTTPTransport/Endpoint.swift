@@ -26,7 +26,6 @@ public enum Endpoint: Sendable, Hashable, CustomStringConvertible {
   }
 }
 
-/// Where a server listens.
 public typealias ListenAddress = Endpoint
 
 /// An error in binding a listener, connecting, or making a plain HTTP request.

@@ -41,7 +41,7 @@ final class EventLoopMailbox: @unchecked Sendable {
   /// Whether all recent calls came from one connection, one at a time.
   var isCalm: Bool { loneCalls >= Self.calmCalls }
 
-  /// Records a read on a connection.
+  /// Records which connection was read last, to detect that the event loop serves only one client.
   func noteRead(_ connection: AnyObject) {
     let name = ObjectIdentifier(connection)
     if reader == name { return }
@@ -79,7 +79,7 @@ final class EventLoopMailbox: @unchecked Sendable {
     }
   }
 
-  /// The length of a time slice, in steps of about a microsecond.
+  /// The work that may run before yielding the event loop, in steps of about a microsecond.
   private static let stepsPerSlice = 1_024
   /// The estimated cost of flushing a connection, in steps of about a microsecond.
   private static let stepsPerFlush = 8

@@ -1,4 +1,3 @@
-/// The limits of HTTP and gRPC connections.
 public enum TransportLimits {
   /// The number of unsent bytes of one connection at which its handlers are paused.
   public static let connectionBufferBytes = 1_048_576
@@ -6,10 +5,11 @@ public enum TransportLimits {
   public static let streamBufferBytes = 262_144
   /// The size of a connection's unsent responses at which the server stops reading its requests.
   public static let connectionAnswerBytes = 16_777_216
-  /// The budget for unsent responses of all connections, reduced on low-memory hosts. Above it, connections read fewer
-  /// requests ahead, and a client that reads nothing for a second is disconnected.
+  /// The memory budget for unsent responses of all connections, reduced on low-memory hosts. Above it, connections read
+  /// fewer requests ahead, and a client that reads nothing for a second is disconnected.
   public static let heldAnswerBytes = 536_870_912
-  /// The budget for all in-flight requests above 16 KiB, reduced on low-memory hosts. Further requests are queued.
+  /// The memory budget for all in-flight requests above 16 KiB, reduced on low-memory hosts. Further requests are
+  /// queued.
   public static let heldRequestBytes = 268_435_456
   /// How long a large request's upload may stall while other requests are queued, before it is rejected.
   public static let stalledRequestSeconds: Int64 = 2

@@ -57,11 +57,11 @@ final class Authorizer: Sendable {
   /// Whether any authorization applies.
   var isChecking: Bool { rules != nil || access.isEnabled }
 
-  /// A monotonic counter that changes with every change of users and roles. It changes again when the resulting token
-  /// invalidation arrives slightly later, so that decisions made in between are repeated.
+  /// A counter that increases with every change of users and roles. It increases again when the resulting token
+  /// invalidation arrives slightly later, so that authorization decisions made in between are repeated.
   var generation: UInt64 { access.generation &+ invalidatedTokens.count }
 
-  /// The highest bcrypt cost of any user's password hash, cached for each generation.
+  /// The highest bcrypt cost of any user's password hash, cached until users or roles change.
   var hashCostMax: Int {
     let generation = generation
     return hashCost.withLock { known in
@@ -93,7 +93,8 @@ final class Authorizer: Sendable {
     return held(subject ?? access.subject(nil), proof, for: call)
   }
 
-  /// The protection of the root-only keys. Writes require root, and reads too once Kubernetes secrets are stored.
+  /// Which access to the keys reserved for the root user requires root: writes, and reads too once Kubernetes secrets
+  /// are stored.
   private var rootKeys: RootKeys.Protection {
     if !isEnabled { return .none }
     if wereRootKeysSeen.load(ordering: .relaxed) { return .all }
@@ -103,7 +104,7 @@ final class Authorizer: Sendable {
     return .all
   }
 
-  /// Returns the subject with the root-only key protection and the RBAC rules applied.
+  /// Returns the subject, restricted by the RBAC rules and by the protection of the keys reserved for root.
   private func held(
     _ subject: Subject, _ proof: VerifiedCaller?, for call: ServerCall
   ) -> Subject {
@@ -190,7 +191,7 @@ final class Authorizer: Sendable {
 
   // MARK: Long-running calls
 
-  /// The access that a call needs for its whole duration.
+  /// The permission that a long-running call needs for its whole duration.
   enum OngoingDemand {
     case permission(RequiredPermission)
     case transaction(TransactionOperation)
@@ -233,13 +234,13 @@ final class Authorizer: Sendable {
   func renew(_ ongoingPermission: inout OngoingPermission, for call: ServerCall) throws(CallStatus)
   {
     if ongoingPermission.generation == generation { return }
-    // Ignore `undecided`: the data already read was authorized, and pending RBAC changes can apply at a later check.
+    // Ignore the error for stale RBAC rules: the data already read was authorized, and pending changes can apply at a
+    // later check.
     do throws(CallStatus) { try reauthorize(&ongoingPermission, for: call) } catch {
       if error != .undecided { throw error }
     }
   }
 
-  /// Rechecks the permission of a running call, if it has one.
   func renew(
     _ ongoingPermission: inout OngoingPermission?, for call: ServerCall
   ) throws(CallStatus) {
@@ -306,7 +307,7 @@ final class Authorizer: Sendable {
     try reauthorize(&ongoingPermission, for: call)
   }
 
-  /// The status `undecided` while calls must wait for a refresh of the RBAC rules, and otherwise nil.
+  /// The error that makes calls wait for a refresh of the RBAC rules; nil if the rules are up to date.
   var delay: CallStatus? { rules?.isUpToDate(through: .zero) ?? true ? nil : .undecided }
 
   /// Refreshes the RBAC rules. May block.

@@ -7,7 +7,6 @@ internal import Primitives
 struct CallAuditing: Sendable {
   let log: any CallAudit
   let access: Authorizer
-  /// The maximum number of operations in a transaction.
   let operationsMax: Int
 
   /// The Watch stream is not audited as a call, because each watch on it is audited separately.

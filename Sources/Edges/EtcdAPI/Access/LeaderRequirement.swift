@@ -58,7 +58,6 @@ extension APIContext {
     "/v3electionpb.Election/", "/etcdserverpb.Maintenance/Snapshot",
   ]
 
-  /// Returns whether the client wants the call to fail without a leader.
   static func requiresLeader(_ call: ServerCall) -> Bool {
     call.headers.first(named: leaderRequired) == "true"
   }

@@ -51,10 +51,8 @@ protocol EncodedResult: Sendable {
   /// The memory reservations of the result's records, which must be held until the records are sent.
   var memoryShares: [MemoryShare] { get }
 
-  /// Returns the encoded size of the response with this header.
   func length(_ header: ResponseHeader) -> Int
 
-  /// Appends the response with this header.
   func append(_ header: ResponseHeader, to writer: inout some ResponseSink)
 }
 
@@ -104,7 +102,6 @@ extension Record? {
     header.fieldSize + (map { nestedLength($0.byteCount) + 2 } ?? 0)
   }
 
-  /// Appends the `etcdserverpb.RangeResponse` for a single-key read with this result.
   func append(_ header: ResponseHeader, to writer: inout some ByteSink) {
     header.append(to: &writer)
     guard let self else { return }
@@ -126,7 +123,6 @@ extension RangeResult: EncodedResult {
     records.reduce(0) { $0 + $1.fieldLength(keysOnly: keysOnly) }
   }
 
-  /// Appends the result as an `etcdserverpb.RangeResponse`.
   func append(_ header: ResponseHeader, to writer: inout some ResponseSink) {
     header.append(to: &writer)
     appendRecords(to: &writer)
@@ -151,7 +147,6 @@ extension PutResult {
     header.fieldSize + (previous.map { nestedLength($0.byteCount) } ?? 0)
   }
 
-  /// Appends the result as an `etcdserverpb.PutResponse`.
   func append(_ header: ResponseHeader, to writer: inout some ByteSink) {
     header.append(to: &writer)
     previous?.append(2, keysOnly: false, to: &writer)
@@ -168,7 +163,6 @@ extension DeleteRangeResult: EncodedResult {
     return length
   }
 
-  /// Appends the result as an `etcdserverpb.DeleteRangeResponse`.
   func append(_ header: ResponseHeader, to writer: inout some ResponseSink) {
     header.append(to: &writer)
     writer.appendVarintField(2, deleted)
@@ -187,7 +181,6 @@ struct RenewalResult {
       + fieldLength(UInt64(bitPattern: seconds))
   }
 
-  /// Appends the result as an `etcdserverpb.LeaseKeepAliveResponse`.
   func append(_ header: ResponseHeader, to writer: inout some ByteSink) {
     header.append(to: &writer)
     writer.appendVarintField(2, lease)
@@ -196,7 +189,6 @@ struct RenewalResult {
 }
 
 extension TransactionResult: EncodedResult {
-  /// The number of records in the response.
   var recordCount: Int {
     steps.reduce(0) { count, step in
       switch step {
@@ -225,7 +217,6 @@ extension TransactionResult: EncodedResult {
     return length
   }
 
-  /// Appends the result as an `etcdserverpb.TxnResponse`.
   func append(_ header: ResponseHeader, to writer: inout some ResponseSink) {
     header.append(to: &writer)
     writer.appendBoolField(2, succeeded)

@@ -26,7 +26,7 @@ final class GatewayCall: @unchecked Sendable {
 
   /// The maximum size of a response that is converted to JSON on the event loop.
   private static let shortResponseBytes = 65_536
-  /// The response size above which JSON conversion counts as a long read, because it takes more than 50 ms.
+  /// The response size above which JSON conversion takes more than 50 ms, and so uses the reader queue for slow reads.
   private static let longResponseBytes = 1_048_576
   /// The number of requests parsed from one body before yielding the event loop.
   private static let requestsPerSlice = 64

@@ -4,7 +4,6 @@ internal import SwiftProtobuf
 
 /// One path of the JSON gateway, with its gRPC method and JSON conversions.
 struct GatewayMethod: Sendable {
-  /// The streaming mode of the method.
   enum Shape: Sendable {
     case unary
     case serverStream

@@ -7,7 +7,7 @@ struct ServiceCounters: Sendable {
   let leasesGranted = Counter()
   let leasesRenewed = Counter()
   let leasesRevoked = Counter()
-  /// The granted lease TTLs.
+  /// The histogram of granted lease TTLs.
   let leaseTimes = Histogram(firstBoundMicroseconds: 1_000_000)
   let hashes = Histogram(firstBoundMicroseconds: 10_000)
   let hashesOfRevisions = Histogram(firstBoundMicroseconds: 10_000)
@@ -94,6 +94,5 @@ struct ServiceCounters: Sendable {
 }
 
 extension Histogram {
-  /// Records the time elapsed since `begin`.
   func observe(since begin: NIODeadline) { observe(nanoseconds: (.now() - begin).nanoseconds) }
 }

@@ -42,7 +42,6 @@ public struct SlowRequest: Sendable {
   /// A summary of the request in etcd's log format, without values. Nil if `path` alone describes it.
   public var request: String?
 
-  /// The stage that took longest.
   public var longest: Step.Kind? { steps.max { $0.nanoseconds < $1.nanoseconds }?.kind }
 }
 
@@ -62,7 +61,7 @@ struct ReadTimings: Sendable {
 }
 
 extension APIContext {
-  /// Reports a write if it was slow.
+  /// Reports a write that exceeded the slow request threshold.
   func noteDuration(of call: ServerCall, _ steps: WriteTimings) {
     guard let now = endOfSlow(call) else { return }
     report(
@@ -74,7 +73,7 @@ extension APIContext {
       request: RequestSummary.describe(steps.command))
   }
 
-  /// Reports a read if it was slow.
+  /// Reports a read that exceeded the slow request threshold.
   func noteDuration(of call: ServerCall, _ steps: ReadTimings) {
     guard let now = endOfSlow(call) else { return }
     var ends: [(SlowRequest.Step.Kind, UInt64)] = []

@@ -101,7 +101,6 @@ struct ClusterService: Sendable {
     }
   }
 
-  /// Returns whether the strings are valid advertise URLs.
   private static func areURLs(_ texts: [String]) -> Bool {
     (try? MemberURL.reachable(texts)) != nil
   }

@@ -51,7 +51,6 @@ struct KVService: Sendable {
     }
   }
 
-  /// Runs a closure on the call's event loop.
   private typealias Hop = (@escaping @Sendable () -> Void) -> Void
 
   /// Responds with a result. Called on the event loop, it moves the encoding of a large result to a reader thread.
@@ -71,7 +70,7 @@ struct KVService: Sendable {
     if !isOffloaded { finish(call, result, header, inPieces: inPieces) { $0() } }
   }
 
-  /// Encodes the response, or prepares to stream it if it is large, and sends it on the event loop through `hop`.
+  /// Encodes the response, or prepares to stream it if it is large. `hop` then switches to the event loop to send it.
   private func finish(
     _ call: ServerCall, _ result: some EncodedResult, _ header: ResponseHeader, inPieces: Bool,
     on hop: Hop
@@ -206,7 +205,7 @@ struct KVService: Sendable {
     }
   }
 
-  /// Executes a read and responds through `hop`. Without `hop`, the caller is on the event loop.
+  /// Executes a read and responds. `hop` switches to the call's event loop, and is nil if the caller is already on it.
   private func respond(
     _ operation: ReadOperation, _ call: ServerCall, inPieces: Bool, on hop: Hop?
   ) {

@@ -308,8 +308,8 @@ private final class KeepAliveStream: @unchecked Sendable {
     if status == .undecided { postpone(message, status) } else { call.finish(status) }
   }
 
-  /// Authorizes the renewal of another user's lease with many keys on a reader thread. It uses the long queue only for
-  /// very many keys, because leases may expire while the stream waits.
+  /// Authorizes the renewal of another user's lease with many keys on a reader thread. It uses the queue for slow reads
+  /// only for very many keys, because leases may expire while the stream waits.
   private func authorizeOnReaderThread(
     _ message: Bytes, _ lease: LeaseID, _ subject: Subject, isLong: Bool = false
   ) {
@@ -409,7 +409,8 @@ private final class KeepAliveStream: @unchecked Sendable {
 }
 
 extension Subject {
-  /// Throws unless the caller may renew a lease. Returns false, undecided, if more than `most` keys need checking.
+  /// Returns true if the caller may renew a lease, and throws if not. Returns false if more than `most` keys need
+  /// checking.
   fileprivate func canRenew(
     _ lease: LeaseID, in store: Store, atMost most: Int
   ) throws(CallStatus) -> Bool {

@@ -38,7 +38,8 @@ final class RangeStreamer: @unchecked Sendable {
       // The RBAC rules changed during the read barrier, so refresh them and retry.
       return context.readRules(for: call, error) { self.start() }
     }
-    // The first read counts all keys, which at an older revision may take seconds and so needs the long-read queue.
+    // The first read counts all keys, which at an older revision may take seconds and so needs the queue for slow
+    // reads.
     var count = operation
     count.countOnly = true
     readChunk(

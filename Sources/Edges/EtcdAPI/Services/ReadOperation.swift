@@ -10,7 +10,6 @@ enum ReadOperation: Sendable {
   case sortedStream(RangeOperation)
   case transaction(TransactionOperation)
 
-  /// The permission that the caller needs.
   var demand: Authorizer.OngoingDemand {
     switch self {
     case .range(let range), .sortedStream(let range): .read(range.keys)
@@ -41,6 +40,6 @@ final class CallAbandonment: Sendable {
     call.onCancel = { _ in self.flag.store(true, ordering: .relaxed) }
   }
 
-  /// Whether the call has been cancelled. Thread-safe.
+  /// Thread-safe.
   var isAbandoned: Bool { flag.load(ordering: .relaxed) }
 }

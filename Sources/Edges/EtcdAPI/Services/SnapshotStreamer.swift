@@ -44,7 +44,7 @@ final class SnapshotStreamer: @unchecked Sendable {
 
   deinit { if isCounted { context.openSnapshots.subtract(1, ordering: .relaxed) } }
 
-  /// Reads the next chunk. The first uses the long-read queue, because it flushes all pending changes to disk.
+  /// Reads the next chunk. The first uses the queue for slow reads, because it flushes all pending changes to disk.
   private func readChunk(isFirst: Bool = false) {
     context.onReaderThread(for: call, isLong: isFirst, isBulk: true) {
       do {

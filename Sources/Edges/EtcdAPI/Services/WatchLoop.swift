@@ -4,7 +4,7 @@ internal import Primitives
 
 /// The state that the watches of one event loop share. `@unchecked Sendable`: confined to that loop.
 final class WatchLoop: @unchecked Sendable {
-  /// The inputs that determine a single-event response.
+  /// The cache key of an encoded watch response with one event.
   struct Key: Hashable {
     var header: ResponseHeader
     var watchID: Int64
@@ -12,8 +12,8 @@ final class WatchLoop: @unchecked Sendable {
     var hasPrevious: Bool
   }
 
-  /// The last encoded response, cached until the current fan-out ends. `@unchecked Sendable`: confined to the event
-  /// loop.
+  /// The last encoded watch response, cached while the event loop serves one batch of watches. `@unchecked Sendable`:
+  /// confined to the event loop.
   private final class Last: @unchecked Sendable {
     var response: (key: Key, bytes: Bytes)?
   }

@@ -35,11 +35,10 @@ private final class WatchConnection: @unchecked Sendable {
   /// Whether a reader thread is encoding the next response, or refreshing RBAC rules for it. No response may overtake
   /// it.
   private var isEncoding = false
-  /// The permission of each active watch.
   private var ongoingPermissions: [Int64: Authorizer.OngoingPermission] = [:]
   /// The audit event of each active watch.
   private var audited: [Int64: any AuditedResponse] = [:]
-  /// The auth generation against which the watches were last checked.
+  /// The counter of changes to users and roles when the watches were last authorized.
   private var generation: UInt64
   /// Requests that arrived while a response was partly sent or being encoded. Reading is paused, so there are few.
   private var deferred: [Bytes] = []
@@ -144,7 +143,7 @@ private final class WatchConnection: @unchecked Sendable {
     return true
   }
 
-  /// Responds to a create request that has failed.
+  /// Responds that a watch could not be created.
   private func refuse(_ reason: String, _ revision: Revision) {
     send(-1, revision) {
       $0.appendBoolField(3, true)
@@ -343,7 +342,7 @@ private final class WatchConnection: @unchecked Sendable {
     }
   }
 
-  /// Reads missed events on a reader thread, moving to the long-read queue if the read turns out to be slow.
+  /// Reads missed events on a reader thread, moving to the queue for slow reads if the read turns out to be expensive.
   private func readHistory(_ stream: WatchStream, mayTakeLong: Bool = false) {
     if isReadingHistory { return }
     isReadingHistory = true

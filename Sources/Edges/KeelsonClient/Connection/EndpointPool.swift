@@ -30,7 +30,6 @@ final class EndpointPool: Sendable {
     dialTimeout = configuration.dialTimeout
   }
 
-  /// The first endpoint in the configuration.
   var first: EndpointSlot { slots[0] }
 
   private static func settings(

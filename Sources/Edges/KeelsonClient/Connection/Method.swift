@@ -1,4 +1,3 @@
-/// The paths of the methods that the client calls.
 enum Method {
   static let range = "/etcdserverpb.KV/Range"
   static let rangeStream = "/etcdserverpb.KV/RangeStream"

@@ -214,8 +214,6 @@ extension StoreClient {
 
 /// The events that race while a lease or lock is held.
 private enum HoldingEvent<Value: Sendable>: Sendable {
-  /// The body finished.
   case ended(Result<Value, any Error>)
-  /// The lease or lock was lost.
   case lost(KeelsonError)
 }

@@ -14,7 +14,6 @@ struct Histogram: Sendable {
     count += 1
   }
 
-  /// Merges another histogram.
   mutating func add(_ other: Histogram) {
     for index in counts.indices { counts[index] += other.counts[index] }
     count += other.count

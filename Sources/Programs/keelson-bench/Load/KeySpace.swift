@@ -4,7 +4,6 @@ internal import Primitives
 struct KeySpace: Sendable {
   let prefix: Bytes
   let count: Int
-  /// The value of every key.
   let value: Bytes
 
   private static let digits = 8

@@ -6,7 +6,6 @@ internal import NIOCore
 final class KubernetesLoad: @unchecked Sendable {
   private let connections: [KubernetesConnection]
   private let loop: any EventLoop
-  /// The expected status of every response.
   private let status: Int
   /// The minimum size of a response body.
   private let leastBytes: Int

@@ -63,7 +63,6 @@ enum KubernetesObjects {
   }
   private static let nodes = 32
 
-  /// Returns the path of a node's Lease.
   static func lease(of node: Int) -> String { leases + "/node\(node % nodes)" }
 
   /// Returns a patch that renews a node's Lease.

@@ -9,7 +9,6 @@ struct KubernetesResponse: Equatable, Sendable {
 
 /// A minimal incremental HTTP/1.1 response parser. It must be cheap, so that it does not take CPU from the server.
 struct KubernetesResponseReader {
-  /// The parser's state.
   private enum Part {
     case head
     case body(left: Int)
@@ -27,7 +26,6 @@ struct KubernetesResponseReader {
   /// Whether a response's head has been read, but not its end.
   var isWithinResponse: Bool { response.status != 0 }
 
-  /// Appends received bytes.
   mutating func add(_ bytes: ByteBuffer) {
     if input.readableBytes == 0 {
       input = bytes

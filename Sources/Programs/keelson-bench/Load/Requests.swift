@@ -154,7 +154,6 @@ enum Responses {
   }
 }
 
-/// The gRPC method paths.
 enum Methods {
   static let range = "/etcdserverpb.KV/Range"
   static let rangeStream = "/etcdserverpb.KV/RangeStream"

@@ -7,9 +7,7 @@ struct SteadyClient: Sendable {
   struct Finding: Sendable {
     /// The latency of each request, including retries.
     var waits = Histogram()
-    /// The number of failed attempts.
     var failures = 0
-    /// The last error.
     var problem: String?
 
     /// The highest latency in seconds; infinite if no request succeeded.

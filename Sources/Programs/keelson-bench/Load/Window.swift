@@ -1,7 +1,6 @@
 /// The measurements of one server in one time window.
 struct Window: Sendable {
   var seconds: Double
-  /// The number of correct responses.
   var responses: Int
   /// CPU seconds of the server.
   var serverSeconds: Double
@@ -11,9 +10,7 @@ struct Window: Sendable {
   /// The server's memory at the window's end.
   var memory = Memory()
 
-  /// The server's CPU time per call.
   var serverMicroseconds: Double { serverSeconds / Double(responses) * 1e6 }
-  /// The load generator's CPU time per call.
   var ownMicroseconds: Double { ownSeconds / Double(responses) * 1e6 }
   /// Calls per second.
   var rate: Double { Double(responses) / seconds }
@@ -44,7 +41,6 @@ extension Collection where Element == Double {
 }
 
 extension Double {
-  /// Formats the number with a fixed number of decimal places.
   func rounded(to decimals: Int) -> String {
     guard isFinite else { return "–" }
     var scale = 1.0

@@ -1,6 +1,5 @@
 /// A performance target for Keelson, usually relative to etcd.
 struct PerformanceTarget: Sendable {
-  /// The pass criterion.
   enum Limit: Sendable {
     /// The upper bound on the ratio of Keelson's result to the baseline's.
     case ratioAtMost(Double)
@@ -12,7 +11,6 @@ struct PerformanceTarget: Sendable {
 
   /// The ID under which workloads report their result.
   let id: String
-  /// The description of the metric.
   let what: String
   /// The human-readable description of the limit.
   let demand: String

@@ -1,6 +1,5 @@
 /// A line or bar chart, rendered as SVG without a library.
 struct Plot: Sendable {
-  /// One server's values.
   struct Series: Sendable {
     var name: String
     var values: [Double]
@@ -16,7 +15,6 @@ struct Plot: Sendable {
   /// The title, including the unit.
   var title: String
   var shape = Shape.bars
-  /// The label of each data point.
   var labels: [String]
   var series: [Series]
 

@@ -45,7 +45,6 @@ struct Report: Sendable {
     sections[sections.count - 1].isMissing = true
   }
 
-  /// Records the results for a target.
   mutating func note(_ bar: String, ours: Double, theirs: Double, unit: String) {
     findings[bar] = Finding(ours: ours, theirs: theirs, unit: unit)
   }

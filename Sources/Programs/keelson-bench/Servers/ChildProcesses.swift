@@ -92,7 +92,6 @@ enum ChildProcesses {
     var peakBytes: Int
   }
 
-  /// Waits for a program to exit.
   static func wait(for pid: pid_t) async throws -> Usage {
     var peakBytes = 0
     while true {

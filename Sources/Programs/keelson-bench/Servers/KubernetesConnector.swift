@@ -38,7 +38,6 @@ struct KubernetesConnector: Sendable {
     self.port = port
   }
 
-  /// Returns a copy with another user's token.
   func with(token: String) -> KubernetesConnector {
     var connector = self
     connector.token = token
@@ -46,8 +45,8 @@ struct KubernetesConnector: Sendable {
   }
 
   /// Waits until the server is ready.
-  /// - Parameter connector: returns the connector, or nil while the credentials are not available.
-  /// - Returns: the connector, and the monotonic time in seconds at which the server was ready.
+  /// - Parameter connector: returns the address and credentials, or nil until the server has written them.
+  /// - Returns: the address and credentials, and the monotonic time in seconds at which the server was ready.
   static func whenReady(
     on loop: any EventLoop, _ connector: () throws -> KubernetesConnector?
   ) async throws -> (connector: KubernetesConnector, time: Double) {

@@ -85,7 +85,7 @@ struct KubernetesServer: Sendable {
   }
 
   /// Starts the server, and waits until it is ready.
-  /// - Returns: a connector with an administrator's certificate, and the startup time in seconds.
+  /// - Returns: its address with an administrator's certificate, and the startup time in seconds.
   func start(on loop: any EventLoop) async throws -> (
     connector: KubernetesConnector, seconds: Double
   ) {
@@ -107,7 +107,6 @@ struct KubernetesServer: Sendable {
     if let problem { throw problem }
   }
 
-  /// Returns the total CPU time of the processes.
   func cpuSeconds() throws -> Double { try processes.reduce(0) { try $0 + $1.cpuSeconds() } }
 
   var residentMebibytes: Double {

@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// Cleans up after a run, even if it is killed.
+/// Removes a benchmark run's directories and cgroups, even if the run is killed.
 enum Leftovers {
   /// The cleanup script. It waits for EOF on its input, which signals this process's exit, and retries the removal
   /// while servers may still be writing. It runs in the background, so that there is no child to reap.

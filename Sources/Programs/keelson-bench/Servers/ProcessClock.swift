@@ -8,7 +8,6 @@ internal import Primitives
 struct ProcessClock: Sendable {
   private let clock: clockid_t
 
-  /// The CPU clock of this process.
   static let own = ProcessClock(clock: CLOCK_PROCESS_CPUTIME_ID)
 
   private init(clock: clockid_t) { self.clock = clock }

@@ -66,7 +66,6 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
   var name: String { program.name }
   var headers: Headers { [] }
 
-  /// The total memory of all members.
   var memory: Memory {
     members.map(\.memory).reduce(into: Memory()) { sum, memory in
       sum.resident += memory.resident
@@ -92,7 +91,6 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
 
   // MARK: Members
 
-  /// Returns the index of the leader.
   func leader() async throws -> Int {
     let deadline = ProcessClock.now + 30
     while ProcessClock.now < deadline {
@@ -152,7 +150,6 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
     throw BenchError("\(name): the new member does not catch up")
   }
 
-  /// A member that joined.
   struct Newcomer: Sendable {
     let id: UInt64
     let index: Int

@@ -12,7 +12,6 @@ protocol MeasuredTarget: Sendable {
   var memory: Memory { get }
   func connect(_ count: Int) async throws -> [ClientConnection]
   func revision() async throws -> Int64
-  /// Returns the CPU time used so far.
   func cpuSeconds() throws -> Double
 }
 
@@ -25,7 +24,6 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
   private let group: any EventLoopGroup
   private let arguments: [String]?
   private var pid: pid_t = 0
-  /// The headers of every call, such as a token.
   var headers: Headers = []
   private(set) var clock = ProcessClock.own
 
@@ -60,7 +58,6 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
     return ProcessClock.now - begin
   }
 
-  /// Starts the server without waiting.
   func launch() throws {
     pid = try ChildProcesses.start(
       program.path, arguments ?? program.arguments(folder: folder + "/data", port: port),

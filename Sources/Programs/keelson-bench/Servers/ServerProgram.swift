@@ -3,7 +3,6 @@ struct ServerProgram: Sendable {
   /// The name in the report.
   let name: String
   let path: String
-  /// The TLS and authentication setup, if any.
   var security: ServerSecurity?
   /// Flags in addition to those that Keelson and etcd share.
   var flags: [String] = []

@@ -18,7 +18,6 @@ struct ServerSecurity: Sendable {
   let kind: Kind
   /// The server flags, which are the same for Keelson and etcd.
   let flags: [String]
-  /// The clients' TLS configuration.
   let tls: TLSConfiguration?
 
   /// Creates the keys and certificates in a directory.

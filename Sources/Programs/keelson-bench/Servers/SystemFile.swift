@@ -44,7 +44,6 @@ enum SystemFile {
     }
   }
 
-  /// Removes a directory recursively.
   static func removeFolder(_ path: String) { try? FileManager.default.removeItem(atPath: path) }
 }
 

@@ -6,7 +6,6 @@ internal import Synchronization
 
 /// Measures the cost of an event with very many watches on one key, and the latency of other clients meanwhile.
 extension GrowthWorkload {
-  /// Runs the measurement, and adds its table to the report.
   func measureFanOut(_ bench: Bench) async {
     let puts = bench.isQuick ? 20 : 30
     var section = Report.Section(

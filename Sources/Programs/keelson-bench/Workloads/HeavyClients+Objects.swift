@@ -109,7 +109,7 @@ extension HeavyClients {
     }
   }
 
-  /// Whether the client is closing the connections. Confined to the event loop.
+  /// Holds the flag that is set when the client closes its stalled connections. Confined to the event loop.
   private final class HeldConnections: @unchecked Sendable {
     var isFinished = false
   }

@@ -6,7 +6,6 @@ internal import Primitives
 struct HeavyClients: Sendable {
   let server: RunningServer
   let connector: KubernetesConnector
-  /// The event loop of all connections.
   let loop: any EventLoop
   /// The data that the member holds.
   let keys: KeySpace

@@ -1,4 +1,3 @@
-/// Measures the CPU usage of idle servers.
 struct IdleWorkload: Workload {
   let id = "idle"
 

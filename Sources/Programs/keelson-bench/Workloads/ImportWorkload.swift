@@ -11,7 +11,6 @@ struct ImportWorkload: Workload {
     var peakBytes: Int
   }
 
-  /// A row of the table.
   private struct Row: Sendable {
     var count: Int
     var what: String

@@ -1,4 +1,3 @@
-/// The workload's sections of the report.
 extension KubernetesWorkload {
   /// Reference results of kube-apiserver 1.36.2 with etcd 3.7.1 on another 2-core machine, for runs without a
   /// kube-apiserver.
@@ -92,7 +91,6 @@ extension KubernetesWorkload {
     bench.report.add(section)
   }
 
-  /// Reports the cost of RBAC.
   func report(_ bench: Bench, _ roles: RoleCost) {
     bench.report.add(
       Report.Section(

@@ -9,7 +9,6 @@ extension KubernetesWorkload {
   static let bindingCount = 20_000
   private static let namespaces = 500
   private static let users = 2_000
-  /// The number of concurrent puts.
   private static let writers = 32
   /// The number of times that the two users alternate, because their difference is smaller than the machine's noise.
   private static let turns = 4

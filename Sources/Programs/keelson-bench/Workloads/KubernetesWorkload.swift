@@ -10,7 +10,6 @@ struct KubernetesWorkload: Workload {
   /// The number of alternating rounds per row.
   private static let rounds = 2
 
-  /// The results of one server.
   struct Findings {
     /// The CPU time per request, by target ID.
     var microseconds: [String: Double] = [:]
@@ -174,7 +173,6 @@ struct KubernetesWorkload: Workload {
     var seconds = 0.0
     var count = 0
 
-    /// The CPU time per request or event.
     var microseconds: Double { seconds / Double(count) * 1e6 }
 
     static func += (sum: inout Cost, more: Cost) {

@@ -1,7 +1,6 @@
 internal import HTTPTransport
 internal import Primitives
 
-/// Measures lease grants and renewals.
 struct LeaseWorkload: Workload {
   let id = "lease"
 

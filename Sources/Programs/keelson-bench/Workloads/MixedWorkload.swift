@@ -146,7 +146,6 @@ final class MixedTraffic: Traffic, @unchecked Sendable {
     MixedTraffic.pods, end: Requests.end(ofPrefix: MixedTraffic.pods), limit: 100)
   private var clients: [Client]
   private var turn = 0
-  /// The number of successful pod writes.
   private(set) var podChanges = 0
   private(set) var writes = 0
 

@@ -1,6 +1,5 @@
 /// The report on how a large request delays other clients.
 struct NeighboursReport {
-  /// All runs of a server.
   struct Server {
     var name: String
     /// The runs for each kind of large request.
@@ -30,7 +29,6 @@ struct NeighboursReport {
       "neighbours-behind", ours: Double(behind), theirs: .nan, unit: "of \(all[0].count)")
   }
 
-  /// Returns the latency section.
   func latencies(_ amounts: NeighboursWorkload.Amounts) -> Report.Section {
     let runs = servers.first?.kinds.first?.count ?? 0
     return Report.Section(

@@ -7,7 +7,6 @@ extension NeighboursWorkload {
   /// The timeout of a large request.
   private static let longest = TimeAmount.minutes(3)
 
-  /// Performs one kind of large request.
   static func act(
     _ neighbour: Neighbour, on connection: ClientConnection, to server: RunningServer,
     in group: any EventLoopGroup, _ keys: KeySpace, _ lease: Int64, _ amounts: Amounts

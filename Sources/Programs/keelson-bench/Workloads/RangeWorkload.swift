@@ -48,7 +48,6 @@ struct RangeWorkload: Workload {
     bench.report.add(section)
   }
 
-  /// The measurements of one list.
   private struct Listing: Sendable {
     var seconds: Double
     var serverSeconds: Double

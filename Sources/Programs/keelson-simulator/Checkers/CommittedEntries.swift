@@ -9,7 +9,7 @@ struct CommittedEntries {
   private var entries: [(term: Term, knownIn: Term)?] = []
   private var seen: [MemberID: LogIndex] = [:]
 
-  /// Resets the progress of a member that restarts.
+  /// Makes the checker inspect a restarted member's log from the beginning.
   mutating func forget(_ member: MemberID) { seen[member] = nil }
 
   /// Checks a member after one of its steps.

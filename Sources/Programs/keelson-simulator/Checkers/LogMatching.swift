@@ -17,7 +17,7 @@ struct LogMatching {
   private var seen: [MemberID: EntryID] = [:]
   private(set) var compared = 0
 
-  /// Resets the progress of a member that restarts.
+  /// Makes the checker inspect a restarted member's log from the beginning.
   mutating func forget(_ member: MemberID) { seen[member] = nil }
 
   /// Checks the entries of a member's log that have changed since the last call.

@@ -7,7 +7,6 @@ import ReplicaCore
 /// Checks that members that have applied the same entries have the same revisions, history, leases, membership and
 /// alarms.
 struct StateMachines {
-  /// The changes of each revision.
   private(set) var history = RevisionHistory()
   private var states: [LogIndex: Int] = [:]
   private var hashes: [[Int64]: UInt32] = [:]
@@ -40,7 +39,8 @@ struct StateMachines {
     hasher.combine(replica.store.compactedRevision)
     hasher.combine(replica.store.leases())
     hasher.combine(replica.cluster)
-    // Until a timeline is replicated, each member only estimates revision times, so they cannot be compared.
+    // Until the cluster has replicated a timeline ID, each member only estimates revision times, so they cannot be
+    // compared.
     if let timeline = replica.history.timeline {
       hasher.combine(timeline)
       hasher.combine(replica.history.time(of: replica.store.currentRevision))

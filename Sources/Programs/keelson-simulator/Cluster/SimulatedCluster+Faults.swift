@@ -4,7 +4,6 @@ import Raft
 import ReplicaCore
 import Simulation
 
-/// Fault injection.
 extension SimulatedCluster {
   func injectRandomFault() {
     let fault = plan.next(entropy)

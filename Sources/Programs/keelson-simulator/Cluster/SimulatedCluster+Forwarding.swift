@@ -16,7 +16,7 @@ struct ForwardedCalls {
   /// A batch of forwarded proposals.
   struct Call {
     var from: MemberID
-    /// The sender's incarnation. A later incarnation ignores the response.
+    /// The number of times the forwarding member had started. If it has restarted since, it ignores the response.
     var incarnation: Int
     var to: MemberID
     var proposals: [ForwardedProposal]
@@ -75,7 +75,7 @@ extension SimulatedCluster {
     return true
   }
 
-  /// Reports a lost connection to the sender, which never learns whether its proposals arrived.
+  /// Reports a lost connection to the forwarding member, which never learns whether its proposals arrived.
   private func lose(_ call: ForwardedCalls.Call) {
     mark(.lostForward)
     let refusals = call.proposals.map { ($0.number, ProposalError.connectionLost) }

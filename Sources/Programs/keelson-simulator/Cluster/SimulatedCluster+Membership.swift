@@ -10,11 +10,10 @@ import WriteAheadLog
 
 /// The simulated operator's desired membership and its view of the machines.
 struct Membership {
-  /// The desired number of voters.
   var voters: Int
-  /// The desired number of permanent learners.
+  /// The desired number of learners that are never promoted.
   var learners: Int
-  /// The members that were added as permanent learners.
+  /// The learners that are never promoted.
   var staying: [MemberID] = []
   /// The machines that have lost data, and have not been replaced or repaired.
   var weakened: [(id: MemberID, since: MonotonicTime)] = []
@@ -34,7 +33,6 @@ struct Membership {
 /// The simulated operator, which replaces lost machines and adds or removes one member at a time, and the faults that
 /// destroy data. No data is destroyed until all machines are repaired, so a quorum always has every acknowledged write.
 extension SimulatedCluster {
-  /// The maximum number of machines in a run.
   private static let maxMachines = 14
 
   func operate() {
@@ -232,7 +230,7 @@ extension SimulatedCluster {
   // MARK: Damage
 
   /// Returns whether a machine can safely lose data: all members are healthy, the cluster has recorded each member's
-  /// instance, and the others have a quorum without it.
+  /// data directory ID, and the others have a quorum without it.
   func canLose(_ victim: SimulatedMember) -> Bool {
     guard let cluster = leader?.replica?.cluster, isHealthy(cluster),
       cluster.member(victim.id) != nil, members.count < Self.maxMachines

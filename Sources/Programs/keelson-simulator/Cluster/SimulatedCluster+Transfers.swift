@@ -8,7 +8,6 @@ import ReplicaCore
 import Simulation
 import Storage
 
-/// The snapshot transfers between members.
 struct SnapshotTransfers {
   struct Transfer: Hashable {
     var number: UInt64
@@ -17,12 +16,11 @@ struct SnapshotTransfers {
     var term: Term
   }
 
-  /// A snapshot that is being received. A later incarnation of the receiver discards it.
+  /// A snapshot that is being received. The receiver discards it if it restarts.
   struct Arriving {
     var transfer: Transfer
     var incarnation: Int
     var state: IncomingRaftSnapshot
-    /// The chunk that is expected next.
     var expected: UInt32 = 0
   }
 

@@ -43,7 +43,7 @@ final class SimulatedCluster {
   let entropy: SeededEntropy
   let plantedBug: PlantedBug?
   let settings: SimulatedSettings
-  /// Whether clients write values that mimic log records, which only the log's salt tells apart from real ones.
+  /// Whether clients write values that mimic WAL records. Only the log's random salt distinguishes them from real ones.
   let hasForgers: Bool
   let plan: FaultPlan
   var network: SimulatedNetwork
@@ -52,11 +52,9 @@ final class SimulatedCluster {
   /// Every machine of the run so far. IDs are never reused.
   var members: [SimulatedMember] = []
   var isHealing = false
-  /// The first violation that was found.
   private(set) var violation: Violation?
   var report = Report()
 
-  // The client requests in flight.
   var requests: [RequestID: Request] = [:]
   var nextRequest: UInt64 = 0
   var nextValue: UInt64 = 0
@@ -65,7 +63,6 @@ final class SimulatedCluster {
   var watchers: [Watcher] = []
   var operations: [ClientOperation] = []
 
-  // The invariant checkers.
   var elections = ElectionSafety()
   var committed = CommittedEntries()
   var logs = LogMatching()
@@ -91,7 +88,7 @@ final class SimulatedCluster {
     network = SimulatedNetwork(entropy: entropy)
     hasForgers = seed % 8 == 7
     var settings = SimulatedSettings(entropy, forwards: seed % 4 == 1)
-    // The forged records target the log's first segment, so make that segment large.
+    // The values that mimic WAL records target the log's first segment, so make that segment large.
     if hasForgers { (settings.segmentBytes, settings.directIO) = (1 << 20, DirectIOLayout()) }
     self.settings = settings
     plan = FaultPlan(entropy)

@@ -4,7 +4,6 @@ import ReplicaCore
 import Simulation
 import Storage
 
-/// Disk replacement, rollback and unreadable sectors.
 extension SimulatedMember {
   /// Gives a stopped member an empty disk. At its next start it bootstraps or joins the cluster.
   func replaceDisk(_ cluster: ClusterState, joins: Bool) {
@@ -20,7 +19,8 @@ extension SimulatedMember {
   /// Whether there is a disk image from the member's last shutdown.
   var hasOlderImage: Bool { images.now != nil }
 
-  /// Rolls a stopped member's disk back to the start of its last incarnation. Returns false if there is no image.
+  /// Rolls a stopped member's disk back to its state before the member's last run. Returns false if there is no disk
+  /// image.
   func setBack() -> Bool {
     guard let image = images.before else { return false }
     disk.restore(image.disk)

@@ -10,7 +10,6 @@ import WriteAheadLog
 
 /// One machine of a simulated cluster: a disk with a data directory, and the real replica on it while it runs.
 final class SimulatedMember {
-  /// The result of starting a member.
   enum Opening {
     case running
     /// The member has been removed from the cluster.
@@ -47,7 +46,6 @@ final class SimulatedMember {
   let directory: DataDirectory
   let settings: SimulatedSettings
   var health = Health.sound
-  /// The received snapshot that is about to be installed.
   var incomingSnapshot: IncomingRaftSnapshot?
   var replica: Replica?
   var hub: WatchHub?
@@ -56,7 +54,7 @@ final class SimulatedMember {
   var address: String
   /// The member's size limit for client requests.
   var requestBytes = 0
-  /// The number of starts. Events scheduled for an earlier incarnation are dropped.
+  /// The number of times the member has started. Events scheduled before its latest start are dropped.
   var incarnation = 0
   /// The drift of the machine's clock, in parts per thousand.
   var drift: Int64 = 0
@@ -269,7 +267,6 @@ final class SimulatedMember {
     return store.engineIndex
   }
 
-  /// Abandons the flush in progress.
   func forgetFlush() { flush = nil }
 
   /// Completes the flush in progress, even if its engine has been replaced, and returns its last entry.
@@ -325,7 +322,7 @@ private struct Stage {
     engine = isMade ? member.disk.content(of: path + "/engine.current") ?? [] : nil
   }
 
-  /// Returns the coverage mark for a crash between this lifecycle stage and a later one.
+  /// Returns the coverage point for a crash between this lifecycle stage and a later one.
   func markOfCrash(_ later: Stage) -> Mark? {
     if !isMade { return .crashWhileCreating }
     return isBeginningAnew || later.isBeginningAnew ? .crashWhileBeginningAnew : .crashWhileOpening

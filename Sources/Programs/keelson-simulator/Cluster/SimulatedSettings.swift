@@ -11,10 +11,9 @@ struct SimulatedSettings {
   var catchUpEntries: UInt64
   var catchUpBytes: Int
   var raft: RaftSettings
-  /// The Raft tick interval.
   var tick: Duration
   var segmentBytes: Int
-  /// The block and piece sizes of direct I/O writes to the log.
+  /// The alignment and the maximum size of direct I/O writes to the log.
   var directIO = DirectIOLayout()
   /// The interval at which the remaining TTLs of long leases are checkpointed.
   var leaseCheckpointInterval: Duration

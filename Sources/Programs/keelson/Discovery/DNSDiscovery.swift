@@ -6,9 +6,7 @@ struct DNSDiscovery: Sendable {
   var domain: String
   /// Appended to the service names after a hyphen, unless empty.
   var suffix: String
-  /// Looks up the SRV records of a service.
   var records: @Sendable (_ service: String) throws(ServiceLookupError) -> [ServiceRecord]
-  /// Resolves a host name.
   var addresses: @Sendable (_ host: String) -> Set<String> = {
     ServiceLookup.addresses(of: $0)
   }

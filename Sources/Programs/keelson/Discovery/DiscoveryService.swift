@@ -6,8 +6,8 @@ internal import Primitives
 /// Discovers the members of a new cluster through another etcd or Keelson: `--discovery-token` and
 /// `--discovery-endpoints`.
 ///
-/// The operator first stores the cluster size there. Each member registers itself, and waits until that many have
-/// registered.
+/// The operator first stores the cluster size there. Each member registers itself, and waits until the number of
+/// registrations reaches that size.
 ///
 /// Source: https://etcd.io/docs/v3.6/dev-internal/discovery_protocol
 struct DiscoveryService: Sendable {

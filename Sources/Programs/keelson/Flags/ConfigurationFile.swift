@@ -10,7 +10,6 @@ struct ConfigurationFile: Sendable {
   private(set) var notices: [(flag: String, reason: String)] = []
   private let path: String
 
-  /// The maximum file size.
   private static let bytesMax = 1 << 20
 
   /// Keys in etcd's TLS sections whose flags have a different name.

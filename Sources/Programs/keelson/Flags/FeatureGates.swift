@@ -1,6 +1,6 @@
 /// The feature gates of etcd 3.6 and 3.7 (`--feature-gates`).
 struct FeatureGates: Sendable {
-  /// The enabled gates.
+  /// The enabled feature gates.
   private(set) var open: Set<String> = []
   /// The gates that were set but have no effect, with the reason.
   private(set) var notices: [(gate: String, reason: String)] = []

@@ -1,6 +1,4 @@
-/// A flag of the server.
 struct FlagDefinition: Sendable {
-  /// The type of a flag's value.
   enum Kind: Sendable {
     case text, number, boolean, duration, list
   }

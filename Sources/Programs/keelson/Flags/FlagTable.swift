@@ -31,7 +31,6 @@ extension FlagDefinition {
       help: "Refused: \(reason).", group: .other)
   }
 
-  /// Every flag of the server.
   static let all: [FlagDefinition] =
     member + clustering + storage + backups + transport + security + logging + compatibility
 

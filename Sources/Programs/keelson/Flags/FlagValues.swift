@@ -88,7 +88,6 @@ struct FlagValues: Sendable {
     }
   }
 
-  /// Throws if the value is invalid for the flag.
   static func check(_ value: String, of flag: FlagDefinition) throws(FlagError) {
     let isValid: Bool
     switch flag.kind {
@@ -136,7 +135,6 @@ struct FlagValues: Sendable {
     }
   }
 
-  /// Returns whether a flag was set explicitly.
   func isGiven(_ name: String) -> Bool { given[name] != nil }
 
   /// Returns a flag's value, or its default.

@@ -1,6 +1,5 @@
 internal import Primitives
 
-/// The output of `--help` and `--version`.
 enum HelpText {
   static let version = """
     Keelson Version: \(Version.keelson)

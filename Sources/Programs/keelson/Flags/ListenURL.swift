@@ -1,12 +1,10 @@
 internal import HTTPTransport
 internal import Member
 
-/// A URL that a server listens on.
 struct ListenURL: Hashable, Sendable {
   /// The URL as given in the flag.
   let text: String
   let address: ListenAddress
-  /// Whether the URL uses TLS.
   let isSecure: Bool
 
   init(_ text: String, flag: String) throws(FlagError) {

@@ -9,7 +9,6 @@ internal import Primitives
 internal import ReplicaCore
 
 extension String {
-  /// Returns the range of the first occurrence of `other`.
   func range(of other: String) -> Range<String.Index>? {
     var start = startIndex
     while start < endIndex {
@@ -22,7 +21,6 @@ extension String {
   }
 }
 
-/// The validated configuration of a server.
 struct ServerSettings: Sendable {
   var member: MemberConfiguration
   var api = APIConfiguration()

@@ -8,7 +8,6 @@ struct AutomaticTLS: Sendable {
   /// The directory in which the certificate persists across restarts.
   var folder: String
   var years: Int64
-  /// The certificate's SANs.
   var hosts: [String]
 
   /// The TLS configuration from the flags, without the file paths.

@@ -8,7 +8,6 @@ internal import Telemetry
 /// Reports the expiry of the certificates that a member presents and trusts: as a metric, and in the log at startup and
 /// daily from 30 days before. An expired CA that has a successor is logged only once.
 struct CertificateExpiryMonitor: Sendable {
-  /// A file of certificates.
   struct Entry: Sendable, Equatable {
     /// The purpose of the file, which is a label of the metric.
     var role: String

@@ -13,7 +13,6 @@ struct CheckCommand: AsyncParsableCommand {
     subcommands: [CheckPerf.self, CheckDatascale.self])
 }
 
-/// The cleanup options of a check.
 struct CheckCleaning: ParsableArguments {
   @Flag(help: "Compact the history after the check.")
   var autoCompact = false

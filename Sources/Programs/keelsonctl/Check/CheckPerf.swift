@@ -109,7 +109,6 @@ enum CheckSize {
     }
   }
 
-  /// Formats a non-negative number with a fixed number of decimal places.
   static func fixed(_ number: Double, digits: Int) -> String {
     let scale = (0..<digits).reduce(1) { scale, _ in scale * 10 }
     let scaled = Int((number * Double(scale)).rounded())

@@ -3,7 +3,6 @@ internal import KeelsonClient
 internal import Member
 internal import Primitives
 
-/// Parses the arguments of the `member` subcommands.
 enum MemberArguments {
   static func member(_ words: [String]) throws(Failure) -> MemberID {
     guard words.count == 1 else { throw Failure.badArguments("member ID is not provided") }

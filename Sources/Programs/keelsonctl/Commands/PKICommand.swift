@@ -18,7 +18,6 @@ struct PKICommand: AsyncParsableCommand {
     subcommands: [PKIAuthority.self, PKIServer.self, PKIPeer.self, PKIClient.self])
 }
 
-/// The options of all `pki` commands.
 struct PKIOptions: ParsableArguments {
   @Option(
     parsing: .unconditional, help: ArgumentHelp("The folder for the files.", valueName: "dir"))
@@ -42,7 +41,6 @@ struct PKIOptions: ParsableArguments {
   var organization = ""
 }
 
-/// The validity period of new certificates.
 enum CertificateDays {
   /// Validates `--days`, and converts it to seconds.
   static func seconds(_ days: Int) throws(Failure) -> Int64 {

@@ -5,7 +5,6 @@ internal import Synchronization
 /// error.
 final class NoLeaderObserver: ClientObserver {
   private struct Calls {
-    /// The number of calls in flight.
     var waiting = 0
     /// The number of completed calls.
     var ended: UInt64 = 0
@@ -98,7 +97,7 @@ final class NoLeaderObserver: ClientObserver {
         pause = min(pause * 3 / 2, Self.maxTimeout)
         continue
       }
-      // Retry for the member list, so that the message can name the missing members.
+      // Probe again to get the member list, so that the message can name the missing members.
       triesLeft -= 1
       if !probe.knowsMembers, triesLeft > 0 { continue }
       triesLeft = 0

@@ -1,9 +1,7 @@
 internal import KeelsonClient
 internal import Primitives
 
-/// The result of comparing two stores.
 struct MigrationVerdict {
-  /// The summary of one store.
   struct Side {
     var revision = Revision.zero
     var keys = 0
@@ -24,7 +22,6 @@ struct MigrationVerdict {
     var text: String { "revision \(revision), \(keys) keys, hash \(String(hash, radix: 16))" }
   }
 
-  /// The maximum number of differences to report.
   private static let differencesMax = 10
 
   var source = Side()

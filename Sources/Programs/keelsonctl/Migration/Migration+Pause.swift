@@ -3,7 +3,8 @@ internal import KeelsonClient
 internal import Primitives
 
 extension Migration {
-  /// The TTL of the lease that pauses the controllers, so that they resume if the command is killed.
+  /// The TTL of the lease that pauses the destination's Kubernetes controllers, so that they resume if the command is
+  /// killed.
   private static let pauseSeconds: Int64 = 10
 
   /// Runs `body` while the destination's controllers are paused.
@@ -34,8 +35,8 @@ extension Migration {
   ) async throws {
     while !Task.isCancelled {
       do { for try await _ in destination.keepAlive(lease) {} } catch {}
-      // Restore the controller pause after an outage of the destination, which the migration survives. The final
-      // comparison detects anything that the controllers wrote in between.
+      // Pause the controllers again after an outage of the destination, which the migration survives. The final
+      // comparison detects anything that they wrote in between.
       try await Task.sleep(for: .milliseconds(500))
       _ = try? await destination.grantLease(seconds: Self.pauseSeconds, lease: lease)
       _ = try? await destination.commit(pause)

@@ -234,7 +234,6 @@ final class Migration {
 }
 
 extension Operation {
-  /// The approximate encoded size of the operation.
   var byteCount: Int {
     switch self {
     case .put(let put): put.key.count + put.value.count + 32

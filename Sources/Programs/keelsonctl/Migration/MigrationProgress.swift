@@ -14,7 +14,7 @@ final class MigrationProgress {
   private var bytes = 0
   private var events = 0
 
-  /// Prints a permanent line.
+  /// Prints a line that later progress updates do not overwrite.
   func log(_ line: String) {
     if isShown { Output.writeError("\r\u{1B}[K") }
     isShown = false

@@ -1,14 +1,12 @@
 internal import KeelsonClient
 internal import Primitives
 
-/// One page of a store's records.
 struct StorePage {
   /// The records, sorted by key.
   var records: [KeyValue]
   /// The key range that the page covers completely.
   var keys: KeySelection
 
-  /// The total size of the keys and values.
   var byteCount: Int { records.reduce(0) { $0 + $1.key.count + $1.value.count } }
 }
 

@@ -109,7 +109,6 @@ struct Apply: AsyncParsableCommand {
     }
   }
 
-  /// Validates the flags.
   private func options() throws(Failure) -> ManifestImport<KeelsonStore>.Options {
     var options = ManifestImport<KeelsonStore>.Options()
     guard words.isEmpty else {
@@ -147,7 +146,6 @@ struct Apply: AsyncParsableCommand {
 }
 
 enum WallClock {
-  /// The current Unix time.
   static var seconds: Int64 { Int64(time(nil)) }
 }
 

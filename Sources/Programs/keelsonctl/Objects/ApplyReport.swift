@@ -58,7 +58,6 @@ final class ApplyReport {
     }
   }
 
-  /// Flushes the buffered output.
   func finish() {
     hideProgress()
     flush()

@@ -82,7 +82,6 @@ struct KubeHistory: AsyncParsableCommand {
   }
 }
 
-/// One version of an object.
 struct ObjectVersion {
   enum Change: String {
     /// The version was written before the last compaction.

@@ -4,7 +4,6 @@ internal import Documents
 internal import Manifests
 internal import Serialization
 
-/// The flags that select a namespace.
 struct NamespaceOptions: ParsableArguments {
   @Option(
     name: [.customShort("n"), .long], parsing: .unconditional,
@@ -19,7 +18,6 @@ struct NamespaceOptions: ParsableArguments {
     type.isNamespaced && !allNamespaces ? namespace ?? "default" : nil
   }
 
-  /// Rejects an invalid namespace name.
   func check() throws(Failure) {
     if let namespace, let complaint = NamespaceName.errorMessage(namespace) {
       throw .badArguments("--namespace \(complaint)")
@@ -27,7 +25,6 @@ struct NamespaceOptions: ParsableArguments {
   }
 }
 
-/// The user name argument of a command.
 struct KubeUserArgument: ParsableArguments {
   @Argument(help: ArgumentHelp("The user.", valueName: "name"))
   var words: [String] = []
@@ -41,7 +38,6 @@ struct KubeUserArgument: ParsableArguments {
   }
 }
 
-/// The label and field selector flags.
 struct SelectorOptions: ParsableArguments {
   @Option(
     name: [.customShort("l"), .long], parsing: .unconditional,
@@ -70,7 +66,6 @@ struct SelectorOptions: ParsableArguments {
   }
 }
 
-/// The parsed label and field selectors.
 struct ObjectFilter {
   var labels: LabelSelector?
   var fields: FieldSelector?
@@ -106,7 +101,6 @@ struct KubeQuery {
   }
 
   var requests: [Request]
-  /// The known resource types.
   var table: ResourceTable
 
   /// Whether exactly one object is named, which is then printed without an enclosing list.

@@ -58,7 +58,6 @@ struct ListPrinter {
 
   private static let emptyList = list(of: [])
 
-  /// Wraps objects in a `List`.
   static func list(of objects: [Value]) -> Value {
     .object([
       "apiVersion": "v1", "kind": "List", "items": .array(objects),

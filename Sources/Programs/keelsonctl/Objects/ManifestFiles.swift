@@ -6,7 +6,6 @@ internal import Primitives
 
 /// Finds the files that `-f` names.
 enum ManifestFiles {
-  /// The maximum depth of nested directories.
   private static let depthMax = 64
   private static let endings = [".yaml", ".yml", ".json"]
 
@@ -107,7 +106,6 @@ struct PathFile: ManifestFile {
 
 /// Input that can be read only once, spooled to an unlinked temporary file.
 final class SpooledFile: ManifestFile {
-  /// The maximum size of the input.
   private static let bytesMax = 1024 * 1024 * 1024
 
   let name: String

@@ -28,7 +28,6 @@ struct ObjectPrinter {
   private var list: ListPrinter
   private var held: [StoredObject] = []
   private var heldBytes = 0
-  /// The number of objects printed.
   private(set) var count = 0
   /// The number of objects that could not be decoded.
   private(set) var unreadable = 0
@@ -71,7 +70,6 @@ struct ObjectPrinter {
 
   private var ordered: [StoredObject] = []
 
-  /// Prints the remaining output after the last object.
   mutating func finish() throws(Failure) {
     switch options.style {
     case .table, .columns: table.finish()

@@ -81,7 +81,6 @@ enum ArgumentNormalizer {
 
   /// One flag as it was written.
   private struct Flag {
-    /// The long name.
     var name: String
     /// The value after `=`, or attached to a short flag.
     var value: String?

@@ -3,7 +3,6 @@ internal import Primitives
 
 /// Walks the command tree to detect unknown subcommands, for which the parser would only print the parent's help.
 enum CommandTree {
-  /// An unknown subcommand.
   struct UnknownCommand: Equatable {
     var word: String
     /// The parent command, such as `keelsonctl lease`.

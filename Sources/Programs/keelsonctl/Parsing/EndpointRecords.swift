@@ -7,7 +7,6 @@ struct EndpointRecords {
   var suffix: String?
   /// Whether endpoints without TLS are accepted.
   var acceptsPlain: Bool
-  /// Looks up the SRV records of a service.
   var records: (_ service: String) throws(ServiceLookupError) -> [ServiceRecord]
 
   init(domain: String, suffix: String?, acceptsPlain: Bool) {

@@ -11,7 +11,6 @@ enum CommandResult {
     var content: Content
   }
 
-  /// The result of a health check.
   struct Health: Sendable {
     var took: Duration
     /// The error message; nil if the endpoint is healthy.
@@ -23,7 +22,6 @@ enum CommandResult {
     case keysAndValues, valuesOnly
   }
 
-  /// The status of a snapshot file.
   struct Snapshot {
     var hash: UInt32
     var revision: Int64

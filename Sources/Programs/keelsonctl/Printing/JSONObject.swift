@@ -38,7 +38,6 @@ struct JSONObject {
     if !values.isEmpty { raw(name, "[" + values.joined(separator: ",") + "]") }
   }
 
-  /// Adds all fields of another object.
   mutating func merge(_ other: JSONObject) { fields += other.fields }
 
   /// Quotes a string, and escapes `<`, `>` and `&` as Go does.

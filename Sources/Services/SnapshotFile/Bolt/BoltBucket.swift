@@ -32,6 +32,5 @@ public struct BoltBucket {
       nextPair: { contents.next() })
   }
 
-  /// The name for error messages.
   var label: String { String(decoding: name, as: UTF8.self) }
 }

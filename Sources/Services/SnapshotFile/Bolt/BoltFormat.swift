@@ -66,7 +66,6 @@ enum Bolt {
   }
 }
 
-/// The contents of a meta page.
 struct BoltMeta: Hashable {
   var pageSize: Int
   var rootPage: UInt64

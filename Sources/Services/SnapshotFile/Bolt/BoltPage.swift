@@ -2,7 +2,6 @@ internal import Primitives
 
 /// A page of a bbolt file, including its overflow pages. Every access is bounds-checked.
 struct BoltPage {
-  /// A key and value of a leaf.
   struct Element {
     var flags: UInt32
     var key: Bytes
@@ -32,7 +31,6 @@ struct BoltPage {
   var isLeaf: Bool { flags == Bolt.PageFlags.leaf }
   var isBranch: Bool { flags == Bolt.PageFlags.branch }
 
-  /// Returns the leaf element at an index.
   func element(_ index: Int) throws(SnapshotError) -> Element {
     let start = Bolt.headerBytes + index * Bolt.elementBytes
     var reader = try elementReader(start)

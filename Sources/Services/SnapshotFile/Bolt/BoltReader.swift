@@ -33,7 +33,6 @@ public struct BoltReader {
     }
   }
 
-  /// The names of the buckets, in order.
   public func bucketNames() throws -> [Bytes] {
     var names: [Bytes] = []
     try forEachBucket { name, _ in

@@ -12,7 +12,6 @@ struct EtcdLogFile {
     case snapshot = 5
   }
 
-  /// A decoded record and its location.
   struct Record {
     var kind: UInt64 = 0
     var checksum: UInt32 = 0
@@ -20,7 +19,6 @@ struct EtcdLogFile {
     var extent: Extent
   }
 
-  /// The location of a record in its file.
   struct Extent: Hashable {
     var offset: Int64
     var byteCount: Int

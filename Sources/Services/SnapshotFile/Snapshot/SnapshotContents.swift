@@ -67,9 +67,7 @@ public struct SnapshotMember: Hashable, Sendable {
   }
 }
 
-/// An active alarm.
 public struct SnapshotAlarm: Hashable, Sendable {
-  /// The member that raised the alarm.
   public var member: MemberID
   /// The number in etcd's `AlarmType`: 1 no space, 2 corrupt.
   public var type: UInt64
@@ -96,7 +94,6 @@ public struct SnapshotAuthEntry: Hashable, Sendable {
 public struct SnapshotState: Hashable, Sendable {
   /// The index of the last applied Raft entry.
   public var consistentIndex = LogIndex.zero
-  /// The term of the last applied entry.
   public var term = Term.zero
   /// The voters in Raft's `ConfState`.
   public var voters: [MemberID] = []

@@ -33,7 +33,6 @@ extension SnapshotWriter {
   }
 }
 
-/// The names of etcd's buckets.
 enum SnapshotBucket {
   static let alarm = Bytes("alarm".utf8)
   static let auth = Bytes("auth".utf8)

@@ -20,7 +20,6 @@ public final class SnapshotWriter {
     case done
   }
 
-  /// The total size of the file.
   public let byteCount: Int64
 
   /// The number of bytes of the database alone, without the hash.

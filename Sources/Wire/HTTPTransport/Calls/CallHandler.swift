@@ -1,6 +1,5 @@
 public import Primitives
 
-/// Handles the calls of one gRPC method.
 public protocol CallHandler: Sendable {
   /// Handles a call whose headers have arrived. Runs on the connection's event loop and must not block.
   ///
@@ -14,7 +13,8 @@ public struct CallRouter: Sendable {
   /// Handles a unary call, once its request message has arrived.
   public typealias UnaryBody = @Sendable (_ call: ServerCall, _ message: Bytes) -> Void
 
-  /// Defers a call that an interceptor has rejected. Calling `again` repeats the interceptor's check.
+  /// Takes over a call that an interceptor has rejected, to retry it later. Calling `again` repeats the interceptor's
+  /// check.
   public typealias Postponement =
     @Sendable (_ call: ServerCall, _ status: CallStatus, _ again: @escaping @Sendable () -> Void) ->
     Void

@@ -12,8 +12,8 @@ public struct CallLoop: Hashable, Sendable {
   /// Runs `body` on the event loop. Thread-safe, and valid even after the calls have finished.
   public func execute(_ body: @escaping @Sendable () -> Void) { mailbox.execute(body) }
 
-  /// Runs `body` in a later time slice, after the loop has polled its sockets and earlier waiters have run. Event loop
-  /// only.
+  /// Yields the event loop: runs `body` after the loop has polled its sockets and run the work queued earlier. Event
+  /// loop only.
   public func executeInNextSlice(_ body: @escaping @Sendable () -> Void) {
     mailbox.writeScheduler.wait(body)
   }
@@ -30,12 +30,10 @@ public struct CallLoop: Hashable, Sendable {
 }
 
 extension ServerCall {
-  /// The event loop on which the call is used.
   public var loop: CallLoop { CallLoop(context.mailbox) }
 }
 
 extension HTTPResponder {
-  /// The event loop of the connection.
   public var loop: CallLoop { CallLoop(mailbox) }
 }
 

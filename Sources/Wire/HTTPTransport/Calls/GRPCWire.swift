@@ -107,7 +107,6 @@ enum PercentEncoding {
 }
 
 extension Headers {
-  /// Returns the trailers of a gRPC call.
   static func grpcTrailers(_ status: CallStatus, _ extra: Headers) -> Headers {
     var fields: Headers = [
       ("grpc-status", String(status.code.rawValue)),

@@ -14,10 +14,9 @@ public final class InProcessCall: @unchecked Sendable {
     let headers: Headers
     let deadline: NIODeadline?
     let context: ConnectionContext
-    /// The request's memory reservation in the `RequestBudget`. It is retained because the method may outlive the
-    /// request.
+    /// The request's reservation in the memory budget. It is retained because the method may outlive the request.
     var allowance: RequestAllowance?
-    /// The budget for fully buffered responses. Nil for a nested call, whose outer call accounts for them.
+    /// The memory budget for fully buffered responses. Nil for a nested call, whose outer call accounts for them.
     fileprivate var requests: RequestBudget?
 
     /// Creates the origin for a plain HTTP request.
@@ -50,7 +49,7 @@ public final class InProcessCall: @unchecked Sendable {
   /// Returns whether the caller can accept more responses, for backpressure. Nil means always writable.
   public var hasRoom: (() -> Bool)?
 
-  /// The budget reservation of a fully buffered response.
+  /// The memory reserved for a fully buffered response.
   let responseAllowance = Mutex<RequestAllowance?>(nil)
   private let requests: RequestBudget?
   private var call: ServerCall?
@@ -112,7 +111,6 @@ public final class InProcessCall: @unchecked Sendable {
     call.receive(message)
   }
 
-  /// Signals the end of the request stream.
   public func halfClose() {
     guard let call, !call.isFinished, !call.isHalfClosed else { return }
     call.state.isHalfClosed = true
@@ -160,7 +158,7 @@ public final class InProcessCall: @unchecked Sendable {
 
   // MARK: Callbacks from ServerCall
 
-  /// Reserves budget for a buffered response of `count` bytes. Returns false if it is exhausted. Thread-safe.
+  /// Reserves memory for a buffered response of `count` bytes. Returns false if the budget is exhausted. Thread-safe.
   func reserveBudget(forResponse count: Int) -> Bool {
     guard let requests else { return true }
     guard let room = requests.takeForResponse(count) else { return false }

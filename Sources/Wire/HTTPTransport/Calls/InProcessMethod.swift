@@ -4,7 +4,7 @@ internal import Primitives
 /// remote calls, so the same checks apply.
 public struct InProcessMethod: Sendable {
   let route: Route
-  /// The counter for its calls, which are counted with an unknown client version.
+  /// The per-client-version call counter. In-process calls count as version `unknown`.
   let client: ClientVersionCounter?
 
   /// Looks up a method, or returns nil.

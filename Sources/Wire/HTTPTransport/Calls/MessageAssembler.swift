@@ -9,7 +9,6 @@ struct MessageAssembler {
   private var prefix: UInt64 = 0
   private var prefixCount = 0
   private var body: Bytes = []
-  /// The length of the current message.
   private(set) var length = 0
   private var isCompressed = false
 
@@ -24,7 +23,7 @@ struct MessageAssembler {
   /// Whether the stream could end here without truncating a message.
   var isBetweenMessages: Bool { prefixCount == 0 }
 
-  /// Whether the current message is large enough to need a reservation in the request budget.
+  /// Whether the current message is large enough to need a reservation in the server's memory budget for requests.
   var isLong: Bool { prefixCount == SendQueue.prefixBytes && length > RequestBudget.shortBytes }
 
   /// The number of buffered bytes of the incomplete message.

@@ -36,7 +36,7 @@ struct RequestMessageBuffer {
 }
 
 extension ServerCall {
-  /// Whether delivery to the handler is paused.
+  /// Whether delivery of request messages to the call's handler is paused.
   var mustHoldBack: Bool {
     !isFinished && (state.isPaused || state.isStarved || state.awaitsBudget)
   }

@@ -4,7 +4,7 @@ internal import Primitives
 /// The unsent data of one stream. Messages are not copied until they move into the connection's buffer.
 struct SendQueue {
   enum Framing: UInt8 {
-    /// Raw bytes without a prefix.
+    /// Raw bytes, without gRPC's five-byte message prefix.
     case none = 255
     /// With gRPC's prefix for an uncompressed message.
     case identity = 0

@@ -16,12 +16,10 @@ public final class ServerCall: @unchecked Sendable {
   /// The method: `/package.Service/Method`.
   public var path: String { route.path }
   public var peer: PeerIdentity { context.peer }
-  /// Whether the call has ended, by either side.
   public var isFinished: Bool { state.isFinished }
   /// Whether the client has finished sending.
   public var isHalfClosed: Bool { state.isHalfClosed }
 
-  /// Called with each request message.
   public var onMessage: ((Bytes) -> Void)? {
     get { handlers?.onMessage }
     set { makeHandlers().onMessage = newValue }
@@ -72,7 +70,7 @@ public final class ServerCall: @unchecked Sendable {
   private var handlers: Handlers?
   /// The request message of a unary call, until the half-close.
   private var request: Bytes?
-  /// A large request's reservation in the request budget, held until the response starts or the call is released.
+  /// The memory reserved for a large request, held until the response starts or the call is released.
   var allowance: RequestAllowance?
   /// The number of this call's buffered request bytes that are included in the session's `assembledBytes`.
   private(set) var countedBytes = 0
@@ -94,7 +92,7 @@ public final class ServerCall: @unchecked Sendable {
     var awaitsWritable = false
     var isPaused = false
     var isStarved = false
-    /// Whether the request waits for capacity in the request budget.
+    /// Whether the request is queued until the server's memory budget for requests has capacity.
     var awaitsBudget = false
     var isDelivering = false
     var compressesResponses = false
@@ -133,7 +131,6 @@ public final class ServerCall: @unchecked Sendable {
     input = RequestMessageBuffer(limit: session.maxMessageBytes)
   }
 
-  /// Creates an in-process call.
   init(_ local: InProcessCall, _ method: InProcessMethod, _ origin: InProcessCall.Origin) {
     headers = origin.headers
     arrival = .now()
@@ -300,7 +297,7 @@ public final class ServerCall: @unchecked Sendable {
   /// Whether a `StreamedMessage` is sent in chunks rather than buffered whole. Constant for a call.
   public var streamsLargeMessages: Bool { session != nil }
 
-  /// Reserves budget for a response above `TransportLimits.wholeAnswerBytes` that must be buffered whole, because the
+  /// Reserves memory for a response above `TransportLimits.wholeAnswerBytes` that must be buffered whole, because the
   /// call is in-process. Returns false if the budget is exhausted. Thread-safe.
   public func hasRoom(forBufferedResponse count: Int) -> Bool {
     local?.reserveBudget(forResponse: count) ?? true
@@ -318,8 +315,8 @@ public final class ServerCall: @unchecked Sendable {
     session.send(source, on: self, isLast: true)
   }
 
-  /// Declares that the response depends on other clients, such as one that holds a lock. The request then moves to a
-  /// separate budget, so that it cannot block their requests.
+  /// Declares that the response depends on other clients, such as one that holds a lock. The request's memory then
+  /// counts against a separate budget, so that it cannot block their requests.
   /// - Returns: false if that budget is exhausted.
   public func yieldRequestBudget() -> Bool {
     assertOnLoop()
@@ -379,7 +376,7 @@ public final class ServerCall: @unchecked Sendable {
   }
 }
 
-/// The connection state that its calls need, even after it has closed.
+/// The part of a connection's state that its calls still need after the connection has closed.
 final class ConnectionContext: Sendable {
   let peer: PeerIdentity
   let mailbox: EventLoopMailbox

@@ -34,7 +34,6 @@ public struct StatusCode: RawRepresentable, Hashable, Sendable, CustomStringConv
   }
 }
 
-/// The final status of a gRPC call.
 public struct CallStatus: Error, Hashable, Sendable, CustomStringConvertible {
   public var code: StatusCode
   /// The error message, which may be any Unicode string. The transport percent-encodes it.

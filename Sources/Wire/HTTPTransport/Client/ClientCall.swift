@@ -29,15 +29,15 @@ final class ClientCall {
   var isSent = false
   /// Whether the call may be retried on another server while its outcome is unknown.
   var isRepeatable = false
-  /// The connection state that counts this call as an open stream.
+  /// The state of the connection whose count of open streams includes this call.
   var connectionState: ClientConnectionState?
   private(set) var startedAt = NIODeadline.distantPast
   /// How long to wait for a silent server before pinging it, and then for the ping's acknowledgement.
   private(set) var patience = TimeAmount.zero
-  /// When to check the server's liveness next.
+  /// When to check next whether the server is still alive.
   var nextCheck = NIODeadline.distantFuture
 
-  /// The upper bound of `patience`, regardless of the deadline.
+  /// The maximum wait for a silent server before pinging it, regardless of the call's deadline.
   private static let maxProbeDelay = TimeAmount.seconds(2)
 
   init(
@@ -74,7 +74,7 @@ final class ClientCall {
   }
 }
 
-/// The header block of a response while its fields arrive.
+/// The response header block that is being received.
 struct ResponseHead {
   private var httpStatus: Int?
   private var isGRPC = false

@@ -31,7 +31,7 @@ public final class ClientCallbackStream: @unchecked Sendable {
     }
   }
 
-  /// Cancels the call. Thread-safe.
+  /// Thread-safe.
   public func cancel() {
     connection.onLoop {
       guard let call = self.call else { return }

@@ -76,7 +76,7 @@ public final class ClientConnection: Sendable {
         handler.close(
           CallStatus(.unavailable, "no response: the connection is accepted, but not served"))
       }
-      // Cancel the timer on the event loop, because this task may not resume until long after the timeout.
+      // Cancel the timeout on the event loop, because this task may not resume until long after the deadline.
       greeting.futureResult.whenComplete { _ in timeout.cancel() }
       try await greeting.futureResult.get()
       return ClientConnection(
@@ -108,7 +108,7 @@ public final class ClientConnection: Sendable {
   }
 
   /// Makes a unary call whose error reports whether the server may have processed it, for callers that retry.
-  /// - Parameter isRepeatable: fails the call with UNAVAILABLE after half of its timeout without any sign of life
+  /// - Parameter isRepeatable: fails the call with UNAVAILABLE if the server sends nothing for half of the timeout
   ///   (`ClientConfiguration.probesSilentServers`), so that another server can be tried.
   public func attempt(
     _ path: String, headers: Headers = [], message: Bytes, deadline: NIODeadline? = nil,

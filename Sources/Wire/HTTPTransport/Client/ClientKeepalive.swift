@@ -6,18 +6,18 @@ internal import NIOCore
 /// acknowledges pings even when it is busy. A ping stays pending until any data arrives, regardless of what happens to
 /// the calls.
 struct ClientKeepalive {
-  /// The action for a connection with open calls.
+  /// The keepalive action for a connection with open calls.
   enum Action {
     case nothing
     case ping
     case giveUp
   }
 
-  /// The action for a call that is still waiting for its response.
+  /// The keepalive action for a call that is still waiting for its response.
   enum Verdict {
     /// Check again at the given time.
     case wait(until: NIODeadline)
-    /// Send a ping, and check again after the call's `patience`.
+    /// Send a ping, and check again when the call's wait for the acknowledgement ends.
     case ping
     /// The server does not acknowledge pings.
     case gone
@@ -45,7 +45,7 @@ struct ClientKeepalive {
     quietSince = instant
   }
 
-  /// Records that data has arrived.
+  /// Records that data has arrived from the server, which shows that it is alive.
   mutating func heard(at instant: NIODeadline) {
     quietSince = instant
     pendingSince = nil
@@ -80,7 +80,8 @@ struct ClientKeepalive {
     return .ping
   }
 
-  /// Returns the action for a call that started at `start`. It waits `patience` before a ping, and again after it.
+  /// Returns whether to keep waiting, ping or give up on a call that started at `start`. The wait before a ping, and
+  /// for its acknowledgement, is `patience`.
   mutating func verdict(
     patience: TimeAmount, since start: NIODeadline, at instant: NIODeadline
   ) -> Verdict {

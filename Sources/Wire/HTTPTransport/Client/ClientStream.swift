@@ -90,7 +90,6 @@ public final class ClientStream: Sendable {
     }
   }
 
-  /// Signals the end of the request stream.
   public func halfClose() {
     state.withLock { $0.isHalfClosed = true }
     let connection = connection

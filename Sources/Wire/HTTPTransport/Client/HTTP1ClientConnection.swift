@@ -12,7 +12,6 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
   /// The connection closed before any part of a response arrived.
   struct NoResponse: Error { var reason: any Error }
 
-  /// The request in flight.
   private struct Exchange {
     let promise: EventLoopPromise<HTTPResponse>
     let limit: Int
@@ -46,7 +45,7 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     self.connections = connections
   }
 
-  /// Closes the connection. Thread-safe.
+  /// Thread-safe.
   func close() { channel.close(promise: nil) }
 
   // MARK: Requests

@@ -16,7 +16,6 @@ final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sen
   private var wakeAt = NIODeadline.distantFuture
   private var isClosing = false
   private var lastError: String?
-  /// Whether the server has sent any bytes.
   private var hasReceivedBytes = false
   /// Fulfilled when the server's SETTINGS arrive, because an accepted connection is not necessarily served.
   private let greeting: EventLoopPromise<Void>

@@ -45,7 +45,6 @@ final class HTTP2ClientSession: HTTP2Session {
 
   override var openStreams: Int { calls.count }
 
-  /// Whether calls can be started.
   var takesCalls: Bool { goAway == nil && !closesAfterFlush && canRequest }
 
   // MARK: Calls

@@ -26,7 +26,7 @@ class HTTP2Session {
   var connection: (any Flushable)?
   /// The bytes that `produce` has serialized. Accesses span calls, so they have dynamic exclusivity checks.
   private(set) var output = ByteBuffer()
-  /// The number of bytes in `output`.
+  /// The number of serialized bytes that wait in `output`.
   private(set) var gathered = 0
   /// The first fatal error of the connection.
   private(set) var failure: String?
@@ -38,7 +38,7 @@ class HTTP2Session {
   private var isBusy = false
   private var isTouched = false
   private var outputLimit = 0
-  /// Whether `didProduce` must be called after the next output.
+  /// Whether `didProduce` must be called after the next frames are serialized.
   final var hasFollowUp = false
   /// Whether bytes have arrived since the last tick.
   var hasReceived = false
@@ -149,7 +149,6 @@ class HTTP2Session {
     if failure == nil { failure = reason }
   }
 
-  /// Schedules a flush of the connection.
   final func needsFlush() {
     if isBusy || isTouched { return }
     guard let connection else { return }
@@ -236,7 +235,6 @@ class HTTP2Session {
     needsFlush()
   }
 
-  /// Whether new requests may be made.
   final var canRequest: Bool {
     unsafe failure == nil && nghttp2_session_check_request_allowed(handle) != 0
   }
@@ -270,7 +268,7 @@ class HTTP2Session {
   func didDropHeaders(stream: Int32) {}
   func didClose(stream: Int32, code: UInt32) {}
   func didFinishReceiving() {}
-  /// Called after a round of output if `hasFollowUp` is set. Returns whether there may be more output.
+  /// Called after frames were serialized, if `hasFollowUp` is set. Returns whether there may be more output.
   func didProduce() -> Bool { false }
   func read(stream: Int32, upTo limit: Int) -> ReadResult { .later }
   func move(stream: Int32, count: Int, to output: inout ByteBuffer) {}

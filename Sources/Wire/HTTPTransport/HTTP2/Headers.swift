@@ -48,7 +48,6 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
     }
   }
 
-  /// Adds all fields of `other` at the end.
   public mutating func append(_ other: Headers) {
     if other.isEmpty { return }
     storage += other.storage

@@ -35,7 +35,6 @@ final class ConnectionTimers: @unchecked Sendable {
     self.now = now
   }
 
-  /// Schedules `body` for a deadline.
   func set(for deadline: NIODeadline, _ body: @escaping () -> Void) -> Timer {
     eventLoop?.assertInEventLoop()
     let timer = Timer(deadline, body)

@@ -7,7 +7,6 @@ struct FrameBoundaryTracker {
   private var missing = Self.prefaceBytes
   /// The number of received bytes of the current frame's header.
   private var headerCount = 0
-  /// The current frame's header fields.
   private var length = 0
   private var type: UInt8 = 0
   private var flags: UInt8 = 0
@@ -30,7 +29,7 @@ struct FrameBoundaryTracker {
     missing == 0 && headerCount == 0 && !isInHeaderBlock && hasSettings
   }
 
-  /// The name of the incomplete element, for error messages.
+  /// The name of the incomplete part (preface, frame or header block), for error messages.
   var unfinished: String {
     if !hasSettings { return "preface and settings" }
     return isInHeaderBlock ? "header block" : "frame"

@@ -86,7 +86,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadConsumer {
     context?.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
   }
 
-  /// Resumes processing buffered input, after a response has completed or budget has become available.
+  /// Resumes processing buffered input, after a response has completed or memory was reserved for a queued request.
   func resume() { readScheduler.resume(by: self) }
 
   /// Stops reading from the socket until `resume`.

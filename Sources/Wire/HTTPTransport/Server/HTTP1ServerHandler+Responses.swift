@@ -77,7 +77,8 @@ extension HTTP1ServerHandler: HTTPResponseSink {
   }
 
   /// The fast path, which sends a complete response in one write.
-  /// - Returns: false if the response is too large, or must wait for the client or for a time slice.
+  /// - Returns: false if the response is too large, or must wait for the client to read or for other connections to
+  ///   write.
   private func respondInOneWrite(_ status: Int, _ headers: Headers, _ body: Span<UInt8>) -> Bool {
     guard let context, isWritable, body.count <= WriteScheduler.writeBytes,
       bytesInSlice + body.count < mailbox.writeScheduler.bytesAtOnce

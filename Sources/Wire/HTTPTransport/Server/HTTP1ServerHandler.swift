@@ -11,7 +11,6 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   typealias InboundIn = HTTPServerRequestPart
   typealias OutboundOut = ByteBuffer
 
-  /// The state of the current request.
   private enum State {
     case idle
     case receiving(HTTPRequest)
@@ -28,7 +27,6 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   /// The request handler, stored separately so that each request need not copy the large configuration struct.
   private let http: (any HTTPHandler)?
   let metrics: TransportMetrics
-  /// The size limit of a request body.
   let bodyLimit: Int
   var sentBytes = 0
   var context: ChannelHandlerContext?
@@ -37,7 +35,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   var reader: HTTP1RequestReader?
   /// The received part of the current request's body.
   private var body: Bytes = []
-  /// The budget reservation of a large request, possibly still pending, and later that of its response.
+  /// The memory reservation of a large request, possibly still pending, and later that of its response.
   var allowance: RequestAllowance?
   var responder: HTTPResponder?
   var keepsAlive = true
@@ -149,7 +147,6 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     if isResponding { pipelined.append(part) } else { take(part) }
   }
 
-  /// Whether the next request may begin.
   var isIdle: Bool { if case .idle = state { true } else { false } }
   /// Whether a response is in progress, so that further requests must wait.
   var isResponding: Bool { if case .responding = state { true } else { false } }

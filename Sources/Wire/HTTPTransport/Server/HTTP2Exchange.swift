@@ -11,7 +11,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   private(set) var awaitsWritable = false
   private(set) var hasResponded = false
   private var request: HTTPRequest
-  /// The budget reservation of a large request, possibly still pending, and later that of its response.
+  /// The memory reservation of a large request, possibly still pending, and later that of its response.
   private var allowance: RequestAllowance?
   /// The number of this request's body bytes that are included in the session's `assembledBytes`.
   private(set) var countedBytes = 0
@@ -24,7 +24,6 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   private var hasEnded = false
   private var isDeferred = false
   private var isRefused = false
-  /// Whether the whole request has arrived.
   private(set) var hasRequest = false
   private let isHead: Bool
 
@@ -39,7 +38,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
 
   func receive(_ bytes: UnsafeRawBufferPointer) {
     guard let session else { return }
-    // Credit the connection's window now, so that a request that waits for budget does not block other streams.
+    // Credit the connection's window now, so that a request that waits for memory does not block other streams.
     session.consumeConnection(bytes.count)
     unread += bytes.count
     defer { creditStreamWindow() }
@@ -87,7 +86,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     session?.needsFlush()
   }
 
-  /// Credits the stream's window, unless the request is waiting for budget.
+  /// Credits the stream's flow-control window, unless the request is waiting for a memory reservation.
   private func creditStreamWindow() {
     if awaitsBudget { return }
     session?.consumeStream(stream, unread)
@@ -100,7 +99,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     countedBytes = bytes
   }
 
-  /// Rejects the request with 429, because the request budget is exhausted.
+  /// Rejects the request with 429, because the server's memory budget for requests is exhausted.
   func rejectAsOverloaded() { refuse(429, RequestBudget.response) }
 
   /// Rejects a large request whose upload has stalled.
@@ -137,7 +136,6 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     }
   }
 
-  /// Discards a rejected request.
   private func forget() {
     isRefused = true
     request.body = []
@@ -222,7 +220,6 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     return .later
   }
 
-  /// Cleans up after the stream has closed.
   func close() {
     request.body = []
     allowance = nil

@@ -26,7 +26,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
   private var isClosing = false
   /// Whether the connection is queued for closing.
   private var isLeaving = false
-  /// Whether the connection is waiting for its next time slice to write.
+  /// Whether the connection has yielded the event loop, and is queued to continue writing.
   private var waitsForSlice = false
 
   /// The number of bytes passed to the session at a time, because it cannot be paused.
@@ -117,7 +117,8 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
   }
 
   private func awaitSlice() {
-    // A write can change the channel's writability and re-enter `flush`, which may already have requested a time slice.
+    // A write can change the channel's writability and re-enter `flush`, which may already have queued the connection
+    // to write later.
     if waitsForSlice { return }
     waitsForSlice = true
     mailbox.writeScheduler.wait {

@@ -1,15 +1,15 @@
 internal import NIOCore
 internal import Primitives
 
-/// Bounds the memory of incomplete requests. Each large request needs its own reservation in the request budget, and a
-/// connection's small requests share reservations.
+/// Bounds the memory of incomplete requests. Each large request needs its own reservation in the server's memory
+/// budget, and a connection's small requests share reservations.
 extension HTTP2ServerSession {
-  /// The number of bytes of small requests that a connection may buffer without a reservation, and the size of each
+  /// The number of bytes of small requests that a connection may buffer without reserving memory, and the size of each
   /// further reservation.
   private static let freeBytes = 65_536
   private static let portionBytes = 1_048_576
 
-  /// Reserves budget for the message that a call is receiving, pausing the call if none is available.
+  /// Reserves memory for the message that a call is receiving, pausing the call if none is available.
   /// - Returns: the status if the call must be rejected.
   func reserveBudget(for call: ServerCall) -> CallStatus? {
     let mailbox = mailbox
@@ -24,7 +24,7 @@ extension HTTP2ServerSession {
     return nil
   }
 
-  /// Resumes a call whose reservation has been granted.
+  /// Resumes a call whose memory reservation has been granted.
   private func budgetGranted(for call: ServerCall) {
     guard call.state.awaitsBudget else { return }
     call.state.awaitsBudget = false
@@ -32,7 +32,8 @@ extension HTTP2ServerSession {
     deliver(call)
   }
 
-  /// Adjusts the shared reservation for small incomplete requests, and rejects them if it cannot grow.
+  /// Adjusts the memory reserved for the connection's small incomplete requests, and rejects them if no more is
+  /// available.
   func boundShortRequests() {
     let bytes = max(0, assembledBytes - Self.freeBytes)
     let portions = (bytes + Self.portionBytes - 1) / Self.portionBytes
@@ -50,11 +51,11 @@ extension HTTP2ServerSession {
     shortRequests = []
   }
 
-  /// Rejects stalled uploads, because other requests are waiting for their budget.
+  /// Rejects stalled uploads, because other requests are waiting for the memory that they have reserved.
   func endStalledRequests() {
     let instant = now()
-    // This includes calls that are starved because the client does not read its responses, but not those that the
-    // server has paused.
+    // Stalled calls include those blocked because the client does not read its responses, but not those that the server
+    // has paused.
     for call in openCalls where !call.isFinished && call.isIncomplete {
       if call.state.awaitsBudget || call.state.isPaused { continue }
       if call.allowance?.hasStalled(at: call.input.assembler.heldBytes, instant) == true {

@@ -43,7 +43,6 @@ extension HTTP2ServerSession {
     }
   }
 
-  /// Discards a call's buffered input.
   func dropInput(of call: ServerCall) {
     consumeConnection(call.input.unreturned)
     call.input = RequestMessageBuffer(limit: 0)
@@ -52,7 +51,6 @@ extension HTTP2ServerSession {
     call.recount()
   }
 
-  /// Discards a call's unsent output.
   func dropOutput(of call: ServerCall) {
     if call.state.unsentBytes == 0 { return }
     bufferedBytes -= call.state.unsentBytes
@@ -66,7 +64,7 @@ extension HTTP2ServerSession {
         .internalError, "grpc: compressed flag set with identity or empty encoding")
     }
     let message = try Gzip.decompress(body, limit: maxMessageBytes)
-    // Replace the reservation for the compressed message with one for its decompressed size.
+    // Replace the memory reservation for the compressed message with one for its decompressed size.
     if message.count > max(RequestBudget.shortBytes, body.count) {
       guard let room = requests.take(message.count) else { throw RequestBudget.refusal }
       call.allowance = room

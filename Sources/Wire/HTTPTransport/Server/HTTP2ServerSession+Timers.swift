@@ -81,7 +81,7 @@ struct PingPolicy {
   /// Records that data was sent, which resets the count of too frequent pings.
   mutating func didSendData() { shouldResetStrikes = true }
 
-  /// Records a client's ping, and returns whether it exceeds the limit.
+  /// Records a client's ping, and returns whether the client has sent too many.
   mutating func isExcessive(
     at instant: NIODeadline, isIdle: Bool, _ policy: KeepalivePolicy
   ) -> Bool {

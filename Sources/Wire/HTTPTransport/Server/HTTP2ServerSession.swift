@@ -82,7 +82,6 @@ final class HTTP2ServerSession: HTTP2Session {
       ? TransportLimits.connectionBufferBytes : TransportLimits.connectionAnswerBytes
   }
 
-  /// All gRPC calls that are open.
   var openCalls: [ServerCall] {
     streams.numbers.compactMap { call($0) }
   }
@@ -194,7 +193,7 @@ final class HTTP2ServerSession: HTTP2Session {
     }
     if call.mustHold {
       call.state.hasInput = true
-      // Credit the connection's window now, so that a request that waits for budget does not block other streams.
+      // Credit the connection's window now, so that a request that waits for memory does not block other streams.
       if call.state.awaitsBudget { consumeConnection(bytes.count) }
       unsafe call.input.hold(bytes, isReturned: call.state.awaitsBudget)
       return

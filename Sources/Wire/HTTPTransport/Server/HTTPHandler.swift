@@ -44,7 +44,7 @@ public final class HTTPResponder: @unchecked Sendable {
   /// The response's destination: an HTTP/1.1 connection or an HTTP/2 stream.
   private var sink: (any HTTPResponseSink)?
   let mailbox: EventLoopMailbox
-  /// A large request's budget reservation, held until the response starts or the responder is released.
+  /// The memory reserved for a large request, held until the response starts or the responder is released.
   var allowance: RequestAllowance?
   /// Whether `begin` or `respond` was called.
   public private(set) var hasBegun = false
@@ -71,7 +71,6 @@ public final class HTTPResponder: @unchecked Sendable {
   /// Whether more may be written; bytes that are written regardless are buffered.
   public var isWritable: Bool { sink?.isWritable ?? true }
 
-  /// Sends a complete response.
   public func respond(status: Int, headers: Headers = [], body: Bytes = []) {
     mailbox.assertInEventLoop()
     guard !hasBegun, let sink = finish() else { return }
@@ -85,7 +84,7 @@ public final class HTTPResponder: @unchecked Sendable {
     sink.respond(status: status, headers: joined(headers), lending: body)
   }
 
-  /// Holds the budget reservation of an in-process call's buffered response until the client has read it. Call it
+  /// Holds the memory reservation of an in-process call's buffered response until the client has read it. Call it
   /// before `respond`.
   public func retainBudget(of call: InProcessCall) {
     if let room = call.responseAllowance.withLock({ $0.take() }) { sink?.keep(room) }
@@ -163,7 +162,7 @@ protocol HTTPResponseSink: AnyObject {
   func end()
   /// Ends the response so that the client sees that it is incomplete.
   func abort()
-  /// Holds a budget reservation until the response has been sent.
+  /// Holds a memory reservation until the response has been sent.
   func keep(_ room: RequestAllowance)
 }
 

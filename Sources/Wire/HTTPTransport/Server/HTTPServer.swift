@@ -7,7 +7,7 @@ internal import Synchronization
 /// Serves gRPC and HTTP/1.1 on any number of listeners.
 public final class HTTPServer: Sendable {
   private let group: MultiThreadedEventLoopGroup
-  /// Whether the server owns the event loop group, and so shuts it down.
+  /// Whether the server must shut down the event loop group.
   private let ownsGroup: Bool
   private let mailboxes: [ObjectIdentifier: EventLoopMailbox]
   private let connections = ConnectionRegistry()
@@ -23,8 +23,8 @@ public final class HTTPServer: Sendable {
   ///   - eventLoops: the number of event loop threads.
   ///   - heldBytes: the limit of unsent responses over all connections. Above it, stalled clients are disconnected
   ///     quickly.
-  ///   - requestBytes: the budget for large requests in progress. Further ones are queued.
-  ///   - wholeAnswerBytes: the budget for fully buffered responses. Further ones are rejected.
+  ///   - requestBytes: the memory budget for large requests in progress. Further ones are queued.
+  ///   - wholeAnswerBytes: the memory budget for fully buffered responses. Further ones are rejected.
   ///   - metrics: counts the queued requests of all listeners.
   public convenience init(
     eventLoops: Int = 1, heldBytes: Int = TransportLimits.heldAnswerBytes,
@@ -106,7 +106,7 @@ public final class HTTPServer: Sendable {
     }
   }
 
-  /// Rejects stalled uploads once a second, for as long as other requests wait for budget.
+  /// Rejects stalled uploads once a second, for as long as other requests wait for memory.
   private static func endStalledRequests(
     _ budget: RequestBudget, _ connections: ConnectionRegistry, _ loop: any EventLoop
   ) {

@@ -1,11 +1,10 @@
 internal import NIOCore
 
-/// Consumes the input of a connection.
 protocol ReadConsumer: AnyObject {
   /// Consumes one request, or a few kilobytes, from the start of `bytes`.
   /// - Returns: false to pause until `ReadScheduler.resume` is called.
   func take(_ bytes: inout ByteBuffer) -> Bool
-  /// Called at the end of each deferred time slice.
+  /// Called after input was processed in a later event loop iteration than the one that read it.
   func didEndSlice()
 }
 
@@ -20,7 +19,7 @@ final class ReadScheduler {
   private var rest = ByteBuffer()
   private var isTaking = false
   private var isReading = true
-  /// Whether the connection is waiting for its next time slice.
+  /// Whether the connection has yielded the event loop, and is queued to process more input.
   private(set) var isWaiting = false
 
   private static let sliceDuration = TimeAmount.milliseconds(1)
@@ -47,7 +46,7 @@ final class ReadScheduler {
   /// Stops reading from the socket until `resume`, except on disconnect.
   func pause() { setReading(false) }
 
-  /// Processes the buffered input, unless the connection is waiting for a time slice.
+  /// Processes the buffered input, unless the connection is already queued to do so later.
   func resume(by consumer: some ReadConsumer) {
     if isTaking || isWaiting { return }
     if rest.readableBytes > 0 {

@@ -12,8 +12,8 @@ final class RequestBudget: Sendable {
     var bytes: Int
     /// The request's connection, for fair queuing. Nil if the connection has one request at a time.
     var connection: ObjectIdentifier?
-    /// The fair-queuing round in which the request is granted. It is later than that of the connection's previous
-    /// request, and than the current round, so that new requests cannot starve queued ones.
+    /// The round-robin round in which the request gets its memory. It is later than the current round and than that of
+    /// the connection's previous request, so that new requests cannot starve queued ones.
     var round = 0
     var onGranted: @Sendable () -> Void
   }
@@ -28,13 +28,13 @@ final class RequestBudget: Sendable {
     var heldAside = 0
     /// The queued requests, ordered by round and then by arrival.
     var waiting: [Waiter] = []
-    /// The fair-queuing round of the last granted request.
+    /// The round-robin round of the last request that got its memory.
     var round = 0
     var lastNumber: UInt64 = 0
     /// Whether the periodic check for stalled uploads is running.
     var isMonitored = false
 
-    /// Returns whether a request fits in the budget. A request above the limit fits if it is the only one.
+    /// Returns whether a request fits in the memory budget. A request above the limit fits if it is the only one.
     func hasRoom(for bytes: Int, _ limit: Int) -> Bool { held == 0 || bytes <= limit - held }
 
     /// Queues a request.
@@ -51,7 +51,7 @@ final class RequestBudget: Sendable {
 
   fileprivate enum Holder {
     case request(UInt64)
-    /// A part of a request's reservation. The request keeps the rest.
+    /// Bytes that are released early, while their request is still in progress.
     case part
     case requestAside
     case response
@@ -107,9 +107,9 @@ final class RequestBudget: Sendable {
 
   var heldBytes: Int { state.withLock { $0.held } }
 
-  /// Reserves budget for a request.
+  /// Reserves memory for a request.
   /// - Parameters:
-  ///   - connection: the sender, or nil for a connection with one request at a time.
+  ///   - connection: the request's connection, or nil if it carries one request at a time.
   ///   - onGranted: called on any thread when a queued reservation is granted.
   /// - Returns: the reservation, which may be queued, or nil if the queue is full.
   func ask(
@@ -138,7 +138,7 @@ final class RequestBudget: Sendable {
     return allowance
   }
 
-  /// Reserves budget for a fully buffered response and its JSON encoding. Returns nil if it does not fit.
+  /// Reserves memory for a fully buffered response and its JSON encoding. Returns nil if it does not fit.
   func takeForResponse(_ bytes: Int) -> RequestAllowance? {
     if bytes > responseLimit / 3 { return nil }
     let bytes = 3 * bytes
@@ -150,7 +150,7 @@ final class RequestBudget: Sendable {
     }
   }
 
-  /// Reserves budget for bytes that are already in memory. Returns nil if they do not fit.
+  /// Charges already allocated bytes to the budget. Returns nil if they do not fit.
   func take(_ bytes: Int) -> RequestAllowance? {
     state.withLock { state -> RequestAllowance? in
       guard state.hasRoom(for: bytes, limit) else { return nil }
@@ -160,7 +160,7 @@ final class RequestBudget: Sendable {
     }
   }
 
-  /// Reserves budget for bytes that are already in memory, even above the limit, so that other requests are queued.
+  /// Charges already allocated bytes to the budget, even above the limit, so that other requests are queued.
   func hold(_ bytes: Int) -> RequestAllowance {
     state.withLock { state in
       state.held += bytes
@@ -169,7 +169,7 @@ final class RequestBudget: Sendable {
     }
   }
 
-  /// Moves a reservation to the separate budget of requests that wait for other clients.
+  /// Moves a memory reservation to the separate budget of requests that wait for other clients, as for a lock.
   /// - Returns: false if that budget is exhausted.
   fileprivate func setAside(_ bytes: Int) -> Bool {
     let hasRoom = state.withLock { state in
@@ -212,14 +212,14 @@ final class RequestBudget: Sendable {
   }
 }
 
-/// One request's granted or queued reservation in the `RequestBudget`. It is returned on deinit.
+/// One request's granted or queued memory reservation. It is returned to the `RequestBudget` on deinit.
 ///
 /// `@unchecked Sendable`: the mutable state is confined to the connection's event loop.
 final class RequestAllowance: @unchecked Sendable {
   private let budget: RequestBudget
   private var holder: RequestBudget.Holder
   private var bytes: Int
-  /// Whether the reservation is still queued. Its owner clears this after `onGranted` is called.
+  /// Whether the request still waits for its memory. The owner clears this after `onGranted` is called.
   var isWaiting: Bool
   /// The last observed upload progress and its time, and the time of the first check.
   private var seen = -1
@@ -235,7 +235,6 @@ final class RequestAllowance: @unchecked Sendable {
 
   deinit { budget.release(holder, bytes) }
 
-  /// Returns whether the reservation covers `count` bytes.
   func covers(_ count: Int) -> Bool { count <= bytes }
 
   /// Shrinks the reservation to the actual length of a complete request, which may not have declared its length.
@@ -245,7 +244,7 @@ final class RequestAllowance: @unchecked Sendable {
     bytes = length
   }
 
-  /// Moves the reservation to the separate budget of requests that wait for other clients.
+  /// Moves the reservation to the separate memory budget of requests that wait for other clients, as for a lock.
   /// - Returns: false if that budget is exhausted.
   func setAside() -> Bool {
     guard case .request = holder else { return true }

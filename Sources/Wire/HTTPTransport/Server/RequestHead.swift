@@ -9,7 +9,7 @@ internal import Primitives
 /// calls, and are stored separately.
 @safe
 final class RequestHead {
-  /// The values derived from a block's fields.
+  /// The values parsed from a request's header fields.
   private struct Facts {
     var isGRPC = false
     var encodingText: String?

@@ -13,6 +13,5 @@ final class ResponseBudget: Sendable {
 
   var isExceeded: Bool { held.load(ordering: .relaxed) > limit }
 
-  /// Adjusts the total by a positive or negative number of bytes.
   func change(by count: Int) { held.add(count, ordering: .relaxed) }
 }

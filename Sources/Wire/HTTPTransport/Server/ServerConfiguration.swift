@@ -52,7 +52,6 @@ public struct ServerConfiguration: Sendable {
   /// The transport's counters, which several listeners may share.
   public var metrics = TransportMetrics()
 
-  /// The maximum size of a gRPC message.
   var maxMessageBytes: Int { maxRequestBytes + ProtocolLimits.messageOverheadBytes }
 
   /// The maximum body size of a request that is not gRPC.

@@ -33,11 +33,11 @@ final class StalledClientMonitor: @unchecked Sendable {
   /// The number of unread response bytes that is tolerated indefinitely.
   private static let negligibleBytes = 65_536
   private static let checkInterval = TimeAmount.seconds(1)
-  /// How long a client may read nothing: normally, and while the response budget is exceeded.
+  /// How long a client may read nothing: normally, and while the server's unsent responses exceed their memory budget.
   private static let stallTimeout = TimeAmount.lasting(Double(TransportLimits.stalledClientSeconds))
   private static let shortStallTimeout = TimeAmount.seconds(1)
-  /// The interval of the minimum throughput check, which applies only while the budget is exceeded. It keeps a client
-  /// from pinning a response forever by reading a few bytes at a time.
+  /// The interval of the minimum throughput check, which applies only while unsent responses exceed their memory
+  /// budget. It keeps a client from holding a response in memory forever by reading a few bytes at a time.
   private static let paceInterval = TimeAmount.seconds(10)
   private static let slowBytes = 10 * TransportLimits.slowClientBytesPerSecond
   /// The poll interval of a closing connection, and how long a client that has received everything may take to close

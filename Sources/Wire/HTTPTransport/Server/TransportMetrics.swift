@@ -14,7 +14,7 @@ public final class TransportMetrics: Sendable {
   public let refusedConnections = Atomic<Int>(0)
   /// The number of connections dropped because the client stopped reading.
   public let stalledConnections = Atomic<Int>(0)
-  /// The number of large requests currently waiting for the request budget.
+  /// The number of large requests currently waiting for a memory reservation.
   public let waitingRequests = Atomic<Int>(0)
   /// The total number of large requests that were queued.
   public let delayedRequests = Atomic<Int>(0)
@@ -46,13 +46,11 @@ public final class TransportMetrics: Sendable {
   }
 }
 
-/// The counters of one gRPC method.
 public final class MethodMetrics: Sendable {
   /// The number of calls whose headers have arrived.
   public let started = Atomic<Int>(0)
   public let receivedMessages = Atomic<Int>(0)
   public let sentMessages = Atomic<Int>(0)
-  /// The durations of all calls.
   public let durations = CallDurations()
   public let failedDurations = CallDurations()
   private let ok = Atomic<Int>(0)

@@ -20,10 +20,10 @@ final class WriteScheduler: @unchecked Sendable {
 
   init(_ slicer: TimeSlicer) { self.slicer = slicer }
 
-  /// The number of bytes that a connection may write without waiting: a whole slice, or one write if others are queued.
+  /// The number of bytes that a connection may write before yielding: `sliceBytes`, or one write if others are queued.
   var bytesAtOnce: Int { waiting.isEmpty ? Self.sliceBytes : Self.writeBytes }
 
-  /// Queues `run` for a time slice.
+  /// Queues `run` behind the other connections that wait for the event loop.
   func wait(_ run: @escaping () -> Void) {
     slicer.eventLoop?.assertInEventLoop()
     waiting.append(Slice(run: run))

@@ -5,7 +5,6 @@ internal import Synchronization
 public final class PeerIdentity: Sendable {
   /// The remote address, such as `127.0.0.1:50312`. Empty for an unnamed Unix socket.
   public let remoteAddress: String
-  /// Whether the connection uses TLS.
   public let isSecure: Bool
   /// The client's verified certificate chain in DER, leaf first. Empty if it sent none.
   public let certificates: [Bytes]

@@ -6,7 +6,6 @@ internal import Synchronization
 
 /// A listener's TLS context, which is reloaded when its files change.
 final class ReloadingServerTLS: Sendable {
-  /// The result of loading the TLS files.
   private struct Reading {
     var context: NIOSSLContext
     var verifier: PeerCertificateVerifier?
@@ -43,7 +42,6 @@ final class ReloadingServerTLS: Sendable {
     state = Mutex(State(reading: try Reading(options), generation: first))
   }
 
-  /// Creates the TLS handler for a new connection.
   func makeHandler(for channel: any Channel) -> NIOSSLServerHandler {
     let reading = current()
     guard let verifier = reading.verifier else {

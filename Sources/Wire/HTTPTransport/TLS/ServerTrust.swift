@@ -6,7 +6,6 @@ public import Primitives
 /// The CAs with which a client verifies servers. They are loaded once for any number of connections.
 public struct ServerTrust: Sendable {
   private let context: NIOSSLContext
-  /// Whether server certificates are verified.
   private let isChecked: Bool
   /// Whether the common name is accepted if a certificate has no subject alternative names.
   private let takesCommonNames: Bool

@@ -6,7 +6,6 @@ public struct TLSConfiguration: Sendable, Hashable {
     case tls13
   }
 
-  /// How the peer's certificate is verified.
   public enum CertificateVerification: Sendable, Hashable {
     /// A server requests no client certificate, and a client accepts any server.
     case none
@@ -20,7 +19,6 @@ public struct TLSConfiguration: Sendable, Hashable {
 
   /// The certificate chain. A client needs it only if the server requests one.
   public var certificateFile: String?
-  /// The private key of `certificateFile`.
   public var privateKeyFile: String?
   /// The CAs for the peer's certificate, or nil for the system's trust store.
   public var authorityFile: String?
@@ -42,7 +40,6 @@ public struct TLSConfiguration: Sendable, Hashable {
   /// The name that a client expects in the server's certificate, if it differs from the endpoint's host.
   public var serverName: String?
 
-  /// All files that this configuration reads.
   public var files: [String] {
     [certificateFile, privateKeyFile, authorityFile, otherAuthorityFile, crlFile]
       .compactMap { $0 }
