@@ -13,7 +13,8 @@ public struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
   public static let first = FeatureLevel(rawValue: 1)
   /// Adds the IDs of members' data directories, so that a member that has lost its data is detected.
   public static let instances = FeatureLevel(rawValue: 2)
-  /// Adds timeline IDs, the write times of revisions, and cleanup transactions.
+  /// Adds the ID of the store's history, the write times of revisions, and transactions that may exceed the quota to
+  /// finish a deletion.
   public static let timelines = FeatureLevel(rawValue: 3)
   public static let newest = timelines
 

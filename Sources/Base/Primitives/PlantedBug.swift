@@ -45,10 +45,10 @@ public enum PlantedBug: String, CaseIterable, Hashable, Sendable {
   case refusedNewcomer = "refused-newcomer"
   /// A member applies the size limit for client requests to messages from other members.
   case clientLimitForPeers = "client-limit-for-peers"
-  /// A direct write is split inside a block, so recovery zeroes acknowledged bytes until it writes the next piece.
+  /// A direct write is split inside a block, so recovery zeroes acknowledged bytes until it writes the rest.
   case unalignedPieces = "unaligned-pieces"
 
-  /// Whether this build can enable planted bugs.
+  /// Whether this build can enable the deliberate bugs.
   public static var isPossible: Bool {
     #if DEBUG || PLANTED_BUGS
       true

@@ -6,7 +6,7 @@ internal import Synchronization
 /// At `crash`, unsynced writes may be lost, torn at sector boundaries or reordered, and unsynced directory entries may
 /// be lost. Bits can be flipped, space can run out, and any call can be made to fail. To simulate a process crash,
 /// which loses nothing, drop the disk's users and call `detach`; the `kill` fault places such a crash between two
-/// calls. Each piece of a direct write is a separate call.
+/// calls. A direct write that is split into several counts as several calls.
 public final class SimulatedDisk: SimulatedFileSystem {
   private struct State {
     /// Inode 0 is the root directory. The inodes of directories have no contents.

@@ -80,7 +80,8 @@ public enum Effect: Hashable, Sendable {
   case memberLostState(MemberID, MemberInstance)
   /// A member runs on an outdated data directory, and has been notified. Each leader emits this once per directory.
   case superseded(MemberID, MemberInstance)
-  /// This member has lost durable state. The node stops, and the member must be reinitialized as a recovering member.
+  /// This member has lost durable state. The node stops, and the member must be reinitialized and recover from a
+  /// snapshot.
   case lostOwnState(StateLoss)
   /// Two members have committed different entries at an index, so more members lost their state than the group
   /// tolerates. Neither overwrites the other; an operator must intervene.

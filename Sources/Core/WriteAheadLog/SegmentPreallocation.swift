@@ -55,7 +55,7 @@ public final class SegmentPreallocation: Sendable {
   var isDone: Bool { state.withLock { $0 == .done } }
   var hasFailed: Bool { state.withLock { $0 == .failed } }
 
-  /// Writes zeroes. With `syncing`, syncs after each slice, so that the log's own syncs are not delayed for long.
+  /// Writes zeroes. With `syncing`, syncs after each chunk, so that the log's own syncs are not delayed for long.
   static func writeZeroes(_ file: any File, bytes: Int, syncing: Bool) throws(FileError) {
     // Aligned, so that direct I/O needs no copy.
     let zeroes = UnsafeMutableRawBufferPointer.allocate(

@@ -28,7 +28,7 @@ struct SegmentScan: Hashable {
   /// Scans a whole segment file. `verifying: false` skips checksums, and is only for fuzzing.
   ///
   /// `knownEnd` is the end offset according to the next segment's header. If the records end there, the rest of the
-  /// file is ignored. `trustingHeaders` enables the planted bug `trustedHeader`.
+  /// file is ignored. `trustingHeaders` enables a deliberate bug for tests (`trustedHeader`).
   init(
     _ bytes: UnsafeRawBufferPointer, seed: UInt32, isRecycled: Bool, knownEnd: UInt64? = nil,
     verifying: Bool = true, trustingHeaders: Bool = false

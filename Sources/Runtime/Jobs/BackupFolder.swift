@@ -30,7 +30,7 @@ struct BackupFolder: Sendable {
   func path(of backup: BackupName) -> String { path + "/" + backup.file(of: memberName) }
 
   /// Removes expired backups. Call it only after `new` has been verified and published.
-  /// - Returns: the number of removed backups, and the number kept because they belong to another timeline or to none.
+  /// - Returns: the number of removed backups, and the number kept because their history ID differs or is missing.
   func prune(
     _ retention: BackupRetention, after new: BackupName
   ) throws(BackupFailure) -> (removed: Int, foreign: Int) {

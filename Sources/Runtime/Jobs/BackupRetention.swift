@@ -26,8 +26,8 @@ public enum BackupRetention: Hashable, Sendable {
 
   /// Returns the backups to delete now that `new` is verified.
   ///
-  /// Only a backup of the same timeline, at the same or a lower revision, is superseded by the new one. Revisions give
-  /// the order, because the clock may have been wrong.
+  /// Only a backup of the same store history (timeline ID), at the same or a lower revision, is superseded by the new
+  /// one. Revisions give the order, because the clock may have been wrong.
   func expired(among backups: [BackupName], after new: BackupName) -> [BackupName] {
     guard let timeline = new.timeline else { return [] }
     func order(_ backup: BackupName) -> (Revision, Int64) {

@@ -21,8 +21,8 @@ public final class DownloadedBackup {
 
   public func write(_ bytes: Bytes) throws(BackupFailure) { try file.write(bytes) }
 
-  /// Verifies the file on disk, renames it into place, and then deletes expired backups of the same timeline.
-  /// - Returns: the file's path, the number of deleted backups, and the number of backups of other timelines.
+  /// Verifies the file on disk, renames it into place, and then deletes expired backups of the same store history.
+  /// - Returns: the file's path, the number of deleted backups, and the number of backups of other histories.
   public func finish(
     timeline: TimelineID?, retention: BackupRetention
   ) throws(BackupFailure) -> (path: String, removed: Int, foreign: Int) {

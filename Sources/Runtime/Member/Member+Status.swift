@@ -69,7 +69,7 @@ extension Member {
   /// joined. Cost: one atomic load.
   public var hasData: Bool { shared.hasData.load(ordering: .acquiring) }
 
-  /// Whether some calls must be rejected, because the member has no leader or no data, is a learner, or is quarantined.
+  /// Whether some calls must be rejected, because the member has no leader or no data, is a learner, or may be corrupt.
   /// Cost: one atomic load.
   public var isRestricted: Bool { shared.isRestricted.load(ordering: .relaxed) }
 

@@ -98,7 +98,7 @@ public final class Member: Sendable {
     replicaThread = try MemberThread("keelson-replica") { replica.run() }
     shared.inlineRunner.open(replica)
     periodicTasks.tick(clock.now())
-    // If the thread cannot be started, each value is loaded on demand.
+    // If the thread that preloads values cannot be started, each value is loaded on demand.
     valueThread =
       store.hasValuesInEngine
       ? try? MemberThread("keelson-values") { Self.loadValues(shared, clock) } : nil

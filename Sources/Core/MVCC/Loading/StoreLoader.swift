@@ -3,9 +3,9 @@ internal import Primitives
 internal import Synchronization
 
 /// Rebuilds the store's in-memory state from an engine. Chunks of revisions are decoded in parallel. Then key
-/// partitions are processed in parallel, each in revision order, which finds every version's predecessor. This runs in
-/// waves, so that superseded versions are freed before later chunks are loaded. Finally the partitions are sorted and
-/// bulk-loaded into the key index.
+/// partitions are processed in parallel, each in revision order, which finds every version's predecessor. This runs on
+/// a few chunks at a time, so that superseded versions are freed before later chunks are loaded. Finally the partitions
+/// are sorted and bulk-loaded into the key index.
 struct StoreLoader: ~Copyable {
   private(set) var statistics = LoadStatistics()
   private var state: StoreState
@@ -40,7 +40,7 @@ struct StoreLoader: ~Copyable {
       state.engineRevision = meta.revision
       state.floor = meta.floor
       state.sealedFloor = meta.floor
-      // Loading drops everything below the compaction floor, even if compaction had not finished.
+      // Loading drops everything below the compacted revision, even if compaction had not finished.
       state.finishedFloor = meta.floor
       state.dropped = CompactedVersions(
         intervalBytes: intervalBytes, parts: try engine.parts(of: .records))
@@ -167,7 +167,7 @@ private struct LoadedVersions: Sendable {
   /// The older versions, ordered by the revision that superseded them.
   var superseded: [StoreState.Superseded] = []
   var tombstones: [Record] = []
-  /// The versions visible only below the compaction floor, by the same rule as `Store.compactSlice`.
+  /// The versions visible only below the compacted revision, by the same rule as `Store.compactSlice`.
   var dropped: [KeyHistory.Version] = []
   var count = 0
   var recordBytes: Int64 = 0
@@ -238,7 +238,7 @@ private struct LoadedVersions: Sendable {
     }
   }
 
-  /// Returns whether a record is a tombstone below the compaction floor.
+  /// Returns whether a record is a tombstone below the compacted revision.
   private func isDropped(_ record: Record) -> Bool {
     record.isTombstone && record.revision.main.rawValue < floor
   }

@@ -67,7 +67,7 @@ public final class KeyHistory: @unchecked Sendable {
     return low > head ? versions[low - 1] : nil
   }
 
-  /// Removes the oldest version, whose successor is at or below the compaction floor. Nil if it was already removed.
+  /// Removes the oldest version, whose successor is at or below the compacted revision. Nil if it was already removed.
   func removeSuperseded() -> Version? {
     if skips > 0 {
       skips -= 1
@@ -76,7 +76,7 @@ public final class KeyHistory: @unchecked Sendable {
     return removeFirst()
   }
 
-  /// Removes the oldest version, a tombstone, before the compaction floor has reached its successor.
+  /// Removes the oldest version, a tombstone, before the compacted revision has reached its successor.
   func removeTombstone() -> Version {
     skips += 1
     return removeFirst()

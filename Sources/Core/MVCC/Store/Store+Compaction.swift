@@ -1,7 +1,7 @@
 public import Primitives
 internal import Synchronization
 
-/// Dropping history below the compaction floor, in the background.
+/// Dropping history below the compacted revision, in the background.
 ///
 /// Superseded versions are queued in memory in the order in which they were superseded, so the cost is proportional to
 /// the number dropped. `purge` deletes them from the engine later. A crash loses nothing, because the next start finds
@@ -20,10 +20,11 @@ extension Store {
     }
   }
 
-  /// Drops up to `compactionSliceVersions` versions that are visible only below the compaction floor, and returns
+  /// Drops up to `compactionSliceVersions` versions that are visible only below the compacted revision, and returns
   /// whether more work remains. Blocks the writer for about 0.05 ms.
   ///
-  /// A tombstone at the floor itself stays until the next compaction, because a watch may still start there.
+  /// A tombstone at the compacted revision itself stays until the next compaction, because a watch may still start
+  /// there.
   public func compactSlice() -> Bool {
     // Write pending tombstones first: index slots must not move until then.
     if writeTombstones() { return true }

@@ -10,7 +10,7 @@ extension Store {
     let present: Revision
     let floor: Int64
     let engineRevision: Revision
-    /// Below the compaction floor, only versions that are newest at this revision are hashed.
+    /// Below the compacted revision, only versions that are newest at this revision are hashed.
     var keep: Revision
   }
 
@@ -77,8 +77,8 @@ extension Store {
     return crc
   }
 
-  /// Returns whether a record is hashed. Every record above the compaction floor is. At or below it, only a live record
-  /// that is its key's newest at the hashed revision is.
+  /// Returns whether a record is hashed. Every record above the compacted revision is. At or below it, only a live
+  /// record that is its key's newest at the hashed revision is.
   private func isCounted(_ record: Record, _ pin: HashPin) -> Bool {
     if record.revision.main.rawValue > pin.floor { return true }
     if record.isTombstone { return false }

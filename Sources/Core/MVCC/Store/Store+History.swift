@@ -29,7 +29,7 @@ extension Store: WatchSource {
   /// Returns events from memory or the engine, in whole transactions, stopping at `maxEvents` or `historyReadBytes`.
   /// Nil if the result would have more than `longest` events. May block.
   ///
-  /// As in etcd, an event at the compaction floor has no previous version.
+  /// As in etcd, an event at the compacted revision has no previous version.
   public func historyEvents(from: Revision, through: Revision, maxEvents: Int, longest: Int)
     throws(StoreError) -> WatchEventSlice?
   {

@@ -40,7 +40,7 @@ extension Store {
       }
       guard let share = taken else { return nil }
       do throws(StoreError) {
-        // Write the compaction floor and the superseding versions first, so that the engine never has only the
+        // Write the compacted revision and the superseding versions first, so that the engine never has only the
         // deletions.
         try writeQueuedBatches()
         try flushEngine()

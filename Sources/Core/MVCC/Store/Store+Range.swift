@@ -6,7 +6,7 @@ extension Store {
   /// Reads a range with etcd's semantics: filter, then sort, then limit. With a sort target other than the key but no
   /// sort order, the limit is applied before sorting.
   ///
-  /// Long reads release the lock between slices. A read may block on the engine if it is at an older revision, or if
+  /// Large reads release the lock periodically. A read may block on the engine if it is at an older revision, or if
   /// `hasValuesInEngine`; `estimatedCost` is then high.
   /// - Throws: `compacted` (also if an explicit revision is compacted during the read), `futureRevision`, `noMemory`,
   ///   `corrupt`, `engineFailed`.
@@ -310,7 +310,8 @@ extension Store {
     }
   }
 
-  /// Loads a slice's missing records: older versions, and versions whose values were evicted.
+  /// Loads the records of a partial range result that are not in memory: older versions, and versions whose values were
+  /// evicted.
   /// - Parameter wantsValues: if false, large values are discarded after loading.
   func resolve(
     _ slice: inout RangeSlice, at pin: Revision, wantsValues: Bool = true
@@ -321,7 +322,7 @@ extension Store {
     var present: [Record] = []
     for ((position, revision), record) in zip(slice.missing, found) {
       guard let record else {
-        // Only compaction removes records, and it raises the compaction floor first.
+        // Only compaction removes records, and it raises the compacted revision first.
         if state.withLock({ $0.floor }) > pin.rawValue { throw .compacted }
         throw .missing(revision)
       }

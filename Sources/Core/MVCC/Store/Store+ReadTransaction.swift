@@ -5,7 +5,7 @@ internal import Synchronization
 extension Store {
   /// Executes a read-only transaction at one revision, with the same result as `apply`.
   ///
-  /// A short transaction takes the lock once. A long one releases it between slices and may block on the engine, as may
+  /// A short transaction takes the lock once. A long one releases it periodically and may block on the engine, as may
   /// any transaction that names a revision or runs while `hasValuesInEngine`. `estimatedCost` is then high.
   /// - Parameter maxBytes: the maximum size of the records in a long transaction's result.
   /// - Returns: nil if the result exceeds `maxBytes`.
@@ -78,7 +78,7 @@ private struct SlicedTransaction {
 
   private func read(_ range: RangeOperation) throws(StoreError) -> RangeResult {
     if range.revision > pin { throw .futureRevision }
-    // As in a write transaction, a negative revision below the compaction floor counts as compacted.
+    // As in a write transaction, a negative revision below the compacted revision counts as compacted.
     if range.revision < .zero, range.revision.rawValue < store.state.withLock({ $0.floor }) {
       throw .compacted
     }

@@ -6,9 +6,9 @@ internal import Synchronization
 extension Store {
   /// Replaces the state with the contents of another engine, after a lagging member has received a snapshot.
   ///
-  /// Reads see either the old or the new state, never a mixture; a sliced read may fail with `compacted`. Watches catch
-  /// up from the new engine's history. Holders of the old engine may keep reading it. Call this on the writer thread,
-  /// between batches. Cost: the same as opening a store; reads continue meanwhile.
+  /// Reads see either the old or the new state, never a mixture; a large read in progress may fail with `compacted`.
+  /// Watches catch up from the new engine's history. Holders of the old engine may keep reading it. Call this on the
+  /// writer thread, between batches. Cost: the same as opening a store; reads continue meanwhile.
   /// - Throws: `corrupt` or `engineFailed`, leaving the store unchanged.
   public func replace(with engine: any Engine) throws(StoreError) {
     var loader = StoreLoader(configuration)

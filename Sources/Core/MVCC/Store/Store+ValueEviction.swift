@@ -97,7 +97,7 @@ extension Store {
   }
 
   /// Caches the values of records that were read from the engine, as long as they fit, and returns the size of the
-  /// cached records. Blocks the writer for one slice at a time.
+  /// cached records. Releases the lock after every `sliceRecords` records.
   @discardableResult
   func keep(_ records: [Record]) -> Int {
     var bytes = 0

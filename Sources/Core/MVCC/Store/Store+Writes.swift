@@ -57,7 +57,7 @@ extension Store {
       revision: state.effectiveRevision)
   }
 
-  /// Sets the compaction floor. History below it is dropped in the background.
+  /// Sets the compacted revision. History below it is dropped in the background.
   func compact(_ revision: Revision, _ state: inout StoreState) throws(StoreError) -> StoreResult {
     if revision.rawValue <= state.floor { throw .compacted }
     if revision > state.revision { throw .futureRevision }

@@ -62,7 +62,7 @@ public final class Store: Sendable {
   /// The revision of the last command that was applied, even if its batch is not finished.
   public var appliedRevision: Revision { state.withLock { $0.revision } }
 
-  /// The compaction floor, below which reads are rejected. 0 before the first compaction.
+  /// The compacted revision, below which reads are rejected. 0 before the first compaction.
   public var compactedRevision: Revision { Revision(max(0, state.withLock { $0.floor })) }
 
   /// The revision up to which compaction has removed history from memory and the engine. 0 before the first compaction.
@@ -118,7 +118,7 @@ public final class Store: Sendable {
 
   public func lease(_ id: LeaseID) -> Lease? { state.withLock { $0.leases[id] } }
 
-  /// Returns the sorted keys attached to a lease; empty if it does not exist. Releases the lock between slices.
+  /// Returns the sorted keys attached to a lease; empty if it does not exist. Releases the lock periodically.
   public func keys(of id: LeaseID) -> [Bytes] {
     var keys: [Bytes] = []
     forEachSlice(ofKeysOf: id) {

@@ -130,7 +130,7 @@ public struct StoreHash: Hashable, Sendable {
   public var hashRevision: Revision
   /// The store's revision at the time of hashing, for the response header.
   public var revision: Revision
-  /// The compaction floor at the time of hashing. As in etcd, it is -1 before the first compaction.
+  /// The compacted revision at the time of hashing. As in etcd, it is -1 before the first compaction.
   public var compactRevision: Revision
 
   public init(hash: UInt32, hashRevision: Revision, revision: Revision, compactRevision: Revision) {

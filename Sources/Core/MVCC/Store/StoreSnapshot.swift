@@ -3,14 +3,14 @@ public import Primitives
 
 /// A point-in-time view of a store, used for backups. It is released on deinit.
 ///
-/// It may still contain versions below the compaction floor that have not been purged yet.
+/// It may still contain versions below the compacted revision that have not been purged yet.
 public final class StoreSnapshot: Sendable {
   /// The underlying engine snapshot, through which the store's owner reads its own entries.
   public let engine: any EngineSnapshot
   /// The index of the last log entry that the snapshot includes.
   public let appliedIndex: LogIndex
   public let revision: Revision
-  /// The compaction floor; 0 before the first compaction.
+  /// The compacted revision; 0 before the first compaction.
   public let compactedRevision: Revision
   /// The revision up to which compaction has finished. 0 before the first compaction.
   public let finishedCompactRevision: Revision

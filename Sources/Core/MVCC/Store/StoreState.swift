@@ -32,9 +32,9 @@ struct StoreState: ~Copyable {
   var leases: LeaseTable
   /// The last write's revision.
   var revision = Revision(1)
-  /// The compaction floor, below which reads are rejected. -1 before the first compaction.
+  /// The compacted revision, below which reads are rejected. -1 before the first compaction.
   var floor: Int64 = -1
-  /// The compaction floor as of the last sealed batch. Background compaction may drop versions up to it.
+  /// The compacted revision as of the last sealed batch. Background compaction may drop versions up to it.
   var sealedFloor: Int64 = -1
   /// The revision up to which compaction has finished.
   var finishedFloor: Int64 = -1

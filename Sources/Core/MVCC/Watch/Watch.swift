@@ -68,7 +68,7 @@ struct WatchLimits: Sendable {
   /// The maximum work per `publish` call, counted in events plus matching watches. It blocks writes for about 2 ms.
   var publicationSteps = 16_384
   /// The maximum number of events to move while holding the stream lock or on the client's thread. `readHistory` moves
-  /// larger amounts in slices.
+  /// larger amounts in batches.
   var movedAtOnce = 4_096
   /// The maximum number of events in one catch-up read.
   var sliceEvents = 1024

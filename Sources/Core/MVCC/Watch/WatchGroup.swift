@@ -28,7 +28,7 @@ public final class WatchGroup: @unchecked Sendable {
   private static let retainedCapacity = 4_096
 
   /// Creates a group that serves all ready clients in one pass, without time slices.
-  /// - Parameter execute: runs a closure on the thread, soon; called from any thread and without a lock held.
+  /// - Parameter execute: schedules a closure on the group's thread. Called from any thread, with no lock held.
   public convenience init(execute: @escaping Execute) {
     self.init(execute: execute, executeInNextSlice: execute, isTimeSliceExpired: { _ in false })
   }

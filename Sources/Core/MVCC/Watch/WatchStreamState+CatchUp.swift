@@ -21,8 +21,8 @@ extension WatchStreamState {
       !wantsPrevious || !slice.events.contains(where: \.lacksPreviousValue)
     }
 
-    /// Matches a slice's events to watches, in event order. With many watches, call this without the lock: building the
-    /// matcher for 100,000 watches takes 0.1 s.
+    /// Matches a batch of events to watches, in event order. With many watches, call this without the lock: building
+    /// the matcher for 100,000 watches takes 0.1 s.
     mutating func finds(_ slice: WatchEventSlice) -> [(WatchHandle, Int)] {
       let interests =
         if let interests, ranges.isEmpty { interests } else { Interests(handles, ranges) }
@@ -92,8 +92,8 @@ extension WatchStreamState {
     return true
   }
 
-  /// Delivers the events that were read to the plan's watches. A watch that has reached its `target` becomes synced,
-  /// because it will be notified of all later events.
+  /// Delivers the events that were read to the watches of a catch-up read. A watch that has reached its `target`
+  /// becomes synced, because it will be notified of all later events.
   mutating func apply(
     _ slice: WatchEventSlice, to plan: CatchUp, finds: ArraySlice<(WatchHandle, Int)>
   ) {
@@ -152,7 +152,7 @@ extension WatchStreamState {
     sliceLength = max(1, min(bounds.sliceEvents, fitting))
   }
 
-  /// Cancels the plan's watches whose next revision is below the compaction floor.
+  /// Cancels the watches of a catch-up read whose next revision is below the compacted revision.
   mutating func cancelCompacted(in plan: CatchUp, floor: Revision) {
     for handle in plan.handles {
       guard let slot = live(handle), slots[slot].phase == .behind, slots[slot].next < floor
@@ -161,7 +161,7 @@ extension WatchStreamState {
     }
   }
 
-  /// Cancels the plan's watches because their history cannot be read.
+  /// Cancels the watches of a catch-up read because their history cannot be read.
   mutating func cancelAll(in plan: CatchUp, reason: String) {
     for handle in plan.handles {
       guard let slot = live(handle), slots[slot].phase == .behind else { continue }

@@ -148,7 +148,8 @@ struct WatchStreamState: Sendable {
     slots[slot].token = token
     slots[slot].first = first
     slots[slot].next = first
-    // Before the first compaction, report the floor as -1. To clients, 0 would mean that the watch was not compacted.
+    // Before the first compaction, report the compacted revision as -1. To clients, 0 would mean that the watch was not
+    // compacted.
     let floor = compacted == .zero ? Revision(-1) : compacted
     if requested != .zero, requested < floor {
       cancelCompacted(slot, at: floor)

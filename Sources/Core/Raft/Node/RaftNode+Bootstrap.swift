@@ -12,10 +12,10 @@ struct Bootstrap: Sendable {
 
 /// Bootstrapping, and distinguishing new members from members that have lost their data.
 ///
-/// A member with a new data directory cannot know whether an earlier instance voted or acknowledged entries. So it
+/// A member with a new data directory cannot know whether it voted or acknowledged entries with an earlier one. So it
 /// neither votes nor accepts entries until a majority of the initial members, including itself, are new too, or until a
-/// leader confirms that no earlier instance is recorded. A member with data responds that the cluster exists, and the
-/// new member then waits for the leader.
+/// leader confirms that no earlier data directory is recorded. A member with data responds that the cluster exists, and
+/// the new member then waits for the leader.
 extension RaftNode {
   // MARK: Queries
 
@@ -36,7 +36,8 @@ extension RaftNode {
     bootstrap.isInitialMember && log.last == log.terms.base && currentTerm == log.last.term
   }
 
-  /// The data directory IDs of the followers that have responded to this leader, excluding recovering ones.
+  /// The data directory IDs of the followers that have responded to this leader, excluding those that have reported
+  /// lost state.
   public var followerInstances: [(member: MemberID, instance: MemberInstance)] {
     progress.filter { $0.instance != .unknown && !$0.isRecovering }.map { ($0.member, $0.instance) }
   }

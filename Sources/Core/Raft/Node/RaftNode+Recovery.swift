@@ -2,11 +2,11 @@ public import Primitives
 
 /// Recovery of a member that may have lost its votes and acknowledged entries (ADR 15).
 ///
-/// The member neither votes nor accepts entries, and reports that to the leader. If no earlier instance is recorded,
-/// the leader admits it. Otherwise the other members commit a membership change that demotes it. A forgotten vote or
-/// acknowledgement could then only decide something together with a voter that lacks that change, and voters that have
-/// the change do not vote for one that lacks it. The member then installs a snapshot in which it is a learner, and
-/// continues as one.
+/// The member neither votes nor accepts entries, and reports that to the leader. If no earlier data directory is
+/// recorded, the leader lets it vote. Otherwise the other members commit a membership change that demotes it. A
+/// forgotten vote or acknowledgement could then only decide something together with a voter that lacks that change, and
+/// voters that have the change do not vote for one that lacks it. The member then installs a snapshot in which it is a
+/// learner, and continues as one.
 extension RaftNode {
   // MARK: As the recovering member
 

@@ -25,7 +25,8 @@ public enum Command: Hashable, Sendable {
   case leaseExpire(LeaseID, term: Term)
   /// Records the leader's wall clock time for the revisions that follow. Requires feature level `timelines`.
   case timeMark(WallTime)
-  /// Assigns a new timeline ID, and bumps the revision if the given one is higher. Requires feature level `timelines`.
+  /// Assigns a new ID to the store's history, and bumps the revision if the given one is higher. Requires feature level
+  /// `timelines`.
   case startTimeline(TimelineID, at: Revision)
   /// A transaction that is a step of a deletion, such as the removal of a finalizer. A full store accepts its puts, or
   /// such objects could never be deleted. Requires feature level `timelines`.
@@ -53,7 +54,7 @@ public enum CommandResult: Sendable {
   case tokenIssued(Bytes)
   /// The lease was revoked, or no longer existed.
   case leaseExpired
-  /// A time mark or a new timeline ID was recorded.
+  /// The leader's timestamp, or a new ID of the store's history, was recorded.
   case historyUpdated
 }
 

@@ -116,7 +116,7 @@ public struct RevisionTimes: Hashable, Sendable {
     if spans.count >= Self.spansMax { thin(now: time, &batch) }
   }
 
-  /// Drops the spans that hold only revisions below the compaction floor.
+  /// Drops the spans that hold only revisions below the compacted revision.
   mutating func compact(_ floor: Revision, into batch: inout EngineBatch) {
     let count = max(0, firstSpan { $0.first > floor } - 1)
     for span in spans[..<count] { batch.delete(.meta, key: Self.key(span)) }

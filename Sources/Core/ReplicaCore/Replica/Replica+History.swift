@@ -12,7 +12,8 @@ extension Replica {
   /// September 2020 in microseconds of Unix time. A clock that shows an earlier time is assumed to be unset.
   private static let plausibleTimeMin: Int64 = 1_600_000_000_000_000
 
-  /// Proposes a new timeline ID if this member is the leader, and the store has none or was restored.
+  /// Proposes a new ID for the store's history (its timeline) if this member is the leader, and the store has none or
+  /// was restored.
   ///
   /// This runs at the end of the step in which the leader starts to serve, and client writes wait until the entry is
   /// applied. So a member that has a write in its log can determine that write's timeline, even after a crash.

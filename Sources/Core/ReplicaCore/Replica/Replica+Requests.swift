@@ -316,7 +316,7 @@ extension Replica {
     stepRaft(.propose(admission.entries), into: &effects)
   }
 
-  /// Fails an admitted batch because leadership was lost before it was proposed. Nothing was done.
+  /// Fails a batch of accepted requests because leadership was lost before it was proposed. Nothing was done.
   private func refuse(_ admission: Admission, into effects: inout [ReplicaEffect]) {
     for (origin, _) in admission.origins {
       switch origin {

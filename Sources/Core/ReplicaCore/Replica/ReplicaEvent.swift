@@ -141,7 +141,7 @@ public enum ReplicaEffect: Sendable {
   case contradicted(by: MemberID, at: LogIndex)
   /// The member was removed and may stop. Unless `isHeard`, the remaining members may not know of the removal yet.
   case retired(isHeard: Bool)
-  /// Members, alarms or the timeline have changed.
+  /// Members, alarms or the ID of the store's history have changed.
   case clusterChanged(ClusterState)
   /// Users or roles changed, or authentication was enabled or disabled. Invalidate these tokens, and reauthorize
   /// watches.
@@ -225,7 +225,7 @@ public enum ReplicaError: Error, Hashable, Sendable {
   /// The engine's users and roles are unreadable, or of a later release.
   case unreadableAccessState
   case notAMember(MemberID)
-  /// The cluster's feature level is higher than this release supports.
+  /// The cluster uses a newer data format version than this release supports.
   case tooOld(FeatureLevel, cluster: FeatureLevel)
   /// The log starts after the first entry that the engine lacks, so one of the two is an older copy.
   case missingEntries(from: LogIndex, logBegins: LogIndex)

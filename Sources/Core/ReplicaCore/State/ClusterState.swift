@@ -10,7 +10,8 @@ public struct ClusterMember: Hashable, Sendable {
   /// The member's client URLs. Empty until its first start.
   public var clientURLs: [String]
   public var isLearner: Bool
-  /// The highest feature level that the member's release supports. Unknown until it has started for the first time.
+  /// The newest data format version that the member's release supports. Unknown until it has started for the first
+  /// time.
   public internal(set) var level = FeatureLevel.unknown
   /// The ID of the member's data directory. Responses with another ID are ignored. Unknown until the member
   /// participates, and below feature level `instances`.
@@ -113,7 +114,7 @@ public struct ClusterState: Hashable, Sendable {
     return true
   }
 
-  /// Raises the cluster's feature level to the highest one that all members support.
+  /// Raises the cluster's data format version (`level`) to the highest one that all members support.
   private mutating func raiseLevel() {
     guard let common = members.map(\.level).min() else { return }
     level = max(level, common)

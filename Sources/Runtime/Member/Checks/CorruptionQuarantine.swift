@@ -29,7 +29,7 @@ final class CorruptionQuarantine: Sendable {
     state = Mutex(State(deadline: isInitialCheck ? deadline : nil))
   }
 
-  /// Starts a hash comparison if the member is quarantined and has no CORRUPT alarm.
+  /// Starts a hash comparison if the member is suspected of corruption and has no CORRUPT alarm.
   func tick(_ now: MonotonicTime) {
     guard shared.isQuarantined.load(ordering: .relaxed) else { return }
     let (hasCorruptAlarm, members) = shared.cluster.withLock {

@@ -43,8 +43,9 @@ struct AutoCompactor {
     return mode.quotaCountsHistory ? nil : dueBySize(now: now, store: store)
   }
 
-  /// Returns the revision to compact if history exceeds its budget: the quota that live data leaves, but at most a
-  /// quarter. The budget is at least a sixteenth, because watches and paginated lists fail without history.
+  /// Returns the revision to compact if old versions exceed their size limit: the quota that live data leaves unused,
+  /// but at most a quarter of the quota. The limit is at least a sixteenth, because watches and paginated lists fail
+  /// without history.
   private mutating func dueBySize(now: MonotonicTime, store: Store) -> Revision? {
     let floor = store.compactedRevision
     // The sizes are out of date until the last compaction has finished.

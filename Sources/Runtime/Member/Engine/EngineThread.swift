@@ -6,8 +6,8 @@ internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
 
-/// The engine thread writes applied changes to the engine in the background, flushes it, compacts history in slices and
-/// reclaims disk space, so that none of this blocks the replica thread.
+/// The engine thread writes applied changes to the engine in the background, flushes it, compacts history in short
+/// steps and reclaims disk space, so that none of this blocks the replica thread.
 ///
 /// `@unchecked Sendable`: only the engine thread accesses the mutable state.
 final class EngineThread: @unchecked Sendable {

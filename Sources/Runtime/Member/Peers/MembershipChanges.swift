@@ -145,8 +145,8 @@ struct MembershipChanges: Sendable {
   }
 
   /// Whether a quorum of the enlarged cluster would need the new voter. That would deadlock, because a new voter does
-  /// not vote until a leader has confirmed it as new. Only `--strict-reconfig-check` prevents it. A cluster's second
-  /// voter is exempt.
+  /// not vote until a leader has confirmed it as new. It is then added as a learner, and promoted automatically. A
+  /// cluster's second voter is exempt.
   private var wouldNeedNewVoter: Bool {
     let voters = voters
     return voters.count > 1 && reachable(voters) < (voters.count + 1) / 2 + 1

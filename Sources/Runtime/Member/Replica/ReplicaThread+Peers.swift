@@ -239,7 +239,7 @@ extension ReplicaThread {
     )
   }
 
-  /// Handles a conflict between the committed entries of two members. A follower is quarantined until its history has
+  /// Handles a conflict between the committed entries of two members. A follower stops serving until its history has
   /// been compared with the others'.
   func contradicted(by member: MemberID, at index: LogIndex) {
     if contradictions.updateValue(index, forKey: member) != nil { return }

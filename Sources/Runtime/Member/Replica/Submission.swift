@@ -28,7 +28,7 @@ struct Submission: Sendable {
   }
 
   var kind: Kind
-  /// The request times out if it has not been admitted by this time.
+  /// The request times out if it has not been passed to the replica by this time.
   var deadline: MonotonicTime
   var marks: Marks
 
