@@ -23,8 +23,8 @@ extension DataDirectory {
       ClusterTable.bootstrap(cluster, term: .zero, into: &batch)
       return (.zero, .zero)
     }
-    // Start after an entry that is in no log. Members that join later then get this state as a snapshot, while the
-    // initial members, which already have it, need only the log.
+    // Start the log after index 1, as if that entry had been compacted. Members that join later then get the initial
+    // state as a snapshot, while the initial members, which already have it, need only the log.
     let begin = ClusterTable.bootstrapEntry
     ClusterTable.bootstrap(founding: cluster, into: &batch)
     batch.put(

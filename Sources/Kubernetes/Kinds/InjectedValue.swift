@@ -31,7 +31,8 @@ public struct InjectedValue: Sendable {
       ])
   }
 
-  /// The projected volume with an hourly service account token, the API's CA certificate and the namespace.
+  /// The projected volume with a service account token valid for an hour, the cluster's CA certificate and the
+  /// namespace.
   public static let token = InjectedValue(
     tolerations.count, "core.v1.ProjectedVolumeSource",
     [

@@ -11,7 +11,8 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
     var isGap = false
   }
 
-  /// The runs of elements before, in and after each reserved position. There is only one run if nothing is reserved.
+  /// The queue's segments, oldest first. Each `openGap` adds one for the placeholder, and one for the elements after
+  /// it.
   private var segments = [Segment()]
   /// The sequence number of the first segment, which keeps `Gap` handles valid as segments are removed.
   private var firstNumber = 0

@@ -21,7 +21,7 @@ struct PendingPersists: Sendable {
     return lastNumber
   }
 
-  /// Holds messages until the latest effect completes.
+  /// Holds messages until the most recently requested log write (`persist` effect) is durable.
   mutating func attach(_ heldMessages: [Message]) {
     pending[pending.count - 1].heldMessages.append(contentsOf: heldMessages)
   }

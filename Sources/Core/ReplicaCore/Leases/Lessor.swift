@@ -200,7 +200,7 @@ struct Lessor {
       examined += 1
       guard var lease = leases[first.lease], lease.nextCheckpoint == first.time else { continue }
       let remaining = lease.remainingSeconds(at: now)
-      // A lease that was just renewed, or is about to be, needs no checkpoint.
+      // Skip the checkpoint if the lease has its full TTL, a renewal is clearing its checkpoint, or it is expiring.
       if remaining < lease.grantedSeconds, lease.removals == 0, !lease.isExpiring {
         if notes { lease.checkpointedSeconds = remaining }
         due.append(LeaseCheckpoint(lease: first.lease, remainingSeconds: remaining))

@@ -112,7 +112,7 @@ public struct LeaseRenewals: AsyncSequence, Sendable {
     subscription = LeaseRenewer.Subscription(lease: lease, renewer: renewer)
   }
 
-  /// Returns an iterator. A slow reader gets the latest 16 renewals, and several readers share them.
+  /// Returns an iterator. Only the latest 16 unread renewals are buffered, and each is delivered to only one iterator.
   public func makeAsyncIterator() -> Iterator { Iterator(subscription: subscription) }
 
   /// An iterator over the renewals.

@@ -35,7 +35,7 @@ struct OwnedForms: Sendable {
     static let isMetadata = Marks(rawValue: 2)
     /// The field is never owned at the top level.
     static let isUnowned = Marks(rawValue: 4)
-    /// The field is never owned in `metadata`.
+    /// No field manager owns a `metadata` field of this name, such as `uid` or `resourceVersion`.
     static let isUnownedMetadata = Marks(rawValue: 8)
   }
 

@@ -129,7 +129,7 @@ private struct ManifestWriter {
     }
   }
 
-  /// Returns the start of a document, through its annotations.
+  /// Returns the `apiVersion`, `kind` and `metadata` of a manifest as YAML, ending with `metadata.annotations`.
   private mutating func head(
     _ apiVersion: String, _ kind: String, _ number: Int, words: Int = 10
   ) -> String {

@@ -221,7 +221,7 @@ final class SimulatedMember {
     // Load values lazily, as a large store does.
     configuration.wholeLoadBytes = -1
     configuration.minEvictedValueBytes = 1
-    // Members have memory for all values, a few, or none.
+    // Vary the memory budget by member, so that a store caches all of its values, a few, or none.
     configuration.memoryBytes = [Int.max, 100_000, 0][Int(id.rawValue % 3)]
     #if DEBUG || PLANTED_BUGS
       configuration.plantedBug = plantedBug

@@ -10,7 +10,7 @@ struct PeerSettings: Sendable {
   private(set) var serverTLS: TLSConfiguration?
   /// The self-signed certificate of `--peer-auto-tls`, used if no certificate file is set.
   private(set) var automaticTLS: AutomaticTLS?
-  /// TLS for outgoing peer connections; nil without any `--peer-` file.
+  /// TLS for outgoing peer connections; nil unless a peer certificate or CA file is set, or `--peer-auto-tls` applies.
   private(set) var clientTLS: TLSConfiguration?
   /// Whether a member's certificate must be for the address that it connects from.
   private(set) var checksNames = false

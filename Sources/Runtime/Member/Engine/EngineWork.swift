@@ -34,7 +34,8 @@ final class EngineWork: Sendable {
   private let backlog = Atomic<Int>(0)
   /// The backlog in bytes above which writes are delayed. The backlog is held in memory.
   private let backlogBytes: Int
-  /// The size up to which a write counts as small, measured as twice its encoded command.
+  /// The maximum memory usage of a small write, in bytes. A write's usage is estimated as twice its encoded size,
+  /// because both the encoded and the decoded command stay in memory.
   static let shortBytes = 65_536
 
   init(backlogBytes: Int) { self.backlogBytes = backlogBytes }

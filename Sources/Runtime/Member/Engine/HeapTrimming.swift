@@ -17,7 +17,8 @@ final class HeapTrimming: Sendable {
   }
 
   /// Trims the heap if that is due. Call it with the store's size in memory whenever the store may have shrunk.
-  /// - Returns: whether the store may release more memory. False if a trim is pending, but not yet allowed.
+  /// - Returns: false if a trim is needed but the last one was too recent. The store then pauses freeing old values, so
+  ///   that the next trim stays short.
   @discardableResult
   func look(_ bytes: Int) -> Bool {
     let begin = clock.now()

@@ -45,7 +45,8 @@ final class SubmissionQueue: Sendable {
     /// Peer messages in arrival order.
     var messages: [Message] = []
     var peerEvents: [PeerEvent] = []
-    /// The index up to which the engine has flushed, if it has since the last drain.
+    /// The log index up to which the engine has flushed; nil if no flush has completed since the queue was last
+    /// drained.
     var flushedIndex: LogIndex?
     /// Whether the tombstones of a range deletion were completed since the last drain.
     var hasWrittenDeletions = false

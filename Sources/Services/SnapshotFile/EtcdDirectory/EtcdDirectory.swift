@@ -69,7 +69,7 @@ public struct EtcdDirectory {
     tornTail = log.tornTail
   }
 
-  /// Calls `body` with each missing entry in order, until it returns false.
+  /// Calls `body` in order with each committed WAL entry that the database has not applied, until it returns false.
   public func forEachUnappliedEntry(_ body: (EtcdLogEntry) throws -> Bool) throws {
     guard let missing else { return }
     var index = missing.lowerBound
