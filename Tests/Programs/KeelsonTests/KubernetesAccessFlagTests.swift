@@ -14,10 +14,10 @@ struct KubernetesAccessFlagTests {
 
   @Test("RBAC is the default authorization mode")
   func modes() throws {
-    #expect("\(try Self.read().authorization)" == "roles")
-    #expect("\(try Self.read("--authorization-mode=Node,RBAC").authorization)" == "roles")
-    #expect("\(try Self.read("--authorization-mode=AlwaysDeny").authorization)" == "administrators")
-    #expect("\(try Self.read("--authorization-mode=registry").authorization)" == "rolesOnKeys")
+    #expect(try Self.read().authorization == .rbac)
+    #expect(try Self.read("--authorization-mode=Node,RBAC").authorization == .rbac)
+    #expect(try Self.read("--authorization-mode=AlwaysDeny").authorization == .administrators)
+    #expect(try Self.read("--authorization-mode=registry").authorization == .rbacWithRegistryKeys)
     let error = #expect(throws: FlagError.self) {
       try Self.read("--authorization-mode", "AlwaysAllow")
     }
