@@ -208,7 +208,8 @@ final class KubernetesServer: Sendable {
             clients.replaceAdministratorToken(new.token)
           }
           try prepareFiles(authority, hosts: hosts, url: url)
-          (done, schedule.lastCheck, problem) = (present, now, "")
+          (done, problem) = (present, "")
+          schedule.recordCheck(from: now, to: Int64(time(nil)))
         } catch {
           if problem != "\(error)" {
             logger.error(

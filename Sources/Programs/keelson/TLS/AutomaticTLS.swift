@@ -34,7 +34,7 @@ struct AutomaticTLS: Sendable {
       try await Task.sleep(for: .seconds(1))
       let now = Int64(time(nil))
       guard schedule.isDue(at: now) else { continue }
-      schedule.lastCheck = now
+      defer { schedule.recordCheck(from: now, to: Int64(time(nil))) }
       do throws(CertificateError) {
         if try renew(unlessValidFor: 2 * RenewalSchedule.intervalSeconds) {
           logger.info(

@@ -9,4 +9,10 @@ struct RenewalSchedule {
   func isDue(at now: Int64) -> Bool {
     lastCheck.map { !($0..<$0 + Self.intervalSeconds).contains(now) } ?? true
   }
+
+  /// Records a check. One during which the clock was set does not count: it may have issued certificates for either time.
+  mutating func recordCheck(from start: Int64, to end: Int64) {
+    lastCheck = start
+    if isDue(at: end) { lastCheck = nil }
+  }
 }
