@@ -215,20 +215,11 @@ extension ResourceTable.Contents {
     }
     schema.define(crd)
     guard let index = byKind[GroupKind(group: type.group, kind: type.kind)] else { return type }
-    func schemaWithDefaults(_ apiVersion: String) -> SchemaType? {
-      let schemaWithDefaults = schema.type(apiVersion: apiVersion, kind: type.kind)
-      return schemaWithDefaults.flatMap { FieldType.structure($0).hasDefaults ? $0 : nil }
+    let versions = crd.list("spec", "versions").compactMap { $0["name"]?.text } + type.versions
+    let schemas = versions.map(type.apiVersion).compactMap { apiVersion in
+      schema.type(apiVersion: apiVersion, kind: type.kind).map { (apiVersion, $0) }
     }
-    if type.conversion == nil {
-      types[index].defaultingSchema = schemaWithDefaults(type.storageVersion)
-    } else {
-      // Objects may still be stored in versions that are no longer served.
-      let versions = crd.list("spec", "versions").compactMap { $0["name"]?.text }
-      let schemas = versions.compactMap { version in
-        schemaWithDefaults(type.apiVersion(version)).map { (type.apiVersion(version), $0) }
-      }
-      types[index].defaultingSchemas = Dictionary(schemas) { first, _ in first }
-    }
+    types[index].schemas = Dictionary(schemas) { first, _ in first }
     return types[index]
   }
 }

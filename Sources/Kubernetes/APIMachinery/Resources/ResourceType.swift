@@ -23,9 +23,8 @@ public struct ResourceType: Hashable, Sendable {
     var isTerminating: Bool = false
     var customSubresources: [String: [String]] = [:]
     var customSelectors: [String: [String]] = [:]
-    var defaultingSchema: SchemaType?
     var conversion: ConversionWebhook?
-    var defaultingSchemas: [String: SchemaType] = [:]
+    var schemas: [String: SchemaType] = [:]
     var customScales: [String: ScalePaths] = [:]
   }
 
@@ -102,18 +101,12 @@ public struct ResourceType: Hashable, Sendable {
   public var isTerminating: Bool { shared.contents.isTerminating }
   private var customSubresources: [String: [String]] { shared.contents.customSubresources }
   private var customSelectors: [String: [String]] { shared.contents.customSelectors }
-  /// The schema for defaulting on read, if the CRD declares defaults, which older stored objects may lack. It is nil if
-  /// the CRD has a conversion webhook; `defaultingSchemas` applies then.
-  public internal(set) var defaultingSchema: SchemaType? {
-    get { shared.contents.defaultingSchema }
-    set { change { $0.defaultingSchema = newValue } }
-  }
   /// The CRD's conversion webhook; nil if all versions have the same fields.
   public var conversion: ConversionWebhook? { shared.contents.conversion }
-  /// The `defaultingSchema` of each `apiVersion`, if the CRD has a conversion webhook. Defaulting precedes conversion.
-  public internal(set) var defaultingSchemas: [String: SchemaType] {
-    get { shared.contents.defaultingSchemas }
-    set { change { $0.defaultingSchemas = newValue } }
+  /// The schema of each `apiVersion` of a CRD, served or not, because objects may still be stored in any of them.
+  public internal(set) var schemas: [String: SchemaType] {
+    get { shared.contents.schemas }
+    set { change { $0.schemas = newValue } }
   }
   private var customScales: [String: ScalePaths] { shared.contents.customScales }
 
