@@ -68,7 +68,7 @@ public struct JSONScanner {
 
   /// Skips an array. Returns false if it is invalid.
   /// - Parameter element: must skip one element.
-  mutating func skipElements(_ element: (inout JSONScanner) -> Bool) -> Bool {
+  public mutating func skipElements(_ element: (inout JSONScanner) -> Bool) -> Bool {
     guard next() == UInt8(ascii: "["), depth < depthMax else { return false }
     depth += 1
     defer { depth -= 1 }
@@ -87,7 +87,7 @@ public struct JSONScanner {
   }
 
   /// Skips whitespace and returns the next byte, or 0 at the end.
-  mutating func next() -> UInt8 {
+  public mutating func next() -> UInt8 {
     while offset < end {
       let byte = bytes[offset]
       guard byte == 0x20 || (0x09...0x0d).contains(byte) else { return byte }

@@ -19,7 +19,7 @@ public struct ObjectDefaults {
   public static func normalized(_ object: Value, _ type: SchemaType) -> Value {
     var normalizer = ObjectDefaults(root: .other)
     normalizer.skipsDefaults = true
-    return normalizer.defaulted(object, .structure(type))
+    return normalizer.defaulted(object, as: type)
   }
 
   /// Normalizes an object for comparison, so that equal Quantities have the same representation.
@@ -27,17 +27,22 @@ public struct ObjectDefaults {
     var normalizer = ObjectDefaults(root: .other)
     normalizer.skipsDefaults = true
     normalizer.isForComparison = true
-    return normalizer.defaulted(object, .structure(type))
+    return normalizer.defaulted(object, as: type)
   }
 
+  /// Defaults and normalizes an object. A custom resource is pruned first.
   public static func defaulted(_ object: Value, _ type: SchemaType) -> Value {
+    if type.isCustom, let schema = type.structural {
+      let defaulted = schema.defaulted(schema.pruned(object))
+      return normalized(EmbeddedResources.normalized(defaulted, schema), type)
+    }
     let root: DefaultingRoot =
       switch type.builtInIndex {
       case podType: .pod
       case jobType: .job
       default: .other
       }
-    return ObjectDefaults(root: root).defaulted(object, .structure(type))
+    return ObjectDefaults(root: root).defaulted(object, as: type)
   }
 
   private static let podType = KubernetesSchema.typeIndex(of: "core.v1.Pod")
@@ -191,57 +196,15 @@ public struct ObjectDefaults {
     skipsDefaults ? entry.isZeroValue : !entry.isForPodsOnly || root == .pod
   }
 
-  // MARK: Custom resources
+  // MARK: Whole objects
 
-  /// Defaults a value of any type. Strings in custom resources are not canonicalized, whatever their format.
-  private func defaulted(_ value: Value, _ type: FieldType) -> Value {
-    switch (type, value) {
-    case (.structure(let type), .object(let object)):
-      return .object(
-        type.builtInIndex.map { defaulted(object, $0) } ?? defaulted(object, type.contents))
-    case (.list(let element), .array(let elements)):
-      return element.needsDefaulting ? .array(elements.map { defaulted($0, element) }) : value
-    case (.map(let element), .object(let object)):
-      if !element.needsDefaulting, !object.members.contains(where: { $0.value.isNull }) {
-        return value
-      }
-      return .object(
-        Value.Object(
-          inOrder: object.members.map {
-            .init($0.name, $0.value.isNull ? element.zero ?? .null : defaulted($0.value, element))
-          }))
-    default: return value
-    }
-  }
-
-  private func defaulted(_ object: Value.Object, _ contents: SchemaFields) -> Value.Object {
-    var members: [Value.Object.Member] = []
-    members.reserveCapacity(object.count + 8)
-    for member in object.members {
-      guard let fieldIndex = contents.fieldIndex(of: member.name) else {
-        if !member.value.isNull || contents.keepsUnknownFields { members.append(member) }
-        continue
-      }
-      if member.value.isNull, !contents.isNullable(fieldIndex) { continue }
-      members.append(.init(member.name, defaulted(member.value, contents.fields[fieldIndex].type)))
-    }
-    var result = Value.Object(inOrder: consume members)
-    if skipsDefaults { return result }
-    // Applies the defaults that the CRD declares.
-    for field in contents.fields where field.openAPI != nil && result[field.name] == nil {
-      if let value = field.defaultValue { result[field.name] = defaulted(value, field.type) }
-    }
-    return result
-  }
-}
-
-extension FieldType {
-  /// Whether defaulting can change a value of this type in a custom resource.
-  fileprivate var needsDefaulting: Bool {
-    switch self {
-    case .structure, .list, .map: true
-    default: false
-    }
+  /// Of a custom resource, this changes only the metadata. Other strings stay as they are, whatever their format.
+  private func defaulted(_ value: Value, as type: SchemaType) -> Value {
+    guard case .object(let object) = value else { return value }
+    if let index = type.builtInIndex { return .object(defaulted(object, index)) }
+    guard let metadata = object["metadata"] else { return value }
+    return value.with(
+      "metadata", metadata.isNull ? nil : defaulted(metadata, as: EmbeddedResources.metadataType))
   }
 }
 

@@ -4,19 +4,16 @@ public import Documents
 /// The validation that kube-apiserver applies to objects beyond their schema. Every writer of objects uses it.
 public enum ObjectRules {
 
-  /// Validates a defaulted object.
+  /// Validates a defaulted object. Of a custom resource, it validates only the metadata.
   /// - Parameter existing: the stored object; nil on create.
-  /// - Parameter evaluatesRules: whether a CRD's CEL validation rules are evaluated.
   /// - Parameter isDefaulted: whether `existing` is already defaulted.
   public static func errors(
     in object: Value, replacing existing: Value?, _ type: ResourceType, _ schema: SchemaType,
-    evaluatesRules: Bool = true, isDefaulted: Bool = false
+    isDefaulted: Bool = false
   ) -> [FieldError] {
     var errors = RuleChecker.errors(in: object, of: type, schema, isNew: existing == nil)
     if type.isCustom {
       return errors + (existing.map { updateErrors(from: $0, to: object, type) } ?? [])
-        + (evaluatesRules
-          ? schema.contents.rules?.errors(in: object, replacing: existing) ?? [] : [])
     }
     guard let existing,
       let version = existing["apiVersion"]?.text,

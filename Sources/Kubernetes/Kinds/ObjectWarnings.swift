@@ -7,7 +7,7 @@ public enum ObjectWarnings {
   public static func texts(for object: Value, replacing old: Value?, _ type: ResourceType)
     -> [String]
   {
-    if type.isCustom { return [] }
+    if type.isCustom { return finalizerWarnings(for: object, replacing: old) }
     let strategy = type.strategy
     if let old, old["spec"] == object["spec"], old["metadata"] == object["metadata"],
       !strategy.warnsOnEveryUpdate
@@ -27,5 +27,17 @@ public enum ObjectWarnings {
     guard let (pod, path) = PodTemplates.pod(in: object) else { return warnings }
     return warnings + PodTemplates.warnings(forSpec: pod["spec"] ?? .emptyObject, path, object)
       + PodTemplates.duplicateWarnings(in: object).map(\.description)
+  }
+
+  /// Warns about the new finalizers of a custom resource that have no domain prefix.
+  private static func finalizerWarnings(for object: Value, replacing old: Value?) -> [String] {
+    let known: [Value] =
+      ["orphan", "foregroundDeletion", "kubernetes"] + (old?.list("metadata", "finalizers") ?? [])
+    let added = Set(object.list("metadata", "finalizers")).subtracting(known).compactMap(\.text)
+    return added.filter { !$0.contains("/") }.sorted().map { name in
+      "metadata.finalizers: \(GoText.quoted(name)): prefer a domain-qualified finalizer name "
+        + (name.contains(".") ? "including a path (/) " : "")
+        + "to avoid accidental conflicts with other finalizer writers"
+    }
   }
 }

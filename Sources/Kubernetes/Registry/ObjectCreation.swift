@@ -57,7 +57,7 @@ struct ObjectCreation: Sendable {
       target.options.isDryRun ? .none : .write(bytes), unfinished: object, target, status: 201,
       warnings: warnings)
     plan.creatorFields = fields
-    if target.conversions != nil { plan.stored = bytes }
+    if target.type.isCustom { plan.stored = bytes }
     // The Namespace is a precondition, so that nothing is created after its controller starts to empty it.
     plan.related =
       admission.namespaceRecord
@@ -71,8 +71,8 @@ struct ObjectCreation: Sendable {
     _ proposed: ProposedObject
   ) throws(APIError) -> (object: Value, fields: Bytes?) {
     let type = target.type
-    var object = strategy.normalize(proposed.object)
-    if ServerFields.dropsStatus(type) { object = object.with("status", nil) }
+    var object = strategy.normalize(proposed.decoded(for: target))
+    if dropsStatus { object = object.with("status", nil) }
     object = object.withMetadata { metadata in
       metadata.set(
         ("creationTimestamp", target.time), ("deletionGracePeriodSeconds", nil),
@@ -82,7 +82,7 @@ struct ObjectCreation: Sendable {
         ("selfLink", nil), ("uid", .string(target.stamp.uniqueIdentifier)))
     }
     object = strategy.defaultMetadata(of: object)
-    if let schema = target.schema { object = ObjectDefaults.defaulted(object, schema) }
+    object = target.completed(object)
     var fields: Bytes?
     if !admission.needsSlowAdmission(.create), let created = target.created(object, proposed) {
       (object, fields) = (created.object, created.fields)
@@ -95,6 +95,12 @@ struct ObjectCreation: Sendable {
     guard !type.isCustom, case .object(var members) = object else { return (object, fields) }
     strategy.prepareForCreate(&members, now: target.time)
     return (.object(members), fields)
+  }
+
+  /// Whether the status is ignored. Each version of a CRD decides that for itself.
+  private var dropsStatus: Bool {
+    target.type.isCustom
+      ? target.schema?.hasStatusSubresource == true : ServerFields.dropsStatus(target.type)
   }
 
   /// The metadata fields that only the server sets.
@@ -118,13 +124,13 @@ struct ObjectCreation: Sendable {
       if name != (isNamed ? target.name : "") {
         throw .internalError("policies and webhooks may not name an object, such as \"\(name)\"")
       }
-      var object = strategy.normalize(visible(object))
-      if ServerFields.dropsStatus(target.type) { object = object.with("status", nil) }
+      var object = strategy.normalize(target.decoded(visible(object)))
+      if dropsStatus { object = object.with("status", nil) }
       object = object.withMetadata {
         $0["managedFields"] = metadata?["managedFields"]
         $0["namespace"] = metadata?["namespace"]
       }
-      return target.schema.map { ObjectDefaults.defaulted(object, $0) } ?? object
+      return target.completed(object)
     }
     return changed.withMetadata { for field in hidden { $0[field] = metadata?[field] } }
   }

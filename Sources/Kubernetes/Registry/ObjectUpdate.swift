@@ -32,7 +32,8 @@ struct ObjectUpdate: Sendable {
       proposed.object = try admission.mutateDynamically(
         proposed.object, by: .update, replacing: part(of: old), subresource: subresource)
     }
-    var new = try merged(proposed.object, into: old)
+    var new = try merged(
+      subresource == "scale" ? proposed.object : proposed.decoded(for: target), into: old)
     new = completed(new, old)
     new = try target.owned(new, proposed, replacing: old, subresource)
 
@@ -76,8 +77,8 @@ struct ObjectUpdate: Sendable {
         : WritePlan(change, unfinished: response, target, warnings: warnings)
     }
     let isDryRun = target.options.isDryRun
-    // A dry run must still call the conversion webhook, which can reject or change the object.
-    if isDryRun && target.type.conversion == nil || skipsNoOpWrite && new.isIdentical(to: old) {
+    // A dry run must still convert a custom resource to its storage version, which can reject or change it.
+    if isDryRun && !target.type.isCustom || skipsNoOpWrite && new.isIdentical(to: old) {
       return plan(.none)
     }
     if isFinished(new, old) {
@@ -87,7 +88,7 @@ struct ObjectUpdate: Sendable {
     }
     let bytes = try target.stored(new, losing: issues)
     var written = plan(isDryRun || bytes == current.value ? .none : .write(bytes))
-    if target.conversions != nil { written.stored = bytes }
+    if target.type.isCustom { written.stored = bytes }
     written.related = allocator?.related(to: new, replacing: old, at: target.stamp) ?? []
     if !quotas.isEmpty { written.related += quotas }
     return written
@@ -100,7 +101,7 @@ struct ObjectUpdate: Sendable {
     return try admission.mutateDynamically(
       new, by: .update, replacing: part(of: old), subresource: subresource
     ) { (object: Value) throws(APIError) in
-      completed(try merged(object, into: old), old)
+      completed(try merged(target.decoded(object), into: old), old)
         .withMetadata { $0["managedFields"] = managers }
     }
   }
@@ -176,7 +177,7 @@ struct ObjectUpdate: Sendable {
       metadata["selfLink"] = nil
     }
     new = strategy.defaultMetadata(of: new)
-    return target.schema.map { ObjectDefaults.defaulted(new, $0) } ?? new
+    return target.completed(new)
   }
 
   /// Increments `metadata.generation` if the desired state has changed.
@@ -189,7 +190,8 @@ struct ObjectUpdate: Sendable {
   }
 
   private func hasSameDesiredState(_ new: Value, _ old: Value) -> Bool {
-
+    // The status of a custom resource can differ here only if it is no subresource, and then it counts.
+    if target.type.isCustom, !Value.areIdentical(new["status"], old["status"]) { return false }
     if strategy.generation == .countsChangesAndAnnotations,
       new[path: "metadata", "annotations"] != old[path: "metadata", "annotations"]
     {
@@ -210,7 +212,8 @@ struct ObjectUpdate: Sendable {
     }
     var errors =
       target.type.isCustom
-      ? CustomObjectRules.errors(in: new, replacing: old, target.type, schema)
+      ? CustomObjectRules.errors(
+        in: new, replacing: old, target.type, schema, subresource: subresource)
       : ObjectRules.errors(in: new, replacing: old, target.type, schema, isDefaulted: true)
     if subresource == "status", !target.type.isCustom {
       // A status update must not fail because of errors in the spec.

@@ -18,6 +18,11 @@ struct ProposedObject: Sendable {
     deduplicateOwners()
   }
 
+  /// Returns the object with a custom resource pruned and defaulted. An apply has done what it needs of that.
+  func decoded(for target: WriteTarget) -> Value {
+    applied == nil ? target.decoded(object) : object
+  }
+
   /// Keeps the first owner reference for each UID, and warns about the others.
   private mutating func deduplicateOwners(after event: String = "") {
     let owners = object.list("metadata", "ownerReferences")
@@ -122,7 +127,14 @@ struct ProposedObject: Sendable {
     if let schema = target.schema {
       var reader = FieldReader(.maps)
       do throws(FieldReader.Failure) {
-        applied = try reader.read(OrderedValue(applied), as: schema)
+        if schema.isCustom, let structural = schema.structural {
+          // kube-apiserver does not prune an applied custom resource, so validation sees its nulls.
+          let bare = Value.emptyObject.with("metadata", applied["metadata"])
+          let metadata = try reader.read(OrderedValue(bare), as: schema)["metadata"]
+          applied = structural.defaulted(applied.with("metadata", metadata))
+        } else {
+          applied = try reader.read(OrderedValue(applied), as: schema)
+        }
       } catch {
         throw .unknown("failed to convert new typed object to object: \(error.message)")
       }

@@ -26,7 +26,7 @@ public struct WritePlan: Sendable {
   public private(set) var calls: [WebhookCall] = []
   /// A conversion webhook call to make first. Pass the reply to `WriteRequest.addReply`, and plan again.
   public private(set) var conversion: ConversionCall?
-  /// The encoded object, also in a dry run. It is set only if webhook conversions are possible.
+  /// The encoded object, also in a dry run. It is set only for custom resources.
   var stored: Bytes?
   /// The response in the requested version.
   private var object: Value

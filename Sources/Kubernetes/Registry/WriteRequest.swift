@@ -187,7 +187,7 @@ public struct WriteRequest: Sendable {
     allocator: ServiceAllocator? = nil
   ) throws(APIError) -> WritePlan {
     // Policy parameters may need conversion too.
-    if target.type.conversion == nil, !policies.haveParameters {
+    if !target.type.isCustom, !policies.haveParameters {
       return try admittedPlan(current, records, allocator)
     }
     let conversions = PlannedConversions(conversions, target.stamp, target.kinds.schema)

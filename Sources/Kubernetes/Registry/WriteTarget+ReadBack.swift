@@ -1,20 +1,24 @@
 internal import APIMachinery
 internal import Documents
+internal import Kinds
 internal import Primitives
 internal import Requests
 internal import Serialization
 
 extension WriteTarget {
-  /// Returns the plan with the object as it will be read back, because a conversion webhook's round trip can change it.
+  /// Returns the plan with the object as it will be read back, because pruning, defaulting and conversion can change a
+  /// custom resource on its way.
   func readBack(
     _ plan: WritePlan, subresource: String?, isDeletion: Bool
   ) throws(APIError) -> WritePlan {
-    guard type.conversion != nil, plan.calls.isEmpty else { return plan }
+    guard type.isCustom, plan.calls.isEmpty else { return plan }
     var shown = plan
     try shown.mapObject { (object: Value) throws(APIError) in
       // A deletion operates on the stored version.
       if isDeletion { return try converted(object, to: apiVersion) }
-      guard let stored = plan.stored, apiVersion != type.storageVersion else { return object }
+      guard let stored = plan.stored,
+        apiVersion != type.storageVersion || !type.isNormalized(stored: stored, in: apiVersion)
+      else { return object }
       let record = StoredRecord(key: key, value: stored, modRevision: .zero)
       let read = view(subresource, of: try record.object(type, in: apiVersion, by: conversions))
       // Keep the old resourceVersion, which stays valid if nothing is written.

@@ -133,10 +133,10 @@ struct ResponseEncoderTests {
     var record = try Samples.record(Samples.gadget)
     let deep = String(repeating: "[", count: 95) + String(repeating: "]", count: 95)
     record.value = Bytes(
-      #"{"apiVersion":"shop.example/v1","kind":"Gadget","metadata":{},"spec":{"a":1,"a":2},"x":\#(deep)}"#
+      #"{"apiVersion":"shop.example/v1","kind":"Gadget","metadata":{"a":1,"a":2,"x":\#(deep)}}"#
         .utf8)
     let answer = try Self.writer("gadgets.shop.example", ResponseFormat(.yaml)).responseBody(record)
-    #expect(text(answer).contains("spec:\n  a: 2\n"))
+    #expect(text(answer).contains("metadata:\n  a: 2\n"))
   }
 
   @Test("pass custom resources through, in each version")
@@ -144,10 +144,12 @@ struct ResponseEncoderTests {
     let record = try Samples.record(Samples.gadget)
     let expected =
       #""kind":"Gadget","metadata":{"labels":{"app":"web"},"name":"g","namespace":"a","resourceVersion":"7","#
-      + #""uid":"u"},"spec":{"color":"red","size":3}}"# + "\n"
-    for version in ["v1", "v1beta1"] {
+      + #""uid":"u"}"#
+    // The schema of v1beta1 declares no fields.
+    for (version, spec) in [("v1", #","spec":{"color":"red","size":3}"#), ("v1beta1", "")] {
       let answer = try Self.writer("gadgets.shop.example", version: version).responseBody(record)
-      #expect(text(answer) == #"{"apiVersion":"shop.example/\#(version)","# + expected)
+      #expect(
+        text(answer) == #"{"apiVersion":"shop.example/\#(version)","# + expected + spec + "}\n")
     }
     // Characters that a browser treats as line ends are escaped, as elsewhere.
     var broken = record

@@ -6,10 +6,13 @@ import TestSupport
 struct APIServer: Sendable {
   private let process: ChildProcess
   private let kubeconfig: String
+  /// The port on which it serves. The administrator's token is `secret`.
+  let port: Int
 
   /// Starts it, and waits until it is ready.
   init(on cluster: KubernetesCluster, flags: [String] = []) async throws {
     let port = LoopbackPorts.next()
+    self.port = port
     let key = cluster.folder.path + "/accounts.key"
     _ = try await run(
       "/usr/bin/openssl", ["ecparam", "-name", "prime256v1", "-genkey", "-noout", "-out", key])

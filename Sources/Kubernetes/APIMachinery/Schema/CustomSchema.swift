@@ -31,7 +31,10 @@ struct CustomSchema {
         keepsUnknownFields: keepsUnknownFields(schema) || keepsAll || version.schema == nil,
         kind: identity,
         hasStatusSubresource: (own?["subresources"] ?? spec["subresources"])?["status"] != nil,
-        rules: version.schema.flatMap(CELValidator.init), openAPI: version.schema)
+        rules: version.schema.flatMap(CELValidator.init), openAPI: version.schema,
+        structural: keepsAll
+          ? StructuralSchema(schema, isResource: true, unknownFields: .preservedBelow)
+          : StructuralSchema(schema, isRoot: true))
       return (identity, SchemaType(custom: type))
     }
   }

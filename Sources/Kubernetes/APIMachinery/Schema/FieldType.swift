@@ -45,16 +45,6 @@ public indirect enum FieldType: Hashable, Sendable {
     }
   }
 
-  /// Whether a CRD declares a default anywhere inside this type.
-  var hasDefaults: Bool {
-    switch self {
-    case .structure(let type):
-      type.isCustom && type.fields.contains { $0.defaultValue != nil || $0.type.hasDefaults }
-    case .list(let element), .map(let element): element.hasDefaults
-    default: false
-    }
-  }
-
   /// The element type; nil if this is not a list.
   public var element: FieldType? {
     switch self {

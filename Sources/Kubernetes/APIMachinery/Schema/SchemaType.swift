@@ -78,6 +78,9 @@ public struct SchemaType: Hashable, Sendable {
   /// The CRD's `openAPIV3Schema`; nil for built-in types.
   public var openAPI: Value? { contents.openAPI }
 
+  /// The CRD's schema for pruning, defaulting and validation; nil unless this is the type of whole custom resources.
+  public var structural: StructuralSchema? { contents.structural }
+
   /// Whether the type's CRD has CEL validation rules.
   public var hasRules: Bool { contents.rules != nil }
 
@@ -113,6 +116,8 @@ public final class SchemaFields: Sendable {
   public let rules: CELValidator?
   /// The CRD's `openAPIV3Schema`. Only the top-level type has it.
   let openAPI: Value?
+  /// The prepared form of `openAPI`.
+  let structural: StructuralSchema?
   /// Whether merges replace values of this type as a whole. The schema marks this on each of the type's fields.
   let isAtomic: Bool
   /// The `StringKey` (packed name prefix) of each field, for fast lookup.
@@ -148,7 +153,7 @@ public final class SchemaFields: Sendable {
   init(
     name: String, fields: [SchemaField], writtenOrder: [Int] = [], keepsUnknownFields: Bool = false,
     kind: GroupVersionKind? = nil, hasMessage: Bool = false, hasStatusSubresource: Bool = false,
-    rules: CELValidator? = nil, openAPI: Value? = nil
+    rules: CELValidator? = nil, openAPI: Value? = nil, structural: StructuralSchema? = nil
   ) {
     self.name = name
     self.fields = fields
@@ -159,6 +164,7 @@ public final class SchemaFields: Sendable {
     self.hasStatusSubresource = hasStatusSubresource
     self.rules = rules
     self.openAPI = openAPI
+    self.structural = structural
     isAtomic = !fields.isEmpty && fields.allSatisfy(\.isAtomicMap)
     keys = fields.map { StringKey($0.name) }
     flags = fields.map { Flags($0) }

@@ -35,6 +35,7 @@ extension SchemaChecker {
       let message =
         switch violation {
         case .multipleOf(let step): "must be a multiple of \(step)"
+        case .unusableFactor: "cannot be an integer, because its multipleOf is less than 1"
         case .maximum(let bound, let isExclusive):
           "must be \(isExclusive ? "less than" : "at most") \(bound)"
         case .minimum(let bound, let isExclusive):

@@ -5,6 +5,8 @@ public import Documents
 /// The API server and keelsonctl check the same constraints, but word their messages differently.
 public enum OpenAPIViolation {
   case multipleOf(String)
+  /// `multipleOf` is not positive, or is below one while the value is an integer.
+  case unusableFactor(String)
   case maximum(String, isExclusive: Bool)
   case minimum(String, isExclusive: Bool)
   case maxCount(Int64, actual: Int)
@@ -20,23 +22,47 @@ public enum OpenAPIViolation {
         found.append(.pattern(pattern))
       }
     }
-    guard let number = double(value) else { return found }
-    if let step = double(schema["multipleOf"]), step > 0, number.remainder(dividingBy: step) != 0 {
-      found.append(.multipleOf(NumberText.text(step)))
-    }
-    if let bound = double(schema["maximum"]), number >= bound {
-      let isExclusive = schema["exclusiveMaximum"] == true
-      if isExclusive || number > bound {
-        found.append(.maximum(NumberText.text(bound), isExclusive: isExclusive))
+    guard double(value) != nil else { return found }
+    if let step = operand(schema["multipleOf"], for: value) {
+      if !isLess(0, step) {
+        found.append(.unusableFactor(GoText.text(step)))
+      } else if !isMultiple(value, of: step) {
+        found.append(.multipleOf(GoText.text(step)))
       }
     }
-    if let bound = double(schema["minimum"]), number <= bound {
+    if let bound = operand(schema["minimum"], for: value), !isLess(bound, value) {
       let isExclusive = schema["exclusiveMinimum"] == true
-      if isExclusive || number < bound {
-        found.append(.minimum(NumberText.text(bound), isExclusive: isExclusive))
+      if isExclusive || isLess(value, bound) {
+        found.append(.minimum(GoText.text(bound), isExclusive: isExclusive))
+      }
+    }
+    if let bound = operand(schema["maximum"], for: value), !isLess(value, bound) {
+      let isExclusive = schema["exclusiveMaximum"] == true
+      if isExclusive || isLess(bound, value) {
+        found.append(.maximum(GoText.text(bound), isExclusive: isExclusive))
       }
     }
     return found
+  }
+
+  /// Returns a keyword's number. For an integer, kube-apiserver truncates it to an integer too.
+  private static func operand(_ keyword: Value?, for value: Value) -> Value? {
+    guard let number = double(keyword) else { return nil }
+    let whole = value.integerValue == nil ? nil : Int64(exactly: number.rounded(.towardZero))
+    return whole.map(Value.integer) ?? .number(number)
+  }
+
+  private static func isLess(_ left: Value, _ right: Value) -> Bool {
+    if let left = left.integerValue, let right = right.integerValue { return left < right }
+    return double(left) ?? 0 < double(right) ?? 0
+  }
+
+  /// Tolerates rounding errors, so that 0.3 is a multiple of 0.1. `step` is positive.
+  private static func isMultiple(_ value: Value, of step: Value) -> Bool {
+    if let value = value.integerValue, let step = step.integerValue { return value % step == 0 }
+    let quotient = (double(value) ?? 0) / (double(step) ?? 1)
+    return quotient.magnitude < 0x1p53
+      && (quotient - quotient.rounded()).magnitude <= 1e-9 * quotient.rounded().magnitude
   }
 
   /// Checks a size against the schema's keywords `min` and `max`, such as `minItems` and `maxItems`.

@@ -114,7 +114,7 @@ public struct ResponseEncoder: Sendable {
       return json.text.append(to: &output)
     }
     var text = TextBuffer(capacity: record.value.count + 512)
-    if type.defaultingSchema == nil,
+    if type.conversion != nil || type.isNormalized(stored: record.value, in: apiVersion),
       StoredJSON.appendObject(
         record.value, apiVersion: apiVersion, revision: record.modRevision, to: &text)
     {
@@ -197,9 +197,8 @@ public struct ResponseEncoder: Sendable {
       includesTypeMeta: false, to: &json.text)
   }
 
-  /// Decodes a record in the requested version, with `resourceVersion` set and its CRD's current defaults applied.
+  /// Decodes a record in the requested version, with `resourceVersion` set and its CRD's current schema applied.
   public func value(_ record: StoredRecord) throws(APIError) -> Value {
-    let object = try record.object(type, in: apiVersion)
-    return type.defaultingSchema.map { ObjectDefaults.defaulted(object, $0) } ?? object
+    try record.object(type, in: apiVersion)
   }
 }

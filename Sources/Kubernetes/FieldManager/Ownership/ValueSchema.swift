@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+internal import Kinds
 
 /// The merge schema of a value, which determines the parts that can be owned separately.
 public enum ValueSchema: Sendable {
@@ -29,6 +30,11 @@ public enum ValueSchema: Sendable {
 
   /// The schemas of all built-in fields, by type index and field index.
   static let fields: [[ValueSchema]] = Schema.types.map { $0.fields.map(ValueSchema.init) }
+
+  /// The fields that an embedded resource has without declaring them.
+  private static let resourceFields: [String: FieldType] = [
+    "apiVersion": .string, "kind": .string, "metadata": .structure(EmbeddedResources.metadataType),
+  ]
 
   private init(_ field: SchemaField) {
     if let schema = field.openAPI {
@@ -101,6 +107,9 @@ public enum ValueSchema: Sendable {
     case .openAPI(let schema, let keepsUnknownFields):
       let keepsUnknownFields = keepsUnknownFields || Self.keepsUnknownFields(schema)
       let rest: ValueSchema = keepsUnknownFields ? .free : .opaque
+      if schema["x-kubernetes-embedded-resource"] == true, let type = Self.resourceFields[name] {
+        return (.typed(type, nil, isAtomic: nil), true)
+      }
       if let property = schema["properties"]?[name] {
         return (.openAPI(property, keepsUnknownFields: keepsUnknownFields), true)
       }

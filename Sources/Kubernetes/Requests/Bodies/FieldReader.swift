@@ -1,6 +1,8 @@
 public import APIMachinery
 public import Documents
+internal import Kinds
 internal import Primitives
+internal import Serialization
 
 /// Decodes a parsed request body against its kind's schema. Errors use the wording of Go's decoders, because clients
 /// match on it.
@@ -21,10 +23,9 @@ public struct FieldReader {
   public let wording: Wording
   /// The strict decoding errors: unknown and duplicate fields.
   public private(set) var strictMessages: [String] = []
+  private var unknownPaths: [String] = []
   /// The first type mismatch. Decoding continues after it, because other errors take precedence.
   private var firstMismatch: String?
-  /// Whether 1.0 is rejected as an integer. kube-apiserver accepts it in custom resources, which it decodes untyped.
-  private var rejectsFractions = true
   private var steps: [Step] = []
 
   private enum Step {
@@ -69,10 +70,74 @@ public struct FieldReader {
   public mutating func read(
     _ written: OrderedValue, as type: SchemaType
   ) throws(Failure) -> Value {
-    rejectsFractions = !type.isCustom
+    if type.isCustom, let schema = type.structural { return try read(custom: written, schema) }
     let value = try readStructure(written, type)
     if let firstMismatch { throw Failure(message: firstMismatch) }
     return value
+  }
+
+  // MARK: Custom resources
+
+  /// Decodes a custom resource. Only metadata has a Go type; the other fields are validated against the CRD later.
+  private mutating func read(
+    custom written: OrderedValue, _ schema: StructuralSchema
+  ) throws(Failure) -> Value {
+    findRepeated(in: written)
+    var object = written.value
+    guard object.object != nil else {
+      let found = Self.name(of: written)
+      throw Failure(
+        message: "json: cannot unmarshal \(found) into Go value of type map[string]interface {}")
+    }
+    var unknown: [String] = []
+    let metadata = try Self.metadata(of: object, at: "", unknown: &unknown)
+    reportUnknown(&unknown)
+    object = schema.pruned(object.with("metadata", nil)) { path in
+      if unknown.count < Self.strictErrorsMax { unknown.append(path.text) }
+    }
+    reportUnknown(&unknown)
+    var failure: String?
+    object = schema.mapEmbeddedResources(in: object) { resource, path in
+      func fail(_ name: String, _ message: String) {
+        let value = (resource[name] ?? .null).causeText
+        failure = failure ?? "\(path.text).\(name): Invalid value: \(value): \(message)"
+      }
+      for name in ["apiVersion", "kind"] where resource[name] != nil && resource[name]?.text == nil
+      {
+        fail(name, "must be a string")
+      }
+      do throws(Failure) {
+        return resource.with(
+          "metadata", try Self.metadata(of: resource, at: path.text + ".", unknown: &unknown))
+      } catch {
+        fail("metadata", error.message)
+        return resource
+      }
+    }
+    if let failure { throw Failure(message: failure) }
+    reportUnknown(&unknown)
+    return object.with("metadata", metadata)
+  }
+
+  /// Decodes a resource's metadata, if it has any, and appends the paths of its unknown fields to `unknown`.
+  private static func metadata(
+    of resource: Value, at prefix: String, unknown: inout [String]
+  ) throws(Failure) -> Value? {
+    guard let metadata = resource["metadata"] else { return nil }
+    if metadata.isNull { return .emptyObject }
+    if let plain = metadata.read(fastPath: EmbeddedResources.metadataType) { return plain }
+    var reader = FieldReader()
+    let value = try reader.read(OrderedValue(metadata), as: EmbeddedResources.metadataType)
+    unknown += reader.unknownPaths.map { "\(prefix)metadata.\($0)" }
+    return value
+  }
+
+  /// Reports and clears the paths of unknown fields.
+  private mutating func reportUnknown(_ paths: inout [String]) {
+    for path in paths.sorted(by: { isOrdered($0, before: $1) }) {
+      reportStrict("unknown", .other(path))
+    }
+    paths = []
   }
 
   // MARK: Maps
@@ -81,29 +146,21 @@ public struct FieldReader {
     _ written: OrderedValue, _ type: SchemaType
   ) throws(Failure) -> Value {
     guard case .object(let members) = written else { return mismatch(written, .structure(type)) }
-    // Custom resources have no Go types. Their fields are validated against the CRD later.
-    let isBuiltIn = !type.isCustom
     var result: [Value.Object.Member] = []
     result.reserveCapacity(members.count)
     let repeated = Self.repeated(members)
     for (position, member) in members.enumerated() {
       let isRepeated = repeated.contains(position)
       guard let fieldType = type.type(ofField: member.name) else {
-        if type.keepsUnknownFields {
-          if isRepeated { reportStrict("duplicate", .other(member.name)) }
-          result.append(.init(member.name, member.value.value))
-        } else {
-          reportStrict("unknown", .other(member.name))
-        }
+        reportStrict("unknown", .other(member.name))
         continue
       }
       steps.append(.field(member.name, of: type))
       if isRepeated { reportStrict("duplicate") }
       if case .scalar(.null) = member.value {
-        if !isBuiltIn { result.append(.init(member.name, .null)) }
+        // Null is equivalent to an absent field.
       } else {
-        let value = try read(member.value, fieldType, isBuiltIn: isBuiltIn)
-        result.append(.init(member.name, value))
+        result.append(.init(member.name, try read(member.value, fieldType)))
       }
       steps.removeLast()
     }
@@ -111,11 +168,9 @@ public struct FieldReader {
   }
 
   private mutating func readMap(
-    _ written: OrderedValue, _ element: FieldType, isBuiltIn: Bool
+    _ written: OrderedValue, _ element: FieldType
   ) throws(Failure) -> Value {
-    guard case .object(let members) = written else {
-      return isBuiltIn ? mismatch(written, .map(element)) : written.value
-    }
+    guard case .object(let members) = written else { return mismatch(written, .map(element)) }
     var result: [Value.Object.Member] = []
     result.reserveCapacity(members.count)
     let repeated = Self.repeated(members)
@@ -123,7 +178,7 @@ public struct FieldReader {
       steps.append(.other(member.name))
       if repeated.contains(position) { reportStrict("duplicate") }
       result.append(
-        .init(member.name, try readElement(member.value, element, isBuiltIn: isBuiltIn)))
+        .init(member.name, try readElement(member.value, element)))
       steps.removeLast()
     }
     return .object(Value.Object(keepingLast: result))
@@ -145,38 +200,37 @@ public struct FieldReader {
       members.indices.filter { !names.insert(Array(members[$0].name.utf8)).inserted })
   }
 
-  /// Decodes an element of a list or a map. In built-in types, null becomes the zero value.
+  /// Decodes an element of a list or a map. Null becomes the zero value.
   private mutating func readElement(
-    _ written: OrderedValue, _ type: FieldType, isBuiltIn: Bool
+    _ written: OrderedValue, _ type: FieldType
   ) throws(Failure) -> Value {
-    if case .scalar(.null) = written { return isBuiltIn ? type.zero ?? .null : .null }
-    return try read(written, type, isBuiltIn: isBuiltIn)
+    if case .scalar(.null) = written { return type.zero ?? .null }
+    return try read(written, type)
   }
 
   // MARK: Values
 
   private mutating func read(
-    _ written: OrderedValue, _ type: FieldType, isBuiltIn: Bool
+    _ written: OrderedValue, _ type: FieldType
   ) throws(Failure) -> Value {
     switch (type, written) {
     case (.any, _): return written.value
     case (.structure(let type), .object): return try readStructure(written, type)
-    case (.structure(let inner), _):
-      return isBuiltIn || !inner.isCustom ? mismatch(written, type) : written.value
-    case (.map(let element), _): return try readMap(written, element, isBuiltIn: isBuiltIn)
+    case (.structure, _): return mismatch(written, type)
+    case (.map(let element), _): return try readMap(written, element)
     case (.list(let element), .array(let elements)):
       var result: [Value] = []
       result.reserveCapacity(elements.count)
       for (index, value) in elements.enumerated() {
         steps.append(.element(index))
-        result.append(try readElement(value, element, isBuiltIn: isBuiltIn))
+        result.append(try readElement(value, element))
         steps.removeLast()
       }
       return .array(result)
     case (.either(let first, let second), _):
-      if case .object = written { return try read(written, first, isBuiltIn: isBuiltIn) }
-      return try read(written, second, isBuiltIn: isBuiltIn)
-    default: return isBuiltIn ? try readScalar(written, type) : written.value
+      if case .object = written { return try read(written, first) }
+      return try read(written, second)
+    default: return try readScalar(written, type)
     }
   }
 
@@ -185,7 +239,7 @@ public struct FieldReader {
   ) throws(Failure) -> Value {
     let value: Value
     if case .scalar(let scalar) = written {
-      value = rejectsFractions ? scalar : written.value
+      value = scalar
     } else {
       value = .emptyObject
     }
@@ -275,11 +329,6 @@ public struct FieldReader {
     var names: [String] = []
     for step in steps {
       guard case .field(let name, let type) = step else { continue }
-      // In a custom resource only embedded built-in values have Go types, and each is decoded separately.
-      if type.isCustom {
-        names = []
-        continue
-      }
       if type.field(named: name)?.isInInnerStructure == true {
         names += GoTypeName.innerStructures(of: type)
       }
@@ -330,6 +379,7 @@ public struct FieldReader {
       case .element(let index): path += "[\(index)]"
       }
     }
+    if what == "unknown" { unknownPaths.append(path) }
     strictMessages.append("\(what) field \"\(path)\"")
   }
 }

@@ -9,6 +9,13 @@ public struct ObjectSelector: Hashable, Sendable {
   private var fields: [Requirement]
   /// The protobuf layout of the stored objects; nil if they are not stored as protobuf.
   private let stored: StoredForm?
+  /// The custom resource and its requested version, if pruning and defaulting can change a selected field.
+  private var custom: CustomVersion?
+
+  private struct CustomVersion: Hashable, Sendable {
+    let type: ResourceType
+    let apiVersion: String
+  }
 
   fileprivate struct Requirement: Hashable, Sendable {
     var term: FieldTerm
@@ -29,6 +36,9 @@ public struct ObjectSelector: Hashable, Sendable {
       self.fields.append(
         Requirement(
           term: term, field: field, lookups: lookups.count == field.paths.count ? lookups : nil))
+      if type.isCustom, type.conversion == nil, field.paths.first?.first != "metadata" {
+        custom = CustomVersion(type: type, apiVersion: type.apiVersion(version))
+      }
     }
   }
 
@@ -62,6 +72,9 @@ public struct ObjectSelector: Hashable, Sendable {
       return fields.allSatisfy { requirement in
         requirement.isFulfilled { index in requirement.lookups?[index].text(in: message) ?? "" }
       }
+    }
+    if let custom {
+      return (try? record.object(custom.type, in: custom.apiVersion)).map(matches) ?? true
     }
     return StoredValue(record.value).object.map(matches) ?? true
   }

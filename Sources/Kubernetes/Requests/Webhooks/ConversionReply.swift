@@ -172,8 +172,7 @@ public struct ConversionReply: Sendable {
     }
     if !changed.isEmpty, let schema = call.schema {
       let errors = ObjectRules.errors(
-        in: .object(["metadata": .object(metadata)]), replacing: nil, call.type, schema,
-        evaluatesRules: false
+        in: .object(["metadata": .object(metadata)]), replacing: nil, call.type, schema
       ).filter { changed.contains($0.field) }.map(\.description)
       if let first = errors.first {
         throw MetadataProblem(

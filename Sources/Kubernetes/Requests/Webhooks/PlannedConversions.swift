@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+internal import Kinds
 public import Serialization
 
 /// Tracks the webhook conversions that planning one write needs.
@@ -77,7 +78,7 @@ extension StoredRecord {
     if type.conversion == nil { return try object(type, in: apiVersion, readAs: stored) }
     let stored = stored ?? StoredValue(value)
     let own = stored.object?["apiVersion"]?.text ?? apiVersion
-    let object = type.defaulted(try object(type, in: own, readAs: stored))
+    let object = type.normalized(stored: try object(type, in: own, readAs: stored))
     return try type.converted(object, to: apiVersion, by: conversions)
   }
 }

@@ -29,8 +29,6 @@ public struct RecordConversion: Sendable {
   private let type: ResourceType
   private let apiVersion: String
   private let schema: Schema
-  /// The target `apiVersion` as a JSON string.
-  private let name: Bytes
 
   /// Creates a conversion to `version`, which excludes the group; nil if the kind has no conversion webhook.
   public init?(_ type: ResourceType, version: String, in kinds: ResourceTable) {
@@ -38,7 +36,6 @@ public struct RecordConversion: Sendable {
     self.type = type
     apiVersion = type.apiVersion(version)
     schema = kinds.schema
-    name = Value.string(apiVersion).json
   }
 
   /// A key that differs between conversions that may give different results.
@@ -47,21 +44,23 @@ public struct RecordConversion: Sendable {
   /// Whether the target differs from the storage version, so that most objects need the webhook.
   public var expectsWebhook: Bool { apiVersion != type.storageVersion }
 
-  /// Returns whether conversion or defaulting may change a stored value.
+  /// Returns whether conversion, pruning or defaulting may change a stored value.
   public func changes(_ value: Bytes) -> Bool {
-    type.defaultingSchemas[apiVersion] != nil || !isInTargetVersion(value)
+    needsWebhook(value) || !type.isNormalized(stored: value, in: apiVersion)
   }
 
-  public func needsWebhook(_ value: Bytes) -> Bool { !isInTargetVersion(value) }
+  public func needsWebhook(_ value: Bytes) -> Bool {
+    ResourceType.apiVersion(ofStored: value) != apiVersion
+  }
 
-  /// Defaults the values and prepares the webhook call. Cost: O(size) for each value that changes.
+  /// Prunes and defaults the values, and prepares the webhook call. Cost: O(size) for each value that changes.
   /// - Parameter stamp: must have different random bits for each call.
   public func batch(_ values: [Bytes], at stamp: RequestStamp) throws(APIError) -> Batch {
     var batch = Batch(replacements: Array(repeating: nil, count: values.count))
     var objects: [Value] = []
     for (index, value) in values.enumerated() where changes(value) {
       // An undecodable value is left for the response encoder to report.
-      guard let object = StoredValue(value).object.map(type.defaulted) else { continue }
+      guard let object = StoredValue(value).object.map(type.normalized(stored:)) else { continue }
       if object["apiVersion"]?.text == apiVersion {
         batch.replacements[index] = object.json
       } else {
@@ -73,28 +72,5 @@ public struct RecordConversion: Sendable {
       batch.call = try ConversionCall(objects, type, to: apiVersion, schema, at: stamp)
     }
     return batch
-  }
-
-  /// Returns whether a stored object has the target `apiVersion`, without decoding the object.
-  private func isInTargetVersion(_ value: Bytes) -> Bool {
-    var scanner = JSONScanner(value, in: value.indices)
-    var isInTargetVersion = false
-    _ = scanner.skipMembers { scanner, member in
-      let start = scanner.offset
-      guard scanner.skipValue() else { return false }
-      // `apiVersion` is usually the first member.
-      guard value[member].elementsEqual("apiVersion".utf8) else { return true }
-      isInTargetVersion = value[start..<scanner.offset] == name[...]
-      return false
-    }
-    return isInTargetVersion
-  }
-}
-
-extension ResourceType {
-  /// Applies the defaults of the object's own version, for a CRD with a conversion webhook.
-  func defaulted(_ object: Value) -> Value {
-    defaultingSchemas[object.text("apiVersion")].map { ObjectDefaults.defaulted(object, $0) }
-      ?? object
   }
 }

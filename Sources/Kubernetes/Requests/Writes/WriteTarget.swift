@@ -109,7 +109,21 @@ public struct WriteTarget: Sendable {
     guard object["apiVersion"]?.text == apiVersion else {
       throw .internalError("the stored object has no form in the version \(apiVersion)")
     }
-    return schema.map { ObjectDefaults.defaulted(object, $0) } ?? object
+    return completed(object)
+  }
+
+  /// Defaults and normalizes an object of a built-in kind. Of a custom resource, which is defaulted only when it is
+  /// decoded, it normalizes the metadata.
+  public func completed(_ object: Value) -> Value {
+    guard let schema else { return object }
+    return schema.isCustom
+      ? ObjectDefaults.normalized(object, schema) : ObjectDefaults.defaulted(object, schema)
+  }
+
+  /// Prunes and defaults a custom resource that a client or a webhook has sent. Other objects are unchanged.
+  public func decoded(_ object: Value) -> Value {
+    guard let schema, schema.isCustom else { return object }
+    return ObjectDefaults.defaulted(object, schema)
   }
 
   /// Encodes an object for storage.

@@ -4,7 +4,8 @@ internal import Kinds
 internal import Primitives
 
 extension StoredRecord {
-  /// Returns the record's object in an API version, with `resourceVersion` set.
+  /// Returns the record's object in an API version, with `resourceVersion` set. A custom resource is pruned and
+  /// defaulted.
   /// - Parameter stored: the decoded value, if the caller already has it.
   public func object(
     _ type: ResourceType, in apiVersion: String, readAs stored: StoredValue? = nil
@@ -13,7 +14,11 @@ extension StoredRecord {
     guard let object = stored.object else {
       throw .internalError("\(String(decoding: key, as: UTF8.self)) holds \(stored.name)")
     }
-    return type.converted(StorageVersion.served(object), to: apiVersion).withMetadata {
+    // With a conversion webhook, the caller normalizes the object before it is converted.
+    let current =
+      type.isCustom && type.conversion == nil
+      ? type.normalized(stored: object) : StorageVersion.served(object)
+    return type.converted(current, to: apiVersion).withMetadata {
       $0["resourceVersion"] = .string(modRevision.description)
     }
   }
@@ -23,9 +28,7 @@ extension StoredRecord {
 extension ResourceType {
   /// Converts an object to another version of its kind. An object that cannot be converted is returned unchanged.
   public func converted(_ object: Value, to apiVersion: String) -> Value {
-    // All versions of a CRD have the same fields, unless it has a conversion webhook, which the caller must invoke.
-    isCustom
-      ? object.with("apiVersion", .string(apiVersion))
-      : StorageVersion.converted(object, to: apiVersion)
+    // If the CRD has a conversion webhook, the caller must invoke it.
+    isCustom ? relabeled(object, as: apiVersion) : StorageVersion.converted(object, to: apiVersion)
   }
 }

@@ -1,0 +1,76 @@
+internal import Documents
+public import Primitives
+
+extension StructuralSchema {
+  /// Returns true if reading a stored object through this schema would change nothing, so that its bytes can be served.
+  /// It may return false for an unusual object that would not change either. Cost: one pass, without allocation.
+  public func leavesUnchanged(json bytes: Bytes) -> Bool {
+    var scanner = JSONScanner(bytes, in: bytes.indices)
+    return skipUnchanged(&scanner, bytes, .pruned)
+  }
+
+  private func skipUnchanged(
+    _ scanner: inout JSONScanner, _ bytes: Bytes, _ parent: UnknownFields
+  ) -> Bool {
+    let own = unknownFields(below: parent)
+    switch scanner.next() {
+    case UInt8(ascii: "{"):
+      var defaults = 0
+      let isUnchanged = scanner.skipMembers { scanner, name in
+        skipUnchanged(member: name, &scanner, bytes, own, &defaults)
+      }
+      return isUnchanged && defaults == defaultCount
+    case UInt8(ascii: "["):
+      let items = items ?? Self.unspecified
+      return scanner.skipElements { items.skipUnchanged(&$0, bytes, own) }
+    case UInt8(ascii: "n"): return isNullable && scanner.skipValue()
+    default: return scanner.skipValue()
+    }
+  }
+
+  /// Skips a member's value. `defaults` counts the members whose properties have a default.
+  private func skipUnchanged(
+    member name: Range<Int>, _ scanner: inout JSONScanner, _ bytes: Bytes, _ own: UnknownFields,
+    _ defaults: inout Int
+  ) -> Bool {
+    let declared = property(StringKey(bytes.span, in: name)) { isSame($0, bytes.span, name) }
+    if declared?.defaultValue != nil { defaults += 1 }
+    if isResource {
+      if isSame("apiVersion", bytes.span, name) || isSame("kind", bytes.span, name) {
+        return Self.skipText(&scanner)
+      }
+      if isSame("metadata", bytes.span, name) {
+        return declared?.hasDefaults != true
+          && (isEmbeddedResource ? Self.skipPlainMetadata(&scanner, bytes) : scanner.skipValue())
+      }
+    }
+    // A name with an escape sequence may be that of a property.
+    if declared == nil, !properties.isEmpty, bytes[name].contains(UInt8(ascii: "\\")) {
+      return false
+    }
+    guard let schema = declared ?? additionalProperties else {
+      return own != .pruned && scanner.skipValue()
+    }
+    return schema.skipUnchanged(&scanner, bytes, own == .preservedBelow ? own : .pruned)
+  }
+
+  /// Skips the metadata of an embedded resource if it has only names, labels and annotations, as most templates do.
+  private static func skipPlainMetadata(_ scanner: inout JSONScanner, _ bytes: Bytes) -> Bool {
+    scanner.skipMembers { scanner, name in
+      let start = scanner.offset
+      let isPlain =
+        if isSame("labels", bytes.span, name) || isSame("annotations", bytes.span, name) {
+          scanner.skipMembers { scanner, _ in skipText(&scanner) }
+        } else {
+          (isSame("name", bytes.span, name) || isSame("namespace", bytes.span, name))
+            && skipText(&scanner)
+        }
+      // An empty string or map would be omitted.
+      return isPlain && scanner.offset - start > 2
+    }
+  }
+
+  private static func skipText(_ scanner: inout JSONScanner) -> Bool {
+    scanner.next() == UInt8(ascii: "\"") && scanner.skipValue()
+  }
+}

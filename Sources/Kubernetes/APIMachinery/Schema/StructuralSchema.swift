@@ -1,0 +1,164 @@
+public import Documents
+
+/// One node of a CRD's OpenAPI schema, prepared for pruning, defaulting and validation.
+///
+/// Source: "Specifying a structural schema" in
+/// https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions.
+public final class StructuralSchema: Sendable {
+  /// What happens to the members of an object that the schema does not declare.
+  enum UnknownFields {
+    case pruned
+    /// They are preserved here and in the elements of a list. Declared members are pruned by their own schemas.
+    case preserved
+    /// They are preserved at any depth.
+    case preservedBelow
+  }
+
+  struct Property: Sendable {
+    let name: String
+    let key: StringKey
+    let schema: StructuralSchema
+  }
+
+  /// The schema as the CRD has it.
+  let source: Value
+  /// The allowed JSON types; empty if any is allowed.
+  let types: [String]
+  let format: StringFormat?
+  let isNullable: Bool
+  public let isEmbeddedResource: Bool
+  /// Whether values have `apiVersion`, `kind` and `metadata` without declaring them.
+  let isResource: Bool
+  let unknownFields: UnknownFields
+  /// The declared members, sorted bytewise by name.
+  let properties: [Property]
+  /// The schema of all other members.
+  let additionalProperties: StructuralSchema?
+  let items: StructuralSchema?
+  let listType: ListType
+  let allOf: [StructuralSchema]
+  let anyOf: [StructuralSchema]
+  let oneOf: [StructuralSchema]
+  let not: StructuralSchema?
+  /// The number of properties that have a default.
+  let defaultCount: Int
+  /// Whether a node below this one has a default.
+  let hasDefaults: Bool
+  /// Whether this node or one below it is an embedded resource.
+  public let hasEmbeddedResources: Bool
+  /// Whether this node or one below it is a list of type `set` or `map`.
+  let hasUniqueLists: Bool
+  /// The `default` as the CRD has it.
+  let defaultValue: Value?
+
+  /// Stands for `additionalProperties: true` or `false`. It accepts any value, and declares no members.
+  static let unspecified = StructuralSchema(
+    .object(["nullable": true]), isResource: false, unknownFields: .pruned)
+
+  /// Prepares a schema. Cost: O(size of the schema), whose depth the document limits bound.
+  /// - Parameter isRoot: whether it is the schema of whole custom resources.
+  public convenience init(_ schema: Value, isRoot: Bool = false) {
+    // Earlier releases accepted schemas that say nothing about a value or a list's elements, and stored all of it.
+    let isUntyped =
+      schema["type"] == nil && schema["properties"] == nil
+      && schema["x-kubernetes-int-or-string"] != true
+      || schema["type"] == "array" && schema["items"]?.object == nil
+    let preserves = isUntyped || schema["x-kubernetes-preserve-unknown-fields"] == true
+    self.init(schema, isResource: isRoot, unknownFields: preserves ? .preserved : .pruned)
+  }
+
+  init(_ schema: Value, isResource: Bool, unknownFields: UnknownFields) {
+    func node(_ value: Value?) -> StructuralSchema? {
+      value?.object.map { StructuralSchema(.object($0)) }
+    }
+    source = schema
+    let type = schema["type"]?.text ?? ""
+    types =
+      schema["x-kubernetes-int-or-string"] == true
+      ? ["integer", "string"] : type.isEmpty ? [] : [type]
+    format = schema["format"]?.text.flatMap(StringFormat.init(name:))
+    isNullable = schema["nullable"] == true
+    let isEmbedded = !isResource && schema["x-kubernetes-embedded-resource"] == true
+    isEmbeddedResource = isEmbedded
+    self.isResource = isResource || isEmbedded
+    self.unknownFields = unknownFields
+    let properties = (schema["properties"]?.object?.members ?? []).map {
+      Property(name: $0.name, key: $0.key, schema: StructuralSchema($0.value))
+    }
+    self.properties = properties
+    let additional =
+      switch schema["additionalProperties"] {
+      case .bool(let isAllowed)?: isAllowed || properties.isEmpty ? Self.unspecified : nil
+      case let other: node(other)
+      }
+    additionalProperties = additional
+    let items = node(schema["items"])
+    self.items = items
+    let listType: ListType =
+      switch schema["x-kubernetes-list-type"]?.text {
+      case "set": .set
+      case "map": .map(keys: schema.list("x-kubernetes-list-map-keys").compactMap(\.text))
+      default: .atomic
+      }
+    self.listType = listType
+    allOf = schema.list("allOf").compactMap(node)
+    anyOf = schema.list("anyOf").compactMap(node)
+    oneOf = schema.list("oneOf").compactMap(node)
+    not = node(schema["not"])
+    defaultValue = schema["default"] == .null ? nil : schema["default"]
+    defaultCount = properties.count { $0.schema.defaultValue != nil }
+    let children = properties.map(\.schema) + [additional, items].compactMap(\.self)
+    hasDefaults = children.contains { $0.defaultValue != nil || $0.hasDefaults }
+    hasEmbeddedResources = isEmbedded || children.contains(where: \.hasEmbeddedResources)
+    hasUniqueLists = listType != .atomic || children.contains(where: \.hasUniqueLists)
+  }
+
+  /// Returns the schema of a declared member. Cost: O(log properties).
+  public func property(_ name: String) -> StructuralSchema? {
+    property(StringKey(name)) { isSame($0, name) }
+  }
+
+  /// Looks a property up by its key. `hasName` tells long names apart, which can share a key.
+  func property(_ key: StringKey, hasName: (String) -> Bool) -> StructuralSchema? {
+    var (low, high) = (0, properties.count)
+    while low < high {
+      let middle = (low + high) / 2
+      if properties[middle].key < key { low = middle + 1 } else { high = middle }
+    }
+    while low < properties.count, properties[low].key == key {
+      if key.isComplete || hasName(properties[low].name) { return properties[low].schema }
+      low += 1
+    }
+    return nil
+  }
+
+  /// Returns the schema of a member, and the step to it; nil if the member is unknown.
+  func child(_ member: Value.Object.Member) -> (schema: StructuralSchema, step: FieldPath.Step)? {
+    if let schema = property(member.key, hasName: { isSame($0, member.name) }) {
+      return (schema, .field(member.name))
+    }
+    return additionalProperties.map { ($0, .key(member.name)) }
+  }
+
+  /// Calls `body` for a value and each part of it that has a schema, parents first.
+  /// - Parameter isWanted: whether a node, or any node below it, is of interest.
+  func visit(
+    _ value: Value, at path: inout FieldPath, where isWanted: (StructuralSchema) -> Bool,
+    _ body: (StructuralSchema, Value, FieldPath) -> Void
+  ) {
+    guard isWanted(self) else { return }
+    body(self, value, path)
+    for member in value.object?.members ?? [] {
+      guard let (schema, step) = child(member) else { continue }
+      path.push(step)
+      schema.visit(member.value, at: &path, where: isWanted, body)
+      path.pop()
+    }
+    guard let items else { return }
+    for (index, element) in (value.elements ?? []).enumerated() {
+      path.push(.element(index))
+      items.visit(element, at: &path, where: isWanted, body)
+      path.pop()
+    }
+  }
+}

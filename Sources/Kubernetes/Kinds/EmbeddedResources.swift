@@ -1,0 +1,99 @@
+public import APIMachinery
+public import Documents
+
+/// The rules for objects inside custom resources that have `x-kubernetes-embedded-resource`.
+public enum EmbeddedResources {
+  /// The type of `metadata`.
+  public static let metadataType = SchemaType(
+    kubernetes: KubernetesSchema.typeIndex(of: "meta.v1.ObjectMeta"))
+
+  /// Reduces each embedded resource's metadata to the well-formed fields of `ObjectMeta`, and drops an `apiVersion` or
+  /// `kind` that is not a string.
+  public static func normalized(_ value: Value, _ schema: StructuralSchema) -> Value {
+    schema.mapEmbeddedResources(in: value) { resource, _ in
+      var resource = resource
+      for name in ["apiVersion", "kind"] where resource[name]?.text == nil {
+        resource = resource.with(name, nil)
+      }
+      guard let metadata = resource["metadata"], metadata.isNull || metadata.object != nil else {
+        return resource
+      }
+      let members = (metadata.object?.members ?? []).filter { member in
+        metadataType.type(ofField: member.name).map { isWellFormed(member.value, $0) } ?? false
+      }
+      let known = Value.object(Value.Object(inOrder: members))
+        .pruningUnknownFields(of: .structure(metadataType))
+      return resource.with("metadata", ObjectDefaults.normalized(known, metadataType))
+    }
+  }
+
+  /// Returns whether a value can be decoded as one of the types that occur in `ObjectMeta`.
+  private static func isWellFormed(_ value: Value, _ type: FieldType) -> Bool {
+    switch (type, value) {
+    case (_, .null), (.any, _), (.string, .string), (.boolean, .bool), (.int64, .integer): true
+    case (.time, .string(let text)): Timestamp.seconds(text) != nil
+    case (.list(let element), .array(let elements)):
+      elements.allSatisfy { isWellFormed($0, element) }
+    case (.map, .object(let object)), (.structure, .object(let object)):
+      object.members.allSatisfy { isWellFormed($0.value, type.member($0.name) ?? .any) }
+    default: false
+    }
+  }
+
+  /// Validates the `apiVersion`, `kind` and `metadata` of each embedded resource in a value.
+  public static func errors(in value: Value, _ schema: StructuralSchema) -> [FieldError] {
+    var checker = RuleChecker(root: value, kind: "", isNew: true)
+    _ = schema.mapEmbeddedResources(in: value) { resource, path in
+      checker.path = path
+      checker.checkEmbedded(resource)
+      return resource
+    }
+    return checker.errors
+  }
+}
+
+extension RuleChecker {
+  fileprivate mutating func checkEmbedded(_ resource: Value) {
+    for field in ["apiVersion", "kind"] {
+      switch resource[field] {
+      case nil: required(field)
+      case .string("")?: invalid(field, "", ["must not be empty"])
+      case .string(let text)? where field == "apiVersion":
+        if text.utf8.count(where: { $0 == UInt8(ascii: "/") }) > 1 {
+          invalid(field, text, ["unexpected GroupVersion string: \(text)"])
+        }
+      case .string(let text)?:
+        let rules = NameRules.errorMessages(label1035: text.lowercased()).joined(separator: ",")
+        if !rules.isEmpty {
+          invalid(field, text, ["may have mixed case, but should otherwise match: \(rules)"])
+        }
+      case let other?: invalid(field, shown: other.causeText, "must be a string")
+      }
+    }
+    guard let metadata = resource["metadata"] else { return }
+    inside(.field("metadata")) { $0.checkEmbedded(metadata: metadata) }
+  }
+
+  private mutating func checkEmbedded(metadata: Value) {
+    let (name, prefix) = (metadata.text("name"), metadata.text("generateName"))
+    // A suffix is appended to `generateName`, so it may consist of dots.
+    invalid("generateName", prefix, NameRules.errorMessages(name: prefix + "x", rule: .pathSegment))
+    invalid("name", name, NameRules.errorMessages(name: name, rule: .pathSegment))
+    let namespace = metadata.text("namespace")
+    if !namespace.isEmpty {
+      invalid("namespace", namespace, NameRules.errorMessages(label: namespace))
+    }
+    if metadata.number("generation") < 0 {
+      invalid("generation", metadata["generation"], "must be greater than or equal to 0")
+    }
+    checkLabels(metadata["labels"], at: "labels")
+    checkAnnotations(metadata["annotations"], at: "annotations")
+    for case .string(let finalizer) in metadata.list("finalizers") {
+      invalid("finalizers", finalizer, NameRules.errorMessages(qualifiedName: finalizer))
+    }
+    // The errors about owners name their fields from the resource.
+    path.pop()
+    checkOwners(metadata.list("ownerReferences"))
+    path.push(.field("metadata"))
+  }
+}

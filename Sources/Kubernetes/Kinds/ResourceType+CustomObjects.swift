@@ -1,0 +1,52 @@
+public import APIMachinery
+public import Documents
+public import Primitives
+
+// A custom resource is pruned and defaulted by the current schema of its stored version whenever it is read. A
+// conversion then prunes it by the schema of the other version, but applies no more defaults.
+extension ResourceType {
+  /// Returns a decoded custom resource, pruned and defaulted in its own version.
+  public func normalized(stored object: Value) -> Value {
+    guard let schema = storedSchema(object.text("apiVersion")) else { return object }
+    return EmbeddedResources.normalized(schema.defaulted(schema.pruned(object)), schema)
+  }
+
+  /// Converts a custom resource without a webhook: it changes the `apiVersion`, and prunes what that version lacks.
+  public func relabeled(_ object: Value, as apiVersion: String) -> Value {
+    if object["apiVersion"]?.text == apiVersion { return object }
+    let object = object.with("apiVersion", .string(apiVersion))
+    guard conversion == nil, let schema = schemas[apiVersion]?.structural else { return object }
+    return EmbeddedResources.normalized(schema.pruned(object), schema)
+  }
+
+  /// Returns true if reading a stored custom resource in a version changes nothing but its `apiVersion`. Cost: one pass
+  /// over the bytes for each of the two versions.
+  public func isNormalized(stored bytes: Bytes, in apiVersion: String) -> Bool {
+    guard let own = Self.apiVersion(ofStored: bytes),
+      storedSchema(own)?.leavesUnchanged(json: bytes) != false
+    else { return false }
+    return own == apiVersion
+      || schemas[apiVersion]?.structural?.leavesUnchanged(json: bytes) != false
+  }
+
+  /// Returns the `apiVersion` of stored JSON without decoding the rest. It is usually the first member.
+  public static func apiVersion(ofStored bytes: Bytes) -> String? {
+    var scanner = JSONScanner(bytes, in: bytes.indices)
+    var apiVersion: String?
+    _ = scanner.skipMembers { scanner, name in
+      let start = scanner.offset
+      guard scanner.skipValue() else { return false }
+      guard isSame("apiVersion", bytes.span, name) else { return true }
+      if bytes[start] == UInt8(ascii: "\"") {
+        apiVersion = String(decoding: bytes[start + 1..<scanner.offset - 1], as: UTF8.self)
+      }
+      return false
+    }
+    return apiVersion
+  }
+
+  /// Without a webhook, an object of a version that the CRD no longer has is read as one of the storage version.
+  private func storedSchema(_ apiVersion: String) -> StructuralSchema? {
+    (schemas[apiVersion] ?? (conversion == nil ? schemas[storageVersion] : nil))?.structural
+  }
+}
