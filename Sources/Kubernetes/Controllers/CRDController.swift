@@ -12,8 +12,6 @@ struct CRDController: ObjectController {
   private static let type = ResourceType.builtIn("customresourcedefinitions")
 
   private var givenNames = CRDNames()
-  /// The CRDs with name conflicts, by API group.
-  private var conflicting: [String: Set<Bytes>] = [:]
   /// The deletion progress of each terminating CRD.
   private var removals: [Bytes: ContentDeleter] = [:]
 
@@ -39,13 +37,9 @@ struct CRDController: ObjectController {
     let names = Self.names(
       isValid ? crd[path: "status", "acceptedNames"] : nil,
       in: crd.text("spec", "group"))
-    let isFree = givenNames.set(
+    let unblocked = givenNames.set(
       names, since: crd.text("metadata", "creationTimestamp"), of: object.key)
-    guard isFree, let name = Self.type.identity(ofKey: object.key)?.name else { return }
-    let group = name.split(separator: ".", maxSplits: 1).last.map(String.init) ?? ""
-    for key in (conflicting[group] ?? []).sorted(by: { isOrdered($0, before: $1) }) {
-      queue.add(key)
-    }
+    for key in unblocked { queue.add(key) }
   }
 
   private static func names(_ names: Value?, in group: String) -> [CRDNames.Name] {
@@ -63,6 +57,7 @@ struct CRDController: ObjectController {
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
+    givenNames.stopWaiting(key)
     // Wait until the initial scan has seen all CRDs, because a name in use could otherwise appear free.
     guard pass.scan.hasSeen(Self.type) else { return pass.requeue(after: 0) }
     guard let record = try view.record(key),
@@ -107,6 +102,7 @@ struct CRDController: ObjectController {
         names[field] = wanted[field]
         continue
       }
+      givenNames.wait(for: taken, key)
       let texts = taken.map { "\"\($0.text)\" is already in use" }
       conflict = (reason, texts.count == 1 ? texts[0] : "[\(texts.joined(separator: ", "))]")
       let isOwn = given?[field] == wanted[field]
@@ -116,13 +112,11 @@ struct CRDController: ObjectController {
     for field in ["plural", "kind"] where names[field] == nil { names[field] = "" }
     var conditions = StatusConditions(of: crd, time: time)
     if let conflict {
-      conflicting[group, default: []].insert(key)
       conditions.set("NamesAccepted", false, conflict.reason, conflict.message)
       if isContested || !conditions.isTrue("Established") {
         conditions.set("Established", false, "NotAccepted", "not all names are accepted")
       }
     } else {
-      conflicting[group]?.remove(key)
       conditions.set("NamesAccepted", true, "NoConflicts", "no conflicts found")
       if !conditions.isTrue("Established") {
         conditions.set(
@@ -152,12 +146,7 @@ struct CRDController: ObjectController {
       $0["type"] == "Terminating" && $0["status"] == "False"
     }
     if isFinished {
-      let others = finalizers.filter { $0 != .string(CRDFinalizer.finalizer) }
-      return pass.patch(
-        record, Self.type,
-        Value.emptyObject.withMetadata {
-          $0["finalizers"] = others.isEmpty ? .null : .array(others)
-        })
+      return pass.release(record, Self.type, from: CRDFinalizer.finalizer)
     }
     let isAtEnd = try removals[record.key, default: ContentDeleter()].advance(
       Self.types(of: crd, at: record.key), in: nil, of: view, &pass)
@@ -177,9 +166,6 @@ struct CRDController: ObjectController {
   /// Returns the type whose objects are deleted with a CRD; none if its keys could belong to another resource.
   private static func types(of crd: Value, at key: Bytes) -> [ResourceType] {
     guard StoredCRDs.problem(with: crd, at: key) == nil else { return [] }
-    // Objects can exist even if no version is served.
-    let versions = crd.list("spec", "versions").map { $0.with("served", true) }
-    let served = crd.with(path: ["spec", "versions"], .array(versions))
-    return ResourceType(crd: served).map { [$0] } ?? []
+    return StoredKinds.type(of: crd).map { [$0] } ?? []
   }
 }

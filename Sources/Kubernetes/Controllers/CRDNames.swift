@@ -13,8 +13,24 @@ struct CRDNames: Sendable {
   private var crds: [Bytes: (names: [Name], creation: String)] = [:]
   private var holders: [Name: [Bytes]] = [:]
 
-  /// Records a CRD's accepted names. Returns whether it released any.
-  mutating func set(_ names: [Name], since creation: String, of key: Bytes) -> Bool {
+  /// The CRDs that wait for each name, and the names that each CRD waits for.
+  private var waiters: [Name: Set<Bytes>] = [:]
+  private var awaited: [Bytes: [Name]] = [:]
+
+  mutating func wait(for names: [Name], _ key: Bytes) {
+    awaited[key, default: []] += names
+    for name in names { waiters[name, default: []].insert(key) }
+  }
+
+  mutating func stopWaiting(_ key: Bytes) {
+    for name in awaited.removeValue(forKey: key) ?? [] {
+      waiters[name]?.remove(key)
+      if waiters[name]?.isEmpty ?? false { waiters[name] = nil }
+    }
+  }
+
+  /// Records a CRD's accepted names. Returns the CRDs that wait for a name which it released, in key order.
+  mutating func set(_ names: [Name], since creation: String, of key: Bytes) -> [Bytes] {
     let old = crds[key]?.names ?? []
     for name in old {
       holders[name]?.removeAll { $0 == key }
@@ -22,7 +38,8 @@ struct CRDNames: Sendable {
     }
     for name in names { holders[name, default: []].append(key) }
     crds[key] = names.isEmpty ? nil : (names, creation)
-    return !Set(old).subtracting(names).isEmpty
+    return Set(old).subtracting(names).flatMap { waiters[$0] ?? [] }
+      .sorted { isOrdered($0, before: $1) }
   }
 
   /// Whether another CRD holds the name. If two were granted the same name, the older one keeps it.

@@ -10,11 +10,15 @@ internal import Serialization
 /// Collects the writes of one bounded run of a controller.
 struct ControllerPass: ReadBudget {
   let stamp: RequestStamp
+  /// The kinds that the API serves.
   let kinds: ResourceTable
+  let storedKinds: StoredKinds
   /// The field manager of the writes.
   let program: String
-  /// The progress of the initial scan. Until it completes, a controller's caches may lack objects.
+  /// The progress of the scan. Until it completes, a controller's caches may lack objects.
   let scan: StoreScan
+  /// The revision up to which the controllers have observed all changes; nil if the store has no later ones.
+  let observedRevision: Revision?
   private(set) var writes: [(type: ResourceType, write: WriteRequest)] = []
   /// Additional keys to enqueue.
   private(set) var others: [Bytes] = []
@@ -27,7 +31,12 @@ struct ControllerPass: ReadBudget {
   static let recordsMax = 1_000
   static let writesMax = 250
 
-  init(_ stamp: RequestStamp, _ kinds: ResourceTable, _ program: String, _ scan: StoreScan) {
+  init(
+    _ stamp: RequestStamp, _ kinds: ResourceTable, _ program: String, _ scan: StoreScan,
+    _ storedKinds: StoredKinds = StoredKinds(), observed revision: Revision? = nil
+  ) {
+    self.storedKinds = storedKinds
+    observedRevision = revision
     self.stamp = stamp
     self.kinds = kinds
     self.program = program
@@ -81,13 +90,18 @@ struct ControllerPass: ReadBudget {
   }
 
   /// Applies a JSON merge patch if the record is unchanged.
-  mutating func patch(_ record: StoredRecord, _ type: ResourceType, _ change: Value) {
+  mutating func patch(
+    _ record: StoredRecord, _ type: ResourceType, _ change: Value, isMetadataOnly: Bool = false
+  ) {
     guard let identity = type.identity(ofKey: record.key) else { return }
     let body = change.withMetadata {
       $0["resourceVersion"] = .string(record.modRevision.description)
     }
     guard let patch = try? ObjectPatch(.merge, body) else { return }
-    add(.patch, type, identity, patch: patch)
+    let write = try? write(.patch, type, identity, patch: patch, options: WriteOptions())
+    guard var write else { return }
+    write.isMetadataOnly = isMetadataOnly
+    writes.append((type, write))
   }
 
   /// Deletes an object if the record is unchanged.
@@ -109,7 +123,8 @@ struct ControllerPass: ReadBudget {
       throw .internalError("\(String(decoding: record.key, as: UTF8.self)) is not an object key")
     }
     var options = WriteOptions()
-    options.propagationPolicy = .background
+    // The cleanup of a CRD names no policy, so that it keeps an `orphan` finalizer.
+    options.propagationPolicy = program == Self.server ? nil : .background
     options.uid = uid
     let write = try write(.delete, type, identity, options: options)
     _ = try write.plan(record)
@@ -118,12 +133,11 @@ struct ControllerPass: ReadBudget {
 
   private mutating func add(
     _ verb: WriteRequest.Verb, _ type: ResourceType, _ identity: (namespace: String?, name: String),
-    _ part: String? = nil, body: Value? = nil, patch: ObjectPatch? = nil,
-    options: WriteOptions = WriteOptions()
+    _ part: String? = nil, body: Value? = nil, options: WriteOptions = WriteOptions()
   ) {
     // This fails only for an object whose metadata contradicts its key, which no request could update.
     let write = try? write(
-      verb, type, identity, part, body: body, patch: patch, options: options)
+      verb, type, identity, part, body: body, options: options)
     if let write { writes.append((type, write)) }
   }
 
@@ -138,11 +152,16 @@ struct ControllerPass: ReadBudget {
       isServer
       ? .administrator("system:apiserver")
       : UserInfo("system:kube-controller-manager", groups: [])
+    // Admission sees a custom resource as it would from kube-controller-manager: served, in the preferred version.
+    let served = type.isCustom ? kinds.type(ofKey: type.prefix()) : nil
+    let type = served.flatMap { $0.isNamespaced == type.isNamespaced ? $0 : nil } ?? type
+    let preferred = type.isCustom ? type.versions.min(by: ResourceTable.isPreferred) : nil
     var write = try WriteRequest(
-      verb, type: type, version: type.versions[0], namespace: identity.namespace,
+      verb, type: type, version: preferred ?? type.versions[0], namespace: identity.namespace,
       name: identity.name, subresource: part, body: body, patch: patch, options: options,
       kinds: kinds, at: stamp.numbered(writes.count))
-    write.isInternal = isServer && verb == .delete
+    write.isInternal = isServer && verb == .delete || !storedKinds.isDefined(type)
+    write.isMetadataOnly = verb == .delete
     write.isByController = true
     write.keepsVersion = true
     return write

@@ -30,6 +30,13 @@ struct DependentIndex: Sendable {
 
   func references(of dependent: Bytes) -> [Reference] { references[dependent] ?? [] }
 
+  /// Whether an owner of the object is known to be terminating or gone.
+  func hasDepartedOwner(_ dependent: Bytes) -> Bool {
+    references(of: dependent).contains { reference in
+      (groups[reference.owner]?.first { $0.uid == reference.uid }?.state ?? .present) != .present
+    }
+  }
+
   /// Replaces an object's owner references, and returns the keys to reconcile: owners that are unread or now unblocked,
   /// and the object itself if an owner is terminating or gone.
   mutating func set(_ new: [Reference], of dependent: Bytes) -> [Bytes] {

@@ -15,16 +15,19 @@ struct GarbageCollector: ObjectController {
   static let foreground = "foregroundDeletion"
 
   private var index = DependentIndex()
-  /// Dependents with an owner whose key cannot be determined, usually because its kind is unknown.
-  private var unresolved: Set<Bytes> = []
+  private var barrier = FeedBarrier()
+  /// The dependents with an owner whose key cannot be determined, usually because its kind is unknown.
+  private var unresolved: [Bytes: (type: ResourceType, owners: [ObjectMetadata.Owner])] = [:]
+  /// The keys of `unresolved`, by the kinds of their owners.
+  private var unresolvedByKind: [Bytes: Set<Bytes>] = [:]
 
   /// Events are excluded, because they are numerous and have no owners.
   func watches(_ type: ResourceType) -> Bool { type.strategy.isGarbageCollected }
 
   func isAffected(by object: ObservedObject) -> Bool {
     if let record = object.record, ObjectMetadata.mayAffectDeletion(record.value) { return true }
-    return object.type.isA(.customResourceDefinitions)
-      || index.names(object.key) || unresolved.contains(object.key)
+    return index.names(object.key) || unresolved[object.key] != nil
+      || barrier.isWaiting(object.key)
   }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
@@ -34,33 +37,56 @@ struct GarbageCollector: ObjectController {
     for key in setOwners(metadata?.owners ?? [], of: object.key, object.type, object.kinds) {
       queue.add(key)
     }
-    if object.type.isA(.customResourceDefinitions) {
-      for key in unresolved.sorted(by: { isOrdered($0, before: $1) }) { queue.add(key) }
+    // A scan finds the objects of a kind that has returned, whose deletion was skipped while it had no CRD.
+    if object.type.isCustom, object.changeSeconds == nil, index.hasDepartedOwner(object.key) {
+      queue.add(object.key)
     }
+    if barrier.isWaiting(object.key) { queue.add(object.key) }
     let isWaiting =
       metadata?.isDeleted == true
       && (metadata?.finalizers ?? []).contains { $0 == Self.orphan || $0 == Self.foreground }
     if isWaiting || index.hasStaleState(of: object.key, metadata) { queue.add(object.key) }
   }
 
+  /// Indexes the dependents of a new kind at once, so that none of its objects is released without them.
+  mutating func observe(kinds names: [Bytes], in kinds: StoredKinds, _ queue: inout WorkQueue) {
+    let keys = names.flatMap { unresolvedByKind[$0] ?? [] }
+    for key in keys.sorted(by: { isOrdered($0, before: $1) }) {
+      guard let dependent = unresolved[key] else { continue }
+      for other in setOwners(dependent.owners, of: key, dependent.type, kinds) { queue.add(other) }
+    }
+  }
+
   /// Records an object's owners, and returns the keys to reconcile.
   private mutating func setOwners(
-    _ owners: [ObjectMetadata.Owner], of key: Bytes, _ type: ResourceType, _ kinds: ResourceTable
+    _ owners: [ObjectMetadata.Owner], of key: Bytes, _ type: ResourceType, _ kinds: StoredKinds
   ) -> [Bytes] {
     // Fast path: most objects have never had an owner.
-    if owners.isEmpty, index.references(of: key).isEmpty, !unresolved.contains(key) { return [] }
+    if owners.isEmpty, index.references(of: key).isEmpty, unresolved[key] == nil { return [] }
+    for name in (unresolved.removeValue(forKey: key)?.owners ?? []).map(StoredKinds.name(of:)) {
+      unresolvedByKind[name]?.remove(key)
+      if unresolvedByKind[name]?.isEmpty ?? false { unresolvedByKind[name] = nil }
+    }
     let references = references(owners, of: key, in: type.identity(ofKey: key)?.namespace, kinds)
-    if references.contains(nil) { unresolved.insert(key) } else { unresolved.remove(key) }
-    return index.set(references.compactMap(\.self), of: key)
+    if references.contains(nil) {
+      unresolved[key] = (type, owners)
+      for owner in owners { unresolvedByKind[StoredKinds.name(of: owner), default: []].insert(key) }
+    }
+    var resolved = references.compactMap(\.self)
+    // An object without a CRD is never deleted, so it must not block its owner.
+    if !kinds.isDefined(type) {
+      for position in resolved.indices { resolved[position].blocksOwnerDeletion = false }
+    }
+    return index.set(resolved, of: key)
   }
 
   /// Resolves owner references to keys. An element is nil for an unknown kind, or for a namespaced owner of a
   /// cluster-scoped object.
   private func references(
-    _ owners: [ObjectMetadata.Owner], of key: Bytes, in namespace: String?, _ kinds: ResourceTable
+    _ owners: [ObjectMetadata.Owner], of key: Bytes, in namespace: String?, _ kinds: StoredKinds
   ) -> [DependentIndex.Reference?] {
     owners.map { owner in
-      guard let type = kinds.type(apiVersion: owner.apiVersion, kind: owner.kind) else {
+      guard let type = kinds.type(of: owner) else {
         // The owner's CRD may have been deleted along with it, so reuse the earlier resolution.
         return index.references(of: key).first { $0.uid == owner.uid }
       }
@@ -77,14 +103,13 @@ struct GarbageCollector: ObjectController {
     let record = try view.record(key)
     let metadata = record.flatMap { ObjectMetadata($0.value) }
     if record != nil, metadata == nil { return }
+    barrier.update(key, metadata)
     pass.enqueue(index.update(key, metadata))
-    guard let record, let metadata, let type = pass.kinds.type(ofKey: key) else { return }
-    if metadata.isDeleted { release(record, metadata, type, &pass) }
-    if metadata.owners.isEmpty { return }
-    // Owner kinds that were unknown when the object was observed may be known now.
-    if unresolved.contains(key) {
-      pass.enqueue(setOwners(metadata.owners, of: key, type, pass.kinds))
+    guard let record, let metadata, let type = pass.storedKinds.type(ofKey: key) else { return }
+    if metadata.isDeleted, pass.storedKinds.isDefined(type) {
+      release(record, metadata, type, &pass)
     }
+    if metadata.owners.isEmpty { return }
     let object = Dependent(record: record, metadata: metadata, type: type)
     try collect(object, in: view, &pass)
   }
@@ -92,7 +117,7 @@ struct GarbageCollector: ObjectController {
   // MARK: Owners
 
   /// Removes the `orphan` or `foregroundDeletion` finalizer once the owner has no dependents left to wait for.
-  private func release(
+  private mutating func release(
     _ record: StoredRecord, _ metadata: ObjectMetadata, _ type: ResourceType,
     _ pass: inout ControllerPass
   ) {
@@ -107,13 +132,9 @@ struct GarbageCollector: ObjectController {
     } else {
       return
     }
-    guard pass.scan.isComplete else { return pass.requeue(after: 1) }
-    let others = metadata.finalizers.filter { $0 != finalizer }.map(Value.string)
-    pass.patch(
-      record, type,
-      Value.emptyObject.withMetadata {
-        $0["finalizers"] = others.isEmpty ? .null : .array(others)
-      })
+    // References to a contested kind are unresolved, so the index may lack dependents.
+    if pass.storedKinds.isContested(type) { return pass.requeue(after: 1) }
+    if barrier.admits(record, metadata, &pass) { pass.release(record, type, from: finalizer) }
   }
 
   // MARK: Dependents
@@ -125,25 +146,28 @@ struct GarbageCollector: ObjectController {
   }
 
   /// Deletes a dependent that has no live owner, or otherwise removes its stale owner references.
-  private func collect(
+  private mutating func collect(
     _ object: Dependent, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
     let key = object.record.key
     let states = try states(of: object, in: view, &pass)
+    if states.allSatisfy({ $0 == .present }) { return }
+    guard barrier.admits(object.record, object.metadata, &pass) else { return }
     if states.contains(.orphaning) {
       return removeOwners(object, &pass) { states[$0] == .orphaning }
     }
+    // An object without a CRD is only orphaned, which keeps it alive when its CRD returns.
+    guard pass.storedKinds.isDefined(object.type) else { return }
     if states.contains(.foregroundDeleting), index.isInCycle(key) {
       // Break the cycle by making this object's references non-blocking.
       return change(object, &pass) { $0.map { $0.with("blockOwnerDeletion", false) } }
     }
     if object.metadata.isDeleted { return }
     if states.contains(.present) {
-      if states.allSatisfy({ $0 == .present }) { return }
       return removeOwners(object, &pass) { states[$0] != .present }
     }
     let hasDependents = index.count(of: key, uid: object.metadata.uid).all > 0
-    if states.contains(.foregroundDeleting), hasDependents || !pass.scan.isComplete {
+    if states.contains(.foregroundDeleting), hasDependents {
       return pass.delete(object.record, object.type, .foreground)
     }
     let finalizers = object.metadata.finalizers
@@ -159,7 +183,8 @@ struct GarbageCollector: ObjectController {
   ) throws(StoreFailure) -> [OwnerState] {
     let key = object.record.key
     let references = references(
-      object.metadata.owners, of: key, in: object.type.identity(ofKey: key)?.namespace, pass.kinds)
+      object.metadata.owners, of: key, in: object.type.identity(ofKey: key)?.namespace,
+      pass.storedKinds)
     var states: [OwnerState] = []
     for reference in references {
       guard let reference else {
@@ -188,10 +213,6 @@ struct GarbageCollector: ObjectController {
   ) {
     guard let value = StoredValue(object.record.value).object else { return }
     let owners = body(value.list("metadata", "ownerReferences"))
-    pass.patch(
-      object.record, object.type,
-      Value.emptyObject.withMetadata {
-        $0["ownerReferences"] = owners.isEmpty ? .null : .array(owners)
-      })
+    pass.set("ownerReferences", to: owners, of: object.record, object.type)
   }
 }

@@ -1,7 +1,7 @@
 internal import APIMachinery
 internal import Primitives
 
-/// Maps a storage key to its kind and to the controllers that watch that kind. Every change in the store is looked up
+/// Maps a storage key to its built-in kind and to the controllers that watch that kind. Every change in the store is looked up
 /// here.
 struct KindSubscribers: Sendable {
   struct Entry: Sendable {
@@ -13,18 +13,10 @@ struct KindSubscribers: Sendable {
     let parent: Int?
   }
 
-  /// The resource table that the entries were built from; nil initially.
-  let kinds: ResourceTable?
   /// One entry for each kind, sorted by key prefix.
   private let entries: [Entry]
 
-  init() {
-    kinds = nil
-    entries = []
-  }
-
   init(_ kinds: ResourceTable, subscribers: (ResourceType) -> [Int]) {
-    self.kinds = kinds
     var seen: Set<String> = []
     let types = kinds.types.filter { seen.insert($0.storagePath).inserted }
       .map { (type: $0, prefix: $0.prefix()) }.sorted { isOrdered($0.prefix, before: $1.prefix) }

@@ -12,6 +12,7 @@ struct NamespaceController: ObjectController {
 
   /// The deletion progress, by Namespace key.
   private var removals: [Bytes: ContentDeleter] = [:]
+  private var barrier = FeedBarrier()
 
   func watches(_ type: ResourceType) -> Bool { type.isNamespaced || type.isA(.namespaces) }
 
@@ -34,15 +35,19 @@ struct NamespaceController: ObjectController {
   ) throws(StoreFailure) {
     guard let record = try view.record(key),
       let name = ResourceType.namespaces.identity(ofKey: key)?.name, !name.isEmpty,
+      let metadata = ObjectMetadata(record.value),
       let namespace = try? record.object(.namespaces, in: "v1"),
       namespace[path: "metadata", "deletionTimestamp"] != nil,
       namespace.list("spec", "finalizers").contains(Self.finalizer)
     else {
       removals[key] = nil
+      barrier.update(key, nil)
       return
     }
+    // A CRD that has not been observed yet could have objects in the namespace.
+    guard barrier.admits(record, metadata, &pass) else { return }
     let isAtEnd = try removals[key, default: ContentDeleter()].advance(
-      pass.kinds.types.filter(\.isNamespaced), in: name, of: view, &pass)
+      pass.storedKinds.types.filter(\.isNamespaced), in: name, of: view, &pass)
     if isAtEnd, let removal = removals[key], removal.deletions == 0 {
       finish(namespace, removal, &pass)
     }

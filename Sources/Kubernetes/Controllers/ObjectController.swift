@@ -24,6 +24,9 @@ protocol ObjectController: Sendable {
   /// Handles an object that was listed, changed or deleted, and enqueues the keys to reconcile.
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue)
 
+  /// Handles custom kinds that have appeared or disappeared. `names` are those of `StoredKinds.name`.
+  mutating func observe(kinds names: [Bytes], in kinds: StoredKinds, _ queue: inout WorkQueue)
+
   /// Reconciles one key, and adds the resulting writes to `pass`.
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
@@ -36,6 +39,8 @@ extension ObjectController {
   func begin(_ queue: inout WorkQueue) {}
 
   func isAffected(by object: ObservedObject) -> Bool { true }
+
+  mutating func observe(kinds names: [Bytes], in kinds: StoredKinds, _ queue: inout WorkQueue) {}
 }
 
 struct ObservedObject {
@@ -43,8 +48,8 @@ struct ObservedObject {
   let key: Bytes
   /// The stored record; nil if the object was deleted.
   let record: StoredRecord?
-  let kinds: ResourceTable
-  /// When the object changed, in seconds since 1970; nil if the initial scan found it.
+  let kinds: StoredKinds
+  /// When the object changed, in seconds since 1970; nil if a scan found it.
   var changeSeconds: Int64?
 
   var namespace: String? { type.identity(ofKey: key)?.namespace }

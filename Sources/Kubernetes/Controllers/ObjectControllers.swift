@@ -20,13 +20,20 @@ public struct ObjectControllers: Sendable {
     var name: String { type(of: controller).names[0] }
 
     mutating func observe(_ object: ObservedObject) { controller.observe(object, &queue) }
+
+    mutating func observe(_ change: StoredKinds.Change, in kinds: StoredKinds) {
+      controller.observe(kinds: change.names, in: kinds, &queue)
+    }
   }
 
   private var entries: [Entry]
   private var scan = StoreScan()
-  private var subscribers = KindSubscribers()
-  /// The previous step's `subscribers`, needed for custom resources that are deleted in the same batch as their CRD.
-  private var formerSubscribers = KindSubscribers()
+  private var kinds = StoredKinds()
+  private let builtIn: KindSubscribers
+  /// The indices of the controllers that watch custom resources. These differ only in their scope.
+  private var customSubscribers: [Bool: [Int]] = [:]
+
+  private static let crdPrefix = ResourceType.customResourceDefinitions.prefix()
 
   /// The number of bytes that count as one additional record in the initial scan's budget.
   private static let bytesPerRecord = 4_096
@@ -44,99 +51,101 @@ public struct ObjectControllers: Sendable {
       CertificateSigner(cluster), SigningRequestExpiry(), StoredTokenController(cluster, signer),
       QuotaController(),
     ]
-    entries = all.filter {
-      selection.includes(type(of: $0)) && others.allows(type(of: $0))
-    }.map(Entry.init)
+    let active = all.filter { selection.includes(type(of: $0)) && others.allows(type(of: $0)) }
+    func subscribers(of type: ResourceType) -> [Int] {
+      active.indices.filter { active[$0].watches(type) }
+    }
+    entries = active.map(Entry.init)
+    builtIn = KindSubscribers(.kubernetes, subscribers: subscribers(of:))
+    for type in StoredKinds.placeholders {
+      customSubscribers[type.isNamespaced] = subscribers(of: type)
+    }
+    scan.start(
+      ResourceTable.kubernetes.types.filter {
+        $0.isA(.customResourceDefinitions) || !subscribers(of: $0).isEmpty
+      })
   }
 
   /// Whether no controller is active, because external components do all the work.
   public var isEmpty: Bool { entries.isEmpty }
 
-  /// Updates the known kinds. Call this before `concerns` for changes that may involve new kinds.
-  public mutating func updateKinds(_ kinds: ResourceTable) {
-    if subscribers.kinds != kinds {
-      subscribers = KindSubscribers(kinds, subscribers: subscribers(of:))
-    }
-  }
-
   /// Whether a change may affect any controller. Most changes do not, and need not be passed to `reconcile`.
   /// - Parameter value: returns the new value, or nil for a deletion.
   public func concerns(_ key: Bytes, _ value: () -> Bytes?) -> Bool {
-    guard let found = subscription(of: key), !found.subscribers.isEmpty else { return false }
+    guard let found = subscription(of: key), !isEmpty else { return false }
+    if found.type.isA(.customResourceDefinitions) { return true }
+    if found.subscribers.isEmpty { return false }
     let record = value().map { StoredRecord(key: key, value: $0, modRevision: .zero) }
     let object = ObservedObject(
-      type: found.type, key: key, record: record, kinds: subscribers.kinds ?? .kubernetes)
+      type: found.type, key: key, record: record, kinds: kinds)
     return found.subscribers.contains { entries[$0].controller.isAffected(by: object) }
   }
 
-  private func subscription(of key: Bytes) -> KindSubscribers.Entry? {
-    subscribers.entry(of: key) ?? formerSubscribers.entry(of: key)
+  private func subscription(of key: Bytes) -> (type: ResourceType, subscribers: [Int])? {
+    if let entry = builtIn.entry(of: key) { return (entry.type, entry.subscribers) }
+    return kinds.customType(ofKey: key).map { ($0, customSubscribers[$0.isNamespaced] ?? []) }
   }
 
   /// Runs one bounded step, and returns the writes to execute. Each controller reads about a thousand records in
   /// addition to the changed ones.
   /// - Parameter changed: the keys changed since the last call or since initialization, including by the controllers'
   ///   own writes. Pass at most a few thousand at once. Keys that `concerns` rejects may be omitted.
+  /// - Parameter revision: the revision up to which all changes have been passed; nil if the view has no later ones.
   /// - Parameter stamp: the time, and random bits that differ in each call.
   /// - Parameter busy: the controllers with writes still in flight. They observe changes, but do not reconcile.
   /// - Throws: the view's errors, after which this instance must be replaced.
   public mutating func reconcile(
-    _ view: some StoreView, changed: [Bytes], at stamp: RequestStamp,
-    skipping busy: Set<String> = []
+    _ view: some StoreView, changed: [Bytes], through revision: Revision? = nil,
+    at stamp: RequestStamp, skipping busy: Set<String> = []
   ) throws(StoreFailure) -> ControllerStep {
-    let kinds = view.kinds
-    updateKinds(kinds)
-    for key in changed {
-      guard let found = subscription(of: key), !found.subscribers.isEmpty else { continue }
-      let object = ObservedObject(
-        type: found.type, key: key, record: try view.record(key), kinds: kinds,
-        changeSeconds: stamp.seconds)
-      notify(object, found.subscribers)
+    // CRDs come first, because they determine how the other objects' keys and owner references are resolved.
+    for isCRD in [true, false] {
+      for key in changed where key.starts(with: Self.crdPrefix) == isCRD {
+        notify(key, try view.record(key), at: stamp.seconds)
+      }
     }
-    formerSubscribers = subscribers
     try continueScan(in: view)
     var step = ControllerStep()
     for index in entries.indices where busy.isEmpty || !busy.contains(entries[index].name) {
-      try run(index, view, stamp.numbered(index), &step)
+      try run(index, view, revision, stamp.numbered(index), &step)
     }
     if !scan.isComplete { step.pauseSeconds = 0 }
     return step
   }
 
-  private func subscribers(of type: ResourceType) -> [Int] {
-    entries.indices.filter { entries[$0].controller.watches(type) }
+  private mutating func notify(_ key: Bytes, _ record: StoredRecord?, at seconds: Int64?) {
+    guard let found = subscription(of: key) else { return }
+    if found.type.isA(.customResourceDefinitions), let change = kinds.update(key, record) {
+      scan.add(change.prefix)
+      for index in entries.indices { entries[index].observe(change, in: kinds) }
+    }
+    let object = ObservedObject(
+      type: found.type, key: key, record: record, kinds: kinds, changeSeconds: seconds)
+    for index in found.subscribers { entries[index].observe(object) }
   }
 
-  private mutating func notify(_ object: ObservedObject, _ subscribers: [Int]) {
-    for index in subscribers { entries[index].observe(object) }
-  }
-
-  /// Advances the initial scan by one bounded step.
+  /// Advances the scan by one bounded step.
   private mutating func continueScan(in view: some StoreView) throws(StoreFailure) {
     var room = ControllerPass.recordsMax
     while !scan.isComplete, room > 0 {
-      let objects = try scan.next(in: view) { type in
-        entries.contains { $0.controller.watches(type) }
-      }
       room -= 1
-      guard let type = objects.first?.type else { continue }
-      let indices = subscribers(of: type)
-      for object in objects {
-        room -= 1 + (object.record?.value.count ?? 0) / Self.bytesPerRecord
-        notify(object, indices)
+      for record in try scan.next(in: view, kinds) {
+        room -= 1 + record.value.count / Self.bytesPerRecord
+        notify(record.key, record, at: nil)
       }
     }
   }
 
   private mutating func run(
-    _ index: Int, _ view: some StoreView, _ stamp: RequestStamp, _ step: inout ControllerStep
+    _ index: Int, _ view: some StoreView, _ revision: Revision?, _ stamp: RequestStamp,
+    _ step: inout ControllerStep
   ) throws(StoreFailure) {
     // Most changes leave most controllers idle.
     if entries[index].queue.isIdle { return }
     let kind = type(of: entries[index].controller)
     var pass = ControllerPass(
       stamp, view.kinds, kind.isPartOfAPIServer ? ControllerPass.server : "kube-controller-manager",
-      scan)
+      scan, kinds, observed: revision)
     var finished: [(key: Bytes, isWritten: Bool, pause: Int64?)] = []
     while pass.room > 0, let key = entries[index].queue.next(at: stamp.seconds) {
       let count = pass.writes.count

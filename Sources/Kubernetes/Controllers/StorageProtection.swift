@@ -117,20 +117,3 @@ struct PVProtection: ObjectController {
     pass.release(record, Self.type, from: Self.finalizer)
   }
 }
-
-extension ControllerPass {
-  /// Removes a finalizer from a terminating object, if present.
-  fileprivate mutating func release(
-    _ record: StoredRecord, _ type: ResourceType, from finalizer: String
-  ) {
-    guard let metadata = ObjectMetadata(record.value), metadata.isDeleted,
-      metadata.finalizers.contains(finalizer)
-    else { return }
-    let others = metadata.finalizers.filter { $0 != finalizer }.map(Value.string)
-    patch(
-      record, type,
-      Value.emptyObject.withMetadata {
-        $0["finalizers"] = others.isEmpty ? .null : .array(others)
-      })
-  }
-}

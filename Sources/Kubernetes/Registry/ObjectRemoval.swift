@@ -7,6 +7,8 @@ internal import Serialization
 /// Plans the deletion of an object, or marks it as terminating if it has finalizers or a grace period.
 struct ObjectRemoval: Sendable {
   var target: WriteTarget
+  /// Whether a terminating object keeps its stored version and content.
+  var isMetadataOnly = false
 
   func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
     let strategy = target.type.strategy
@@ -21,7 +23,7 @@ struct ObjectRemoval: Sendable {
       gracePeriodSeconds: target.options.gracePeriodSeconds, finalizers: finalizers(of: object))
     return switch strategy.deletion(of: object, context) {
     case .immediate(let last): removed(last, .delete)
-    case .pending(let terminating): try terminatingPlan(terminating, current)
+    case .pending(let terminating): try terminatingPlan(terminating, from: object, current)
     case .unchanged: removed(object, .none)
     }
   }
@@ -50,10 +52,14 @@ struct ObjectRemoval: Sendable {
     }
   }
 
-  private func terminatingPlan(_ object: Value, _ current: StoredRecord) throws(APIError)
+  private func terminatingPlan(_ object: Value, from old: Value, _ current: StoredRecord)
+    throws(APIError)
     -> WritePlan
   {
-    let bytes = try target.stored(object, replacing: current)
+    // The deletion of a Namespace or a CRD also changes its status.
+    let bytes =
+      try isMetadataOnly && object["status"] == old["status"]
+      ? current.marked(as: object) : target.stored(object, replacing: current)
     let isChanged = !target.options.isDryRun && bytes != current.value
     return WritePlan(isChanged ? .write(bytes) : .none, response: target.inResponseForm(object))
   }
@@ -87,7 +93,9 @@ struct ObjectRemoval: Sendable {
         case .orphan: policies[0]
         case .foreground: policies[1]
         case .background: nil
-        case nil: present.first(where: policies.contains)
+        case nil:
+          present.first(where: policies.contains)
+            ?? (target.type.strategy.orphansDependentsByDefault ? policies[0] : nil)
         }
     }
     let finalizers = present.filter { !policies.contains($0) } + (wanted.map { [$0] } ?? [])

@@ -126,7 +126,7 @@ struct ObjectUpdate: Sendable {
 
   /// Returns the writes that release a Service's addresses when its last finalizer is removed. A write to a subresource
   /// can do that too, and has no allocator.
-  private func releases(_ object: Value) -> [RelatedRecord] {
+  func releases(_ object: Value) -> [RelatedRecord] {
     guard strategy.allocatesAddresses else { return [] }
     return allocator?.related(to: .emptyObject, replacing: object, at: target.stamp)
       ?? ServiceAllocator.related(toRemovalOf: object, admission.records, at: target.stamp)
@@ -137,7 +137,7 @@ struct ObjectUpdate: Sendable {
     try target.check("UID", proposed.text("metadata", "uid"), old.text("metadata", "uid"))
   }
 
-  private func checkVersion(_ proposed: Value, _ current: StoredRecord) throws(APIError) {
+  func checkVersion(_ proposed: Value, _ current: StoredRecord) throws(APIError) {
     let text = proposed.text("metadata", "resourceVersion")
     guard let version = text.isEmpty ? 0 : UInt64(text) else {
       throw .unknown(GoText.errorMessage(number: text, "ParseUint"))
@@ -227,7 +227,7 @@ struct ObjectUpdate: Sendable {
   }
 
   /// Whether the update leaves a terminating object without finalizers or a grace period, so that it can be removed.
-  private func isFinished(_ new: Value, _ old: Value) -> Bool {
+  func isFinished(_ new: Value, _ old: Value) -> Bool {
     old[path: "metadata", "deletionTimestamp"] != nil
       && old.number("metadata", "deletionGracePeriodSeconds") == 0
       && new.list("metadata", "finalizers").isEmpty

@@ -47,6 +47,8 @@ public struct WriteRequest: Sendable {
   public var auditAnnotations: AuditAnnotations?
   /// Whether the object stays in its stored version, so that a metadata-only write needs no conversion webhook.
   public var keepsVersion = false
+  /// Whether a deletion or a merge patch of metadata leaves the rest of the object exactly as it is stored.
+  public var isMetadataOnly = false
   /// The number of conflicts so far. Concurrent Service deletions all update the NodePort bitmap, so after
   /// `conflictsMax` conflicts a deletion leaves it for the next allocation to correct.
   public var conflictCount = 0
@@ -235,7 +237,9 @@ public struct WriteRequest: Sendable {
     switch verb {
     case .delete:
       if let restriction, let current { try restriction.checkDeletion(of: target.read(current)) }
-      var plan = try ObjectRemoval(target: target.keepingVersion(of: current)).plan(current)
+      var plan = try ObjectRemoval(
+        target: target.keepingVersion(of: current), isMetadataOnly: isMetadataOnly
+      ).plan(current)
       if isService, plan.change == .delete, let current,
         let service = StoredValue(current.value).object
       {
@@ -279,6 +283,7 @@ public struct WriteRequest: Sendable {
       }
       var change = ObjectUpdate(
         target: target, subresource: subresource, admission: admission, allocator: allocator)
+      if isMetadataOnly, let patch { return try change.plan(metadata: patch.body, current) }
       let stored = StoredValue(current.value)
       let old = try target.read(current, readAs: stored)
       let part = verb == .configure ? old : change.part(of: old)
@@ -374,7 +379,7 @@ public struct WriteRequest: Sendable {
         "the name of the object (\(target.name) based on URL) was undeterminable: name must be "
           + "provided")
     }
-    if written != target.name {
+    if !isSame(written, target.name) {
       throw .badRequest(
         "the name of the object (\(written)) does not match the name on the URL (\(target.name))")
     }

@@ -63,13 +63,18 @@ struct MemoryStore: StoreView {
     return changes.map(\.key)
   }
 
-  /// Returns the changed keys that are relevant to the controllers.
-  mutating func takeChanges(for controllers: inout ObjectControllers) -> [Bytes] {
-    defer { changes = [] }
-    controllers.updateKinds(kinds)
-    return changes.filter { change in controllers.concerns(change.key) { change.value } }
-      .map(\.key)
+  /// Returns the keys of the oldest changes that are relevant to the controllers.
+  mutating func takeChanges(for controllers: inout ObjectControllers, limit: Int = .max) -> [Bytes]
+  {
+    defer { changes = Array(changes.dropFirst(limit)) }
+    return changes.prefix(limit).filter { change in
+      controllers.concerns(change.key) { change.value }
+    }
+    .map(\.key)
   }
+
+  /// The revision up to which the changes have been taken.
+  var takenRevision: Revision { Revision(revision - Int64(changes.count)) }
 
   /// Plans a write, and applies it.
   mutating func carryOut(_ write: WriteRequest) throws(APIError) -> Value {
@@ -98,12 +103,12 @@ struct MemoryStore: StoreView {
     case .none: break
     }
     let answer = plan.response(at: Revision(revision))
-    if answer["kind"] == "CustomResourceDefinition" { readKinds() }
+    if write.key.starts(with: ResourceType.customResourceDefinitions.prefix()) { readKinds() }
     return answer
   }
 
   /// Loads the kinds of all stored CRDs.
-  private mutating func readKinds() {
+  mutating func readKinds() {
     let prefix = ResourceType.builtIn("customresourcedefinitions").prefix()
     let definitions = keys.filter { $0.starts(with: prefix) }
       .compactMap { key in records[key].map { (key, StoredValue($0.value)) } }
@@ -171,11 +176,13 @@ struct ControlledCluster {
   mutating func takeChanges() -> [Bytes] { store.takeChanges(for: &controllers) }
 
   /// Calls the controllers once, and applies their writes.
+  /// - Parameter changesMax: the number of pending changes that they see. The rest is a backlog.
   /// - Returns: the seconds until they need to be called again.
-  mutating func step() throws -> Int64? {
+  mutating func step(changesMax: Int = .max) throws -> Int64? {
     calls += 1
-    let changed = takeChanges()
-    let step = try controllers.reconcile(store, changed: changed, at: stamp)
+    let changed = store.takeChanges(for: &controllers, limit: changesMax)
+    let step = try controllers.reconcile(
+      store, changed: changed, through: store.takenRevision, at: stamp)
     writesMax = max(writesMax, step.writes.count)
     for write in step.writes where isDone(write) {
       do throws(APIError) {

@@ -84,8 +84,7 @@ struct ControllerConcernTests {
     others.hasControllerManager = true
     #expect(!ObjectControllers(ControlledCluster.description, alongside: others).isEmpty)
     others.hasAPIServer = true
-    var none = ObjectControllers(ControlledCluster.description, alongside: others)
-    none.updateKinds(.kubernetes)
+    let none = ObjectControllers(ControlledCluster.description, alongside: others)
     #expect(none.isEmpty)
     #expect(!none.concerns(Bytes("/registry/namespaces/default".utf8)) { [] })
   }

@@ -103,8 +103,8 @@ private struct KeyedObject {
       return
     }
     // Custom resources are stored under /registry/GROUP/PLURAL/, with or without a namespace.
-    let parts = String(decoding: keys.key, as: UTF8.self)
-      .split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+    let parts = keys.key.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
+      .map { String(decoding: $0, as: UTF8.self) }
     guard (5...6).contains(parts.count), parts[2].contains(".") else { return }
     let prefix = parts.prefix(4).joined(separator: "/") + "/"
     guard KeyRequests.isRange(keys, below: Bytes(prefix.utf8)) else { return }

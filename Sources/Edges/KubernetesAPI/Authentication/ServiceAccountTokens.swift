@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Authorization
+internal import Documents
 internal import Environment
 internal import Identity
 internal import LinuxEnvironment
@@ -76,7 +77,8 @@ final class ServiceAccountTokens: Sendable {
     _ text: String, _ cached: inout Verified, for audiences: [String], isFinalAttempt: Bool
   ) throws(APIError) -> TokenResult? {
     let claims = cached.claims
-    let shared = (claims.isStored ? rules.audiences : claims.audiences).filter(audiences.contains)
+    let shared = (claims.isStored ? rules.audiences : claims.audiences)
+      .filter { containsExact(audiences, $0) }
     guard !shared.isEmpty else {
       return .unauthenticated(
         "token audiences \(Self.list(claims.audiences)) is invalid for the target audiences "

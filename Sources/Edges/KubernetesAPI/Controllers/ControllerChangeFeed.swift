@@ -9,7 +9,8 @@ internal import Serialization
 /// Most changes are irrelevant, and cost only a look at the key and a few bytes of the value.
 struct ControllerChangeFeed {
   private let changes: PrefixWatch
-  private let kinds: ResourceTableCache
+  /// The revision up to which `next` has returned all changes.
+  private(set) var revision: Revision
 
   /// The maximum number of event batches, of a few hundred events each, that one call reads.
   private static let pullsMax = 64
@@ -18,23 +19,23 @@ struct ControllerChangeFeed {
 
   /// - Parameter onReady: called on any thread when events may be available, and not again until the watch is drained.
   init(
-    _ watches: WatchHub, _ kinds: ResourceTableCache, onReady: @escaping @Sendable () -> Void
+    _ watches: WatchHub, onReady: @escaping @Sendable () -> Void
   ) throws(StoreFailure) {
-    self.kinds = kinds
     changes = try PrefixWatch(
       watches, below: [Bytes(ResourceType.root.utf8)], onReady: onReady)
+    revision = changes.startRevision
   }
 
   /// Returns the next batch of distinct changed keys that concern a controller. May block on disk I/O.
   /// - Throws: if events were lost, or the store cannot be read.
-  func next(for controllers: inout ObjectControllers) throws(StoreFailure) -> [Bytes] {
+  mutating func next(for controllers: ObjectControllers) throws(StoreFailure) -> [Bytes] {
     var keys: [Bytes] = []
     var seen: Set<Bytes> = []
     for _ in 0..<Self.pullsMax where keys.count < Self.keysMax {
       let events = try changes.nextEvents()
-      if events.isEmpty { break }
-      // Refresh the resource table after reading the events, which may have added CRDs.
-      controllers.updateKinds(try kinds.current())
+      guard let last = events.last else { break }
+      // A batch consists of whole transactions.
+      revision = last.record.revision.main
       for event in events {
         let key = event.record.key
         if seen.contains(key) { continue }

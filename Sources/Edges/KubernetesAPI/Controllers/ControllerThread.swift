@@ -118,7 +118,7 @@ final class ControllerThread: Sendable {
   private func lead(
     _ leases: inout ControlPlaneLeases, _ signalReady: () -> Void
   ) throws(StoreFailure) {
-    let changes = try ControllerChangeFeed(context.member.watches, context.kinds) { [wake] in
+    var changes = try ControllerChangeFeed(context.member.watches) { [wake] in
       wake.signal()
     }
     defer { changes.close() }
@@ -151,7 +151,7 @@ final class ControllerThread: Sendable {
         _ = wait(atMost: Self.batchInterval - (clock.now() - fetchedAt)) { false }
       }
       fetchedAt = clock.now()
-      let changed = try changes.next(for: &controllers)
+      let changed = try changes.next(for: controllers)
       let isAnyFree = !skipped.isSubset(of: writes.controllers)
       if changed.isEmpty, !isAnyFree, due.map({ $0 > RequestStamp.currentSeconds }) ?? true {
         if writes.controllers.isEmpty { signalReady() }
@@ -163,7 +163,7 @@ final class ControllerThread: Sendable {
       let view = try context.storeView()
       skipped = writes.controllers
       let step = try controllers.reconcile(
-        view, changed: changed, at: .now, skipping: skipped)
+        view, changed: changed, through: changes.revision, at: .now, skipping: skipped)
       writes.add(step.writes)
       _ = wait(atMost: Self.stepTimeout) { writes.controllers.isSubset(of: skipped) }
       if !step.writes.isEmpty || step.pauseSeconds == 0 {

@@ -5,6 +5,8 @@ internal import Serialization
 /// A polled watch on key prefixes. Only one thread may poll it at a time.
 final class PrefixWatch: Sendable {
   private let stream: WatchStream
+  /// The revision after which all events are reported.
+  let startRevision: Revision
 
   /// The maximum size in bytes of one batch of events.
   private static let bytesMax = 1 << 20
@@ -16,12 +18,16 @@ final class PrefixWatch: Sendable {
     _ watches: WatchHub, below prefixes: [Bytes], onReady: @escaping @Sendable () -> Void
   ) throws(StoreFailure) {
     stream = watches.openStream(onReady: onReady)
+    var start = Revision.zero
     for prefix in prefixes {
-      if case .refused(let reason, _) = stream.create(WatchRequest(.prefix(prefix))) {
+      switch stream.create(WatchRequest(.prefix(prefix))) {
+      case .created(_, let revision): start = revision
+      case .refused(let reason, _):
         stream.close()
         throw StoreFailure(reason, isFinal: false)
       }
     }
+    startRevision = start
   }
 
   /// Returns the next batch of events, in order. May block on disk I/O.

@@ -26,7 +26,8 @@ public enum NameRules {
     case .label: return errorMessages(label: name)
     case .pathSegment:
       if name == "." || name == ".." { return ["may not be '\(name)'"] }
-      return ["/", "%"].filter(name.contains).map { "may not contain '\($0)'" }
+      return ["/", "%"].filter { (mark: Unicode.Scalar) in name.unicodeScalars.contains(mark) }
+        .map { "may not contain '\($0)'" }
     }
   }
 

@@ -174,12 +174,15 @@ public struct ResourceType: Hashable, Sendable {
   /// Returns the namespace and name in a storage key; nil if the key does not belong to this resource.
   public func identity(ofKey key: Bytes) -> (namespace: String?, name: String)? {
     let prefix = prefix()
-    guard key.starts(with: prefix),
-      let rest = String(validating: key.dropFirst(prefix.count), as: UTF8.self)
+    guard key.starts(with: prefix) else { return nil }
+    // The key is split at bytes, because a slash forms one `Character` with a combining mark that follows it.
+    let parts = key[prefix.count...].split(
+      separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
+    guard parts.count == (isNamespaced ? 2 : 1),
+      let name = String(validating: parts[parts.count - 1], as: UTF8.self)
     else { return nil }
-    let parts = rest.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
-    if isNamespaced { return parts.count == 2 ? (parts[0], parts[1]) : nil }
-    return parts.count == 1 ? (nil, parts[0]) : nil
+    if !isNamespaced { return (nil, name) }
+    return String(validating: parts[0], as: UTF8.self).map { ($0, name) }
   }
 
   /// Creates the type that a CRD declares; nil if the CRD lacks a group, kind, plural or served version.

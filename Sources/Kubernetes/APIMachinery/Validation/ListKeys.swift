@@ -7,7 +7,7 @@ public enum ListKeys {
     of keys: [String], _ type: FieldType, value: (String) -> Value?
   ) -> [Value?] {
     keys.map { name in
-      if let value = value(name), value != .null { return value }
+      if let value = value(name), !value.isNull { return value }
       guard case .list(.structure(let element)) = type,
         let fallback = element.field(named: name)?.defaultValue, fallback != "",
         fallback != .integer(0)

@@ -88,7 +88,7 @@ struct RequestMatcher: Sendable {
     func fitting(_ rules: [Rule]) -> [Rule] {
       rules.filter {
         $0.matches([request.operation])
-          && ($0.names.isEmpty || $0.names.contains(request.target.name))
+          && ($0.names.isEmpty || containsExact($0.names, request.target.name))
       }
     }
     if matchedResource(of: request.target, request.subresource, in: fitting(exclusions)) != nil {

@@ -42,21 +42,21 @@ extension PolicyRule {
 
   private func coversResource(_ resource: String) -> Bool {
     if containsExact(resources, "*") || containsExact(resources, resource) { return true }
-    guard let slash = resource.firstIndex(of: "/") else { return false }
-    return containsExact(resources, "*" + resource[slash...])
+    guard let slash = resource.utf8.firstIndex(of: UInt8(ascii: "/")) else { return false }
+    return containsExact(resources, "*" + String(decoding: resource.utf8[slash...], as: UTF8.self))
   }
 
   /// Merges the verbs of rules for the same resource or object, as escalation errors list them.
   public static func compact(_ rules: [PolicyRule]) -> [PolicyRule] {
     var compacted: [PolicyRule] = []
-    var indices: [[String]: Int] = [:]
+    var indices: [[ExactString]: Int] = [:]
     for rule in rules {
       guard rule.apiGroups.count == 1, rule.resources.count == 1, rule.resourceNames.count < 2
       else {
         compacted.append(rule)
         continue
       }
-      let subject = rule.apiGroups + rule.resources + rule.resourceNames
+      let subject = (rule.apiGroups + rule.resources + rule.resourceNames).map(ExactString.init)
       guard let index = indices[subject] else {
         indices[subject] = compacted.count
         compacted.append(rule)

@@ -35,6 +35,11 @@ public struct PolicyRule: Hashable, Sendable {
       resourceNames: strings("resourceNames"), nonResourceURLs: strings("nonResourceURLs"))
   }
 
+  /// Compares the strings bytewise.
+  public static func == (left: PolicyRule, right: PolicyRule) -> Bool {
+    zip(left.fields, right.fields).allSatisfy { $0.value.elementsEqual($1.value, by: isSame) }
+  }
+
   public static func all(of role: Value) -> [PolicyRule] { role.list("rules").map(PolicyRule.init) }
 
   public var value: Value {
@@ -88,7 +93,7 @@ public struct PolicyRule: Hashable, Sendable {
 
   /// Whether `resource` is the pattern `*/SUBRESOURCE`.
   private static func isAny(_ resource: String, with part: String) -> Bool {
-    resource.utf8.count == part.utf8.count + 2 && resource.hasPrefix("*/")
+    resource.utf8.count == part.utf8.count + 2 && resource.utf8.starts(with: "*/".utf8)
       && resource.utf8.dropFirst(2).elementsEqual(part.utf8)
   }
 

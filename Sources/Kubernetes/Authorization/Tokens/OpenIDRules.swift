@@ -43,7 +43,7 @@ public struct OpenIDRules: Sendable {
       throw ValidationError("verify token: unexpected issuer")
     }
     let audiences = claims["aud"]?.text.map { [$0] } ?? claims.list("aud").compactMap(\.text)
-    guard audiences.contains(client) else {
+    guard containsExact(audiences, client) else {
       throw ValidationError("verify token: expected audience \(GoText.quoted(client))")
     }
     guard let end = claims["exp"]?.numericDate, end >= seconds else {
@@ -52,7 +52,7 @@ public struct OpenIDRules: Sendable {
     if let start = claims["nbf"]?.numericDate, start > seconds + Self.leewaySeconds {
       throw ValidationError("verify token: token is not valid yet")
     }
-    for (name, value) in requiredClaims where claims[name]?.text != value {
+    for (name, value) in requiredClaims where claims[name] != .string(value) {
       throw ValidationError("required claim \(name) is missing or has a different value")
     }
     let requester = UserInfo(try user(claims), groups: try groups(claims))

@@ -1,4 +1,5 @@
 public import APIMachinery
+internal import Documents
 
 public enum TokenResult: Sendable {
   /// The token is valid. `audiences` lists the requested audiences that it is valid for.
@@ -9,7 +10,7 @@ public enum TokenResult: Sendable {
   public init(
     _ user: UserInfo?, for audiences: [String], _ rules: TokenRules
   ) {
-    let shared = rules.audiences.filter(audiences.contains)
+    let shared = rules.audiences.filter { containsExact(audiences, $0) }
     if let user, !shared.isEmpty {
       self = .user(user, audiences: shared)
     } else {

@@ -132,7 +132,7 @@ public enum Value: Hashable, Sendable {
       }
 
       public static func == (left: Member, right: Member) -> Bool {
-        left.name == right.name && left.value == right.value
+        left.hasSameName(as: right) && left.value == right.value
       }
 
       public func hash(into hasher: inout Hasher) {
@@ -266,24 +266,21 @@ extension Array {
 }
 
 extension Value {
-  /// Returns whether two values are equal when strings are compared bytewise. `==` uses Unicode canonical equivalence
-  /// instead.
-  public func isIdentical(to other: Value) -> Bool {
-    switch (self, other) {
-    case (.string(let text), .string(let other)): isSame(text, other)
-    case (.array(let elements), .array(let others)):
-      elements.isCopy(of: others)
-        || elements.count == others.count
-          && zip(elements, others).allSatisfy { $0.isIdentical(to: $1) }
-    case (.object(let object), .object(let other)):
-      object.isCopy(of: other)
-        || object.count == other.count
-          && zip(object.members, other.members).allSatisfy {
-            $0.hasSameName(as: $1) && $0.value.isIdentical(to: $1.value)
-          }
-    default: self == other
+  /// Compares strings bytewise, as Kubernetes does, and not by Unicode canonical equivalence.
+  public static func == (left: Value, right: Value) -> Bool {
+    switch (left, right) {
+    case (.string(let left), .string(let right)): isSame(left, right)
+    case (.array(let left), .array(let right)): left == right
+    case (.object(let left), .object(let right)): left == right
+    case (.integer(let left), .integer(let right)): left == right
+    case (.number(let left), .number(let right)): left == right
+    case (.bool(let left), .bool(let right)): left == right
+    case (.null, .null): true
+    default: false
     }
   }
+
+  public func isIdentical(to other: Value) -> Bool { self == other }
 }
 
 extension Value: ExpressibleByStringLiteral {

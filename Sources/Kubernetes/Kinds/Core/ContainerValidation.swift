@@ -44,7 +44,7 @@ extension RuleChecker {
 
   private mutating func checkMounts(_ container: Value) {
     let mounts = container["volumeMounts"]?.elements ?? []
-    var paths: Set<String> = []
+    var paths: Set<Value> = []
     for (index, mount) in mounts.enumerated() {
       var base: String { "volumeMounts[\(index)]" }
       if let name = mount["name"]?.text, !name.isEmpty, !pod.volumes.contains(name) {
@@ -54,7 +54,7 @@ extension RuleChecker {
           hint: near.isEmpty ? "" : "; did you mean \(near[0])?")
       }
       if mounts.count > 1, let path = mount["mountPath"]?.text, !path.isEmpty,
-        !paths.insert(path).inserted
+        !paths.insert(.string(path)).inserted
       {
         invalid("\(base).mountPath", .string(path), "must be unique")
       }

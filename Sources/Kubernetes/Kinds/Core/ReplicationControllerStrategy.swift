@@ -6,6 +6,7 @@ struct ReplicationControllerStrategy: ResourceStrategy {
   var generation: GenerationPolicy { .countsChanges }
   var useOfNameInDNS: String? { "Pod names and hostnames" }
   var podTemplatePath: [String]? { ["spec", "template"] }
+  var orphansDependentsByDefault: Bool { true }
   var cells: [String: Cell] { Cells.replicationControllerCells }
 
   func validateStatus(of object: Value) -> [FieldError] {

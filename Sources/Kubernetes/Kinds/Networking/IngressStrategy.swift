@@ -72,11 +72,12 @@ extension RuleChecker {
     let text = path["path"]?.text ?? ""
     let type = path["pathType"]
     let isExact = type == "Exact" || type == "Prefix"
-    if !text.hasPrefix("/"), isExact || !text.isEmpty {
+    if text.utf8.first != UInt8(ascii: "/"), isExact || !text.isEmpty {
       return invalid("path", .string(text), "must be an absolute path")
     }
     guard isExact else { return }
-    for part in ["//", "/./", "/../", "%2f", "%2F"] where text.contains(part) {
+    for part in ["//", "/./", "/../", "%2f", "%2F"] where text.utf8.firstRange(of: part.utf8) != nil
+    {
       invalid("path", .string(text), "must not contain '\(part)'")
     }
     for end in ["/..", "/."] where text.hasSuffix(end) {

@@ -190,12 +190,20 @@ extension RuleChecker {
       }
     case .dataKey: invalid(field, text, NameRules.errorMessages(dataKey: text))
     case .absolutePath:
-      if !text.hasPrefix("/") { invalid(field, .string(text), "must be an absolute path") }
+      if text.utf8.first != UInt8(ascii: "/") {
+        invalid(field, .string(text), "must be an absolute path")
+      }
     case .relativePath:
-      if text.hasPrefix("/") { invalid(field, .string(text), "must be a relative path") }
+      if text.utf8.first == UInt8(ascii: "/") {
+        invalid(field, .string(text), "must be a relative path")
+      }
       checkText(text, .noBacksteps, at: field)
     case .noBacksteps:
-      if Self.hasDots(text), text.split(separator: "/").contains("..") {
+      if Self.hasDots(text),
+        text.utf8.split(separator: UInt8(ascii: "/")).contains(where: {
+          $0.elementsEqual("..".utf8)
+        })
+      {
         invalid(field, .string(text), "must not contain '..'")
       }
     case .address:

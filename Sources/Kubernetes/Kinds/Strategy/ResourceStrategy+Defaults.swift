@@ -38,6 +38,7 @@ extension ResourceStrategy {
   public func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] { [] }
   public var returnsDeletedObject: Bool { false }
   public var isGarbageCollected: Bool { true }
+  public var orphansDependentsByDefault: Bool { false }
   public func deletionDenial(name: String) -> String? { nil }
   public func hasOwnFinalizers(_ object: Value) -> Bool { false }
   public func deletion(of object: Value, _ context: DeletionContext) -> Deletion {

@@ -84,6 +84,8 @@ public protocol ResourceStrategy: Sendable {
   var returnsDeletedObject: Bool { get }
   /// Whether the garbage collector handles the kind. If not, propagation policies add no finalizer.
   var isGarbageCollected: Bool { get }
+  /// Whether a DELETE orphans the dependents if neither its options nor the object's finalizers name a policy.
+  var orphansDependentsByDefault: Bool { get }
   /// Returns why the object with this name must never be deleted.
   func deletionDenial(name: String) -> String?
   /// Whether finalizers outside `metadata.finalizers` block the deletion.

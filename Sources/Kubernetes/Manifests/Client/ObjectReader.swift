@@ -68,7 +68,7 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
       events += page.compactMap(\.stored.object).filter { event in
         guard let target = event["involvedObject"] ?? event["regarding"] else { return false }
         let uid = target.text("uid")
-        return target.text("kind") == object.type.kind && target.text("name") == object.name
+        return target.text("kind") == object.type.kind && isSame(target.text("name"), object.name)
           && (uid.isEmpty || identity == nil || uid == identity
             // In events about a Node, the kubelet uses the node's name as the UID.
             || uid == object.name)
