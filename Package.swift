@@ -163,7 +163,7 @@ let package = Package(
     // Kubernetes: the behaviour of kube-apiserver and its controllers, without I/O.
     module("Kubernetes/Documents", ["CYAML", "Primitives"]),
     module("Kubernetes/CEL", ["Primitives", "Documents"]),
-    module("Kubernetes/APIMachinery", ["Primitives", "Documents", "CEL"]),
+    module("Kubernetes/APIMachinery", ["Certificates", "Primitives", "Documents", "CEL"]),
     module("Kubernetes/Kinds", ["Certificates", "Primitives", "Documents", "APIMachinery"]),
     module("Kubernetes/Serialization", ["Primitives", "Documents", "APIMachinery", "Kinds"]),
     module(

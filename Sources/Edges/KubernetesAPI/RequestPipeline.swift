@@ -31,7 +31,7 @@ struct RequestPipeline: Sendable {
     case proceed
     /// The request has been responded to, or passed to a handler.
     case finished
-    /// Starts a wait, which either calls `resume` once or rejects the request.
+    /// Starts a wait, which calls `resume` once, or else restarts or rejects the request.
     case suspend((KubernetesCall, _ resume: @escaping @Sendable () -> Void) -> Void)
   }
 
@@ -46,11 +46,23 @@ struct RequestPipeline: Sendable {
   /// The request's target, as set by `resolve`.
   private var route = Route.nonResource
 
+  /// How often a request is restarted because its CRD keeps changing.
+  private static let rerunsMax = 8
+
   /// Serves a request, immediately or later.
   static func start(_ call: KubernetesCall) {
     call.assertOnLoop()
     var pipeline = RequestPipeline(call: call)
     pipeline.run(from: .authenticate)
+  }
+
+  /// Serves an authenticated request again, because the CRDs with which it was resolved may be outdated.
+  private static func rerun(_ call: KubernetesCall) {
+    call.assertOnLoop()
+    (call.subject, call.crd, call.rerun, call.deprecation) = (nil, nil, nil, nil)
+    call.rerunCount += 1
+    var pipeline = RequestPipeline(call: call)
+    pipeline.run(from: .syncCRDs)
   }
 
   private mutating func run(from first: Stage?) {
@@ -125,7 +137,8 @@ struct RequestPipeline: Sendable {
 
   /// Selects the request's resource table. Suspends if the path may name a custom resource and CRDs have changed.
   private func syncCRDs() -> Outcome {
-    if let kinds = call.context.kinds.version(for: call.request.path) {
+    let cache = call.context.kinds
+    if let kinds = call.rerunCount == 0 ? cache.version(for: call.request.path) : cache.cache.current {
       call.served = kinds
       return .proceed
     }
@@ -150,6 +163,7 @@ struct RequestPipeline: Sendable {
   private mutating func resolve() throws(APIError) -> Outcome {
     let path: RequestPath
     do throws(APIError) { path = try RequestPath(call.request.path, in: call.kinds) } catch {
+      if mayLackCRD { return .suspend(Self.rerunAfterReadBarrier) }
       // 403 takes precedence over 404, so that unauthorized clients cannot learn which resources exist.
       try call.authorize(AuthorizationAttributes(call.attributes))
       throw error
@@ -160,10 +174,24 @@ struct RequestPipeline: Sendable {
       let verb = try path.verb(method: call.request.method, isWatch: isWatch)
       call.subject = RequestSubject(verb, path)
       route = .resource(verb, path)
+      if let type = path.resource.type, type.isCustom {
+        call.crd = call.served.crd(of: type)
+        if call.rerunCount < Self.rerunsMax { call.rerun = Self.rerun }
+      }
     case .document(let document): route = .document(document)
-    case .other: break
+    case .other: if mayLackCRD { return .suspend(Self.rerunAfterReadBarrier) }
     }
     return .proceed
+  }
+
+  /// Whether an unknown path may belong to a CRD that this member has not applied or read yet.
+  private var mayLackCRD: Bool {
+    call.rerunCount == 0 && call.request.path.begins(with: "/apis/")
+      && !(call.context.member.servesReadsLocally && call.context.kinds.cache.current === call.served)
+  }
+
+  private static func rerunAfterReadBarrier(_ call: KubernetesCall, _: @Sendable () -> Void) {
+    call.afterReadBarrier { rerun(call) }
   }
 
   /// Suspends a kubelet's request that the Node authorizer might deny only because this member lags.
@@ -219,7 +247,7 @@ struct RequestPipeline: Sendable {
     case .watch: try WatchHandler(call, path, type).start()
     case _ where path.subresource == "token": try call.issueToken(path)
     case .deleteCollection: try DeleteCollectionHandler(call, path, type).start()
-    default: try WriteHandler(call, verb, path, type).start()
+    default: try WriteHandler.start(call, verb, path, type)
     }
   }
 

@@ -147,6 +147,13 @@ public struct WriteRequest: Sendable {
     return true
   }
 
+  /// Whether an object that is too large can be written without `managedFields`. Server-side apply depends on them.
+  public var canDropManagedFields: Bool {
+    verb != .delete && patch?.kind != .apply && !target.dropsManagedFields
+  }
+
+  public mutating func dropManagedFields() { target.dropsManagedFields = true }
+
   private static func name(_ start: String, _ stamp: RequestStamp) -> String {
     // The name with its suffix must fit in a 63-byte DNS label.
     String(decoding: start.utf8.prefix(58), as: UTF8.self) + stamp.nameSuffix(0)

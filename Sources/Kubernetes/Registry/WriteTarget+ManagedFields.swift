@@ -9,6 +9,7 @@ extension WriteTarget {
   func owned(
     _ object: Value, _ proposed: ProposedObject, replacing old: Value?, _ subresource: String? = nil
   ) throws(APIError) -> Value {
+    if dropsManagedFields { return object.withMetadata { $0["managedFields"] = nil } }
     // Use the request's own value: defaulting drops empty lists, but an empty list turns field tracking off.
     let managedFields = (proposed.applied ?? proposed.object)[path: "metadata", "managedFields"]
     let isKept = Value.areIdentical(managedFields, object[path: "metadata", "managedFields"])
@@ -31,7 +32,7 @@ extension WriteTarget {
   /// The fast path for computing the `managedFields` of a new object, if nothing reads them before it is stored.
   /// - Returns: the object with an empty entry, and the entry's fields as JSON; nil if `owned` must be used.
   func created(_ object: Value, _ proposed: ProposedObject) -> (object: Value, fields: Bytes)? {
-    guard proposed.applied == nil, proposed.object["metadata"]?["managedFields"] == nil,
+    guard !dropsManagedFields, proposed.applied == nil, proposed.object["metadata"]?["managedFields"] == nil,
       // Require protobuf in the storage version, because other stored forms are not known before encoding.
       type.isStoredAsProtobuf, apiVersion == type.storageVersion,
       object["apiVersion"]?.text == apiVersion, let schema, schema.kind?.apiVersion == apiVersion,

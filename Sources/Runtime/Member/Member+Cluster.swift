@@ -57,7 +57,7 @@ extension Member {
   /// Registers an observer that gets false after three election timeouts without a leader, and true when there is one
   /// again. It runs on the replica thread and must not block.
   public func observeLeader(_ observer: @escaping @Sendable (Bool) -> Void) {
-    shared.leaderObserver.withLock { $0 = observer }
+    shared.leaderObservers.withLock { $0.append(observer) }
   }
 
   /// Registers an observer that gets true once the member has joined and can serve clients (immediately if it already
@@ -71,7 +71,7 @@ extension Member {
   /// Registers an observer that is called when this member stops serving because its data may be corrupt. It runs on
   /// the replica thread and must not block.
   public func observeQuarantine(_ observer: @escaping @Sendable () -> Void) {
-    shared.quarantineObserver.withLock { $0 = observer }
+    shared.quarantineObservers.withLock { $0.append(observer) }
   }
 
   /// The status of the connections to the peers. Empty in a single-member cluster.

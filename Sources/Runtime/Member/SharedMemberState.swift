@@ -57,9 +57,9 @@ final class SharedMemberState: Sendable {
   /// The followers' replication progress, while this member is the leader.
   let followers = Mutex<[FollowerProgress]>([])
   /// Called when the member loses or regains a leader. See `Member.observeLeader`.
-  let leaderObserver = Mutex<(@Sendable (Bool) -> Void)?>(nil)
+  let leaderObservers = Mutex<[@Sendable (Bool) -> Void]>([])
   /// Called when the member's data becomes suspect. See `Member.observeQuarantine`.
-  let quarantineObserver = Mutex<(@Sendable () -> Void)?>(nil)
+  let quarantineObservers = Mutex<[@Sendable () -> Void]>([])
   /// Called until the member has joined its cluster. See `Member.observeJoining`.
   let joiningObserver = Mutex<(@Sendable (Bool) -> Void)?>(nil)
   /// Whether the cluster has an outdated name, client URLs or feature level for this member.

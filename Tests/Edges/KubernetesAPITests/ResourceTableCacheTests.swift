@@ -1,5 +1,6 @@
 import Testing
 
+@testable import APIMachinery
 @testable import KubernetesAPI
 
 @Suite("The served kinds")
@@ -14,5 +15,31 @@ struct ResourceTableCacheTests {
     ])
   func groups(path: String, isOwn: Bool) {
     #expect(ResourceTableCache.isBuiltInGroup(path) == isOwn)
+  }
+
+  @Test("are compiled again only for a CRD whose spec has changed", .timeLimit(.minutes(1)))
+  func incremental() async throws {
+    let server = try await TestServer()
+    let cache = server.api.context.kinds
+    func compiled() throws -> [SchemaFields?] {
+      let table = try cache.refresh().table
+      return ["safes", "vaults"].map {
+        table.type(group: "example.org", plural: $0)?.schemas["example.org/v1"]?.contents
+      }
+    }
+    try await Safes.install(on: server)
+    let safes = try #require(try compiled()[0])
+    let definition = Safes.definition(Safes.versions(["old"]), plural: "vaults")
+    #expect(try await server.ask("POST", Safes.crds, definition).status == 201)
+    let vaults = try #require(try compiled()[1])
+
+    let label = #"{"metadata":{"labels":{"a":"b"}}}"#
+    #expect(try await server.ask("PATCH", Safes.crd, label, type: Safes.merge).status == 200)
+    #expect(try compiled()[0] === safes && compiled()[1] === vaults)
+    try await Safes.change(to: Safes.versions(["new"]), on: server)
+    #expect(try compiled()[0] != safes && compiled()[1] === vaults)
+    try await server.delete(prefix: Safes.key)
+    #expect(try compiled()[0] == nil && compiled()[1] === vaults)
+    await server.stop()
   }
 }

@@ -227,13 +227,13 @@ struct SchemaTests {
   @Test("no CRD changes the schemas of built-in kinds")
   func protectedKinds() throws {
     var schema = Schema.kubernetes
-    schema.define(
-      .object([
-        "spec": .object([
-          "group": "apps", "names": .object(["kind": "Deployment", "plural": "deployments"]),
-          "versions": .array([.object(["name": "v1"])]),
-        ])
-      ]))
+    let crd = Value.object([
+      "spec": .object([
+        "group": "apps", "names": .object(["kind": "Deployment", "plural": "deployments"]),
+        "versions": .array([.object(["name": "v1"])]),
+      ])
+    ])
+    schema.define(try #require(ResourceType(crd: crd)).schemas.values)
     #expect(
       schema.type(apiVersion: "apps/v1", kind: "Deployment")?.name
         == "io.k8s.api.apps.v1.Deployment")

@@ -42,6 +42,31 @@ struct APIDocumentsTests {
     #expect(definitions?["example.shop.v1.GadgetList"] != nil)
   }
 
+  @Test("regenerate only the OpenAPI of a changed CRD, and forget that of its former spec")
+  func fragments() throws {
+    let cache = OpenAPIFragmentCache()
+    var table = RequestPathTests.table
+    func get(_ document: APIDocument) throws -> Value {
+      try Value(json: APIDocuments(table, serverAddress: "", fragments: cache).response(document).body)
+    }
+    var hashes: [Value?] = []
+    var keys: [Set<OpenAPIFragmentCache.Key>] = []
+    for subresources in [nil, Value.object(["status": .emptyObject])] {
+      let version = Value.object(["name": "v1"]).with("subresources", subresources)
+      let names = Value.object(["kind": "Till", "plural": "tills"])
+      table.define(
+        .object([
+          "spec": .object(["group": "shop.example", "names": names, "versions": .array([version])])
+        ]))
+      hashes.append(try get(.openAPIv3Paths)[path: "paths", "apis/shop.example/v1"])
+      let paths = try get(.openAPIv3("apis/shop.example/v1"))["paths"]
+      #expect((paths?["/apis/shop.example/v1/tills/{name}/status"] != nil) == (subresources != nil))
+      keys.append(cache.keys)
+    }
+    #expect(hashes[0] != hashes[1])
+    #expect(keys.map(\.count) == [2, 2] && keys[0].intersection(keys[1]).count == 1)
+  }
+
   @Test("have an ETag that changes with their content")
   func marks() throws {
     let plain = APIDocuments(.kubernetes, serverAddress: "127.0.0.1:1")

@@ -23,7 +23,7 @@ struct FieldOwnershipTests {
       "schema":{"openAPIV3Schema":{"type":"object","properties":{"spec":{"type":"object","properties":\(properties)},"status":{"type":"object",\
       "x-kubernetes-preserve-unknown-fields":true}}}}}]}}
       """
-    schema.define(try! Value(json: Bytes(definition.utf8)))
+    schema.define(CustomSchema.types(of: try! Value(json: Bytes(definition.utf8))).map(\.1))
     return schema
   }()
 

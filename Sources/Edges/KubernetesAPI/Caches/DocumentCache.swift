@@ -59,6 +59,7 @@ final class DocumentCache: Sendable {
 
   private let serverAddress: String
   private let run: Threads
+  private let fragments = OpenAPIFragmentCache()
   private let state = Mutex(State())
 
   init(serverAddress: String, _ run: @escaping Threads) {
@@ -124,7 +125,7 @@ final class DocumentCache: Sendable {
   private func document(_ key: Key, _ kinds: ResourceTable) throws(APIError) -> Document {
     let documents = APIDocuments(
       kinds, serverAddress: serverAddress,
-      otherPaths: ["/healthz", "/livez", "/readyz"] + IssuerDocument.allCases.map(\.rawValue))
+      otherPaths: ["/healthz", "/livez", "/readyz"] + IssuerDocument.allCases.map(\.rawValue), fragments: fragments)
     let response = try documents.response(key.document, accept: key.form)
     let isLong = response.body.count >= SizeThreshold.compression
     return Document(

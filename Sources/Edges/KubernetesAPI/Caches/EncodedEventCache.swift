@@ -11,8 +11,8 @@ final class EncodedEventCache: Sendable {
   private struct Event {
     var kind: ChangeKind
     var apiVersion: String
-    /// The revision of the CRD whose webhook converted the object, if any.
-    var crdRevision: String?
+    /// Identifies the CRD with which a custom resource was pruned, defaulted and converted.
+    var specDigest: Bytes
     var form: ResponseFormat
     /// Whether the event includes a Table's column definitions.
     var hasColumns: Bool
@@ -40,18 +40,18 @@ final class EncodedEventCache: Sendable {
     _ record: () -> StoredRecord
   ) throws(APIError) -> Bytes {
     let hasColumns = isFirst && writer.form.shape.isTable
-    let crdRevision = writer.type.conversion?.revision
+    let specDigest = writer.type.specDigest
     let cached = state.withLock { state in
       state.events[revision]?.first {
         $0.kind == kind && $0.hasColumns == hasColumns && $0.apiVersion == writer.apiVersion
-          && $0.crdRevision == crdRevision && $0.form == writer.form
+          && $0.specDigest == specDigest && $0.form == writer.form
       }?.bytes
     }
     if let cached { return cached }
     var bytes: Bytes = []
     try writer.appendEvent(kind, record(), isFirst: isFirst, to: &bytes)
     let event = Event(
-      kind: kind, apiVersion: writer.apiVersion, crdRevision: crdRevision, form: writer.form,
+      kind: kind, apiVersion: writer.apiVersion, specDigest: specDigest, form: writer.form,
       hasColumns: hasColumns, bytes: bytes)
     state.withLock { Self.insert(event, of: revision, in: &$0) }
     return bytes

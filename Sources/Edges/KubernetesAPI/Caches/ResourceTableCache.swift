@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Documents
 internal import Glibc
 internal import Kinds
 internal import MVCC
@@ -8,24 +9,45 @@ internal import Synchronization
 
 /// Caches the table of served resources: the built-in ones, and those of the stored CRDs.
 ///
-/// CRDs are large and rarely change, so they are read on demand, and again only after a change.
+/// CRDs are large and rarely change, so they are read on demand. After a change, only that CRD is read and compiled again.
 final class ResourceTableCache: Sendable {
   /// An immutable resource table, which many requests share.
   final class Version: Sendable {
     let table: ResourceTable
+    /// All stored CRDs, by key.
+    fileprivate let crds: [Bytes: Entry]
 
-    fileprivate init(_ table: ResourceTable) { self.table = table }
+    fileprivate init(_ table: ResourceTable, _ crds: [Bytes: Entry]) {
+      self.table = table
+      self.crds = crds
+    }
 
     /// The resource table without CRDs.
-    static let kubernetes = Version(.kubernetes)
+    static let kubernetes = Version(.kubernetes, [:])
+
+    /// Returns the revision of the CRD that a type of this table comes from; nil for a built-in type.
+    func crd(of type: ResourceType) -> CRDRevision? {
+      guard type.isCustom else { return nil }
+      let key = crdPrefix + type.qualifiedName.utf8
+      return crds[key].map { CRDRevision(key: key, modRevision: $0.modRevision) }
+    }
+  }
+
+  fileprivate struct Entry {
+    var modRevision: Revision
+    /// The compiled CRD; nil if it is not served.
+    var type: ResourceType?
+    var rank = ""
   }
 
   private static let crdPrefix = ResourceType.builtIn("customresourcedefinitions").prefix()
   private static let ownGroups = Set(ResourceTable.kubernetes.types.map(\.group))
 
   let cache: PrefixCache<Version>
+  private let store: Store
 
   init(_ store: Store) {
+    self.store = store
     cache = PrefixCache(store, prefixes: [Self.crdPrefix], empty: .kubernetes)
   }
 
@@ -37,14 +59,40 @@ final class ResourceTableCache: Sendable {
   /// Reads the CRDs if they have changed. May be slow, and block on disk I/O.
   /// - Throws: if the store cannot be read. A stale resource table would make callers overlook objects.
   func refresh() throws(StoreError) -> Version {
-    try cache.refresh { last, records in
-      var table = ResourceTable.kubernetes
-      for crd in StoredCRDs.served(records.map { ($0.key, StoredValue($0.value)) }) {
-        table.define(crd)
+    try cache.rebuild { (last) throws(StoreError) in
+      var listing = RangeOperation(.prefix(Self.crdPrefix))
+      listing.keysOnly = true
+      let records = try store.range(listing).records
+      var crds = [Bytes: Entry](minimumCapacity: records.count)
+      var (hasSameTypes, keptCount) = (true, 0)
+      for record in records {
+        let key = record.key
+        let old = last.crds[key]
+        let new = old?.modRevision == record.revision.main ? old : try read(key, replacing: old)
+        crds[key] = new
+        if old != nil { keptCount += 1 }
+        if new?.type != old?.type || new?.rank ?? "" != old?.rank ?? "" { hasSameTypes = false }
       }
-      // Reuse the previous resource table if it is equal, which makes later comparisons cheap.
-      return table == last.table ? last : Version(table)
+      // Reuse the resource table if only metadata or status changed, which keeps the caches that depend on it valid.
+      if hasSameTypes, keptCount == last.crds.count { return Version(last.table, crds) }
+      let types = crds.values.sorted { $0.rank < $1.rank }.compactMap(\.type)
+      return Version(ResourceTable(adding: types), crds)
     }
+  }
+
+  /// Reads a CRD, and compiles it unless the type of `old` is still valid. Returns nil if it no longer exists.
+  private func read(_ key: Bytes, replacing old: Entry?) throws(StoreError) -> Entry? {
+    guard let record = try store.range(RangeOperation(KeyRange(key))).records.first else {
+      return nil
+    }
+    var entry = Entry(modRevision: record.revision.main)
+    guard let crd = StoredCRDs.served(StoredValue(record.value), at: key) else { return entry }
+    let isSame =
+      old?.type?.specDigest == ResourceType.specDigest(of: crd)
+      && old?.type?.isTerminating == (crd[path: "metadata", "deletionTimestamp"] != nil)
+    entry.type = isSame ? old?.type : ResourceType(crd: crd)
+    entry.rank = StoredCRDs.rank(of: crd)
+    return entry
   }
 
   /// Returns the current resource table for the controllers, which restart if it throws.

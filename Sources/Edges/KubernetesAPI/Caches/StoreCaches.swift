@@ -30,14 +30,15 @@ final class PrefixCache<Value: Sendable>: Sendable {
 
   /// Rebuilds a stale value from its predecessor and all records. May be slow, and block on disk I/O.
   func refresh(_ build: (Value, [StoredRecord]) -> Value) throws(StoreError) -> Value {
+    try rebuild { (last) throws(StoreError) in build(last, try store.readRecords(at: prefixes)) }
+  }
+
+  /// Rebuilds a stale value from its predecessor. `build` reads the records that it needs.
+  func rebuild(_ build: (Value) throws(StoreError) -> Value) throws(StoreError) -> Value {
     try reading.withLock { (_) throws(StoreError) in
       if let current { return current }
       let generation = generation
-      var records: [StoredRecord] = []
-      for prefix in prefixes {
-        records += try store.range(RangeOperation(.prefix(prefix))).records.map(StoredRecord.init)
-      }
-      let new = build(last, records)
+      let new = try build(last)
       // The old value may be large, so it is released outside the lock.
       _ = state.withLock { state in
         defer { state = (new, generation) }

@@ -97,8 +97,9 @@ extension KubernetesCall {
     }
   }
 
-  /// Responds with an error `Status`. Callable from any thread.
+  /// Responds with an error `Status`, or restarts a request that used an outdated CRD. Callable from any thread.
   func reject(_ error: APIError) {
+    if let rerun, error == .crdChanged { return responder.execute { rerun(self) } }
     audit?.reject(error)
     var headers: Headers = []
     if let seconds = error.details?.retryAfterSeconds, seconds > 0 {

@@ -24,6 +24,11 @@ final class KubernetesCall: @unchecked Sendable {
   private(set) var hasFormat = false
   /// The resource table that the request uses throughout.
   var served = ResourceTableCache.Version.kubernetes
+  /// The CRD of the requested resource; nil for a built-in one.
+  var crd: CRDRevision?
+  /// Runs the request again with the current CRDs. Nil if it has been restarted too often, or does not depend on a CRD.
+  var rerun: (@Sendable (KubernetesCall) -> Void)?
+  var rerunCount = 0
   /// The resource's deprecation warning, which error responses carry too.
   var deprecation: String?
   private let arrival: MonotonicTime
@@ -111,6 +116,9 @@ final class KubernetesCall: @unchecked Sendable {
   func rejectingErrors(_ body: () throws(APIError) -> Void) {
     do throws(APIError) { try body() } catch { reject(error) }
   }
+
+  /// Throws `crdChanged` if the request's CRD is no longer current. Call it after reading objects.
+  func checkCRD() throws(APIError) { try crd?.check(in: context.member.store) }
 
   // MARK: Waiting
 

@@ -59,6 +59,8 @@ final class KubernetesContext: Sendable {
   let countsQuotas = Atomic<Bool>(false)
   /// Serializes the Service writes that may allocate a ClusterIP or NodePort.
   let serviceLock = KeyedMutex(waitingMax: KubernetesLimits.waitingServiceChanges)
+  /// Serializes the retries of writes that conflict on an object.
+  let objectLocks = KeyedMutex(waitingMax: KubernetesLimits.waitingObjectChanges)
   private let revisionWindow: Duration?
 
   /// The oldest revision that clients may read.
@@ -110,6 +112,12 @@ final class KubernetesContext: Sendable {
     admissionRecords = AdmissionRecordCache(member.store)
     webhooks = WebhookClient(member.store, metrics.webhooks, readers)
     readWebhooks = WebhookClient(member.store, metrics.webhooks, readers)
+    // A watch would stay silent, and its informer outdated, for as long as this member is cut off.
+    member.observeLeader { [streams] hasLeader in
+      streams.refuseWatches(with: hasLeader ? nil : .noLeader)
+      if !hasLeader { streams.endWatches() }
+    }
+    member.observeQuarantine { [streams] in streams.endWatches() }
   }
 
   /// Returns a view of the store with the current resource table. May block on disk I/O.

@@ -54,6 +54,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
     find { outcome in
       if self.isAbandoned.load(ordering: .relaxed) { return }
       self.call.rejectingErrors { () throws(APIError) in
+        try self.call.checkCRD()
         self.records = try outcome.get().filter { self.selector.matches(StoredRecord($0)) }
         self.call.responder.execute { self.deleteNext() }
       }
@@ -87,7 +88,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
         .delete, type: type, version: path.resource.version, namespace: object.namespace,
         name: object.name, body: nil, options: options, kinds: call.kinds, at: .now)
       ObjectTransaction(
-        write, of: type, in: call.context, on: call.threads, noting: call.times
+        write, of: type, definedBy: call.crd, in: call.context, on: call.threads, noting: call.times
       ) { outcome in
         // An object that is already gone counts as deleted.
         if case .failure(let error) = outcome, error.code != 404 { return self.call.reject(error) }

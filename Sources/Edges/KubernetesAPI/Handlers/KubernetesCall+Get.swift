@@ -24,6 +24,7 @@ extension KubernetesCall {
     _ key: Bytes, since requested: Revision?, _ path: ObjectPath, _ type: ResourceType
   ) {
     let (record, revision) = context.member.store.get(key, in: 0..<key.count)
+    do throws(APIError) { try checkCRD() } catch { return reject(error) }
     if let requested, requested > revision {
       return reject(.tooLargeRevision(requested, current: revision))
     }
@@ -46,9 +47,9 @@ extension KubernetesCall {
 
   private func serveFromEngine(_ key: Bytes, _ path: ObjectPath, _ type: ResourceType) {
     rejectingErrors { () throws(APIError) in
-      guard let record = try context.member.store.readRecord(key) else {
-        throw .notFound(type, path.name ?? "")
-      }
+      let record = try context.member.store.readRecord(key)
+      try checkCRD()
+      guard let record else { throw .notFound(type, path.name ?? "") }
       respond(record, path, type)
     }
   }

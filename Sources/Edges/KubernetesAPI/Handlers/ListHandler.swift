@@ -78,6 +78,7 @@ final class ListHandler: Sendable {
       } catch {
         throw APIError(reading: error, isContinuation: options.start != nil)
       }
+      try call.checkCRD()
       let source = RecordSource(.store(cursor), converter)
       if options.limit > 0 {
         ChunkedResponse(

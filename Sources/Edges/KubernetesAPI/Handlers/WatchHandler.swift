@@ -34,13 +34,18 @@ final class WatchHandler: @unchecked Sendable {
   private var endsAfterBatch = false
   /// Whether the last batch was part of a transaction, with more to follow.
   private var isFragment = false
-  /// Whether only some events of a transaction were sent. They share one revision, so a client that resumed from it
-  /// would miss the rest.
-  private var isWithinTransaction = false
+  /// Whether only some of the initial events, or of a transaction's events, were sent. A client that resumed from the last
+  /// one would miss the rest.
+  private var isIncomplete = false
   /// Whether the next progress notification is sent as a bookmark.
   private var owesBookmark = false
   /// Whether the client must be reauthenticated and reauthorized before the next event.
   private var needsRecheck = false
+  /// The ID of the stream's second watch, on the CRD of a custom resource.
+  private var crdWatchID: Int64?
+  private var needsCRDCheck = false
+  /// If the CRD is gone, the revision up to which the deletions of its objects are still sent.
+  private var lastRevision: Revision?
   private var secondsLeft: Double
   private var token: OpenStreams.Token?
 
@@ -76,12 +81,18 @@ final class WatchHandler: @unchecked Sendable {
 
   func start() throws(APIError) {
     call.assertOnLoop()
-    token = try call.context.streams.add { [weak self] in
-      guard let self else { return }
-      call.responder.execute { self.end() }
-    } onRecheck: { [weak self] in
-      guard let self else { return }
-      call.responder.execute { self.recheck() }
+    do throws(APIError) {
+      token = try call.context.streams.add { [weak self] in
+        guard let self else { return }
+        call.responder.execute { self.end() }
+      } onRecheck: { [weak self] in
+        guard let self else { return }
+        call.responder.execute { self.recheck() }
+      }
+    } catch {
+      // A client retries on the same connection, which would never reach a member that has a leader.
+      if error == .noLeader { call.responder.retireConnection() }
+      throw error
     }
     call.responder.onCancel = { self.close() }
     let requested: Revision? =
@@ -90,6 +101,7 @@ final class WatchHandler: @unchecked Sendable {
       case .notOlderThan(let revision), .exactly(let revision): revision
       }
     if options.sendsInitialEvents {
+      isIncomplete = true
       let list: @Sendable () -> Void = { self.call.onReaderThread(in: .bulk) { self.list() } }
       if let requested { call.afterReaching(requested, list) } else { call.afterReadBarrier(list) }
     } else if let requested, requested != .zero {
@@ -119,12 +131,14 @@ final class WatchHandler: @unchecked Sendable {
       do throws(StoreError) { cursor = try store.cursor(RangeOperation(keys)) } catch {
         throw APIError(reading: error)
       }
+      try call.checkCRD()
       let chunks = InitialEventChunks(
         source: RecordSource(.store(cursor), converter), changes: changes,
         marksEnd: options.marksInitialEvents)
       ChunkedResponse(call, chunks) { chunks in
         self.revision = cursor.revision
         self.changes = chunks.changes
+        self.isIncomplete = false
         self.follow()
       }.start()
     } catch { call.reject(error) }
@@ -150,6 +164,10 @@ final class WatchHandler: @unchecked Sendable {
     request.fragment = true
     if case .refused(let reason, _) = stream.create(request) {
       return fail(.badRequest(reason))
+    }
+    if let crd = call.crd {
+      if case .created(let id, _) = stream.create(WatchRequest(KeyRange(crd.key))) { crdWatchID = id }
+      needsCRDCheck = true
     }
     scheduleNext()
     pump()
@@ -195,13 +213,25 @@ final class WatchHandler: @unchecked Sendable {
         deliver([], .zero)
         continue
       }
+      if needsCRDCheck {
+        needsCRDCheck = false
+        convert([])
+        continue
+      }
+      let isDrained = lastRevision.map { call.context.member.watches.published >= $0 }
       switch stream.next(maxBytes: Self.batchBytes, isLast: &isLast) {
-      case .none: return
+      case .none:
+        guard let isDrained, !isReading else { return }
+        if isDrained { return end() }
+        return call.responder.schedule(afterSeconds: ChunkLimits.retrySeconds) { [weak self] in
+          self?.pump()
+        }
+      case .events(let id, _, _, _) where id == crdWatchID: needsCRDCheck = true
       case .events(_, let revision, let events, let isFragment):
         self.isFragment = isFragment
         if !isFragment { self.revision = revision }
         deliver(events, revision)
-        if isLast, !needsRecheck { return }
+        if isLast, !needsRecheck, lastRevision == nil { return }
       case .progress(_, let revision):
         self.revision = max(self.revision, revision)
         if owesBookmark { sendBookmark() }
@@ -276,14 +306,18 @@ final class WatchHandler: @unchecked Sendable {
     }
   }
 
-  /// Converts events to the client's API version, and sends them.
+  /// Converts events to the client's API version, and sends them. Ends the watch if its CRD has changed.
   private func convert(_ events: [WatchEvent]) {
-    if events.isEmpty || !type.isCustom { return send(events) }
+    if !type.isCustom { return send(events) }
     guard let kinds = call.context.kinds.cache.current else {
       return refreshCRDs { self.convert(events) }
     }
-    // End the watch if the CRD's conversion has changed. The client then resumes from its last event.
-    if !hasSameConversion(in: kinds.table) { return end() }
+    if let current = kinds.table.type(group: type.group, plural: type.plural) {
+      // The client resumes from its last event, and then gets objects as the new CRD defines them.
+      if current.specDigest != type.specDigest { return end() }
+    } else if lastRevision == nil {
+      lastRevision = call.context.member.store.currentRevision
+    }
     let visible = VisibleRecords(of: events, needsPrevious: !options.selector.selectsAll)
     guard let converter, visible.records.contains(where: { converter.changes($0.value) }) else {
       return send(events)
@@ -305,13 +339,6 @@ final class WatchHandler: @unchecked Sendable {
       }
     }
     if !isAccepted { retryLater { self.convert(events) } }
-  }
-
-  /// Returns whether the CRD's conversion is unchanged since the watch started.
-  private func hasSameConversion(in kinds: ResourceTable) -> Bool {
-    // If the CRD was deleted, the deletions of its objects are still sent.
-    guard let current = kinds.type(group: type.group, plural: type.plural) else { return true }
-    return current.conversion?.revision == type.conversion?.revision
   }
 
   private func refreshCRDs(then body: @escaping @Sendable () -> Void) {
@@ -355,16 +382,16 @@ final class WatchHandler: @unchecked Sendable {
     call.assertOnLoop()
     do throws(APIError) {
       for piece in try chunks() { call.responder.write(piece) }
-      isWithinTransaction = isFragment
+      isIncomplete = isFragment
     } catch { fail(error) }
   }
 
   // MARK: Ending
 
   private func fail(_ error: APIError) {
-    // A client that resumed in the middle of a transaction would miss the rest, so 410 makes it relist.
-    let reason = isWithinTransaction ? .expiredWatch(revision, oldest: revision.next) : error
-    isWithinTransaction = false
+    // 410 makes the client relist instead of resuming.
+    let reason = isIncomplete ? .expiredWatch(revision, oldest: revision.next) : error
+    isIncomplete = false
     var output: Bytes = []
     changes.writer.appendError(reason, to: &output)
     call.responder.write(output)
@@ -377,8 +404,7 @@ final class WatchHandler: @unchecked Sendable {
       endsAfterBatch = true
       return
     }
-    // Inside a transaction, `fail` sends 410, which makes the client relist.
-    if isWithinTransaction { return fail(.stopping) }
+    if isIncomplete { return fail(.stopping) }
     if call.responder.hasBegun {
       call.responder.end()
     } else {

@@ -15,8 +15,23 @@ struct WriteHandler {
   private let write: WriteRequest
   private let warnings: [String]
 
+  static func start(
+    _ call: KubernetesCall, _ verb: Verb, _ path: ObjectPath, _ type: ResourceType
+  ) throws(APIError) {
+    do throws(APIError) { try WriteHandler(call, verb, path, type).start() } catch {
+      if call.crd == nil { throw error }
+      // A newer CRD, which this member has not applied yet, may allow the body.
+      call.afterReadBarrier {
+        call.rejectingErrors { () throws(APIError) in
+          try call.checkCRD()
+          throw error
+        }
+      }
+    }
+  }
+
   /// Decodes the request's options and body.
-  init(
+  private init(
     _ call: KubernetesCall, _ verb: Verb, _ path: ObjectPath, _ type: ResourceType
   ) throws(APIError) {
     self.call = call
@@ -60,10 +75,10 @@ struct WriteHandler {
   }
 
   /// Admits and commits the write, and then encodes the response.
-  func start() {
+  private func start() {
     let (call, type, version, warnings) = (call, type, version, warnings)
     let transaction = ObjectTransaction(
-      write, of: type, isLong: call.request.body.count > SizeThreshold.inlineWrite,
+      write, of: type, definedBy: call.crd, isLong: call.request.body.count > SizeThreshold.inlineWrite,
       in: call.context, on: call.threads, noting: call.times
     ) { outcome in
       let respond: @Sendable () -> Void = {

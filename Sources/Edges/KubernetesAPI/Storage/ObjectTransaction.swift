@@ -32,6 +32,8 @@ final class ObjectTransaction: @unchecked Sendable {
 
   private let context: KubernetesContext
   private let type: ResourceType
+  /// The CRD of a custom resource. The write fails with `crdChanged` unless it is still current at the commit.
+  private let crd: CRDRevision?
   private var write: WriteRequest
   private var attempts = 0
   /// Whether the request is too large to process on an event loop, regardless of the stored object's size.
@@ -45,18 +47,21 @@ final class ObjectTransaction: @unchecked Sendable {
   /// Whether this is a retry that may bypass the storage quota, because the write is part of a deletion.
   private var isCleanup = false
   private var holdsServiceLock = false
+  private var holdsObjectLock = false
   /// The namespace whose quota lock this write holds, if any.
   private var quotaNamespace: String?
-  /// When waiting for a lock times out.
+  /// When waiting for a lock, or retrying after conflicts, times out.
   private lazy var deadline = ContinuousClock.now + Self.waitTimeout
   /// The deadline for all webhooks of this write. Nil until the first one is called.
   private var webhookDeadline: ContinuousClock.Instant?
   /// The memory budget for this write's webhook requests and responses.
   private lazy var webhookMemory = context.webhooks.share()
 
-  /// The maximum number of attempts of a write that keeps conflicting.
+  /// The maximum number of attempts to generate a name that is not in use.
   private static let attemptsMax = 64
-  /// How long a write may wait for a lock. It equals kube-apiserver's request timeout.
+  /// The number of conflicts after which a write queues with the other retries for its object.
+  private static let conflictsBeforeQueueing = 2
+  /// How long a write may wait for locks and retry. It equals kube-apiserver's request timeout.
   private static let waitTimeout = Duration.seconds(60)
   /// The maximum number of attempts of a quota recount. It is low, because a recount blocks all creates in the
   /// namespace.
@@ -65,7 +70,7 @@ final class ObjectTransaction: @unchecked Sendable {
   /// - Parameter isLong: whether the request is too large for an event loop.
   /// - Parameter completion: called once, on either of the `threads`.
   init(
-    _ write: WriteRequest, of type: ResourceType, isLong: Bool = false,
+    _ write: WriteRequest, of type: ResourceType, definedBy crd: CRDRevision? = nil, isLong: Bool = false,
     in context: KubernetesContext, on threads: Threads, noting times: RequestTimes? = nil,
     completion: @escaping (Outcome) -> Void
   ) {
@@ -74,6 +79,7 @@ final class ObjectTransaction: @unchecked Sendable {
     self.isLong = isLong
     needsAllocator = write.needsAllocator
     self.type = type
+    self.crd = crd
     self.context = context
     self.threads = threads
     self.times = times
@@ -147,11 +153,15 @@ final class ObjectTransaction: @unchecked Sendable {
   private func releaseLocks() {
     if holdsServiceLock { context.serviceLock.unlock() }
     holdsServiceLock = false
+    if holdsObjectLock { context.objectLocks.unlock(for: objectLockName) }
+    holdsObjectLock = false
     guard let namespace = quotaNamespace else { return }
     quotaNamespace = nil
     write.quotas = nil
     context.quotas.locks.unlock(for: namespace)
   }
+
+  private var objectLockName: String { String(decoding: write.key, as: UTF8.self) }
 
   private func attempt(_ current: Current) {
     write.quotas = nil
@@ -247,6 +257,7 @@ final class ObjectTransaction: @unchecked Sendable {
       return threads.execute { self.begin() }
     }
     do throws(APIError) {
+      try crd?.check(in: context.member.store)
       if quotaNamespace != nil, write.quotas == nil {
         write.quotas = try context.quotas(for: write)
       }
@@ -274,7 +285,7 @@ final class ObjectTransaction: @unchecked Sendable {
       webhookDeadline ?? ContinuousClock.now + .seconds(KubernetesLimits.webhookSeconds)
     webhookDeadline = deadline
     let rest = deadline - ContinuousClock.now
-    if rest <= .zero { return completion(.failure(.webhookTimeout)) }
+    if rest <= .zero { return completion(.failure(.requestTimeout)) }
     let (startTime, seconds) = (RequestTimes.now, rest / .seconds(1))
     do throws(APIError) {
       if let conversion = plan.conversion {
@@ -320,6 +331,7 @@ final class ObjectTransaction: @unchecked Sendable {
       case .holding(let value): Comparison(KeyRange(key), .equal, .value(value))
       }
     }
+    if let crd { transaction.comparisons.append(crd.comparison) }
     transaction.success = changes.writes.map { key, value in
       value.map { .put(PutOperation(key: key, value: $0)) }
         ?? .deleteRange(DeleteRangeOperation(KeyRange(key)))
@@ -341,11 +353,23 @@ final class ObjectTransaction: @unchecked Sendable {
     if releasesLock { context.serviceLock.unlock() }
   }
 
-  private var hasExhaustedRetries: Bool {
-    if write.isQuotaRecount { return attempts >= Self.recountsMax }
-    // Many writes on other members may compete for the same quota, so such a write retries until its deadline.
-    let canKeepRetrying = quotaNamespace != nil && ContinuousClock.now < deadline
-    return attempts >= Self.attemptsMax && !canKeepRetrying
+  /// Plans again after a conflict, until the deadline.
+  private func retry(with current: StoredRecord?) {
+    write.conflictCount += 1
+    if write.isQuotaRecount, attempts >= Self.recountsMax {
+      return end(.failure(.conflict(type, write.name, "the quota's usage keeps changing")))
+    }
+    if ContinuousClock.now > deadline { return end(.failure(.requestTimeout)) }
+    // Of n concurrent attempts only one succeeds, so unqueued retries would cost n² proposals. A write that holds a quota
+    // lock is serialized already, and must not wait here: the holder of the object's lock may wait for the quota lock.
+    if write.conflictCount < Self.conflictsBeforeQueueing || holdsObjectLock || quotaNamespace != nil {
+      return begin(.found(current))
+    }
+    acquire(in: context.objectLocks, for: objectLockName) {
+      self.holdsObjectLock = true
+    } then: {
+      self.begin()
+    }
   }
 
   /// Handles a proposal's result. `number` is the write's reservation ID in the `ServiceIndex`, if any.
@@ -364,22 +388,18 @@ final class ObjectTransaction: @unchecked Sendable {
       if NodeIndex.follows(type) { context.nodes?.noteChange(at: done.revision) }
       end(.success((plan, done.revision)))
     case .success(.store(.transaction(let done))):
-      write.conflictCount += 1
-      if hasExhaustedRetries {
-        return end(
-          .failure(
-            .conflict(
-              type, write.name, "others changed it \(attempts) times meanwhile; try again")))
-      }
       guard case .range(let range)? = done.steps.first else {
         fatalError("a failed transaction returned no range")
       }
-      begin(.found(range.records.first.map(StoredRecord.init)))
+      retry(with: range.records.first.map(StoredRecord.init))
     case .success(let other): fatalError("a transaction returned \(other)")
     case .failure(.noSpace):
       guard !isCleanup, context.member.level >= .timelines, write.isPartOfDeletion(of: current)
       else { return end(.failure(.storeFull(context.member))) }
       isCleanup = true
+      begin()
+    case .failure(.requestTooLarge) where write.canDropManagedFields:
+      write.dropManagedFields()
       begin()
     case .failure(let error): end(.failure(APIError(error)))
     }

@@ -17,6 +17,13 @@ extension APIError {
   /// relist.
   static let stopping = retryable(503, "ServiceUnavailable", "the server stops")
 
+  /// The error for a request whose CRD is outdated. Clients only get it if restarting the request does not help.
+  static let crdChanged = retryable(
+    503, "ServiceUnavailable", "the CustomResourceDefinition has changed during the request")
+
+  /// The error for a new watch on a member that is cut off from the majority.
+  static let noLeader = retryable(503, "ServiceUnavailable", "etcdserver: no leader")
+
   /// The error for a full queue or a reached concurrency limit.
   static let tooManyRequests = retryable(
     429, "TooManyRequests", "the server has received too many requests; try again later")
@@ -28,8 +35,8 @@ extension APIError {
     return APIError(code, reason, message, details)
   }
 
-  /// The error for admission webhooks that exceed the request's timeout.
-  static let webhookTimeout = APIError(
+  /// The error for a write that exceeds its timeout, because of webhooks or conflicts.
+  static let requestTimeout = APIError(
     504, "Timeout",
     "Timeout: request did not complete within requested timeout - context deadline exceeded",
     Details())

@@ -16,6 +16,8 @@ public enum KubernetesLimits {
   public static let waitingServiceChanges = 4_096
   /// The maximum number of writes in one namespace waiting for quota admission. More get 429.
   public static let waitingQuotaChanges = 4_096
+  /// The maximum number of writes of one object waiting to retry after conflicts. More get 429.
+  public static let waitingObjectChanges = 4_096
   /// The maximum number of objects in one page of a paginated list.
   public static let listPageObjects: Int64 = 10_000
   /// The maximum stored size of the objects in one page.

@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Primitives
 internal import Synchronization
 
-/// Tracks the open watches and streamed lists, so that shutdown can end them before the store closes.
+/// Tracks the open watches and streamed lists, so that they can be ended when the member stops or is cut off.
 final class OpenStreams: Sendable {
   typealias Token = UInt64
 
@@ -15,6 +15,7 @@ final class OpenStreams: Sendable {
     var open: [Token: Stream] = [:]
     var last: Token = 0
     var isClosed = false
+    var watchRefusal: APIError?
   }
 
   private let state = Mutex(State())
@@ -26,12 +27,13 @@ final class OpenStreams: Sendable {
 
   /// Registers a stream. Both closures may be called on any thread.
   /// - Parameter onRecheck: ends the stream if its client is no longer authorized. Nil for a short-lived stream.
-  /// - Throws: if the server is shutting down, or has too many streams.
+  /// - Throws: if the server is shutting down, refuses watches, or has too many streams.
   func add(
     _ end: @escaping @Sendable () -> Void, onRecheck: (@Sendable () -> Void)? = nil
   ) throws(APIError) -> Token {
     try state.withLock { (state) throws(APIError) in
       if state.isClosed { throw .stopping }
+      if onRecheck != nil, let refusal = state.watchRefusal { throw refusal }
       if state.open.count >= KubernetesLimits.openObjectStreams { throw .tooManyRequests }
       state.last += 1
       state.open[state.last] = Stream(end: end, onRecheck: onRecheck)
@@ -47,6 +49,15 @@ final class OpenStreams: Sendable {
   /// Makes all watches recheck their clients' credentials and permissions.
   func recheckAll() {
     for stream in state.withLock({ Array($0.open.values) }) { stream.onRecheck?() }
+  }
+
+  /// Sets the error with which new watches are rejected; nil accepts them again.
+  func refuseWatches(with error: APIError?) { state.withLock { $0.watchRefusal = error } }
+
+  func endWatches() {
+    for stream in state.withLock({ Array($0.open.values) }) where stream.onRecheck != nil {
+      stream.end()
+    }
   }
 
   /// Ends all streams, and rejects new ones.

@@ -8,8 +8,6 @@ public struct ConversionWebhook: Hashable, Sendable {
   public let client: Value
   /// The supported versions of `ConversionReview`, in order of preference.
   public let reviewVersions: [String]
-  /// Identifies the revision of the CRD's spec, because conversion results also depend on its schemas.
-  public let revision: String
 
   /// Reads a v1 or v1beta1 CRD; nil unless its conversion strategy is `Webhook`.
   init?(crd: Value) {
@@ -20,8 +18,5 @@ public struct ConversionWebhook: Hashable, Sendable {
     let versions =
       webhook?["conversionReviewVersions"] ?? conversion?["conversionReviewVersions"]
     reviewVersions = (versions?.elements ?? []).compactMap(\.text)
-    let metadata = crd["metadata"]
-    revision =
-      "\(metadata?["uid"]?.text ?? "")/\(metadata?["generation"]?.integerValue ?? 0)"
   }
 }

@@ -9,7 +9,7 @@ public struct ResourceTable: Equatable, Sendable {
     var types: [ResourceType] = []
     var schema = Schema.kubernetes
     var byKind: [GroupKind: Int] = [:]
-    var byName: [String: Int] = [:]
+    var byGroup: [String: [Int]] = [:]
     var byResource: [GroupResource: Int] = [:]
     var byStoragePath: [String: Int] = [:]
   }
@@ -38,6 +38,10 @@ public struct ResourceTable: Equatable, Sendable {
   public var types: [ResourceType] { shared.contents.types }
   public var schema: Schema { shared.contents.schema }
 
+  public func types(inGroup group: String) -> [ResourceType] {
+    shared.contents.byGroup[group]?.map { types[$0] } ?? []
+  }
+
   /// The table of built-in kinds. Cost: built once, about 2 ms including the schema.
   public static let kubernetes = ResourceTable()
 
@@ -55,6 +59,14 @@ public struct ResourceTable: Equatable, Sendable {
       contents.types[index].versions.sort(by: Self.isPreferred)
     }
     shared = Shared(contents)
+  }
+
+  /// Creates a table of the built-in and the given custom types. It compiles no schema, so it is cheap for many CRDs.
+  /// - Parameter custom: types that overlap no built-in resource. Of two with the same kind, the first is served.
+  public init(adding custom: [ResourceType]) {
+    self = .kubernetes
+    if custom.isEmpty { return }
+    change { contents in for type in custom { contents.define(type) } }
   }
 
   /// Orders versions: stable before beta before alpha, higher numbers first, and other names last, alphabetically.
@@ -82,7 +94,7 @@ public struct ResourceTable: Equatable, Sendable {
     guard let type = ResourceType(crd: crd),
       Self.builtInType(group: type.group, plural: type.plural) == nil
     else { return nil }
-    return change { $0.define(type, crd) }
+    return change { $0.define(type) } ? type : nil
   }
 
   /// Returns the built-in resource whose keys or URL path a custom resource of this name would share.
@@ -130,18 +142,21 @@ public struct ResourceTable: Equatable, Sendable {
   }
 
   /// Resolves a resource name as kubectl does: a plural, singular, kind or short name, optionally followed by `.group`
-  /// or `.version.group`. Case is ignored.
+  /// or `.version.group`. Case is ignored, and the first matching type wins. Cost: linear in the number of types.
   public func type(named word: String) -> ResourceType? {
-    let word = word.lowercased()
-    if let index = shared.contents.byName[word] { return types[index] }
-    let parts = word.split(separator: ".", maxSplits: 2, omittingEmptySubsequences: false)
-    guard parts.count >= 2 else { return nil }
-    let group = parts.count == 3 ? String(parts[2]) : ""
-    let name = group.isEmpty ? String(parts[0]) : "\(parts[0]).\(group)"
-    guard let index = shared.contents.byName[name], types[index].group == group,
-      types[index].versions.contains(String(parts[1]))
-    else { return nil }
-    return types[index]
+    let parts = word.lowercased().split(separator: ".", omittingEmptySubsequences: false)
+      .map(String.init)
+    guard let name = parts.first else { return nil }
+    func isNamed(_ type: ResourceType) -> Bool {
+      type.plural == name || type.singular == name || type.shortNames.contains(name)
+        || type.kind.lowercased() == name
+    }
+    if parts.count == 1 { return types.first(where: isNamed) }
+    func type(in group: ArraySlice<String>) -> ResourceType? {
+      types(inGroup: group.joined(separator: ".")).first(where: isNamed)
+    }
+    return type(in: parts[1...])
+      ?? type(in: parts[2...]).flatMap { $0.versions.contains(parts[1]) ? $0 : nil }
   }
 
   /// Splits an `apiVersion`. The group is empty if there is no slash.
@@ -185,7 +200,7 @@ public struct ResourceTable: Equatable, Sendable {
 }
 
 extension ResourceTable.Contents {
-  /// Adds a type, or another version of an existing type. If two types share a name, it resolves to the first.
+  /// Adds a type, or another version of an existing type.
   fileprivate mutating func add(_ type: ResourceType) {
     if let index = byKind[GroupKind(group: type.group, kind: type.kind)] {
       types[index].versions += type.versions
@@ -198,29 +213,21 @@ extension ResourceTable.Contents {
     let resource = GroupResource(group: type.group, plural: type.plural)
     if byResource[resource] == nil { byResource[resource] = index }
     if byStoragePath[type.storagePath] == nil { byStoragePath[type.storagePath] = index }
-    var names = [type.plural, type.singular, type.kind.lowercased()] + type.shortNames
-    names += names.map { "\($0).\(type.group)" }
-    for name in names where byName[name] == nil { byName[name] = index }
+    byGroup[type.group, default: []].append(index)
   }
 
-  fileprivate mutating func define(_ type: ResourceType, _ crd: Value) -> ResourceType? {
+  /// Adds or replaces a custom type. Returns false if another resource has its kind.
+  @discardableResult
+  fileprivate mutating func define(_ type: ResourceType) -> Bool {
     if let index = byKind[GroupKind(group: type.group, kind: type.kind)] {
       // Another CRD that claims this kind stores its objects under other keys, so it must not be replaced.
-      guard types[index].isCustom, types[index].storagePath == type.storagePath else { return nil }
+      guard types[index].isCustom, types[index].storagePath == type.storagePath else { return false }
       types[index] = type
-      byResource[GroupResource(group: type.group, plural: type.plural)] = index
-      byStoragePath[type.storagePath] = index
     } else {
       add(type)
     }
-    schema.define(crd)
-    guard let index = byKind[GroupKind(group: type.group, kind: type.kind)] else { return type }
-    let versions = crd.list("spec", "versions").compactMap { $0["name"]?.text } + type.versions
-    let schemas = versions.map(type.apiVersion).compactMap { apiVersion in
-      schema.type(apiVersion: apiVersion, kind: type.kind).map { (apiVersion, $0) }
-    }
-    types[index].schemas = Dictionary(schemas) { first, _ in first }
-    return types[index]
+    schema.define(type.schemas.values)
+    return true
   }
 }
 

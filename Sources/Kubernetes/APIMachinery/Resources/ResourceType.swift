@@ -1,3 +1,4 @@
+internal import Certificates
 public import Documents
 public import Primitives
 
@@ -26,6 +27,8 @@ public struct ResourceType: Hashable, Sendable {
     var conversion: ConversionWebhook?
     var schemas: [String: SchemaType] = [:]
     var customScales: [String: ScalePaths] = [:]
+    var deprecations: [String: String] = [:]
+    var specDigest: Bytes = []
   }
 
   /// Immutable shared storage, because types are copied with every request and rarely modified.
@@ -104,10 +107,9 @@ public struct ResourceType: Hashable, Sendable {
   /// The CRD's conversion webhook; nil if all versions have the same fields.
   public var conversion: ConversionWebhook? { shared.contents.conversion }
   /// The schema of each `apiVersion` of a CRD, served or not, because objects may still be stored in any of them.
-  public internal(set) var schemas: [String: SchemaType] {
-    get { shared.contents.schemas }
-    set { change { $0.schemas = newValue } }
-  }
+  public var schemas: [String: SchemaType] { shared.contents.schemas }
+  /// Identifies everything in the CRD that affects how objects are served; empty for built-in resources.
+  public var specDigest: Bytes { shared.contents.specDigest }
   private var customScales: [String: ScalePaths] { shared.contents.customScales }
 
   public static let root = "/registry/"
@@ -121,6 +123,9 @@ public struct ResourceType: Hashable, Sendable {
   public func isServed(_ version: String) -> Bool {
     isCustom ? versions.contains(version) : columns[version] != nil
   }
+
+  /// Returns the warning for a version that the CRD marks as deprecated.
+  public func deprecation(of version: String) -> String? { shared.contents.deprecations[version] }
 
   /// Returns the CRD's `selectableFields`, which field selectors may use besides the name and namespace.
   public func selectableFields(in version: String) -> [String] { customSelectors[version] ?? [] }
@@ -185,6 +190,11 @@ public struct ResourceType: Hashable, Sendable {
     return String(validating: parts[0], as: UTF8.self).map { ($0, name) }
   }
 
+  /// Returns the `specDigest` of a CRD's type, at a small part of the cost of creating the type.
+  public static func specDigest(of crd: Value) -> Bytes {
+    sha256(Bytes(crd.text("metadata", "uid").utf8) + (crd["spec"]?.json ?? []))
+  }
+
   /// Creates the type that a CRD declares; nil if the CRD lacks a group, kind, plural or served version.
   public init?(crd: Value) {
     guard let spec = crd["spec"], let group = spec["group"]?.text,
@@ -230,6 +240,9 @@ public struct ResourceType: Hashable, Sendable {
     for version in versions {
       contents.columns[version] = CustomSchema.columns(of: crd, version: version)
     }
+    for (kind, schema) in CustomSchema.types(of: crd) { contents.schemas[kind.apiVersion] = schema }
+    contents.deprecations = VersionDeprecation.warnings(in: spec)
+    contents.specDigest = Self.specDigest(of: crd)
     shared = Shared(contents)
   }
 

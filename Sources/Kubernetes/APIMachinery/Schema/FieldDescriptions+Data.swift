@@ -1,19 +1,19 @@
 extension FieldDescriptions {
-  /// A line for each type, named by the end of its full name, and behind it an indented one for each of its fields. Only of
-  /// kinds, and of types that many others use, the line says what they are: else the field does. What is said of `*` holds for
-  /// the fields of all kinds.
+  /// One line for each type, named by the end of its full name, and an indented line for each of its fields. Only kinds and
+  /// widely used types have a description of their own. The fields of `*` are those of all kinds. Kubernetes' conformance tests
+  /// match the first words for `apiVersion`, `metadata` and `creationTimestamp`.
   static let data = """
     * An object.
-     apiVersion The group and version of the kind, such as apps/v1.
+     apiVersion APIVersion defines the API group and version of the object, such as apps/v1.
      kind What the object is, such as Pod.
-     metadata The name, labels and annotations of the object.
+     metadata Standard object's metadata: its name, labels and annotations.
      spec The desired state of the object.
      status The current state of the object. Controllers write it.
     meta.v1.ObjectMeta
      annotations Notes for people and programs. Selectors do not use them.
-     creationTimestamp When the object was created. The server sets it.
+     creationTimestamp CreationTimestamp is a timestamp that the server sets when it creates the object.
      deletionGracePeriodSeconds Seconds between the request to delete the object and its end.
-     deletionTimestamp When the object will be gone. It is set when somebody deletes the object.
+     deletionTimestamp When the object will be gone. A delete request sets it.
      finalizers Programs with work to do before the object can be deleted. Each removes its own entry.
      generateName The beginning of the name. The server adds the rest, if there is no name.
      generation Counts the changes of the spec.

@@ -1,5 +1,3 @@
-public import Documents
-
 /// The schemas of all kinds: the built-in ones and those that CRDs add.
 public struct Schema: Equatable, Sendable {
   private var custom: [GroupVersionKind: SchemaType] = [:]
@@ -30,11 +28,10 @@ public struct Schema: Equatable, Sendable {
     KubernetesSchema.shared.types.indices.map(SchemaType.init(kubernetes:))
   }
 
-  /// Adds or replaces the type of each version of a CRD. Built-in kinds cannot be redefined.
-  public mutating func define(_ crd: Value) {
-    for (kind, type) in CustomSchema.types(of: crd)
-    where KubernetesSchema.shared.kinds[kind] == nil {
-      custom[kind] = type
+  /// Adds or replaces the schema of each version of a custom resource. Built-in kinds cannot be redefined.
+  mutating func define(_ versions: some Sequence<SchemaType>) {
+    for schema in versions {
+      if let kind = schema.kind, KubernetesSchema.shared.kinds[kind] == nil { custom[kind] = schema }
     }
   }
 }

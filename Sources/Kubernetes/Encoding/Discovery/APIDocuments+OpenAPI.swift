@@ -36,70 +36,70 @@ extension APIDocuments {
   ) throws(APIError) -> DocumentResponse {
     switch document {
     case .openAPIv3(let path):
-      guard let value = openAPIv3(path) else { throw .unknownResource }
-      return DocumentResponse(value.json, contentType: "application/json")
-    case .openAPIv3Paths:
-      var paths = Value.Object()
-      for path in openAPIPaths {
-        paths[path] = .object([
-          "serverRelativeURL": .string("/openapi/v3/\(path)?hash=\(mark(ofOpenAPI: path))")
-        ])
+      let parts = path.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+      var all = Self.builtInPaths.contains(path) ? [builtIn([path], named: path, as: .v3)] : []
+      if parts.count == 3, parts[0] == "apis" {
+        all += table.types(inGroup: parts[1]).filter { $0.isCustom && $0.isServed(parts[2]) }
+          .map { fragment(of: $0, parts[2], as: .v3) }
       }
-      // kube-apiserver serves this index as plain text.
+      if all.isEmpty { throw .unknownResource }
       return DocumentResponse(
-        Value.object(["paths": .object(paths)]).json, contentType: "text/plain; charset=utf-8")
+        OpenAPIFragment.document(of: all, as: .v3), contentType: "application/json")
+    case .openAPIv3Paths:
+      fragments.removeFragments(notIn: table)
+      // kube-apiserver serves this index as plain text.
+      return DocumentResponse(index.json, contentType: "text/plain; charset=utf-8")
     default:
-      let value = openAPIv2
-      if Self.wantsMessage(accept) {
-        return DocumentResponse(OpenAPIMessage.encoded(value), contentType: Self.messageType)
+      fragments.removeFragments(notIn: table)
+      let format: OpenAPIFormat = Self.wantsMessage(accept) ? .v2Protobuf : .v2
+      var all = [builtIn(Self.builtInPaths, named: "", as: format)]
+      for type in table.types where type.isCustom {
+        all += type.versions.map { fragment(of: type, $0, as: format) }
       }
-      return DocumentResponse(value.json, contentType: "application/json")
+      return DocumentResponse(
+        OpenAPIFragment.document(of: all, as: format),
+        contentType: format == .v2 ? "application/json" : Self.messageType)
     }
   }
 
-  /// The paths that each have an OpenAPI v3 document.
-  private var openAPIPaths: [String] {
-    var paths = ["api", "api/v1", "apis", "version"]
-    for group in table.servedGroups {
-      // The group of a CRD has documents only for its versions.
-      if table.type(ofGroup: group.name)?.isCustom != true { paths.append("apis/\(group.name)") }
-      paths += group.versions.map { "apis/\(group.name)/\($0)" }
+  private func builtIn(_ paths: [String], named name: String, as format: OpenAPIFormat) -> OpenAPIFragment {
+    fragments.fragment(.init(format: format, name: name)) { document in
+      for path in paths { Self.add(path, to: &document) }
     }
-    return paths
   }
 
-  /// Returns a hash that changes whenever a path's document does, without generating the document.
-  private func mark(ofOpenAPI path: String) -> String {
-    var text = "\(Version.keelson) \(Schema.release) \(path)"
-    let parts = path.split(separator: "/").map(String.init)
-    if parts.count == 3 {
-      for resource in table.served(group: parts[1], version: parts[2])
-      where resource.type?.isCustom == true {
-        text += " \(resource)"
-        if let schema = table.schema.type(resource.kind)?.openAPI {
-          text += schema.jsonText
-        }
+  private func fragment(of type: ResourceType, _ version: String, as format: OpenAPIFormat) -> OpenAPIFragment {
+    fragments.fragment(.init(format: format, name: version, specDigest: type.specDigest)) {
+      $0.add(type, version: version)
+    }
+  }
+
+  /// The paths that have an OpenAPI v3 document without any CRD.
+  private static let builtInPaths =
+    ["api", "api/v1", "apis", "version"]
+    + ResourceTable.kubernetes.servedGroups.flatMap { group in
+      ["apis/\(group.name)"] + group.versions.map { "apis/\(group.name)/\($0)" }
+    }
+
+  /// The URLs of the v3 documents, each with a hash that changes whenever the document does.
+  private var index: Value {
+    var digests = Dictionary(uniqueKeysWithValues: Self.builtInPaths.map { ($0, Bytes()) })
+    for type in table.types where type.isCustom {
+      for version in type.versions {
+        digests["apis/" + type.apiVersion(version), default: []] += type.specDigest
       }
     }
-    return DocumentResponse.hash(Bytes(text.utf8))
+    let paths = digests.map { path, digest in
+      let hash = DocumentResponse.hash("\(Version.keelson) \(Schema.release) \(path)".utf8 + digest)
+      return Value.Object.Member(
+        path, .object(["serverRelativeURL": .string("/openapi/v3/\(path)?hash=\(hash)")]))
+    }
+    return .object(["paths": .object(Value.Object(unordered: paths) ?? Value.Object())])
   }
 
   private static let meta = "io.k8s.apimachinery.pkg.apis.meta.v1."
 
-  private func openAPIv3(_ path: String) -> Value? {
-    guard openAPIPaths.contains(path) else { return nil }
-    var document = OpenAPIDocument(.v3, table)
-    add(path, to: &document)
-    return document.finish()
-  }
-
-  private var openAPIv2: Value {
-    var document = OpenAPIDocument(.v2, table)
-    for path in openAPIPaths { add(path, to: &document) }
-    return document.finish()
-  }
-
-  private func add(_ path: String, to document: inout OpenAPIDocument) {
+  private static func add(_ path: String, to document: inout OpenAPIDocument) {
     let parts = path.split(separator: "/").map(String.init)
     switch (parts[0], parts.count) {
     case ("api", 1):
@@ -110,8 +110,10 @@ extension APIDocuments {
       document.addDocument(
         "/apis/", Self.meta + "APIGroupList", tag: "apis", identifier: "getAPIVersions")
     case ("apis", 2):
-      let resource = table.served(group: parts[1], version: table.versions(ofGroup: parts[1])).first
-      guard let resource else { return }
+      let table = ResourceTable.kubernetes
+      guard let version = table.servedGroups.first(where: { $0.name == parts[1] })?.versions.first,
+        let resource = table.served(group: parts[1], version: version).first
+      else { return }
       let entry = OpenAPIPaths.Entry(path: "", resource: resource, operations: [])
       let tag = String(entry.tag.prefix { $0 != "_" })
       document.addDocument(
@@ -123,15 +125,5 @@ extension APIDocuments {
         "/version/", "io.k8s.apimachinery.pkg.version.Info", tag: "version",
         identifier: "getCodeVersion", isJSONOnly: true)
     }
-  }
-}
-
-extension ResourceTable {
-  fileprivate func type(ofGroup group: String) -> ResourceType? {
-    types.first { $0.group == group }
-  }
-
-  fileprivate func versions(ofGroup group: String) -> String {
-    servedGroups.first { $0.name == group }?.versions.first ?? ""
   }
 }

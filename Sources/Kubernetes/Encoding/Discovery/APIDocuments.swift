@@ -7,12 +7,14 @@ internal import Serialization
 /// Generates the discovery, version and OpenAPI documents.
 public struct APIDocuments: Sendable {
   let table: ResourceTable
+  let fragments: OpenAPIFragmentCache
   private let serverAddress: String
   private let otherPaths: [String]
 
   /// Creates the generator. `serverAddress` is the server's `HOST:PORT` for clients, and `otherPaths` are further paths
   /// to list at `/`, such as `/healthz`.
-  public init(_ table: ResourceTable, serverAddress: String, otherPaths: [String] = []) {
+  public init(_ table: ResourceTable, serverAddress: String, otherPaths: [String] = [], fragments: OpenAPIFragmentCache = OpenAPIFragmentCache()) {
+    self.fragments = fragments
     self.table = table
     self.serverAddress = serverAddress
     self.otherPaths = otherPaths

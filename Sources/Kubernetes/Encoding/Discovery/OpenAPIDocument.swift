@@ -4,10 +4,9 @@ internal import Kinds
 internal import Primitives
 internal import Requests
 
-/// Builds an OpenAPI v2 or v3 document.
+/// Builds the paths and schemas of an OpenAPI v2 or v3 document.
 struct OpenAPIDocument {
   private let specVersion: OpenAPISchemas.SpecVersion
-  private let table: ResourceTable
   private var schemas: OpenAPISchemas
   private var paths: [Value.Object.Member] = []
 
@@ -15,9 +14,8 @@ struct OpenAPIDocument {
   private static let media = ["application/json", "application/yaml"]
   private static let protobuf = "application/vnd.kubernetes.protobuf"
 
-  init(_ specVersion: OpenAPISchemas.SpecVersion, _ table: ResourceTable) {
+  init(_ specVersion: OpenAPISchemas.SpecVersion) {
     self.specVersion = specVersion
-    self.table = table
     schemas = OpenAPISchemas(specVersion)
   }
 
@@ -35,15 +33,24 @@ struct OpenAPIDocument {
     paths.append(.init(path, .object(["get": .object(operation)])))
   }
 
-  /// Adds all paths of a group version.
+  /// Adds all paths of a built-in group version.
   mutating func add(group: String, version: String) {
-    let all = OpenAPIPaths(table: table, group: group, version: version)
+    let all = OpenAPIPaths(resources: ResourceTable.kubernetes.served(group: group, version: version))
     let entries = all.entries
     guard let first = entries.first else { return }
     let name = first.tag.split(separator: "_").map { $0.prefix(1).uppercased() + $0.dropFirst() }
     addDocument(
       all.root + "/", Self.meta + "APIResourceList", tag: first.tag,
       identifier: "get\(name.joined())APIResources")
+    add(entries)
+  }
+
+  /// Adds the paths of one version of a custom resource.
+  mutating func add(_ type: ResourceType, version: String) {
+    add(OpenAPIPaths(resources: type.served(in: version)).entries)
+  }
+
+  private mutating func add(_ entries: [OpenAPIPaths.Entry]) {
     for entry in entries {
       var item: Value.Object = [
         "parameters": .array(entry.parameters.map { $0.value(specVersion) })
@@ -113,8 +120,7 @@ struct OpenAPIDocument {
     case .common(let name): return schemas.reference(named: Self.meta + name)
     case .kind, .list:
       if let type = entry.resource.type, type.isCustom, kind.kind == type.kind {
-        return schemas.reference(
-          type, entry.resource.version, isList: content == .list, table.schema)
+        return schemas.reference(type, entry.resource.version, isList: content == .list)
       }
       let name = kind.kind + (content == .list ? "List" : "")
       guard let type = Schema.kubernetes.type(apiVersion: kind.apiVersion, kind: name) else {
@@ -145,26 +151,7 @@ struct OpenAPIDocument {
     return .object(responses)
   }
 
-  mutating func finish() -> Value {
-    let release = Schema.release.split(separator: ".").prefix(2).joined(separator: ".")
-    let security = Value.object([
-      "BearerToken": .object(["in": "header", "name": "authorization", "type": "apiKey"])
-    ])
-    var document: Value.Object = [
-      "info": .object(["title": "Kubernetes", "version": .string(release)]),
-      "paths": Value.Object(unordered: paths).map(Value.object) ?? .emptyObject,
-    ]
-    if specVersion == .v2 {
-      document["swagger"] = "2.0"
-      document["definitions"] = schemas.finish()
-      document["security"] = .array([.object(["BearerToken": .array([])])])
-      document["securityDefinitions"] = security
-    } else {
-      document["openapi"] = "3.0.0"
-      document["components"] = .object([
-        "schemas": schemas.finish(), "securitySchemes": security,
-      ])
-    }
-    return .object(document)
+  mutating func finish(as format: OpenAPIFormat) -> OpenAPIFragment {
+    OpenAPIFragment(paths: paths, schemas: schemas.finish(), as: format)
   }
 }

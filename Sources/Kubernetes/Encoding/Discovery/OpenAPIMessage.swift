@@ -29,7 +29,29 @@ enum OpenAPIMessage {
     case additional, items
   }
 
-  static func encoded(_ document: Value) -> Bytes { encoded(document, .document) }
+  /// Encodes a document from the results of `entry`, and its other members in `head`.
+  static func document(_ head: Value, paths: [Bytes], definitions: [Bytes]) -> Bytes {
+    var output = encoded(head, .document)
+    for (number, entries) in [(UInt8(8), paths), (9, definitions)] {
+      output += tag(number, 2)
+      output.appendVarint(UInt64(entries.reduce(0) { $0 + $1.count }))
+      for entry in entries { output += entry }
+    }
+    return output
+  }
+
+  /// Encodes one member of `paths` or `definitions`.
+  static func entry(_ member: Value.Object.Member, isPath: Bool) -> Bytes {
+    isPath ? entry(2, member, .path) : entry(1, member, .schema)
+  }
+
+  private static func entry(_ number: UInt8, _ member: Value.Object.Member, _ message: Message) -> Bytes {
+    var (named, output): (Bytes, Bytes) = ([], [])
+    append(1, Bytes(member.name.utf8), to: &named)
+    append(2, encoded(member.value, message), to: &named)
+    append(number, named, to: &output)
+    return output
+  }
 
   private static func encoded(_ value: Value, _ message: Message) -> Bytes {
     var output: Bytes = []
@@ -103,14 +125,7 @@ enum OpenAPIMessage {
         append(number, encoded(element, message), to: &output)
       }
     case .named(let number, let inner, let message):
-      var list: Bytes = []
-      for member in value.object?.members ?? [] {
-        var named: Bytes = []
-        append(1, Bytes(member.name.utf8), to: &named)
-        append(2, encoded(member.value, message), to: &named)
-        append(inner, named, to: &list)
-      }
-      append(number, list, to: &output)
+      append(number, (value.object?.members ?? []).flatMap { entry(inner, $0, message) }, to: &output)
     case .type(let number):
       append(number, encoded(.array(value.elements ?? [value]), .texts), to: &output)
     }
@@ -180,8 +195,7 @@ enum OpenAPIMessage {
   }
 
   private static let document: [String: Field] = [
-    "swagger": .text(1), "info": .message(2, .info), "paths": .named(8, 2, .path),
-    "definitions": .named(9, 1, .schema), "securityDefinitions": .named(13, 1, .security),
+    "swagger": .text(1), "info": .message(2, .info), "securityDefinitions": .named(13, 1, .security),
   ]
 
   private static let path: [String: Field] = [

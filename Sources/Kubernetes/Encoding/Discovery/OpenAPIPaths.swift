@@ -3,9 +3,8 @@ internal import Requests
 
 /// Lists the paths and operations of a group version, for OpenAPI.
 struct OpenAPIPaths {
-  let table: ResourceTable
-  let group: String
-  let version: String
+  /// Resources and subresources of one group version, sorted by name.
+  let resources: [ServedResource]
 
   struct Entry {
     var path: String
@@ -17,14 +16,15 @@ struct OpenAPIPaths {
   }
 
   /// The common prefix of the paths.
-  var root: String { (group.isEmpty ? "/api/" : "/apis/\(group)/") + version }
+  var root: String {
+    resources.first.map { ($0.group.isEmpty ? "/api/" : "/apis/") + $0.apiVersion } ?? ""
+  }
 
   /// The paths of all resources and subresources.
   var entries: [Entry] {
-    let all = table.served(group: group, version: version)
-    return all.filter { !$0.name.contains("/") }.flatMap { resource in
+    resources.filter { !$0.name.contains("/") }.flatMap { resource in
       entries(resource)
-        + all.filter { $0.name.hasPrefix(resource.name + "/") }
+        + resources.filter { $0.name.hasPrefix(resource.name + "/") }
         .flatMap { part(of: resource, $0) }
     }
   }
@@ -51,7 +51,8 @@ struct OpenAPIPaths {
     if resource.verbs.contains("get") {
       add("\(collectionPath)/{name}", OpenAPIOperation.object(resource.verbs, isSubresource: false))
     }
-    guard resource.verbs.contains("watch") else { return entries }
+    // The deprecated `/watch/` paths are not published for custom resources.
+    guard resource.verbs.contains("watch"), resource.type?.isCustom != true else { return entries }
     if resource.isNamespaced {
       add(
         "watch/\(name)", [.watch(isList: true)], "ListForAllNamespaces", isNamespaced: false)

@@ -44,17 +44,10 @@ struct OpenAPISchemas {
     return .object(["$ref": .string(specVersion.prefix + name)])
   }
 
-  /// Adds a schema to the document, and returns a `$ref` to it.
-  mutating func reference(_ name: String, _ schema: Value) -> Value {
-    members[name] = schema
-    return .object(["$ref": .string(specVersion.prefix + name)])
-  }
-
   /// Returns all directly and indirectly referenced schemas.
-  mutating func finish() -> Value {
+  mutating func finish() -> [Value.Object.Member] {
     while let type = pending.popLast() { members[type.name] = schema(type) }
-    return .object(
-      Value.Object(unordered: members.map { .init($0.key, $0.value) }) ?? Value.Object())
+    return members.sorted { $0.key < $1.key }.map { .init($0.key, $0.value) }
   }
 
   /// Returns the schema of a type with custom JSON marshaling, such as `Quantity`.
@@ -182,63 +175,28 @@ struct OpenAPISchemas {
 
 extension OpenAPISchemas {
   /// Returns a `$ref` to the kind of a CRD, or to its list kind.
-  mutating func reference(
-    _ type: ResourceType, _ version: String, isList: Bool, _ schema: Schema
-  ) -> Value {
+  mutating func reference(_ type: ResourceType, _ version: String, isList: Bool) -> Value {
     let kind = GroupVersionKind(
       apiVersion: type.apiVersion(version), kind: isList ? type.listKind : type.kind)
     let name =
       (type.group.split(separator: ".").reversed().map(String.init) + [version, kind.kind])
       .joined(separator: ".")
-    if members[name] != nil { return .object(["$ref": .string(specVersion.prefix + name)]) }
+    let reference = Value.object(["$ref": .string(specVersion.prefix + name)])
+    if members[name] != nil { return reference }
     members[name] = .null
-    var properties: Value.Object
-    var own: Value.Object
-    if isList {
-      own = ["required": .array(["items"]), "type": "object"]
-      properties = ["metadata": whole(reference(named: Self.meta + "ListMeta"))]
-      properties["items"] = .object([
-        "items": reference(type, version, isList: false, schema), "type": "array",
-      ])
-    } else {
-      own =
-        schema.type(apiVersion: kind.apiVersion, kind: kind.kind)?.openAPI?.object
-        ?? ["x-kubernetes-preserve-unknown-fields": true]
-      own["type"] = "object"
-      properties = own["properties"]?.object ?? Value.Object()
-      properties["metadata"] = whole(reference(named: Self.meta + "ObjectMeta"))
+    let publisher = PublishedSchema(
+      isV2: specVersion == .v2,
+      metadata: self.reference(named: Self.meta + (isList ? "ListMeta" : "ObjectMeta")))
+    var schema =
+      isList
+      ? publisher.list(of: self.reference(type, version, isList: false), type)
+      : publisher.resource(type.schemas[kind.apiVersion])
+    schema["x-kubernetes-group-version-kind"] = .array([Self.identity(kind)])
+    let selectable = type.selectableFields(in: version).map {
+      Value.object(["fieldPath": .string($0)])
     }
-    for name in ["apiVersion", "kind"] {
-      var property: Value.Object = ["type": "string"]
-      property["description"] = FieldDescriptions.kubernetes.text(ofCommonField: name)
-        .map(Value.string)
-      properties[name] = .object(property)
-    }
-    own["properties"] = .object(properties)
-    own["x-kubernetes-group-version-kind"] = .array([Self.identity(kind)])
-    return reference(name, specVersion == .v2 ? Self.older(.object(own)) : .object(own))
-  }
-
-  private func whole(_ reference: Value) -> Value {
-    specVersion == .v2 ? reference : .object(["allOf": .array([reference])])
-  }
-
-  /// Converts a CRD schema to OpenAPI v2 by dropping the keywords that v2 cannot express.
-  private static func older(_ schema: Value) -> Value {
-    guard case .object(var members) = schema else { return schema }
-    for name in ["allOf", "anyOf", "default", "not", "nullable", "oneOf"] { members[name] = nil }
-    if members["x-kubernetes-preserve-unknown-fields"]?.boolValue == true {
-      members["items"] = nil
-      members["properties"] = nil
-    }
-    if case .object(let properties)? = members["properties"] {
-      members["properties"] = Value.Object(
-        unordered: properties.members.map { .init($0.name, older($0.value)) }
-      ).map(Value.object)
-    }
-    for name in ["additionalProperties", "items"] {
-      if let value = members[name] { members[name] = older(value) }
-    }
-    return .object(members)
+    if !selectable.isEmpty { schema["x-kubernetes-selectable-fields"] = .array(selectable) }
+    members[name] = .object(schema)
+    return reference
   }
 }

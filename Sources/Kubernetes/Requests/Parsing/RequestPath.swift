@@ -75,7 +75,7 @@ public enum RequestPath: Hashable, Sendable {
       return .objects(path)
     } catch {
       // In a group without built-in resources, an unknown path falls through to the generic 404 response.
-      if error == .unknownResource, table.isCustom(group: group) { return .other }
+      if error == .unknownResource, ResourceTable.isCustom(group: group) { return .other }
       throw error
     }
   }
@@ -162,8 +162,8 @@ struct PathParts {
 
 extension ResourceTable {
   /// Returns whether a group has no built-in resources.
-  fileprivate func isCustom(group: String) -> Bool {
+  fileprivate static func isCustom(group: String) -> Bool {
     !ServedResource.virtualResources.contains { $0.group == group }
-      && types.allSatisfy { $0.group != group || $0.isCustom }
+      && kubernetes.types(inGroup: group).isEmpty
   }
 }

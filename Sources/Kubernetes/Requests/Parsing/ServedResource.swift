@@ -89,7 +89,7 @@ public final class ServedResource: Sendable {
 
   /// The warning for clients that use a deprecated resource.
   public var deprecation: String? {
-    guard group.isEmpty else { return nil }
+    guard group.isEmpty else { return type?.deprecation(of: version) }
     if isSame(name, "componentstatuses") { return "v1 ComponentStatus is deprecated in v1.19+" }
     if isSame(name, "endpoints") {
       return "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice"
@@ -157,6 +157,15 @@ extension ServedResource: Hashable {
   }
 }
 
+extension ResourceType {
+  /// Returns the resource and its subresources; empty if the version is not served.
+  public func served(in version: String) -> [ServedResource] {
+    guard isServed(version) else { return [] }
+    return [ServedResource(self, version)]
+      + subresources(in: version).map { ServedResource(self, version, subresource: $0) }
+  }
+}
+
 extension ResourceTable {
   /// Looks up a resource or subresource; nil if it is not served.
   public func served(
@@ -183,19 +192,12 @@ extension ResourceTable {
     var resources = ServedResource.virtualResources.filter {
       $0.group == group && $0.version == version
     }
-    for type in types where type.group == group && type.isServed(version) {
-      resources.append(ServedResource(type, version))
-      resources += type.subresources(in: version).map {
-        ServedResource(type, version, subresource: $0)
-      }
-    }
+    for type in types(inGroup: group) { resources += type.served(in: version) }
     return resources.sorted { $0.name < $1.name }
   }
 
   public func serves(group: String) -> Bool {
     ServedResource.virtualResources.contains { $0.group == group }
-      || types.contains { type in
-        type.group == group && type.versions.contains { type.isServed($0) }
-      }
+      || types(inGroup: group).contains { $0.versions.contains(where: $0.isServed) }
   }
 }

@@ -39,7 +39,7 @@ public struct RecordConversion: Sendable {
   }
 
   /// A key that differs between conversions that may give different results.
-  public var identity: String { "\(type.conversion?.revision ?? "") \(type.kind).\(apiVersion)" }
+  public var identity: String { "\(Base64.encoded(type.specDigest)) \(apiVersion)" }
 
   /// Whether the target differs from the storage version, so that most objects need the webhook.
   public var expectsWebhook: Bool { apiVersion != type.storageVersion }

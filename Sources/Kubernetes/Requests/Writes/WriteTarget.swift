@@ -36,6 +36,8 @@ public struct WriteTarget: Sendable {
   public var conversions: PlannedConversions?
   /// Whether the object is written in its currently stored version instead of the storage version.
   public var keepsVersion = false
+  /// Whether `managedFields` is removed, because the object is too large with it.
+  public var dropsManagedFields = false
 
   public init(
     type: ResourceType, version: String, namespace: String?, name: String, kinds: ResourceTable,

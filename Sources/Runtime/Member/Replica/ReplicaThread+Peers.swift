@@ -51,9 +51,13 @@ extension ReplicaThread {
     let timeoutTicks = 3 * shared.configuration.raftSettings.electionTicks
     if replica.leader == .none {
       leaderlessTicks += 1
-      if leaderlessTicks == timeoutTicks { shared.leaderObserver.withLock { $0 }?(false) }
+      if leaderlessTicks == timeoutTicks { 
+for observer in shared.leaderObservers.withLock({ $0 }) { observer(false) }
+ }
     } else {
-      if leaderlessTicks >= timeoutTicks { shared.leaderObserver.withLock { $0 }?(true) }
+      if leaderlessTicks >= timeoutTicks { 
+for observer in shared.leaderObservers.withLock({ $0 }) { observer(true) }
+ }
       leaderlessTicks = 0
     }
   }
@@ -149,7 +153,7 @@ extension ReplicaThread {
     if cluster.hasAlarm(.corrupt, of: shared.id) {
       shared.isQuarantined.store(true, ordering: .releasing)
       shared.publishPosition(of: replica)
-      shared.quarantineObserver.withLock { $0 }?()
+      for observer in shared.quarantineObservers.withLock({ $0 }) { observer() }
     }
     beginTicks(clock.now())
     if !present.contains(shared.id), gone.contains(shared.id) {
@@ -252,7 +256,7 @@ extension ReplicaThread {
     if replica.role == .leader { return }
     shared.isQuarantined.store(true, ordering: .releasing)
     shared.publishPosition(of: replica)
-    shared.quarantineObserver.withLock { $0 }?()
+    for observer in shared.quarantineObservers.withLock({ $0 }) { observer() }
   }
 
   // MARK: Snapshots

@@ -190,6 +190,8 @@ extension HTTP1ServerHandler: HTTPResponseSink {
 
   func keep(_ room: RequestAllowance) { allowance = room }
 
+  func retireConnection() { isShuttingDown = true }
+
   func abort() {
     output.removeAll()
     channel.closeAtOnce()

@@ -196,6 +196,8 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
 
   func keep(_ room: RequestAllowance) { allowance = room }
 
+  func retireConnection() { session?.refuseNewStreams() }
+
   func abort() {
     // Do not count this reset against the client's rate limit.
     hasResponded = true

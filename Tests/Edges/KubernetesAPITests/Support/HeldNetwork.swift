@@ -46,6 +46,9 @@ final class LaggingCluster {
     if isHeld { network.hold(follower.id) } else { network.release() }
   }
 
+  /// Drops all messages to and from the follower, or delivers them again.
+  func isolate(_ isIsolated: Bool) { network.isolate(isIsolated ? follower.id : nil) }
+
   /// Waits until the follower has sent the leader a read or a proposal since it was held.
   func waitForRequestOfFollower() async throws {
     try await waitUntil("a request from the follower") { network.hasRequest }
@@ -59,6 +62,7 @@ private final class HeldNetwork: Sendable {
   private struct State {
     var handlers: [MemberID: any PeerHandler] = [:]
     var held: MemberID?
+    var isolated: MemberID?
     var waiting: [Message] = []
     /// Whether the held member has sent a read request or a proposal.
     var hasRequest = false
@@ -72,6 +76,8 @@ private final class HeldNetwork: Sendable {
   }
 
   func hold(_ member: MemberID) { state.withLock { ($0.held, $0.hasRequest) = (member, false) } }
+
+  func isolate(_ member: MemberID?) { state.withLock { $0.isolated = member } }
 
   var hasRequest: Bool { state.withLock { $0.hasRequest } }
 
@@ -100,6 +106,7 @@ private final class HeldNetwork: Sendable {
   func send(_ message: Message) {
     if case .readRequest = message.content { noteRequest(from: message.from) }
     let handler = state.withLock { state -> (any PeerHandler)? in
+      if state.isolated == message.to || state.isolated == message.from { return nil }
       if state.held != message.to { return state.handlers[message.to] }
       // Heartbeats pass, so that the member keeps its leader however long it is held.
       if case .heartbeat = message.content { return state.handlers[message.to] }

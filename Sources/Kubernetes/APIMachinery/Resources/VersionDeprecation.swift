@@ -1,0 +1,22 @@
+internal import Documents
+
+/// The warnings for the deprecated versions of a CRD.
+enum VersionDeprecation {
+  /// Returns the warning of each deprecated version. The default one recommends the best newer version, if there is one.
+  static func warnings(in spec: Value) -> [String: String] {
+    let (group, kind) = (spec.text("group"), spec.text("names", "kind"))
+    let versions = spec.list("versions")
+    let best = versions.filter { $0["served"] == true && $0["deprecated"] != true }
+      .map { $0.text("name") }.min(by: ResourceTable.isPreferred)
+    var warnings: [String: String] = [:]
+    for version in versions where version["deprecated"] == true {
+      let name = version.text("name")
+      var standard = "\(group)/\(name) \(kind) is deprecated"
+      if let best, ResourceTable.isPreferred(best, name) {
+        standard += "; use \(group)/\(best) \(kind)"
+      }
+      warnings[name] = version["deprecationWarning"]?.text ?? standard
+    }
+    return warnings
+  }
+}
