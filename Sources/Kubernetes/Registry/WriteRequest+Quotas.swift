@@ -1,10 +1,10 @@
-internal import APIMachinery
+public import APIMachinery
 internal import Admission
 internal import FieldManager
 internal import Requests
 
 extension WriteRequest {
-  var type: ResourceType { target.type }
+  public var type: ResourceType { target.type }
 
   var namespace: String? { target.namespace }
 

@@ -147,6 +147,11 @@ public struct WriteRequest: Sendable {
     return true
   }
 
+  /// Stores the raw extensions of the encoded request body byte for byte.
+  public mutating func keepRawExtensions(of body: Bytes) {
+    if RawExtensions.occur(in: target.type) { target.rawExtensions.add(from: body, target.schema) }
+  }
+
   /// Whether an object that is too large can be written without `managedFields`. Server-side apply depends on them.
   public var canDropManagedFields: Bool {
     verb != .delete && patch?.kind != .apply && !target.dropsManagedFields
@@ -194,6 +199,17 @@ public struct WriteRequest: Sendable {
   public func plan(
     _ current: StoredRecord?, _ records: [Bytes: StoredRecord] = [:],
     allocator: ServiceAllocator? = nil
+  ) throws(APIError) -> WritePlan {
+    if RawExtensions.occur(in: target.type) {
+      var write = self
+      write.target.rawExtensions.add(from: current?.value ?? [], target.type.storageSchema)
+      return try write.convertedPlan(current, records, allocator)
+    }
+    return try convertedPlan(current, records, allocator)
+  }
+
+  private func convertedPlan(
+    _ current: StoredRecord?, _ records: [Bytes: StoredRecord], _ allocator: ServiceAllocator?
   ) throws(APIError) -> WritePlan {
     // Policy parameters may need conversion too.
     if !target.type.isCustom, !policies.haveParameters {
@@ -243,6 +259,11 @@ public struct WriteRequest: Sendable {
   ) throws(APIError) -> WritePlan {
     switch verb {
     case .delete:
+      if target.options.ignoresReadError, let current, StoredValue(current.value).object == nil {
+        var plan = WritePlan(.delete, done: APIError.Details(target.type, name: target.name))
+        plan.removesObject = true
+        return plan
+      }
       if let restriction, let current { try restriction.checkDeletion(of: target.read(current)) }
       var plan = try ObjectRemoval(
         target: target.keepingVersion(of: current), isMetadataOnly: isMetadataOnly

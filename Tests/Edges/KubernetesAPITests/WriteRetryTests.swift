@@ -42,7 +42,7 @@ struct WriteRetryTests {
   func managedFields() async throws {
     let server = try await Self.server()
     let long = String(repeating: "k", count: 240)
-    let data = (0..<3_600).map { #""\#(long)\#($0)":"v""# }.joined(separator: ",")
+    let data = (0..<5_000).map { #""\#(long)\#($0)":"v""# }.joined(separator: ",")
     func object(_ name: String) -> String {
       #"{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"\#(name)"},"data":{\#(data)}}"#
     }
@@ -55,7 +55,7 @@ struct WriteRetryTests {
       let path = Self.maps + (method == "POST" ? "" : "/" + name)
       let response = try await server.ask(method, path, object(name), type: type)
       #expect(response.status < 300, "\(response.text.prefix(300))")
-      #expect(!response.text.contains("managedFields") && response.text.contains(long + "3599"))
+      #expect(!response.text.contains("managedFields") && response.text.contains(long + "4999"))
     }
     let applied = try await server.ask(
       "PATCH", Self.maps + "/applied?fieldManager=m", object("applied"),

@@ -160,7 +160,7 @@ struct DocumentTests {
     for (opening, count) in [("{a: ", 50_000), ("[", 500_000), ("{\"a\":", 50_000), ("? ", 50_000)]
     {
       let found = errorMessage(String(repeating: opening, count: count))
-      #expect(found?.hasSuffix("deeper than 100 levels") == true, "\(opening): \(found ?? "")")
+      #expect(found?.hasSuffix("deeper than 128 levels") == true, "\(opening): \(found ?? "")")
     }
     #expect(errorMessage("[" + String(repeating: "a, ", count: 100_000) + "]") == nil)
   }

@@ -119,7 +119,7 @@ struct ObjectPatchTests {
         == "413 Request entity is too large: the patch copies more than 3145728 bytes")
     #expect(
       try patched(.json, #"{"a":{}}"#, steps(#"{"op":"copy","from":"/a","path":"/a/b"}"#, 200))
-        == "413 Request entity is too large: the patch puts more than 100 maps and lists into one "
+        == "413 Request entity is too large: the patch puts more than 128 maps and lists into one "
         + "another")
     let long = "{\"a\":[\(Array(repeating: "0", count: 100_000).joined(separator: ","))]}"
     #expect(

@@ -71,6 +71,14 @@ extension KubernetesCall {
     authorization.granted = attributes
   }
 
+  /// Authorizes the deletion of an object that cannot be decoded, which needs a verb of its own besides `delete`.
+  func authorizeUnsafeDeletion(of path: ObjectPath) throws(APIError) {
+    if authorization.isBypassed { return }
+    var attributes = AuthorizationAttributes(.delete, path, query)
+    attributes.verb = "unsafe-delete-ignore-read-errors"
+    try context.authorizer.check(attributes, for: requester)
+  }
+
   private func enforce(_ attributes: AuthorizationAttributes) throws(APIError) {
     authorization.impersonated = nil
     if authorization.isBypassed { return }

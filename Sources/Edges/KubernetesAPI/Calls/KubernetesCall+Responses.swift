@@ -100,6 +100,7 @@ extension KubernetesCall {
   /// Responds with an error `Status`, or restarts a request that used an outdated CRD. Callable from any thread.
   func reject(_ error: APIError) {
     if let rerun, error == .crdChanged { return responder.execute { rerun(self) } }
+    context.noteIfUndecodable(error)
     audit?.reject(error)
     var headers: Headers = []
     if let seconds = error.details?.retryAfterSeconds, seconds > 0 {

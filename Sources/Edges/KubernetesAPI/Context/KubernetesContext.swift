@@ -1,3 +1,4 @@
+internal import APIMachinery
 internal import Authorization
 internal import HTTPTransport
 internal import MVCC
@@ -61,6 +62,8 @@ final class KubernetesContext: Sendable {
   let serviceLock = KeyedMutex(waitingMax: KubernetesLimits.waitingServiceChanges)
   /// Serializes the retries of writes that conflict on an object.
   let objectLocks = KeyedMutex(waitingMax: KubernetesLimits.waitingObjectChanges)
+  private let log: @Sendable (MemberNotice) -> Void
+  private let decodeErrorLogLimit = LogRateLimiter()
   private let revisionWindow: Duration?
 
   /// The oldest revision that clients may read.
@@ -78,6 +81,7 @@ final class KubernetesContext: Sendable {
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
     self.member = member
+    self.log = log
     self.revisionWindow = revisionWindow
     self.auditLog = auditLog
     self.slowRequests = slowRequests
@@ -118,6 +122,14 @@ final class KubernetesContext: Sendable {
       if !hasLeader { streams.endWatches() }
     }
     member.observeQuarantine { [streams] in streams.endWatches() }
+  }
+
+  /// Counts and logs an error if a stored value caused it. A list that fails midway cannot tell the client which one.
+  func noteIfUndecodable(_ error: APIError) {
+    guard error.reason == APIError.undecodableReason, let details = error.details else { return }
+    metrics.decodeErrors.note(group: details.group, resource: details.kind)
+    guard decodeErrorLogLimit.take() != nil else { return }
+    log(MemberNotice(.warning, "a stored object cannot be decoded", [.init("error", error.message)]))
   }
 
   /// Returns a view of the store with the current resource table. May block on disk I/O.

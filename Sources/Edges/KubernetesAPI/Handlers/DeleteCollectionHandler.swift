@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Documents
 internal import Encoding
 internal import HTTPTransport
 internal import MVCC
@@ -35,6 +36,11 @@ final class DeleteCollectionHandler: @unchecked Sendable {
     try call.negotiateFormat(for: .list, isCustom: type.isCustom)
     writer = ResponseEncoder(type, version: version, form: call.form)
     options = try call.deletionOptions(call.writeOptions(.deleteCollection))
+    if options.ignoresReadError {
+      let error = FieldError.invalid(
+        WriteOptions.ignoreReadError, true, "is not allowed with DELETECOLLECTION, try again after removing the option")
+      throw .invalid(group: "meta.k8s.io", kind: "DeleteOptions", name: "", [error])
+    }
   }
 
   func start() {

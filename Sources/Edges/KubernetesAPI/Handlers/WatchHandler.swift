@@ -389,6 +389,7 @@ final class WatchHandler: @unchecked Sendable {
   // MARK: Ending
 
   private func fail(_ error: APIError) {
+    call.context.noteIfUndecodable(error)
     // 410 makes the client relist instead of resuming.
     let reason = isIncomplete ? .expiredWatch(revision, oldest: revision.next) : error
     isIncomplete = false

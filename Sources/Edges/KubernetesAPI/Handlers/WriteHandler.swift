@@ -50,6 +50,7 @@ struct WriteHandler {
     case .delete:
       action = .delete
       options = try call.deletionOptions(options)
+      if options.ignoresReadError { try call.authorizeUnsafeDeletion(of: path) }
     case .patch:
       action = .patch
       patch = try ObjectPatch(contentType: contentType, request.body, isCustom: type.isCustom)
@@ -69,6 +70,7 @@ struct WriteHandler {
       action, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
       subresource: path.subresource, body: body, patch: patch, options: options, kinds: call.kinds,
       at: .now)
+    write.keepRawExtensions(of: request.body)
     if !call.requester.isAdministrator { write.authorizer = call.context.authorizer }
     write.auditAnnotations = call.audit?.annotations
     self.write = write

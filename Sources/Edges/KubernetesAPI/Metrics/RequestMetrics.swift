@@ -65,6 +65,7 @@ public final class RequestMetrics: Sendable {
 
   let streams = OpenStreams()
   let authentication = AuthenticationMetrics()
+  let decodeErrors = DecodeErrorMetrics()
   let webhooks = WebhookMetrics()
   let inflight = InflightRequests()
   private let state = Mutex(State())
@@ -127,6 +128,7 @@ public final class RequestMetrics: Sendable {
 
   public func register(in registry: MetricRegistry) {
     authentication.register(in: registry)
+    decodeErrors.register(in: registry)
     webhooks.register(in: registry)
     inflight.register(in: registry)
     registry.collected(

@@ -113,6 +113,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
 
   private func fail(_ error: APIError) {
     if !hasBegun { return call.reject(error) }
+    call.context.noteIfUndecodable(error)
     let ending = chunks.ending(with: error)
     call.responder.execute {
       // The status is already sent, so abort: every client treats a truncated response as an error.

@@ -1,4 +1,5 @@
 public import Documents
+public import Primitives
 
 /// A failed request, which the Kubernetes API reports as a `Status`.
 ///
@@ -63,6 +64,18 @@ public struct APIError: Error, Hashable, Sendable {
 
   /// Returns a 500 error with an empty reason (`StatusReasonUnknown` in apimachinery).
   public static func unknown(_ message: String) -> APIError { APIError(500, "", message) }
+
+  /// The reason of the error for a stored value that cannot be decoded.
+  public static let undecodableReason = "StorageReadError"
+
+  /// Returns the error for a stored value that cannot be decoded. `format` describes the value.
+  public static func undecodable(_ type: ResourceType, key: Bytes, format: String) -> APIError {
+    let message =
+      "\(String(decoding: key, as: UTF8.self)) holds \(format); it can be deleted with the option "
+      + "ignoreStoreReadErrorWithClusterBreakingPotential=true"
+    return APIError(
+      500, undecodableReason, message, Details(type, name: type.identity(ofKey: key)?.name ?? ""))
+  }
 
   public static func internalError(_ message: String) -> APIError {
     var details = Details()

@@ -142,15 +142,12 @@ public struct ResourceTable: Equatable, Sendable {
   }
 
   /// Resolves a resource name as kubectl does: a plural, singular, kind or short name, optionally followed by `.group`
-  /// or `.version.group`. Case is ignored, and the first matching type wins. Cost: linear in the number of types.
+  /// or `.version.group`. Case is ignored, and the first matching type wins. Cost: O(1) for a built-in type without its group.
   public func type(named word: String) -> ResourceType? {
-    let parts = word.lowercased().split(separator: ".", omittingEmptySubsequences: false)
-      .map(String.init)
-    guard let name = parts.first else { return nil }
-    func isNamed(_ type: ResourceType) -> Bool {
-      type.plural == name || type.singular == name || type.shortNames.contains(name)
-        || type.kind.lowercased() == name
-    }
+    let word = word.lowercased()
+    if let index = Self.builtInIndexByName[word] { return types[index] }
+    let parts = word.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
+    func isNamed(_ type: ResourceType) -> Bool { Self.names(of: type).contains(parts[0]) }
     if parts.count == 1 { return types.first(where: isNamed) }
     func type(in group: ArraySlice<String>) -> ResourceType? {
       types(inGroup: group.joined(separator: ".")).first(where: isNamed)
@@ -158,6 +155,14 @@ public struct ResourceTable: Equatable, Sendable {
     return type(in: parts[1...])
       ?? type(in: parts[2...]).flatMap { $0.versions.contains(parts[1]) ? $0 : nil }
   }
+
+  private static func names(of type: ResourceType) -> [String] {
+    [type.plural, type.singular, type.kind.lowercased()] + type.shortNames
+  }
+
+  private static let builtInIndexByName = Dictionary(
+    kubernetes.types.enumerated().flatMap { index, type in names(of: type).map { ($0, index) } }
+  ) { first, _ in first }
 
   /// Splits an `apiVersion`. The group is empty if there is no slash.
   public static func groupAndVersion(_ apiVersion: String) -> (group: String, version: String) {

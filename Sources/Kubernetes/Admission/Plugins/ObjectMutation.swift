@@ -68,7 +68,9 @@ public struct ObjectMutation {
         "admission webhook \(GoText.quoted(call.webhook.name)) attempted to modify the object, "
           + "which is not supported for this operation")
     }
-    let seen = ResponseFormat.value(call.shown(object))
+    guard let seen = ResponseFormat.value(call.shown(object)) else {
+      throw .internalError("the object is too large for a webhook's patch")
+    }
     let patched: Value
     do throws(JSONPatch.OperationError) { patched = try patch.applied(checking: seen) } catch {
       throw .internalError(error.message)

@@ -3,7 +3,7 @@ public struct DocumentLimits: Hashable, Sendable {
   /// The maximum input size in bytes. A stored object has at most 1.5 MiB, but a `List` holds many objects.
   public var bytes = 64 * 1024 * 1024
   /// The maximum nesting depth of maps and lists.
-  public var depth = 100
+  public var depth = 128
   /// The maximum number of scalars, maps and lists, after alias expansion.
   public var nodes = 4_000_000
   /// The maximum number of nodes that alias expansion may add. This stops "billion laughs" attacks.

@@ -131,7 +131,7 @@ public struct ListResponse: Sendable {
 
   /// Appends a JSON item as an element of a YAML sequence.
   private static func appendYAML(_ item: Bytes, to output: inout Bytes) {
-    let lines = ResponseFormat.value(item).yaml.utf8.split(
+    let lines = ResponseFormat.yaml(item).split(
       separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
     for (index, line) in lines.dropLast().enumerated() {
       output.append(UInt8(ascii: "\n"))

@@ -25,23 +25,25 @@ extension ResponseFormat {
     return output
   }
 
-  /// Parses a JSON response, for conversion to YAML.
+  /// Parses a JSON response; nil if it exceeds the limits of a document, or has a number that is out of range.
   ///
   /// It is lenient, because stored objects can have duplicate keys, and embedded documents that are nested up to the
   /// depth limit.
-  public static func value(_ json: Bytes) -> Value {
+  public static func value(_ json: Bytes) -> Value? {
     var limits = DocumentLimits()
     limits.depth *= 3
-    guard let document = try? OrderedValue(json: json, limits: limits) else {
-      fatalError("an answer is no JSON")
-    }
-    return document.value
+    return try? OrderedValue(json: json, limits: limits).value
+  }
+
+  /// Converts a JSON response to YAML. One that cannot be parsed stays JSON, which is valid YAML too.
+  static func yaml(_ json: Bytes) -> Bytes {
+    value(json).map { Bytes($0.yaml.utf8) } ?? json + [UInt8(ascii: "\n")]
   }
 
   /// Converts compact JSON to YAML or indented JSON if requested, or else appends a newline.
   func finish(_ output: inout Bytes) {
     if encoding == .yaml {
-      output = Bytes(Self.value(output).yaml.utf8)
+      output = Self.yaml(output)
     } else if isPretty {
       var indented: Bytes = []
       var indentation = JSONIndentation()

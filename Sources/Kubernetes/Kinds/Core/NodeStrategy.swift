@@ -17,6 +17,15 @@ struct NodeStrategy: ResourceStrategy {
     keepSpecElements(&object, "taints", of: old) { $0.text("key").hasPrefix("node.kubernetes.io/") }
   }
 
+  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+    [("podCIDRs", "podCIDR"), ("providerID", "providerID")].compactMap { field, name in
+      guard let before = old[path: "spec", field], before != new[path: "spec", field] else { return nil }
+      return FieldError(
+        reason: .forbidden, field: "spec." + field,
+        message: "Forbidden: node updates may not change \(name) except from \"\" to valid")
+    }
+  }
+
   func warnings(for object: Value, isNew: Bool) -> [String] {
     guard object[path: "spec", "externalID"] != nil else { return [] }
     return ["spec.externalID: this field is deprecated, and is unused by Kubernetes"]
@@ -32,7 +41,10 @@ struct NodeStrategy: ResourceStrategy {
         if let range = node["podCIDR"], node["podCIDRs"] == nil {
           node["podCIDRs"] = .array([range])
         }
-      }
+      },
+      "core.v1.NodeStatus": { status, _ in
+        if status["allocatable"] == nil { status["allocatable"] = status["capacity"] }
+      },
     ]
   }
 

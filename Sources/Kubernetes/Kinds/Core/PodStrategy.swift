@@ -25,6 +25,9 @@ struct PodStrategy: ResourceStrategy {
 
   func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
     keepTolerations(&object, of: old)
+    if object["status"]?["qosClass"] == nil, let qosClass = old[path: "status", "qosClass"] {
+      setStatus(&object, "qosClass", qosClass)
+    }
   }
 
   func keepUnlistedElements(in object: inout Value.Object, of old: Value) {

@@ -39,6 +39,8 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
   }
 
   let store: Store
+  /// Guards the writes of custom resources; nil if they only change metadata.
+  var crds: CRDConditions?
 
   private static var attemptsMax: Int { 8 }
 
@@ -50,6 +52,7 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
     var write = write
     var current = current
     var others = others
+    var rereadsCRD = false
     for _ in 0..<Self.attemptsMax {
       let basis: [Bytes: StoredRecord]
       if let others {
@@ -61,7 +64,7 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
         }
         others = basis
       }
-      let plan: WritePlan
+      var plan: WritePlan
       do throws(APIError) {
         plan = try Self.plan(&write, current.record, basis)
       } catch {
@@ -77,6 +80,9 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
         current = .record(record)
         continue
       }
+      if let crds, write.type.isCustom, plan.change != .none {
+        plan.related.append(try await crds.condition(for: write.type, in: store, rereads: rereadsCRD))
+      }
       guard let transaction = plan.transaction(write.key, replacing: current.record) else {
         return Done(
           plan: plan, former: current.record, revision: current.record?.modRevision ?? .zero)
@@ -90,7 +96,8 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
       case .conflict(let record):
         write.conflictCount += 1
         // If the object is unchanged, the conflict was on a record that the plan depends on.
-        if record?.modRevision == current.record?.modRevision { others = nil }
+        rereadsCRD = record?.modRevision == current.record?.modRevision
+        if rereadsCRD { others = nil }
         current = .record(record)
       }
     }
@@ -101,7 +108,7 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
   static func failure(
     _ error: APIError, _ write: WriteRequest, _ record: StoredRecord
   ) -> WriteFailure {
-    let isUnreadable = error.reason == "InternalError" && (try? write.shown(record)) == nil
+    let isUnreadable = error.code == 500 && (try? write.shown(record)) == nil
     return isUnreadable ? .unreadable(record) : .rejected(error)
   }
 

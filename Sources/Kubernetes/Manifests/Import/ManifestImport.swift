@@ -69,6 +69,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
   private var applied: AppliedSet?
   private var summary = Summary()
   private var hasLoadedCRDs = false
+  private var hasImportedCRDs = false
   private var bytesRead = 0
   private var failure: StoreFailure?
 
@@ -108,6 +109,11 @@ public struct ManifestImport<Store: WritableObjectStore> {
         group.cancelAll()
       }
       if let failure { throw failure }
+      if hasImportedCRDs {
+        // Custom resources are written with the stored CRD, which may differ from its manifest.
+        (hasImportedCRDs, hasLoadedCRDs) = (false, false)
+        try await loadCRDs()
+      }
     }
     if let selector = options.prune {
       summary.pruned = 0
@@ -296,7 +302,11 @@ public struct ManifestImport<Store: WritableObjectStore> {
   ) {
     switch outcome {
     case .success(let result):
-      if manifest.isCRD { checker.define(manifest.object) }
+      if manifest.isCRD, options.isDryRun {
+        checker.define(manifest.object)
+      } else if manifest.isCRD {
+        hasImportedCRDs = true
+      }
       if options.isDryRun, ImportPass(of: manifest) != .remaining, let after = result.after {
         recordCache.addDryRunObject(
           after, at: manifest.type.key(namespace: manifest.namespace, name: manifest.name))

@@ -33,6 +33,7 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
   let random: @Sendable () -> UInt64
   /// Caches decoded Namespaces and other objects that admission reads for most manifests.
   private let cache = ObjectCache()
+  private let crds = CRDConditions()
 
   init(
     store: Store, isDryRun: Bool, showsDifferences: Bool, now: @escaping @Sendable () -> Int64,
@@ -83,7 +84,7 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
             current = .record(try await store.record(item.write.key))
           } catch { throw .store(error) }
         }
-        let done = try await DirectWriter(store: store)
+        let done = try await DirectWriter(store: store, crds: crds)
           .execute(item.write, replacing: current, among: item.others)
         outcomes.append(.success(try result(of: done, item.write)))
       } catch {

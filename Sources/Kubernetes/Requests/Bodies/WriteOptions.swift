@@ -30,8 +30,11 @@ public struct WriteOptions: Sendable {
   public var orphansDependents: Bool?
   /// The grace period; nil for the pod's own `terminationGracePeriodSeconds`.
   public var gracePeriodSeconds: Int64?
+  /// Whether a deletion removes an object that cannot be decoded, which bypasses its finalizers and admission.
+  public private(set) var ignoresReadError = false
   public var requester = UserInfo()
 
+  public static let ignoreReadError = "ignoreStoreReadErrorWithClusterBreakingPotential"
   private static let managerBytesMax = 128
 
   private static let validationModes: [String: ValidationMode] = [
@@ -53,7 +56,7 @@ public struct WriteOptions: Sendable {
       switch name {
       case "dryRun": fields[name] = .array((fields[name]?.elements ?? []) + [.string(value)])
       case "fieldManager", "fieldValidation", "propagationPolicy": fields[name] = .string(value)
-      case "force", "orphanDependents": fields[name] = .bool(QueryParameters.isTrue(value))
+      case "force", "orphanDependents", Self.ignoreReadError: fields[name] = .bool(QueryParameters.isTrue(value))
       case "gracePeriodSeconds": fields[name] = .integer(try QueryParameters.number(value))
       default: continue
       }
@@ -112,6 +115,13 @@ public struct WriteOptions: Sendable {
     gracePeriodSeconds = fields["gracePeriodSeconds"]?.integerValue
     uid = fields[path: "preconditions", "uid"]?.text
     resourceVersion = fields[path: "preconditions", "resourceVersion"]?.text
+    if kind == "DeleteOptions", fields[Self.ignoreReadError] == true {
+      ignoresReadError = true
+      for name in ["dryRun", "propagationPolicy", "orphanDependents", "gracePeriodSeconds", "preconditions"]
+      where fields[name] != nil {
+        errors.append(.invalid(Self.ignoreReadError, true, "cannot be set together with .\(name)"))
+      }
+    }
     if !errors.isEmpty {
       throw .invalid(group: "meta.k8s.io", kind: kind, name: "", errors)
     }

@@ -38,6 +38,8 @@ public struct WriteTarget: Sendable {
   public var keepsVersion = false
   /// Whether `managedFields` is removed, because the object is too large with it.
   public var dropsManagedFields = false
+  /// The raw extensions of the request body and of the stored object.
+  public var rawExtensions = RawExtensions()
 
   public init(
     type: ResourceType, version: String, namespace: String?, name: String, kinds: ResourceTable,
@@ -140,7 +142,8 @@ public struct WriteTarget: Sendable {
   public func stored(
     _ object: Value, losing issues: [FieldIssue], ownedBy fields: Bytes? = nil
   ) throws(APIError) -> Bytes {
-    if let issue = issues.first {
+    // A terminating object must be able to finish its deletion, whatever it loses.
+    if let issue = issues.first, object[path: "metadata", "deletionTimestamp"] == nil {
       throw .internalError(
         "the stored object has a part that is not known, and would lose: \(issue)")
     }
@@ -148,12 +151,18 @@ public struct WriteTarget: Sendable {
       object[path: "metadata", "resourceVersion"] == nil
       ? object : object.withMetadata { $0["resourceVersion"] = nil }
     let object = try keepsVersion ? bare : converted(bare, to: type.storageVersion)
+    if type.isCustom, !DocumentLimits().allow(object) {
+      let limits = DocumentLimits()
+      throw .tooLarge(
+        "with its defaults and managedFields, the object has more than \(limits.depth) levels or "
+          + "\(limits.nodes) values")
+    }
     let encoded: ObjectCodec.Encoded
     do throws(CodecError) {
       encoded =
         try type.isCustom
         ? ObjectCodec.encode(object, as: .json)
-        : ObjectCodec.encodeForStorage(object, type, creatorFields: fields)
+        : ObjectCodec.encodeForStorage(object, type, creatorFields: fields, rawExtensions: rawExtensions)
     } catch {
       throw .internalError("the object cannot be stored: \(error)")
     }

@@ -19,8 +19,8 @@ struct MessageDecoder {
 
   private var issuesLeftOut = 0
 
-  /// The field number of `ObjectMeta.clusterName`, which kube-apiserver before 1.25 always wrote as an empty string.
-  private static let clusterName: UInt64 = 15
+  /// The JSON of the raw extensions that were decoded.
+  private(set) var rawExtensions: [Range<Int>] = []
 
   init(_ bytes: Bytes, depthMax: Int = DocumentLimits().depth) {
     self.bytes = bytes
@@ -83,11 +83,8 @@ struct MessageDecoder {
       case nil:
         let start = reader.position
         try wire { () throws(DecodingError) in try reader.skipField(wireType: wireType) }
-        if number == Self.clusterName, wireType == 2, reader.position == start + 1,
-          type.shortName == "ObjectMeta"
-        {
-          continue
-        }
+        // Go writes every field that is not a pointer, so another release may write an unknown field that is not set.
+        if isZero(wireType, start..<reader.position) { continue }
         report(
           "the type \(type.shortName) has no field \(number), whose \(reader.position - start) "
             + "bytes are left out")
@@ -106,6 +103,22 @@ struct MessageDecoder {
         path.pop()
       }
     }
+  }
+
+  /// Returns whether an encoded field is zero, empty, or a message of such fields.
+  private func isZero(_ wireType: UInt8, _ range: Range<Int>, levels: Int = 8) -> Bool {
+    guard wireType == 2 else { return bytes[range].allSatisfy { $0 == 0 } }
+    var field = ByteReader(bytes, in: range)
+    guard levels > 0, let content = try? field.readLengthDelimited() else { return false }
+    var reader = ByteReader(bytes, in: content)
+    while !reader.isAtEnd {
+      guard let (_, inner) = try? reader.readTag() else { return false }
+      let start = reader.position
+      guard (try? reader.skipField(wireType: inner)) != nil,
+        isZero(inner, start..<reader.position, levels: levels - 1)
+      else { return false }
+    }
+    return true
   }
 
   /// Decodes a list that is field 1 of a wrapper message.
@@ -260,7 +273,9 @@ struct MessageDecoder {
       return inner.value
     }
     do throws(SyntaxError) {
-      return try Value(json: content)
+      let value = try Value(json: content)
+      rawExtensions.append(raw)
+      return value
     } catch {
       report("holds \(content.count) bytes that are no JSON and are left out: \(error.message)")
       return nil

@@ -19,13 +19,15 @@ struct MessageEncoder: ~Copyable {
   private var memberIndexCount = 0
   /// Precomputed `fieldsV1` JSON for the object's only field manager; nil to encode the object's own value.
   private let creatorFields: Bytes?
+  private let rawExtensions: RawExtensions
   /// Whether to reuse the precomputed encodings of the constants that admission adds to every Pod.
   private let usesInjectedValues: Bool
   private let types = KubernetesSchema.shared.types
   private let forms = FlatFieldTypes.kubernetes
   private let order = MessageOrder.kubernetes
 
-  init(creatorFields: Bytes? = nil, usesInjectedValues: Bool = true) {
+  init(creatorFields: Bytes? = nil, rawExtensions: RawExtensions = RawExtensions(), usesInjectedValues: Bool = true) {
+    self.rawExtensions = rawExtensions
     self.creatorFields = creatorFields
     self.usesInjectedValues = usesInjectedValues
   }
@@ -261,7 +263,7 @@ struct MessageEncoder: ~Copyable {
       if let creatorFields, path.field(of: root) == "metadata" {
         writer.prependField(1, creatorFields)
       } else {
-        writer.prependField(1, value.json)
+        writer.prependField(1, rawExtensions.json(of: value))
       }
     case .either:
       let first = Int(form.inner)
