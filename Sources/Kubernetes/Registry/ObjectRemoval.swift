@@ -59,7 +59,7 @@ struct ObjectRemoval: Sendable {
     // The deletion of a Namespace or a CRD also changes its status.
     let bytes =
       try isMetadataOnly && object["status"] == old["status"]
-      ? current.marked(as: object) : target.stored(object, replacing: current)
+      ? target.marked(current, as: object) : target.stored(object, replacing: current)
     let isChanged = !target.options.isDryRun && bytes != current.value
     return WritePlan(isChanged ? .write(bytes) : .none, response: target.inResponseForm(object))
   }

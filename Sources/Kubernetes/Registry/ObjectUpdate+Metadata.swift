@@ -13,14 +13,14 @@ extension ObjectUpdate {
   func plan(metadata change: Value, _ current: StoredRecord) throws(APIError) -> WritePlan {
     try checkVersion(change, current)
     let stored = StoredValue(current.value)
-    let old = try current.object(stored)
+    let old = try target.storedObject(stored)
     var new = old.withMetadata { metadata in
       for field in change["metadata"]?.object?.members ?? [] where field.name != "resourceVersion" {
         metadata[field.name] = field.value.isNull ? nil : field.value
       }
     }
     new = try withManagedFields(new, replacing: old)
-    let bytes = try current.encoded(new, replacing: stored)
+    let bytes = try target.encoded(new, replacing: stored)
     var warnings: [String] = []
     if admission.needsSlowAdmission(.update, subresource: nil) {
       let record = StoredRecord(key: current.key, value: bytes, modRevision: current.modRevision)
@@ -51,11 +51,11 @@ extension ObjectUpdate {
   }
 }
 
-extension StoredRecord {
-  /// Returns the record's value with the metadata that a deletion sets, taken from `terminating`.
-  func marked(as terminating: Value) throws(APIError) -> Bytes {
-    let stored = StoredValue(value)
-    let marked = try object(stored).withMetadata { metadata in
+extension WriteTarget {
+  /// Returns a record's value with the metadata that a deletion sets, taken from `terminating`.
+  func marked(_ record: StoredRecord, as terminating: Value) throws(APIError) -> Bytes {
+    let stored = StoredValue(record.value)
+    let marked = try storedObject(stored).withMetadata { metadata in
       for field in ["deletionGracePeriodSeconds", "deletionTimestamp", "finalizers", "generation"] {
         metadata[field] = terminating[path: "metadata", field]
       }
@@ -64,9 +64,9 @@ extension StoredRecord {
   }
 
   /// Returns the object exactly as it is stored.
-  fileprivate func object(_ stored: StoredValue) throws(APIError) -> Value {
+  fileprivate func storedObject(_ stored: StoredValue) throws(APIError) -> Value {
     guard let object = stored.object else {
-      throw .internalError("\(String(decoding: key, as: UTF8.self)) holds \(stored.name)")
+      throw .undecodable(type, key: key, format: stored.name)
     }
     return object
   }
@@ -74,11 +74,9 @@ extension StoredRecord {
   /// Encodes an object in its own version, and in the format of `stored` if that can represent it.
   fileprivate func encoded(_ object: Value, replacing stored: StoredValue) throws(APIError) -> Bytes
   {
-    if let issue = stored.issues.first {
-      throw .internalError(
-        "the stored object has a part that is not known, and would lose: \(issue)")
-    }
-    guard case .protobuf = stored, let encoded = try? ObjectCodec.encode(object, as: .protobuf),
+    try checkLoss(of: stored.issues, in: object)
+    guard case .protobuf = stored,
+      let encoded = try? ObjectCodec.encode(object, as: .protobuf, rawExtensions: rawExtensions),
       encoded.issues.isEmpty
     else { return object.json }
     return encoded.bytes

@@ -142,11 +142,7 @@ public struct WriteTarget: Sendable {
   public func stored(
     _ object: Value, losing issues: [FieldIssue], ownedBy fields: Bytes? = nil
   ) throws(APIError) -> Bytes {
-    // A terminating object must be able to finish its deletion, whatever it loses.
-    if let issue = issues.first, object[path: "metadata", "deletionTimestamp"] == nil {
-      throw .internalError(
-        "the stored object has a part that is not known, and would lose: \(issue)")
-    }
+    try checkLoss(of: issues, in: object)
     let bare =
       object[path: "metadata", "resourceVersion"] == nil
       ? object : object.withMetadata { $0["resourceVersion"] = nil }
@@ -170,6 +166,12 @@ public struct WriteTarget: Sendable {
       throw .internalError("the object cannot be stored: \(issue)")
     }
     return encoded.bytes
+  }
+
+  /// Throws if storing an object would lose fields that could not be decoded, unless its deletion must be able to finish.
+  public func checkLoss(of issues: [FieldIssue], in object: Value) throws(APIError) {
+    guard let issue = issues.first, object[path: "metadata", "deletionTimestamp"] == nil else { return }
+    throw .internalError("the stored object has a part that is not known, and would lose: \(issue)")
   }
 
   /// Returns whether an object equals the already defaulted `other`, before or after defaulting.

@@ -77,7 +77,7 @@ public enum ObjectCodec {
 
   /// Encodes an object in its own API version.
   /// - Throws: if a value does not match its field's type, or the kind has no protobuf message.
-  public static func encode(_ object: Value, as form: Form) throws(CodecError) -> Encoded {
+  public static func encode(_ object: Value, as form: Form, rawExtensions: RawExtensions = RawExtensions()) throws(CodecError) -> Encoded {
     if form == .json { return Encoded(bytes: object.json, form: .json, issues: []) }
     guard let apiVersion = object["apiVersion"]?.text, let kind = object["kind"]?.text else {
       throw CodecError("the object has no apiVersion and kind")
@@ -86,7 +86,7 @@ public enum ObjectCodec {
     guard let type = Schema.kubernetes.type(identity), type.hasMessage else {
       throw CodecError("\(kind) of \(apiVersion) has no protobuf message; it is stored as JSON")
     }
-    return try encode(object, as: type, kind: identity)
+    return try encode(object, as: type, kind: identity, rawExtensions: rawExtensions)
   }
 
   /// Encodes an object as kube-apiserver would store it: as protobuf if it is a built-in kind with a known message, or
