@@ -229,8 +229,10 @@ struct ConversionTests {
     try await Self.put(0, amount: 8, on: server)
     // The watch ends, and its client resumes.
     #expect(try await open.textToEnd() == "")
-    let told = try await watch(since: first).text(through: #""amount":8"#)
-    #expect(told.matches(of: /"amount":([0-9])/).map(\.1) == ["7", "8"], "\(told)")
+    // Without the webhook, nothing sets `size`.
+    let last = #""resourceVersion":"\#(server.member.store.currentRevision)""#
+    let events = try await watch(since: first).text(through: last)
+    #expect(events.ranges(of: "MODIFIED").count == 2 && Self.sizes(events) == [], "\(events)")
     await webhook.stop()
     await server.stop()
   }
