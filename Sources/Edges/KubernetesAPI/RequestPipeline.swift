@@ -138,7 +138,9 @@ struct RequestPipeline: Sendable {
   /// Selects the request's resource table. Suspends if the path may name a custom resource and CRDs have changed.
   private func syncCRDs() -> Outcome {
     let cache = call.context.kinds
-    if let kinds = call.rerunCount == 0 ? cache.version(for: call.request.path) : cache.cache.current {
+    if let kinds = call.rerunCount == 0
+      ? cache.version(for: call.request.path) : cache.cache.current
+    {
       call.served = kinds
       return .proceed
     }
@@ -187,7 +189,8 @@ struct RequestPipeline: Sendable {
   /// Whether an unknown path may belong to a CRD that this member has not applied or read yet.
   private var mayLackCRD: Bool {
     call.rerunCount == 0 && call.request.path.begins(with: "/apis/")
-      && !(call.context.member.servesReadsLocally && call.context.kinds.cache.current === call.served)
+      && !(call.context.member.servesReadsLocally
+        && call.context.kinds.cache.current === call.served)
   }
 
   private static func rerunAfterReadBarrier(_ call: KubernetesCall, _: @Sendable () -> Void) {

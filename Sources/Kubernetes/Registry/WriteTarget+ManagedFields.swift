@@ -32,7 +32,8 @@ extension WriteTarget {
   /// The fast path for computing the `managedFields` of a new object, if nothing reads them before it is stored.
   /// - Returns: the object with an empty entry, and the entry's fields as JSON; nil if `owned` must be used.
   func created(_ object: Value, _ proposed: ProposedObject) -> (object: Value, fields: Bytes)? {
-    guard !dropsManagedFields, proposed.applied == nil, proposed.object["metadata"]?["managedFields"] == nil,
+    guard !dropsManagedFields, proposed.applied == nil,
+      proposed.object["metadata"]?["managedFields"] == nil,
       // Require protobuf in the storage version, because other stored forms are not known before encoding.
       type.isStoredAsProtobuf, apiVersion == type.storageVersion,
       object["apiVersion"]?.text == apiVersion, let schema, schema.kind?.apiVersion == apiVersion,

@@ -80,7 +80,8 @@ struct CRDLifecycleTests {
   private static func addField(on leader: TestServer) async throws {
     try await Safes.change(to: Safes.versions(["old", "new"]), on: leader)
     let patch = #"{"spec":{"new":"precious"}}"#
-    try #require(try await leader.ask("PATCH", Safes.path + "/s", patch, type: Safes.merge).status == 200)
+    try #require(
+      try await leader.ask("PATCH", Safes.path + "/s", patch, type: Safes.merge).status == 200)
   }
 
   @Test("a lagging member's patch keeps a field that its cached CRD lacks")
@@ -153,12 +154,14 @@ struct CRDLifecycleTests {
     #expect(try await server.ask("PATCH", Safes.crd, label, type: Safes.merge).status == 200)
     let created = try await server.text("POST", Safes.path, Safes.object("t"))
     try await watch.text(through: #""name":"t""#)
-    try await Safes.change(to: Safes.versions(["old", "new"], field: #""default":"d","#), on: server)
+    try await Safes.change(
+      to: Safes.versions(["old", "new"], field: #""default":"d","#), on: server)
     let events = try await watch.textToEnd()
     #expect(!events.contains("ERROR") && !events.contains(#""new":"d""#), "\(events)")
 
     // The same event is encoded again, with the new default.
-    let revision = try #require(created.firstMatch(of: /"resourceVersion":"([0-9]+)"/).flatMap { Int($0.1) })
+    let revision = try #require(
+      created.firstMatch(of: /"resourceVersion":"([0-9]+)"/).flatMap { Int($0.1) })
     let resumed = try await server.watch(Safes.path + "?watch=1&resourceVersion=\(revision - 1)")
     #expect(try await resumed.text(through: #""name":"t""#).contains(#""new":"d""#))
     await server.stop()
@@ -169,7 +172,9 @@ struct CRDLifecycleTests {
     let server = try await TestServer()
     try await server.startControllers()
     try await Safes.install(on: server)
-    for number in 1..<40 { _ = try await server.ask("POST", Safes.path, Safes.object("s\(number)")) }
+    for number in 1..<40 {
+      _ = try await server.ask("POST", Safes.path, Safes.object("s\(number)"))
+    }
     let watch = try await server.watch(Safes.path + "?watch=1")
     try await watch.text(through: #""name":"s9""#)
     #expect(try await server.ask("DELETE", Safes.crd).status == 200)

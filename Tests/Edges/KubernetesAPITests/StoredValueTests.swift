@@ -15,7 +15,8 @@ struct StoredValueTests {
     + #"{"type":"object","x-kubernetes-preserve-unknown-fields":true}}}]"#
 
   /// Starts a server with the namespace `shop`, and a CRD that allows any content.
-  private static func server(metrics: RequestMetrics = RequestMetrics()) async throws -> TestServer {
+  private static func server(metrics: RequestMetrics = RequestMetrics()) async throws -> TestServer
+  {
     let server = try await TestServer(metrics: metrics)
     _ = try await server.ask("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
     try #require(try await server.ask("POST", Safes.crds, Safes.definition(open)).status == 201)
@@ -29,12 +30,15 @@ struct StoredValueTests {
     return bytes + content
   }
 
-  private static func field(_ number: Int, _ text: String) -> Bytes { field(number, Bytes(text.utf8)) }
+  private static func field(_ number: Int, _ text: String) -> Bytes {
+    field(number, Bytes(text.utf8))
+  }
 
   private static func put(
     _ key: String, _ apiVersion: String, _ kind: String, _ message: Bytes, on server: TestServer
   ) async throws {
-    let value = Bytes("k8s\0".utf8) + field(1, field(1, apiVersion) + field(2, kind)) + field(2, message)
+    let value =
+      Bytes("k8s\0".utf8) + field(1, field(1, apiVersion) + field(2, kind)) + field(2, message)
     try await server.carryOut(.put(PutOperation(key: Bytes(key.utf8), value: value)))
   }
 
@@ -43,7 +47,8 @@ struct StoredValueTests {
     let server = try await Self.server()
     var accepted: [Int] = []
     for levels in [97, 99] + Array(121...129) {
-      let spec = String(repeating: #"{"n":"#, count: levels) + "1" + String(repeating: "}", count: levels)
+      let spec =
+        String(repeating: #"{"n":"#, count: levels) + "1" + String(repeating: "}", count: levels)
       let created = try await server.ask("POST", Safes.path, Safes.object("s", spec: spec))
       guard created.status == 201 else {
         #expect([400, 413].contains(created.status), "\(levels): \(created.text)")
@@ -56,7 +61,8 @@ struct StoredValueTests {
         try await server.ask("GET", Safes.path, accept: table),
         try await server.ask("GET", Safes.path, accept: "application/yaml"),
         try await server.ask("PUT", object, created.text),
-        try await server.ask("PATCH", object, #"{"metadata":{"labels":{"a":"b"}}}"#, type: Safes.merge),
+        try await server.ask(
+          "PATCH", object, #"{"metadata":{"labels":{"a":"b"}}}"#, type: Safes.merge),
         try await server.ask("DELETE", object),
       ].map(\.status)
       #expect(statuses == [200, 200, 200, 200, 200], "\(levels)")
@@ -71,7 +77,9 @@ struct StoredValueTests {
     try await server.put("/registry/example.org/safes/s", Safes.object("s", spec: #"{"a":1e999}"#))
     for name in ["", "/s"] {
       let response = try await server.ask("GET", Safes.path + name, accept: "application/yaml")
-      #expect(response.text.contains("1e999") || response.text.contains("StorageReadError"), "\(response.text)")
+      #expect(
+        response.text.contains("1e999") || response.text.contains("StorageReadError"),
+        "\(response.text)")
     }
     await server.stop()
   }
@@ -89,16 +97,20 @@ struct StoredValueTests {
     try await server.notices.wait(for: key)
     let registry = MetricRegistry()
     metrics.register(in: registry)
-    #expect(registry.exposition().contains(#"apiserver_storage_decode_errors_total{group="",resource="configmaps"} 3"#))
+    #expect(
+      registry.exposition().contains(
+        #"apiserver_storage_decode_errors_total{group="",resource="configmaps"} 3"#))
 
     let option = "?ignoreStoreReadErrorWithClusterBreakingPotential=true"
     let roles = "/apis/rbac.authorization.k8s.io/v1/cluster"
     _ = try await server.ask(
       "POST", roles + "roles",
-      #"{"metadata":{"name":"d"},"rules":[{"apiGroups":[""],"resources":["*"],"verbs":["delete"]}]}"#)
+      #"{"metadata":{"name":"d"},"rules":[{"apiGroups":[""],"resources":["*"],"verbs":["delete"]}]}"#
+    )
     _ = try await server.ask(
       "POST", roles + "rolebindings",
-      #"{"metadata":{"name":"d"},"roleRef":{"kind":"ClusterRole","name":"d"},"subjects":[{"kind":"User","name":"ann"}]}"#)
+      #"{"metadata":{"name":"d"},"roleRef":{"kind":"ClusterRole","name":"d"},"subjects":[{"kind":"User","name":"ann"}]}"#
+    )
     let denied = try await server.ask("DELETE", list + "/bad" + option, as: "ann")
     #expect(denied.status == 403 && denied.text.contains("unsafe-delete-ignore-read-errors"))
     #expect(try await server.ask("DELETE", list + "/bad" + option + "&dryRun=All").status == 422)
@@ -138,18 +150,26 @@ struct StoredValueTests {
   func rawExtension(isProtobuf: Bool) async throws {
     let server = try await Self.server()
     let data = #"{"z":"a \u0026\u0026 b > c","a":1.0}"#
-    let (key, path) = ("/registry/controllerrevisions/shop/r", "/apis/apps/v1/namespaces/shop/controllerrevisions")
-    func isKept() -> Bool { Data(server.value(Bytes(key.utf8)) ?? []).range(of: Data(data.utf8)) != nil }
+    let (key, path) = (
+      "/registry/controllerrevisions/shop/r", "/apis/apps/v1/namespaces/shop/controllerrevisions"
+    )
+    func isKept() -> Bool {
+      Data(server.value(Bytes(key.utf8)) ?? []).range(of: Data(data.utf8)) != nil
+    }
     if isProtobuf {
       // All bytes of this message are ASCII, so it can be sent as a string.
       let metadata = Self.field(1, Self.field(1, "r") + Self.field(14, "a.b/c"))
       let kind = Self.field(1, Self.field(1, "apps/v1") + Self.field(2, "ControllerRevision"))
-      let body = "k8s\0".utf8 + kind + Self.field(2, metadata + Self.field(2, Self.field(1, data)) + [0x18, 1])
+      let body =
+        "k8s\0".utf8 + kind
+        + Self.field(2, metadata + Self.field(2, Self.field(1, data)) + [0x18, 1])
       _ = try await server.ask(
-        "POST", path, String(decoding: body, as: UTF8.self), type: "application/vnd.kubernetes.protobuf")
+        "POST", path, String(decoding: body, as: UTF8.self),
+        type: "application/vnd.kubernetes.protobuf")
     } else {
       _ = try await server.ask(
-        "POST", path, #"{"metadata":{"name":"r","finalizers":["a.b/c"]},"data": \#(data),"revision":1}"#)
+        "POST", path,
+        #"{"metadata":{"name":"r","finalizers":["a.b/c"]},"data": \#(data),"revision":1}"#)
     }
     #expect(isKept())
     let patched = try await server.ask("PATCH", path + "/r", #"{"revision":2}"#, type: Safes.merge)
@@ -159,7 +179,8 @@ struct StoredValueTests {
     await server.stop()
   }
 
-  @Test("a Node's allocatable follows its capacity, and its providerID and a Pod's qosClass are fixed")
+  @Test(
+    "a Node's allocatable follows its capacity, and its providerID and a Pod's qosClass are fixed")
   func serverOwnedFields() async throws {
     let server = try await Self.server()
     let node = try await server.text(
@@ -169,14 +190,17 @@ struct StoredValueTests {
       (#""providerID":"a""#, 200), (#""providerID":"b""#, 422), (#""providerID":null"#, 422),
       (#""podCIDRs":["10.0.0.0/24"]"#, 200), (#""podCIDRs":["10.0.1.0/24"]"#, 422),
     ] {
-      let patched = try await server.ask("PATCH", "/api/v1/nodes/n", #"{"spec":{\#(spec)}}"#, type: Safes.merge)
+      let patched = try await server.ask(
+        "PATCH", "/api/v1/nodes/n", #"{"spec":{\#(spec)}}"#, type: Safes.merge)
       #expect(patched.status == status, "\(spec): \(patched.text)")
     }
-    let pod = #"{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"shop"},"#
+    let pod =
+      #"{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"shop"},"#
       + #""spec":{"containers":[{"name":"c","image":"i"}]},"status":{"qosClass":"BestEffort"}}"#
     try await server.put("/registry/pods/shop/p", pod)
     let patched = try await server.ask(
-      "PATCH", "/api/v1/namespaces/shop/pods/p/status", #"{"status":{"qosClass":null}}"#, type: Safes.merge)
+      "PATCH", "/api/v1/namespaces/shop/pods/p/status", #"{"status":{"qosClass":null}}"#,
+      type: Safes.merge)
     #expect(patched.text.contains(#""qosClass":"BestEffort""#), "\(patched.text)")
     await server.stop()
   }

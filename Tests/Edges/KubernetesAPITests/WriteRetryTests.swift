@@ -24,7 +24,8 @@ struct WriteRetryTests {
       for number in 0..<120 {
         group.addTask {
           let patch = #"{"data":{"key\#(number)":"patched"}}"#
-          return try await server.ask("PATCH", Self.maps + "/shared", patch, type: Safes.merge).status
+          return try await server.ask("PATCH", Self.maps + "/shared", patch, type: Safes.merge)
+            .status
         }
       }
       try await server.waitForConnections(120)

@@ -317,7 +317,8 @@ struct ImportTests {
     #expect(summary == "0 created, 0 configured, 0 unchanged, 1 failed")
   }
 
-  @Test("a custom resource is written only with the current spec of its CRD", arguments: [false, true])
+  @Test(
+    "a custom resource is written only with the current spec of its CRD", arguments: [false, true])
   func changedCRD(changesSpec: Bool) async throws {
     let store = FakeStore()
     let crd = """
@@ -330,7 +331,8 @@ struct ImportTests {
         names: {plural: safes, kind: Safe}
         versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
       """
-    let crdKey = Bytes("/registry/apiextensions.k8s.io/customresourcedefinitions/safes.example.org".utf8)
+    let crdKey = Bytes(
+      "/registry/apiextensions.k8s.io/customresourcedefinitions/safes.example.org".utf8)
     store.state.withLock { state in
       state.beforePut = { state, _ in
         guard state.puts == 2 else { return }
@@ -342,7 +344,9 @@ struct ImportTests {
     let safe = "{apiVersion: example.org/v1, kind: Safe, metadata: {name: s}}"
     let lines = try await importing(crd, safe, into: store).lines
     #expect(store.keys.contains("/registry/example.org/safes/s") == !changesSpec)
-    #expect(lines.last?.hasSuffix(changesSpec ? "has changed meanwhile; try again" : "created") == true, "\(lines)")
+    #expect(
+      lines.last?.hasSuffix(changesSpec ? "has changed meanwhile; try again" : "created") == true,
+      "\(lines)")
   }
 
   @Test("an object that is deleted concurrently is created again")

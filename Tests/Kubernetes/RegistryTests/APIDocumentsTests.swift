@@ -47,7 +47,8 @@ struct APIDocumentsTests {
     let cache = OpenAPIFragmentCache()
     var table = RequestPathTests.table
     func get(_ document: APIDocument) throws -> Value {
-      try Value(json: APIDocuments(table, serverAddress: "", fragments: cache).response(document).body)
+      try Value(
+        json: APIDocuments(table, serverAddress: "", fragments: cache).response(document).body)
     }
     var hashes: [Value?] = []
     var keys: [Set<OpenAPIFragmentCache.Key>] = []

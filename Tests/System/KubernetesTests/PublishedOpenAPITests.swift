@@ -77,7 +77,8 @@ struct PublishedOpenAPITests {
       if own.isEmpty { return nil }
       for member in own { found["\(path) \(member.name)"] = comparable(member.value) }
       for item in document["paths"]?.object?.members ?? [] where item.name.contains("example.org") {
-        found["\(path) \(item.name)"] = .array(item.value.object?.members.map { .string($0.name) } ?? [])
+        found["\(path) \(item.name)"] = .array(
+          item.value.object?.members.map { .string($0.name) } ?? [])
       }
     }
     return found
@@ -96,7 +97,9 @@ struct PublishedOpenAPITests {
     for name in Set(expected.keys).union(actual.keys).sorted() {
       #expect(actual[name]?.jsonText == expected[name]?.jsonText, "\(name)")
     }
-    let explained = try await cluster.kubectl(["explain", "--api-version=example.org/v1", "boxes.metadata"])
+    let explained = try await cluster.kubectl([
+      "explain", "--api-version=example.org/v1", "boxes.metadata",
+    ])
     #expect(explained.output.contains("Standard object's metadata"), "\(explained)")
   }
 }

@@ -129,7 +129,8 @@ final class KubernetesContext: Sendable {
     guard error.reason == APIError.undecodableReason, let details = error.details else { return }
     metrics.decodeErrors.note(group: details.group, resource: details.kind)
     guard decodeErrorLogLimit.take() != nil else { return }
-    log(MemberNotice(.warning, "a stored object cannot be decoded", [.init("error", error.message)]))
+    log(
+      MemberNotice(.warning, "a stored object cannot be decoded", [.init("error", error.message)]))
   }
 
   /// Returns a view of the store with the current resource table. May block on disk I/O.

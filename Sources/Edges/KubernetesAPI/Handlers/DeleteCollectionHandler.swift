@@ -38,7 +38,8 @@ final class DeleteCollectionHandler: @unchecked Sendable {
     options = try call.deletionOptions(call.writeOptions(.deleteCollection))
     if options.ignoresReadError {
       let error = FieldError.invalid(
-        WriteOptions.ignoreReadError, true, "is not allowed with DELETECOLLECTION, try again after removing the option")
+        WriteOptions.ignoreReadError, true,
+        "is not allowed with DELETECOLLECTION, try again after removing the option")
       throw .invalid(group: "meta.k8s.io", kind: "DeleteOptions", name: "", [error])
     }
   }

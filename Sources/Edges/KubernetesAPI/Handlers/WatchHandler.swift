@@ -166,7 +166,9 @@ final class WatchHandler: @unchecked Sendable {
       return fail(.badRequest(reason))
     }
     if let crd = call.crd {
-      if case .created(let id, _) = stream.create(WatchRequest(KeyRange(crd.key))) { crdWatchID = id }
+      if case .created(let id, _) = stream.create(WatchRequest(KeyRange(crd.key))) {
+        crdWatchID = id
+      }
       needsCRDCheck = true
     }
     scheduleNext()

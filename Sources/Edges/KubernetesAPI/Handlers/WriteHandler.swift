@@ -80,7 +80,8 @@ struct WriteHandler {
   private func start() {
     let (call, type, version, warnings) = (call, type, version, warnings)
     let transaction = ObjectTransaction(
-      write, of: type, definedBy: call.crd, isLong: call.request.body.count > SizeThreshold.inlineWrite,
+      write, of: type, definedBy: call.crd,
+      isLong: call.request.body.count > SizeThreshold.inlineWrite,
       in: call.context, on: call.threads, noting: call.times
     ) { outcome in
       let respond: @Sendable () -> Void = {

@@ -70,7 +70,8 @@ final class ObjectTransaction: @unchecked Sendable {
   /// - Parameter isLong: whether the request is too large for an event loop.
   /// - Parameter completion: called once, on either of the `threads`.
   init(
-    _ write: WriteRequest, of type: ResourceType, definedBy crd: CRDRevision? = nil, isLong: Bool = false,
+    _ write: WriteRequest, of type: ResourceType, definedBy crd: CRDRevision? = nil,
+    isLong: Bool = false,
     in context: KubernetesContext, on threads: Threads, noting times: RequestTimes? = nil,
     completion: @escaping (Outcome) -> Void
   ) {
@@ -362,7 +363,9 @@ final class ObjectTransaction: @unchecked Sendable {
     if ContinuousClock.now > deadline { return end(.failure(.requestTimeout)) }
     // Of n concurrent attempts only one succeeds, so unqueued retries would cost n² proposals. A write that holds a quota
     // lock is serialized already, and must not wait here: the holder of the object's lock may wait for the quota lock.
-    if write.conflictCount < Self.conflictsBeforeQueueing || holdsObjectLock || quotaNamespace != nil {
+    if write.conflictCount < Self.conflictsBeforeQueueing || holdsObjectLock
+      || quotaNamespace != nil
+    {
       return begin(.found(current))
     }
     acquire(in: context.objectLocks, for: objectLockName) {

@@ -226,7 +226,9 @@ extension ResourceTable.Contents {
   fileprivate mutating func define(_ type: ResourceType) -> Bool {
     if let index = byKind[GroupKind(group: type.group, kind: type.kind)] {
       // Another CRD that claims this kind stores its objects under other keys, so it must not be replaced.
-      guard types[index].isCustom, types[index].storagePath == type.storagePath else { return false }
+      guard types[index].isCustom, types[index].storagePath == type.storagePath else {
+        return false
+      }
       types[index] = type
     } else {
       add(type)

@@ -31,7 +31,9 @@ public struct Schema: Equatable, Sendable {
   /// Adds or replaces the schema of each version of a custom resource. Built-in kinds cannot be redefined.
   mutating func define(_ versions: some Sequence<SchemaType>) {
     for schema in versions {
-      if let kind = schema.kind, KubernetesSchema.shared.kinds[kind] == nil { custom[kind] = schema }
+      if let kind = schema.kind, KubernetesSchema.shared.kinds[kind] == nil {
+        custom[kind] = schema
+      }
     }
   }
 }

@@ -62,13 +62,17 @@ extension APIDocuments {
     }
   }
 
-  private func builtIn(_ paths: [String], named name: String, as format: OpenAPIFormat) -> OpenAPIFragment {
+  private func builtIn(_ paths: [String], named name: String, as format: OpenAPIFormat)
+    -> OpenAPIFragment
+  {
     fragments.fragment(.init(format: format, name: name)) { document in
       for path in paths { Self.add(path, to: &document) }
     }
   }
 
-  private func fragment(of type: ResourceType, _ version: String, as format: OpenAPIFormat) -> OpenAPIFragment {
+  private func fragment(of type: ResourceType, _ version: String, as format: OpenAPIFormat)
+    -> OpenAPIFragment
+  {
     fragments.fragment(.init(format: format, name: version, specDigest: type.specDigest)) {
       $0.add(type, version: version)
     }

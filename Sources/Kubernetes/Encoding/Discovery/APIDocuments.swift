@@ -13,7 +13,10 @@ public struct APIDocuments: Sendable {
 
   /// Creates the generator. `serverAddress` is the server's `HOST:PORT` for clients, and `otherPaths` are further paths
   /// to list at `/`, such as `/healthz`.
-  public init(_ table: ResourceTable, serverAddress: String, otherPaths: [String] = [], fragments: OpenAPIFragmentCache = OpenAPIFragmentCache()) {
+  public init(
+    _ table: ResourceTable, serverAddress: String, otherPaths: [String] = [],
+    fragments: OpenAPIFragmentCache = OpenAPIFragmentCache()
+  ) {
     self.fragments = fragments
     self.table = table
     self.serverAddress = serverAddress

@@ -118,7 +118,9 @@ struct DiscoveryDocuments {
   private func version(_ group: String, _ version: String) -> OrderedValue {
     let all = table.served(group: group, version: version)
     let resources = all.filter { !$0.name.contains("/") }.map { resource in
-      let parts = (resource.type?.served(in: version) ?? []).dropFirst().sorted { $0.name < $1.name }.map { part in
+      let parts = (resource.type?.served(in: version) ?? []).dropFirst().sorted {
+        $0.name < $1.name
+      }.map { part in
         OrderedValue.members([
           (
             "subresource", .scalar(.string(String(part.name.dropFirst(resource.name.count + 1))))

@@ -35,7 +35,8 @@ struct OpenAPIDocument {
 
   /// Adds all paths of a built-in group version.
   mutating func add(group: String, version: String) {
-    let all = OpenAPIPaths(resources: ResourceTable.kubernetes.served(group: group, version: version))
+    let all = OpenAPIPaths(
+      resources: ResourceTable.kubernetes.served(group: group, version: version))
     let entries = all.entries
     guard let first = entries.first else { return }
     let name = first.tag.split(separator: "_").map { $0.prefix(1).uppercased() + $0.dropFirst() }

@@ -29,12 +29,15 @@ struct OpenAPIFragment: Sendable {
   static func document(of fragments: [OpenAPIFragment], as format: OpenAPIFormat) -> Bytes {
     var names: Set<String> = []
     let paths = fragments.flatMap(\.paths)
-    let schemas = fragments.flatMap(\.schemas).filter { names.insert($0.name).inserted }.map(\.entry)
+    let schemas = fragments.flatMap(\.schemas).filter { names.insert($0.name).inserted }.map(
+      \.entry)
     let release = Schema.release.split(separator: ".").prefix(2).joined(separator: ".")
     let security = Value.object([
       "BearerToken": .object(["in": "header", "name": "authorization", "type": "apiKey"])
     ])
-    var head: Value.Object = ["info": .object(["title": "Kubernetes", "version": .string(release)])]
+    var head: Value.Object = [
+      "info": .object(["title": "Kubernetes", "version": .string(release)])
+    ]
     if format == .v3 {
       head["openapi"] = "3.0.0"
     } else {

@@ -45,7 +45,9 @@ enum OpenAPIMessage {
     isPath ? entry(2, member, .path) : entry(1, member, .schema)
   }
 
-  private static func entry(_ number: UInt8, _ member: Value.Object.Member, _ message: Message) -> Bytes {
+  private static func entry(_ number: UInt8, _ member: Value.Object.Member, _ message: Message)
+    -> Bytes
+  {
     var (named, output): (Bytes, Bytes) = ([], [])
     append(1, Bytes(member.name.utf8), to: &named)
     append(2, encoded(member.value, message), to: &named)
@@ -125,7 +127,8 @@ enum OpenAPIMessage {
         append(number, encoded(element, message), to: &output)
       }
     case .named(let number, let inner, let message):
-      append(number, (value.object?.members ?? []).flatMap { entry(inner, $0, message) }, to: &output)
+      append(
+        number, (value.object?.members ?? []).flatMap { entry(inner, $0, message) }, to: &output)
     case .type(let number):
       append(number, encoded(.array(value.elements ?? [value]), .texts), to: &output)
     }
@@ -195,7 +198,8 @@ enum OpenAPIMessage {
   }
 
   private static let document: [String: Field] = [
-    "swagger": .text(1), "info": .message(2, .info), "securityDefinitions": .named(13, 1, .security),
+    "swagger": .text(1), "info": .message(2, .info),
+    "securityDefinitions": .named(13, 1, .security),
   ]
 
   private static let path: [String: Field] = [

@@ -64,7 +64,8 @@ struct PublishedSchema {
     if schema["x-kubernetes-embedded-resource"] == true, !isV2 || schema[Self.preserves] == nil {
       schema = withTypeAndMetadata(schema)
       let required = schema["required"]?.elements ?? []
-      schema["required"] = .array(required + ["kind", "apiVersion"].filter { !required.contains($0) })
+      schema["required"] = .array(
+        required + ["kind", "apiVersion"].filter { !required.contains($0) })
     }
     return .object(schema)
   }

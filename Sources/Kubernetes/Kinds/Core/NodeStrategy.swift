@@ -19,7 +19,9 @@ struct NodeStrategy: ResourceStrategy {
 
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
     [("podCIDRs", "podCIDR"), ("providerID", "providerID")].compactMap { field, name in
-      guard let before = old[path: "spec", field], before != new[path: "spec", field] else { return nil }
+      guard let before = old[path: "spec", field], before != new[path: "spec", field] else {
+        return nil
+      }
       return FieldError(
         reason: .forbidden, field: "spec." + field,
         message: "Forbidden: node updates may not change \(name) except from \"\" to valid")

@@ -25,7 +25,8 @@ final class CRDConditions: Sendable {
       ResourceType.specDigest(of: crd) == type.specDigest,
       type.isTerminating || crd.text("metadata", "deletionTimestamp").isEmpty
     else {
-      throw .rejected(APIError(409, "Conflict", "its CustomResourceDefinition has changed meanwhile; try again"))
+      throw .rejected(
+        APIError(409, "Conflict", "its CustomResourceDefinition has changed meanwhile; try again"))
     }
     revisions.withLock { $0[type.specDigest] = record.modRevision }
     return RelatedRecord(key: key, state: .changed(at: record.modRevision))

@@ -81,7 +81,8 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
         continue
       }
       if let crds, write.type.isCustom, plan.change != .none {
-        plan.related.append(try await crds.condition(for: write.type, in: store, rereads: rereadsCRD))
+        plan.related.append(
+          try await crds.condition(for: write.type, in: store, rereads: rereadsCRD))
       }
       guard let transaction = plan.transaction(write.key, replacing: current.record) else {
         return Done(

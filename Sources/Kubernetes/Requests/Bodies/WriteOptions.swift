@@ -56,7 +56,8 @@ public struct WriteOptions: Sendable {
       switch name {
       case "dryRun": fields[name] = .array((fields[name]?.elements ?? []) + [.string(value)])
       case "fieldManager", "fieldValidation", "propagationPolicy": fields[name] = .string(value)
-      case "force", "orphanDependents", Self.ignoreReadError: fields[name] = .bool(QueryParameters.isTrue(value))
+      case "force", "orphanDependents", Self.ignoreReadError:
+        fields[name] = .bool(QueryParameters.isTrue(value))
       case "gracePeriodSeconds": fields[name] = .integer(try QueryParameters.number(value))
       default: continue
       }
@@ -117,7 +118,9 @@ public struct WriteOptions: Sendable {
     resourceVersion = fields[path: "preconditions", "resourceVersion"]?.text
     if kind == "DeleteOptions", fields[Self.ignoreReadError] == true {
       ignoresReadError = true
-      for name in ["dryRun", "propagationPolicy", "orphanDependents", "gracePeriodSeconds", "preconditions"]
+      for name in [
+        "dryRun", "propagationPolicy", "orphanDependents", "gracePeriodSeconds", "preconditions",
+      ]
       where fields[name] != nil {
         errors.append(.invalid(Self.ignoreReadError, true, "cannot be set together with .\(name)"))
       }

@@ -158,7 +158,8 @@ public struct WriteTarget: Sendable {
       encoded =
         try type.isCustom
         ? ObjectCodec.encode(object, as: .json)
-        : ObjectCodec.encodeForStorage(object, type, creatorFields: fields, rawExtensions: rawExtensions)
+        : ObjectCodec.encodeForStorage(
+          object, type, creatorFields: fields, rawExtensions: rawExtensions)
     } catch {
       throw .internalError("the object cannot be stored: \(error)")
     }
@@ -170,7 +171,9 @@ public struct WriteTarget: Sendable {
 
   /// Throws if storing an object would lose fields that could not be decoded, unless its deletion must be able to finish.
   public func checkLoss(of issues: [FieldIssue], in object: Value) throws(APIError) {
-    guard let issue = issues.first, object[path: "metadata", "deletionTimestamp"] == nil else { return }
+    guard let issue = issues.first, object[path: "metadata", "deletionTimestamp"] == nil else {
+      return
+    }
     throw .internalError("the stored object has a part that is not known, and would lose: \(issue)")
   }
 

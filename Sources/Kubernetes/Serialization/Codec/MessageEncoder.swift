@@ -26,7 +26,10 @@ struct MessageEncoder: ~Copyable {
   private let forms = FlatFieldTypes.kubernetes
   private let order = MessageOrder.kubernetes
 
-  init(creatorFields: Bytes? = nil, rawExtensions: RawExtensions = RawExtensions(), usesInjectedValues: Bool = true) {
+  init(
+    creatorFields: Bytes? = nil, rawExtensions: RawExtensions = RawExtensions(),
+    usesInjectedValues: Bool = true
+  ) {
     self.rawExtensions = rawExtensions
     self.creatorFields = creatorFields
     self.usesInjectedValues = usesInjectedValues

@@ -77,7 +77,9 @@ public enum ObjectCodec {
 
   /// Encodes an object in its own API version.
   /// - Throws: if a value does not match its field's type, or the kind has no protobuf message.
-  public static func encode(_ object: Value, as form: Form, rawExtensions: RawExtensions = RawExtensions()) throws(CodecError) -> Encoded {
+  public static func encode(
+    _ object: Value, as form: Form, rawExtensions: RawExtensions = RawExtensions()
+  ) throws(CodecError) -> Encoded {
     if form == .json { return Encoded(bytes: object.json, form: .json, issues: []) }
     guard let apiVersion = object["apiVersion"]?.text, let kind = object["kind"]?.text else {
       throw CodecError("the object has no apiVersion and kind")
@@ -94,14 +96,17 @@ public enum ObjectCodec {
   /// - Parameter creatorFields: precomputed `fieldsV1` JSON for the object's only `managedFields` entry.
   /// - Throws: if a value does not match its field's type.
   public static func encodeForStorage(
-    _ object: Value, _ type: ResourceType, creatorFields: Bytes? = nil, rawExtensions: RawExtensions = RawExtensions()
+    _ object: Value, _ type: ResourceType, creatorFields: Bytes? = nil,
+    rawExtensions: RawExtensions = RawExtensions()
   ) throws(CodecError) -> Encoded {
     let stored = StorageVersion.converted(object, to: type.storageVersion)
     guard type.isStoredAsProtobuf else { return try encode(stored, as: .json) }
     let kind = GroupVersionKind(apiVersion: stored["apiVersion"]?.text ?? "", kind: type.kind)
     if let schema = Schema.kubernetes.type(kind) {
       return schema.hasMessage
-        ? try encode(stored, as: schema, kind: kind, creatorFields: creatorFields, rawExtensions: rawExtensions)
+        ? try encode(
+          stored, as: schema, kind: kind, creatorFields: creatorFields, rawExtensions: rawExtensions
+        )
         : try encode(stored, as: .json)
     }
     // An unknown version is treated as the storage version if that has all of the object's fields.
@@ -115,7 +120,8 @@ public enum ObjectCodec {
   }
 
   private static func encode(
-    _ object: Value, as type: SchemaType, kind: GroupVersionKind, creatorFields: Bytes? = nil, rawExtensions: RawExtensions = RawExtensions()
+    _ object: Value, as type: SchemaType, kind: GroupVersionKind, creatorFields: Bytes? = nil,
+    rawExtensions: RawExtensions = RawExtensions()
   ) throws(CodecError) -> Encoded {
     var encoder = MessageEncoder(creatorFields: creatorFields, rawExtensions: rawExtensions)
     let bytes = try encoder.envelope(object, as: type, kind: kind)

@@ -51,13 +51,13 @@ extension ReplicaThread {
     let timeoutTicks = 3 * shared.configuration.raftSettings.electionTicks
     if replica.leader == .none {
       leaderlessTicks += 1
-      if leaderlessTicks == timeoutTicks { 
-for observer in shared.leaderObservers.withLock({ $0 }) { observer(false) }
- }
+      if leaderlessTicks == timeoutTicks {
+        for observer in shared.leaderObservers.withLock({ $0 }) { observer(false) }
+      }
     } else {
-      if leaderlessTicks >= timeoutTicks { 
-for observer in shared.leaderObservers.withLock({ $0 }) { observer(true) }
- }
+      if leaderlessTicks >= timeoutTicks {
+        for observer in shared.leaderObservers.withLock({ $0 }) { observer(true) }
+      }
       leaderlessTicks = 0
     }
   }
