@@ -47,7 +47,8 @@ final class ObjectTransaction: @unchecked Sendable {
   /// Whether this is a retry that may bypass the storage quota, because the write is part of a deletion.
   private var isCleanup = false
   private var holdsServiceLock = false
-  private var holdsObjectLock = false
+  /// The key whose retry lock this write holds, if any. A generated name can change while the lock is held.
+  private var lockedKey: String?
   /// The namespace whose quota lock this write holds, if any.
   private var quotaNamespace: String?
   /// When waiting for a lock, or retrying after conflicts, times out.
@@ -154,15 +155,12 @@ final class ObjectTransaction: @unchecked Sendable {
   private func releaseLocks() {
     if holdsServiceLock { context.serviceLock.unlock() }
     holdsServiceLock = false
-    if holdsObjectLock { context.objectLocks.unlock(for: objectLockName) }
-    holdsObjectLock = false
+    if let key = lockedKey.take() { context.objectLocks.unlock(for: key) }
     guard let namespace = quotaNamespace else { return }
     quotaNamespace = nil
     write.quotas = nil
     context.quotas.locks.unlock(for: namespace)
   }
-
-  private var objectLockName: String { String(decoding: write.key, as: UTF8.self) }
 
   private func attempt(_ current: Current) {
     write.quotas = nil
@@ -363,13 +361,14 @@ final class ObjectTransaction: @unchecked Sendable {
     if ContinuousClock.now > deadline { return end(.failure(.requestTimeout)) }
     // Of n concurrent attempts only one succeeds, so unqueued retries would cost n² proposals. A write that holds a quota
     // lock is serialized already, and must not wait here: the holder of the object's lock may wait for the quota lock.
-    if write.conflictCount < Self.conflictsBeforeQueueing || holdsObjectLock
+    if write.conflictCount < Self.conflictsBeforeQueueing || lockedKey != nil
       || quotaNamespace != nil
     {
       return begin(.found(current))
     }
-    acquire(in: context.objectLocks, for: objectLockName) {
-      self.holdsObjectLock = true
+    let key = String(decoding: write.key, as: UTF8.self)
+    acquire(in: context.objectLocks, for: key) {
+      self.lockedKey = key
     } then: {
       self.begin()
     }
