@@ -85,6 +85,8 @@ struct FinishedJobExpiry: ExpiryController {
     let end = job.list("status", "conditions").first {
       ["Complete", "Failed"].contains($0["type"]) && $0["status"] == "True"
     }
-    return end?["lastTransitionTime"]?.text.flatMap(Timestamp.seconds).map { $0 &+ lifetime }
+    // A stored JSON value can exceed the field's 32 bits, which would overflow the expiry time.
+    return end?["lastTransitionTime"]?.text.flatMap(Timestamp.seconds)
+      .map { $0 + Int64(Int32(clamping: lifetime)) }
   }
 }

@@ -75,7 +75,7 @@ public struct ObjectDefaults {
       return changed(text, flatType) ?? text
     case (.time, .string(let text)):
       if Timestamp.isPlain(text, hasMicroseconds: false) { return nil }
-      return Timestamp.seconds(text).map { .string(Timestamp.text($0)) }
+      return Timestamp(clamping: text).map { .string($0.text) }
     case (.bytes, .string(let text)):
       let bytes = Base64.unbroken(text)
       return isSame(bytes, text) ? nil : .string(bytes)

@@ -72,8 +72,8 @@ extension ServiceAllocator {
   }
 
   private static func ports(in record: Value) -> ClosedRange<Int64>? {
-    let ends = record.text("range").split(separator: "-").compactMap { Int64($0) }
-    return ends.count == 2 && ends[0] <= ends[1] ? ends[0]...ends[1] : nil
+    let ends = record.text("range").split(separator: "-").compactMap { UInt16($0) }
+    return ends.count == 2 && ends[0] <= ends[1] ? Int64(ends[0])...Int64(ends[1]) : nil
   }
 
   /// Reserves a plan's ClusterIPs and NodePorts before it commits, so that the next Service can be planned at once. The

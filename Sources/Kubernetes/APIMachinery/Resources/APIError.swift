@@ -71,8 +71,8 @@ public struct APIError: Error, Hashable, Sendable {
   /// Returns the error for a stored value that cannot be decoded. `format` describes the value.
   public static func undecodable(_ type: ResourceType, key: Bytes, format: String) -> APIError {
     let message =
-      "\(String(decoding: key, as: UTF8.self)) holds \(format); it can be deleted with the option "
-      + "ignoreStoreReadErrorWithClusterBreakingPotential=true"
+      "\(String(decoding: key, as: UTF8.self)) cannot be decoded: the value is \(format); "
+      + "it can be deleted with the option ignoreStoreReadErrorWithClusterBreakingPotential=true"
     return APIError(
       500, undecodableReason, message, Details(type, name: type.identity(ofKey: key)?.name ?? ""))
   }

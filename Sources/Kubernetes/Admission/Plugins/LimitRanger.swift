@@ -134,7 +134,7 @@ enum LimitRanger {
       } else if Double(limit) / Double(request) > Double(bound.billionths) / 1e9 {
         let ratio = (Double(limit) / Double(request) * 1e6).rounded()
         let millionths = Int128(exactly: ratio) ?? .max
-        let fraction = String(millionths % 1_000_000)
+        let fraction = String(millionths.magnitude % 1_000_000)
         errorMessages.append(
           "\(start)provided ratio is \(millionths / 1_000_000)."
             + String(repeating: "0", count: 6 - fraction.utf8.count) + fraction)

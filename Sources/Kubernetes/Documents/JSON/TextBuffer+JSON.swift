@@ -178,9 +178,8 @@ extension TextBuffer {
   /// Appends a quoted RFC 3339 timestamp. Returns false, and appends nothing, for Go's zero time or a time out of
   /// range.
   public mutating func appendTime(seconds: Int64, nanoseconds: UInt64, isMicro: Bool) -> Bool {
-    let range = Timestamp.range
-    guard range.contains(seconds), nanoseconds < 1_000_000_000,
-      seconds > range.lowerBound || nanoseconds > 0
+    guard Timestamp.textRange.contains(seconds), nanoseconds < 1_000_000_000,
+      seconds != Timestamp.range.lowerBound || nanoseconds > 0
     else { return false }
     let time = CivilTime(seconds: seconds)
     unsafe withRoom(for: 32) { text in

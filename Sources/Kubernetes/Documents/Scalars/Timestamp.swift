@@ -9,6 +9,9 @@ public struct Timestamp: Hashable, Sendable {
   @inlinable
   public static var range: ClosedRange<Int64> { -62_135_596_800...253_402_300_799 }
 
+  /// The Unix times that RFC 3339 can express in UTC: those of `range`, and the year 0.
+  public static var textRange: ClosedRange<Int64> { -62_167_219_200...range.upperBound }
+
   @inlinable
   public init(seconds: Int64, nanoseconds: Int32) {
     self.seconds = seconds
@@ -52,6 +55,13 @@ public struct Timestamp: Hashable, Sendable {
   public init?(_ text: String) {
     guard let parsed = Self.parse(text), Self.range.contains(parsed.seconds) else { return nil }
     self = parsed
+  }
+
+  /// Parses RFC 3339. A time that its offset moves out of `textRange` is clamped, because no client could read it in UTC.
+  public init?(clamping text: String) {
+    guard let parsed = Self.parse(text) else { return nil }
+    self = parsed
+    seconds = min(max(seconds, Self.textRange.lowerBound), Self.textRange.upperBound)
   }
 
   /// Parses RFC 3339 into a Unix time, and discards the fraction.

@@ -118,7 +118,10 @@ public struct ObjectBody: Hashable, Sendable {
         "provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]"
     case .protobuf:
       do throws(CodecError) {
-        return OrderedValue(try ObjectCodec.decode(renamed(bytes, as: kind)).value)
+        let value = try ObjectCodec.decode(renamed(bytes, as: kind)).value
+        // The decoder counts only messages, but a CRD or a raw extension must also be readable as JSON.
+        if limits.allow(value) { return OrderedValue(value) }
+        errorMessage = "the object has more than \(limits.depth) levels or \(limits.nodes) values"
       } catch {
         errorMessage = error.description
       }

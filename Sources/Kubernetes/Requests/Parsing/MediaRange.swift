@@ -47,7 +47,7 @@ public struct MediaRange: Hashable, Sendable {
       let pair = part.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       let value = pair.count == 2 ? String(pair[1]) : ""
       if pair[0] == "q" {
-        quality = Double(value).map { Int((min(max($0, 0), 1) * 1000).rounded()) } ?? 0
+        quality = Double(value).flatMap { Int(exactly: (min(max($0, 0), 1) * 1000).rounded()) } ?? 0
       } else {
         parameters.append(.init(String(pair[0]), value))
       }

@@ -53,7 +53,7 @@ public struct ObjectPath: Hashable, Sendable {
     }
     // A namespaced object needs a namespace, and a cluster-scoped resource must not have one.
     guard parts.isAtEnd, resource.isNamespaced || namespace == nil,
-      !resource.isNamespaced || namespace != nil || name == nil
+      !resource.isNamespaced || namespace != nil || name == nil && subresource == nil
     else { throw .unknownResource }
     (self.resource, self.namespace, self.name) = (resource, namespace, name)
     (self.subresource, self.proxiedPath) = (subresource, proxiedPath)

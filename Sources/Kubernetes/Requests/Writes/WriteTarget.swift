@@ -147,7 +147,7 @@ public struct WriteTarget: Sendable {
       object[path: "metadata", "resourceVersion"] == nil
       ? object : object.withMetadata { $0["resourceVersion"] = nil }
     let object = try keepsVersion ? bare : converted(bare, to: type.storageVersion)
-    if type.isCustom, !DocumentLimits().allow(object) {
+    if !type.isStoredAsProtobuf, !DocumentLimits().allow(object) {
       let limits = DocumentLimits()
       throw .tooLarge(
         "with its defaults and managedFields, the object has more than \(limits.depth) levels or "

@@ -253,7 +253,7 @@ struct MessageDecoder {
     let parts = try scalars(range)
     let seconds = Int64(bitPattern: parts.numbers.0 ?? 0)
     let nanoseconds = Int32(truncatingIfNeeded: parts.numbers.1 ?? 0)
-    guard Timestamp.range.contains(seconds), (0..<1_000_000_000).contains(nanoseconds)
+    guard Timestamp.textRange.contains(seconds), (0..<1_000_000_000).contains(nanoseconds)
     else {
       report("is no time that RFC 3339 can write: \(seconds) s and \(nanoseconds) ns since 1970")
       return nil

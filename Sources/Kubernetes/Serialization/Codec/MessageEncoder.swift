@@ -255,7 +255,7 @@ struct MessageEncoder: ~Copyable {
     case .quantity:
       writer.prependField(1, try quantity(value))
     case .time, .microTime:
-      guard case .string(let text) = value, let stamp = Timestamp(text) else {
+      guard case .string(let text) = value, let stamp = Timestamp(clamping: text) else {
         throw mismatch(value, "a time such as 2006-01-02T15:04:05Z")
       }
       let nanoseconds = form.kind == .time ? 0 : stamp.nanoseconds / 1000 * 1000
