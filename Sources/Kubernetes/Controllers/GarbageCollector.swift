@@ -37,7 +37,7 @@ struct GarbageCollector: ObjectController {
     for key in setOwners(metadata?.owners ?? [], of: object.key, object.type, object.kinds) {
       queue.add(key)
     }
-    // A scan finds the objects of a kind that has returned, whose deletion was skipped while it had no CRD.
+    // Objects are not deleted while their CRD is missing, so check them again when the scan of a recreated CRD finds them.
     if object.type.isCustom, object.changeSeconds == nil, index.hasDepartedOwner(object.key) {
       queue.add(object.key)
     }

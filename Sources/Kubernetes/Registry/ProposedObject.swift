@@ -18,7 +18,7 @@ struct ProposedObject: Sendable {
     deduplicateOwners()
   }
 
-  /// Returns the object with a custom resource pruned and defaulted. An apply has done what it needs of that.
+  /// Returns the object, pruned and defaulted if it is a custom resource. Server-side apply has defaulted it already.
   func decoded(for target: WriteTarget) -> Value {
     applied == nil ? target.decoded(object) : object
   }

@@ -7,7 +7,7 @@ internal import Serialization
 
 extension WriteTarget {
   /// Returns the plan with the object as it will be read back, because pruning, defaulting and conversion can change a
-  /// custom resource on its way.
+  /// custom resource when it is stored or read.
   func readBack(
     _ plan: WritePlan, subresource: String?, isDeletion: Bool
   ) throws(APIError) -> WritePlan {

@@ -71,7 +71,7 @@ extension KubernetesCall {
     authorization.granted = attributes
   }
 
-  /// Authorizes the deletion of an object that cannot be decoded, which needs a verb of its own besides `delete`.
+  /// Authorizes the deletion of an object that cannot be decoded, which requires a separate RBAC verb besides `delete`.
   func authorizeUnsafeDeletion(of path: ObjectPath) throws(APIError) {
     if authorization.isBypassed { return }
     var attributes = AuthorizationAttributes(.delete, path, query)

@@ -116,7 +116,7 @@ final class KubernetesContext: Sendable {
     admissionRecords = AdmissionRecordCache(member.store)
     webhooks = WebhookClient(member.store, metrics.webhooks, readers)
     readWebhooks = WebhookClient(member.store, metrics.webhooks, readers)
-    // A watch would stay silent, and its informer outdated, for as long as this member is cut off.
+    // Without a leader, a watch would get no events, and its informer would serve stale objects.
     member.observeLeader { [streams] hasLeader in
       streams.refuseWatches(with: hasLeader ? nil : .noLeader)
       if !hasLeader { streams.endWatches() }
@@ -124,7 +124,7 @@ final class KubernetesContext: Sendable {
     member.observeQuarantine { [streams] in streams.endWatches() }
   }
 
-  /// Counts and logs an error if a stored value caused it. A list that fails midway cannot tell the client which one.
+  /// Counts and logs a decoding error. The log names the key, because a list that fails midway cannot report it.
   func noteIfUndecodable(_ error: APIError) {
     guard error.reason == APIError.undecodableReason, let details = error.details else { return }
     metrics.decodeErrors.note(group: details.group, resource: details.kind)

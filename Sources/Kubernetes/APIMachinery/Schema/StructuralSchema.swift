@@ -118,7 +118,7 @@ public final class StructuralSchema: Sendable {
     property(StringKey(name)) { isSame($0, name) }
   }
 
-  /// Looks a property up by its key. `hasName` tells long names apart, which can share a key.
+  /// Looks up a property by its key. `hasName` distinguishes long names, which can share a key.
   func property(_ key: StringKey, hasName: (String) -> Bool) -> StructuralSchema? {
     var (low, high) = (0, properties.count)
     while low < high {

@@ -215,7 +215,7 @@ private struct SchemaValidator {
     }
   }
 
-  /// Words a violation. `unit` is what a size constraint counts.
+  /// Returns the error for a violation. `unit` is what a size constraint counts.
   private func error(_ violation: OpenAPIViolation, _ value: Value, unit: String = "") -> FieldError
   {
     switch violation {

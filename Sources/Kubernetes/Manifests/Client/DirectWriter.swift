@@ -39,7 +39,7 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
   }
 
   let store: Store
-  /// Guards the writes of custom resources; nil if they only change metadata.
+  /// Makes writes of custom resources conditional on their CRD; nil if they only change metadata.
   var crds: CRDConditions?
 
   private static var attemptsMax: Int { 8 }
