@@ -119,6 +119,17 @@ struct DocumentTests {
     #expect(errorMessage(merges)?.contains("aliases repeat more") == true)
   }
 
+  @Test("the levels that an alias repeats count against the depth limit")
+  func deepAliases() {
+    var limits = DocumentLimits()
+    limits.depth = 5
+    let anchors = "a: &a [[x], y]\nb: &b [*a, z]\n"
+    #expect(errorMessage(anchors + "c: [*b]", limits: limits) == nil)
+    #expect(
+      errorMessage(anchors + "c: [[*b]]", limits: limits)
+        == "3:6: maps and lists lie deeper than 5 levels")
+  }
+
   @Test("a document beyond a limit is refused")
   func limits() {
     var limits = DocumentLimits()

@@ -7,6 +7,8 @@ struct YAMLReader {
   private var weight = Weight()
   private var repeated = Weight()
   private var depth = 0
+  /// The greatest depth reached within the current node, after alias expansion.
+  private var deepest = 0
   /// The number of nodes that anchors retain.
   private var anchored = 0
 
@@ -20,6 +22,8 @@ struct YAMLReader {
   private struct Anchor {
     var node: Node
     var weight: Weight
+    /// The levels of maps and lists in the node.
+    var levels: Int
   }
 
   /// Whether the items of a `List` are returned one at a time.
@@ -137,6 +141,9 @@ struct YAMLReader {
     _ event: YAMLEvent, at position: Position
   ) throws(SyntaxError) -> Node {
     let before = weight
+    let deepestBefore = deepest
+    deepest = depth
+    defer { deepest = max(deepest, deepestBefore) }
     weight.nodes += 1
     guard weight.nodes <= limits.nodes else {
       throw SyntaxError(position, "the document has more than \(limits.nodes) parts")
@@ -166,7 +173,7 @@ struct YAMLReader {
       guard anchored <= limits.nodes else {
         throw SyntaxError(position, "anchors hold more than \(limits.nodes) parts")
       }
-      anchors[anchor] = Anchor(node: node, weight: own)
+      anchors[anchor] = Anchor(node: node, weight: own, levels: deepest - depth)
     }
     return node
   }
@@ -197,6 +204,7 @@ struct YAMLReader {
         position,
         "aliases repeat more than \(limits.repeatedNodes) parts or \(limits.repeatedBytes) bytes")
     }
+    try reach(depth + anchor.levels, at: position)
     return anchor.node
   }
 
@@ -212,7 +220,12 @@ struct YAMLReader {
 
   private mutating func descend(at position: Position) throws(SyntaxError) {
     depth += 1
-    guard depth <= limits.depth else {
+    try reach(depth, at: position)
+  }
+
+  private mutating func reach(_ level: Int, at position: Position) throws(SyntaxError) {
+    deepest = max(deepest, level)
+    guard level <= limits.depth else {
       throw SyntaxError(position, "maps and lists lie deeper than \(limits.depth) levels")
     }
   }
