@@ -84,22 +84,22 @@ public struct CustomObjectRules {
     func invalid(_ value: Value, _ rule: String) -> FieldError {
       .invalid("." + path.joined(separator: "."), value, rule)
     }
-    func mismatch(_ value: Value, _ wanted: Value, depth: Int) -> FieldError {
+    func mismatch(_ value: Value, _ wanted: String, depth: Int) -> FieldError {
       invalid(
         zero,
         ".\(path.prefix(depth).joined(separator: ".")) accessor error: \(GoText.text(value)) is of "
-          + "the type \(GoText.type(of: value)), expected \(GoText.type(of: wanted))")
+          + "the type \(GoText.type(of: value)), expected \(wanted)")
     }
     var value = object
     for (index, name) in path.enumerated() {
       if value.object == nil, !value.isNull {
-        return mismatch(value, .emptyObject, depth: index + 1)
+        return mismatch(value, "map[string]interface{}", depth: index + 1)
       }
       guard let member = value[name] else { return nil }
       value = member
     }
     if GoText.type(of: value) != GoText.type(of: zero) {
-      return mismatch(value, zero, depth: path.count)
+      return mismatch(value, GoText.type(of: zero), depth: path.count)
     }
     let count = value.integerValue ?? 0
     if count < 0 { return invalid(value, "should be a non-negative integer") }

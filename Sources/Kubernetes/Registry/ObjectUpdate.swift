@@ -32,10 +32,7 @@ struct ObjectUpdate: Sendable {
       proposed.object = try admission.mutateDynamically(
         proposed.object, by: .update, replacing: part(of: old), subresource: subresource)
     }
-    var new = try merged(
-      subresource == "scale" ? proposed.object : proposed.decoded(for: target), into: old)
-    new = completed(new, old)
-    new = try target.owned(new, proposed, replacing: old, subresource)
+    var new = try owned(proposed, replacing: old)
 
     if subresource != "scale" { new = try mutated(new, old) }
     if !target.type.isCustom, case .object(var members) = new {
@@ -92,6 +89,19 @@ struct ObjectUpdate: Sendable {
     written.related = allocator?.related(to: new, replacing: old, at: target.stamp) ?? []
     if !quotas.isEmpty { written.related += quotas }
     return written
+  }
+
+  /// Returns the stored object with the proposed changes, and with the field ownership that results from them.
+  private func owned(_ proposed: ProposedObject, replacing old: Value) throws(APIError) -> Value {
+    let object = subresource == "scale" ? proposed.object : proposed.decoded(for: target)
+    let new = completed(try merged(object, into: old), old)
+    guard target.type.isCustom, subresource == "status" else {
+      return try target.owned(new, proposed, replacing: old, subresource)
+    }
+    // As in kube-apiserver, the manager also takes the fields besides `spec` whose changes are discarded.
+    let whole = completed(ResetFields.kept(object, from: old, target.schema, "status"), old)
+    let owned = try target.owned(whole, proposed, replacing: old, subresource)
+    return new.withMetadata { $0["managedFields"] = owned[path: "metadata", "managedFields"] }
   }
 
   /// Runs mutating policies and webhooks, keeping only the changes that the request itself could have made.

@@ -323,8 +323,14 @@ public struct WriteRequest: Sendable {
       }
       try restriction?.checkUpdate(new.object, replacing: part)
       try escalationGuard?.check(new.object, replacing: part)
-      let plan = try change.plan(from: old, to: new, current, losing: stored.issues)
-      return try allowed(plan, replacing: part, admission)
+      do throws(APIError) {
+        let plan = try change.plan(from: old, to: new, current, losing: stored.issues)
+        return try allowed(plan, replacing: part, admission)
+      } catch {
+        var error = error
+        error.warnings = new.warnings + error.warnings
+        throw error
+      }
     }
   }
 

@@ -82,6 +82,8 @@ struct CustomResourceSchemaTests {
       ("type: integer, maximum: 9007199254740992", "9007199254740992", "9007199254740993", "less"),
       ("type: string, enum: [\"\u{e9}\"]", "\u{e9}", "e\u{301}", "Unsupported value"),
       ("type: string, format: duration", "3 days", "soon", "must be of type duration"),
+      ("type: string, format: k8s-short-name", "a-1", "a.b", "must be of type k8s-short-name"),
+      ("type: string, format: k8s-long-name", "a.b", "a..b", "must be of type k8s-long-name"),
       ("type: string, format: hostname", "a.example", "-_-", "must be of type hostname"),
       ("type: array, items: {type: string}", "[a]", "[null]", "must be of type string"),
       (
@@ -193,6 +195,20 @@ struct CustomResourceSchemaTests {
     #expect(deleted.refusal == nil)
     #expect(try disks.patch("{metadata: {finalizers: null}}").refusal == nil)
     #expect(!disks.server.records.values.contains { text($0.key).contains("/disks/") })
+  }
+
+  @Test("leave a map empty when an apply removes its last key, and reject an applied null")
+  func apply() throws {
+    var disks = try Disks("spec: {type: object, additionalProperties: {type: string}}")
+    func apply(_ content: String) throws -> ObjectServer.Outcome {
+      disks.server.handle(
+        .init(
+          method: "PATCH", path: "/apis/a.example/v1/disks/d?fieldManager=m",
+          body: try Disks.disk(content).json, contentType: "application/apply-patch+yaml"))
+    }
+    #expect(try apply("spec: {a: b}").status == 201)
+    #expect(try apply("spec: {}").answer["spec"] == .emptyObject)
+    #expect(try apply("spec: {a: null}").status == 422)
   }
 
   @Test("count a change of the status in the generation, unless it is a subresource")

@@ -86,7 +86,11 @@ struct WriteHandler {
     ) { outcome in
       let respond: @Sendable () -> Void = {
         call.rejectingErrors { () throws(APIError) in
-          let (plan, revision) = try outcome.get()
+          let (plan, revision) = try outcome.mapError { error in
+            var error = error
+            error.warnings = warnings + error.warnings
+            return error
+          }.get()
           let writer = ResponseEncoder(type, version: version, form: call.form)
           let body = try writer.responseBody(plan, at: revision)
           call.respond(plan.status, body, warnings: warnings + plan.warnings)

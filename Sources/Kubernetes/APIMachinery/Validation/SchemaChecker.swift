@@ -6,6 +6,8 @@ internal import Primitives
 public struct SchemaChecker {
   public private(set) var diagnostics: [Diagnostic] = []
   private(set) var path = FieldPath()
+  /// Whether the manifest is a custom resource. Its nulls are left to defaulting and to validation by the CRD.
+  private var isCustomResource = false
   /// The advice that is appended to an error about invalid Base64.
   public let bytesHint: String
 
@@ -13,6 +15,7 @@ public struct SchemaChecker {
 
   /// Checks a whole object. Required fields of `status` may be absent, because controllers write them.
   public mutating func check(_ root: Node, as type: SchemaType) {
+    isCustomResource = type.isCustom
     checkStructure(root, type)
   }
 
@@ -82,6 +85,7 @@ public struct SchemaChecker {
   }
 
   private mutating func check(_ node: Node, _ type: FieldType) {
+    if isCustomResource, node.isNull { return }
     switch type {
     case .any: break
     case .structure(let type): checkStructure(node, type)

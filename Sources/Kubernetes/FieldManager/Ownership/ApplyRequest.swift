@@ -64,7 +64,8 @@ struct ApplyRequest {
     }
     let kept = try converted(rest.object, in: former.apiVersion)?.fields ?? all
     let pruned = TypedValue.removing(
-      all.subtracting(kept).intersection(applied), from: origin.object, origin.schema)
+      all.subtracting(kept).intersection(applied), from: origin.object, origin.schema,
+      keepsEmpty: true)
     return try converted(pruned, in: apiVersion)?.object ?? merged
   }
 

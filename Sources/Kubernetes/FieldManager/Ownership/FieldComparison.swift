@@ -74,7 +74,7 @@ public struct FieldComparison {
     }
     // Most of an object is unchanged, and needs no schema lookup.
     if before.isIdentical(to: after) { return (nil, inside) }
-    let parts = schema.parts(of: after)
+    let parts = schema.parts(of: after.isNull ? before : after)
     if before != .null, after != .null, schema.parts(of: before) != parts {
       // The value changed its type, so all of its old children are removed.
       inside.removed = fields(in: before, schema)

@@ -97,25 +97,31 @@ public enum TypedValue {
   }
 
   /// Removes fields from a value. A map or list that becomes empty is replaced by null.
-  static func removing(_ fields: FieldSet, from value: Value, _ schema: ValueSchema) -> Value {
+  /// - Parameter keepsEmpty: whether it stays empty instead if a CRD's schema would reject the null.
+  static func removing(
+    _ fields: FieldSet, from value: Value, _ schema: ValueSchema, keepsEmpty: Bool = false
+  ) -> Value {
+    var staysEmpty: Bool { keepsEmpty && schema.rejectsNull }
     switch (schema.parts(of: value), value) {
     case (.members, .object(let object)) where !object.isEmpty:
       let members = object.members.compactMap { member -> Value.Object.Member? in
         guard let branch = fields[.field(member.name)] else { return member }
         if branch.isMember { return nil }
         guard let schema = schema.member(member.name)?.schema else { return member }
-        return .init(member.name, removing(branch.inside, from: member.value, schema))
+        return .init(
+          member.name, removing(branch.inside, from: member.value, schema, keepsEmpty: keepsEmpty))
       }
-      return members.isEmpty ? .null : .object(Value.Object(ordered: members))
+      return members.isEmpty && !staysEmpty ? .null : .object(Value.Object(ordered: members))
     case (.elements(let keys), .array(let elements)) where !elements.isEmpty:
       let inner = schema.element
       let rest = elements.compactMap { element -> Value? in
         guard let step = schema.step(to: element, keys: keys), let branch = fields[step] else {
           return element
         }
-        return branch.isMember ? nil : removing(branch.inside, from: element, inner)
+        return branch.isMember
+          ? nil : removing(branch.inside, from: element, inner, keepsEmpty: keepsEmpty)
       }
-      return rest.isEmpty ? .null : .array(rest)
+      return rest.isEmpty && !staysEmpty ? .null : .array(rest)
     case (.none, .array), (.none, .object): return .null
     default: return value
     }

@@ -29,16 +29,16 @@ public enum ValueSchema: Sendable {
   }
 
   /// The schemas of all built-in fields, by type index and field index.
-  static let fields: [[ValueSchema]] = Schema.types.map { $0.fields.map(ValueSchema.init) }
+  static let fields: [[ValueSchema]] = Schema.types.map { $0.fields.map { ValueSchema($0) } }
 
   /// The fields that an embedded resource has without declaring them.
   private static let resourceFields: [String: FieldType] = [
     "apiVersion": .string, "kind": .string, "metadata": .structure(EmbeddedResources.metadataType),
   ]
 
-  private init(_ field: SchemaField) {
+  private init(_ field: SchemaField, keepsUnknownFields: Bool = false) {
     if let schema = field.openAPI {
-      self = .openAPI(schema, keepsUnknownFields: false)
+      self = .openAPI(schema, keepsUnknownFields: keepsUnknownFields)
       return
     }
     var listType = field.listType
@@ -58,13 +58,12 @@ public enum ValueSchema: Sendable {
     case .typed(.map, _, let isAtomic): return isAtomic == true ? .none : .members
     case .typed(.list, let listType, _): return Self.parts(listType)
     case .typed: return .none
-    case .openAPI(let schema, let keepsUnknownFields):
+    case .openAPI(let schema, _):
       switch schema["type"]?.text {
       case "object": return schema["x-kubernetes-map-type"] == "atomic" ? .none : .members
       case "array": return Self.parts(Self.listType(schema))
       case nil where schema["properties"] != nil: return .members
-      case nil where keepsUnknownFields || Self.keepsUnknownFields(schema):
-        return ValueSchema.free.parts(of: value)
+      case nil: return ValueSchema.free.parts(of: value)
       default: return .none
       }
     }
@@ -99,14 +98,15 @@ public enum ValueSchema: Sendable {
     case .typed(.structure(let type), _, _):
       if let position = type.index(ofField: name) {
         let field = type.builtInIndex.map { Self.fields[$0][position] }
-        return (field ?? Self(type.fields[position]), true)
+        return (
+          field ?? Self(type.fields[position], keepsUnknownFields: type.keepsUnknownFields), true
+        )
       }
       return type.keepsUnknownFields ? (.free, false) : nil
     case .typed(.map(let value), _, _): return (.typed(value, nil, isAtomic: nil), false)
     case .typed: return (.opaque, false)
     case .openAPI(let schema, let keepsUnknownFields):
       let keepsUnknownFields = keepsUnknownFields || Self.keepsUnknownFields(schema)
-      let rest: ValueSchema = keepsUnknownFields ? .free : .opaque
       if schema["x-kubernetes-embedded-resource"] == true, let type = Self.resourceFields[name] {
         return (.typed(type, nil, isAtomic: nil), true)
       }
@@ -116,9 +116,9 @@ public enum ValueSchema: Sendable {
       switch schema["additionalProperties"] {
       case .object(let values)?:
         return (.openAPI(.object(values), keepsUnknownFields: keepsUnknownFields), false)
-      case .bool(true)?: return (rest, false)
+      case .bool(true)?: return (.free, false)
       default:
-        return keepsUnknownFields || schema["properties"] == nil ? (rest, false) : nil
+        return keepsUnknownFields || schema["properties"] == nil ? (.free, false) : nil
       }
     }
   }
@@ -127,10 +127,18 @@ public enum ValueSchema: Sendable {
     switch self {
     case .typed(.list(let element), _, _): .typed(element, nil, isAtomic: nil)
     case .openAPI(let schema, let keepsUnknownFields):
-      schema["items"].map { .openAPI($0, keepsUnknownFields: keepsUnknownFields) } ?? .opaque
+      schema["items"].map {
+        .openAPI($0, keepsUnknownFields: keepsUnknownFields || Self.keepsUnknownFields(schema))
+      } ?? .opaque
     case .free: .free
     default: .opaque
     }
+  }
+
+  /// Whether null in this part of a custom resource would be neither valid nor defaulted.
+  var rejectsNull: Bool {
+    guard case .openAPI(let schema, _) = self else { return false }
+    return schema["type"] != nil && schema["nullable"] != true && schema["default"] == nil
   }
 
   private func defaultValue(of name: String) -> Value? {

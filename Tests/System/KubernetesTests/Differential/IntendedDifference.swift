@@ -1,0 +1,43 @@
+import Documents
+
+/// The cases in which Keelson deliberately accepts or records more than kube-apiserver 1.34.
+enum IntendedDifference: String {
+  /// An update of only metadata or status is accepted, although the unchanged rest is invalid in a way that
+  /// kube-apiserver does not ratchet.
+  case invalidRest
+  /// A map or list from which an apply removes everything stays empty, as in later releases, instead of becoming null.
+  case emptiedByApply
+  /// An object with a value of the wrong type keeps its `managedFields`, and can be repaired by an apply.
+  case mistypedObject
+
+  /// Classifies different outcomes; nil if the difference is a bug.
+  /// - Parameter current: the object before the request.
+  /// - Parameter mayBeInvalid: whether that object may have been written under another schema, or may have got an
+  ///   unvalidated default status.
+  init?(
+    here: ComparedServer.Outcome, there: ComparedServer.Outcome, of request: SampleRequest,
+    current: Value?, mayBeInvalid: Bool
+  ) {
+    func rest(_ object: Value?) -> Value? { object?.with("metadata", nil).with("status", nil) }
+    let isEmptied = there.causes.contains { cause in
+      !here.causes.contains(cause)
+        && (cause.hasSuffix(#"type object: "null""#) || cause.hasSuffix(#"type array: "null""#))
+    }
+    let isUntracked = there.response.elements?.first.map {
+      $0[path: "metadata", "managedFields"] == nil
+    }
+    if request.type == ComparedServer.applyType, current != nil, isEmptied {
+      self = .emptiedByApply
+    } else if there.message.hasPrefix("failed to create typed live object")
+      || isUntracked == true && here.untracked.differences(from: there.untracked).isEmpty
+    {
+      self = .mistypedObject
+    } else if mayBeInvalid, here.status == 200, there.status == 422,
+      Value.areIdentical(rest(current), rest(here.response.elements?.first))
+    {
+      self = .invalidRest
+    } else {
+      return nil
+    }
+  }
+}
