@@ -164,7 +164,7 @@ let package = Package(
     module("Kubernetes/Documents", ["CYAML", "Primitives"]),
     module("Kubernetes/CEL", ["Primitives", "Documents"]),
     module("Kubernetes/APIMachinery", ["Certificates", "Primitives", "Documents", "CEL"]),
-    module("Kubernetes/Kinds", ["Certificates", "Primitives", "Documents", "APIMachinery"]),
+    module("Kubernetes/Kinds", ["Certificates", "Primitives", "Documents", "APIMachinery", "CEL"]),
     module("Kubernetes/Serialization", ["Primitives", "Documents", "APIMachinery", "Kinds"]),
     module(
       "Kubernetes/Requests", ["Primitives", "Documents", "APIMachinery", "Kinds", "Serialization"]),

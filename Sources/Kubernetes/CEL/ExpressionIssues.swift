@@ -5,19 +5,12 @@ public struct ExpressionIssues: Error, Hashable, Sendable {
     public let line: Int
     /// The 1-based column, in characters.
     public let column: Int
-    /// The name of an unknown function, which kube-apiserver may support.
-    public let missingFunction: String?
     /// The source line.
     fileprivate let text: String
   }
 
   /// The errors in source order; never empty.
   public let issues: [Issue]
-
-  /// The name of the first unknown function, if all errors are about unknown functions.
-  public var missingFunction: String? {
-    issues.allSatisfy { $0.missingFunction != nil } ? issues.first?.missingFunction : nil
-  }
 
   init(_ errors: [SyntaxError], in source: String) {
     let bytes = Array(source.utf8)
@@ -28,7 +21,6 @@ public struct ExpressionIssues: Error, Hashable, Sendable {
       let start = index - (before.last?.count ?? 0)
       return Issue(
         message: error.message, line: before.count, column: column,
-        missingFunction: error.missingFunction,
         text: String(decoding: bytes[start...].prefix { $0 != 0x0a }, as: UTF8.self))
     }
   }

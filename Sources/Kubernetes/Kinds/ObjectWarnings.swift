@@ -23,7 +23,7 @@ public enum ObjectWarnings {
             + "recommended: [\(messages.joined(separator: " "))]")
       }
     }
-    warnings += strategy.warnings(for: object, isNew: old == nil)
+    warnings += strategy.warnings(for: object, replacing: old)
     guard let (pod, path) = PodTemplates.pod(in: object) else { return warnings }
     return warnings + PodTemplates.warnings(forSpec: pod["spec"] ?? .emptyObject, path, object)
       + PodTemplates.duplicateWarnings(in: object).map(\.description)

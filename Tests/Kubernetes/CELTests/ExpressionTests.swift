@@ -85,7 +85,7 @@ struct ExpressionTests {
       (
         "'ä'.matches(1)", "1:12: found no matching overload for 'matches' applied to 'string.(int)'"
       ),
-      ("'a'.matches('(')", "1:12: invalid matches argument: missing closing )"),
+      ("'a'.matches('(')", "1:12: invalid matches argument: missing closing ): `(`"),
       ("duration('1 hour')", "1:9: invalid duration argument"),
       ("1 +", "1:4: expected an expression, not the end"),
       ("(1", "1:3: expected ')', not the end"), ("self.a\n  .c", "2:3: undefined field 'c'"),

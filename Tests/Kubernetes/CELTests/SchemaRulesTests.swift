@@ -45,7 +45,6 @@ struct SchemaRulesTests {
 
   private func violations(_ spec: TestData, replacing old: TestData? = nil) -> [String] {
     let rules = SchemaRules(schema: Self.schema)
-    #expect(rules.problems.isEmpty)
     var budget = CostBudget()
     let found = rules.violations(
       of: ["spec": spec] as TestData, replacing: old.map { ["spec": $0] as TestData },
@@ -151,63 +150,57 @@ struct SchemaRulesTests {
     #expect(found.count == 20_000 && found.allSatisfy(\.isUnchanged))
   }
 
-  @Test("problems of the rules themselves name their field")
-  func problems() {
-    let schema: TestData = [
-      "type": "object",
-      "properties": [
-        "spec": [
-          "type": "object", "properties": ["size": ["type": "integer"]],
-          "x-kubernetes-validations": [
-            ["rule": "self.sise > 0"], ["rule": "self.size"], ["rule": "true", "fieldPath": ".a"],
-            ["rule": "true", "messageExpression": "1"],
-          ],
-        ],
-        "list": [
-          "type": "array",
-          "items": ["type": "string", "x-kubernetes-validations": [["rule": "self == oldSelf"]]],
-        ],
-      ],
-    ]
-    let rule = "properties[spec].x-kubernetes-validations"
-    #expect(
-      SchemaRules(schema: schema).problems.map { "\($0.path): \($0.message)" } == [
-        "\(rule)[0].rule: compilation failed: ERROR: <input>:1:5: undefined field 'sise'\n | self.sise > 0\n | ....^",
-        "\(rule)[1].rule: must evaluate to a bool",
-        "\(rule)[2].fieldPath: fieldPath must be a valid path: does not refer to a valid field",
-        "\(rule)[3].messageExpression: must evaluate to a string",
-        "properties[list].items.x-kubernetes-validations[0].rule: oldSelf cannot be used on the uncorrelatable portion of the schema",
-      ])
+  /// Returns the messages for rules on each of 30 list elements.
+  private func messages(_ rules: TestData, budget: Int = ExpressionLimits.objectCost) -> [String] {
+    let items: TestData = ["type": "integer", "x-kubernetes-validations": rules]
+    let schema: TestData = ["type": "array", "items": items]
+    var budget = CostBudget(units: budget)
+    return SchemaRules(schema: schema, isRoot: false)
+      .violations(of: TestData.list(Array(repeating: 1, count: 30)), budget: &budget)
+      .map(\.message)
   }
 
-  @Test("an unknown function is reported by name")
-  func missingFunction() {
-    let schema: TestData = [
-      "type": "object", "x-kubernetes-validations": [["rule": "self.kind.shout() == 'A'"]],
-    ]
-    #expect(SchemaRules(schema: schema).problems.map(\.missingFunction) == ["shout"])
+  @Test("a rule that does not compile is skipped")
+  func invalidRule() {
+    #expect(Set(messages([["rule": "self.shout()"], ["rule": "false"]])) == ["failed rule: false"])
   }
 
-  @Test("when the budget is exhausted, evaluation stops and the object has a violation")
-  func budget() {
+  @Test("a field whose name is a reserved word needs no escaping")
+  func reservedWord() {
     let schema: TestData = [
-      "type": "object",
-      "properties": [
-        "a": [
-          "type": "array",
-          "items": [
-            "type": "integer",
-            "x-kubernetes-validations": [
-              ["rule": "lists.range(900).all(x, lists.range(900).all(y, true))"]
-            ],
-          ],
-        ]
+      "type": "object", "properties": ["namespace": ["type": "string"]],
+      "x-kubernetes-validations": [
+        ["rule": "self.namespace != self.__namespace__", "messageExpression": "self.namespace"]
       ],
     ]
     var budget = CostBudget()
-    let violations = SchemaRules(schema: schema).violations(
-      of: ["a": .list(Array(repeating: 1, count: 30))] as TestData, budget: &budget)
-    #expect(violations.count == 1)
-    #expect(violations.last?.message.contains("cost budget") == true)
+    let found = SchemaRules(schema: schema).violations(
+      of: ["namespace": "shop"] as TestData, budget: &budget)
+    #expect(found.map(\.message) == ["shop"])
+  }
+
+  @Test("a cost limit ends the validation, with a message that names the limit")
+  func costLimits() {
+    let stopped = "no further validation rules will be run"
+    let costly = "string(lists.range(2000000).size())"
+    let rule: TestData = [["rule": .string("\(costly) == ''"), "message": "m"]]
+    let message: TestData = [["rule": "false", "messageExpression": .string(costly)]]
+    #expect(
+      messages(rule) == [
+        "'operation cancelled: actual cost limit exceeded': \(stopped) due to call cost exceeds "
+          + "limit for rule: m"
+      ])
+    #expect(
+      messages(message) == [
+        "\(stopped) due to call cost exceeds limit for messageExpression: \"\(costly)\""
+      ])
+    #expect(
+      messages([["rule": "lists.range(900).size() > 0"]], budget: 10_000) == [
+        "validation failed due to running out of cost budget, \(stopped)"
+      ])
+    #expect(
+      messages(message, budget: 10_000) == [
+        "messageExpression evaluation failed due to running out of cost budget, \(stopped)"
+      ])
   }
 }

@@ -16,6 +16,7 @@ public struct FieldError: Error, Hashable, Sendable, CustomStringConvertible {
     case notFound = "FieldValueNotFound"
     /// Not about a field: the requested resourceVersion is in the future.
     case revisionTooLarge = "ResourceVersionTooLarge"
+    case internalError = "InternalError"
     case tooMany = "FieldValueTooMany"
     case namespaceTerminating = "NamespaceTerminating"
     /// Not about a field: the eviction would violate a PodDisruptionBudget.

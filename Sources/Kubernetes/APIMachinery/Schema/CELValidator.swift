@@ -1,4 +1,4 @@
-internal import CEL
+public import CEL
 public import Documents
 internal import Synchronization
 
@@ -33,50 +33,13 @@ public final class CELValidator: Hashable, Sendable {
     }
   }
 
-  /// Returns the compilation errors, with field paths relative to the schema.
-  /// - Parameter isMissing: true for only the calls of functions that this server lacks, false for all other errors.
-  public func problems(isMissing: Bool) -> [(field: String, message: String)] {
-    rules.problems.filter { ($0.missingFunction != nil) == isMissing }
-      .map { ($0.path, $0.message) }
-  }
-
   /// Evaluates the rules. Violations by unchanged values are ignored, as in kube-apiserver's validation ratcheting.
   public func errors(in object: Value, replacing existing: Value?) -> [FieldError] {
     var budget = CostBudget()
     return rules.violations(
       of: ExpressionNode(object), replacing: existing.map(ExpressionNode.init), budget: &budget,
       timeZones: ZoneFiles.file
-    ).filter { !$0.isUnchanged }.map { violation in
-      let reason = FieldError.Reason(rawValue: violation.reason) ?? .invalid
-      let title =
-        switch reason {
-        case .forbidden: "Forbidden"
-        case .required: "Required value"
-        case .duplicate: "Duplicate value"
-        default: "Invalid value"
-        }
-      let badValue = Self.badValue(violation.path, in: object)
-      return FieldError(
-        reason: reason, field: violation.path.text,
-        message: "\(title): \(reason == .invalid ? badValue : "")\(violation.message)")
-    }
-  }
-
-  /// Formats the offending value for a message. Maps and lists are omitted, because they would be long.
-  private static func badValue(_ path: RulePath, in object: Value) -> String {
-    var value: Value? = object
-    for part in path.parts {
-      switch part {
-      case .field(let name), .key(let name): value = value?[name]
-      case .index(let index):
-        let elements = value?.elements ?? []
-        value = elements.indices.contains(index) ? elements[index] : nil
-      }
-    }
-    switch value {
-    case nil, .array?, .object?: return ""
-    case let value?: return value.jsonText + ": "
-    }
+    ).filter { !$0.isUnchanged }.map { FieldError($0, in: object) }
   }
 
   public static func == (left: CELValidator, right: CELValidator) -> Bool {
@@ -84,6 +47,53 @@ public final class CELValidator: Hashable, Sendable {
   }
 
   public func hash(into hasher: inout Hasher) { hasher.combine(schema) }
+}
+
+extension SchemaRules {
+  /// Evaluates the rules for the `default` at a field, as the value of a create and of an update that keeps it.
+  public func errors(inDefault value: Value, at field: String, budget: inout CostBudget)
+    -> [FieldError]
+  {
+    let node = ExpressionNode(value)
+    var second = budget
+    var found = violations(of: node, replacing: node, budget: &budget, timeZones: ZoneFiles.file)
+    if found.isEmpty { found = violations(of: node, budget: &second, timeZones: ZoneFiles.file) }
+    if second.units < budget.units { budget = second }
+    return found.prefix(FieldError.countMax).map { FieldError($0, in: value, at: field) }
+  }
+}
+
+extension FieldError {
+  /// - Parameter base: the path of `object` itself.
+  fileprivate init(_ violation: SchemaRules.Violation, in object: Value, at base: String = "") {
+    let path = violation.path.text
+    let field = base + (base.isEmpty || path.isEmpty || path.hasPrefix("[") ? "" : ".") + path
+    let shown = violation.failedType.map(Value.string) ?? object.scalar(at: violation.valuePath)
+    let value = shown.map { ": " + Self.text($0) } ?? ""
+    let reason = Reason(rawValue: violation.reason) ?? .invalid
+    let message =
+      switch reason {
+      case .forbidden: "Forbidden: \(violation.message)"
+      case .required: "Required value: \(violation.message)"
+      case .duplicate: "Duplicate value\(value)"
+      default: "Invalid value\(value): \(violation.message)"
+      }
+    self.init(reason, field.isEmpty ? "<nil>" : field, message)
+  }
+}
+
+extension Value {
+  /// Returns the value at a path, unless it is a map or a list, which would make a message long.
+  fileprivate func scalar(at path: RulePath) -> Value? {
+    var value: Value? = self
+    for part in path.parts {
+      switch part {
+      case .field(let name), .key(let name): value = value?[name]
+      case .index(let index): value = value?.elements?.dropFirst(index).first
+      }
+    }
+    return value?.object == nil && value?.elements == nil ? value : nil
+  }
 }
 
 /// Caches the compiled regular expressions of the `pattern` constraints in CRDs.

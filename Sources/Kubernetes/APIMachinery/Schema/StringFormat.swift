@@ -6,13 +6,13 @@ internal import Primitives
 ///
 /// Source: `JSONSchemaProps.format` in
 /// https://kubernetes.io/docs/reference/kubernetes-api/extend-resources/custom-resource-definition-v1.
-enum StringFormat: String {
+public enum StringFormat: String, Sendable {
   case bsonobjectid, byte, cidr, creditcard, date, datetime, duration, email, hexcolor, hostname
   case ipv4, ipv6, isbn, isbn10, isbn13, k8slongname, k8sshortname, mac, password, rgbcolor, ssn
   case uri, uuid, uuid3, uuid4, uuid5
 
   /// Looks up a format. Dashes in its name are ignored, so `date-time` is `datetime`.
-  init?(name: String) { self.init(rawValue: name.filter { $0 != "-" }) }
+  public init?(name: String) { self.init(rawValue: name.filter { $0 != "-" }) }
 
   func matches(_ text: String) -> Bool {
     func isAll(_ pattern: String) -> Bool { PatternCache.matches("^(?:\(pattern))$", text) }

@@ -11,6 +11,10 @@ extension Compiler {
     {
       return call("\(space).\(name)", arguments.map { part($0) }, at: offset)
     }
+    // The list of arguments for `format` may mix types.
+    let wasRequired = requiresHomogeneousLiterals
+    if name == "format" { requiresHomogeneousLiterals = false }
+    defer { requiresHomogeneousLiterals = wasRequired }
     return call(".\(name)", [part(target)] + arguments.map { part($0) }, at: offset)
   }
 
@@ -38,8 +42,7 @@ extension Compiler {
     let isForPatches = name == PatchFunctions.escapeKey
     guard let candidates = Function.all[name], allowsPatchTypes || !isForPatches else {
       let plain = name.hasPrefix(".") ? String(name.dropFirst()) : name
-      return failure(
-        "undeclared reference to '\(plain)' (in container '')", at: offset, missingFunction: plain)
+      return failure("undeclared reference to '\(plain)' (in container '')", at: offset)
     }
     let type = overload(candidates, name, arguments, at: offset)
     checkLiteral(name, arguments, at: offset)

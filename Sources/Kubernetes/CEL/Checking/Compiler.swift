@@ -25,7 +25,7 @@ struct Compiler {
 
   let variables: [ExpressionVariable]
   /// Whether all elements of a list or map literal must have the same type.
-  let requiresHomogeneousLiterals: Bool
+  var requiresHomogeneousLiterals: Bool
   /// Whether the `Object` and `JSONPatch` types of mutating admission policies are available.
   let allowsPatchTypes: Bool
   var solver = TypeSolver()
@@ -35,6 +35,8 @@ struct Compiler {
   private(set) var issues: [SyntaxError] = []
   /// The indices of the variables that the expression references.
   var used: Set<Int> = []
+  /// The type of each compiled node. They are recorded only if this is not nil.
+  var inferredTypes: [ObjectIdentifier: ExpressionType]?
 
   init(
     variables: [ExpressionVariable], requiresHomogeneousLiterals: Bool,
@@ -46,16 +48,12 @@ struct Compiler {
   }
 
   /// Records a compile error. Only the first ten are kept.
-  mutating func report(_ message: String, at offset: Int, missingFunction: String? = nil) {
-    if issues.count < 10 {
-      issues.append(SyntaxError(message, at: offset, missingFunction: missingFunction))
-    }
+  mutating func report(_ message: String, at offset: Int) {
+    if issues.count < 10 { issues.append(SyntaxError(message, at: offset)) }
   }
 
-  mutating func failure(
-    _ message: String, at offset: Int, missingFunction: String? = nil
-  ) -> Part {
-    report(message, at: offset, missingFunction: missingFunction)
+  mutating func failure(_ message: String, at offset: Int) -> Part {
+    report(message, at: offset)
     return Part(.dyn) { _ in throw EvaluationError(message) }
   }
 
@@ -74,6 +72,12 @@ struct Compiler {
   }
 
   mutating func part(_ syntax: Syntax) -> Part {
+    let part = compiled(syntax)
+    inferredTypes?[ObjectIdentifier(syntax)] = part.type
+    return part
+  }
+
+  private mutating func compiled(_ syntax: Syntax) -> Part {
     switch syntax.kind {
     case .constant(let value): return Part(Self.type(of: value), constant: value)
     case .identifier, .select: return name(syntax) ?? selection(syntax)

@@ -14,18 +14,9 @@ enum StringFormatter {
         result.unicodeScalars.append(scalar)
         continue
       }
-      if rest.first == "%" {
-        rest.removeFirst()
+      guard let (clause, places) = try clause(&rest) else {
         result += "%"
         continue
-      }
-      let places = try precision(&rest)
-      guard let clause = rest.popFirst() else {
-        throw EvaluationError("could not parse formatting clause: unexpected end of string")
-      }
-      guard "sdfeboxX".unicodeScalars.contains(clause) else {
-        throw EvaluationError(
-          "could not parse formatting clause: unrecognized formatting clause \"\(clause)\"")
       }
       guard next < arguments.count else { throw EvaluationError("index \(next) out of range") }
       let value = try arguments.element(at: next)
@@ -35,6 +26,25 @@ enum StringFormatter {
       result += text
     }
     return result
+  }
+
+  /// Parses what follows a percent sign. Returns nil for a second one.
+  static func clause(
+    _ rest: inout Substring.UnicodeScalarView
+  ) throws -> (clause: Unicode.Scalar, places: Int?)? {
+    if rest.first == "%" {
+      rest.removeFirst()
+      return nil
+    }
+    let places = try precision(&rest)
+    guard let clause = rest.popFirst() else {
+      throw EvaluationError("could not parse formatting clause: unexpected end of string")
+    }
+    guard "sdfeboxX".unicodeScalars.contains(clause) else {
+      throw EvaluationError(
+        "could not parse formatting clause: unrecognized formatting clause \"\(clause)\"")
+    }
+    return (clause, places)
   }
 
   private static func precision(_ rest: inout Substring.UnicodeScalarView) throws -> Int? {
@@ -62,27 +72,40 @@ enum StringFormatter {
       case .int(let number): return String(number)
       case .uint(let number): return String(number)
       case .double(let number) where !number.isFinite: return name(number)
-      default: throw failure("decimal clause can only be used on integers", value)
+      default: throw failure("d", given: value.typeName)
       }
     case "b":
       switch value {
       case .bool(let boolValue): return boolValue ? "1" : "0"
       case .int(let number): return String(number, radix: 2)
       case .uint(let number): return String(number, radix: 2)
-      default: throw failure("only integers and bools can be formatted as binary", value)
+      default: throw failure("b", given: value.typeName)
       }
     case "o":
       switch value {
       case .int(let number): return String(number, radix: 8)
       case .uint(let number): return String(number, radix: 8)
-      default: throw failure("octal clause can only be used on integers", value)
+      default: throw failure("o", given: value.typeName)
       }
     default: return try hexadecimal(value, isUppercase: clause == "X", &frame)
     }
   }
 
-  private static func failure(_ rule: String, _ value: ExpressionValue) -> EvaluationError {
-    EvaluationError("error during formatting: \(rule), was given \(value.typeName)")
+  /// Returns the error for an argument whose type a clause does not accept.
+  static func failure(_ clause: Unicode.Scalar, given type: String) -> EvaluationError {
+    let rule =
+      switch clause {
+      case "d": "decimal clause can only be used on integers"
+      case "b": "only integers and bools can be formatted as binary"
+      case "o": "octal clause can only be used on integers"
+      case "e": "scientific clause can only be used on doubles"
+      case "f": "fixed-point clause can only be used on doubles"
+      case "s":
+        "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, "
+          + "durations, and timestamps"
+      default: "only integers, byte buffers, and strings can be formatted as hex"
+      }
+    return EvaluationError("error during formatting: \(rule), was given \(type)")
   }
 
   private static func name(_ number: Double) -> String {
@@ -98,8 +121,7 @@ enum StringFormatter {
     case .int(let int): number = Double(int)
     case .uint(let uint): number = Double(uint)
     default:
-      let clause = isScientific ? "scientific" : "fixed-point"
-      throw failure("\(clause) clause can only be used on doubles", value)
+      throw failure(isScientific ? "e" : "f", given: value.typeName)
     }
     if !number.isFinite { return name(number) }
     let decimal = Decimal(exact: number)
@@ -116,7 +138,7 @@ enum StringFormatter {
     case .string(let text): bytes = Array(text.utf8)
     case .bytes(let value): bytes = value
     default:
-      throw failure("only integers, byte buffers, and strings can be formatted as hex", value)
+      throw failure("x", given: value.typeName)
     }
     try frame.traverse(bytes.count * 2)
     return bytes.map { byte in
@@ -145,9 +167,7 @@ enum StringFormatter {
       entries.sort { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
       return try joined(entries.map(\.text), "{", "}", &frame)
     case .optional, .extended:
-      throw failure(
-        "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, "
-          + "durations, and timestamps", value)
+      throw failure("s", given: value.typeName)
     default: return try StringConversion.text(value)
     }
   }

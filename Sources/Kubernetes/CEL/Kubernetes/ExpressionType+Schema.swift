@@ -5,6 +5,7 @@ extension ExpressionType {
   /// Source: "Validation rules" in
   /// https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions.
   /// - Parameter isResource: whether to add `apiVersion`, `kind`, `metadata.name` and `metadata.generateName`.
+  ///   An embedded resource always has them.
   public init?(schema: any DataNode, isResource: Bool = false) {
     if schema["x-kubernetes-int-or-string"]?.boolValue == true {
       self = .dyn
@@ -23,7 +24,7 @@ extension ExpressionType {
     case "number": self = .double
     case "integer": self = .int
     case "array":
-      guard let items = schema["items"], let element = ExpressionType(schemaOf: items) else {
+      guard let items = schema["items"], let element = ExpressionType(schema: items) else {
         return nil
       }
       switch schema["x-kubernetes-list-type"]?.text {
@@ -35,7 +36,7 @@ extension ExpressionType {
       }
     case "object":
       if let values = schema["additionalProperties"], case .map = values.form {
-        guard let value = ExpressionType(schemaOf: values) else { return nil }
+        guard let value = ExpressionType(schema: values) else { return nil }
         self = .map(.string, value)
       } else {
         self = .object(Self.object(schema, isResource: isResource))
@@ -44,16 +45,12 @@ extension ExpressionType {
     }
   }
 
-  private init?(schemaOf schema: any DataNode) {
-    self.init(
-      schema: schema, isResource: schema["x-kubernetes-embedded-resource"]?.boolValue == true)
-  }
-
   private static func object(_ schema: any DataNode, isResource: Bool) -> ObjectType {
+    let isResource = (isResource || schema.isEmbeddedResource) && !schema.declaresIdentity
     var fields: [ObjectType.Field] = []
     for (name, property) in schema["properties"]?.members ?? [] {
       if isResource, ["apiVersion", "kind", "metadata"].contains(name) { continue }
-      if let type = ExpressionType(schemaOf: property) {
+      if let type = ExpressionType(schema: property) {
         fields.append(ObjectType.Field(name: name, type: type))
       }
     }
@@ -66,5 +63,19 @@ extension ExpressionType {
       ]
     }
     return ObjectType(fields: fields)
+  }
+}
+
+extension DataNode {
+  var isEmbeddedResource: Bool { self["x-kubernetes-embedded-resource"]?.boolValue == true }
+
+  /// Whether a resource's schema declares all the fields that rules can access anyway. Only then are its own
+  /// declarations of them used.
+  var declaresIdentity: Bool {
+    let properties = self["properties"]
+    let metadata = properties?["metadata"]?["properties"]
+    return [
+      properties?["apiVersion"], properties?["kind"], metadata?["name"], metadata?["generateName"],
+    ].allSatisfy { $0?["type"]?.text == "string" }
   }
 }

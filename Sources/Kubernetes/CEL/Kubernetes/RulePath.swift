@@ -35,34 +35,46 @@ public struct RulePath: Hashable, Sendable {
     return path
   }
 
-  /// Parses a rule's `fieldPath`, such as `.spec.name` or `.labels['a.b']`. The field must exist in the schema.
-  init(fieldPath text: String, in schema: any DataNode) throws(RulePathError) {
+  /// Parses a path such as `.spec.name` or `.labels['a.b']`, and finds the field's type.
+  public static func resolve(
+    _ text: String, in schema: any DataNode, allowsBrackets: Bool = true
+  ) throws(RulePathError) -> (path: RulePath, type: String?) {
     var rest = text.unicodeScalars[...]
     var schema = schema
-    while let mark = rest.popFirst() {
+    var path = RulePath()
+    while !rest.isEmpty {
       let name: String
-      switch mark {
-      case ".":
-        let plain = rest.prefix { $0 != "." && $0 != "[" }
-        rest = rest.dropFirst(plain.count)
-        name = String(plain)
-      case "[": name = try Self.quotedName(&rest)
-      default: throw RulePathError(message: "expected [ or . but got: \(mark)")
+      switch try token(&rest) {
+      case ".": name = try token(&rest)
+      case "[" where allowsBrackets: name = try quotedName(&rest)
+      case "[": throw RulePathError(message: "array notation is not allowed")
+      case let other: throw RulePathError(message: "expected [ or . but got: \(other)")
       }
-      if let properties = schema["properties"] {
-        guard let next = properties[name] else {
-          throw RulePathError(message: "does not refer to a valid field")
-        }
-        parts.append(.field(name))
-        schema = next
-      } else if let values = schema["additionalProperties"], case .map = values.form {
-        parts.append(.key(name))
-        schema = values
-      } else {
+      let properties = schema["properties"]
+      let isField = properties?.members.isEmpty == false
+      guard let next = isField ? properties?[name] : schema["additionalProperties"] else {
         throw RulePathError(message: "does not refer to a valid field")
       }
+      path.parts.append(isField ? .field(name) : .key(name))
+      schema = next
     }
+    return (path, schema["type"]?.text)
   }
+
+  /// Reads a delimiter, or the text up to the next one.
+  private static func token(
+    _ rest: inout Substring.UnicodeScalarView
+  ) throws(RulePathError) -> String {
+    guard !rest.isEmpty else { throw RulePathError(message: "unexpected end of JSON path") }
+    let token = rest.prefix(max(1, rest.prefix { !".[]".unicodeScalars.contains($0) }.count))
+    rest = rest.dropFirst(token.count)
+    return String(token)
+  }
+
+  private static let escapes: [Unicode.Scalar: Unicode.Scalar] = [
+    "a": "\u{7}", "b": "\u{8}", "f": "\u{c}", "n": "\n", "r": "\r", "t": "\t", "v": "\u{b}",
+    "'": "'", "\\": "\\",
+  ]
 
   private static func quotedName(
     _ rest: inout Substring.UnicodeScalarView
@@ -77,7 +89,7 @@ public struct RulePath: Hashable, Sendable {
         return name
       }
       if scalar == "\\" {
-        guard let escaped = rest.popFirst(), escaped == "'" || escaped == "\\" else {
+        guard let escaped = rest.popFirst().flatMap({ escapes[$0] }) else {
           throw RulePathError(message: "invalid escape sequence")
         }
         name.unicodeScalars.append(escaped)
@@ -89,6 +101,6 @@ public struct RulePath: Hashable, Sendable {
   }
 }
 
-struct RulePathError: Error {
-  let message: String
+public struct RulePathError: Error {
+  public let message: String
 }

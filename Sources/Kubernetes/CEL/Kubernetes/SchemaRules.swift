@@ -4,20 +4,11 @@
 /// https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions.
 ///
 /// ```
-/// let rules = SchemaRules(schema: openAPIV3Schema)  // check rules.problems before storing the CRD
+/// let rules = SchemaRules(schema: openAPIV3Schema)
 /// var budget = CostBudget()
 /// for violation in rules.violations(of: object, replacing: stored, budget: &budget) { … }
 /// ```
 public final class SchemaRules: Sendable {
-  /// An error in a rule, found at compile time.
-  public struct Problem: Hashable, Sendable {
-    /// The path within the schema, such as `properties[spec].x-kubernetes-validations[0].rule`.
-    public let path: String
-    public let message: String
-    /// The name of an unknown function, if that is the only error. The CRD may still be valid for kube-apiserver.
-    public var missingFunction: String?
-  }
-
   /// A rule that an object violates.
   public struct Violation: Hashable, Sendable {
     public let path: RulePath
@@ -27,61 +18,39 @@ public final class SchemaRules: Sendable {
     public let reason: String
     /// Whether the update leaves the value unchanged. Validation ratcheting then turns the violation into a warning.
     public let isUnchanged: Bool
+    /// The path of the value that the rule checked. `path` also includes the rule's `fieldPath`.
+    public let valuePath: RulePath
+    /// The schema's type if an evaluation failed. kube-apiserver then shows it in place of the value.
+    public let failedType: String?
   }
 
-  /// The errors in the rules. A rule that does not compile is not evaluated.
-  public let problems: [Problem]
+  /// The `type` keyword of the schema.
+  private let typeName: String
   private let type: ExpressionType
   private let rules: [ValidationRule]
   private let properties: [(name: String, rules: SchemaRules)]
   private let elements: SchemaRules?
   private let values: SchemaRules?
 
-  /// Compiles the rules of a schema. Cost: O(size of the schema and of the rules).
-  public convenience init(schema: any DataNode) {
-    self.init(schema, isResource: true, path: "", hasOldValue: true)
-  }
-
-  private init(_ schema: any DataNode, isResource: Bool, path: String, hasOldValue: Bool) {
-    var problems: [Problem] = []
-    func inner(_ schema: any DataNode, _ name: String, hasOldValue: Bool) -> SchemaRules? {
-      let rules = SchemaRules(
-        schema, isResource: schema["x-kubernetes-embedded-resource"]?.boolValue == true,
-        path: path.isEmpty ? name : "\(path).\(name)", hasOldValue: hasOldValue)
-      problems += rules.problems
+  /// Compiles the rules of a schema. A rule that does not compile is not evaluated. Cost: O(size of the schema and of
+  /// the rules).
+  /// - Parameter isRoot: whether the schema is that of the whole custom resource.
+  public init(schema: any DataNode, isRoot: Bool = true) {
+    func inner(_ schema: any DataNode) -> SchemaRules? {
+      let rules = SchemaRules(schema: schema, isRoot: false)
       return rules.isEmpty ? nil : rules
     }
-    type = ExpressionType(schema: schema, isResource: isResource) ?? .dyn
-    var rules: [ValidationRule] = []
-    for (index, node) in (schema["x-kubernetes-validations"]?.elements ?? []).enumerated() {
-      let field = (path.isEmpty ? "" : path + ".") + "x-kubernetes-validations[\(index)]"
-      let rule = ValidationRule(node, schema: schema, type: type) {
-        name, message, function in
-        problems.append(
-          Problem(path: "\(field).\(name)", message: message, missingFunction: function))
-      }
-      guard let rule else { continue }
-      if rule.usesOldSelf, !hasOldValue {
-        problems.append(
-          Problem(
-            path: "\(field).rule",
-            message: "oldSelf cannot be used on the uncorrelatable portion of the schema"))
-      }
-      rules.append(rule)
+    let type = ExpressionType(schema: schema, isResource: isRoot) ?? .dyn
+    self.type = type
+    typeName = schema["type"]?.text ?? ""
+    rules = (schema["x-kubernetes-validations"]?.elements ?? []).compactMap {
+      ValidationRule($0, schema: schema, type: type)
     }
-    self.rules = rules
     properties = (schema["properties"]?.members ?? []).compactMap { name, property in
-      inner(property, "properties[\(name)]", hasOldValue: hasOldValue).map { (name, $0) }
+      inner(property).map { (name, $0) }
     }
-    // Only the elements of a list of type `map` can be correlated with their old values.
-    elements = schema["items"].flatMap {
-      inner(
-        $0, "items", hasOldValue: hasOldValue && schema["x-kubernetes-list-type"]?.text == "map")
-    }
-    values = schema["additionalProperties"].flatMap {
-      inner($0, "additionalProperties", hasOldValue: hasOldValue)
-    }
-    self.problems = problems
+    elements = schema["items"].flatMap(inner)
+    values = schema["additionalProperties"].flatMap(inner)
   }
 
   public var isEmpty: Bool {
@@ -147,27 +116,27 @@ public final class SchemaRules: Sendable {
       _ unchanged: UnchangedCheck
     ) {
       if schema.rules.isEmpty { return }
-      func add(_ message: String, _ rule: ValidationRule?) {
+      func add(_ failure: ValidationRule.Failure, _ rule: ValidationRule?) {
+        let rule = failure.isViolation ? rule : nil
         violations.append(
           Violation(
-            path: rule.map { path.appending($0.fieldPath) } ?? path, message: message,
-            reason: rule?.reason ?? "FieldValueInvalid",
-            isUnchanged: rule.map { !$0.usesOldSelf && unchanged.isSame } ?? false))
+            path: rule.map { path.appending($0.fieldPath) } ?? path, message: failure.message,
+            reason: (failure.isError ? nil : rule?.reason) ?? "FieldValueInvalid",
+            isUnchanged: rule.map { !$0.usesOldSelf && unchanged.isSame } ?? false,
+            valuePath: path, failedType: failure.isError ? schema.typeName : nil))
+        isFinished = failure.isFinal
       }
       do throws(EvaluationError) {
         let value = try ExpressionValue(node, as: schema.type)
         let former: ExpressionValue? =
           if let old { try ExpressionValue(old, as: schema.type) } else { nil }
-        for rule in schema.rules {
-          let failure = try rule.check(value, replacing: former, &budget, timeZones)
-          if let failure { add(failure.message, failure.isError ? nil : rule) }
+        for rule in schema.rules where !isFinished {
+          if let failure = rule.check(value, replacing: former, &budget, timeZones) {
+            add(failure, rule)
+          }
         }
       } catch {
-        isFinished = error.isOverBudget
-        add(
-          isFinished
-            ? "validation failed due to running out of cost budget, no further validation rules will be run"
-            : error.message, nil)
+        add(.init(message: error.message, isError: true, isViolation: false), nil)
       }
     }
   }

@@ -1,3 +1,5 @@
+internal import Documents
+
 /// One compiled entry of a CRD's `x-kubernetes-validations`.
 struct ValidationRule: Sendable {
   let rule: Expression
@@ -11,92 +13,102 @@ struct ValidationRule: Sendable {
 
   /// The maximum length of a `messageExpression` result. A longer result falls back to `message`.
   private static let messageBytes = 5 * 1024
+  private static let stopped = "no further validation rules will be run"
 
   var usesOldSelf: Bool { rule.uses("oldSelf") }
 
-  /// Compiles a rule for values of a type, and passes each error to `report`.
-  init?(
-    _ node: any DataNode, schema: any DataNode, type: ExpressionType,
-    report: (_ field: String, _ message: String, _ missingFunction: String?) -> Void
-  ) {
-    let text = node["rule"]?.text ?? ""
-    hasOptionalOldSelf = node["optionalOldSelf"]?.boolValue == true
-    let variables = [
+  static func variables(_ type: ExpressionType, hasOptionalOldSelf: Bool) -> [ExpressionVariable] {
+    [
       ExpressionVariable("self", type),
       ExpressionVariable("oldSelf", hasOptionalOldSelf ? .optional(type.seen) : type),
     ]
-    func compiled(_ text: String, _ field: String, _ result: ExpressionType) -> Expression? {
-      do throws(ExpressionIssues) {
-        let expression = try Expression(text, variables: variables)
-        if expression.type == result || expression.type == .dyn { return expression }
-        report(field, "must evaluate to a \(result.description)", nil)
-      } catch {
-        report(field, "compilation failed: \(error.text)", error.missingFunction)
-      }
-      return nil
+  }
+
+  /// Compiles a rule for values of a type. Returns nil if it is invalid, as it can be in a CRD from the etcd API.
+  init?(_ node: any DataNode, schema: any DataNode, type: ExpressionType) {
+    let hasOptionalOldSelf = node["optionalOldSelf"]?.boolValue == true
+    let variables = Self.variables(type, hasOptionalOldSelf: hasOptionalOldSelf)
+    func compiled(_ field: String, _ result: ExpressionType) -> Expression? {
+      guard let text = node[field]?.text,
+        let expression = try? Expression(text, variables: variables)
+      else { return nil }
+      return expression.type == result || expression.type == .dyn ? expression : nil
     }
+    guard let rule = compiled("rule", .bool) else { return nil }
+    self.rule = rule
+    self.hasOptionalOldSelf = hasOptionalOldSelf
     message = Self.trimmed(node["message"]?.text ?? "")
     reason = node["reason"]?.text ?? "FieldValueInvalid"
-    messageExpression = node["messageExpression"]?.text.flatMap {
-      $0.isEmpty ? nil : compiled($0, "messageExpression", .string)
-    }
-    var path = RulePath()
-    if let text = node["fieldPath"]?.text, !text.isEmpty {
-      do throws(RulePathError) {
-        path = try RulePath(fieldPath: text, in: schema)
-      } catch {
-        report("fieldPath", "fieldPath must be a valid path: \(error.message)", nil)
-      }
-    }
-    fieldPath = path
-    guard let rule = compiled(text, "rule", .bool) else { return nil }
-    self.rule = rule
+    messageExpression = compiled("messageExpression", .string)
+    fieldPath =
+      (try? RulePath.resolve(node["fieldPath"]?.text ?? "", in: schema))?.path ?? RulePath()
   }
 
   struct Failure {
     let message: String
-    /// Whether evaluation failed. Such an error is reported at the value's own path, not at `fieldPath`.
+    /// Whether evaluation failed, as opposed to returning false.
     var isError = false
+    /// Whether the rule itself returned false. Only then do `fieldPath` and ratcheting apply.
+    var isViolation = true
+    /// Whether a cost limit was reached, which ends the validation of the object.
+    var isFinal = false
   }
 
   /// Evaluates the rule. Returns nil if it passes or does not apply.
   func check(
     _ value: ExpressionValue, replacing old: ExpressionValue?, _ budget: inout CostBudget,
     _ timeZones: TimeZoneSource?
-  ) throws(EvaluationError) -> Failure? {
+  ) -> Failure? {
     if usesOldSelf, old == nil, !hasOptionalOldSelf { return nil }
     let inputs = [value, hasOptionalOldSelf ? .optional(old) : old]
-    let name = message.isEmpty ? Self.trimmed(rule.source) : message
     do throws(EvaluationError) {
       let result = try rule.evaluate(inputs, budget: &budget, timeZones: timeZones)
       if case .bool(true) = result { return nil }
     } catch {
-      if error.isOverBudget { throw error }
-      let message =
-        error == .noOverload
-        ? "'\(error.message)': call arguments did not match a supported operator, function or macro "
-          + "signature for rule: \(name)"
-        : "\(error.message) evaluating rule: \(name)"
-      return Failure(message: message, isError: true)
+      return Failure(
+        message: text(of: error, budget), isError: true, isViolation: false,
+        isFinal: error.isOverBudget)
     }
-    let text = try evaluatedMessage(inputs, &budget, timeZones)
-    return Failure(message: text ?? (message.isEmpty ? "failed rule: \(name)" : message))
+    return violation(inputs, &budget, timeZones)
   }
 
-  /// Evaluates `messageExpression`. Returns nil if it fails, or its result is empty, too long or has several lines.
-  private func evaluatedMessage(
+  private var name: String { message.isEmpty ? Self.trimmed(rule.source) : message }
+
+  /// Describes an error. If budget is left after a cost error, the limit of one call was reached.
+  private func text(of error: EvaluationError, _ budget: CostBudget) -> String {
+    if error.isOverBudget {
+      return budget.units == 0
+        ? "validation failed due to running out of cost budget, \(Self.stopped)"
+        : "'\(error.message)': \(Self.stopped) due to call cost exceeds limit for rule: \(name)"
+    }
+    return error == .noOverload
+      ? "'\(error.message)': call arguments did not match a supported operator, function or macro "
+        + "signature for rule: \(name)"
+      : "\(error.message) evaluating rule: \(name)"
+  }
+
+  /// Describes a violation by `messageExpression`, unless that fails, or its result is empty, too long or has several
+  /// lines.
+  private func violation(
     _ inputs: [ExpressionValue?], _ budget: inout CostBudget, _ timeZones: TimeZoneSource?
-  ) throws(EvaluationError) -> String? {
+  ) -> Failure {
+    let fallback = Failure(message: message.isEmpty ? "failed rule: \(name)" : message)
+    guard let messageExpression else { return fallback }
     do throws(EvaluationError) {
-      let result = try messageExpression?.evaluate(inputs, budget: &budget, timeZones: timeZones)
-      guard case .string(let text)? = result else { return nil }
+      let result = try messageExpression.evaluate(inputs, budget: &budget, timeZones: timeZones)
+      guard case .string(let text) = result else { return fallback }
       let message = Self.trimmed(text)
       let isFit =
         !message.isEmpty && message.utf8.count <= Self.messageBytes && !message.utf8.contains(0x0a)
-      return isFit ? message : nil
+      return isFit ? Failure(message: message) : fallback
     } catch {
-      if error.isOverBudget { throw error }
-      return nil
+      guard error.isOverBudget else { return fallback }
+      let message =
+        budget.units == 0
+        ? "messageExpression evaluation failed due to running out of cost budget, \(Self.stopped)"
+        : "\(Self.stopped) due to call cost exceeds limit for messageExpression: "
+          + GoText.quoted(messageExpression.source)
+      return Failure(message: message, isError: true, isFinal: true)
     }
   }
 

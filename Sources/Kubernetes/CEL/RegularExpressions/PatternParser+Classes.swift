@@ -1,10 +1,15 @@
 extension PatternParser {
   /// Parses a character class, after its opening bracket.
   mutating func bracket() throws(RegularExpressionError) -> ScalarSet {
+    let start = rest
     var set = ScalarSet()
     let isNegated = take("^")
     var isFirst = true
     while isFirst || rest.first != "]" {
+      if rest.isEmpty {
+        throw RegularExpressionError(
+          "missing closing ]: `[\(String(String.UnicodeScalarView(start)))`")
+      }
       isFirst = false
       if try insertNamed(into: &set) { continue }
       if rest.first == "\\", let next = rest.dropFirst().first,
@@ -77,7 +82,9 @@ extension PatternParser {
         name.unicodeScalars.append(scalar)
       }
       guard !rest.isEmpty, let category = Category(name) else {
-        throw RegularExpressionError("unknown character class: `\\p{\(name)}`")
+        throw RegularExpressionError(
+          "invalid character class range: `\\p{\(name)}`",
+          isUnsupported: !rest.isEmpty && UnicodeScripts.contains(name))
       }
       set.insert(category, isExcluded: isExcluded)
     default: return false
@@ -89,7 +96,7 @@ extension PatternParser {
   /// Parses a single-character escape, after its backslash.
   mutating func escapedScalar() throws(RegularExpressionError) -> Unicode.Scalar {
     guard let scalar = rest.popFirst() else {
-      throw RegularExpressionError("trailing backslash at end of expression")
+      throw RegularExpressionError("trailing backslash at end of expression: ``")
     }
     switch scalar {
     case "a": return "\u{7}"

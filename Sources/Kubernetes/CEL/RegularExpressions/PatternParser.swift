@@ -1,7 +1,13 @@
 public struct RegularExpressionError: Error, Hashable, Sendable {
   public let message: String
 
-  init(_ message: String) { self.message = message }
+  /// Whether the pattern is valid RE2, but beyond this implementation.
+  public let isUnsupported: Bool
+
+  init(_ message: String, isUnsupported: Bool = false) {
+    self.message = message
+    self.isUnsupported = isUnsupported
+  }
 }
 
 /// The syntax tree of a regular expression.
@@ -30,13 +36,24 @@ struct PatternParser {
   var rest: ArraySlice<Unicode.Scalar>
   var flags = Flags()
   private var nesting = 0
+  private let source: String
 
-  init(_ text: String) { rest = Array(text.unicodeScalars)[...] }
+  init(_ text: String) {
+    source = text
+    rest = Array(text.unicodeScalars)[...]
+  }
+
+  /// Returns an error that quotes what was read since `start`.
+  func failure(_ message: String, since start: ArraySlice<Unicode.Scalar>) -> RegularExpressionError
+  {
+    let text = String(String.UnicodeScalarView(start.dropLast(rest.count)))
+    return RegularExpressionError("\(message): `\(text)`")
+  }
 
   static func parse(_ text: String) throws(RegularExpressionError) -> Pattern {
     var parser = PatternParser(text)
     let pattern = try parser.alternatives()
-    guard parser.rest.isEmpty else { throw RegularExpressionError("unexpected )") }
+    guard parser.rest.isEmpty else { throw RegularExpressionError("unexpected ): `\(text)`") }
     return pattern
   }
 
@@ -49,7 +66,9 @@ struct PatternParser {
   private mutating func alternatives() throws(RegularExpressionError) -> Pattern {
     nesting += 1
     defer { nesting -= 1 }
-    if nesting > 100 { throw RegularExpressionError("expression nests too deeply") }
+    if nesting > 100 {
+      throw RegularExpressionError("expression nests too deeply", isUnsupported: true)
+    }
     let outer = flags
     defer { flags = outer }
     var patterns = [try sequence()]
@@ -143,7 +162,7 @@ struct PatternParser {
     }
     let inner = try alternatives()
     flags = outer
-    guard take(")") else { throw RegularExpressionError("missing closing )") }
+    guard take(")") else { throw RegularExpressionError("missing closing ): `\(source)`") }
     return inner
   }
 
@@ -169,13 +188,14 @@ struct PatternParser {
       default: throw RegularExpressionError("invalid or unsupported Perl syntax: `(?\(flag)`")
       }
     }
-    throw RegularExpressionError("missing closing )")
+    throw RegularExpressionError("missing closing ): `\(source)`")
   }
 
   private mutating func repetition(of atom: Pattern) throws(RegularExpressionError) -> Pattern {
+    let start = rest
     guard let (least, most) = try bounds() else { return atom }
     let isLazy = take("?") != flags.isLazy
-    if try bounds() != nil { throw RegularExpressionError("invalid nested repetition operator") }
+    if try bounds() != nil { throw failure("invalid nested repetition operator", since: start) }
     return .repeated(atom, least: least, most: most, isLazy: isLazy)
   }
 
@@ -196,7 +216,7 @@ struct PatternParser {
       return nil
     }
     guard least <= 1000, (most ?? least) <= 1000, least <= most ?? least else {
-      throw RegularExpressionError("invalid repeat count")
+      throw failure("invalid repeat count", since: start)
     }
     return (least, most)
   }

@@ -18,6 +18,35 @@ public struct RegularExpression: Sendable {
     try append(.match)
   }
 
+  /// Returns why a pattern is invalid in RE2. That is stricter than compiling, so that stored patterns keep working.
+  public static func error(in text: String) -> RegularExpressionError? {
+    do throws(RegularExpressionError) {
+      try checkRepetitions(try PatternParser.parse(text), countMax: 1000)
+      return nil
+    } catch {
+      return error
+    }
+  }
+
+  /// Limits the product of the counts of nested repetitions.
+  private static func checkRepetitions(
+    _ pattern: Pattern, countMax: Int, in outermost: String? = nil
+  ) throws(RegularExpressionError) {
+    switch pattern {
+    case .set, .assertion: break
+    case .sequence(let patterns), .alternatives(let patterns):
+      for pattern in patterns { try checkRepetitions(pattern, countMax: countMax, in: outermost) }
+    case .repeated(let inner, let least, let most, _):
+      let count = max(1, most ?? least)
+      let bounds = most == least ? "\(least)" : "\(least),\(most.map { "\($0)" } ?? "")"
+      if count > countMax {
+        throw RegularExpressionError("invalid repeat count: `{\(outermost ?? bounds)}`")
+      }
+      try checkRepetitions(
+        inner, countMax: countMax / count, in: outermost ?? (count > 1 ? bounds : nil))
+    }
+  }
+
   /// Returns whether any substring matches. Cost: O(input length × steps).
   public func matches(_ text: String) -> Bool {
     var matcher = Matcher(self, text)
@@ -26,7 +55,7 @@ public struct RegularExpression: Sendable {
 
   private mutating func append(_ step: Step) throws(RegularExpressionError) {
     guard steps.count < ExpressionLimits.patternStates else {
-      throw RegularExpressionError("expression too large")
+      throw RegularExpressionError("expression too large", isUnsupported: true)
     }
     steps.append(step)
   }

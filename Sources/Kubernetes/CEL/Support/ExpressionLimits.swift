@@ -3,6 +3,10 @@ public enum ExpressionLimits {
   public static let callCost = 1_000_000
   /// The cost limit of all rules of one object. Exceeding it stops validation and rejects the object.
   public static let objectCost = 10_000_000
+  /// The limit of a rule's estimated cost, over all the values of an object that it validates.
+  public static let estimatedRuleCost = 10_000_000
+  /// The limit of the estimated cost of all rules in one schema.
+  public static let estimatedSchemaCost = 100_000_000
   public static let sourceBytes = 100_000
   /// The maximum nesting depth of brackets.
   public static let nesting = 100

@@ -72,6 +72,8 @@ final class Syntax: Sendable {
     }
   }
 
+  var children: [Syntax] { Self.parts(of: kind) }
+
   private static func parts(of kind: Kind) -> [Syntax] {
     switch kind {
     case .constant, .identifier: []

@@ -90,6 +90,8 @@ public final class ObjectType: Hashable, Sendable {
     var known: [String: Field] = [:]
     for field in fields {
       if let escaped = FieldName.escaped(field.name) { known[escaped] = field }
+      // A reserved word needs no escaping after a dot: `self.namespace`.
+      if FieldName.reserved.contains(field.name) { known[field.name] = field }
     }
     self.fields = known
   }

@@ -4,9 +4,9 @@
 /// `url.ParseRequestURI`.
 public struct URLParts: Hashable, Sendable {
   /// The lowercase scheme; empty for a path.
-  let scheme: String
+  public let scheme: String
   /// The host with its port, and with the brackets of an IPv6 address.
-  let host: String
+  public let host: String
   private let path: String
   private let query: String
 

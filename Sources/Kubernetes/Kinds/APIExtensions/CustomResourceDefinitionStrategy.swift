@@ -1,16 +1,11 @@
 internal import APIMachinery
+internal import CEL
 internal import Documents
 
 struct CustomResourceDefinitionStrategy: ResourceStrategy {
   var kinds: [String] { ["apiextensions.k8s.io/CustomResourceDefinition"] }
   var allowsUnconditionalUpdate: Bool { false }
   var generation: GenerationPolicy { .countsChanges }
-  var immutableFields: [ImmutableField] {
-    [
-      .init("spec.group"), .init("spec.scope"), .init("spec.names.plural"),
-      .init("spec.names.kind"),
-    ]
-  }
 
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
     establish(crd: &object, now: now)
@@ -21,9 +16,43 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
     keepStoredVersions(&object)
   }
 
-  /// Warns about CEL rules that call functions which this server lacks.
-  func warnings(for object: Value, isNew: Bool) -> [String] {
-    StoredCRDs.missingFunctions(in: object).map(\.description)
+  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+    RuleChecker.errors(inCRD: new, replacing: old)
+  }
+
+  /// Validates `status.acceptedNames`. It may repeat the invalid names of a CRD that an earlier release accepted.
+  func validateContent(of new: Value, replacing old: Value?, subresource: String?) -> [FieldError] {
+    guard subresource == "status" else { return [] }
+    func errors(_ names: Value?) -> [FieldError] {
+      var checker = RuleChecker(root: new, kind: "", isNew: false)
+      checker.checkCRDNames(names ?? .emptyObject, at: "status.acceptedNames")
+      return checker.errors
+    }
+    let inherited = Set(
+      errors(new[path: "spec", "names"]) + errors(old?[path: "status", "acceptedNames"]))
+    return errors(new[path: "status", "acceptedNames"]).filter { !inherited.contains($0) }
+  }
+
+  /// Warns about the formats and patterns that are not enforced, unless the stored CRD has them too.
+  func warnings(for object: Value, replacing old: Value?) -> [String] {
+    func warnings(_ crd: Value) -> [String] {
+      RuleChecker.schemaNodes(in: crd["spec"] ?? .emptyObject).flatMap(Self.warnings)
+    }
+    if let old, Value.areIdentical(old["spec"], object["spec"]) { return [] }
+    var seen = Set(old.map(warnings) ?? [])
+    return warnings(object).filter { seen.insert($0).inserted }
+  }
+
+  private static func warnings(for node: SchemaNode) -> [String] {
+    var warnings: [String] = []
+    let (format, pattern) = (node.value.text("format"), node.value.text("pattern"))
+    if node.type == "string", !format.isEmpty, StringFormat(name: format) == nil {
+      warnings.append("unrecognized format \(GoText.quoted(format))")
+    }
+    if !pattern.isEmpty, (try? RegularExpression(pattern)) == nil {
+      warnings.append("unsupported pattern \(GoText.quoted(pattern)) is not enforced")
+    }
+    return warnings
   }
 
   func deletion(of object: Value, _ context: DeletionContext) -> Deletion {
@@ -51,19 +80,28 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
     ]
   }
 
+  /// The errors of these fields have other paths than the fields themselves, so `checkNewCRD` reports them.
   var fieldRules: FieldRules {
     [
-      "apiextensions.v1.CustomResourceDefinitionSpec": [
-        "scope": .oneOf(["Cluster", "Namespaced"])
+      "apiextensions.v1.CustomResourceDefinitionSpec": ["group": .custom, "scope": .custom],
+      "apiextensions.v1.CustomResourceDefinitionNames": ["plural": .custom, "kind": .custom],
+      "apiextensions.v1.CustomResourceDefinitionVersion": ["name": .custom],
+      "apiextensions.v1.CustomResourceColumnDefinition": [
+        "name": .custom, "type": .custom, "jsonPath": .custom,
       ],
-      "apiextensions.v1.CustomResourceDefinitionNames": [
-        "singular": .present, "listKind": .present,
+      "apiextensions.v1.CustomResourceSubresourceScale": [
+        "specReplicasPath": .custom, "statusReplicasPath": .custom,
       ],
-      "apiextensions.v1.CustomResourceConversion": ["strategy": .oneOf(["None", "Webhook"])],
+      "apiextensions.v1.SelectableField": ["jsonPath": .custom],
+      "apiextensions.v1.ValidationRule": ["rule": .custom, "reason": .custom],
+      "apiextensions.v1.CustomResourceConversion": ["strategy": .custom],
+      "apiextensions.v1.ServiceReference": ["name": .custom, "namespace": .custom],
     ]
   }
 
-  var typeRules: TypeChecks { ["apiextensions.v1.CustomResourceDefinition": { $0.checkCRD($1) }] }
+  var typeRules: TypeChecks {
+    ["apiextensions.v1.CustomResourceDefinition": { if $0.isNew { $0.checkNewCRD($1) } }]
+  }
 
   /// Adds the storage version to `status.storedVersions`, which keeps every version in which objects may be stored.
   private func keepStoredVersions(_ crd: inout Value.Object) {
@@ -74,7 +112,8 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
   }
 
   private func storedVersions(_ spec: Value?) -> [Value] {
-    (spec?["versions"]?.elements ?? []).filter { $0["storage"] == true }.compactMap { $0["name"] }
+    (spec?["versions"]?.elements ?? []).filter { $0["storage"] == true }.prefix(1)
+      .map { $0["name"] ?? "" }
   }
 
   /// Accepts the CRD's names and marks it as established, so that it is served immediately.

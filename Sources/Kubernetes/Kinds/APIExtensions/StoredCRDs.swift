@@ -14,7 +14,7 @@ public enum StoredCRDs {
   /// dot keeps them apart from the allocators' keys below `/registry/ranges/`.
   public static func problem(with crd: Value, at key: Bytes) -> String? {
     guard isAtOwnKey(crd, key) else { return "name, key, group and plural do not match" }
-    if let error = RuleChecker.nameErrors(in: crd).first { return error.description }
+    if let error = nameErrors(in: crd).first { return error.description }
     let (group, plural) = (
       crd.text("spec", "group"), crd.text("spec", "names", "plural")
     )
@@ -31,21 +31,35 @@ public enum StoredCRDs {
       && type?.key(namespace: nil, name: name) == key
   }
 
-  /// Returns the CEL rules that call functions which this server lacks. Another API server may support them.
-  public static func missingFunctions(in crd: Value) -> [FieldError] {
-    crd.list("spec", "versions").enumerated().flatMap { index, version in
-      let rules = version[path: "schema", "openAPIV3Schema"].flatMap(CELValidator.init)
-      return (rules?.problems(isMissing: true) ?? []).map { problem in
-        FieldError(
-          reason: .notSupported,
-          field: "spec.versions[\(index)].schema.openAPIV3Schema.\(problem.field)",
-          message: "\(problem.message); the rule is not evaluated here")
-      }
+  /// Validates the names from which storage keys and URL paths are built. These rules are weaker than those for a new
+  /// CRD, so that what earlier releases accepted is still served.
+  private static func nameErrors(in crd: Value) -> [FieldError] {
+    var checker = RuleChecker(root: crd, kind: "", isNew: false)
+    checker.checkCRDName(crd)
+    if !crd.text("spec", "group").isEmpty { checker.checkGroup(crd.text("spec", "group")) }
+    for field in ["plural", "singular", "kind", "listKind"] {
+      guard let name = crd[path: "spec", "names", field]?.text, !name.isEmpty else { continue }
+      let label = field == "kind" || field == "listKind" ? name.lowercased() : name
+      checker.invalid("spec.names.\(field)", name, NameRules.errorMessages(label: label))
     }
+    var names: Set<String> = []
+    for (index, version) in crd.list("spec", "versions").enumerated() {
+      let (name, field) = (version["name"]?.text ?? "", "spec.versions[\(index)].name")
+      if !names.insert(name).inserted { checker.duplicate(field, .string(name)) }
+      if !name.isEmpty { checker.checkIdentifier(name, at: field) }
+    }
+    return checker.errors
   }
 
   /// Returns why a CRD's schema is not structural. New CRDs are rejected for that, but stored ones may be older.
   public static func structureErrors(in crd: Value) -> [FieldError] {
-    RuleChecker.structureErrors(in: crd)
+    let preserves = crd[path: "spec", "preserveUnknownFields"] == true
+    return (preserves ? [.invalid("spec.preserveUnknownFields", true, "must be false")] : [])
+      + crd.list("spec", "versions").enumerated().flatMap { index, version in
+        version[path: "schema", "openAPIV3Schema"].map {
+          SchemaErrors.structure(
+            of: SchemaNode($0, at: "spec.versions[\(index)].schema.openAPIV3Schema"))
+        } ?? []
+      }
   }
 }

@@ -30,6 +30,9 @@ extension ResourceStrategy {
   public var useOfNameInDNS: String? { nil }
   public var warnsOnEveryUpdate: Bool { false }
   public func warnings(for object: Value, isNew: Bool) -> [String] { [] }
+  public func warnings(for object: Value, replacing old: Value?) -> [String] {
+    warnings(for: object, isNew: old == nil)
+  }
   public func resetFields(for subresource: String) -> [[String]]? { nil }
   public func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value)
     -> Value?

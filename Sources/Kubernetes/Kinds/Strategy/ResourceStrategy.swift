@@ -66,6 +66,8 @@ public protocol ResourceStrategy: Sendable {
   /// Whether `warnings` also runs for updates that change neither `spec` nor `metadata`.
   var warnsOnEveryUpdate: Bool { get }
   func warnings(for object: Value, isNew: Bool) -> [String]
+  /// Like `warnings(for:isNew:)`, for a kind whose warnings depend on the stored object.
+  func warnings(for object: Value, replacing old: Value?) -> [String]
 
   // MARK: Subresources
 

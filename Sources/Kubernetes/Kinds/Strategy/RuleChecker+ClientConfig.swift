@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import CEL
 internal import Documents
 
 extension RuleChecker {
@@ -8,13 +9,25 @@ extension RuleChecker {
       return required(field, "exactly one of url or service is required")
     }
     guard let address else { return }
-    let scheme = address.prefix { $0 != ":" }
-    if scheme != "https" || !address.hasPrefix("https://") {
-      invalid(
-        "\(field).url", .string(String(scheme)),
-        "'https' is the only allowed URL scheme; desired format: https://host[/path]")
-    } else if address.contains(where: { "?#@".contains($0) }) {
-      invalid("\(field).url", .string(address), "must have no user, query or fragment")
+    let (field, form) = ("\(field).url", "; desired format: https://host[/path]")
+    let fragment = address.drop { $0 != "#" }
+    let query = address.dropLast(fragment.count).drop { $0 != "?" }
+    let base = String(address.dropLast(fragment.count + query.count))
+    guard let url = URLParts(base.contains(":") ? base : "/" + base) else {
+      return required(field, "url must be a valid URL: \(GoText.quoted(address))\(form)")
+    }
+    // The scheme must be in lower case, because `HTTPSAddress` expects that.
+    if !address.hasPrefix("https:") {
+      invalid(field, .string(url.scheme), "'https' is the only allowed URL scheme\(form)")
+    }
+    if url.host.isEmpty { invalid(field, "", "host must be specified\(form)") }
+    let authority = base.dropFirst(url.scheme.count + "://".count).prefix { $0 != "/" }
+    if !url.host.isEmpty, let end = authority.lastIndex(of: "@") {
+      invalid(field, String(authority[..<end]), ["user information is not permitted in the URL"])
+    }
+    for (part, name) in [(fragment, "fragments"), (query, "query parameters")] where part.count > 1
+    {
+      invalid(field, String(part.dropFirst()), ["\(name) are not permitted in the URL"])
     }
   }
 }

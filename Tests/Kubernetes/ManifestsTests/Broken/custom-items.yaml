@@ -31,9 +31,9 @@ spec:
                 x-kubernetes-list-map-keys: [name]
                 items:
                   type: object
+                  required: [name]
                   properties:
-                    name: {type: string}
-                    count: {type: integer}
+                    {name: {type: string}, count: {type: integer}}
 ---
 apiVersion: example.com/v1
 kind: Coupon

@@ -31,6 +31,6 @@ spec:
                 x-kubernetes-list-map-keys: [name]
                 items:
                   type: object
+                  required: [name]
                   properties:
-                    name: {type: string}
-                    count: {type: integer}
+                    {name: {type: string}, count: {type: integer}}

@@ -1,0 +1,135 @@
+/// The checks of kube-apiserver that go beyond `Compiler`. They apply only to new rules, so that stored ones keep running.
+extension TypedSyntax {
+  /// Returns why kube-apiserver would not compile the expression.
+  var restrictionErrors: [SyntaxError] {
+    var errors: [SyntaxError] = []
+    // The arguments of `format` may have mixed types at any depth.
+    var pending = [(syntax: root, isFormatArgument: false)]
+    while let (syntax, isInFormat) = pending.popLast(), errors.count < 10 {
+      var isFormatArgument = isInFormat
+      if isQualifier(syntax) { continue }
+      switch syntax.kind {
+      case .bind: errors.append(Self.undeclared("cel", syntax))
+      case .identifier(let name, _) where ["timestamp", "duration"].contains(name):
+        if type(of: syntax) == .type { errors.append(Self.undeclared(name, syntax)) }
+      case .call(let name, let target, let arguments):
+        if name == "format" { isFormatArgument = true }
+        if let error = callError(syntax, name, target, arguments) { errors.append(error) }
+      case .list(let elements) where !isFormatArgument:
+        errors += mixedTypes(elements.map { ($0.value, $0.isOptional) })
+      case .map(let entries) where !isFormatArgument:
+        errors += mixedTypes(entries.map { ($0.key, false) })
+        errors += mixedTypes(entries.map { ($0.value, $0.isOptional) })
+      default: break
+      }
+      pending += syntax.children.map { ($0, isFormatArgument) }
+    }
+    return errors
+  }
+
+  private static func undeclared(_ name: String, _ syntax: Syntax) -> SyntaxError {
+    SyntaxError("undeclared reference to '\(name)' (in container '')", at: syntax.offset)
+  }
+
+  private func callError(
+    _ call: Syntax, _ name: String, _ target: Syntax?, _ arguments: [Syntax]
+  ) -> SyntaxError? {
+    let (function, receiver) = function(name, on: target)
+    if function.hasPrefix("math.") || function.hasPrefix("base64.") {
+      return Self.undeclared(String(function.prefix { $0 != "." }), target ?? call)
+    }
+    if function == "duration", case .constant(.int)? = arguments.first?.kind {
+      return SyntaxError("invalid duration argument", at: arguments[0].offset)
+    }
+    guard let receiver else {
+      do {
+        _ = try Self.folded(call)
+        return nil
+      } catch {
+        return SyntaxError((error as? EvaluationError)?.message ?? "\(error)", at: call.offset)
+      }
+    }
+    if name == "sign" || name == "reverse" && type(of: receiver) == .string {
+      return SyntaxError(
+        "found no matching overload for '\(name)' applied to '\(type(of: receiver).description).()'",
+        at: call.offset)
+    }
+    guard name == "format", case .constant(.string(let template)) = receiver.kind,
+      case .list(let elements)? = arguments.first?.kind
+    else { return nil }
+    return formatError(template, elements.map(\.value), at: call.offset)
+  }
+
+  /// Evaluates a literal or its conversion, which kube-apiserver does at compile time. Returns nil for anything else.
+  private static func folded(_ syntax: Syntax) throws -> ExpressionValue? {
+    if case .constant(let value) = syntax.kind { return value }
+    guard case .call(let name, nil, let arguments) = syntax.kind, arguments.count == 1,
+      ["bool", "bytes", "double", "duration", "dyn", "int", "string", "timestamp", "uint"]
+        .contains(name), let value = try folded(arguments[0])
+    else { return nil }
+    if name == "dyn" { return value }
+    guard let function = Function.all[name]?.first(where: { $0.accepts([value]) }) else {
+      throw EvaluationError.noOverload
+    }
+    var frame = Frame(locals: 0, inputs: [], zones: nil, allowance: ExpressionLimits.callCost)
+    return try function.body([value], &frame)
+  }
+
+  /// Requires equal types in a literal. Unlike in type checking, `dyn` matches only itself.
+  private func mixedTypes(_ elements: [(syntax: Syntax, isOptional: Bool)]) -> [SyntaxError] {
+    let types = elements.map { syntax, isOptional in
+      let type = type(of: syntax)
+      if isOptional, case .optional(let content) = type { return content }
+      return type
+    }
+    guard let index = types.firstIndex(where: { $0 != types[0] }) else { return [] }
+    return [
+      SyntaxError(
+        "expected type '\(types[0].description)' but found '\(types[index].description)'",
+        at: elements[index].syntax.offset)
+    ]
+  }
+
+  /// Checks the clauses of a literal format string against the types of its arguments.
+  private func formatError(_ template: String, _ arguments: [Syntax], at offset: Int)
+    -> SyntaxError?
+  {
+    var rest = template.unicodeScalars[...]
+    var count = 0
+    do {
+      while let scalar = rest.popFirst() {
+        guard scalar == "%", let (clause, _) = try StringFormatter.clause(&rest) else { continue }
+        guard count < arguments.count else { throw EvaluationError("index \(count) out of range") }
+        if let wrong = unformattable(arguments[count], by: clause) {
+          let error = StringFormatter.failure(clause, given: type(of: wrong).description)
+          return SyntaxError(error.message, at: wrong.offset)
+        }
+        count += 1
+      }
+    } catch {
+      return SyntaxError((error as? EvaluationError)?.message ?? "\(error)", at: offset)
+    }
+    if count == arguments.count { return nil }
+    return SyntaxError(
+      "too many arguments supplied to string.format (expected \(count), got \(arguments.count))",
+      at: offset)
+  }
+
+  /// Returns the argument, or the element of it, whose type the clause does not accept.
+  private func unformattable(_ argument: Syntax, by clause: Unicode.Scalar) -> Syntax? {
+    switch (clause, type(of: argument)) {
+    case (_, .dyn), ("d", .int), ("d", .uint), ("o", .int), ("o", .uint): nil
+    case ("f", .double), ("f", .string), ("e", .double), ("e", .string): nil
+    case ("b", .int), ("b", .uint), ("b", .bool): nil
+    case ("x", let type), ("X", let type):
+      [.int, .uint, .string, .bytes].contains(type) ? nil : argument
+    case ("s", .object), ("s", .optional), ("s", .extended): argument
+    case ("s", _):
+      switch argument.kind {
+      case .list, .map: argument.children.compactMap { unformattable($0, by: "s") }.first
+      default: nil
+      }
+    default: argument
+    }
+  }
+}

@@ -1,0 +1,251 @@
+internal import APIMachinery
+internal import CEL
+internal import Documents
+
+/// The rules for the versions of a CRD.
+///
+/// kube-apiserver moves a field that is equal in all versions to the top level of `spec`, and reports its errors there.
+extension RuleChecker {
+  /// The value of a field in one version, or in all of them.
+  private struct VersionField {
+    let value: Value
+    let field: String
+    /// The versions that have this value.
+    let versions: [Value]
+    let isShared: Bool
+  }
+
+  private static func isShared(_ name: String, by versions: [Value]) -> Bool {
+    versions.allSatisfy { Value.areIdentical($0[name], versions[0][name]) }
+  }
+
+  private static func values(of name: String, in versions: [Value]) -> [VersionField] {
+    if isShared(name, by: versions) {
+      guard let value = versions.first?[name] else { return [] }
+      let field = name == "schema" ? "spec.validation" : "spec.\(name)"
+      return [VersionField(value: value, field: field, versions: versions, isShared: true)]
+    }
+    return versions.enumerated().compactMap { index, version in
+      version[name].map {
+        VersionField(
+          value: $0, field: "spec.versions[\(index)].\(name)", versions: [version], isShared: false)
+      }
+    }
+  }
+
+  /// Returns the nodes of a CRD's schemas. A schema that all versions share counts once.
+  static func schemaNodes(in spec: Value) -> [SchemaNode] {
+    values(of: "schema", in: spec.list("versions")).flatMap { schema in
+      schema.value["openAPIV3Schema"]
+        .map { SchemaNode($0, at: "\(schema.field).openAPIV3Schema").subtree } ?? []
+    }
+  }
+
+  mutating func checkSchemas(_ crd: Value, replacing old: Value?) {
+    let stored = old?.list("spec", "versions") ?? []
+    let storedByName = Dictionary(grouping: stored) { $0.text("name") }
+    for schema in Self.values(of: "schema", in: crd.list("spec", "versions")) {
+      guard let root = schema.value["openAPIV3Schema"] else { continue }
+      let replaced = schema.versions.compactMap {
+        storedByName[$0.text("name")]?.first?[path: "schema", "openAPIV3Schema"]
+      }
+      let field = "\(schema.field).openAPIV3Schema"
+      for error in CRDSchemaValidator.errors(in: root, at: field, replacing: replaced) {
+        report(error.reason, error.field, error.message)
+      }
+    }
+  }
+
+  /// Validates everything but the content of the schemas.
+  mutating func checkVersions(_ versions: [Value]) {
+    for (index, version) in versions.enumerated() {
+      let base = "spec.versions[\(index)]"
+      if version[path: "schema", "openAPIV3Schema"] == nil {
+        required("\(base).schema.openAPIV3Schema")
+      }
+      checkIdentifier(version.text("name"), at: "\(base).name")
+      checkDeprecationWarning(version, at: "\(base).deprecationWarning")
+    }
+    if Set(versions.map { $0.text("name") }).count < versions.count {
+      invalid("spec.versions", shown: Self.text(versions), "must contain unique version names")
+    }
+    if versions.count(where: { $0["storage"] == true }) != 1 {
+      invalid(
+        "spec.versions", shown: Self.text(versions),
+        "must have exactly one version marked as storage version")
+    }
+    if let first = versions.first?.text("name"), !first.isEmpty {
+      checkIdentifier(first, at: "spec.version")
+    }
+    for schema in Self.values(of: "schema", in: versions)
+    where schema.versions.contains(where: { $0[path: "subresources", "status"] != nil }) {
+      checkRootBesideStatus(schema)
+    }
+    for subresources in Self.values(of: "subresources", in: versions) {
+      if let scale = subresources.value["scale"] { checkScale(scale, at: subresources.field) }
+    }
+    for columns in Self.values(of: "additionalPrinterColumns", in: versions) {
+      for (index, column) in (columns.value.elements ?? []).enumerated() {
+        checkColumn(column, at: "\(columns.field)[\(index)]")
+      }
+    }
+    let sharesSchema = Self.isShared("schema", by: versions)
+    for fields in Self.values(of: "selectableFields", in: versions) {
+      checkSelectableFields(fields, sharesSchema: sharesSchema)
+    }
+  }
+
+  private static func text(_ versions: [Value]) -> String {
+    let shared = ["schema", "subresources", "additionalPrinterColumns", "selectableFields"]
+      .filter { isShared($0, by: versions) }
+    let texts = versions.map { version in
+      GoStruct.text(shared.reduce(version) { $0.with($1, nil) }, as: .crdVersion)
+    }
+    return "[\(texts.joined(separator: ","))]"
+  }
+
+  private mutating func checkDeprecationWarning(_ version: Value, at field: String) {
+    guard let text = version["deprecationWarning"]?.text else { return }
+    guard version["deprecated"] == true else {
+      return invalid(field, text, ["can only be set for deprecated versions"])
+    }
+    if text.utf8.count > CRDLimits.deprecationWarningBytes {
+      invalid(field, text, ["must be <= \(CRDLimits.deprecationWarningBytes) characters long"])
+    }
+    if text.isEmpty { invalid(field, text, ["must not be an empty string"]) }
+    let unprintable = text.unicodeScalars.firstIndex { scalar in
+      switch scalar.properties.generalCategory {
+      case .control, .format, .surrogate, .privateUse, .unassigned, .lineSeparator,
+        .paragraphSeparator, .spaceSeparator:
+        scalar != " "
+      default: false
+      }
+    }
+    guard let unprintable else { return }
+    invalid(
+      field, .string(text),
+      "must only contain printable UTF-8 characters; non-printable character found at index "
+        + "\(text.utf8.distance(from: text.startIndex, to: unprintable))")
+  }
+
+  // MARK: Subresources
+
+  /// The keywords that the root may have. Others could constrain `status`, but writes to that subresource skip the root.
+  private static let rootKeywords = [
+    "description", "type", "format", "title", "maximum", "exclusiveMaximum", "minimum",
+    "exclusiveMinimum", "maxLength", "minLength", "pattern", "maxItems", "minItems", "uniqueItems",
+    "multipleOf", "required", "items", "properties", "externalDocs", "example",
+  ]
+
+  private mutating func checkRootBesideStatus(_ schema: VersionField) {
+    guard let value = schema.value["openAPIV3Schema"] else { return }
+    let root = SchemaNode(value, at: "\(schema.field).openAPIV3Schema")
+    let place = "at the root of the schema if the status subresource is enabled"
+    let allowed =
+      Self.rootKeywords + ["x-kubernetes-preserve-unknown-fields", "x-kubernetes-validations"]
+    if !["", "object"].contains(root.type), !["id", "$schema", "$ref"].contains(where: root.has) {
+      invalid(root.field("type"), value["type"], "only \"object\" is allowed as the type \(place)")
+    } else if !root.keywords.allSatisfy(allowed.contains) {
+      let names =
+        Self.rootKeywords.map { $0.prefix(1).uppercased() + $0.dropFirst() }
+        + ["XPreserveUnknownFields", "XValidations"]
+      invalid(
+        root.path, value, "only [\(names.joined(separator: " "))] fields are allowed \(place)")
+    }
+  }
+
+  private mutating func checkScale(_ scale: Value, at base: String) {
+    for (name, roots, place) in [
+      ("specReplicasPath", [".spec."], ".spec"), ("statusReplicasPath", [".status."], ".status"),
+      ("labelSelectorPath", [".spec.", ".status."], "either .spec or .status"),
+    ] {
+      let (path, field) = (scale.text(name), "\(base).scale.\(name)")
+      if path.isEmpty, name == "labelSelectorPath" { continue }
+      if checkSimplePath(path, at: field),
+        !roots.contains(where: { path.utf8.starts(with: $0.utf8) })
+      {
+        invalid(field, .string(path), "should be a json path under \(place)")
+      }
+    }
+  }
+
+  /// Returns whether the path is valid.
+  private mutating func checkSimplePath(_ path: String, at field: String) -> Bool {
+    if path.utf8.first == UInt8(ascii: ".") { return true }
+    if path.isEmpty {
+      required(field)
+    } else {
+      invalid(field, .string(path), "must be a simple json path starting with .")
+    }
+    return false
+  }
+
+  // MARK: Columns and selectable fields
+
+  private mutating func checkColumn(_ column: Value, at base: String) {
+    check(column["name"], .present, at: "\(base).name")
+    for (name, supported) in [
+      ("type", ["boolean", "date", "integer", "number", "string"]),
+      ("format", ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"]),
+    ] where !supported.contains(column.text(name)) {
+      let rule = "must be one of \(supported.joined(separator: ","))"
+      if !column.text(name).isEmpty {
+        invalid("\(base).\(name)", column[name], rule)
+      } else if name == "type" {
+        required("\(base).type", rule)
+      }
+    }
+    _ = checkSimplePath(column.text("jsonPath"), at: "\(base).JSONPath")
+  }
+
+  private mutating func checkSelectableFields(_ fields: VersionField, sharesSchema: Bool) {
+    let paths = (fields.value.elements ?? []).map { $0.text("jsonPath") }
+    if paths.isEmpty { return }
+    // kube-apiserver finds the schema only if both fields are shared by all versions, or neither is.
+    guard fields.isShared == sharesSchema,
+      let schema = fields.versions[0][path: "schema", "openAPIV3Schema"]
+    else {
+      return invalid(
+        fields.field, "",
+        fields.isShared
+          ? "may only be set when validations.schema is included"
+          : "may only be set when `version.schema.openAPIV3Schema` is not included")
+    }
+    var seen: Set<String> = []
+    for (index, path) in paths.enumerated() {
+      let field = "\(fields.field)[\(index)].jsonPath"
+      if path.isEmpty {
+        required(field)
+      } else if checkSelectablePath(path, in: schema, at: field), !seen.insert(path).inserted {
+        duplicate(field, .string(path))
+      }
+    }
+    if seen.count > CRDLimits.selectableFields {
+      report(
+        .tooMany, fields.field,
+        "Too many: \(seen.count): must have at most \(CRDLimits.selectableFields) items")
+    }
+  }
+
+  /// Returns whether the schema has a field at the path.
+  private mutating func checkSelectablePath(_ path: String, in schema: Value, at field: String)
+    -> Bool
+  {
+    do throws(RulePathError) {
+      let found = try RulePath.resolve(path, in: ExpressionNode(schema), allowsBrackets: false)
+      if found.path.parts.first == .field("metadata") {
+        invalid(field, .string(path), "must not point to fields in metadata")
+      }
+      if !["string", "boolean", "integer"].contains(found.type) {
+        invalid(
+          field, .string(path),
+          "must point to a field of type string, boolean or integer. Enum string fields and strings "
+            + "with formats are allowed.")
+      }
+      return true
+    } catch {
+      invalid(field, .string(path), "is an invalid path: \(error.message)")
+      return false
+    }
+  }
+}

@@ -1,0 +1,121 @@
+internal import APIMachinery
+internal import CEL
+internal import Documents
+
+/// Compiles the validation rules of one CRD schema, and checks their estimated costs.
+struct RuleCompilation {
+  private var errors = SchemaErrors()
+  private var total: Estimate = 0
+  /// The expressions that contribute the most to `total`, in descending order.
+  private var mostExpensive: [(field: String, cost: Estimate)] = []
+
+  private static let ruleLimit = Estimate(ExpressionLimits.estimatedRuleCost)
+  private static let schemaLimit = Estimate(ExpressionLimits.estimatedSchemaCost)
+  /// An error about the total names at most four expressions, and none below a hundredth of the limit.
+  private static let contribution = (
+    countMax: 4, costMin: Estimate(ExpressionLimits.estimatedSchemaCost / 100)
+  )
+
+  /// - Parameter occurrences: how many values of an object the node can apply to; nil if the schema sets no bound.
+  /// - Parameter uncorrelatable: the outermost enclosing list whose elements cannot be matched with their old values.
+  mutating func check(_ node: SchemaNode, occurrences: Estimate?, uncorrelatable: SchemaNode?) {
+    let rules = node.list("x-kubernetes-validations")
+    if rules.isEmpty { return }
+    guard let analyzer = RuleAnalyzer(schema: ExpressionNode(node.value), isRoot: node.isRoot)
+    else {
+      return errors.add(
+        FieldError(
+          .internalError, node.field("x-kubernetes-validations"),
+          "Internal error: internal error: failed to construct type information for "
+            + "x-kubernetes-validations rules: unable to convert structural schema to CEL declarations"
+        ))
+    }
+    for rule in rules {
+      let analysis = analysis(of: "rule", in: rule, analyzer)
+      if let analysis {
+        charge(analysis.cost * (occurrences ?? analyzer.occurrencesMax), to: "rule", of: rule)
+        if rule.has("messageExpression"),
+          let message = self.analysis(of: "messageExpression", in: rule, analyzer)
+        {
+          charge(message.cost, to: "messageExpression", of: rule)
+        }
+      }
+      checkOldSelf(rule, isUsed: analysis?.usesOldSelf == true, uncorrelatable)
+    }
+  }
+
+  private mutating func analysis(
+    of field: String, in rule: SchemaNode, _ analyzer: RuleAnalyzer
+  ) -> RuleAnalyzer.Analysis? {
+    let isRule = field == "rule"
+    let detail: String
+    switch analyzer.analyze(
+      rule.value.text(field), as: isRule ? .bool : .string,
+      hasOptionalOldSelf: rule.value["optionalOldSelf"] == true)
+    {
+    case .success(let analysis): return analysis
+    case .failure(.compilation(let issues)):
+      detail = "\(isRule ? "" : "messageExpression ")compilation failed: \(issues.text)"
+    case .failure(.resultType):
+      detail =
+        isRule
+        ? "cel expression must evaluate to a bool" : "messageExpression must evaluate to a string"
+    }
+    errors.add(
+      FieldError(
+        .invalid, rule.field(field),
+        "Invalid value: \(GoStruct.text(rule.value, as: .validationRule)): \(detail)"))
+    return nil
+  }
+
+  private mutating func checkOldSelf(
+    _ rule: SchemaNode, isUsed: Bool, _ uncorrelatable: SchemaNode?
+  ) {
+    if isUsed, let uncorrelatable {
+      errors.add(
+        .invalid(
+          rule.field("rule"), rule.value["rule"],
+          "oldSelf cannot be used on the uncorrelatable portion of the schema within "
+            + uncorrelatable.path))
+    } else if !isUsed, let flag = rule.value["optionalOldSelf"]?.boolValue {
+      errors.add(
+        .invalid(
+          rule.field("optionalOldSelf"), .bool(flag),
+          "may not be set if oldSelf is not used in rule"
+        ))
+    }
+  }
+
+  // MARK: Cost
+
+  private mutating func charge(_ cost: Estimate, to field: String, of rule: SchemaNode) {
+    if cost > Self.ruleLimit {
+      errors.add(Self.excess(rule.field(field), "estimated \(field) cost", cost, Self.ruleLimit))
+    }
+    total += cost
+    let rank = mostExpensive.count { $0.cost >= cost }
+    guard cost >= Self.contribution.costMin, rank < Self.contribution.countMax else { return }
+    mostExpensive.insert((rule.field(field), cost), at: rank)
+    mostExpensive = Array(mostExpensive.prefix(Self.contribution.countMax))
+  }
+
+  /// Returns the errors of all checked rules, and those of their total cost.
+  func errors(of root: SchemaNode) -> [FieldError] {
+    guard total > Self.schemaLimit else { return errors.all }
+    let detail =
+      "contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema"
+    let subject = "x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema"
+    return errors.all + mostExpensive.map { .forbidden($0.field, detail) }
+      + [Self.excess(root.path, subject, total, Self.schemaLimit)]
+  }
+
+  private static func excess(
+    _ field: String, _ subject: String, _ cost: Estimate, _ limit: Estimate
+  ) -> FieldError {
+    .forbidden(
+      field,
+      "\(subject) exceeds budget by factor of \(cost.factor(over: limit)) (try simplifying the rule, "
+        + "or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are "
+        + "declared)")
+  }
+}

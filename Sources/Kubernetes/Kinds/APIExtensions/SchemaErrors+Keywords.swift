@@ -1,0 +1,146 @@
+internal import APIMachinery
+internal import Documents
+
+/// The rules for the keywords of a single schema node.
+extension SchemaErrors {
+  private static let types = ["array", "boolean", "integer", "number", "object", "string"]
+  private static let listType = "x-kubernetes-list-type"
+  private static let mapType = "x-kubernetes-map-type"
+  private static let mapKeys = "x-kubernetes-list-map-keys"
+
+  mutating func checkKeywords(_ node: SchemaNode) {
+    if !node.type.isEmpty { checkChoice(node, "type", Self.types) }
+    for keyword in SchemaNode.unsupportedKeywords where node.has(keyword) {
+      add(.forbidden(node.field(keyword), "\(keyword) is not supported"))
+    }
+    if node.type == "null" {
+      add(
+        .forbidden(node.field("type"), "type cannot be set to null, use nullable as an alternative")
+      )
+    }
+    if !node.value.list("items").isEmpty {
+      add(.forbidden(node.field("items"), "items must be a schema object and not an array"))
+    }
+    if node.has("uniqueItems") {
+      add(
+        .forbidden(
+          node.field("uniqueItems"),
+          "uniqueItems cannot be set to true since the runtime complexity becomes quadratic"))
+    }
+    if node.has("properties"), node.has("additionalProperties"),
+      node.value["additionalProperties"] != true
+    {
+      add(
+        .forbidden(
+          node.field("additionalProperties"),
+          "additionalProperties and properties are mutual exclusive"))
+    }
+  }
+
+  private mutating func checkChoice(_ node: SchemaNode, _ keyword: String, _ supported: [String]) {
+    guard let text = node.value[keyword]?.text, !supported.contains(text) else { return }
+    add(.unsupported(node.field(keyword), .string(text), supported))
+  }
+
+  /// Checks the `x-kubernetes-` keywords, except for the validation rules.
+  mutating func checkExtensions(_ node: SchemaNode) {
+    let preserve = "x-kubernetes-preserve-unknown-fields"
+    if node.value[preserve] == false {
+      add(.invalid(node.field(preserve), false, "must be true or undefined"))
+    }
+    for (keyword, type, choices) in [
+      (Self.mapType, "object", ["atomic", "granular"]),
+      (Self.listType, "array", ["atomic", "set", "map"]),
+    ] where node.has(keyword) {
+      require(node, toBe: type, "if \(keyword) is specified")
+      checkChoice(node, keyword, choices)
+    }
+    let kind = node.value[Self.listType]
+    if node.has(Self.mapKeys), kind != "map" {
+      let (field, rule) = (node.field(Self.listType), "must be map if \(Self.mapKeys) is non-empty")
+      add(node.has(Self.listType) ? .invalid(field, kind, rule) : .required(field, rule))
+    }
+    if kind == "set" { checkSet(node) }
+    if kind == "map" { checkMapList(node) }
+    guard kind == "set" || kind == "map", let items = node.child("items") else { return }
+    if items.has("nullable") {
+      add(
+        .forbidden(
+          items.field("nullable"),
+          "cannot be nullable when \(Self.listType) is \(node.value.text(Self.listType))"))
+    }
+    if kind == "map" { checkKeysArePresent(node, items) }
+  }
+
+  private mutating func checkSet(_ node: SchemaNode) {
+    guard node.type == "array", let items = node.child("items") else { return }
+    let keyword: String
+    switch items.type {
+    case "array" where items.has(Self.listType): keyword = Self.listType
+    case "object": keyword = Self.mapType
+    default: return
+    }
+    if items.value[keyword] == "atomic" { return }
+    // kube-apiserver shows the list type for objects too.
+    add(
+      .invalid(
+        items.field(keyword), items.value[Self.listType],
+        "must be atomic as item of a list with \(Self.listType)=set"))
+  }
+
+  private mutating func checkMapList(_ node: SchemaNode) {
+    let condition = "\(Self.listType) is map"
+    if !node.has(Self.mapKeys) {
+      add(.required(node.field(Self.mapKeys), "must not be empty if \(condition)"))
+    }
+    guard let items = node.child("items") else {
+      let field = node.field("items")
+      return add(
+        node.has("items")
+          ? .invalid(field, node.value["items"], "must only have a single schema if \(condition)")
+          : .required(field, "must have a schema if \(condition)"))
+    }
+    guard items.type == "object" else {
+      return add(
+        .invalid(
+          items.field("type"), .string(items.type), "must be object if parent array's \(condition)")
+      )
+    }
+    let keys = node.value.list(Self.mapKeys)
+    var seen: Set<[UInt8]> = []
+    for key in keys.compactMap(\.text) {
+      if let property = items.property(key) {
+        if property.type == "array" || property.type == "object" {
+          add(
+            .invalid(
+              property.field("type"), "object",
+              "must be a scalar type if parent array's \(condition)"))
+        }
+      } else {
+        add(
+          .invalid(
+            node.field(Self.mapKeys), .array(keys), "entries must all be names of item properties"))
+      }
+      if !seen.insert(Array(key.utf8)).inserted {
+        add(.invalid(node.field(Self.mapKeys), .array(keys), "must not contain duplicate entries"))
+      }
+    }
+  }
+
+  /// Requires that every element of a list of type `map` has all keys.
+  private mutating func checkKeysArePresent(_ node: SchemaNode, _ items: SchemaNode) {
+    let required = Set(items.value.list("required"))
+    let cause = "this property is in \(Self.mapKeys), so it"
+    for key in node.value.list(Self.mapKeys) {
+      guard let property = key.text.flatMap(items.property) else { continue }
+      if !required.contains(key), !property.has("default") {
+        add(
+          .required(
+            property.field("default"), "\(cause) must have a default or be a required property"))
+      }
+      if property.has("nullable") {
+        add(.forbidden(property.field("nullable"), "\(cause) cannot be nullable"))
+      }
+    }
+  }
+}

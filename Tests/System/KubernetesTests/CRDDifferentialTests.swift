@@ -1,0 +1,27 @@
+import ProcessHarness
+import TestSupport
+import Testing
+
+@Suite(
+  "CRDs on a member and on a kube-apiserver",
+  .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
+struct CRDDifferentialTests {
+  @Test(
+    "random CRDs get the same status, causes and warnings, and their rules the same estimated cost")
+  func verdicts() async throws {
+    let cluster = try await KubernetesCluster()
+    let server = try await APIServer(on: cluster)
+    for seed in TestSettings.seeds(1, long: 10) {
+      let (crds, expressions) = TestSettings.size((300, 150), long: (1_000, 500))
+      let outcome = try await cluster.python(
+        "crd_differential.py",
+        [cluster.folder.path + "/kubeconfig", "\(seed)", "\(crds)", "\(expressions)"])
+      let replay = TestSettings.replay(seed: seed, filter: "KubernetesTests.CRDDifferentialTests")
+      try #require(
+        outcome.code == 0, "\(outcome.output)\(outcome.errors)\(server.log.suffix(500))\n\(replay)")
+      for outcomeKind in ["POST 201", "POST 422", "PATCH 200", "PATCH 422", "exact costs"] {
+        #expect(outcome.output.contains(outcomeKind), "\(outcome.output)")
+      }
+    }
+  }
+}
