@@ -85,7 +85,7 @@ RULE_FIELDS: dict[str, list[Any]] = {
 
 KEYWORDS: dict[str, list[Any]] = {
     "type": [None, "string", "integer", "object", "array", "null", "text"],
-    "format": ["date-time", "int32", "colour", "k8s-short-name"],
+    "format": ["date-time", "int32", "colour", "uuid"],
     "pattern": ["^a+$", "(?!x)a", "(a", "a)", "[a", "a**", "a{2,1}", "(a{50}){50}", "\\p{Alpha}", "a\\", "\\1", "*", "[z-a]"],
     "default": ["a", "", 0, 2, 1.5, [], ["a", "a"], [1], [{}], {}, {"name": "a"}, {"name": 1}, {"other": 1}, {"size": 0}, {"name": None},
                 {"apiVersion": "v1", "kind": "A"}, {"apiVersion": "v1", "kind": "A", "metadata": {"name": "a/b"}}, "a/b/c"],
@@ -223,8 +223,11 @@ def mutated_crd(dice: random.Random) -> JSON:
 
 def has_ambiguous_default(node: JSON) -> bool:
     """Whether kube-apiserver checks the default by other rules than the same value in a custom resource."""
-    has_foreign_format = "format" in node and node.get("type") != "string"
-    return "default" in node and (has_foreign_format or INT_OR_STRING in node and RULES in node)
+    if "default" not in node:
+        return False
+    is_loose = "type" not in node or INT_OR_STRING in node or PRESERVE in node
+    has_closed_junctor = any("'additionalProperties': False" in str(node.get(name)) for name in ("allOf", "anyOf", "oneOf", "not"))
+    return "format" in node or has_closed_junctor or is_loose and RULES in node
 
 
 def expression_schema(dice: random.Random, depth: int = 2) -> JSON:
