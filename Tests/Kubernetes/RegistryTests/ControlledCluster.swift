@@ -16,7 +16,7 @@ struct MemoryStore: StoreView {
   var kinds = ResourceTable.kubernetes
   private(set) var records: [Bytes: StoredRecord] = [:]
   private var keys: [Bytes] = []
-  private var revision: Int64 = 100
+  private(set) var revision: Int64 = 100
   private var changes: [(key: Bytes, value: Bytes?)] = []
   /// Whether to simulate a disk failure.
   var isBroken = false
@@ -125,6 +125,8 @@ struct ControlledCluster {
   var time: Int64 = 1_767_323_045
   /// Decides whether a controller's write is applied.
   var isDone: (ControllerWrite) -> Bool = { _ in true }
+  /// Plants a fault: the controllers are told that they have seen all changes.
+  var hidesBacklog = false
   /// The writes, as `CONTROLLER VERB KEY`, the newest last.
   private(set) var log: [String] = []
   /// Why writes were refused.
@@ -182,7 +184,7 @@ struct ControlledCluster {
     calls += 1
     let changed = store.takeChanges(for: &controllers, limit: changesMax)
     let step = try controllers.reconcile(
-      store, changed: changed, through: store.takenRevision, at: stamp)
+      store, changed: changed, through: hidesBacklog ? Revision(store.revision) : store.takenRevision, at: stamp)
     writesMax = max(writesMax, step.writes.count)
     for write in step.writes where isDone(write) {
       do throws(APIError) {

@@ -51,8 +51,9 @@ struct DeletionModel {
   private static let kinds = ["Part", "Tool"]
   private static let hold = "example.com/hold"
 
-  init(seed: UInt64) throws {
+  init(seed: UInt64, hidesBacklog: Bool = false) throws {
     cluster = try ControlledCluster()
+    cluster.hidesBacklog = hidesBacklog
     random = SplitMix64(seed: seed)
     for kind in Self.kinds { try define(kind) }
     try addNamespace()
@@ -136,7 +137,8 @@ struct DeletionModel {
   mutating func run(actions: Int) throws {
     for _ in 0..<actions where violations.isEmpty {
       switch number(below: 40) {
-      case 0..<15: try create()
+      case 0..<13: try create()
+      case 13..<15: try deleteDuringBacklog()
       case 15..<21: try delete()
       case 21..<25: try changeCRD()
       case 25: cluster.changeLeader()
@@ -148,21 +150,22 @@ struct DeletionModel {
   }
 
   /// Runs the controllers on a part of the pending changes, and loses some of their writes.
-  private mutating func step() throws {
+  private mutating func step(changesMax: Int? = nil) throws {
     let isFailing = number(below: 5) == 0
     let parity = number(below: 2)
     cluster.isDone = { !isFailing || Int($0.write.key.last ?? 0) % 2 == parity }
     let changes = number(below: 4) == 0 ? Int.max : number(below: 3)
-    _ = try cluster.step(changesMax: changes)
+    _ = try cluster.step(changesMax: changesMax ?? changes)
     cluster.time += Int64(number(below: 3))
     check(isSettled: false)
   }
 
   private func isServed(_ kind: String) -> Bool { (crds[kind] ?? .served) == .served }
 
-  private mutating func create() throws {
+  private mutating func create(ownedBy parent: Int? = nil) throws {
     let kind = (Self.kinds + ["ConfigMap"])[number(below: 3)]
-    let namespace = namespaces[number(below: namespaces.count)]
+    let namespace =
+      parent.map { objects[$0].namespace } ?? namespaces[number(below: namespaces.count)]
     guard isServed(kind) else { return }
     let fates = fates
     let living = objects.indices.filter {
@@ -173,6 +176,7 @@ struct DeletionModel {
       let owner = living[number(below: living.count)]
       if !owners.contains(owner) { owners.append(owner) }
     }
+    if let parent { owners = [parent] }
     let blocks = number(below: 2) == 0
     let references = owners.map {
       ControlledCluster.reference(to: objects[$0].value, blocks: blocks)
@@ -200,7 +204,21 @@ struct DeletionModel {
     let fates = fates
     let living = objects.indices.filter { fates[$0] == .stays && isServed(objects[$0].kind) }
     if living.isEmpty { return }
-    let index = living[number(below: living.count)]
+    try delete(living[number(below: living.count)])
+  }
+
+  /// Deletes a new owner while the controllers have yet to see it and its dependent, and then feeds them slowly.
+  private mutating func deleteDuringBacklog() throws {
+    try step(changesMax: .max)
+    let owner = objects.count
+    try create()
+    if objects.count == owner { return }
+    try create(ownedBy: owner)
+    try delete(owner)
+    for _ in 0..<3 { try step(changesMax: 1) }
+  }
+
+  private mutating func delete(_ index: Int) throws {
     let policies: [WriteOptions.PropagationPolicy] = [.background, .foreground, .orphan, .orphan]
     let policy = policies[number(below: policies.count)]
     try cluster.delete(objects[index].value, policy)

@@ -28,6 +28,16 @@ struct DeletionTests {
     }
   }
 
+  @Test("the model detects a garbage collector that ignores its backlog")
+  func plantedBacklog() throws {
+    let isDetected = try (1...30).contains { seed in
+      var model = try DeletionModel(seed: UInt64(seed), hidesBacklog: true)
+      try model.run(actions: 120)
+      return model.violations.contains { $0.hasSuffix("was deleted") }
+    }
+    #expect(isDetected)
+  }
+
   @Test("orphaning changes only the owner references and their ownership")
   func metadataOnly() throws {
     var cluster = try ControlledCluster()
