@@ -71,6 +71,26 @@ struct StoredValueTests {
     await server.stop()
   }
 
+  @Test("defaults that multiply are cut off, so the object can be read and deleted")
+  func multiplyingDefaults() async throws {
+    let server = try await Self.server()
+    try await server.put("/registry/example.org/safes/s", Safes.object("s", spec: "{}"))
+    var schema = #"{"type":"string","default":"\#(String(repeating: "x", count: 50_000))"}"#
+    for _ in 0..<20 {
+      schema =
+        #"{"type":"array","default":[{},{},{},{}],"items":{"type":"object","properties":{"a":\#(schema)}}}"#
+    }
+    let versions =
+      #"[{"name":"v1","served":true,"storage":true,"schema":{"openAPIV3Schema":"#
+      + #"{"type":"object","properties":{"a":\#(schema)}}}}]"#
+    try await server.put(Safes.key, Safes.definition(versions))
+    let read = try await server.ask("GET", Safes.path + "/s")
+    #expect(read.status == 200 && (16_000_000..<18_000_000).contains(read.body.count))
+    #expect(try await server.ask("POST", Safes.path, Safes.object("t", spec: "{}")).status == 413)
+    #expect(try await server.ask("DELETE", Safes.path + "/s").status == 200)
+    await server.stop()
+  }
+
   @Test("a YAML request is served even if the stored JSON has a number that is out of range")
   func yaml() async throws {
     let server = try await Self.server()

@@ -11,7 +11,14 @@ extension StructuralSchema {
   }
 
   /// Applies the defaults to absent members and to nulls that are not nullable, also inside other defaults.
-  public func defaulted(_ value: Value) -> Value { withDefaults(value) ?? value }
+  public func defaulted(_ value: Value) -> Value {
+    var budget = Self.defaultBytesMax
+    return withDefaults(value, &budget) ?? value
+  }
+
+  /// The size of added defaults at which defaulting stops. Defaults multiply in lists and inside other defaults, so a small
+  /// object could otherwise fill the memory. The result is too large to be stored anyway.
+  private static let defaultBytesMax = 16 * 1024 * 1024
 
   /// Returns the value with each embedded resource replaced by the result of `change`.
   public func mapEmbeddedResources(
@@ -62,21 +69,27 @@ extension StructuralSchema {
     }
   }
 
-  /// The value that replaces an absent one. It is pruned, because earlier releases accepted unknown fields in defaults.
-  private var completeDefault: Value? { defaultValue.map { defaulted(pruned($0)) } }
+  /// Returns the value that replaces an absent one. It is pruned, because earlier releases accepted unknown fields in defaults.
+  private func completeDefault(_ budget: inout Int) -> Value? {
+    guard let defaultValue, budget > 0 else { return nil }
+    budget -= defaultBytes
+    let value = pruned(defaultValue)
+    return withDefaults(value, &budget) ?? value
+  }
 
-  private func withDefaults(_ value: Value) -> Value? {
-    if value.isNull { return isNullable ? nil : completeDefault }
-    guard hasDefaults else { return nil }
+  private func withDefaults(_ value: Value, _ budget: inout Int) -> Value? {
+    if value.isNull { return isNullable ? nil : completeDefault(&budget) }
+    guard hasDefaults, budget > 0 else { return nil }
     if let elements = value.elements {
-      return Self.changed(elements) { items?.withDefaults($1) }
+      return Self.changed(elements) { items?.withDefaults($1, &budget) }
     }
     guard let object = value.object else { return nil }
-    var result = Self.changed(object) { child($0)?.schema.withDefaults($0.value) }
+    var result = Self.changed(object) { child($0)?.schema.withDefaults($0.value, &budget) }
     for property in properties
     where property.schema.defaultValue != nil && object[property.name] == nil {
       if result == nil { result = object }
-      result?[property.name] = property.schema.completeDefault
+      budget -= property.name.utf8.count + 4
+      result?[property.name] = property.schema.completeDefault(&budget)
     }
     return result.map(Value.object)
   }

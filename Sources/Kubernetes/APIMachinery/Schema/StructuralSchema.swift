@@ -50,6 +50,8 @@ public final class StructuralSchema: Sendable {
   let hasUniqueLists: Bool
   /// The `default` as the CRD has it.
   let defaultValue: Value?
+  /// The size of the default in JSON.
+  let defaultBytes: Int
 
   /// Stands for `additionalProperties: true` or `false`. It accepts any value, and declares no members.
   static let unspecified = StructuralSchema(
@@ -106,6 +108,7 @@ public final class StructuralSchema: Sendable {
     oneOf = schema.list("oneOf").compactMap(node)
     not = node(schema["not"])
     defaultValue = schema["default"] == .null ? nil : schema["default"]
+    defaultBytes = schema["default"]?.json.count ?? 0
     defaultCount = properties.count { $0.schema.defaultValue != nil }
     let children = properties.map(\.schema) + [additional, items].compactMap(\.self)
     hasDefaults = children.contains { $0.defaultValue != nil || $0.hasDefaults }
