@@ -5,6 +5,7 @@ import ProcessHarness
 import Raft
 import ReplicaCore
 import Synchronization
+import TestSupport
 
 @testable import PeerTransport
 
@@ -116,8 +117,10 @@ final class TestMember: Sendable {
     var configuration = transport.serverConfiguration
     configuration.tls = tls
     configuration.metrics = metrics
-    _ = try await server.bind(
-      to: .tcp(host: "127.0.0.1", port: port), configuration: configuration)
+    // A child process that another test is starting holds a copy of the closed listener until it calls exec.
+    _ = try await eventually("the port \(port) to be free") {
+      try? await server.bind(to: .tcp(host: "127.0.0.1", port: port), configuration: configuration)
+    }
     self.server.withLock { $0 = server }
   }
 

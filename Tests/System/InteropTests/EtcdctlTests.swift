@@ -16,8 +16,9 @@ struct EtcdctlTests {
         + CommandTable.compaction)
     pair.kill()
     try await pair.start()
+    // Locks and elections leave leases that expire at any moment, so they come after the snapshot, which counts leases.
     let after = try await pair.compare(
-      CommandTable.afterRestart + CommandTable.leases + CommandTable.member)
+      CommandTable.afterRestart + CommandTable.member + CommandTable.leases)
     Pair.report(before + after)
   }
 

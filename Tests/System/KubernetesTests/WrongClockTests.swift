@@ -97,6 +97,7 @@ struct WrongClockTests {
   func remedy(yearsAtFirstStart years: Int) async throws {
     defer { server.kill() }
     try await restart(yearsAhead: years)
+    server.kill()
     // Without a serving certificate the Kubernetes API waits, but the etcd API must work for the remedy.
     if years > 0 { try FileManager.default.removeItem(atPath: server.dataDirectory + "/kube") }
     try await restart(yearsAhead: 0)
