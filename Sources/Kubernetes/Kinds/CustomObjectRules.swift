@@ -58,10 +58,10 @@ public struct CustomObjectRules {
   /// checks, and the objects that they stored must still take labels and lose finalizers.
   private func areInherited(_ errors: [FieldError], by object: Value, from existing: Value) -> Bool
   {
-    guard ServerFields.counted(object).isIdentical(to: ServerFields.counted(existing)) else {
+    guard ServerFields.counted(object) == ServerFields.counted(existing) else {
       return false
     }
-    let keepsStatus = Value.areIdentical(object["status"], existing["status"])
+    let keepsStatus = object["status"] == existing["status"]
     let unchanged = keepsStatus ? existing : existing.with("status", nil)
     return Set(contentErrors(in: unchanged, replacing: nil)).isSuperset(of: errors)
   }

@@ -102,7 +102,7 @@ public struct ObjectDefaults {
       if element.kind == .quantity {
         // Quantities in a ResourceList are rounded to thousandths.
         let quantity = Quantity.roundedUpToMilli(value ?? old)
-        value = quantity.isIdentical(to: old) ? nil : quantity
+        value = quantity == old ? nil : quantity
       }
       if let value {
         members.replace(index, with: .init(object.members[index].name, value))
@@ -147,7 +147,7 @@ public struct ObjectDefaults {
         let value = new ?? object.members[index].value
         // A zero value counts as unset here, and is replaced by a nonzero default.
         if !defaults[nextDefault].keepsZero, value.isZero, applies(defaults[nextDefault]),
-          !value.isIdentical(to: defaults[nextDefault].value)
+          value != defaults[nextDefault].value
         {
           members.drop(index)
           continue
@@ -166,7 +166,7 @@ public struct ObjectDefaults {
     var result = changed ?? object
     computation(&result, root)
     // Some computed defaults assign values that the object already has.
-    if changed == nil, Value.object(result).isIdentical(to: .object(object)) { return nil }
+    if changed == nil, Value.object(result) == .object(object) { return nil }
     return result
   }
 

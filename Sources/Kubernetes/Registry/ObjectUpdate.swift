@@ -75,7 +75,7 @@ struct ObjectUpdate: Sendable {
     }
     let isDryRun = target.options.isDryRun
     // A dry run must still convert a custom resource to its storage version, which can reject or change it.
-    if isDryRun && !target.type.isCustom || skipsNoOpWrite && new.isIdentical(to: old) {
+    if isDryRun && !target.type.isCustom || skipsNoOpWrite && new == old {
       return plan(.none)
     }
     if isFinished(new, old) {
@@ -201,13 +201,13 @@ struct ObjectUpdate: Sendable {
 
   private func hasSameDesiredState(_ new: Value, _ old: Value) -> Bool {
     // The status of a custom resource can differ here only if it is no subresource, and then it counts.
-    if target.type.isCustom, !Value.areIdentical(new["status"], old["status"]) { return false }
+    if target.type.isCustom, new["status"] != old["status"] { return false }
     if strategy.generation == .countsChangesAndAnnotations,
       new[path: "metadata", "annotations"] != old[path: "metadata", "annotations"]
     {
       return false
     }
-    return ServerFields.counted(new).isIdentical(to: ServerFields.counted(old))
+    return ServerFields.counted(new) == ServerFields.counted(old)
   }
 
   private func errors(from before: Value, to new: Value) -> [FieldError] {

@@ -68,7 +68,7 @@ struct ProposedObject: Sendable {
       // Managed fields are large and rarely patched, so they are not decoded again if unchanged.
       let owners = old[path: "metadata", "managedFields"]
       let isOwnedAsBefore =
-        owners.map { patched[path: "metadata", "managedFields"]?.isIdentical(to: $0) == true }
+        owners.map { patched[path: "metadata", "managedFields"] == $0 }
         ?? false
       let written = isOwnedAsBefore ? patched.withMetadata { $0["managedFields"] = nil } : patched
       do throws(FieldReader.Failure) {

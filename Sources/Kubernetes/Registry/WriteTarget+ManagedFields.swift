@@ -12,7 +12,7 @@ extension WriteTarget {
     if dropsManagedFields { return object.withMetadata { $0["managedFields"] = nil } }
     // Use the request's own value: defaulting drops empty lists, but an empty list turns field tracking off.
     let managedFields = (proposed.applied ?? proposed.object)[path: "metadata", "managedFields"]
-    let isKept = Value.areIdentical(managedFields, object[path: "metadata", "managedFields"])
+    let isKept = managedFields == object[path: "metadata", "managedFields"]
     let object = isKept ? object : object.withMetadata { $0["managedFields"] = managedFields }
     if proposed.applied != nil { return object }
     var elsewhere: [String: FieldComparison] = [:]

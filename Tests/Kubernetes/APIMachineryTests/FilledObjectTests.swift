@@ -15,7 +15,7 @@ struct FilledObjectTests {
       let object = generator.object(type)
       let filled = ObjectDefaults.defaulted(object, type)
       #expect(
-        filled.inResponseForm(type).isIdentical(to: ResponseForm.completed(filled, type)),
+        filled.inResponseForm(type) == ResponseForm.completed(filled, type),
         "\(type.name), seed \(seed)")
     }
   }

@@ -24,8 +24,8 @@ struct InjectedValueTests {
       #expect(try encoder.message(copy, as: type) == part.message)
       var decoder = MessageDecoder(part.message)
       let read = try decoder.object(type, in: part.message.indices)
-      #expect(Value.object(read).isIdentical(to: part.value))
-      #expect(ObjectDefaults.defaulted(copy, type).isIdentical(to: part.value))
+      #expect(Value.object(read) == part.value)
+      #expect(ObjectDefaults.defaulted(copy, type) == part.value)
     }
   }
 }

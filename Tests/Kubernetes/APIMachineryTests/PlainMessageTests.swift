@@ -28,7 +28,7 @@ struct PlainMessageTests {
         if let object = reader.object(type, in: content) {
           if round == 0 { count += 1 }
           #expect(
-            carefully(bytes, type, content)?.isIdentical(to: .object(object)) == true,
+            carefully(bytes, type, content) == .object(object),
             "\(type.name), seed \(seed), round \(round)")
         }
         guard let damaged = content.randomElement(using: &generator.random) else { break }

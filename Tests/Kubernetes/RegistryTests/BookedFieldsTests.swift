@@ -31,7 +31,7 @@ struct BookedFieldsTests {
         if let booked {
           count += 1
           #expect(
-            managed.value?.isIdentical(to: booked) == true, "\(kind), seed \(seed), round \(round)")
+            managed.value == booked, "\(kind), seed \(seed), round \(round)")
         }
         object = new
       }

@@ -102,7 +102,7 @@ struct MessageResponseTests {
     let read = reader.object(type, in: message.indices)
     var decoder = MessageDecoder(message)
     let object = try decoder.object(type, in: message.indices)
-    #expect(read.map(Value.object)?.isIdentical(to: .object(object)) == true)
+    #expect(read.map(Value.object) == .object(object))
   }
 
   @Test("fail for corrupt messages on both paths", arguments: 0..<3)

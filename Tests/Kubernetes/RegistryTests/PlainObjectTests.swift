@@ -24,7 +24,7 @@ struct PlainObjectTests {
       let text = maker.object(type).json
       guard let object = ObjectBody.plain(text, as: kind, .kubernetes) else { continue }
       count += 1
-      #expect(carefully(text, as: kind)?.isIdentical(to: object) == true, "\(kind) \(seed)")
+      #expect(carefully(text, as: kind) == object, "\(kind) \(seed)")
     }
     #expect(count > 50)
   }
@@ -41,7 +41,7 @@ struct PlainObjectTests {
       else { continue }
       count += 1
       let body = try ObjectBody(validating: bytes, .protobuf, as: kind, kinds: .kubernetes, .warn)
-      #expect(body.object.isIdentical(to: object), "\(kind) \(seed)")
+      #expect(body.object == object, "\(kind) \(seed)")
     }
     #expect(count > 50)
   }
@@ -58,7 +58,7 @@ struct PlainObjectTests {
           var reader = FieldReader()
           let read = try? reader.read(OrderedValue(object), as: type)
           #expect(
-            read?.isIdentical(to: plain) == true && reader.strictMessages.isEmpty,
+            read == plain && reader.strictMessages.isEmpty,
             "\(type.name), seed \(seed), round \(round)")
         }
         object = maker.changed(object)
@@ -80,7 +80,7 @@ struct PlainObjectTests {
   func plain(text: String) throws {
     let kind = GroupVersionKind(apiVersion: "v1", kind: "Pod")
     let object = try #require(ObjectBody.plain(Bytes(text.utf8), as: kind, .kubernetes))
-    #expect(carefully(Bytes(text.utf8), as: kind)?.isIdentical(to: object) == true)
+    #expect(carefully(Bytes(text.utf8), as: kind) == object)
     #expect(object["kind"] == "Pod" && object["apiVersion"] == "v1")
   }
 

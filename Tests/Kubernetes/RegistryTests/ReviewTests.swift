@@ -53,7 +53,7 @@ struct ReviewTests {
     let question = json(String(decoding: review.request, as: UTF8.self))
     #expect(question.text("apiVersion") == "authorization.k8s.io/v1")
     #expect(question[path: "spec", "groups"] == .array(["devs"]))
-    #expect(review.downgrade(question).isIdentical(to: json(old)))
+    #expect(review.downgrade(question) == json(old))
     let new = old.replacing("v1beta1", with: "v1")
     #expect(LegacyReview(Bytes(new.utf8), for: resource) == nil)
   }

@@ -135,7 +135,7 @@ private struct SchemaValidator {
       if case .number(let number) = value { Value.canonical(number.rounded(.towardZero)) } else {
         nil
       }
-    if !value.isNull, allowed.contains(where: { $0.isIdentical(to: value) || $0 == whole }) {
+    if !value.isNull, allowed.contains(where: { $0 == value || $0 == whole }) {
       return
     }
     let texts = allowed.map { GoText.quoted($0.text ?? $0.causeJSON) }.joined(separator: ", ")

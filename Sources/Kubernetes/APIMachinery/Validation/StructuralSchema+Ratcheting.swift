@@ -18,13 +18,13 @@ extension StructuralSchema {
         }
     case (.array(let elements), .array(let former)):
       guard let items, let counterparts = counterparts(of: elements, in: old) else {
-        return value.isIdentical(to: old)
+        return value == old
       }
       return elements.count == former.count
         && zip(elements, counterparts).allSatisfy { element, old in
           old.map { items.isUnchanged(element, from: $0) } ?? false
         }
-    default: return value.isIdentical(to: old)
+    default: return value == old
     }
   }
 

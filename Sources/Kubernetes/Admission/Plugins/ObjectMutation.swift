@@ -36,7 +36,7 @@ public struct ObjectMutation {
     if request.subresource.isEmpty, request.old == nil {
       // Rerun the built-in plugins, for example to default a container that a webhook injected.
       let admitted = try admission.mutate(object)
-      if !admitted.isIdentical(to: object) { accept(admitted) }
+      if admitted != object { accept(admitted) }
     }
     if !toReinvoke.isEmpty { try invokeAll(isReinvocation: true, completed) }
   }
@@ -75,7 +75,7 @@ public struct ObjectMutation {
     do throws(JSONPatch.OperationError) { patched = try patch.applied(checking: seen) } catch {
       throw .internalError(error.message)
     }
-    if !patched.isIdentical(to: seen) { try accept(patched, from: call.matched, completed) }
+    if patched != seen { try accept(patched, from: call.matched, completed) }
   }
 
   // MARK: Policies
@@ -109,7 +109,7 @@ public struct ObjectMutation {
           let patched = try mutation.applied(
             to: seen, request.target.kinds.schema.type(request.kind(at: invocation.matched)),
             scope(of: invocation))
-          if patched.isIdentical(to: seen) { continue }
+          if patched == seen { continue }
           do throws(APIError) { try accept(patched, from: invocation.matched, completed) } catch {
             throw PolicyError(error.message)
           }

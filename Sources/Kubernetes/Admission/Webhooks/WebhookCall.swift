@@ -21,7 +21,7 @@ public struct WebhookCall: WebhookRequest {
   func isSame(as other: WebhookCall) -> Bool {
     func isSame(_ value: Value?, _ other: Value?) -> Bool {
       guard let value, let other else { return value == nil && other == nil }
-      return value.isIdentical(to: other)
+      return value == other
     }
     return webhook.identity == other.webhook.identity && matched == other.matched
       && request.operation == other.request.operation

@@ -105,7 +105,7 @@ public struct EscalationGuard: Sendable {
         metadata[field] = old[path: "metadata", field]
       }
     }
-    return same.isIdentical(to: old)
+    return same == old
   }
 
   /// Whether the update changes the certificate or the conditions, which requires the `sign` permission.

@@ -34,7 +34,7 @@ public struct ParameterGuard: Sendable {
     guard target.type.group == Self.group, let spec = new["spec"] else { return }
     func isUnchanged(_ field: String) -> Bool {
       guard let before = old?[path: "spec", field] else { return false }
-      return before.isIdentical(to: spec[field] ?? .null)
+      return before == spec[field] ?? .null
     }
     guard let policies = Self.policies(of: target) else {
       guard let kind = spec["paramKind"], kind != .null, !isUnchanged("paramKind") else { return }

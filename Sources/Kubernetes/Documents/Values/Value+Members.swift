@@ -17,12 +17,6 @@ extension Value {
       name, Value.object(inner ?? Value.Object()).with(path: path.dropFirst(), value))
   }
 
-  /// Returns whether both values are nil, or are bytewise identical.
-  public static func areIdentical(_ left: Value?, _ right: Value?) -> Bool {
-    guard let left, let right else { return left == nil && right == nil }
-    return left.isIdentical(to: right)
-  }
-
   public func value(at path: [String]) -> Value? { path.reduce(Optional(self)) { $0?[$1] } }
 
   @inlinable

@@ -279,8 +279,6 @@ extension Value {
     default: false
     }
   }
-
-  public func isIdentical(to other: Value) -> Bool { self == other }
 }
 
 extension Value: ExpressibleByStringLiteral {

@@ -35,7 +35,7 @@ struct ApplyRequest {
     }
     managed.take(changes, otherVersions, from: manager)
     entry.fields = own.subtracting(ManagedFields.unowned)
-    if !merged.isIdentical(to: live) { entry.time = time }
+    if merged != live { entry.time = time }
     managed[manager] = entry.fields.isEmpty ? nil : entry
     return merged
   }

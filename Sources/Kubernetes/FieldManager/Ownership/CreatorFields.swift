@@ -54,7 +54,7 @@ public struct CreatorFields: ~Copyable {
     of value: Value, _ parts: OwnedForms.Parts, besides former: Value?
   ) -> Ownership? {
     guard let former else { return Ownership(hasParts: !parts.isEmpty) }
-    if former.isIdentical(to: value) { return nil }
+    if former == value { return nil }
     if parts.isEmpty || former.isWithoutParts && value.isWithoutParts {
       return Ownership(hasParts: false)
     }

@@ -73,7 +73,7 @@ public struct FieldComparison {
       return (.removed, inside)
     }
     // Most of an object is unchanged, and needs no schema lookup.
-    if before.isIdentical(to: after) { return (nil, inside) }
+    if before == after { return (nil, inside) }
     let parts = schema.parts(of: after.isNull ? before : after)
     if before != .null, after != .null, schema.parts(of: before) != parts {
       // The value changed its type, so all of its old children are removed.
@@ -146,8 +146,7 @@ public struct FieldComparison {
       switch (old.count > 1, new.count > 1) {
       case (false, false): result = compared(old.first, new.first, schema)
       case (true, true):
-        let isSame = old.count == new.count && zip(old, new).allSatisfy { $0.isIdentical(to: $1) }
-        result = (isSame ? nil : .modified, FieldComparison())
+        result = (old == new ? nil : .modified, FieldComparison())
       case (true, false):
         result = new.isEmpty ? (nil, FieldComparison()) : compared(nil, new[0], schema)
         result.own = .removed

@@ -23,7 +23,7 @@ public enum FieldOwnership {
   ) -> Value {
     let stored = before?["metadata"]?["managedFields"]
     // Most requests leave `managedFields` unchanged, and then it need not be removed before the comparison.
-    let isUnchanged = Value.areIdentical(stored, after["metadata"]?["managedFields"])
+    let isUnchanged = stored == after["metadata"]?["managedFields"]
     func normalize(_ object: Value) -> Value {
       normalized(
         isUnchanged ? object : object.withManagedFields(nil), schema, isDefaulted: areDefaulted)
@@ -104,7 +104,7 @@ public enum FieldOwnership {
       if given.isEmpty || given == [.emptyObject] {
         managed = ManagedFields()
       } else if let stored = before?["metadata"]?["managedFields"],
-        stored.isIdentical(to: .array(given))
+        stored == .array(given)
       {
         // Most requests leave `managedFields` unchanged.
       } else if let read = ManagedFields(.array(given)) {
@@ -164,15 +164,15 @@ extension Value {
   fileprivate func isIdentical(toAllButManagersOf other: Value) -> Bool {
     guard case .object(let own) = self, case .object(let others) = other,
       own.count == others.count
-    else { return isIdentical(to: other) }
+    else { return self == other }
     return own.members.indices.allSatisfy { index in
       let (member, other) = (own.members[index], others.members[index])
       guard member.hasSameName(as: other) else { return false }
-      if member.name != "metadata" { return member.value.isIdentical(to: other.value) }
+      if member.name != "metadata" { return member.value == other.value }
       return MemberPairs(member.value.object, other.value.object).allSatisfy { name, own, other in
         if name == "managedFields" { return true }
         guard let own, let other else { return false }
-        return own.isIdentical(to: other)
+        return own == other
       }
     }
   }

@@ -78,7 +78,7 @@ struct PatchedDocument {
 
   func test(_ value: Value, at pointer: JSONPointer) throws(APIError) {
     let existing = pointer.steps.isEmpty ? root : try existing(at: pointer) ?? .null
-    guard existing.isIdentical(to: value) else { throw .patchFailed }
+    guard existing == value else { throw .patchFailed }
   }
 
   mutating func transfer(

@@ -30,7 +30,7 @@ struct CRDSchemaValidator {
   ///   accepted can still be changed.
   static func errors(in schema: Value, at field: String, replacing stored: [Value]) -> [FieldError]
   {
-    if stored.contains(where: schema.isIdentical) { return [] }
+    if stored.contains(schema) { return [] }
     let root = SchemaNode(schema, at: field)
     var validator = CRDSchemaValidator(isExhaustive: false)
     let errors = validator.check(root)

@@ -38,7 +38,7 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
     func warnings(_ crd: Value) -> [String] {
       RuleChecker.schemaNodes(in: crd["spec"] ?? .emptyObject).flatMap(Self.warnings)
     }
-    if let old, Value.areIdentical(old["spec"], object["spec"]) { return [] }
+    if let old, old["spec"] == object["spec"] { return [] }
     var seen = Set(old.map(warnings) ?? [])
     return warnings(object).filter { seen.insert($0).inserted }
   }

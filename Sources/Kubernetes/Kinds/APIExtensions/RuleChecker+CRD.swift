@@ -24,7 +24,7 @@ extension RuleChecker {
       return checker.errors
     }
     let approval = errors { $0.checkApproval(new, replacing: old) }
-    if Value.areIdentical(new["spec"], old["spec"]) { return approval }
+    if new["spec"] == old["spec"] { return approval }
     // The paths and indices of errors depend on the list of versions.
     func identity(_ error: FieldError) -> [String] {
       [FieldError.steps(of: error.field).last ?? "", error.message]

@@ -16,7 +16,7 @@ extension RuleChecker {
   }
 
   private static func isShared(_ name: String, by versions: [Value]) -> Bool {
-    versions.allSatisfy { Value.areIdentical($0[name], versions[0][name]) }
+    versions.allSatisfy { $0[name] == versions[0][name] }
   }
 
   private static func values(of name: String, in versions: [Value]) -> [VersionField] {

@@ -108,7 +108,7 @@ extension PodStrategy {
     // The deprecated `serviceAccount` is kept equal to `serviceAccountName`.
     if let account = pod["serviceAccountName"] ?? pod["serviceAccount"] {
       for name in ["serviceAccountName", "serviceAccount"]
-      where pod[name]?.isIdentical(to: account) != true {
+      where pod[name] != account {
         pod[name] = account
       }
     }

@@ -113,7 +113,7 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
     guard let former = done.former else { return result }
     do throws(APIError) { result.before = try write.shown(former) } catch { throw .rejected(error) }
     if isDryRun {
-      result.action = result.before?.isIdentical(to: after) == true ? .unchanged : .configured
+      result.action = result.before == after ? .unchanged : .configured
     }
     return result
   }

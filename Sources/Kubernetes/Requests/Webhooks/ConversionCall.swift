@@ -56,7 +56,6 @@ public struct ConversionCall: WebhookRequest {
 
   /// Returns whether both calls convert the same objects to the same version, so that one reply serves both.
   func isSame(as other: ConversionCall) -> Bool {
-    apiVersion == other.apiVersion && type == other.type && objects.count == other.objects.count
-      && zip(objects, other.objects).allSatisfy { $0.isIdentical(to: $1) }
+    apiVersion == other.apiVersion && type == other.type && objects == other.objects
   }
 }

@@ -179,8 +179,8 @@ public struct WriteTarget: Sendable {
 
   /// Returns whether an object equals the already defaulted `other`, before or after defaulting.
   public func isSame(_ object: Value, _ other: Value) -> Bool {
-    if object.isIdentical(to: other) { return true }
-    return schema.map { ObjectDefaults.defaulted(object, $0).isIdentical(to: other) } ?? false
+    if object == other { return true }
+    return schema.map { ObjectDefaults.defaulted(object, $0) == other } ?? false
   }
 
   // MARK: Responses

@@ -40,9 +40,9 @@ struct ComparedServer: Sendable {
         ("warnings", "\(warnings)", "\(other.warnings)", warnings == other.warnings),
         (
           "response", response.jsonText, other.response.jsonText,
-          response.isIdentical(to: other.response)
+          response == other.response
         ),
-        ("stored", stored.jsonText, other.stored.jsonText, stored.isIdentical(to: other.stored)),
+        ("stored", stored.jsonText, other.stored.jsonText, stored == other.stored),
       ].filter { !$0.3 }.map { "\($0.0) here: \($0.1)\n\($0.0) there: \($0.2)" }
     }
   }

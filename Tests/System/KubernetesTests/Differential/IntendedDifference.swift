@@ -33,7 +33,7 @@ enum IntendedDifference: String {
     {
       self = .mistypedObject
     } else if mayBeInvalid, here.status == 200, there.status == 422,
-      Value.areIdentical(rest(current), rest(here.response.elements?.first))
+      rest(current) == rest(here.response.elements?.first)
     {
       self = .invalidRest
     } else {

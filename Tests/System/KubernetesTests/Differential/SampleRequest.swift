@@ -69,14 +69,14 @@ extension SchemaGenerator {
   private static func mergePatch(from old: Value?, to new: Value) -> Value {
     guard let old = old?.object, let new = new.object else { return new }
     var patch = Value.Object()
-    for (name, before, after) in MemberPairs(old, new) where !Value.areIdentical(before, after) {
+    for (name, before, after) in MemberPairs(old, new) where before != after {
       patch[name] = after.map { mergePatch(from: before, to: $0) } ?? .null
     }
     return .object(patch)
   }
 
   private static func operations(from old: Value?, to new: Value?, at path: String) -> [Value] {
-    if Value.areIdentical(old, new) { return [] }
+    if old == new { return [] }
     guard let old = old?.object, let new = new?.object else {
       let operation: Value = new == nil ? "remove" : old == nil ? "add" : "replace"
       return [Value.object(["op": operation, "path": .string(path)]).with("value", new)]
