@@ -38,8 +38,12 @@ struct ResourceTableCacheTests {
     #expect(try compiled()[0] === safes && compiled()[1] === vaults)
     try await Safes.change(to: Safes.versions(["new"]), on: server)
     #expect(try compiled()[0] != safes && compiled()[1] === vaults)
+    // A deletion is noticed although an addition keeps the number of CRDs the same.
     try await server.delete(prefix: Safes.key)
+    let tills = Safes.definition(Safes.versions(["old"]), plural: "tills")
+    try await server.put(Safes.key.replacing("safes", with: "tills"), tills)
     #expect(try compiled()[0] == nil && compiled()[1] === vaults)
+    #expect(try cache.refresh().table.type(group: "example.org", plural: "tills") != nil)
     await server.stop()
   }
 }

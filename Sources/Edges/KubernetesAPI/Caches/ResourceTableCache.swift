@@ -16,14 +16,17 @@ final class ResourceTableCache: Sendable {
     let table: ResourceTable
     /// All stored CRDs, by key.
     fileprivate let crds: [Bytes: Entry]
+    /// The revision at which the CRDs were listed.
+    fileprivate let revision: Revision
 
-    fileprivate init(_ table: ResourceTable, _ crds: [Bytes: Entry]) {
+    fileprivate init(_ table: ResourceTable, _ crds: [Bytes: Entry], at revision: Revision) {
+      self.revision = revision
       self.table = table
       self.crds = crds
     }
 
     /// The resource table without CRDs.
-    static let kubernetes = Version(.kubernetes, [:])
+    static let kubernetes = Version(.kubernetes, [:], at: .zero)
 
     /// Returns the revision of the CRD that a type of this table comes from; nil for a built-in type.
     func crd(of type: ResourceType) -> CRDRevision? {
@@ -60,24 +63,47 @@ final class ResourceTableCache: Sendable {
   /// - Throws: if the store cannot be read. A stale resource table would make callers overlook objects.
   func refresh() throws(StoreError) -> Version {
     try cache.rebuild { (last) throws(StoreError) in
-      var listing = RangeOperation(.prefix(Self.crdPrefix))
-      listing.keysOnly = true
-      let records = try store.range(listing).records
-      var crds = [Bytes: Entry](minimumCapacity: records.count)
-      var (hasSameTypes, keptCount) = (true, 0)
-      for record in records {
+      let changes = try list(from: last.revision.next)
+      var (table, crds) = (last.table, last.crds)
+      var needsRebuild = false
+      for record in changes.records {
         let key = record.key
-        let old = last.crds[key]
-        let new = old?.modRevision == record.revision.main ? old : try read(key, replacing: old)
+        let old = crds[key]
+        let new = try read(key, replacing: old)
         crds[key] = new
-        if old != nil { keptCount += 1 }
-        if new?.type != old?.type || new?.rank ?? "" != old?.rank ?? "" { hasSameTypes = false }
+        if !needsRebuild { needsRebuild = !Self.replace(old, with: new, in: &table) }
       }
-      // Reuse the resource table if only metadata or status changed, which keeps the caches that depend on it valid.
-      if hasSameTypes, keptCount == last.crds.count { return Version(last.table, crds) }
-      let types = crds.values.sorted { $0.rank < $1.rank }.compactMap(\.type)
-      return Version(ResourceTable(adding: types), crds)
+      if Int64(crds.count) != changes.count {
+        let live = Set(try list(from: .zero).records.map(\.key))
+        crds = crds.filter { live.contains($0.key) }
+        needsRebuild = true
+      }
+      if needsRebuild {
+        table = ResourceTable(adding: crds.values.sorted { $0.rank < $1.rank }.compactMap(\.type))
+      }
+      return Version(table, crds, at: changes.revision)
     }
+  }
+
+  /// Lists the keys of the CRDs that have changed since a revision, and counts all CRDs.
+  private func list(from revision: Revision) throws(StoreError) -> RangeResult {
+    var listing = RangeOperation(.prefix(Self.crdPrefix))
+    listing.keysOnly = true
+    listing.minModRevision = revision
+    return try store.range(listing)
+  }
+
+  /// Updates one CRD in a resource table. Returns false if the table must be rebuilt, because the change removes a name
+  /// or can decide a conflict between CRDs.
+  private static func replace(_ old: Entry?, with new: Entry?, in table: inout ResourceTable)
+    -> Bool
+  {
+    guard let before = old?.type else { return new?.type.map { table.define($0) } ?? true }
+    guard let after = new?.type, old?.rank == new?.rank, before.kind == after.kind,
+      before.schemas.keys.allSatisfy({ after.schemas[$0] != nil })
+    else { return false }
+    // An unchanged table keeps the caches that depend on it valid.
+    return before == after || table.define(after)
   }
 
   /// Reads a CRD, and compiles it unless the type of `old` is still valid. Returns nil if it no longer exists.

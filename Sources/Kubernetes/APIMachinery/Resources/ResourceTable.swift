@@ -94,8 +94,11 @@ public struct ResourceTable: Equatable, Sendable {
     guard let type = ResourceType(crd: crd),
       Self.builtInType(group: type.group, plural: type.plural) == nil
     else { return nil }
-    return change { $0.define(type) } ? type : nil
+    return define(type) ? type : nil
   }
+
+  /// Adds or replaces a custom type that overlaps no built-in resource. Returns false if another resource has its kind.
+  public mutating func define(_ type: ResourceType) -> Bool { change { $0.define(type) } }
 
   /// Returns the built-in resource whose keys or URL path a custom resource of this name would share.
   public static func builtInType(group: String, plural: String) -> ResourceType? {
