@@ -184,7 +184,8 @@ struct ControlledCluster {
     calls += 1
     let changed = store.takeChanges(for: &controllers, limit: changesMax)
     let step = try controllers.reconcile(
-      store, changed: changed, through: hidesBacklog ? Revision(store.revision) : store.takenRevision, at: stamp)
+      store, changed: changed,
+      through: hidesBacklog ? Revision(store.revision) : store.takenRevision, at: stamp)
     writesMax = max(writesMax, step.writes.count)
     for write in step.writes where isDone(write) {
       do throws(APIError) {
