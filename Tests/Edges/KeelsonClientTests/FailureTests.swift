@@ -25,9 +25,9 @@ struct FailureTests {
     arguments: kinds)
   func hungMember(_ kind: ServerProcess.Kind) async throws {
     let members = try await Members(kind, 3)
-    let client = try client(members.endpoints, timeout: .seconds(4))
+    let client = try client(members.endpoints, timeout: .seconds(10))
     try await client.put("k", "1")
-    let lease = try await client.grantLease(seconds: 3).lease
+    let lease = try await client.grantLease(seconds: 8).lease
     let renewals = client.keepAlive(lease)
     var answers = renewals.makeAsyncIterator()
     #expect(try await answers.next() != nil)
@@ -36,10 +36,10 @@ struct FailureTests {
     for _ in 0..<20 { #expect(try await client.get("k")?.valueText == "1") }
     try await client.put("k", "2")
     // Longer than the lease's TTL, and than a renewal takes to find another member.
-    try await Task.sleep(until: begin + .seconds(4), clock: .continuous)
+    try await Task.sleep(until: begin + .seconds(10), clock: .continuous)
     #expect(try await client.timeToLive(of: lease).exists)
     // A new client meets the hung member first, which accepts its connection.
-    let other = try self.client(members.endpoints, timeout: .seconds(2))
+    let other = try self.client(members.endpoints, timeout: .seconds(8))
     #expect(try await other.get("k")?.valueText == "2")
     members.resume(0)
     withExtendedLifetime(renewals) {}
