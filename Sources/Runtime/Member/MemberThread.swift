@@ -14,8 +14,8 @@ package final class MemberThread: Sendable {
     }
   }
 
-  /// The stack size of each thread, which is ample for the deepest nested transaction.
-  private static let stackBytes = 1 << 20
+  /// The stack size of each thread. Encoding a CRD at the nesting limit needs more than 1 MiB. Unused pages take no memory.
+  private static let stackBytes = 8 << 20
 
   private let thread: Mutex<pthread_t?>
 

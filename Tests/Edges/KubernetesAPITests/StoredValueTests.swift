@@ -71,6 +71,23 @@ struct StoredValueTests {
     await server.stop()
   }
 
+  @Test("a CRD at the nesting limit can be read in every format")
+  func deepCRD() async throws {
+    let server = try await TestServer()
+    var schema = #"{"type":"string"}"#
+    for _ in 0..<117 { schema = #"{"type":"array","items":\#(schema)}"# }
+    let versions =
+      #"[{"name":"v1","served":true,"storage":true,"schema":{"openAPIV3Schema":"#
+      + #"{"type":"object","properties":{"spec":\#(schema)}}}}]"#
+    #expect(try await server.ask("POST", Safes.crds, Safes.definition(versions)).status == 201)
+    for (path, accept) in [
+      (Safes.crds, "application/yaml"), (Safes.crds, "application/vnd.kubernetes.protobuf"),
+      ("/openapi/v3/apis/example.org/v1", "*/*"), ("/openapi/v2", "*/*"),
+      ("/openapi/v2", "application/com.github.proto-openapi.spec.v2@v1.0+protobuf"),
+    ] { #expect(try await server.ask("GET", path, accept: accept).status == 200, "\(path)") }
+    await server.stop()
+  }
+
   @Test("defaults that multiply are cut off, so the object can be read and deleted")
   func multiplyingDefaults() async throws {
     let server = try await Self.server()

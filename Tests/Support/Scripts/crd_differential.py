@@ -57,6 +57,8 @@ class Server:
         response = self.connection.getresponse()
         content = json.loads(response.read())
         causes = {comparable(cause) for cause in content.get("details", {}).get("causes", [])}
+        # Only later versions of kube-apiserver, and the member, add this cause to that of a mistyped number.
+        causes = {cause for cause in causes if "Checked value must be" not in cause[2]}
         return Verdict(response.status, causes, set(response.headers.get_all("Warning") or [])), content
 
     def establish(self, definition: JSON) -> None:
