@@ -45,7 +45,7 @@ public struct ResourceLimits: Hashable, Sendable {
 
   /// The memory budget for values read from disk for responses that clients have not yet received. Below 1 GiB it is
   /// only a sixteenth of the limit.
-  public var answerBytes: Int { memoryBytes < 1 << 30 ? memoryBytes / 16 : memoryBytes / 4 }
+  public var responseBytes: Int { memoryBytes < 1 << 30 ? memoryBytes / 16 : memoryBytes / 4 }
 
   /// The number of threads that can run in parallel. A quota of 1.5 CPUs allows two.
   public var threads: Int { max(1, Int(processors.rounded(.up))) }

@@ -7,5 +7,5 @@ public enum ProtocolLimits {
   public static let messageOverheadBytes = 524_288
   /// The maximum size of a response, which is also the limit of grpc-go clients. A larger one fails with
   /// ResourceExhausted.
-  public static let answerBytes = 2_147_483_647
+  public static let responseBytes = 2_147_483_647
 }

@@ -104,33 +104,33 @@ public struct LineLogHandler: LogHandler {
 public enum Timestamp {
   /// Returns the current time in UTC with microseconds: `2026-01-02T15:04:05.123456Z`.
   public static func now() -> String {
-    var moment = timespec()
-    unsafe clock_gettime(CLOCK_REALTIME, &moment)
+    var instant = timespec()
+    unsafe clock_gettime(CLOCK_REALTIME, &instant)
     var parts = unsafe tm()
-    unsafe gmtime_r(&moment.tv_sec, &parts)
+    unsafe gmtime_r(&instant.tv_sec, &parts)
     let date =
       unsafe "\(parts.tm_year + 1900)-\(padded(Int(parts.tm_mon) + 1, 2))-\(padded(Int(parts.tm_mday), 2))"
     let time =
       unsafe "\(padded(Int(parts.tm_hour), 2)):\(padded(Int(parts.tm_min), 2)):\(padded(Int(parts.tm_sec), 2))"
-    return "\(date)T\(time).\(padded(moment.tv_nsec / 1_000, 6))Z"
+    return "\(date)T\(time).\(padded(instant.tv_nsec / 1_000, 6))Z"
   }
 
   /// Returns the current time with milliseconds, in a form that is safe in file names: `2026-01-02T15-04-05.123`.
   static func forFileName(usesLocalTime: Bool) -> String {
-    var moment = timespec()
-    unsafe clock_gettime(CLOCK_REALTIME, &moment)
+    var instant = timespec()
+    unsafe clock_gettime(CLOCK_REALTIME, &instant)
     var parts = unsafe tm()
     if usesLocalTime {
-      unsafe localtime_r(&moment.tv_sec, &parts)
+      unsafe localtime_r(&instant.tv_sec, &parts)
     } else {
-      unsafe gmtime_r(&moment.tv_sec, &parts)
+      unsafe gmtime_r(&instant.tv_sec, &parts)
     }
     let numbers = unsafe [
       parts.tm_year + 1900, parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min,
       parts.tm_sec,
     ].map { padded(Int($0), 2) }
     return numbers[..<3].joined(separator: "-") + "T" + numbers[3...].joined(separator: "-")
-      + "." + padded(moment.tv_nsec / 1_000_000, 3)
+      + "." + padded(instant.tv_nsec / 1_000_000, 3)
   }
 
   private static func padded(_ number: Int, _ width: Int) -> String {

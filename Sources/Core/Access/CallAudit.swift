@@ -31,5 +31,5 @@ public protocol AuditedResponse: AnyObject, Sendable {
   /// Records the end of a response, or the start of a long-running one.
   /// - Parameter code: the equivalent HTTP status code.
   /// - Parameter message: why the call was rejected, or empty.
-  func answer(_ code: Int, _ message: String)
+  func recordResponse(_ code: Int, _ message: String)
 }

@@ -46,7 +46,7 @@ extension CallStatus {
   static let tooManyRequests = CallStatus(.resourceExhausted, "etcdserver: too many requests")
   static let responseTooLarge = CallStatus(
     .resourceExhausted,
-    "etcdserver: the response is larger than \(ProtocolLimits.answerBytes) bytes")
+    "etcdserver: the response is larger than \(ProtocolLimits.responseBytes) bytes")
   static let noMemory = CallStatus(
     .resourceExhausted,
     "etcdserver: there is not enough memory for this response at present; request fewer keys at a time"

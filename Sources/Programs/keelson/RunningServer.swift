@@ -82,9 +82,9 @@ struct RunningServer: Sendable {
     let memory = ResourceLimits.present.budgetBytes
     let server = HTTPServer(
       eventLoops: ResourceLimits.present.threads,
-      heldBytes: min(TransportLimits.heldAnswerBytes, memory / 8),
+      heldBytes: min(TransportLimits.heldResponseBytes, memory / 8),
       requestBytes: min(TransportLimits.heldRequestBytes, memory / 16),
-      wholeAnswerBytes: memory * 3 / 16,
+      wholeResponseBytes: memory * 3 / 16,
       metrics: transport)
     let backups = BackupJob(settings.backups, of: member, log: configuration.log)
     backups.record.register(in: metrics)

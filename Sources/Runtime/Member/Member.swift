@@ -161,7 +161,7 @@ public final class Member: Sendable {
     let submission = Submission(
       kind: .propose(
         Proposal(id: RequestID(rawValue: 0), command: command, by: author, payload: payload),
-        completion), asked: now, deadline: now + timeout)
+        completion), arrived: now, deadline: now + timeout)
     if shared.delays(submission, command, bytes: payload.count) { return }
     add(submission, to: shared, here: payload.count <= shortPayloadBytes ? inlineRunner : nil)
   }
@@ -183,7 +183,7 @@ public final class Member: Sendable {
   private func add(_ kind: Submission.Kind) {
     let now = clock.now()
     Self.add(
-      Submission(kind: kind, asked: now, deadline: now + configuration.requestTimeout), to: shared)
+      Submission(kind: kind, arrived: now, deadline: now + configuration.requestTimeout), to: shared)
   }
 
   /// Compacts the history up to `revision`. With `physical`, it completes only when the history is also removed from
@@ -205,7 +205,7 @@ public final class Member: Sendable {
         engineWork.awaitCompaction(revision) { isDone in
           completion(isDone ? .success(present) : .failure(.stopped))
         }
-      case .success(let other): invariant(false, "a compaction was answered with \(other)")
+      case .success(let other): invariant(false, "a compaction returned \(other)")
       }
     }
   }

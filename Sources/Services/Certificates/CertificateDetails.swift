@@ -18,9 +18,9 @@ public struct CertificateDetails: Hashable, Sendable {
 
   init(_ certificate: Certificate) {
     hosts = certificate.hosts.map(Self.printable)
-    subject = Self.printable(certificate.commonName ?? hosts.first ?? "nobody")
+    subject = Self.printable(certificate.commonName ?? hosts.first ?? "(unnamed)")
     name = certificate.subjectName
-    issuer = Self.printable(certificate.issuerName ?? "nobody")
+    issuer = Self.printable(certificate.issuerName ?? "(unnamed)")
     begin = certificate.begin ?? 0
     end = certificate.end ?? 0
   }
@@ -41,9 +41,9 @@ public struct CertificateDetails: Hashable, Sendable {
   /// Why the certificate is expired or not yet valid, as a phrase to follow "the certificate"; nil if it is valid now.
   public var lapse: String? {
     let now = Int64(time(nil))
-    if now > end { return "expired on \(Self.moment(end)): renew it" }
+    if now > end { return "expired on \(Self.formatted(end)): renew it" }
     if now < begin {
-      return "is not valid before \(Self.moment(begin)), and here it is \(Self.moment(now)):"
+      return "is not valid before \(Self.formatted(begin)), and here it is \(Self.formatted(now)):"
         + " check the clocks"
     }
     return nil
@@ -70,7 +70,7 @@ public struct CertificateDetails: Hashable, Sendable {
   /// Explains that the certificate's issuer is not trusted.
   /// - Parameter authorityFile: the CA bundle; nil for the system's root CAs.
   func distrust(authorityFile: String?) -> String {
-    let until = "(the certificate expires on \(Self.moment(end)))"
+    let until = "(the certificate expires on \(Self.formatted(end)))"
     guard let authorityFile else {
       return "it was signed by \"\(issuer)\", which this system does not know; name the file with"
         + " that CA \(until)"
@@ -82,7 +82,7 @@ public struct CertificateDetails: Hashable, Sendable {
   }
 
   /// Formats a Unix time as `2026-12-01 14:05 UTC`.
-  public static func moment(_ seconds: Int64) -> String {
+  public static func formatted(_ seconds: Int64) -> String {
     var (time, parts) = (time_t(seconds), unsafe tm())
     unsafe gmtime_r(&time, &parts)
     let numbers = unsafe [parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min].map {

@@ -103,7 +103,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
 
   private func verifyAlone(_ presented: [Bytes]) throws(CertificateError) -> [Bytes] {
     let certificates = try Self.read(presented)
-    return try unsafe examine(certificates) { (context, code) throws(CertificateError) in
+    return try unsafe inspect(certificates) { (context, code) throws(CertificateError) in
       guard code == X509_V_OK else { throw unsafe refusal(of: certificates[0], context, code) }
       try checkNames(of: certificates[0])
       let chain = unsafe X509_STORE_CTX_get1_chain(context)
@@ -131,7 +131,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
   private func withdrawalAlone(of chain: [Bytes]) -> CertificateError? {
     do throws(CertificateError) {
       let certificates = try Self.read(chain)
-      return try unsafe examine(certificates, flags: UInt(X509_V_FLAG_NO_CHECK_TIME)) {
+      return try unsafe inspect(certificates, flags: UInt(X509_V_FLAG_NO_CHECK_TIME)) {
         context, code in
         Self.withdrawals.contains(code)
           ? unsafe refusal(of: certificates[0], context, code) : nil
@@ -144,7 +144,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
   public func reason(against certificate: Bytes) -> String? {
     guard let certificate = Certificate(der: certificate) else { return "is none" }
     do throws(CertificateError) {
-      return try unsafe examine([certificate]) { (context, code) -> String? in
+      return try unsafe inspect([certificate]) { (context, code) -> String? in
         code == X509_V_OK ? nil : unsafe reason(against: certificate, context, code)
       }
     } catch { return "is refused: \(error)" }
@@ -208,7 +208,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
   }
 
   /// Verifies a chain with libcrypto, and passes `X509_V_OK` or the error code to `body`.
-  private func examine<Result>(
+  private func inspect<Result>(
     _ certificates: [Certificate], flags: UInt = 0,
     _ body: (OpaquePointer, Int32) throws(CertificateError) -> Result
   ) throws(CertificateError) -> Result {
@@ -241,7 +241,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     }
     if !rules.hostNames.isEmpty, !rules.hostNames.contains(where: { leaf.names($0) }) {
       throw CertificateError(
-        "the certificate of \(name ?? "nobody") is for none of"
+        "the certificate of \(name ?? "an unnamed subject") is for none of"
           + " \(rules.hostNames.joined(separator: ", "))")
     }
   }

@@ -39,8 +39,8 @@ public struct ServiceLookupError: Error, Hashable, CustomStringConvertible {
   public var description: String {
     switch reason {
     case .unknown: "DNS has no SRV records of \(name)"
-    case .unavailable: "no name server answers for the SRV records of \(name)"
-    case .malformed: "a name server's answer for the SRV records of \(name) cannot be read"
+    case .unavailable: "no name server responds for the SRV records of \(name)"
+    case .malformed: "a name server's response for the SRV records of \(name) cannot be read"
     }
   }
 }

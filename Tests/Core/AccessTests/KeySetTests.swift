@@ -39,16 +39,16 @@ struct KeySetTests {
     var n = SplitMix64(seed: UInt64(seed))
     let ranges = Self.ranges(&n)
     let set = KeySet(ranges)
-    for asked in Self.ranges(&n) {
+    for requested in Self.ranges(&n) {
       #expect(
-        set.covers(asked) == Self.leadsThrough(ranges, asked), "seed \(seed), asked \(asked)")
+        set.covers(requested) == Self.leadsThrough(ranges, requested), "seed \(seed), asked \(requested)")
     }
   }
 
   /// Walks from a range's first key to its end, through adjacent ranges of the set.
-  private static func leadsThrough(_ ranges: [KeyRange], _ asked: KeyRange) -> Bool {
-    var place = asked.key
-    let end = asked.upperBound
+  private static func leadsThrough(_ ranges: [KeyRange], _ requested: KeyRange) -> Bool {
+    var place = requested.key
+    let end = requested.upperBound
     if !ranges.contains(where: { $0.contains(place) }) { return false }
     while true {
       let uppers = ranges.filter { $0.contains(place) }.map(\.upperBound)
@@ -71,12 +71,12 @@ struct KeySetTests {
       (["a-"], "b-c", true), (["a-"], "0-c", false), (["a-c"], "a-", false),
       (["a-c"], "b-a", true), (["a-c"], "d-a", false), ([], "a", false), (["c-a"], "b", false),
     ])
-  func spans(ranges: [String], asked: String, covered: Bool) {
+  func spans(ranges: [String], requested: String, covered: Bool) {
     func range(_ text: String) -> KeyRange {
       let sides = text.split(separator: "-", omittingEmptySubsequences: false)
       let end: Bytes = sides.count == 1 ? [] : sides[1].isEmpty ? [0] : Bytes(sides[1].utf8)
       return KeyRange(Bytes(sides[0].utf8), end: end)
     }
-    #expect(KeySet(ranges.map(range)).covers(range(asked)) == covered)
+    #expect(KeySet(ranges.map(range)).covers(range(requested)) == covered)
   }
 }

@@ -376,8 +376,8 @@ struct ModelStore {
   }
 
   /// Computes etcd's HashKV directly from its specification.
-  func hash(at asked: Int64) -> UInt32 {
-    let target = asked == 0 ? revision : asked
+  func hash(at requested: Int64) -> UInt32 {
+    let target = requested == 0 ? revision : requested
     let noneLive = live(in: KeyRange([0], end: [0]), at: target).isEmpty
     let keepAt = noneLive ? floor : target
     var crc = CRC32C.checksum(Bytes("key".utf8))

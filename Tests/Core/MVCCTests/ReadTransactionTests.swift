@@ -75,22 +75,22 @@ struct ReadTransactionTests {
   }
 
   @Test("return what the writer would return", arguments: 0..<12 as Range<UInt64>)
-  func sameAnswers(seed: UInt64) throws {
+  func sameResponses(seed: UInt64) throws {
     var drawn = try DrawnStore(seed: seed)
-    var (answers, refusals) = (0, 0)
+    var (responses, refusals) = (0, 0)
     for number in 0..<600 {
       try drawn.goOn()
       let operation = drawn.transaction()
       #expect(operation.isReadOnly)
       let seen = try Self.read(drawn.store, operation)
       let expected = drawn.apply(.transaction(operation))
-      if case .failed = seen { refusals += 1 } else { answers += 1 }
+      if case .failed = seen { refusals += 1 } else { responses += 1 }
       if seen != expected {
         Issue.record("seed \(seed), \(number): \(operation) gave \(seen), not \(expected)")
         return
       }
     }
-    #expect(answers > 300 && refusals > 5, "seed \(seed)")
+    #expect(responses > 300 && refusals > 5, "seed \(seed)")
   }
 
   // MARK: Concurrent with the writer

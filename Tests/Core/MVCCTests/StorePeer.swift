@@ -68,9 +68,9 @@ final class StorePeer {
 
   /// The peer's HashKV at a revision.
   func hash(at revision: Int64) -> (hash: UInt32, compactRevision: Int64)? {
-    let answer = control("endpoint hashkv --rev=\(revision) -w json 2>/dev/null")
-    guard let hash = number("\"hash\":", in: answer) else { return nil }
-    return (UInt32(hash), number("\"compact_revision\":", in: answer) ?? 0)
+    let response = control("endpoint hashkv --rev=\(revision) -w json 2>/dev/null")
+    guard let hash = number("\"hash\":", in: response) else { return nil }
+    return (UInt32(hash), number("\"compact_revision\":", in: response) ?? 0)
   }
 
   private func number(_ name: String, in text: String) -> Int64? {

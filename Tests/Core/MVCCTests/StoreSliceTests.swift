@@ -32,7 +32,7 @@ struct StoreSliceTests {
     let counter = Counter()
     let holder = Holder(counter)
     var pauses = 0
-    let answer = counter.value.withLockForSlice {
+    let response = counter.value.withLockForSlice {
       pauses += 1
       if pauses < 3 { return }
       holder.end.signal()
@@ -41,7 +41,7 @@ struct StoreSliceTests {
       value += 1
       return value
     }
-    #expect(answer == 1 && pauses == 3)
+    #expect(response == 1 && pauses == 3)
   }
 
   @Test("block on the lock if it is never free")
@@ -49,7 +49,7 @@ struct StoreSliceTests {
     let counter = Counter()
     let holder = Holder(counter)
     var pauses = 0
-    let answer = counter.value.withLockForSlice {
+    let response = counter.value.withLockForSlice {
       pauses += 1
       // This is the last pause.
       if pauses == 20 { holder.end.signal() }
@@ -57,7 +57,7 @@ struct StoreSliceTests {
       value += 1
       return value
     }
-    #expect(answer == 1 && pauses == 20)
+    #expect(response == 1 && pauses == 20)
   }
 
   @Test("are never postponed while a caller waits for them")
@@ -87,11 +87,11 @@ struct StoreSliceTests {
 
   @Test("release older values in portions, also long ones, and wait when they have to")
   func portions() throws {
-    let (asked, shouldContinue) = (Counter(), Counter())
+    let (requested, shouldContinue) = (Counter(), Counter())
     var configuration = StoreConfiguration()
     configuration.recentRecordBytes = 1
     configuration.canReleaseMore = { _ in
-      asked.value.withLock { $0 += 1 }
+      requested.value.withLock { $0 += 1 }
       return shouldContinue.value.withLock { $0 > 0 }
     }
     let step = try SteppedStore(configuration)
@@ -102,11 +102,11 @@ struct StoreSliceTests {
       step.store.releaseValues()
       #expect((67...69).contains(step.store.recent.replacedBytes >> 20))
     }
-    asked.value.withLock { $0 = 0 }
+    requested.value.withLock { $0 = 0 }
     shouldContinue.value.withLock { $0 = 1 }
     step.store.releaseValues()
     #expect(step.store.recent.replacedBytes == 0)
-    #expect(asked.value.withLock { $0 } == 3)
+    #expect(requested.value.withLock { $0 } == 3)
   }
 
   @Test("of a lease's keys return all of them, in order")
@@ -120,12 +120,12 @@ struct StoreSliceTests {
     let expected = (100..<150).map { bytes("k\($0)") }
     #expect(step.store.keys(of: LeaseID(5)) == expected)
     #expect(step.store.everyKey(of: LeaseID(5)) { expected.contains($0) })
-    var asked = 0
+    var requested = 0
     let holds = step.store.everyKey(of: LeaseID(5)) { key in
-      asked += 1
+      requested += 1
       return key != expected[20]
     }
-    #expect(!holds && asked == 21)
+    #expect(!holds && requested == 21)
   }
 
   @Test("are not used up by deleted keys in a read of the current revision")

@@ -215,7 +215,7 @@ struct ValuesOnDiskTests {
     #expect(throws: StoreError.noMemory) { try cold.store.range(all) }
     #expect(cold.engine.bytesRead == before)
     // Each response takes 3 MB, of which 1 MB is not counted.
-    var answers = [try cold.store.range(part), try cold.store.range(part)]
+    var responses = [try cold.store.range(part), try cold.store.range(part)]
     #expect(throws: StoreError.noMemory) { try cold.store.range(part) }
     var twice = TransactionOperation()
     twice.success = [.range(part), .range(part)]
@@ -224,15 +224,15 @@ struct ValuesOnDiskTests {
     part.limit = 5
     #expect(try cold.store.range(part).records.count == 5)
     // The responses are held up to here.
-    #expect(answers.allSatisfy { $0.records.count == 30 })
-    answers.removeAll()
+    #expect(responses.allSatisfy { $0.records.count == 30 })
+    responses.removeAll()
     #expect(try cold.store.read(twice)?.steps.count == 2)
     // A single response may take twice as much, and others then have to wait for it.
     part.limit = 90
-    answers = [try cold.store.range(part)]
+    responses = [try cold.store.range(part)]
     part.limit = 30
     #expect(throws: StoreError.noMemory) { try cold.store.range(part) }
-    #expect(answers.first?.records.count == 90)
+    #expect(responses.first?.records.count == 90)
   }
 
   @Test("are not read for a write if that would exceed the response memory limit")

@@ -25,7 +25,7 @@ import Testing
     let hub: WatchHub
     var random = WatchRandom(seed: 5)
     var index = LogIndex(0)
-    var asked = false
+    var requested = false
 
     init() throws {
       var configuration = StoreConfiguration()

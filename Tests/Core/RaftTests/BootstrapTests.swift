@@ -49,7 +49,7 @@ struct BootstrapTests {
   private func grants(_ node: inout RaftNode, term: UInt64 = 2) -> Bool {
     let request = VoteRequest(last: EntryID(index: LogIndex(9), term: Term(1)))
     return told(&node, message(.voteRequest(request), term: term)).said.contains {
-      if case .voteResponse(let answer) = $0 { answer.isGranted } else { false }
+      if case .voteResponse(let response) = $0 { response.isGranted } else { false }
     }
   }
 
@@ -182,9 +182,9 @@ struct BootstrapTests {
       ])
     let other = LogEntry(index: LogIndex(2), term: Term(3), kind: .command, payload: [])
     let wrong = AppendRequest(previous: Self.begin, entries: [other], commit: LogIndex(1))
-    let answer = told(&follower, message(.append(wrong), term: 3))
-    #expect(answer.said == [.contradicts(LogIndex(2))])
-    #expect(answer.effects.contains(.contradiction(with: MemberID(2), at: LogIndex(2))))
+    let response = told(&follower, message(.append(wrong), term: 3))
+    #expect(response.said == [.contradicts(LogIndex(2))])
+    #expect(response.effects.contains(.contradiction(with: MemberID(2), at: LogIndex(2))))
     #expect(follower.lastIndex == LogIndex(4))
   }
 
@@ -202,8 +202,8 @@ struct BootstrapTests {
       let again = told(&node, lostState)
       #expect(again.said == [.admitted(MemberInstance(rawValue: 22))])
       #expect(!again.effects.contains(.memberLostState(MemberID(2), MemberInstance(rawValue: 22))))
-      let answer = Message.Content.heartbeatResponse(round: HeartbeatRound(rawValue: 0))
-      _ = told(&node, message(answer, term: 2, instance: 22))
+      let response = Message.Content.heartbeatResponse(round: HeartbeatRound(rawValue: 0))
+      _ = told(&node, message(response, term: 2, instance: 22))
     }
     // A member that has lost its own acknowledgement is not admitted.
     _ = told(&node, message(.appendResponse(.accepted(LogIndex(1))), term: 2, instance: 22))

@@ -93,7 +93,7 @@ struct RaftChecker {
 
   // MARK: Reads
 
-  mutating func asked(_ read: ReadID) { reads[read] = commitIndex }
+  mutating func requested(_ read: ReadID) { reads[read] = commitIndex }
 
   mutating func served(_ read: ReadID, _ state: TestState, by member: MemberID) {
     servedReads += 1

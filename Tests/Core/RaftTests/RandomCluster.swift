@@ -187,7 +187,7 @@ final class RandomCluster {
     case 0..<3:
       nextNumber += 1
       let read = ReadID(rawValue: nextNumber)
-      checker.asked(read)
+      checker.requested(read)
       member.step(.read(read))
     case 3 where node.acceptsMembershipChange && !isHealing && below(3) == 0: change(member)
     case 4 where node.role == .leader && !isHealing && below(4) == 0:

@@ -33,14 +33,14 @@ struct Scenario {
       output.append(String(line))
       let words = line.split(separator: " ").map(String.init)
       guard let command = words.first, !command.hasPrefix("#") else { continue }
-      carryOut(command, Array(words.dropFirst()), line: String(line))
+      applyCommand(command, Array(words.dropFirst()), line: String(line))
       let quietly = words.last == "quietly" || command == "expect"
       output += cluster.takeTrace(quietly: quietly).map { "  " + $0 }
     }
     return output.joined(separator: "\n")
   }
 
-  private mutating func carryOut(_ command: String, _ words: [String], line: String) {
+  private mutating func applyCommand(_ command: String, _ words: [String], line: String) {
     switch command {
     case "cluster": makeCluster(words)
     case "member": cluster.add(id(words[0]), .unknown)
@@ -55,11 +55,11 @@ struct Scenario {
     case "expect": expect(words, line)
     default:
       guard let member = cluster.member(id(words[0])) else { return fail(line, "no such member") }
-      carryOut(command, member, Array(words.dropFirst()), line: line)
+      applyCommand(command, member, Array(words.dropFirst()), line: line)
     }
   }
 
-  private mutating func carryOut(
+  private mutating func applyCommand(
     _ command: String, _ member: TestMember, _ words: [String], line: String
   ) {
     switch command {

@@ -167,9 +167,9 @@ extension Message.Content {
     case .voteRequest(let request):
       "\(word) with \(request.last)" + (request.isTransfer ? " for a transfer" : "")
         + request.committed.knownText
-    case .voteResponse(let answer):
-      (answer.isPreVote ? "pre" : "") + "vote " + (answer.isGranted ? "granted" : "refused")
-        + answer.committed.knownText
+    case .voteResponse(let response):
+      (response.isPreVote ? "pre" : "") + "vote " + (response.isGranted ? "granted" : "refused")
+        + response.committed.knownText
     case .append(let request):
       "append after \(request.previous): "
         + (request.entries.isEmpty

@@ -37,7 +37,7 @@ struct StateLossTests {
   }
 
   private func isGranted(_ contents: [Message.Content]) -> Bool {
-    contents.contains { if case .voteResponse(let answer) = $0 { answer.isGranted } else { false } }
+    contents.contains { if case .voteResponse(let response) = $0 { response.isGranted } else { false } }
   }
 
   @Test("and has lost its leader lets others be elected, whatever timeout it drew")
@@ -101,8 +101,8 @@ struct StateLossTests {
     var leader = RaftNode(id: MemberID(1), configuration: Self.voters)
     _ = said(&leader, .campaign)
     for from in [2, 3] as [UInt64] {
-      let answer = VoteResponse(isGranted: true, isPreVote: true)
-      _ = said(&leader, message(.voteResponse(answer), term: 1, from: from))
+      let response = VoteResponse(isGranted: true, isPreVote: true)
+      _ = said(&leader, message(.voteResponse(response), term: 1, from: from))
     }
     _ = said(&leader, message(.voteResponse(VoteResponse(isGranted: true)), term: 1))
     #expect(leader.role == .leader)
@@ -176,11 +176,11 @@ struct StateLossTests {
     _ = said(&leader, .reconfigured(known))
     for (number, isNews) in [(5, true), (5, false), (6, true)] as [(UInt64, Bool)] {
       let old = MemberInstance(rawValue: number)
-      let answer = Message(
+      let response = Message(
         from: MemberID(2), to: MemberID(1), term: Term(1),
         content: .heartbeatResponse(round: HeartbeatRound(rawValue: 0)), instance: old)
       var effects: [Effect] = []
-      leader.step(.message(answer), into: &effects)
+      leader.step(.message(response), into: &effects)
       #expect(effects.contains(.superseded(MemberID(2), old)) == isNews)
       let isTold = effects.contains { effect in
         guard case .send(let messages) = effect else { return false }

@@ -112,7 +112,7 @@ final class TestMember {
     isBusy = true
     var next = 0
     while next < effects.count {
-      carryOut(effects[next])
+      applyCommand(effects[next])
       next += 1
     }
     effects.removeAll(keepingCapacity: true)
@@ -152,7 +152,7 @@ final class TestMember {
 
   // MARK: Effects
 
-  private func carryOut(_ effect: Effect) {
+  private func applyCommand(_ effect: Effect) {
     switch effect {
     case .send(let messages): for message in messages { send(Packet(message: message)) }
     case .persist(let persist):

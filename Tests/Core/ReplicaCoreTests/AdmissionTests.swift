@@ -30,7 +30,7 @@ struct AdmissionTests {
     }
     group.tick(5)
     #expect(first.replica?.cluster.member(third.id)?.instance == third.instance)
-    #expect(first.replica?.cluster.member(third.id)?.takesPart == false)
+    #expect(first.replica?.cluster.member(third.id)?.isParticipating == false)
     let successor = try #require(group.machines.first { $0.id != first.id && $0.id != third.id })
     group.step(first, .transferLeadership(to: successor.id))
     group.deliver()
@@ -39,7 +39,7 @@ struct AdmissionTests {
     group.tick(5)
     #expect(third.replica?.isRecovering == false)
     let known = try #require(successor.replica?.cluster.member(third.id))
-    #expect(known.takesPart && !known.isLearner)
+    #expect(known.isParticipating && !known.isLearner)
   }
 
   @Test(
@@ -64,7 +64,7 @@ struct AdmissionTests {
     }
     group.tick(60)
     #expect(first.replica?.hasUnappliedMembership == hasAcknowledged)
-    func answer(isGranted: Bool, in term: Term) {
+    func response(isGranted: Bool, in term: Term) {
       let vote = Message(
         from: MemberID(2), to: first.id, term: term,
         content: .voteResponse(VoteResponse(isGranted: isGranted, isPreVote: true)),
@@ -72,11 +72,11 @@ struct AdmissionTests {
       group.step(first, .messages([vote], group.now))
     }
     for _ in 0..<2 {
-      answer(isGranted: false, in: .zero)
+      response(isGranted: false, in: .zero)
       #expect(
         group.mail.contains { if case .admitted(instance) = $0.content { true } else { false } })
       // The second voter restarts before the election itself.
-      answer(isGranted: true, in: try #require(first.replica?.term).next)
+      response(isGranted: true, in: try #require(first.replica?.term).next)
       #expect(first.replica?.role == .candidate)
       if !hasAcknowledged {
         group.crash(first)
@@ -134,7 +134,7 @@ struct AdmissionTests {
     let group = try ReplicaGroup(2)
     try group.settle()
     let (first, second) = (group.machines[0], group.machines[1])
-    #expect(first.replica?.cluster.members.allSatisfy(\.takesPart) == true)
+    #expect(first.replica?.cluster.members.allSatisfy(\.isParticipating) == true)
     group.crash(second)
     group.tick(60)
     #expect(first.replica?.role == .preCandidate)
@@ -152,7 +152,7 @@ struct AdmissionTests {
     try group.settle()
     let leader = try #require(group.leader)
     let other = try #require(group.machines.first { $0.id != leader.id })
-    #expect(leader.replica?.cluster.members.allSatisfy(\.takesPart) == true)
+    #expect(leader.replica?.cluster.members.allSatisfy(\.isParticipating) == true)
     let lostState = Message(
       from: other.id, to: leader.id, term: try #require(leader.replica?.term),
       content: .lostState(MemberInstance(rawValue: 5)), instance: MemberInstance(rawValue: 5))
@@ -212,7 +212,7 @@ struct AdmissionTests {
     group.loses = isUnheard
     group.tick(5)
     #expect(third.replica?.isRecovering == false)
-    #expect(leader.replica?.cluster.member(third.id)?.takesPart == isRecorded)
+    #expect(leader.replica?.cluster.member(third.id)?.isParticipating == isRecorded)
     group.loses = { message in
       if case .append = message.content, message.to != third.id { return true }
       return isUnheard(message)
@@ -225,7 +225,7 @@ struct AdmissionTests {
         from: third.id, to: leader.id, term: try #require(leader.replica?.term),
         content: .appendResponse(.accepted(last)), instance: third.instance))
     group.deliver()
-    guard case .success? = leader.answers[write] else { throw ReplicaGroup.NoLeader() }
+    guard case .success? = leader.responses[write] else { throw ReplicaGroup.NoLeader() }
     group.crash(third)
     third.disk.restore(beginning)
     // Longer than the leader tolerates a silent member.

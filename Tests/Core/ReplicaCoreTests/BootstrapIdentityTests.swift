@@ -36,11 +36,11 @@ struct BootstrapIdentityTests {
     let leader = try #require(group.leader)
     let put = Command.store(.put(PutOperation(key: [1], value: [2])))
     let early = group.propose(put, at: leader)
-    #expect(throws: ProposalError.noLeader) { try leader.answers[early]?.get() }
+    #expect(throws: ProposalError.noLeader) { try leader.responses[early]?.get() }
     group.loses = { _ in false }
     group.tick(2)
     let late = group.propose(put, at: leader)
-    _ = try #require(leader.answers[late]).get()
+    _ = try #require(leader.responses[late]).get()
     let timeline = try #require(leader.replica?.history.timeline)
     for machine in group.machines {
       group.crash(machine)

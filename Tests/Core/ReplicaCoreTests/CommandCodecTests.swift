@@ -157,7 +157,7 @@ struct CommandGenerator {
         ][below(3)])
     case 14:
       .memberInstance(
-        MemberID(entropy.next()), MemberInstance(rawValue: entropy.next()), takesPart: flag())
+        MemberID(entropy.next()), MemberInstance(rawValue: entropy.next()), isParticipating: flag())
     default:
       [
         .leaseExpire(LeaseID(number()), term: Term(entropy.next())),
@@ -254,8 +254,8 @@ struct CommandCodecTests {
       alarms: [
         Alarm(member: MemberID(9), kind: .corrupt), Alarm(member: MemberID(3), kind: .noSpace),
       ], level: FeatureLevel(rawValue: 7), removed: [MemberID(5), MemberID(2)])
-    _ = state.setInstance(MemberID(9), MemberInstance(rawValue: 5), takesPart: true)
-    _ = state.setInstance(MemberID(3), MemberInstance(rawValue: .max), takesPart: false)
+    _ = state.setInstance(MemberID(9), MemberInstance(rawValue: 5), isParticipating: true)
+    _ = state.setInstance(MemberID(3), MemberInstance(rawValue: .max), isParticipating: false)
     let encoded = state.encoded()
     #expect(try ClusterState.decode(encoded) == state)
     #expect(state.withoutInstances.members.allSatisfy { $0.instance == .unknown })

@@ -25,7 +25,7 @@ struct FullStoreTests {
   private func refusal(of command: Command) -> ProposalError? {
     let machine = group.machines[0]
     let id = group.propose(command, at: machine)
-    switch machine.answers[id] {
+    switch machine.responses[id] {
     case .success: return nil
     case .failure(let error): return error
     case nil: return .timeout

@@ -20,8 +20,8 @@ struct LearnerLimitTests {
         id: MemberID(id), name: "", peerURLs: ["m\(id)"], clientURLs: [], isLearner: true)
       return group.propose(.membership(.add(learner)), at: leader)
     }
-    _ = try #require(leader.answers[requests[0]]).get()
-    #expect(throws: ProposalError.tooManyLearners) { try leader.answers[requests[1]]?.get() }
+    _ = try #require(leader.responses[requests[0]]).get()
+    #expect(throws: ProposalError.tooManyLearners) { try leader.responses[requests[1]]?.get() }
     #expect(leader.replica?.cluster.members.count == 4)
   }
 }

@@ -20,7 +20,7 @@ struct LeaseRenewalTests {
   }
 
   private func renewal(_ id: RequestID, at machine: ReplicaGroup.Machine) -> Int64? {
-    guard case .success(.leaseRenewed(let seconds)) = machine.answers[id] else { return nil }
+    guard case .success(.leaseRenewed(let seconds)) = machine.responses[id] else { return nil }
     return seconds
   }
 
@@ -33,7 +33,7 @@ struct LeaseRenewalTests {
     try group.settle()
     let next = try #require(group.leader)
     let id = group.request(at: next) { .leaseTimeToLive($0, lease) }
-    guard case .success(.leaseTimeToLive(_, let seconds)) = next.answers[id] else { return nil }
+    guard case .success(.leaseTimeToLive(_, let seconds)) = next.responses[id] else { return nil }
     return seconds
   }
 
@@ -71,7 +71,7 @@ struct LeaseRenewalTests {
     #expect(leader.replica?.store.lease(lease)?.remainingSeconds ?? 0 > 0)
     group.loses = { if case .append = $0.content { true } else { false } }
     let ids = (0..<2).map { _ in group.request(at: leader) { .renewLease($0, lease) } }
-    #expect(ids.allSatisfy { leader.answers[$0] == nil })
+    #expect(ids.allSatisfy { leader.responses[$0] == nil })
     return ids
   }
 

@@ -93,8 +93,8 @@ struct LessorTests {
     #expect(clock.renew(LeaseID(1), now: second(610)) == .renewed(seconds: 1_000))
     #expect(clock.takeDue(now: second(900)).checkpoints.first?.remainingSeconds == 710)
     var checkpoints = 0
-    for moment in stride(from: 900.0, through: 1_609, by: 1) {
-      checkpoints += clock.takeDue(now: second(moment)).checkpoints.count
+    for time in stride(from: 900.0, through: 1_609, by: 1) {
+      checkpoints += clock.takeDue(now: second(time)).checkpoints.count
     }
     #expect(checkpoints == 2)
     #expect(clock.takeDue(now: second(1_610)).expired == [LeaseID(1)])
@@ -129,12 +129,12 @@ struct LessorTests {
     }
     clock.start(LeaseID(-1), grantedSeconds: 5, remainder: 0, now: second(300))
     var noted = 0
-    var moment = second(300)
-    while moment < second(305) {
-      let due = clock.takeDue(now: moment)
+    var time = second(300)
+    while time < second(305) {
+      let due = clock.takeDue(now: time)
       #expect(due.expired == [])
       noted += due.checkpoints.count
-      moment = max(moment, clock.nextDeadline ?? second(305))
+      time = max(time, clock.nextDeadline ?? second(305))
     }
     #expect(clock.takeDue(now: second(305)).expired == [LeaseID(-1)])
     // Ten thousand a second.
@@ -159,9 +159,9 @@ struct LessorTests {
     #expect(all.withClock { $0.count } == 1_000)
     let ends = stored.map { ($0.remainingSeconds > 0 ? $0.remainingSeconds : $0.seconds, $0.id) }
     #expect(all.byDeadline == ends.sorted { $0 < $1 }.map(\.1))
-    for moment in [4, 5, 100, 301, 500] as [Double] {
-      let due = all.withClock { $0.takeDue(now: second(moment)) }
-      let expected = each.withClock { $0.takeDue(now: second(moment)) }
+    for time in [4, 5, 100, 301, 500] as [Double] {
+      let due = all.withClock { $0.takeDue(now: second(time)) }
+      let expected = each.withClock { $0.takeDue(now: second(time)) }
       #expect(due.expired == expected.expired && due.checkpoints == expected.checkpoints)
     }
   }

@@ -24,8 +24,8 @@ struct PeerURLTests {
     let same = group.propose(.memberPeerURLs(group.machines[0].id, urls), at: leader)
     group.loses = { _ in false }
     group.tick(5)
-    #expect(throws: ProposalError.peerURLExists) { try leader.answers[second]?.get() }
-    _ = try #require(leader.answers[same]).get()
+    #expect(throws: ProposalError.peerURLExists) { try leader.responses[second]?.get() }
+    _ = try #require(leader.responses[same]).get()
     #expect(leader.replica?.cluster.members.count { $0.peerURLs.contains(urls[0]) } == 1)
   }
 
@@ -41,7 +41,7 @@ struct PeerURLTests {
     }
     group.step(leader, .requests(proposals.map(ReplicaRequest.propose), group.now))
     group.tick(2)
-    _ = try #require(leader.answers[proposals[0].id]).get()
-    #expect(throws: ProposalError.peerURLExists) { try leader.answers[proposals[1].id]?.get() }
+    _ = try #require(leader.responses[proposals[0].id]).get()
+    #expect(throws: ProposalError.peerURLExists) { try leader.responses[proposals[1].id]?.get() }
   }
 }

@@ -16,16 +16,16 @@ struct RepairTests {
       })
   }
 
-  private func asksOthers(_ member: UInt64, in cluster: ClusterState?) -> Bool {
+  private func queriesPeers(_ member: UInt64, in cluster: ClusterState?) -> Bool {
     DamageRepair.repair(for: MemberID(member), in: cluster) == .recoverFromPeers
   }
 
   @Test("recovers from the others only if they have a majority without it")
   func remedies() {
-    #expect(asksOthers(1, in: cluster(3)) && asksOthers(5, in: cluster(5)))
-    #expect(asksOthers(2, in: cluster(1, learners: [2])))
-    #expect(!asksOthers(1, in: cluster(1)) && !asksOthers(1, in: cluster(2)))
-    #expect(!asksOthers(1, in: nil) && !asksOthers(9, in: cluster(3)))
+    #expect(queriesPeers(1, in: cluster(3)) && queriesPeers(5, in: cluster(5)))
+    #expect(queriesPeers(2, in: cluster(1, learners: [2])))
+    #expect(!queriesPeers(1, in: cluster(1)) && !queriesPeers(1, in: cluster(2)))
+    #expect(!queriesPeers(1, in: nil) && !queriesPeers(9, in: cluster(3)))
     guard case .refuse(let reason) = DamageRepair.repair(for: MemberID(1), in: cluster(1)) else {
       Issue.record("a member that is alone asks others")
       return

@@ -15,7 +15,7 @@ final class ReplicaGroup {
     let engine = MemoryEngine()
     let instance: MemberInstance
     var replica: Replica?
-    var answers: [RequestID: Result<ReplicaResponse, ProposalError>] = [:]
+    var responses: [RequestID: Result<ReplicaResponse, ProposalError>] = [:]
     /// The reason why the replica has halted, if it has.
     var end: String?
     /// How often the replica has written its sync mark.
@@ -117,7 +117,7 @@ final class ReplicaGroup {
     for effect in effects {
       switch effect {
       case .send(let messages): mail += messages.filter { !loses($0) }
-      case .answer(let id, let result): machine.answers[id] = result
+      case .respond(let id, let result): machine.responses[id] = result
       case .fatal(let line), .reinitialize(let line): machine.end = line
       case .retired: machine.hasRetired = true
       case .prepareLog(let work):

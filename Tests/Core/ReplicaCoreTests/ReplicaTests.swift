@@ -13,30 +13,30 @@ struct ReplicaTests {
   init() { world.start() }
 
   /// Proposes a command, and returns its result.
-  private func carryOut(_ command: Command) -> Result<CommandResult, ProposalError>? {
-    carryOut([command]).first
+  private func applyCommand(_ command: Command) -> Result<CommandResult, ProposalError>? {
+    applyCommand([command]).first
   }
 
-  private func carryOut(_ commands: [Command]) -> [Result<CommandResult, ProposalError>] {
+  private func applyCommand(_ commands: [Command]) -> [Result<CommandResult, ProposalError>] {
     var effects: [ReplicaEffect] = []
     let requests = commands.map { command in
       ReplicaRequest.propose(
         Proposal(id: RequestID(rawValue: 7), command: command, payload: command.encoded()))
     }
     world.replica?.step(.requests(requests, world.now), into: &effects)
-    var answers: [Result<CommandResult, ProposalError>] = []
+    var responses: [Result<CommandResult, ProposalError>] = []
     for effect in effects {
       switch effect {
-      case .answer(_, .success(.command(let result))): answers.append(.success(result))
-      case .answer(_, .failure(let error)): answers.append(.failure(error))
+      case .respond(_, .success(.command(let result))): responses.append(.success(result))
+      case .respond(_, .failure(let error)): responses.append(.failure(error))
       default: break
       }
     }
-    return answers
+    return responses
   }
 
   private func error(_ command: Command) -> ProposalError? {
-    guard case .failure(let error) = carryOut(command) else { return nil }
+    guard case .failure(let error) = applyCommand(command) else { return nil }
     return error
   }
 
@@ -47,15 +47,15 @@ struct ReplicaTests {
   func foreignExpiry() throws {
     let store = try #require(world.replica?.store)
     let term = try #require(world.replica?.term)
-    _ = carryOut(.store(.grantLease(LeaseID(1), seconds: 100)))
+    _ = applyCommand(.store(.grantLease(LeaseID(1), seconds: 100)))
     for other in [Term(term.rawValue - 1), term.next] {
-      #expect(carryOut(.leaseExpire(LeaseID(1), term: other)) != nil)
+      #expect(applyCommand(.leaseExpire(LeaseID(1), term: other)) != nil)
       #expect(store.lease(LeaseID(1)) != nil)
     }
-    _ = carryOut(.leaseExpire(LeaseID(1), term: term))
+    _ = applyCommand(.leaseExpire(LeaseID(1), term: term))
     #expect(store.lease(LeaseID(1)) == nil)
     // Expiring a lease that no longer exists is not an error.
-    guard case .success(.leaseExpired) = carryOut(.leaseExpire(LeaseID(1), term: term)) else {
+    guard case .success(.leaseExpired) = applyCommand(.leaseExpire(LeaseID(1), term: term)) else {
       Issue.record("the expiry of a lease that is gone failed")
       return
     }
@@ -85,12 +85,12 @@ struct ReplicaTests {
     world.crash()
     world.start()
     #expect(world.replica?.cluster.alarms == [alarm])
-    guard case .success(.alarms([alarm])) = carryOut(.alarm(.deactivate, World.member, .noSpace))
+    guard case .success(.alarms([alarm])) = applyCommand(.alarm(.deactivate, World.member, .noSpace))
     else {
       Issue.record("the alarm was not cleared")
       return
     }
-    guard case .success(.alarms([])) = carryOut(.alarm(.deactivate, World.member, .noSpace)) else {
+    guard case .success(.alarms([])) = applyCommand(.alarm(.deactivate, World.member, .noSpace)) else {
       Issue.record("clearing a cleared alarm failed")
       return
     }
@@ -98,10 +98,10 @@ struct ReplicaTests {
 
   @Test("checks at apply too: a write that follows an alarm in one batch is rejected")
   func alarmInBatch() {
-    let answers = carryOut([put, .alarm(.activate, World.member, .noSpace), put, deletion])
-    #expect(answers.count == 4)
+    let responses = applyCommand([put, .alarm(.activate, World.member, .noSpace), put, deletion])
+    #expect(responses.count == 4)
     #expect(
-      answers.map { if case .failure(.noSpace) = $0 { true } else { false } } == [
+      responses.map { if case .failure(.noSpace) = $0 { true } else { false } } == [
         false, false, true, false,
       ])
   }
@@ -109,11 +109,11 @@ struct ReplicaTests {
   @Test("refuses every write while the data are known to be corrupt")
   func corruptAlarm() {
     #expect(error(put) == nil)
-    _ = carryOut(.alarm(.activate, MemberID(77), .corrupt))
+    _ = applyCommand(.alarm(.activate, MemberID(77), .corrupt))
     #expect(error(put) == .corrupt)
     #expect(error(deletion) == .corrupt)
     #expect(error(.store(.compact(Revision(2)))) == .corrupt)
-    _ = carryOut(.alarm(.deactivate, MemberID(77), .corrupt))
+    _ = applyCommand(.alarm(.deactivate, MemberID(77), .corrupt))
     #expect(error(deletion) == nil)
   }
 
@@ -136,7 +136,7 @@ struct ReplicaTests {
   @Test("checkpoints the remaining TTLs of leases when it stops, and continues from them")
   func remainders() throws {
     let lease = LeaseID(3)
-    _ = carryOut(.store(.grantLease(lease, seconds: 100)))
+    _ = applyCommand(.store(.grantLease(lease, seconds: 100)))
     world.now = world.now + .seconds(30)
     world.stop()
     world.start()
@@ -154,7 +154,7 @@ struct ReplicaTests {
   @Test("replicates the removal of a checkpoint before it acknowledges a renewal")
   func renewalAfterRestart() throws {
     let lease = LeaseID(3)
-    _ = carryOut(.store(.grantLease(lease, seconds: 100)))
+    _ = applyCommand(.store(.grantLease(lease, seconds: 100)))
     world.now = world.now + .seconds(30)
     world.stop()
     world.start()
@@ -169,7 +169,7 @@ struct ReplicaTests {
       .requests([.renewLease(RequestID(rawValue: 2), lease)], world.now), into: &effects)
     #expect(world.replica?.appliedIndex == before.next)
     let renewals = effects.filter {
-      if case .answer(_, .success(.leaseRenewed(seconds: 100))) = $0 { true } else { false }
+      if case .respond(_, .success(.leaseRenewed(seconds: 100))) = $0 { true } else { false }
     }
     #expect(renewals.count == 2)
     world.crash()

@@ -19,7 +19,7 @@ struct SelfRemovalTests {
       message.from == leader.id && leader.replica?.cluster.member(leader.id) == nil
     }
     let removal = group.propose(.membership(.remove(leader.id)), at: leader)
-    _ = try #require(leader.answers[removal]).get()
+    _ = try #require(leader.responses[removal]).get()
     group.crash(leader)
     if restarts {
       group.crash(other)
@@ -53,7 +53,7 @@ struct SelfRemovalTests {
     group.loses = { _ in true }
     group.propose(.membership(.remove(leader.id)), at: leader)
     let read = group.request(at: leader) { .read($0) }
-    #expect(throws: ProposalError.noLeader) { try leader.answers[read]?.get() }
+    #expect(throws: ProposalError.noLeader) { try leader.responses[read]?.get() }
   }
 
   @Test("transfers its leadership, so that no election timeout passes")

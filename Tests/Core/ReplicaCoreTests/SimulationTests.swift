@@ -42,16 +42,16 @@ struct SimulationTests {
 
   @Test("loses no acknowledged write under any power loss or disk fault")
   func crashes() throws {
-    var answers = 0
+    var responses = 0
     for seed in Self.seeds {
       let world = live(seed: seed)
-      answers += world.answers
+      responses += world.responses
       let replay = TestSettings.replay(
         seed: seed, filter: "ReplicaCoreTests.SimulationTests/crashes")
       try #require(world.failures.isEmpty, "\(world.failures.prefix(5)); \(replay)")
     }
     // A few seeds of a replay may lie below the average.
-    if TestSettings.seed == nil || TestSettings.isLong { #expect(answers > 70 * Self.seeds.count) }
+    if TestSettings.seed == nil || TestSettings.isLong { #expect(responses > 70 * Self.seeds.count) }
   }
 
   @Test("is checked by simulations that detect a log truncated too early")
@@ -110,7 +110,7 @@ struct SimulationTests {
     let proposal = Proposal(
       id: RequestID(rawValue: 1 << 40), command: command, payload: command.encoded())
     world.replica?.step(.requests([.propose(proposal)], world.now), into: &effects)
-    guard case .answer(proposal.id, .failure(.stopped)) = effects.first else {
+    guard case .respond(proposal.id, .failure(.stopped)) = effects.first else {
       Issue.record("\(effects)")
       return
     }

@@ -38,7 +38,7 @@ struct SlowEngineTests {
       let put = PutOperation(key: [1], value: Bytes(repeating: 7, count: valueBytes))
       let request = group.propose(.store(.put(put)), at: leader)
       group.tick()
-      guard case .success = leader.answers[request] else { throw ReplicaGroup.NoLeader() }
+      guard case .success = leader.responses[request] else { throw ReplicaGroup.NoLeader() }
       try other.replica?.store.writeToEngine()
     }
   }
@@ -137,8 +137,8 @@ struct SlowEngineTests {
     for _ in 0..<10 where !slow.isServing { scene.group.tick() }
     let request = scene.group.propose(
       .store(.put(PutOperation(key: [1], value: [1]))), at: scene.slow)
-    #expect(throws: Never.self) { try scene.slow.answers[request]?.get() }
-    #expect(scene.slow.answers[request] != nil)
+    #expect(throws: Never.self) { try scene.slow.responses[request]?.get() }
+    #expect(scene.slow.responses[request] != nil)
   }
 
   @Test("writes to the engine itself when it starts alone, because memory would fill up")
@@ -172,10 +172,10 @@ struct SlowEngineTests {
     let scene = try Scene(seed: 1)
     let read = scene.group.request(at: scene.slow) { .read($0) }
     scene.group.tick(590)
-    #expect(scene.slow.answers[read] == nil)
+    #expect(scene.slow.responses[read] == nil)
     scene.group.tick(20)
-    let answer = try #require(scene.slow.answers[read])
-    #expect(throws: ProposalError.timeout) { try answer.get() }
+    let response = try #require(scene.slow.responses[read])
+    #expect(throws: ProposalError.timeout) { try response.get() }
   }
 
   @Test("lets other members campaign first, and campaigns if there are none", arguments: 1...10)

@@ -113,12 +113,12 @@ struct TimelineTests {
     try group.settle()
     let reads = group.machines.map { group.request(at: $0, ReplicaRequest.read) }
     group.tick()
-    #expect(group.machines.allSatisfy { $0.answers.isEmpty })
+    #expect(group.machines.allSatisfy { $0.responses.isEmpty })
     group.wallTime = Self.time(0)
     group.tick(2)
     let jump = Revision(1_800_000_000_000_000)
     for (machine, read) in zip(group.machines, reads) {
-      #expect(throws: Never.self) { try #require(machine.answers[read]).get() }
+      #expect(throws: Never.self) { try #require(machine.responses[read]).get() }
       #expect(machine.replica?.store.currentRevision == jump)
       #expect(machine.replica?.store.compactedRevision == jump)
     }

@@ -14,7 +14,7 @@ extension World {
     replica.step(event, into: &effects)
     for effect in effects {
       switch effect {
-      case .answer(let id, let result): learn(id, result)
+      case .respond(let id, let result): learn(id, result)
       case .fatal(let line):
         fatalLine = line
         note("fatal")
@@ -30,7 +30,7 @@ extension World {
   }
 
   private func learn(_ id: RequestID, _ result: Result<ReplicaResponse, ProposalError>) {
-    answers += 1
+    responses += 1
     note("answer \(id.rawValue) \(result)".split(separator: "storage").first.map(String.init) ?? "")
     switch result {
     case .failure(let error):
@@ -56,7 +56,7 @@ extension World {
 
   private func acknowledge(_ id: RequestID, _ revision: Revision) {
     guard let write = uncertain.removeValue(forKey: id) else {
-      return check(false, "request \(id.rawValue) was answered twice")
+      return check(false, "request \(id.rawValue) got two responses")
     }
     history.append(write)
     check(

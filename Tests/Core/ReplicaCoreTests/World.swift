@@ -52,7 +52,7 @@ final class World {
   var flushesComplete = true
   var failures: [String] = []
   var trace: UInt64 = 14_695_981_039_346_656_037
-  var answers = 0
+  var responses = 0
   var fatalLine: String?
   var configuration = ReplicaConfiguration(
     member: member, snapshotCount: 40, snapshotLogBytes: 1 << 20)
@@ -149,7 +149,7 @@ final class World {
       if revision - 2 < history.count {
         check(history[revision - 2] == found, "revision \(revision) is not what was acknowledged")
       } else {
-        check(uncertain.values.contains(found), "revision \(revision) was never asked for")
+        check(uncertain.values.contains(found), "revision \(revision) was never requested")
         history.append(found)
       }
     }

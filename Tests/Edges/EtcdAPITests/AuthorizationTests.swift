@@ -183,14 +183,14 @@ struct AuthorizationTests {
     try await server.addUsers(Self.users)
     let root = ["token": try await server.logIn("root")]
     let stream = try await server.open("Watch/Watch", ["token": try await server.logIn("both")])
-    func ask(_ request: Etcdserverpb_WatchRequest) async throws -> Etcdserverpb_WatchResponse {
+    func sendRequest(_ request: Etcdserverpb_WatchRequest) async throws -> Etcdserverpb_WatchResponse {
       try await stream.send(Self.encoded(request))
       return try await next()
     }
     func next() async throws -> Etcdserverpb_WatchResponse {
       try Etcdserverpb_WatchResponse(serializedBytes: try #require(try await stream.receive()))
     }
-    #expect(try await ask(.with { $0.createRequest = .with { $0.key = Data("k".utf8) } }).created)
+    #expect(try await sendRequest(.with { $0.createRequest = .with { $0.key = Data("k".utf8) } }).created)
 
     let (changes, source) = AsyncStream.makeStream(of: Void.self)
     let isLookedAt = DispatchSemaphore(value: 0)
@@ -204,7 +204,7 @@ struct AuthorizationTests {
     }
     async let change = server.call("Auth/UserChangePassword", Self.encoded(password), root)
     for await _ in changes { break }
-    #expect(try await !ask(.with { $0.progressRequest = .init() }).canceled)
+    #expect(try await !sendRequest(.with { $0.progressRequest = .init() }).canceled)
     isLookedAt.signal()
     #expect(await change.code == .ok)
     _ = await server.call("KV/Put", Self.encoded(Self.put("k")), root)
@@ -325,9 +325,9 @@ final class AuthServer: Sendable {
       $0.name = user
       $0.password = user
     }
-    let answer = try await connection.unary(
+    let reply = try await connection.unary(
       "/etcdserverpb.Auth/Authenticate", message: try request.serializedBytes())
-    return try Etcdserverpb_AuthenticateResponse(serializedBytes: answer).token
+    return try Etcdserverpb_AuthenticateResponse(serializedBytes: reply).token
   }
 
   func addUsers(

@@ -101,14 +101,14 @@ struct CodecTests {
 
   /// Returns whether a transaction may be served from a member's local state.
   static func isSerializable(_ request: Etcdserverpb_TxnRequest) -> Bool {
-    let answers = (request.success + request.failure).compactMap { step -> Bool? in
+    let replies = (request.success + request.failure).compactMap { step -> Bool? in
       switch step.request {
       case .requestRange(let range): range.serializable
       case .requestTxn: false
       default: nil
       }
     }
-    return !answers.isEmpty && !answers.contains(false)
+    return !replies.isEmpty && !replies.contains(false)
   }
 
   static func expect(_ operation: RangeOperation, _ request: Etcdserverpb_RangeRequest) {
@@ -289,13 +289,13 @@ struct CodecTests {
     var second = ByteWriter()
     transaction.append(header, to: &second)
     #expect(second.count == transaction.length(header))
-    let answer = try Etcdserverpb_TxnResponse(serializedBytes: second.bytes)
-    #expect(answer.succeeded && answer.responses.count == 4)
-    #expect(answer.responses[0].responseRange.header.revision == 9)
-    #expect(answer.responses[1].responsePut.hasPrevKv == !records.isEmpty)
-    #expect(answer.responses[2].responseDeleteRange.prevKvs.count == records.count)
-    #expect(answer.responses[2].responseDeleteRange.deleted == 3)
-    #expect(answer.responses[3].responseTxn.responses.count == 1)
+    let reply = try Etcdserverpb_TxnResponse(serializedBytes: second.bytes)
+    #expect(reply.succeeded && reply.responses.count == 4)
+    #expect(reply.responses[0].responseRange.header.revision == 9)
+    #expect(reply.responses[1].responsePut.hasPrevKv == !records.isEmpty)
+    #expect(reply.responses[2].responseDeleteRange.prevKvs.count == records.count)
+    #expect(reply.responses[2].responseDeleteRange.deleted == 3)
+    #expect(reply.responses[3].responseTxn.responses.count == 1)
   }
 }
 

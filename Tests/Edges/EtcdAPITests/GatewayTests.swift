@@ -82,12 +82,12 @@ struct GatewayTests {
       ("v3electionpb", GatewayJSON.bytesFields(of: V3electionpb_CampaignRequest.self)),
     ] {
       let text = try String(contentsOf: folder.appending(path: file + ".proto"), encoding: .utf8)
-      var (isAnswer, found) = (false, 0)
+      var (isReply, found) = (false, 0)
       for line in text.split(separator: "\n") {
         if let message = line.firstMatch(of: /^message (\w+)/) {
-          isAnswer = message.1.hasSuffix("Response")
+          isReply = message.1.hasSuffix("Response")
         }
-        guard !isAnswer, let field = line.firstMatch(of: /(bytes|string) (\w+) = \d+;/) else {
+        guard !isReply, let field = line.firstMatch(of: /(bytes|string) (\w+) = \d+;/) else {
           continue
         }
         #expect(fields.contains(String(field.2)) == (field.1 == "bytes"), "\(file): \(line)")

@@ -16,7 +16,7 @@ struct LateReadTests {
   private static let keys = 1_200
   private static let all = KeyRange(Bytes("k".utf8), end: Bytes("l".utf8))
 
-  private static func carryOut(_ command: Command, _ member: Member) async throws -> CommandResult {
+  private static func applyCommand(_ command: Command, _ member: Member) async throws -> CommandResult {
     try await withCheckedContinuation { continuation in
       member.propose(command) { result, _ in continuation.resume(returning: result) }
     }.get()
@@ -27,7 +27,7 @@ struct LateReadTests {
     transaction.success = (0..<keys).map {
       .put(PutOperation(key: Bytes("k/\($0)".utf8), value: Bytes("\($0 * 7_919 % keys)".utf8)))
     }
-    _ = try await carryOut(.store(.transaction(transaction)), member)
+    _ = try await applyCommand(.store(.transaction(transaction)), member)
   }
 
   private static var commands: [StoreCommand] {
@@ -72,9 +72,9 @@ struct LateReadTests {
       let (plain, late) = (try await AuthServer(), try await AuthServer())
       try await Self.fill(plain.member)
       try await Self.fill(late.member)
-      let expected = Self.text(try await Self.carryOut(.store(command), plain.member))
+      let expected = Self.text(try await Self.applyCommand(.store(command), plain.member))
       let reads = try #require(try LateReads(of: .store(command), in: late.member.store))
-      let result = try await Self.carryOut(reads.command, late.member)
+      let result = try await Self.applyCommand(reads.command, late.member)
       // Overwrites the keys that the command deleted or wrote, which materializes the tombstones.
       try await Self.fill(late.member)
       #expect(
@@ -126,7 +126,7 @@ struct LateReadTests {
     func change() async throws {
       let key = Bytes("k/\(n.next(below: Self.keys))".utf8)
       let put = Command.store(.put(PutOperation(key: key, value: [UInt8(n.next(below: 256))])))
-      for server in [plain, late] { _ = try await Self.carryOut(put, server.member) }
+      for server in [plain, late] { _ = try await Self.applyCommand(put, server.member) }
     }
     var lateOnes = 0
     for round in 0..<60 {
@@ -135,8 +135,8 @@ struct LateReadTests {
       let command = Command.store(Self.random(&n, store.currentRevision))
       let reads = try LateReads(of: command, in: store)
       try await change()
-      let expected = Self.text(try await Self.carryOut(command, plain.member))
-      var result = try await Self.carryOut(reads?.command ?? command, late.member)
+      let expected = Self.text(try await Self.applyCommand(command, plain.member))
+      var result = try await Self.applyCommand(reads?.command ?? command, late.member)
       try await change()
       if let reads {
         lateOnes += 1
@@ -168,18 +168,18 @@ struct LateReadTests {
   }
 
   @Test("arrives complete over the network")
-  func door() async throws {
+  func api() async throws {
     let server = try await AuthServer()
     try await Self.fill(server.member)
     let transactions = server.member.store.statistics.transactions
     let request = Etcdserverpb_DeleteRangeRequest.with {
       ($0.key, $0.rangeEnd, $0.prevKv) = (Data("k".utf8), Data("l".utf8), true)
     }
-    let answer = try Etcdserverpb_DeleteRangeResponse(
+    let reply = try Etcdserverpb_DeleteRangeResponse(
       serializedBytes: try await server.connection.unary(
         "/etcdserverpb.KV/DeleteRange", message: try request.serializedBytes()))
-    #expect(answer.deleted == Self.keys && answer.header.revision == 3)
-    #expect(answer.prevKvs.count == Self.keys && answer.prevKvs.allSatisfy { !$0.value.isEmpty })
+    #expect(reply.deleted == Self.keys && reply.header.revision == 3)
+    #expect(reply.prevKvs.count == Self.keys && reply.prevKvs.allSatisfy { !$0.value.isEmpty })
     // Only a transaction can count and delete.
     #expect(server.member.store.statistics.transactions == transactions + 1)
     await server.stop()
@@ -194,10 +194,10 @@ struct LateReadTests {
       let reads = try #require(try LateReads(of: .store(Self.commands[0]), in: store))
       if !isQuiet {
         let put = PutOperation(key: Bytes("a".utf8), value: [])
-        _ = try await Self.carryOut(.store(.put(put)), server.member)
+        _ = try await Self.applyCommand(.store(.put(put)), server.member)
       }
-      let result = try await Self.carryOut(reads.command, server.member)
-      _ = try await Self.carryOut(.store(.compact(store.currentRevision)), server.member)
+      let result = try await Self.applyCommand(reads.command, server.member)
+      _ = try await Self.applyCommand(.store(.compact(store.currentRevision)), server.member)
       if isQuiet {
         #expect(Self.text(try reads.complete(result, from: store))[0].count > 10_000)
       } else {

@@ -43,7 +43,7 @@ struct LeaseListTests {
     let root = try await Self.fill(server)
     let both = ["token": try await server.logIn("both")]
     let end = ReaderThreadUseTests.takeReaders(of: server.member)
-    func ask(_ id: Int64) -> Bytes {
+    func sendRequest(_ id: Int64) -> Bytes {
       AuthorizationTests.encoded(
         Etcdserverpb_LeaseTimeToLiveRequest.with {
           $0.id = id
@@ -51,17 +51,17 @@ struct LeaseListTests {
         })
     }
     for fields in [root, both] {
-      let message = try await server.answer("Lease/LeaseTimeToLive", ask(9), fields)
-      let answer = try Etcdserverpb_LeaseTimeToLiveResponse(serializedBytes: message)
-      #expect(answer.id == 9 && answer.grantedTtl == 600 && answer.header.revision > 30)
-      #expect(Set(answer.keys) == Set((0..<3_000).map { Data("k/\($0)".utf8) }))
+      let message = try await server.reply("Lease/LeaseTimeToLive", sendRequest(9), fields)
+      let reply = try Etcdserverpb_LeaseTimeToLiveResponse(serializedBytes: message)
+      #expect(reply.id == 9 && reply.grantedTtl == 600 && reply.header.revision > 30)
+      #expect(Set(reply.keys) == Set((0..<3_000).map { Data("k/\($0)".utf8) }))
     }
-    #expect(await server.call("Lease/LeaseTimeToLive", ask(8), both).code == .permissionDenied)
+    #expect(await server.call("Lease/LeaseTimeToLive", sendRequest(8), both).code == .permissionDenied)
     for _ in 0..<3 { end.signal() }
-    let message = try await server.answer("Lease/LeaseLeases", [], root)
-    let answer = try Etcdserverpb_LeaseLeasesResponse(serializedBytes: message)
+    let message = try await server.reply("Lease/LeaseLeases", [], root)
+    let reply = try Etcdserverpb_LeaseLeasesResponse(serializedBytes: message)
     // The others last longer.
-    #expect(answer.leases.prefix(2).map(\.id) == [9, 8])
+    #expect(reply.leases.prefix(2).map(\.id) == [9, 8])
     #expect(await server.call("Lease/LeaseLeases", [], both).code == .permissionDenied)
     await server.stop()
   }
@@ -83,8 +83,8 @@ struct LeaseListTests {
       if isAllowed {
         for (id, seconds) in [(9, 600), (77, 0), (9, 600)] as [(Int64, Int64)] {
           let message = try #require(try await stream.receive())
-          let answer = try Etcdserverpb_LeaseKeepAliveResponse(serializedBytes: message)
-          #expect(answer.id == id && answer.ttl == seconds)
+          let reply = try Etcdserverpb_LeaseKeepAliveResponse(serializedBytes: message)
+          #expect(reply.id == id && reply.ttl == seconds)
         }
       } else {
         await #expect(throws: (any Error).self) { while try await stream.receive() != nil {} }
@@ -98,13 +98,13 @@ struct LeaseListTests {
   func memory() {
     let memory = LeaseResponseBudget(limit: 1_000_000)
     func fill() -> (LeaseListResponse, isWhole: Bool) {
-      let answer = LeaseListResponse(memory)
+      let reply = LeaseListResponse(memory)
       for _ in 0..<6_000 {
-        if !answer.append({ $0.appendBytesField(5, Bytes(repeating: 1, count: 98)) }) {
-          return (answer, false)
+        if !reply.append({ $0.appendBytesField(5, Bytes(repeating: 1, count: 98)) }) {
+          return (reply, false)
         }
       }
-      return (answer, answer.end())
+      return (reply, reply.end())
     }
     do {
       let first = fill()
@@ -116,7 +116,7 @@ struct LeaseListTests {
 }
 
 extension AuthServer {
-  fileprivate func answer(
+  fileprivate func reply(
     _ method: String, _ message: Bytes, _ fields: [String: String]
   ) async throws -> Bytes {
     try await connection.unary(

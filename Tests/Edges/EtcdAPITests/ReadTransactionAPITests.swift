@@ -24,9 +24,9 @@ struct ReadTransactionAPITests {
   private static func commit(
     _ server: AuthServer, _ fill: (inout Etcdserverpb_TxnRequest) -> Void
   ) async throws -> Etcdserverpb_TxnResponse {
-    let answer = try await server.connection.unary(
+    let reply = try await server.connection.unary(
       "/etcdserverpb.KV/Txn", message: try Etcdserverpb_TxnRequest.with(fill).serializedBytes())
-    return try Etcdserverpb_TxnResponse(serializedBytes: answer)
+    return try Etcdserverpb_TxnResponse(serializedBytes: reply)
   }
 
   /// Writes `keys` keys from `k/0` on, as many at a time as a transaction may.
@@ -46,13 +46,13 @@ struct ReadTransactionAPITests {
     try await Self.fill(server, keys: 1)
     let before = server.member.store.appliedIndex
     for _ in 0..<100 {
-      let answer = try await Self.commit(server) {
+      let reply = try await Self.commit(server) {
         $0.compare = [.with { ($0.key, $0.target, $0.version) = (Data("k/0".utf8), .version, 1) }]
         $0.success = [Self.range("k/0"), .with { $0.requestTxn.success = [Self.range("k", "l")] }]
       }
-      #expect(answer.succeeded && answer.header.revision == 2 && answer.header.memberID != 0)
-      #expect(answer.responses[0].responseRange.kvs.first?.value == Data("v".utf8))
-      #expect(answer.responses[1].responseTxn.responses[0].responseRange.count == 1)
+      #expect(reply.succeeded && reply.header.revision == 2 && reply.header.memberID != 0)
+      #expect(reply.responses[0].responseRange.kvs.first?.value == Data("v".utf8))
+      #expect(reply.responses[1].responseTxn.responses[0].responseRange.count == 1)
     }
     // A new member writes a few entries of its own.
     #expect(server.member.store.appliedIndex.rawValue < before.rawValue + 50)
@@ -65,11 +65,11 @@ struct ReadTransactionAPITests {
     let keys = 8_000
     try await Self.fill(server, keys: keys)
     let all = Self.range("k", "l")
-    let answer = try await Self.commit(server) { $0.success = [all, all, all] }
-    #expect(answer.responses.count == 3)
-    for response in answer.responses {
+    let reply = try await Self.commit(server) { $0.success = [all, all, all] }
+    #expect(reply.responses.count == 3)
+    for response in reply.responses {
       #expect(response.responseRange.kvs.count == keys)
-      #expect(response.responseRange.header.revision == answer.header.revision)
+      #expect(response.responseRange.header.revision == reply.header.revision)
     }
     let put = Etcdserverpb_RequestOp.with { $0.requestPut = AuthorizationTests.put("new") }
     func refusal(_ fill: (inout Etcdserverpb_TxnRequest) -> Void) async throws -> CallStatus {

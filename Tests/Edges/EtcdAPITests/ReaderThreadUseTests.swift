@@ -73,8 +73,8 @@ struct ReaderThreadUseTests {
     #expect(short.wait(timeout: .now() + 60) == .success)
     #expect(server.member.store.statistics.ranges == ranges)
     for _ in 0..<3 { end.signal() }
-    let answer = try #require(try await stream.receive())
-    let part = try Etcdserverpb_RangeStreamResponse(serializedBytes: answer).rangeResponse
+    let reply = try #require(try await stream.receive())
+    let part = try Etcdserverpb_RangeStreamResponse(serializedBytes: reply).rangeResponse
     #expect(part.kvs.count == 5 && part.count == keys)
     await server.stop()
   }

@@ -64,14 +64,14 @@ struct StreamedResponseTests {
   }
 
   private func expectPieces(
-    of answer: some StreamedMessage, _ expected: Bytes, _ n: inout SplitMix64, _ comment: Comment
+    of reply: some StreamedMessage, _ expected: Bytes, _ n: inout SplitMix64, _ comment: Comment
   ) {
-    #expect(answer.count == expected.count, comment)
+    #expect(reply.count == expected.count, comment)
     let largest = [3, 1_000, 100_000][Int.random(in: 0..<3, using: &n)]
     var bytes: Bytes = []
     while bytes.count < expected.count {
       let piece = min(Int.random(in: 1...largest, using: &n), expected.count - bytes.count)
-      bytes += Bytes.message(count: piece) { answer.read(into: &$0) }
+      bytes += Bytes.message(count: piece) { reply.read(into: &$0) }
     }
     #expect(bytes == expected, comment)
   }
@@ -110,9 +110,9 @@ struct StreamedResponseTests {
       let outer = TransactionResult(succeeded: true, steps: [.transaction(inner)], revision: .zero)
       return StreamedResponse(outer, header: ResponseHeader(revision: .zero)) { _, _ in false }
     }
-    var answer: StreamedResponse? = make()
-    #expect(memory != nil && answer != nil)
-    answer = nil
+    var reply: StreamedResponse? = make()
+    #expect(memory != nil && reply != nil)
+    reply = nil
     #expect(memory == nil)
   }
 
@@ -124,7 +124,7 @@ struct StreamedResponseTests {
         revision: SubRevision(main: Revision(2), sub: 0), createRevision: Revision(2), version: 1,
         lease: .none, key: [1], value: [2], previous: nil)
       let result = RangeResult(records: Array(repeating: record, count: count))
-      var answer: StreamedResponse? = StreamedResponse(
+      var reply: StreamedResponse? = StreamedResponse(
         result, header: ResponseHeader(revision: Revision(2))
       ) { records, body in
         #expect(records > 9_000)
@@ -132,8 +132,8 @@ struct StreamedResponseTests {
         body()
         return true
       }
-      _ = Bytes.message(count: 8) { answer?.read(into: &$0) }
-      answer = nil
+      _ = Bytes.message(count: 8) { reply?.read(into: &$0) }
+      reply = nil
     }
     #expect(runs.withLock { $0 } == 1)
   }

@@ -49,8 +49,8 @@ struct UndecidedCallTests {
     let stream = try await server.open(method, user)
     try await stream.send(AuthorizationTests.encoded(request))
     stream.halfClose()
-    let answer = try await stream.receive()
-    #expect(answer != nil)
+    let reply = try await stream.receive()
+    #expect(reply != nil)
     await server.stop()
   }
 
@@ -68,8 +68,8 @@ struct UndecidedCallTests {
     let put = AuthorizationTests.encoded(AuthorizationTests.put("/r/a"))
     #expect(await server.call("KV/Put", put, root) == .ok)
     let message = try #require(try await stream.receive())
-    let answer = try Etcdserverpb_WatchResponse(serializedBytes: message)
-    #expect(answer.events.count == 1)
+    let reply = try Etcdserverpb_WatchResponse(serializedBytes: message)
+    #expect(reply.events.count == 1)
     await server.stop()
   }
 }

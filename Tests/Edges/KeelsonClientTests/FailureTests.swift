@@ -29,8 +29,8 @@ struct FailureTests {
     try await client.put("k", "1")
     let lease = try await client.grantLease(seconds: 8).lease
     let renewals = client.keepAlive(lease)
-    var answers = renewals.makeAsyncIterator()
-    #expect(try await answers.next() != nil)
+    var replies = renewals.makeAsyncIterator()
+    #expect(try await replies.next() != nil)
     try await members.stop(0)
     let begin = ContinuousClock.now
     for _ in 0..<20 { #expect(try await client.get("k")?.valueText == "1") }
@@ -50,7 +50,7 @@ struct FailureTests {
   @Test(
     "a keep-alive whose server dies before the first response reports that in time",
     arguments: kinds)
-  func deadBeforeFirstAnswer(_ kind: ServerProcess.Kind) async throws {
+  func deadBeforeFirstResponse(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
       let client = try client([server.endpoint], timeout: .seconds(5))
       let grant = try await client.grantLease(seconds: 2)
@@ -254,11 +254,11 @@ struct FailureTests {
       try await withThrowingTaskGroup(of: Bool.self) { group in
         for _ in 0..<2 {
           group.addTask {
-            var answers = renewals.makeAsyncIterator()
-            return try await answers.next() != nil
+            var replies = renewals.makeAsyncIterator()
+            return try await replies.next() != nil
           }
         }
-        for try await hasAnswer in group { #expect(hasAnswer) }
+        for try await hasReply in group { #expect(hasReply) }
       }
       await client.shutdown()
     }

@@ -23,8 +23,8 @@ struct HeldLeaseTests {
               #expect(inside.withLock { $0 } == 1)
               tokens.withLock { $0.append(lock.fencingToken) }
               let write = Transaction().when(lock.isHeld).then(.put(PutRequest("out", "\(task)")))
-              let answer = try await client.commit(write)
-              #expect(answer.succeeded)
+              let response = try await client.commit(write)
+              #expect(response.succeeded)
               inside.withLock { $0 -= 1 }
             }
           }

@@ -8,15 +8,15 @@ import Testing
 @Suite("outcomes", .serialized, .timeLimit(.minutes(1)))
 struct OutcomeTests {
   /// Runs a body with a client of a mock server that responds as specified.
-  private func withAnswers(
+  private func withResponses(
     _ methods: [String: @Sendable (ServerCall, Bytes) -> Void],
     _ adjust: (inout KeelsonClient.Configuration) -> Void = { _ in },
     _ body: (StoreClient) async throws -> Void
   ) async throws {
     var configuration = ServerConfiguration()
-    for (path, answer) in methods {
+    for (path, response) in methods {
       configuration.calls.register("/etcdserverpb." + path) { call in
-        call.onMessage = { answer(call, $0) }
+        call.onMessage = { response(call, $0) }
       }
     }
     let server = HTTPServer()
@@ -31,7 +31,7 @@ struct OutcomeTests {
   }
 
   @Test("a write whose response is too long for the client may have been applied")
-  func longAnswer() async throws {
+  func longReply() async throws {
     try await withServer(.keelson) { server in
       var configuration = KeelsonClient.Configuration(endpoints: [server.endpoint])
       configuration.maxResponseBytes = 1_000
@@ -49,7 +49,7 @@ struct OutcomeTests {
   @Test("a rejected attempt does not hide an earlier one that may have been applied")
   func earlierAttempt() async throws {
     let attempts = Shared(0)
-    let answer = { @Sendable (call: ServerCall, _: Bytes) in
+    let response = { @Sendable (call: ServerCall, _: Bytes) in
       let isFirst = attempts.withLock { count in
         count += 1
         return count == 1
@@ -58,7 +58,7 @@ struct OutcomeTests {
         CallStatus(
           .unavailable, isFirst ? "etcdserver: leader changed" : "etcdserver: no leader"))
     }
-    try await withAnswers(["KV/Txn": answer], { $0.requestTimeout = .seconds(2) }) {
+    try await withResponses(["KV/Txn": response], { $0.requestTimeout = .seconds(2) }) {
       client in
       let error = await #expect(throws: KeelsonError.self) {
         try await client.waitForTurn("l", lease: LeaseID(7))
@@ -70,17 +70,17 @@ struct OutcomeTests {
 
   @Test("a lease that is granted after its task was cancelled is revoked")
   func lateGrant() async throws {
-    let asked = AsyncStream<ServerCall>.makeStream()
+    let requested = AsyncStream<ServerCall>.makeStream()
     let revoked = AsyncStream<Bytes>.makeStream()
-    try await withAnswers([
-      "Lease/LeaseGrant": { call, _ in asked.continuation.yield(call) },
+    try await withResponses([
+      "Lease/LeaseGrant": { call, _ in requested.continuation.yield(call) },
       "Lease/LeaseRevoke": { call, request in
         revoked.continuation.yield(request)
         call.finish([] as Bytes)
       },
     ]) { client in
       let work = Task { try await client.withLease { _ in Issue.record("the body runs") } }
-      for await call in asked.stream {
+      for await call in requested.stream {
         work.cancel()
         await #expect(throws: KeelsonError.self) { try await work.value }
         // Lease 7, for 10 seconds.
@@ -96,7 +96,7 @@ struct OutcomeTests {
   @Test("a call with a longer timeout than a login waits for the next login")
   func secondLogin() async throws {
     let logins = Shared(0)
-    try await withAnswers(
+    try await withResponses(
       [
         "Auth/Authenticate": { call, _ in
           let isFirst = logins.withLock { count in

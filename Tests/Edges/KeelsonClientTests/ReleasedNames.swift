@@ -69,17 +69,17 @@ struct ReleasedNames {
       .otherwise(.transaction(Transaction().then(.put(PutRequest("/t", "0")))))
     transaction.conditions = [Condition.version("/t", Condition.Relation.equal, 0)]
     (transaction.success, transaction.failure) = (steps, [])
-    let answer: TransactionResponse = try await client.commit(transaction)
-    for result in answer.results {
+    let reply: TransactionResponse = try await client.commit(transaction)
+    for result in reply.results {
       switch result {
-      case .range(let answer): _ = answer.records
-      case .put(let answer): _ = answer.previous
-      case .delete(let answer): _ = answer.deleted
-      case .transaction(let answer): _ = answer.succeeded
+      case .range(let reply): _ = reply.records
+      case .put(let reply): _ = reply.previous
+      case .delete(let reply): _ = reply.deleted
+      case .transaction(let reply): _ = reply.succeeded
       case .unknown: break
       }
     }
-    return answer.succeeded
+    return reply.succeeded
   }
 
   /// Counts in a transaction of any shape.
@@ -119,8 +119,8 @@ struct ReleasedNames {
     _ = (grant.header, grant.ttlSeconds)
     let lease = grant.lease
     let renewals: LeaseRenewals = client.keepAlive(lease)
-    var answers = renewals.makeAsyncIterator()
-    if let renewal: LeaseRenewal = try await answers.next() {
+    var responses = renewals.makeAsyncIterator()
+    if let renewal: LeaseRenewal = try await responses.next() {
       _ = (renewal.header, renewal.lease, renewal.ttlSeconds)
     }
     let place = try await client.waitForTurn(name, value: Bytes("me".utf8), lease: lease)

@@ -96,18 +96,18 @@ struct AccessMatrixTests {
       try await AccessChecks.make(server, object)
     }
     let checks = try await AccessChecks(server, kinds)
-    let questions = Self.places.flatMap { place in
+    let queries = Self.places.flatMap { place in
       Self.verbs.map { verb in
-        var question = place
-        question.verb = verb
-        return question
+        var query = place
+        query.verb = verb
+        return query
       }
     }
     // Creates the objects first, so that the checks of create requests create nothing.
-    try await checks.occupy(questions)
-    var cells: [[String]] = questions.map { _ in [] }
-    for asker in Self.askers {
-      let decisions = try await checks.decisions(about: asker, questions)
+    try await checks.occupy(queries)
+    var cells: [[String]] = queries.map { _ in [] }
+    for requester in Self.askers {
+      let decisions = try await checks.decisions(about: requester, queries)
       for (place, decision) in decisions.enumerated() {
         let letters = AccessChecks.Method.allCases.map { method -> Character in
           decision[method].map { $0 ? method.rawValue : "." } ?? " "
@@ -116,12 +116,12 @@ struct AccessMatrixTests {
       }
     }
     var lines = [Self.preface, Self.line("", ["root", "ann", "bob", "cid", "eve", "nobody"])]
-    for (question, cells) in zip(questions, cells) where cells.contains(where: { $0.first != " " })
+    for (query, cells) in zip(queries, cells) where cells.contains(where: { $0.first != " " })
     {
-      let resource = question.resource + (question.group.isEmpty ? "" : ".\(question.group)")
+      let resource = query.resource + (query.group.isEmpty ? "" : ".\(query.group)")
       let title = [
-        question.verb, resource + (question.name.isEmpty ? "" : "/\(question.name)"),
-        question.namespace.isEmpty ? "" : "in \(question.namespace)",
+        query.verb, resource + (query.name.isEmpty ? "" : "/\(query.name)"),
+        query.namespace.isEmpty ? "" : "in \(query.namespace)",
       ].joined(separator: " ")
       lines.append(Self.line(title, cells))
     }

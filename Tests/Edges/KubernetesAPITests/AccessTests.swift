@@ -24,37 +24,37 @@ struct AccessTests {
 
   private static func bind(_ server: TestServer) async throws {
     let group = "rbac.authorization.k8s.io"
-    let answer = try await server.ask(
+    let reply = try await server.sendRequest(
       "POST", roles + "/rolebindings",
       #"{"metadata":{"name":"ann"},"roleRef":{"apiGroup":"\#(group)","kind":"Role","name":"reader"},"#
         + #""subjects":[{"apiGroup":"\#(group)","kind":"User","name":"ann"}]}"#)
-    #expect(answer.head.hasPrefix("HTTP/1.1 201 "), "\(answer.text)")
+    #expect(reply.head.hasPrefix("HTTP/1.1 201 "), "\(reply.text)")
   }
 
-  private static func status(_ answer: Answer) -> Int {
-    Int(answer.head.split(separator: " ").dropFirst().first ?? "") ?? 0
+  private static func status(_ reply: Response) -> Int {
+    Int(reply.head.split(separator: " ").dropFirst().first ?? "") ?? 0
   }
 
   @Test("follows roles at once, and only for their subjects")
   func roles() async throws {
     let server = try await Self.start()
     try await server.create("one")
-    #expect(Self.status(try await server.ask("GET", Self.path, as: "ann")) == 200)
-    let other = try await server.ask("GET", Self.path, as: "bob")
+    #expect(Self.status(try await server.sendRequest("GET", Self.path, as: "ann")) == 200)
+    let other = try await server.sendRequest("GET", Self.path, as: "bob")
     #expect(
       other.text.contains(
         #"configmaps is forbidden: User \"bob\" cannot list resource \"configmaps\" in API group \"\" in the namespace \"shop\""#
       ), "\(other.text)")
-    #expect(Self.status(try await server.ask("DELETE", Self.path + "/one", as: "ann")) == 403)
-    #expect(Self.status(try await server.ask("GET", "/api/v1/configmaps", as: "ann")) == 403)
-    #expect(Self.status(try await server.ask("GET", "/api/v1/nothing", as: "ann")) == 403)
-    #expect(Self.status(try await server.ask("GET", Self.path, as: "nobody")) == 401)
-    #expect(Self.status(try await server.ask("GET", "/version", isAnonymous: true)) == 200)
+    #expect(Self.status(try await server.sendRequest("DELETE", Self.path + "/one", as: "ann")) == 403)
+    #expect(Self.status(try await server.sendRequest("GET", "/api/v1/configmaps", as: "ann")) == 403)
+    #expect(Self.status(try await server.sendRequest("GET", "/api/v1/nothing", as: "ann")) == 403)
+    #expect(Self.status(try await server.sendRequest("GET", Self.path, as: "nobody")) == 401)
+    #expect(Self.status(try await server.sendRequest("GET", "/version", isAnonymous: true)) == 200)
     for _ in 0..<20 {
       _ = try await server.text("DELETE", Self.roles + "/rolebindings/ann")
-      #expect(Self.status(try await server.ask("GET", Self.path, as: "ann")) == 403)
+      #expect(Self.status(try await server.sendRequest("GET", Self.path, as: "ann")) == 403)
       try await Self.bind(server)
-      #expect(Self.status(try await server.ask("GET", Self.path, as: "ann")) == 200)
+      #expect(Self.status(try await server.sendRequest("GET", Self.path, as: "ann")) == 200)
     }
     await server.stop()
   }
@@ -71,12 +71,12 @@ struct AccessTests {
       (.deleteRange(DeleteRangeOperation(KeyRange(key))), 403),
       (.put(PutOperation(key: key, value: binding)), 200),
     ]
-    #expect(try await server.ask("GET", Self.path, as: "ann").status == 200)
+    #expect(try await server.sendRequest("GET", Self.path, as: "ann").status == 200)
     for (step, status) in steps {
       var write = TransactionOperation()
       write.success = [.put(PutOperation(key: hot.key, value: [])), step]
-      try await server.carryOut(.transaction(write))
-      #expect(try await server.ask("GET", Self.path, as: "ann").status == status)
+      try await server.applyCommand(.transaction(write))
+      #expect(try await server.sendRequest("GET", Self.path, as: "ann").status == status)
     }
     for stream in streams { stream.close() }
     await server.stop()
@@ -99,11 +99,11 @@ struct AccessTests {
   @Test("is reported correctly to an administrator whose review is the first request")
   func review() async throws {
     let server = try await Self.start()
-    let answer = try await server.text(
+    let reply = try await server.text(
       "POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews",
       #"{"spec":{"user":"ann","resourceAttributes":{"verb":"list","resource":"configmaps","namespace":"shop"}}}"#
     )
-    #expect(answer.contains(#""allowed":true"#), "\(answer)")
+    #expect(reply.contains(#""allowed":true"#), "\(reply)")
     await server.stop()
   }
 
@@ -112,21 +112,21 @@ struct AccessTests {
     let server = try await Self.start()
     // The watch is rechecked two seconds before its timeout.
     let watch = Self.path + "?watch=1&timeoutSeconds=3&resourceVersion=1000000"
-    let answer = try await server.ask("GET", watch, as: "ann")
-    #expect(answer.status == 200 && answer.body.isEmpty, "\(answer.text)")
+    let reply = try await server.sendRequest("GET", watch, as: "ann")
+    #expect(reply.status == 200 && reply.body.isEmpty, "\(reply.text)")
     await server.stop()
   }
 
   @Test("applies to impersonated requests")
   func impersonation() async throws {
     let server = try await Self.start()
-    func ask(_ name: String, as user: String? = nil) async throws -> Int {
+    func sendRequest(_ name: String, as user: String? = nil) async throws -> Int {
       Self.status(
-        try await server.ask("GET", Self.path, as: user, headers: "Impersonate-User: \(name)\r\n"))
+        try await server.sendRequest("GET", Self.path, as: user, headers: "Impersonate-User: \(name)\r\n"))
     }
-    #expect(try await ask("ann") == 200)
-    #expect(try await ask("bob") == 403)
-    #expect(try await ask("ann", as: "bob") == 403)
+    #expect(try await sendRequest("ann") == 200)
+    #expect(try await sendRequest("bob") == 403)
+    #expect(try await sendRequest("ann", as: "bob") == 403)
     await server.stop()
   }
 
@@ -135,8 +135,8 @@ struct AccessTests {
     let server = try await Self.start()
     try await server.allowEverything(to: "User", "system:anonymous")
     for headers in ["", "Impersonate-User: ann\r\n"] {
-      let answer = try await server.ask("GET", Self.path, isAnonymous: true, headers: headers)
-      #expect(Self.status(answer) == 403, "\(headers)")
+      let reply = try await server.sendRequest("GET", Self.path, isAnonymous: true, headers: headers)
+      #expect(Self.status(reply) == 403, "\(headers)")
     }
     await server.stop()
   }
@@ -144,10 +144,10 @@ struct AccessTests {
   @Test("restricts the individual health checks to users whose roles allow them")
   func health() async throws {
     let server = try await Self.start()
-    #expect(Self.status(try await server.ask("GET", "/livez", as: "ann")) == 200)
-    #expect(Self.status(try await server.ask("GET", "/livez/ping", as: "ann")) == 403)
-    #expect(Self.status(try await server.ask("POST", "/livez", as: "ann")) == 403)
-    #expect(Self.status(try await server.ask("GET", "/livez/ping")) == 200)
+    #expect(Self.status(try await server.sendRequest("GET", "/livez", as: "ann")) == 200)
+    #expect(Self.status(try await server.sendRequest("GET", "/livez/ping", as: "ann")) == 403)
+    #expect(Self.status(try await server.sendRequest("POST", "/livez", as: "ann")) == 403)
+    #expect(Self.status(try await server.sendRequest("GET", "/livez/ping")) == 200)
     await server.stop()
   }
 
@@ -187,7 +187,7 @@ struct AccessTests {
     let key = Bytes("/registry/configmaps/shop/one".utf8)
     let value = try #require(server.value(key))
     write.success.append(.put(PutOperation(key: key, value: value)))
-    try await server.carryOut(.transaction(write))
+    try await server.applyCommand(.transaction(write))
   }
 
   @Test("ends a watch at its timeout, although roles had to be read for its last change")
@@ -236,14 +236,14 @@ struct AccessTests {
       #"{"metadata":{"name":"a"},"roleRef":{"apiGroup":"\#(group)","kind":"ClusterRole","name":"a"},"#
         + #""subjects":[{"apiGroup":"\#(group)","kind":"User","name":"ann"}]}"#)
     // From here on, only the kind has to be read for ann.
-    #expect(Self.status(try await server.ask("GET", Self.path, as: "ann")) == 200)
-    let definition = try await server.ask(
+    #expect(Self.status(try await server.sendRequest("GET", Self.path, as: "ann")) == 200)
+    let definition = try await server.sendRequest(
       "POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
       #"{"metadata":{"name":"boats.example.org"},"spec":{"group":"example.org","scope":"Namespaced","#
         + #""names":{"kind":"Boat","plural":"boats"},"versions":[{"name":"v1","served":true,"#
         + #""storage":true,"schema":{"openAPIV3Schema":{"type":"object"}}}]}}"#)
     #expect(Self.status(definition) == 201, "\(definition.text)")
-    let policy = try await server.ask(
+    let policy = try await server.sendRequest(
       "POST", "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies",
       #"{"metadata":{"name":"p"},"spec":{"paramKind":{"apiVersion":"example.org/v1","kind":"Boat"},"#
         + #""matchConstraints":{"resourceRules":[{"operations":["CREATE"],"apiGroups":[""],"#

@@ -17,9 +17,9 @@ struct AcknowledgedPolicyTests {
     let path = "/api/v1/namespaces/shop/configmaps"
     let map = #"{"metadata":{"generateName":"m"}}"#
     #expect(
-      try await leader.ask("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#).status
+      try await leader.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#).status
         == 201)
-    #expect(try await follower.ask("POST", path, map).status == 201)
+    #expect(try await follower.sendRequest("POST", path, map).status == 201)
 
     cluster.hold(true)
     let policy = """
@@ -30,14 +30,14 @@ struct AcknowledgedPolicyTests {
     let binding =
       #"{"metadata":{"name":"none"},"spec":{"policyName":"none","validationActions":["Deny"]}}"#
     for (kind, object) in [("policies", policy), ("policybindings", binding)] {
-      let answer = try await leader.ask("POST", Self.group + "validatingadmission\(kind)", object)
-      #expect(answer.status == 201, "\(answer.text)")
+      let reply = try await leader.sendRequest("POST", Self.group + "validatingadmission\(kind)", object)
+      #expect(reply.status == 201, "\(reply.text)")
     }
-    async let write = follower.ask("POST", path, map)
+    async let write = follower.sendRequest("POST", path, map)
     try await cluster.waitForRequestOfFollower()
     cluster.hold(false)
-    let answer = try await write
-    #expect(answer.status == 422 && answer.text.contains("'none'"), "\(answer.text)")
+    let reply = try await write
+    #expect(reply.status == 422 && reply.text.contains("'none'"), "\(reply.text)")
     await follower.stop()
     await leader.stop()
     cluster.stop()
@@ -59,7 +59,7 @@ struct AcknowledgedPolicyTests {
     ]
     let deletion = StoreCommand.deleteRange(DeleteRangeOperation(KeyRange(key)))
     for change in [.transaction(write), deletion] {
-      try await server.carryOut(change)
+      try await server.applyCommand(change)
       #expect(index.current == nil)
       _ = try index.refresh()
       #expect(index.current != nil)
@@ -71,16 +71,16 @@ struct AcknowledgedPolicyTests {
   @Test("applies to the next pod if it limits the resources of pods")
   func limits() async throws {
     let server = try await TestServer()
-    func create(_ path: String, _ object: String) async throws -> Answer {
-      try await server.ask("POST", "/api/v1/namespaces" + path, object)
+    func create(_ path: String, _ object: String) async throws -> Response {
+      try await server.sendRequest("POST", "/api/v1/namespaces" + path, object)
     }
     func pod(_ name: String) async throws -> String {
       let container = #"{"name": "c", "image": "i"}"#
-      let answer = try await create(
+      let reply = try await create(
         "/shop/pods",
         #"{"metadata": {"name": "\#(name)"}, "spec": {"containers": [\#(container)]}}"#)
-      #expect(answer.status == 201, "\(answer.text)")
-      return answer.text
+      #expect(reply.status == 201, "\(reply.text)")
+      return reply.text
     }
     #expect(try await create("", #"{"metadata": {"name": "shop"}}"#).status == 201)
     _ = try await create("/shop/serviceaccounts", #"{"metadata": {"name": "default"}}"#)

@@ -46,13 +46,13 @@ struct AuditLogTests {
     try log.start()
     _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
     try await server.create("one", data: "hidden")
-    _ = try await server.ask("GET", Self.maps, as: "ann", headers: "Audit-Id: mine\r\n")
-    _ = try await server.ask("GET", Self.maps, as: "nobody")
-    _ = try await server.ask("GET", Self.maps, headers: "Impersonate-User: bob\r\n")
+    _ = try await server.sendRequest("GET", Self.maps, as: "ann", headers: "Audit-Id: mine\r\n")
+    _ = try await server.sendRequest("GET", Self.maps, as: "nobody")
+    _ = try await server.sendRequest("GET", Self.maps, headers: "Impersonate-User: bob\r\n")
     _ = try await server.text("GET", Self.maps + "?watch=1&timeoutSeconds=1")
     let options = #"{"propagationPolicy":"Orphan"}"#
     _ = try await server.text("DELETE", "/api/v1/namespaces/shop/pods/none", options)
-    let answer = try await server.ask("GET", "/livez", isAnonymous: true)
+    let reply = try await server.sendRequest("GET", "/livez", isAnonymous: true)
     await server.stop()
     log.stop()
 
@@ -84,7 +84,7 @@ struct AuditLogTests {
     let sent = deleted["requestObject"] as? [String: Any]
     #expect(sent?["propagationPolicy"] as? String == "Orphan")
     #expect(find("ResponseComplete", "get", "system:anonymous", code: 200) != nil)
-    #expect(answer.head.lowercased().contains("audit-id: "))
+    #expect(reply.head.lowercased().contains("audit-id: "))
     // Each request has an event for its arrival, except the unauthenticated one.
     #expect(events.count { $0["stage"] as? String == "RequestReceived" } == 7)
     #expect(Self.count("apiserver_audit_event_total", of: log) == "\(events.count)")
@@ -96,7 +96,7 @@ struct AuditLogTests {
     let log = try Self.log("/dev/full") { notice in notices.withLock { $0.append(notice) } }
     let server = try await TestServer(auditLog: log)
     try log.start()
-    #expect(try await server.ask("GET", "/version").head.hasPrefix("HTTP/1.1 200 "))
+    #expect(try await server.sendRequest("GET", "/version").head.hasPrefix("HTTP/1.1 200 "))
     await server.stop()
     log.stop()
     #expect(notices.withLock { $0.count } == 1)
@@ -129,7 +129,7 @@ struct AuditLogTests {
     let server = try await TestServer()
     func id(_ given: String = "") async throws -> String {
       let header = given.isEmpty ? "" : "Audit-Id: \(given)\r\n"
-      let head = try await server.ask("GET", "/version", headers: header).head
+      let head = try await server.sendRequest("GET", "/version", headers: header).head
       let line = head.split(separator: "\r\n").first { $0.lowercased().hasPrefix("audit-id: ") }
       return String(line?.dropFirst(10) ?? "")
     }

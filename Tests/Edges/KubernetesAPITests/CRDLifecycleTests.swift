@@ -38,14 +38,14 @@ enum Safes {
 
   /// Creates the CRD with the field `old`, and the object `s`.
   static func install(on server: TestServer) async throws {
-    let created = try await server.ask("POST", crds, definition(versions(["old"])))
+    let created = try await server.sendRequest("POST", crds, definition(versions(["old"])))
     try #require(created.status == 201, "\(created.text)")
-    try #require(try await server.ask("POST", path, object("s")).status == 201)
+    try #require(try await server.sendRequest("POST", path, object("s")).status == 201)
   }
 
   static func change(to versions: String, on server: TestServer) async throws {
     let patch = #"{"spec":{"versions":\#(versions)}}"#
-    let changed = try await server.ask("PATCH", crd, patch, type: merge)
+    let changed = try await server.sendRequest("PATCH", crd, patch, type: merge)
     try #require(changed.status == 200, "\(changed.text)")
   }
 }
@@ -57,15 +57,15 @@ struct CRDLifecycleTests {
   private static func onLaggingFollower(
     _ method: String, _ path: String, _ body: String = "", type: String = "application/json",
     meanwhile: (TestServer) async throws -> Void
-  ) async throws -> (response: Answer, stored: Bool, list: String) {
+  ) async throws -> (response: Response, stored: Bool, list: String) {
     let cluster = try await LaggingCluster()
     let leader = try await TestServer(member: cluster.leader)
     let follower = try await TestServer(member: cluster.follower)
     try await Safes.install(on: leader)
-    try #require(try await follower.ask("GET", Safes.path + "/s").status == 200)
+    try #require(try await follower.sendRequest("GET", Safes.path + "/s").status == 200)
     cluster.hold(true)
     try await meanwhile(leader)
-    async let pending = follower.ask(method, path, body, type: type)
+    async let pending = follower.sendRequest(method, path, body, type: type)
     try await cluster.waitForRequestOfFollower()
     cluster.hold(false)
     let response = try await pending
@@ -81,7 +81,7 @@ struct CRDLifecycleTests {
     try await Safes.change(to: Safes.versions(["old", "new"]), on: leader)
     let patch = #"{"spec":{"new":"precious"}}"#
     try #require(
-      try await leader.ask("PATCH", Safes.path + "/s", patch, type: Safes.merge).status == 200)
+      try await leader.sendRequest("PATCH", Safes.path + "/s", patch, type: Safes.merge).status == 200)
   }
 
   @Test("a lagging member's patch keeps a field that its cached CRD lacks")
@@ -121,7 +121,7 @@ struct CRDLifecycleTests {
   func newCRD() async throws {
     let (response, _, _) = try await Self.onLaggingFollower("GET", "/apis/example.org/v1/vaults") {
       let vaults = Safes.definition(Safes.versions(["old"]), plural: "vaults")
-      try #require(try await $0.ask("POST", Safes.crds, vaults).status == 201)
+      try #require(try await $0.sendRequest("POST", Safes.crds, vaults).status == 201)
     }
     #expect(response.status == 200, "\(response.text)")
   }
@@ -137,7 +137,7 @@ struct CRDLifecycleTests {
       var transaction = TransactionOperation()
       transaction.comparisons = [crd.comparison]
       transaction.success = [.put(PutOperation(key: Array("\(isCurrent)".utf8), value: []))]
-      try await server.carryOut(.transaction(transaction))
+      try await server.applyCommand(.transaction(transaction))
       #expect(server.has("\(isCurrent)") == isCurrent)
       try await Safes.change(to: Safes.versions(["old", "new"]), on: server)
     }
@@ -151,7 +151,7 @@ struct CRDLifecycleTests {
     let watch = try await server.watch(Safes.path + "?watch=1")
     try await watch.text(through: #""name":"s""#)
     let label = #"{"metadata":{"labels":{"a":"b"}}}"#
-    #expect(try await server.ask("PATCH", Safes.crd, label, type: Safes.merge).status == 200)
+    #expect(try await server.sendRequest("PATCH", Safes.crd, label, type: Safes.merge).status == 200)
     let created = try await server.text("POST", Safes.path, Safes.object("t"))
     try await watch.text(through: #""name":"t""#)
     try await Safes.change(
@@ -173,11 +173,11 @@ struct CRDLifecycleTests {
     try await server.startControllers()
     try await Safes.install(on: server)
     for number in 1..<40 {
-      _ = try await server.ask("POST", Safes.path, Safes.object("s\(number)"))
+      _ = try await server.sendRequest("POST", Safes.path, Safes.object("s\(number)"))
     }
     let watch = try await server.watch(Safes.path + "?watch=1")
     try await watch.text(through: #""name":"s9""#)
-    #expect(try await server.ask("DELETE", Safes.crd).status == 200)
+    #expect(try await server.sendRequest("DELETE", Safes.crd).status == 200)
     let events = try await watch.textToEnd()
     #expect(events.ranges(of: #""type":"DELETED""#).count == 40)
     #expect(!events.contains("ERROR"))
@@ -195,13 +195,13 @@ struct CRDLifecycleTests {
        {"name":"v2","served":false,"storage":false,\(schema)},
        {"name":"v3","served":true,"storage":false,"deprecated":true,\(schema)}]
       """
-    #expect(try await server.ask("POST", Safes.crds, Safes.definition(versions)).status == 201)
+    #expect(try await server.sendRequest("POST", Safes.crds, Safes.definition(versions)).status == 201)
     for (version, warning) in [
       ("v1alpha1", #"too \"old\""#), ("v1", nil), ("v3", "example.org/v3 Safe is deprecated"),
       ("v1beta1", "example.org/v1beta1 Safe is deprecated; use example.org/v1 Safe"),
     ] {
       for name in ["", "/missing"] {
-        let head = try await server.ask("GET", "/apis/example.org/\(version)/safes" + name).head
+        let head = try await server.sendRequest("GET", "/apis/example.org/\(version)/safes" + name).head
         let found = head.firstMatch(of: /warning: 299 - "([^\r\n]*)"/).map { String($0.1) }
         #expect(found == warning, "\(head)")
       }

@@ -62,14 +62,14 @@ struct ClientCertificateTests {
     for seconds: Int64 in [3, 10, 30, 90] {
       let server = try await TestServer(
         certificate: Self.certificate(of: "ann", in: ["system:masters"], seconds: 60 + seconds))
-      let answer = try await server.ask(
+      let reply = try await server.sendRequest(
         "GET", "/api/v1/configmaps?watch=1&timeoutSeconds=\(seconds + 3)", isAnonymous: true)
       await server.stop()
       // On a busy machine the certificate may expire before the watch starts.
-      if answer.status == 401 { continue }
+      if reply.status == 401 { continue }
       #expect(
-        answer.status == 200 && answer.text.contains("the certificate of ann has ended"),
-        "\(answer.text)")
+        reply.status == 200 && reply.text.contains("the certificate of ann has ended"),
+        "\(reply.text)")
       return
     }
     Issue.record("no watch began in time")

@@ -37,14 +37,14 @@ struct ConversionTests {
 
   private static let longNote = String(repeating: "x", count: 300_000)
 
-  private static func sizes(_ answer: String) -> [String] {
-    answer.matches(of: /"size":"([^"]+)"/).map { String($0.1) }
+  private static func sizes(_ reply: String) -> [String] {
+    reply.matches(of: /"size":"([^"]+)"/).map { String($0.1) }
   }
 
   @Test("are read in the requested version, singly and as lists")
   func reading() async throws {
     let (server, webhook) = try await Self.start(cups: 5)
-    let cup = try await server.ask("GET", Self.old + "/c3")
+    let cup = try await server.sendRequest("GET", Self.old + "/c3")
     #expect(cup.status == 200 && cup.text.contains(#""apiVersion":"shop.example/v1""#))
     #expect(Self.sizes(cup.text) == ["3 ml"] && !cup.text.contains("amount"))
     #expect(webhook.takeCounts() == [1])
@@ -54,9 +54,9 @@ struct ConversionTests {
     #expect(webhook.takeCounts() == [5])
     var (parts, next): ([String], String) = ([], "")
     repeat {
-      let answer = try await server.text("GET", Self.old + "?limit=2&continue=" + next)
-      parts += Self.sizes(answer)
-      next = answer.firstMatch(of: /"continue":"([^"]+)"/).map { String($0.1) } ?? ""
+      let reply = try await server.text("GET", Self.old + "?limit=2&continue=" + next)
+      parts += Self.sizes(reply)
+      next = reply.firstMatch(of: /"continue":"([^"]+)"/).map { String($0.1) } ?? ""
     } while !next.isEmpty
     #expect(parts == all)
     let odd = try await server.text("GET", Self.old + "?labelSelector=n%3D1")
@@ -85,11 +85,11 @@ struct ConversionTests {
     try await Self.put(0, amount: 7, on: server)
     try await server.delete(prefix: "/registry/shop.example/cups/")
     for watch in watches {
-      let answer = try await watch.text(through: "DELETED")
-      let events = answer.matches(of: /"type":"([A-Z]+)".*?"size":"([^"]+)"/)
+      let reply = try await watch.text(through: "DELETED")
+      let events = reply.matches(of: /"type":"([A-Z]+)".*?"size":"([^"]+)"/)
       #expect(
         events.map { "\($0.1) \($0.2)" } == ["ADDED 0 ml", "MODIFIED 7 ml", "DELETED 7 ml"],
-        "\(answer)")
+        "\(reply)")
     }
     // The deleted object was converted when it changed, even for a watch that gets both events together.
     #expect(webhook.takeCounts() == [1])
@@ -100,7 +100,7 @@ struct ConversionTests {
   @Test("are written in the request's version, and stored in one version")
   func writing() async throws {
     let (server, webhook) = try await Self.start(cups: 0)
-    let created = try await server.ask(
+    let created = try await server.sendRequest(
       "POST", Self.old, #"{"metadata":{"name":"c"},"spec":{"size":"3 ml"}}"#)
     #expect(created.status == 201 && Self.sizes(created.text) == ["3 ml"], "\(created.text)")
     func stored() -> String {
@@ -109,12 +109,12 @@ struct ConversionTests {
     }
     #expect(stored().contains(#""apiVersion":"shop.example/v2","kind":"Cup""#))
     #expect(stored().contains(#""spec":{"amount":3}"#))
-    let patched = try await server.ask(
+    let patched = try await server.sendRequest(
       "PATCH", Self.old + "/c", #"{"spec":{"size":"5 ml"}}"#,
       headers: "Content-Type: application/merge-patch+json\r\n")
     #expect(patched.status == 200 && Self.sizes(patched.text) == ["5 ml"], "\(patched.text)")
     #expect(stored().contains(#""spec":{"amount":5}"#))
-    let deleted = try await server.ask("DELETE", Self.old)
+    let deleted = try await server.sendRequest("DELETE", Self.old)
     #expect(deleted.status == 200 && Self.sizes(deleted.text) == ["5 ml"], "\(deleted.text)")
     #expect(stored().isEmpty)
     await webhook.stop()
@@ -131,12 +131,12 @@ struct ConversionTests {
     ] {
       webhook.become(mood)
       for path in [Self.old + "/c0", Self.old, Self.old + "?limit=1"] {
-        let answer = try await server.ask("GET", path)
-        #expect(answer.status == 500 && answer.text.contains(title + message), "\(answer.text)")
+        let reply = try await server.sendRequest("GET", path)
+        #expect(reply.status == 500 && reply.text.contains(title + message), "\(reply.text)")
       }
-      #expect(try await server.ask("GET", Self.new + "/c0").status == 200)
+      #expect(try await server.sendRequest("GET", Self.new + "/c0").status == 200)
     }
-    let created = try await server.ask(
+    let created = try await server.sendRequest(
       "POST", Self.old, #"{"metadata":{"name":"c"},"spec":{"size":"3 ml"}}"#)
     #expect(created.status == 500 && !server.has("/registry/shop.example/cups/c"))
 
@@ -154,7 +154,7 @@ struct ConversionTests {
     let (server, webhook) = try await Self.start(cups: 0)
     for number in 0..<5 { try await Self.put(number, note: Self.longNote, on: server) }
     webhook.become(.tiring(4))
-    let list = try await server.ask("GET", Self.old)
+    let list = try await server.sendRequest("GET", Self.old)
     #expect(list.status == 500 && list.text.contains("no cups"), "\(list.head)")
     webhook.become(.tiring(4))
     let told = try await server.text(
@@ -221,7 +221,7 @@ struct ConversionTests {
     #expect(Self.sizes(try await watch(since: first).text(through: "7 ml")) == ["7 ml"])
     let second = server.member.store.currentRevision
     let open = try await watch(since: second)
-    let changed = try await server.ask(
+    let changed = try await server.sendRequest(
       "PATCH", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/cups.shop.example",
       #"{"spec":{"conversion":{"strategy":"None","webhook":null}}}"#,
       headers: "Content-Type: application/merge-patch+json\r\n")
@@ -245,7 +245,7 @@ struct ConversionTests {
       (CupWebhook.Mood.working, 200), (.working, 200), (.refusing, 500), (.confused, 500),
     ] {
       webhook.become(mood)
-      #expect(try await server.ask("GET", Self.old + "/c0").status == status)
+      #expect(try await server.sendRequest("GET", Self.old + "/c0").status == status)
     }
     await webhook.stop()
     await server.stop()
@@ -270,8 +270,8 @@ struct ConversionTests {
     let (server, webhook) = try await Self.start(cups: 1)
     let hog = server.api.context.readWebhooks.share()
     #expect(hog.take(KubernetesLimits.webhookBytes))
-    #expect(try await server.ask("GET", Self.old + "/c0").status == 429)
-    let created = try await server.ask(
+    #expect(try await server.sendRequest("GET", Self.old + "/c0").status == 429)
+    let created = try await server.sendRequest(
       "POST", Self.old, #"{"metadata":{"name":"c"},"spec":{"size":"3 ml"}}"#)
     #expect(created.status == 201, "\(created.text)")
     withExtendedLifetime(hog) {}
@@ -302,13 +302,13 @@ struct ConversionTests {
     async let cups = withThrowingTaskGroup(of: Int.self) { group in
       // More requests than there are reader threads.
       for path in ["", "/c0", "", "/c0", "", "/c0"] {
-        group.addTask { try await server.ask("GET", Self.old + path).status }
+        group.addTask { try await server.sendRequest("GET", Self.old + path).status }
       }
       return try await group.reduce(into: []) { $0.append($1) }
     }
     try await waitUntil("a call of the webhook") { webhook.hasWaiting }
-    #expect(try await server.ask("GET", Self.new).status == 200)
-    #expect(try await server.ask("GET", "/api/v1/configmaps").status == 200)
+    #expect(try await server.sendRequest("GET", Self.new).status == 200)
+    #expect(try await server.sendRequest("GET", "/api/v1/configmaps").status == 200)
     #expect(webhook.hasWaiting)
     webhook.become(.working)
     #expect(try await cups == Array(repeating: 200, count: 6))

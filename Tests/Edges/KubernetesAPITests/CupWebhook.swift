@@ -66,9 +66,9 @@ final class CupWebhook: HTTPHandler {
           \(version("v2", #""amount": {"type": "integer"}"#, isStored: true))]}}
       """
     let path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
-    let answer = try await api.ask("POST", path, definition)
-    guard answer.status == 201, !answer.head.contains("warning") else {
-      throw HarnessError(answer.head + answer.text)
+    let reply = try await api.sendRequest("POST", path, definition)
+    guard reply.status == 201, !reply.head.contains("warning") else {
+      throw HarnessError(reply.head + reply.text)
     }
   }
 
@@ -81,7 +81,7 @@ final class CupWebhook: HTTPHandler {
       defer { state.waiting = [] }
       return state.waiting
     }
-    for answer in waiting { answer() }
+    for reply in waiting { reply() }
   }
 
   /// The counts of objects in the requests since the last call.
@@ -97,7 +97,7 @@ final class CupWebhook: HTTPHandler {
   func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     let review = (try? Value(json: request.body)) ?? .null
     let objects = review["request"]?["objects"]?.elements ?? []
-    let answer: @Sendable () -> Void = {
+    let reply: @Sendable () -> Void = {
       let mood = self.state.withLock { state in
         if case .tiring(let rest) = state.mood {
           state.mood = rest == 0 ? .refusing : .tiring(rest - 1)
@@ -106,18 +106,18 @@ final class CupWebhook: HTTPHandler {
       }
       responder.execute {
         responder.respond(
-          status: 200, headers: [], body: Self.answer(review, objects, mood))
+          status: 200, headers: [], body: Self.reply(review, objects, mood))
       }
     }
     let isWaiting = state.withLock { state in
       state.counts.append(objects.count)
-      if state.mood == .waiting { state.waiting.append(answer) }
+      if state.mood == .waiting { state.waiting.append(reply) }
       return state.mood == .waiting
     }
-    if !isWaiting { answer() }
+    if !isWaiting { reply() }
   }
 
-  private static func answer(_ review: Value, _ objects: [Value], _ mood: Mood) -> Bytes {
+  private static func reply(_ review: Value, _ objects: [Value], _ mood: Mood) -> Bytes {
     if mood == .confused { return Bytes("<html>".utf8) }
     let version = review["request"]?["desiredAPIVersion"]?.text ?? ""
     let isRefused =

@@ -16,12 +16,12 @@ struct CutOffMemberTests {
 
     // The server closes the connection, although the request does not ask for that.
     let connection = try server.begin("GET", path)
-    let refusal = try Answer(try connection.readToEnd() ?? Data())
+    let refusal = try Response(try connection.readToEnd() ?? Data())
     #expect(refusal.status == 503 && refusal.head.contains("retry-after"), "\(refusal.head)")
 
     cluster.isolate(false)
     let resumed = try await eventually("a watch") { try? await server.watch(path) }
-    _ = try await server.ask("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+    _ = try await server.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
     try await resumed.text(through: "shop")
     await server.stop()
     cluster.stop()

@@ -12,11 +12,11 @@ struct DocumentCacheTests {
   /// Queued work that the test runs when it chooses.
   private final class Work: Sendable {
     private let bodies = Mutex<[@Sendable () -> Void]>([])
-    private let answers = Mutex<[String]>([])
+    private let responses = Mutex<[String]>([])
 
     var count: Int { bodies.withLock { $0.count } }
     /// The result for each caller: a document's ETag, or the error.
-    var all: [String] { answers.withLock { $0 } }
+    var all: [String] { responses.withLock { $0 } }
 
     func add(_ body: @escaping @Sendable () -> Void) -> Bool {
       bodies.withLock { $0.append(body) }
@@ -25,7 +25,7 @@ struct DocumentCacheTests {
 
     func doNext() { bodies.withLock { $0.removeFirst() }() }
 
-    func ask(
+    func sendRequest(
       _ cache: DocumentCache, _ document: APIDocument, accept: String = "",
       _ kinds: ResourceTable = .kubernetes
     ) {
@@ -35,7 +35,7 @@ struct DocumentCacheTests {
           case .success(let document): document.response.entityTag
           case .failure(let error): error.reason
           }
-        answers.withLock { $0.append(text) }
+        responses.withLock { $0.append(text) }
       }
     }
   }
@@ -58,13 +58,13 @@ struct DocumentCacheTests {
   func sharing() throws {
     let work = Work()
     let cache = DocumentCache(serverAddress: "127.0.0.1:6443") { work.add($0) }
-    work.ask(cache, .openAPIv3("version"))
-    work.ask(cache, .openAPIv3("version"), accept: "application/json")
-    work.ask(cache, .openAPIv3("apis"))
+    work.sendRequest(cache, .openAPIv3("version"))
+    work.sendRequest(cache, .openAPIv3("version"), accept: "application/json")
+    work.sendRequest(cache, .openAPIv3("apis"))
     #expect(work.count == 1 && work.all.isEmpty)
     work.doNext()
     #expect(work.count == 1 && work.all.count == 2 && work.all[0] == work.all[1])
-    work.ask(cache, .openAPIv3("version"))
+    work.sendRequest(cache, .openAPIv3("version"))
     #expect(work.all.count == 3)
     work.doNext()
     #expect(work.count == 0 && work.all.count == 4 && work.all[3] != work.all[0])
@@ -72,7 +72,7 @@ struct DocumentCacheTests {
     var kinds = ResourceTable.kubernetes
     for kind in ["Boat", "Ship"] {
       try kinds.define(Definitions.value(property: kind))
-      work.ask(cache, .openAPIv3("apis/example.org/v1"), kinds)
+      work.sendRequest(cache, .openAPIv3("apis/example.org/v1"), kinds)
       #expect(work.count == 1)
       work.doNext()
     }
@@ -90,11 +90,11 @@ struct DocumentCacheTests {
       }
       return isThere && work.add(body)
     }
-    for document in [APIDocument.version, .groups, .groups] { work.ask(cache, document) }
+    for document in [APIDocument.version, .groups, .groups] { work.sendRequest(cache, document) }
     work.doNext()
     #expect(work.all.suffix(2) == ["TooManyRequests", "TooManyRequests"] && work.all.count == 3)
     threads.withLock { $0 = 1 }
-    work.ask(cache, .groups)
+    work.sendRequest(cache, .groups)
     #expect(work.count == 1)
   }
 

@@ -27,7 +27,7 @@ struct ExtremeInputTests {
   func quality() async throws {
     let server = try await TestServer()
     for quality in ["nan", "-nan", "inf", "-inf", "1e999", ""] {
-      let response = try await server.ask(
+      let response = try await server.sendRequest(
         "GET", "/version", accept: "application/json;q=\(quality)", isAnonymous: true)
       #expect(response.status == 200, "\(quality): \(response.text)")
     }
@@ -37,7 +37,7 @@ struct ExtremeInputTests {
   @Test("a Binding without a namespace is not found")
   func binding() async throws {
     let server = try await TestServer()
-    let response = try await server.ask(
+    let response = try await server.sendRequest(
       "POST", "/api/v1/bindings", #"{"metadata":{"name":"p"},"target":{"name":"n"}}"#)
     #expect(response.status == 404, "\(response.text)")
     await server.stop()
@@ -46,19 +46,19 @@ struct ExtremeInputTests {
   @Test("a time in the year 0 is kept, and one that UTC cannot express is clamped")
   func times() async throws {
     let server = try await TestServer()
-    _ = try await server.ask("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+    _ = try await server.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
     let events = "/api/v1/namespaces/shop/events"
     for (name, written, stored) in [
       ("a", "0000-03-01T01:02:03Z", "0000-03-01T01:02:03Z"),
       ("b", "0000-01-01T00:00:00+23:00", "0000-01-01T00:00:00Z"),
       ("c", "9999-12-31T23:59:59-23:00", "9999-12-31T23:59:59Z"),
     ] {
-      let created = try await server.ask(
+      let created = try await server.sendRequest(
         "POST", events,
         #"{"metadata":{"name":"\#(name)"},"involvedObject":{"namespace":"shop"},"firstTimestamp":"\#(written)"}"#
       )
       #expect(created.status == 201, "\(created.text)")
-      let patched = try await server.ask(
+      let patched = try await server.sendRequest(
         "PATCH", "\(events)/\(name)", #"{"count":2}"#, type: Safes.merge)
       for text in [created.text, patched.text] {
         #expect(text.contains(#""firstTimestamp":"\#(stored)""#), "\(text)")
@@ -98,11 +98,11 @@ struct ExtremeInputTests {
     spec += Self.field(4, "Cluster".utf8) + Self.field(7, version)
     let crd: Bytes = Self.field(1, Self.field(1, "safes.example.org".utf8)) + Self.field(2, spec)
     let value = Self.envelope("apiextensions.k8s.io/v1", "CustomResourceDefinition", crd)
-    try await server.carryOut(.put(PutOperation(key: Bytes(Safes.key.utf8), value: value)))
-    _ = try await server.ask(
+    try await server.applyCommand(.put(PutOperation(key: Bytes(Safes.key.utf8), value: value)))
+    _ = try await server.sendRequest(
       "PATCH", Safes.crd, #"{"metadata":{"labels":{"a":"b"}}}"#, type: Safes.merge)
     #expect(server.value(Bytes(Safes.key.utf8)) == value)
-    #expect(try await server.ask("GET", Safes.crd).status == 200)
+    #expect(try await server.sendRequest("GET", Safes.crd).status == 200)
     await server.stop()
   }
 

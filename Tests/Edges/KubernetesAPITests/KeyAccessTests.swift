@@ -24,11 +24,11 @@ struct KeyAccessTests {
       "POST", roles + "/roles",
       #"{"metadata":{"name":"r"},"rules":[{"apiGroups":["","\#(access)"],"#
         + #""resources":[\#(resources)],"verbs":[\#(list)]}]}"#)
-    let answer = try await server.text(
+    let reply = try await server.text(
       "POST", roles + "/rolebindings",
       #"{"metadata":{"name":"ann"},"roleRef":{"apiGroup":"\#(access)","kind":"Role","name":"r"},"#
         + #""subjects":[{"apiGroup":"\#(access)","kind":"User","name":"ann"}]}"#)
-    #expect(answer.contains(#""uid""#), "\(answer)")
+    #expect(reply.contains(#""uid""#), "\(reply)")
     return (server, try await EtcdEndpoint(server))
   }
 
@@ -179,17 +179,17 @@ struct KeyAccessTests {
   func keepAlive() async throws {
     let (server, endpoint) = try await Self.start("delete")
     let lease = LeaseID(7)
-    try await server.carryOut(.grantLease(lease, seconds: 600))
+    try await server.applyCommand(.grantLease(lease, seconds: 600))
     var put = PutOperation(key: Bytes((Self.maps + "shop/a").utf8), value: [])
     put.lease = lease
-    try await server.carryOut(.put(put))
+    try await server.applyCommand(.put(put))
     // The roles have not been read yet.
     let ann = try await endpoint.connect("ann")
     let stream = try await ann.connection.openStream("/etcdserverpb.Lease/LeaseKeepAlive")
     try await stream.send(
       try Etcdserverpb_LeaseKeepAliveRequest.with { $0.id = lease.rawValue }.serializedBytes())
-    let answer = try #require(try await stream.receive())
-    #expect(try Etcdserverpb_LeaseKeepAliveResponse(serializedBytes: answer).ttl == 600)
+    let reply = try #require(try await stream.receive())
+    #expect(try Etcdserverpb_LeaseKeepAliveResponse(serializedBytes: reply).ttl == 600)
     stream.cancel()
     await Self.stop(server, endpoint)
   }

@@ -21,27 +21,27 @@ struct LaggingMemberTests {
         roles + "/roles",
         #"{"metadata":{"name":"r"},"rules":[{"apiGroups":[""],"resources":["configmaps"],"verbs":["get","list"]}]}"#
       ),
-    ] { #expect(try await leader.ask("POST", path, object).status == 201) }
+    ] { #expect(try await leader.sendRequest("POST", path, object).status == 201) }
     try await leader.create("sign", data: "old")
     let binding =
       #"{"metadata":{"name":"ann"},"roleRef":{"apiGroup":"\#(Self.access)","kind":"Role","name":"r"},"#
       + #""subjects":[{"apiGroup":"\#(Self.access)","kind":"User","name":"ann"}]}"#
     for name in ["", "/sign"] {
       let path = "/api/v1/namespaces/shop/configmaps" + name
-      #expect(try await leader.ask("POST", roles + "/rolebindings", binding).status == 201)
+      #expect(try await leader.sendRequest("POST", roles + "/rolebindings", binding).status == 201)
       // A follower grants a permission only when it has applied the binding.
       try await waitUntil("the grant") {
-        try await follower.ask("GET", path, as: "ann").status == 200
+        try await follower.sendRequest("GET", path, as: "ann").status == 200
       }
 
       cluster.hold(true)
-      #expect(try await leader.ask("DELETE", roles + "/rolebindings/ann").status == 200)
+      #expect(try await leader.sendRequest("DELETE", roles + "/rolebindings/ann").status == 200)
       try await leader.create("secret\(name.count)", data: "hidden")
-      async let read = follower.ask("GET", path, as: "ann")
+      async let read = follower.sendRequest("GET", path, as: "ann")
       try await cluster.waitForRequestOfFollower()
       cluster.hold(false)
-      let answer = try await read
-      #expect(answer.status == 403 && !answer.text.contains("hidden"), "\(answer.text)")
+      let reply = try await read
+      #expect(reply.status == 403 && !reply.text.contains("hidden"), "\(reply.text)")
     }
     await follower.stop()
     await leader.stop()
@@ -54,11 +54,11 @@ struct LaggingMemberTests {
     let leader = try await TestServer(member: cluster.leader)
     let follower = try await TestServer(member: cluster.follower)
     try await NodeTests.prepare(leader)
-    #expect(try await follower.ask("GET", NodeTests.secret, as: "n1").status == 403)
+    #expect(try await follower.sendRequest("GET", NodeTests.secret, as: "n1").status == 403)
 
     cluster.hold(true)
     try await NodeTests.bind("one", on: leader)
-    async let secret = follower.ask("GET", NodeTests.secret, as: "n1")
+    async let secret = follower.sendRequest("GET", NodeTests.secret, as: "n1")
     try await cluster.waitForRequestOfFollower()
     cluster.hold(false)
     #expect(try await secret.status == 200)
@@ -75,10 +75,10 @@ struct LaggingMemberTests {
       member: cluster.follower,
       certificate: ClientCertificateTests.certificate(
         of: "ann", in: ["system:masters"], seconds: 3_600))
-    let space = try await leader.ask("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+    let space = try await leader.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
     #expect(space.status == 201)
     let path = "/api/v1/namespaces/shop/configmaps"
-    #expect(try await follower.ask("GET", path, isAnonymous: true).status == 200)
+    #expect(try await follower.sendRequest("GET", path, isAnonymous: true).status == 200)
 
     cluster.hold(true)
     var revocations = StoredRevocations()
@@ -88,11 +88,11 @@ struct LaggingMemberTests {
       String(decoding: StoredRevocations.key, as: UTF8.self),
       String(decoding: revocations.encoded, as: UTF8.self))
     try await leader.create("secret", data: "hidden")
-    async let list = follower.ask("GET", path, isAnonymous: true)
+    async let list = follower.sendRequest("GET", path, isAnonymous: true)
     try await cluster.waitForRequestOfFollower()
     cluster.hold(false)
-    let answer = try await list
-    #expect(answer.status == 401 && !answer.text.contains("hidden"), "\(answer.text)")
+    let reply = try await list
+    #expect(reply.status == 401 && !reply.text.contains("hidden"), "\(reply.text)")
     await follower.stop()
     await leader.stop()
     cluster.stop()

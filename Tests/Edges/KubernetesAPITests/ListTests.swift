@@ -26,11 +26,11 @@ struct ListTests {
       let key = Bytes("/registry/configmaps/shop/\(name)".utf8)
       write.success.append(.put(PutOperation(key: key, value: Bytes(object.utf8))))
     }
-    try await server.carryOut(.transaction(write))
+    try await server.applyCommand(.transaction(write))
   }
 
-  private static func names(_ answer: String) -> [Substring] {
-    answer.matches(of: /"name":"(c[0-9]+)"/).map(\.1)
+  private static func names(_ reply: String) -> [Substring] {
+    reply.matches(of: /"name":"(c[0-9]+)"/).map(\.1)
   }
 
   @Test("are the same paginated and whole, and have the declared length in protobuf")
@@ -43,9 +43,9 @@ struct ListTests {
     var parts: [Substring] = []
     var next = ""
     repeat {
-      let answer = try await server.text("GET", Self.path + "?limit=1500&continue=" + next)
-      parts += Self.names(answer)
-      next = answer.firstMatch(of: /"continue":"([^"]+)"/).map { String($0.1) } ?? ""
+      let reply = try await server.text("GET", Self.path + "?limit=1500&continue=" + next)
+      parts += Self.names(reply)
+      next = reply.firstMatch(of: /"continue":"([^"]+)"/).map { String($0.1) } ?? ""
     } while !next.isEmpty
     #expect(parts == whole)
 
@@ -56,7 +56,7 @@ struct ListTests {
 
     let form = "application/vnd.kubernetes.protobuf"
     for query in ["", "?limit=5000"] {
-      let message = Bytes(try await server.ask("GET", Self.path + query, accept: form).body)
+      let message = Bytes(try await server.sendRequest("GET", Self.path + query, accept: form).body)
       let envelope = try StorageEnvelope(message)
       var reader = ByteReader(message, in: envelope.content)
       var count = 0
@@ -78,9 +78,9 @@ struct ListTests {
     for name in ["c1", "c2", "c3"] {
       last = try await server.create(name, label: name == "c2" ? "b" : "a")
     }
-    let answer = try await server.text("DELETE", Self.path + "?labelSelector=l%3Da")
-    #expect(answer.contains(#""metadata":{"resourceVersion":"\#(last)"},"items":"#))
-    #expect(Self.names(answer) == ["c1", "c3"])
+    let reply = try await server.text("DELETE", Self.path + "?labelSelector=l%3Da")
+    #expect(reply.contains(#""metadata":{"resourceVersion":"\#(last)"},"items":"#))
+    #expect(Self.names(reply) == ["c1", "c3"])
     #expect(Self.names(try await server.text("GET", Self.path)) == ["c2"])
     await server.stop()
   }
@@ -93,12 +93,12 @@ struct ListTests {
       ("GET", "/api/v1/nothing"), ("GET", "/apis/none.example/v1/things"), ("GET", "/"),
       ("GET", "/metrics"), ("GET", "/livez/etcd"), ("POST", "/healthz"), ("POST", "/version"),
     ] {
-      let answer = try await server.ask(method, path, isAnonymous: true)
-      #expect(answer.head.hasPrefix("HTTP/1.1 403 "), "\(method) \(path): \(answer.text)")
+      let reply = try await server.sendRequest(method, path, isAnonymous: true)
+      #expect(reply.head.hasPrefix("HTTP/1.1 403 "), "\(method) \(path): \(reply.text)")
     }
     for path in ["/healthz", "/livez", "/readyz?verbose", "/version"] {
-      let answer = try await server.ask("GET", path, isAnonymous: true)
-      #expect(answer.head.hasPrefix("HTTP/1.1 200 "), "\(path): \(answer.text)")
+      let reply = try await server.sendRequest("GET", path, isAnonymous: true)
+      #expect(reply.head.hasPrefix("HTTP/1.1 200 "), "\(path): \(reply.text)")
     }
     await server.stop()
   }

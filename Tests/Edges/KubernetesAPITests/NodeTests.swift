@@ -33,23 +33,23 @@ struct NodeTests {
   }
 
   /// Returns a response in the recording's format: the message of an error, or the result of a review.
-  private static func said(_ answer: Answer) throws -> String {
-    guard let object = try? JSONSerialization.jsonObject(with: answer.body) as? [String: Any] else {
-      return "\(answer.status)"
+  private static func said(_ reply: Response) throws -> String {
+    guard let object = try? JSONSerialization.jsonObject(with: reply.body) as? [String: Any] else {
+      return "\(reply.status)"
     }
-    if answer.status >= 400 {
+    if reply.status >= 400 {
       let message = (object["message"] as? String ?? "")
         .replacing(/[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f-]{22}/, with: "<uid>")
-      return "\(answer.status) \(object["reason"] ?? ""): \(message)"
+      return "\(reply.status) \(object["reason"] ?? ""): \(message)"
     }
     let kind = object["kind"] as? String ?? ""
     guard kind.hasSuffix("AccessReview") || kind == "SelfSubjectRulesReview",
       var status = object["status"] as? [String: Any]
-    else { return "\(answer.status)" }
+    else { return "\(reply.status)" }
     for rules in ["nonResourceRules", "resourceRules"] { status[rules] = nil }
     let text = try JSONSerialization.data(
       withJSONObject: status, options: [.sortedKeys, .withoutEscapingSlashes])
-    return "\(answer.status) \(String(decoding: text, as: UTF8.self))"
+    return "\(reply.status) \(String(decoding: text, as: UTF8.self))"
   }
 
   /// The recording's names for patch types.
@@ -66,15 +66,15 @@ struct NodeTests {
       let words = entry[0].split(separator: " ", maxSplits: 3)
       let isSetUp = words[0] == "+"
       let patch = Self.patches[String(words[1])]
-      let answer = try await server.ask(
+      let reply = try await server.sendRequest(
         patch == nil ? String(words[1]) : "PATCH", words[2] + (patch?.query ?? ""),
         words.count > 3 ? try await Self.body(words[3], server) : "",
         as: isSetUp || words[0] == "admin" ? nil : String(words[0]),
         type: patch?.type ?? "application/json")
       if isSetUp {
-        #expect(answer.status < 300 || answer.status == 409, "\(entry[0]): \(answer.text)")
+        #expect(reply.status < 300 || reply.status == 409, "\(entry[0]): \(reply.text)")
       } else {
-        let said = try Self.said(answer)
+        let said = try Self.said(reply)
         #expect(said == entry[1], "\(entry[0])\n\(said)")
       }
     }
@@ -92,9 +92,9 @@ struct NodeTests {
       ("namespaces", "shop"), ("namespaces/shop/serviceaccounts", "default"),
       ("namespaces/shop/secrets", "key"),
     ] {
-      let answer = try await server.ask(
+      let reply = try await server.sendRequest(
         "POST", "/api/v1/" + path, #"{"metadata":{"name":"\#(name)"}}"#)
-      #expect(answer.status == 201, "\(answer.text)")
+      #expect(reply.status == 201, "\(reply.text)")
     }
   }
 
@@ -104,14 +104,14 @@ struct NodeTests {
     let pod = #"{"metadata":{"name":"\#(name)"},"spec":{"containers":[\#(source)]}}"#
     let binding = #"{"metadata":{"name":"\#(name)"},"target":{"kind":"Node","name":"n1"}}"#
     for (path, object) in [("", pod), ("/\(name)/binding", binding)] {
-      let answer = try await server.ask("POST", pods + path, object)
-      #expect(answer.status == 201, "\(answer.text)")
+      let reply = try await server.sendRequest("POST", pods + path, object)
+      #expect(reply.status == 201, "\(reply.text)")
     }
   }
 
   private static func remove(_ name: String, on server: TestServer) async throws {
     let path = "\(pods)/\(name)?gracePeriodSeconds=0"
-    #expect(try await server.ask("DELETE", path).status == 200)
+    #expect(try await server.sendRequest("DELETE", path).status == 200)
   }
 
   @Test("follows the pods on their nodes at once, whichever client has written them")
@@ -119,15 +119,15 @@ struct NodeTests {
     let server = try await TestServer()
     let other = try await TestServer(member: server.member)
     try await Self.prepare(server)
-    func ask(_ user: String, _ server: TestServer) async throws -> Int {
-      try await server.ask("GET", Self.secret, as: user).status
+    func sendRequest(_ user: String, _ server: TestServer) async throws -> Int {
+      try await server.sendRequest("GET", Self.secret, as: user).status
     }
     for _ in 0..<20 {
-      #expect(try await ask("n1", server) == 403)
+      #expect(try await sendRequest("n1", server) == 403)
       try await Self.bind("one", on: server)
       // The member's other API instance learns of the pod from the store.
-      for each in [other, server] { #expect(try await ask("n1", each) == 200) }
-      #expect(try await ask("n2", server) == 403)
+      for each in [other, server] { #expect(try await sendRequest("n1", each) == 200) }
+      #expect(try await sendRequest("n2", server) == 403)
       try await Self.remove("one", on: server)
     }
     await other.stop()
@@ -143,7 +143,7 @@ struct NodeTests {
       "/api/v1/namespaces/shop/secrets?watch=1&fieldSelector=metadata.name%3Dkey"
     let watch = try await server.watch(path, as: "n1")
     func change(_ value: String) async throws {
-      _ = try await server.ask(
+      _ = try await server.sendRequest(
         "PATCH", Self.secret, #"{"metadata":{"labels":{"l":"\#(value)"}}}"#,
         type: "application/merge-patch+json")
     }

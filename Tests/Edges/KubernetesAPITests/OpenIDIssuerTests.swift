@@ -100,18 +100,18 @@ struct OpenIDIssuerTests {
     let server = try await TestServer {
       $0.openID = Self.configuration(issuer.name, trust)
     }
-    func ask(_ token: String) async throws -> Answer {
-      try await server.ask("GET", "/api/v1/nodes", with: token)
+    func sendRequest(_ token: String) async throws -> Response {
+      try await server.sendRequest("GET", "/api/v1/nodes", with: token)
     }
     let token = try key.sign(Self.claims(issuer.name))
     for _ in 0..<3 {
-      let answer = try await ask(token)
-      #expect(answer.status == 403 && answer.text.contains(#"User \"id:ann\""#), "\(answer.text)")
+      let reply = try await sendRequest(token)
+      #expect(reply.status == 403 && reply.text.contains(#"User \"id:ann\""#), "\(reply.text)")
     }
-    #expect(try await ask(try key.sign(Self.claims(issuer.name, audience: "b"))).status == 401)
+    #expect(try await sendRequest(try key.sign(Self.claims(issuer.name, audience: "b"))).status == 401)
     let stranger = try TokenKey(privateKey: TokenKey.makePrivateKey())
     for _ in 0..<3 {
-      #expect(try await ask(try stranger.sign(Self.claims(issuer.name))).status == 401)
+      #expect(try await sendRequest(try stranger.sign(Self.claims(issuer.name))).status == 401)
     }
     // The issuer's configuration and keys are fetched at most every ten seconds.
     let times = Int((ContinuousClock.now - begin) / .seconds(10)) + 1
@@ -127,8 +127,8 @@ struct OpenIDIssuerTests {
     let trust = try issuer.trust()
     let server = try await TestServer { $0.openID = Self.configuration(url, trust) }
     let token = try issuer.addKey().sign(Self.claims(url))
-    #expect(try await server.ask("GET", "/api/v1/nodes", with: token).status == 401)
-    #expect(try await server.ask("GET", "/api/v1/nodes").status == 200)
+    #expect(try await server.sendRequest("GET", "/api/v1/nodes", with: token).status == 401)
+    #expect(try await server.sendRequest("GET", "/api/v1/nodes").status == 200)
     try await waitUntil("a notice about the issuer in \(server.notices.all)") {
       server.notices.all.contains { $0.contains("can't be fetched") && $0.contains("refused") }
     }

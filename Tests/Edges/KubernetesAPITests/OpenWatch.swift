@@ -42,9 +42,9 @@ final class OpenWatch: Sendable {
   func resume() { resumption.signal() }
 
   /// Waits for the status line and headers.
-  func head() async throws -> Answer {
+  func head() async throws -> Response {
     try await eventually("the head of a watch response") {
-      try? Answer(state.withLock { $0.received })
+      try? Response(state.withLock { $0.received })
     }
   }
 
@@ -53,7 +53,7 @@ final class OpenWatch: Sendable {
   func text(through marker: String) async throws -> String {
     try await eventually("an event with \(marker)") { () throws -> String? in
       let current = state.withLock { $0 }
-      let body = try Answer(current.received).body
+      let body = try Response(current.received).body
       if let found = body.range(of: Data(marker.utf8)),
         let end = body.range(of: Data([10]), in: found.upperBound..<body.endIndex)
       {
@@ -68,6 +68,6 @@ final class OpenWatch: Sendable {
   /// Waits until the server ends the watch, and returns the whole body.
   func textToEnd() async throws -> String {
     try await waitUntil("the end of a watch") { state.withLock { $0.hasEnded } }
-    return try Answer(state.withLock { $0.received }).text
+    return try Response(state.withLock { $0.received }).text
   }
 }

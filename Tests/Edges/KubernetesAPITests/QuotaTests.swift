@@ -10,9 +10,9 @@ import Testing
 struct QuotaTests {
   private static let path = "/api/v1/namespaces/shop"
 
-  private static func create(_ name: String, on server: TestServer) async throws -> Answer {
+  private static func create(_ name: String, on server: TestServer) async throws -> Response {
     let pod = #"{"metadata":{"name":"\#(name)"},"spec":{"containers":[{"name":"c","image":"i"}]}}"#
-    return try await server.ask("POST", path + "/pods", pod)
+    return try await server.sendRequest("POST", path + "/pods", pod)
   }
 
   /// A server with a namespace that may have five pods.
@@ -20,10 +20,10 @@ struct QuotaTests {
     let server = try await TestServer()
     try await server.startControllers()
     let namespace = #"{"metadata":{"name":"shop"}}"#
-    #expect(try await server.ask("POST", "/api/v1/namespaces", namespace).status == 201)
+    #expect(try await server.sendRequest("POST", "/api/v1/namespaces", namespace).status == 201)
     try await server.wait(for: "/registry/serviceaccounts/shop/default")
     let quota = #"{"metadata":{"name":"q"},"spec":{"hard":{"pods":"5"}}}"#
-    #expect(try await server.ask("POST", path + "/resourcequotas", quota).status == 201)
+    #expect(try await server.sendRequest("POST", path + "/resourcequotas", quota).status == 201)
     return server
   }
 
@@ -45,7 +45,7 @@ struct QuotaTests {
       "\(refusal)")
 
     let first = try #require(names.first)
-    #expect(try await server.ask("DELETE", Self.path + "/pods/\(first)").status == 200)
+    #expect(try await server.sendRequest("DELETE", Self.path + "/pods/\(first)").status == 200)
     try await waitUntil("room in the quota") {
       try await Self.create("next", on: server).status == 201
     }
@@ -54,43 +54,43 @@ struct QuotaTests {
   }
 
   /// Records which requests got a response, and its status.
-  private final class Answers: Sendable {
+  private final class Responses: Sendable {
     private let statuses = Mutex<[String: Int]>([:])
 
     var all: [String: Int] { statuses.withLock { $0 } }
 
-    func note(_ name: String, _ answer: Answer) { statuses.withLock { $0[name] = answer.status } }
+    func note(_ name: String, _ reply: Response) { statuses.withLock { $0[name] = reply.status } }
   }
 
   @Test("admit every request that does not increase usage, however many others are queued")
   func turns() async throws {
     let server = try await Self.server()
     #expect(try await Self.create("p", on: server).status == 201)
-    #expect(try await server.ask("POST", Self.path + "/configmaps", Self.map).status == 201)
+    #expect(try await server.sendRequest("POST", Self.path + "/configmaps", Self.map).status == 201)
     let turns = server.api.context.quotas.locks
     await withCheckedContinuation { continuation in
       if !turns.lock(for: "shop", { continuation.resume() }) { continuation.resume() }
     }
-    let answers = Answers()
+    let responses = Responses()
     try await withThrowingTaskGroup { group in
-      group.addTask { answers.note("new", try await Self.create("new", on: server)) }
+      group.addTask { responses.note("new", try await Self.create("new", on: server)) }
       let changes = [
         ("pods/p", "merge-patch+json", #"{"metadata":{"labels":{"a":"b"}}}"#),
         ("configmaps/m?fieldManager=t&force=true", "apply-patch+yaml", Self.map),
       ]
       for (path, form, body) in changes {
         group.addTask {
-          let answer = try await server.ask(
+          let reply = try await server.sendRequest(
             "PATCH", Self.path + "/" + path, body, headers: "Content-Type: application/\(form)\r\n")
-          answers.note(path, answer)
+          responses.note(path, reply)
         }
       }
-      try await waitUntil("both patches") { answers.all.count >= 2 }
-      #expect(answers.all.count == 2 && answers.all.values.allSatisfy { $0 == 200 })
+      try await waitUntil("both patches") { responses.all.count >= 2 }
+      #expect(responses.all.count == 2 && responses.all.values.allSatisfy { $0 == 200 })
       turns.unlock(for: "shop")
       try await group.waitForAll()
     }
-    #expect(answers.all["new"] == 201)
+    #expect(responses.all["new"] == 201)
     await server.stop()
   }
 
@@ -100,20 +100,20 @@ struct QuotaTests {
     let server = try await Self.server()
     #expect(try await Self.create("p", on: server).status == 201)
     let key = Bytes("/registry/resourcequotas/shop/q".utf8)
-    let answers = Answers()
+    let responses = Responses()
     try await withThrowingTaskGroup { group in
       for _ in 0..<4 {
         group.addTask {
           for _ in 0..<200 {
             let value = try #require(server.value(key))
-            try await server.carryOut(.put(PutOperation(key: key, value: value)))
+            try await server.applyCommand(.put(PutOperation(key: key, value: value)))
           }
         }
       }
-      group.addTask { answers.note("new", try await Self.create("new", on: server)) }
+      group.addTask { responses.note("new", try await Self.create("new", on: server)) }
       try await group.waitForAll()
     }
-    #expect(answers.all == ["new": 201])
+    #expect(responses.all == ["new": 201])
     await server.stop()
   }
 

@@ -57,24 +57,24 @@ struct ReaderSchedulerTests {
     let held = HeldThreads()
     for _ in 0..<3 { #expect(server.member.runLongRead { held.hold() }) }
     try await held.wait(for: 3)
-    let answers = Notices()
+    let responses = Notices()
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<8 {
         group.addTask {
-          let status = try await server.ask("GET", NodeTests.secret, as: "n1").status
-          answers.append("\(status)")
+          let status = try await server.sendRequest("GET", NodeTests.secret, as: "n1").status
+          responses.append("\(status)")
         }
       }
       try await server.waitForConnections(8)
       // Requests that did not wait would complete during this time.
       try await Task.sleep(for: .milliseconds(500))
       // This list is read on a reader thread.
-      #expect(try await server.ask("GET", "/api/v1/namespaces").status == 200)
-      #expect(answers.all == [])
+      #expect(try await server.sendRequest("GET", "/api/v1/namespaces").status == 200)
+      #expect(responses.all == [])
       held.release(3)
       try await group.waitForAll()
     }
-    #expect(answers.all == Array(repeating: "403", count: 8))
+    #expect(responses.all == Array(repeating: "403", count: 8))
     await server.stop()
   }
 
@@ -99,14 +99,14 @@ struct ReaderSchedulerTests {
     try await withThrowingTaskGroup(of: Void.self) { group in
       for (method, path) in requests {
         group.addTask {
-          let status = try await server.ask(method, path).status
+          let status = try await server.sendRequest(method, path).status
           completed.append("\(method) \(path)")
           #expect(status == 200, "\(method) \(path)")
         }
       }
       // A request that did not wait would complete during this time.
       try await Task.sleep(for: .seconds(2))
-      #expect(try await server.ask("GET", Self.maps + "?limit=1").status == 200)
+      #expect(try await server.sendRequest("GET", Self.maps + "?limit=1").status == 200)
       #expect(completed.all == [])
       held.release(3)
       try await group.waitForAll()
@@ -124,7 +124,7 @@ extension TestServer {
         let key = Bytes("\(prefix)\(number)".utf8)
         writes.success.append(.put(PutOperation(key: key, value: Bytes("{}".utf8))))
       }
-      try await carryOut(.transaction(writes))
+      try await applyCommand(.transaction(writes))
     }
   }
 }

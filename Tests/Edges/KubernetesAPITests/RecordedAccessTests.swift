@@ -48,30 +48,30 @@ struct RecordedAccessTests {
     var kinds = ResourceTable.kubernetes
     kinds.define(definition)
     let checks = try await AccessChecks(server, kinds)
-    var questions: [String: [(question: AccessRequest, isAllowed: Bool)]] = [:]
+    var queries: [String: [(query: AccessRequest, isAllowed: Bool)]] = [:]
     for line in lines {
-      questions[line["user"]?.text ?? "", default: []] += Self.questions(in: line)
+      queries[line["user"]?.text ?? "", default: []] += Self.queries(in: line)
     }
-    try await checks.occupy(questions.values.flatMap { $0.map(\.question) })
+    try await checks.occupy(queries.values.flatMap { $0.map(\.query) })
     var counts: [AccessChecks.Method: Int] = [:]
-    for (user, all) in questions.sorted(by: { $0.key < $1.key }) {
-      guard let asker = askers[user] else { continue }
-      let decisions = try await checks.decisions(about: asker, all.map(\.question))
-      for ((question, isAllowed), decision) in zip(all, decisions) {
+    for (user, all) in queries.sorted(by: { $0.key < $1.key }) {
+      guard let requester = askers[user] else { continue }
+      let decisions = try await checks.decisions(about: requester, all.map(\.query))
+      for ((query, isAllowed), decision) in zip(all, decisions) {
         // A request about a namespace is one within it; a review may leave that out.
-        let isOutside = question.resource == "namespaces" && question.namespace.isEmpty
-        for (method, answer) in decision {
+        let isOutside = query.resource == "namespaces" && query.namespace.isEmpty
+        for (method, reply) in decision {
           counts[method, default: 0] += 1
-          if isOutside, !question.name.isEmpty, method == .api || method == .keys { continue }
+          if isOutside, !query.name.isEmpty, method == .api || method == .keys { continue }
           let isGuarded =
-            method == .keys && Self.guarded.contains(question.resource)
-            && ["create", "update"].contains(question.verb)
+            method == .keys && Self.guarded.contains(query.resource)
+            && ["create", "update"].contains(query.verb)
           // The recorded server had no Node authorizer, which gives kubelets more access. `NodeTests` compares them
           // with another recording.
-          let isForNode = method != .keys && answer && user.hasPrefix("system:node:")
+          let isForNode = method != .keys && reply && user.hasPrefix("system:node:")
           #expect(
-            answer == isAllowed || isGuarded && !answer || isForNode,
-            "\(method) \(user): \(question)")
+            reply == isAllowed || isGuarded && !reply || isForNode,
+            "\(method) \(user): \(query)")
         }
       }
     }
@@ -92,19 +92,19 @@ struct RecordedAccessTests {
     }
   }
 
-  private static func questions(
+  private static func queries(
     in line: Value
-  ) -> [(question: AccessRequest, isAllowed: Bool)] {
+  ) -> [(query: AccessRequest, isAllowed: Bool)] {
     func text(_ name: String) -> String { line[name]?.text ?? "" }
     return [("allowed", true), ("denied", false)].flatMap { field, isAllowed in
       (line[field]?.object?.members ?? []).flatMap { $0.value.elements ?? [] }
         .compactMap(\.text).map { verb in
-          var question = AccessRequest(verb: verb)
-          question.path = line["path"]?.text
-          (question.group, question.resource) = (text("group"), text("resource"))
-          (question.subresource, question.name) = (text("subresource"), text("name"))
-          question.namespace = text("namespace")
-          return (question, isAllowed)
+          var query = AccessRequest(verb: verb)
+          query.path = line["path"]?.text
+          (query.group, query.resource) = (text("group"), text("resource"))
+          (query.subresource, query.name) = (text("subresource"), text("name"))
+          query.namespace = text("namespace")
+          return (query, isAllowed)
         }
     }
   }

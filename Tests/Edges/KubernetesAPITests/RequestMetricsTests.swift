@@ -68,8 +68,8 @@ struct RequestMetricsTests {
   func inflight() async throws {
     let server = try await TestServer(metrics: metrics)
     metrics.inflight.begin(method: "GET")
-    #expect(try await server.ask("GET", "/api/v1/namespaces").status == 200)
-    #expect(try await server.ask("POST", "/api/v1/namespaces", "{").status == 400)
+    #expect(try await server.sendRequest("GET", "/api/v1/namespaces").status == 200)
+    #expect(try await server.sendRequest("POST", "/api/v1/namespaces", "{").status == 400)
     await server.stop()
     let text = registry.exposition()
     #expect(text.contains("apiserver_current_inflight_requests{request_kind=\"readOnly\"} 1\n"))

@@ -30,11 +30,11 @@ struct ResourceTableCacheTests {
     try await Safes.install(on: server)
     let safes = try #require(try compiled()[0])
     let definition = Safes.definition(Safes.versions(["old"]), plural: "vaults")
-    #expect(try await server.ask("POST", Safes.crds, definition).status == 201)
+    #expect(try await server.sendRequest("POST", Safes.crds, definition).status == 201)
     let vaults = try #require(try compiled()[1])
 
     let label = #"{"metadata":{"labels":{"a":"b"}}}"#
-    #expect(try await server.ask("PATCH", Safes.crd, label, type: Safes.merge).status == 200)
+    #expect(try await server.sendRequest("PATCH", Safes.crd, label, type: Safes.merge).status == 200)
     #expect(try compiled()[0] === safes && compiled()[1] === vaults)
     try await Safes.change(to: Safes.versions(["new"]), on: server)
     #expect(try compiled()[0] != safes && compiled()[1] === vaults)

@@ -22,7 +22,7 @@ struct ServiceAddressTests {
     let statuses = try await withThrowingTaskGroup(of: Int.self) { group in
       for number in 0..<60 {
         // Two requests use each name, and the second is rejected.
-        group.addTask { try await server.ask("POST", path, Self.service("s\(number / 2)")).status }
+        group.addTask { try await server.sendRequest("POST", path, Self.service("s\(number / 2)")).status }
         if number % 20 == 10 {
           let other =
             #"{"spec":{"clusterIP":"10.96.1.\#(number)","clusterIPs":["10.96.1.\#(number)"]}}"#
@@ -53,8 +53,8 @@ struct ServiceAddressTests {
         for number in 0..<150 {
           group.addTask {
             method == "POST"
-              ? try await server.ask(method, path, Self.service("s\(number)")).status
-              : try await server.ask(method, path + "/s\(number)").status
+              ? try await server.sendRequest(method, path, Self.service("s\(number)")).status
+              : try await server.sendRequest(method, path + "/s\(number)").status
           }
         }
         return try await group.reduce(into: []) { $0.append($1) }
@@ -75,10 +75,10 @@ struct ServiceAddressTests {
     let named =
       #"{"metadata":{"name":"a"},"spec":{"clusterIP":"10.96.0.99","ports":[{"port":80}]}}"#
     for _ in 0..<3 {
-      #expect(try await server.ask("POST", path, named).status == 201)
+      #expect(try await server.sendRequest("POST", path, named).status == 201)
       let second = named.replacing("\"a\"", with: "\"b\"")
-      #expect(try await server.ask("POST", path, second).text.contains("already allocated"))
-      #expect(try await server.ask("DELETE", path + "/a").status == 200)
+      #expect(try await server.sendRequest("POST", path, second).text.contains("already allocated"))
+      #expect(try await server.sendRequest("DELETE", path + "/a").status == 200)
     }
     await server.stop()
   }

@@ -13,7 +13,7 @@ struct SlowRequestLogTests {
     try await server.create("m")
     let path = "/api/v1/namespaces/shop/configmaps"
     _ = try await server.text("GET", path + "?limit=5")
-    _ = try await server.ask("GET", path, as: "ann")
+    _ = try await server.sendRequest("GET", path, as: "ann")
     await server.stop()
     let lines = server.notices.all.filter { $0.contains("configmaps") }
     for (place, start) in [

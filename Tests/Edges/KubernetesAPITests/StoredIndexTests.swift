@@ -124,7 +124,7 @@ struct StoredIndexTests {
     try index.refresh()
     var writes = TransactionOperation()
     writes.success = (0..<10_000).map { .put(PutOperation(key: Bytes("/k/\($0)".utf8), value: [])) }
-    try await server.carryOut(.transaction(writes))
+    try await server.applyCommand(.transaction(writes))
     #expect(index.isUpToDate())
     try await server.put("/registry/configmaps/shop/b", "{}")
     while !watches.publish(through: store.completeRevision) {}
@@ -185,14 +185,14 @@ struct StoredIndexTests {
     try await server.put("/registry/configmaps/shop/a", "{}")
     let index = StoredIndex<SlowIndex>(server.member.store, server.member.watches)
     let errors = Mutex<[APIError?]>([])
-    func ask(_ threads: IndexThreads) {
+    func sendRequest(_ threads: IndexThreads) {
       index.sync(through: .zero, on: threads) { error in
         errors.withLock { $0.append(error) }
       }
     }
-    ask(Self.threads(server, isStopping: true))
+    sendRequest(Self.threads(server, isStopping: true))
     #expect(errors.withLock { $0 } == [.stopping])
-    for _ in 0...KubernetesLimits.waitingObjectReads { ask(Self.threads(server)) }
+    for _ in 0...KubernetesLimits.waitingObjectReads { sendRequest(Self.threads(server)) }
     #expect(errors.withLock { $0 } == [.stopping, .tooManyRequests])
     let isFree = Atomic<Bool>(false)
     #expect(server.api.context.readers.run { isFree.store(true, ordering: .relaxed) })
@@ -202,7 +202,7 @@ struct StoredIndexTests {
     let count = KubernetesLimits.waitingObjectReads + 2
     try await waitUntil("the completions") { errors.withLock { $0.count } == count }
     #expect(errors.withLock { $0.dropFirst(2).allSatisfy { $0 == nil } })
-    ask(Self.threads(server))
+    sendRequest(Self.threads(server))
     #expect(errors.withLock { $0.count } == count + 1)
     await server.stop()
   }

@@ -18,8 +18,8 @@ struct StoredValueTests {
   private static func server(metrics: RequestMetrics = RequestMetrics()) async throws -> TestServer
   {
     let server = try await TestServer(metrics: metrics)
-    _ = try await server.ask("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
-    try #require(try await server.ask("POST", Safes.crds, Safes.definition(open)).status == 201)
+    _ = try await server.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+    try #require(try await server.sendRequest("POST", Safes.crds, Safes.definition(open)).status == 201)
     return server
   }
 
@@ -39,7 +39,7 @@ struct StoredValueTests {
   ) async throws {
     let value =
       Bytes("k8s\0".utf8) + field(1, field(1, apiVersion) + field(2, kind)) + field(2, message)
-    try await server.carryOut(.put(PutOperation(key: Bytes(key.utf8), value: value)))
+    try await server.applyCommand(.put(PutOperation(key: Bytes(key.utf8), value: value)))
   }
 
   @Test("an object at any depth is either rejected, or can be read, replaced and deleted")
@@ -49,7 +49,7 @@ struct StoredValueTests {
     for levels in [97, 99] + Array(121...129) {
       let spec =
         String(repeating: #"{"n":"#, count: levels) + "1" + String(repeating: "}", count: levels)
-      let created = try await server.ask("POST", Safes.path, Safes.object("s", spec: spec))
+      let created = try await server.sendRequest("POST", Safes.path, Safes.object("s", spec: spec))
       guard created.status == 201 else {
         #expect([400, 413].contains(created.status), "\(levels): \(created.text)")
         continue
@@ -58,12 +58,12 @@ struct StoredValueTests {
       let table = "application/json;as=Table;v=v1;g=meta.k8s.io"
       let object = Safes.path + "/s"
       let statuses = [
-        try await server.ask("GET", Safes.path, accept: table),
-        try await server.ask("GET", Safes.path, accept: "application/yaml"),
-        try await server.ask("PUT", object, created.text),
-        try await server.ask(
+        try await server.sendRequest("GET", Safes.path, accept: table),
+        try await server.sendRequest("GET", Safes.path, accept: "application/yaml"),
+        try await server.sendRequest("PUT", object, created.text),
+        try await server.sendRequest(
           "PATCH", object, #"{"metadata":{"labels":{"a":"b"}}}"#, type: Safes.merge),
-        try await server.ask("DELETE", object),
+        try await server.sendRequest("DELETE", object),
       ].map(\.status)
       #expect(statuses == [200, 200, 200, 200, 200], "\(levels)")
     }
@@ -79,12 +79,12 @@ struct StoredValueTests {
     let versions =
       #"[{"name":"v1","served":true,"storage":true,"schema":{"openAPIV3Schema":"#
       + #"{"type":"object","properties":{"spec":\#(schema)}}}}]"#
-    #expect(try await server.ask("POST", Safes.crds, Safes.definition(versions)).status == 201)
+    #expect(try await server.sendRequest("POST", Safes.crds, Safes.definition(versions)).status == 201)
     for (path, accept) in [
       (Safes.crds, "application/yaml"), (Safes.crds, "application/vnd.kubernetes.protobuf"),
       ("/openapi/v3/apis/example.org/v1", "*/*"), ("/openapi/v2", "*/*"),
       ("/openapi/v2", "application/com.github.proto-openapi.spec.v2@v1.0+protobuf"),
-    ] { #expect(try await server.ask("GET", path, accept: accept).status == 200, "\(path)") }
+    ] { #expect(try await server.sendRequest("GET", path, accept: accept).status == 200, "\(path)") }
     await server.stop()
   }
 
@@ -101,10 +101,10 @@ struct StoredValueTests {
       #"[{"name":"v1","served":true,"storage":true,"schema":{"openAPIV3Schema":"#
       + #"{"type":"object","properties":{"a":\#(schema)}}}}]"#
     try await server.put(Safes.key, Safes.definition(versions))
-    let read = try await server.ask("GET", Safes.path + "/s")
+    let read = try await server.sendRequest("GET", Safes.path + "/s")
     #expect(read.status == 200 && (16_000_000..<18_000_000).contains(read.body.count))
-    #expect(try await server.ask("POST", Safes.path, Safes.object("t", spec: "{}")).status == 413)
-    #expect(try await server.ask("DELETE", Safes.path + "/s").status == 200)
+    #expect(try await server.sendRequest("POST", Safes.path, Safes.object("t", spec: "{}")).status == 413)
+    #expect(try await server.sendRequest("DELETE", Safes.path + "/s").status == 200)
     await server.stop()
   }
 
@@ -113,7 +113,7 @@ struct StoredValueTests {
     let server = try await Self.server()
     try await server.put("/registry/example.org/safes/s", Safes.object("s", spec: #"{"a":1e999}"#))
     for name in ["", "/s"] {
-      let response = try await server.ask("GET", Safes.path + name, accept: "application/yaml")
+      let response = try await server.sendRequest("GET", Safes.path + name, accept: "application/yaml")
       #expect(
         response.text.contains("1e999") || response.text.contains("StorageReadError"),
         "\(response.text)")
@@ -128,7 +128,7 @@ struct StoredValueTests {
     let (key, list) = ("/registry/configmaps/shop/bad", "/api/v1/namespaces/shop/configmaps")
     try await server.put(key, "k8s\0damaged")
     for (method, path) in [("GET", list), ("GET", list + "/bad"), ("DELETE", list + "/bad")] {
-      let response = try await server.ask(method, path)
+      let response = try await server.sendRequest(method, path)
       #expect(response.status == 500 && response.text.contains(key), "\(response.text)")
     }
     try await server.notices.wait(for: key)
@@ -140,25 +140,25 @@ struct StoredValueTests {
 
     let option = "?ignoreStoreReadErrorWithClusterBreakingPotential=true"
     let roles = "/apis/rbac.authorization.k8s.io/v1/cluster"
-    _ = try await server.ask(
+    _ = try await server.sendRequest(
       "POST", roles + "roles",
       #"{"metadata":{"name":"d"},"rules":[{"apiGroups":[""],"resources":["*"],"verbs":["delete"]}]}"#
     )
-    _ = try await server.ask(
+    _ = try await server.sendRequest(
       "POST", roles + "rolebindings",
       #"{"metadata":{"name":"d"},"roleRef":{"kind":"ClusterRole","name":"d"},"subjects":[{"kind":"User","name":"ann"}]}"#
     )
-    let denied = try await server.ask("DELETE", list + "/bad" + option, as: "ann")
+    let denied = try await server.sendRequest("DELETE", list + "/bad" + option, as: "ann")
     #expect(denied.status == 403 && denied.text.contains("unsafe-delete-ignore-read-errors"))
-    #expect(try await server.ask("DELETE", list + "/bad" + option + "&dryRun=All").status == 422)
-    #expect(try await server.ask("DELETE", list + option).status == 422)
+    #expect(try await server.sendRequest("DELETE", list + "/bad" + option + "&dryRun=All").status == 422)
+    #expect(try await server.sendRequest("DELETE", list + option).status == 422)
     #expect(server.has(key))
-    #expect(try await server.ask("DELETE", list + "/bad" + option).status == 200)
+    #expect(try await server.sendRequest("DELETE", list + "/bad" + option).status == 200)
     #expect(!server.has(key))
 
     // The option does not bypass the finalizers of an object that can be decoded.
-    _ = try await server.ask("POST", list, #"{"metadata":{"name":"held","finalizers":["a.b/c"]}}"#)
-    #expect(try await server.ask("DELETE", list + "/held" + option).status == 200)
+    _ = try await server.sendRequest("POST", list, #"{"metadata":{"name":"held","finalizers":["a.b/c"]}}"#)
+    #expect(try await server.sendRequest("DELETE", list + "/held" + option).status == 200)
     #expect(server.has("/registry/configmaps/shop/held"))
     await server.stop()
   }
@@ -174,11 +174,11 @@ struct StoredValueTests {
     let (key, path) = ("/registry/configmaps/shop/m", "/api/v1/namespaces/shop/configmaps/m")
     let metadata = Self.field(1, "m") + Self.field(3, "shop") + Self.field(14, "a.b/c")
     try await Self.put(key, "v1", "ConfigMap", Self.field(1, metadata) + unknown, on: server)
-    let patched = try await server.ask("PATCH", path, #"{"data":{"a":"b"}}"#, type: Safes.merge)
+    let patched = try await server.sendRequest("PATCH", path, #"{"data":{"a":"b"}}"#, type: Safes.merge)
     #expect(patched.status == (isUnset ? 200 : 500), "\(patched.text)")
-    #expect(try await server.ask("DELETE", path).status == 200)
+    #expect(try await server.sendRequest("DELETE", path).status == 200)
     let release = #"{"metadata":{"finalizers":null}}"#
-    #expect(try await server.ask("PATCH", path, release, type: Safes.merge).status == 200)
+    #expect(try await server.sendRequest("PATCH", path, release, type: Safes.merge).status == 200)
     #expect(!server.has(key))
     await server.stop()
   }
@@ -200,18 +200,18 @@ struct StoredValueTests {
       let body =
         "k8s\0".utf8 + kind
         + Self.field(2, metadata + Self.field(2, Self.field(1, data)) + [0x18, 1])
-      _ = try await server.ask(
+      _ = try await server.sendRequest(
         "POST", path, String(decoding: body, as: UTF8.self),
         type: "application/vnd.kubernetes.protobuf")
     } else {
-      _ = try await server.ask(
+      _ = try await server.sendRequest(
         "POST", path,
         #"{"metadata":{"name":"r","finalizers":["a.b/c"]},"data": \#(data),"revision":1}"#)
     }
     #expect(isKept())
-    let patched = try await server.ask("PATCH", path + "/r", #"{"revision":2}"#, type: Safes.merge)
+    let patched = try await server.sendRequest("PATCH", path + "/r", #"{"revision":2}"#, type: Safes.merge)
     #expect(patched.status == 200 && isKept(), "\(patched.text)")
-    #expect(try await server.ask("DELETE", path + "/r").status == 200)
+    #expect(try await server.sendRequest("DELETE", path + "/r").status == 200)
     #expect(isKept())
     await server.stop()
   }
@@ -227,7 +227,7 @@ struct StoredValueTests {
       (#""providerID":"a""#, 200), (#""providerID":"b""#, 422), (#""providerID":null"#, 422),
       (#""podCIDRs":["10.0.0.0/24"]"#, 200), (#""podCIDRs":["10.0.1.0/24"]"#, 422),
     ] {
-      let patched = try await server.ask(
+      let patched = try await server.sendRequest(
         "PATCH", "/api/v1/nodes/n", #"{"spec":{\#(spec)}}"#, type: Safes.merge)
       #expect(patched.status == status, "\(spec): \(patched.text)")
     }
@@ -235,7 +235,7 @@ struct StoredValueTests {
       #"{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"shop"},"#
       + #""spec":{"containers":[{"name":"c","image":"i"}]},"status":{"qosClass":"BestEffort"}}"#
     try await server.put("/registry/pods/shop/p", pod)
-    let patched = try await server.ask(
+    let patched = try await server.sendRequest(
       "PATCH", "/api/v1/namespaces/shop/pods/p/status", #"{"status":{"qosClass":null}}"#,
       type: Safes.merge)
     #expect(patched.text.contains(#""qosClass":"BestEffort""#), "\(patched.text)")

@@ -13,7 +13,7 @@ import TestSupport
 @testable import KubernetesAPI
 
 /// An HTTP response.
-struct Answer {
+struct Response {
   /// The status line and the header fields.
   let head: String
   let body: Data
@@ -195,11 +195,11 @@ final class TestServer: Sendable {
   /// - Parameter user: the requesting user; nil for the administrator.
   /// - Parameter token: the bearer token of another user.
   /// - Parameter type: the content type of the body.
-  func ask(
+  func sendRequest(
     _ method: String = "GET", _ path: String, _ body: String = "", accept: String = "*/*",
     isAnonymous: Bool = false, as user: String? = nil, with token: String? = nil,
     headers: String = "", type: String = "application/json"
-  ) async throws -> Answer {
+  ) async throws -> Response {
     let token = token ?? user.map { "\($0)-token" } ?? Self.token
     let proof = isAnonymous ? "" : "Authorization: Bearer \(token)\r\n"
     let request =
@@ -211,7 +211,7 @@ final class TestServer: Sendable {
       Thread.detachNewThread { [port] in
         continuation.resume(
           with: Result {
-            try Answer(Self.exchange(Data(request.utf8), port: port))
+            try Response(Self.exchange(Data(request.utf8), port: port))
           })
       }
     }
@@ -221,7 +221,7 @@ final class TestServer: Sendable {
   func text(
     _ method: String = "GET", _ path: String, _ body: String = "", as user: String? = nil
   ) async throws -> String {
-    try await ask(method, path, body, as: user).text
+    try await sendRequest(method, path, body, as: user).text
   }
 
   /// Creates a role that allows everything, and binds it to a subject whose `kind` is "User" or "Group".
@@ -238,16 +238,16 @@ final class TestServer: Sendable {
 
   /// Writes a record as etcd's clients do.
   func put(_ key: String, _ value: String) async throws {
-    try await carryOut(.put(PutOperation(key: Bytes(key.utf8), value: Bytes(value.utf8))))
+    try await applyCommand(.put(PutOperation(key: Bytes(key.utf8), value: Bytes(value.utf8))))
   }
 
   /// Deletes records in one transaction, as etcd's clients do.
   func delete(prefix: String) async throws {
-    try await carryOut(.deleteRange(DeleteRangeOperation(.prefix(Bytes(prefix.utf8)))))
+    try await applyCommand(.deleteRange(DeleteRangeOperation(.prefix(Bytes(prefix.utf8)))))
   }
 
   /// Applies a command to the store as its members do.
-  func carryOut(_ command: StoreCommand) async throws {
+  func applyCommand(_ command: StoreCommand) async throws {
     let result = await withCheckedContinuation { continuation in
       member.propose(.store(command)) { result, _ in continuation.resume(returning: result) }
     }
@@ -259,9 +259,9 @@ final class TestServer: Sendable {
   func create(_ name: String, label: String = "a", data: String = "") async throws -> Int {
     let object =
       #"{"metadata":{"name":"\#(name)","labels":{"l":"\#(label)"}},"data":{"k":"\#(data)"}}"#
-    let answer = try await text("POST", "/api/v1/namespaces/shop/configmaps", object)
-    guard let revision = answer.firstMatch(of: /"resourceVersion":"([0-9]+)"/) else {
-      throw HarnessError(answer)
+    let reply = try await text("POST", "/api/v1/namespaces/shop/configmaps", object)
+    guard let revision = reply.firstMatch(of: /"resourceVersion":"([0-9]+)"/) else {
+      throw HarnessError(reply)
     }
     return Int(revision.1) ?? 0
   }

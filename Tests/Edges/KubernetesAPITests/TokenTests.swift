@@ -25,28 +25,28 @@ struct TokenTests {
   }
 
   private static func make(_ account: String, on server: TestServer) async throws {
-    let answer = try await server.ask("POST", accounts, #"{"metadata":{"name":"\#(account)"}}"#)
-    #expect(answer.status == 201, "\(answer.text)")
+    let reply = try await server.sendRequest("POST", accounts, #"{"metadata":{"name":"\#(account)"}}"#)
+    #expect(reply.status == 201, "\(reply.text)")
   }
 
   /// Gets a token.
   private static func token(_ server: TestServer, _ spec: String = "{}") async throws -> String {
-    let answer = try await server.ask("POST", accounts + "/robot/token", #"{"spec":\#(spec)}"#)
-    #expect(answer.status == 201, "\(answer.text)")
-    return try json(answer).text("status", "token")
+    let reply = try await server.sendRequest("POST", accounts + "/robot/token", #"{"spec":\#(spec)}"#)
+    #expect(reply.status == 201, "\(reply.text)")
+    return try json(reply).text("status", "token")
   }
 
-  private static func json(_ answer: Answer) throws -> Value {
-    try Value(json: Bytes(answer.body))
+  private static func json(_ reply: Response) throws -> Value {
+    try Value(json: Bytes(reply.body))
   }
 
   /// Returns the user that a token authenticates as; nil if it is not authenticated.
   private static func name(_ server: TestServer, with token: String) async throws -> String? {
     // The error message names the user.
-    let answer = try await server.ask("GET", "/api/v1/namespaces/shop/secrets", with: token)
-    if answer.status == 401 { return nil }
-    #expect(answer.status == 403, "\(answer.text)")
-    return try json(answer).text("message").split(separator: "\"").dropFirst().first.map(
+    let reply = try await server.sendRequest("GET", "/api/v1/namespaces/shop/secrets", with: token)
+    if reply.status == 401 { return nil }
+    #expect(reply.status == 403, "\(reply.text)")
+    return try json(reply).text("message").split(separator: "\"").dropFirst().first.map(
       String.init)
   }
 
@@ -55,10 +55,10 @@ struct TokenTests {
     _ server: TestServer, _ token: String, for audience: String? = nil
   ) async throws -> Value {
     let audiences = audience.map { #","audiences":["\#($0)"]"# } ?? ""
-    let answer = try await server.ask(
+    let reply = try await server.sendRequest(
       "POST", "/apis/authentication.k8s.io/v1/tokenreviews",
       #"{"spec":{"token":"\#(token)"\#(audiences)}}"#)
-    return try #require(json(answer)["status"])
+    return try #require(json(reply)["status"])
   }
 
   private static let robot = "system:serviceaccount:shop:robot"
@@ -83,7 +83,7 @@ struct TokenTests {
     let meant = try await Self.review(server, other, for: "vault")
     #expect(meant["authenticated"] == true && meant["audiences"] == .array(["vault"]))
 
-    _ = try await server.ask("DELETE", Self.accounts + "/robot")
+    _ = try await server.sendRequest("DELETE", Self.accounts + "/robot")
     #expect(try await Self.name(server, with: token) == nil)
     try await Self.make("robot", on: server)
     #expect(try await Self.name(server, with: token) == nil)
@@ -129,7 +129,7 @@ struct TokenTests {
         "POST", "/api/v1/namespaces", #"{"metadata":{"name":"kube-system"}}"#)
       let token = "abcdef.0123456789abcdef"
       #expect(try await Self.name(server, with: token) == nil)
-      let secret = try await server.ask(
+      let secret = try await server.sendRequest(
         "POST", "/api/v1/namespaces/kube-system/secrets",
         #"{"metadata":{"name":"bootstrap-token-abcdef"},"type":"bootstrap.kubernetes.io/token","#
           + #""stringData":{"token-id":"abcdef","token-secret":"0123456789abcdef","#
@@ -158,11 +158,11 @@ struct TokenTests {
           + #""subjects":[{"kind":"ServiceAccount","namespace":"shop","name":"robot"}]}"#
       ),
     ] {
-      let answer = try await server.ask("POST", "/apis/\(group)/v1/\(plural)", object)
-      #expect(answer.status == 201, "\(answer.text)")
+      let reply = try await server.sendRequest("POST", "/apis/\(group)/v1/\(plural)", object)
+      #expect(reply.status == 201, "\(reply.text)")
     }
     let watch = try await server.watch("/api/v1/configmaps?watch=1", with: token)
-    _ = try await server.ask("DELETE", Self.accounts + "/robot")
+    _ = try await server.sendRequest("DELETE", Self.accounts + "/robot")
     // The server does this every minute.
     server.api.endRevokedWatches()
     let told = try await watch.textToEnd()
@@ -201,11 +201,11 @@ struct TokenTests {
   private static func makeSecret(
     _ name: String, for account: String, on server: TestServer
   ) async throws {
-    let answer = try await server.ask(
+    let reply = try await server.sendRequest(
       "POST", secrets,
       #"{"metadata":{"name":"\#(name)","annotations":{"kubernetes.io/service-account.name":"\#(account)"}},"#
         + #""type":"kubernetes.io/service-account-token"}"#)
-    #expect(answer.status == 201, "\(answer.text)")
+    #expect(reply.status == 201, "\(reply.text)")
   }
 
   private static let secrets = "/api/v1/namespaces/shop/secrets"
@@ -213,7 +213,7 @@ struct TokenTests {
   /// Waits for the token in a Secret, and returns it.
   private static func storedToken(_ name: String, on server: TestServer) async throws -> String {
     try await eventually("a token in \(name)") { () async throws -> String? in
-      let secret = try json(try await server.ask("GET", secrets + "/" + name))
+      let secret = try json(try await server.sendRequest("GET", secrets + "/" + name))
       guard let token = Base64.decoded(secret.text("data", "token")), !token.isEmpty else {
         return nil
       }
@@ -236,13 +236,13 @@ struct TokenTests {
     #expect(try await Self.name(server, with: token) == Self.robot)
     #expect(try await Self.review(server, token, for: "vault")["authenticated"] != true)
 
-    _ = try await server.ask("DELETE", Self.secrets + "/s")
+    _ = try await server.sendRequest("DELETE", Self.secrets + "/s")
     #expect(try await Self.name(server, with: token) == nil)
     try await Self.makeSecret("s", for: "robot", on: server)
     let other = try await Self.storedToken("s", on: server)
     #expect(try await Self.name(server, with: other) == Self.robot)
 
-    _ = try await server.ask("DELETE", Self.accounts + "/robot")
+    _ = try await server.sendRequest("DELETE", Self.accounts + "/robot")
     #expect(try await Self.name(server, with: other) == nil)
     try await Self.waitUntilGone("s", on: server)
     // A service account that is created later gets no token from this Secret.
@@ -258,16 +258,16 @@ struct TokenTests {
     let token = try await Self.token(server)
     let documents = IssuerDocument.allCases.map(\.rawValue)
     for path in documents {
-      #expect(try await server.ask("GET", path, as: "ann").status == 403)
-      #expect(try await server.ask("GET", path, isAnonymous: true).status == 403)
+      #expect(try await server.sendRequest("GET", path, as: "ann").status == 403)
+      #expect(try await server.sendRequest("GET", path, isAnonymous: true).status == 403)
     }
-    let configuration = try Self.json(try await server.ask("GET", documents[0], with: token))
+    let configuration = try Self.json(try await server.sendRequest("GET", documents[0], with: token))
     #expect(configuration.text("issuer") == "https://kubernetes.default.svc")
     #expect(configuration.text("jwks_uri") == "https://127.0.0.1:6443/openid/v1/jwks")
-    let answer = try await server.ask("GET", documents[1], with: token)
-    #expect(answer.head.contains("application/jwk-set+json"))
+    let reply = try await server.sendRequest("GET", documents[1], with: token)
+    #expect(reply.head.contains("application/jwk-set+json"))
     var members: [String: String] = [:]
-    for member in try Self.json(answer).list("keys").first?.object?.members ?? [] {
+    for member in try Self.json(reply).list("keys").first?.object?.members ?? [] {
       members[member.name] = member.value.text
     }
     let method = try #require(SigningMethod("RS256"))
@@ -280,10 +280,10 @@ struct TokenTests {
       #"{"metadata":{"name":"all"},"roleRef":{"apiGroup":"\#(group)","kind":"ClusterRole","#
         + #""name":"system:service-account-issuer-discovery"},"#
         + #""subjects":[{"apiGroup":"\#(group)","kind":"Group","name":"system:unauthenticated"}]}"#)
-    #expect(try await server.ask("GET", documents[1], isAnonymous: true).status == 200)
+    #expect(try await server.sendRequest("GET", documents[1], isAnonymous: true).status == 200)
     let other = "Impersonate-User: ann\r\n"
     #expect(
-      try await server.ask("GET", documents[1], isAnonymous: true, headers: other).status == 403)
+      try await server.sendRequest("GET", documents[1], isAnonymous: true, headers: other).status == 403)
     await server.stop()
   }
 }

@@ -16,12 +16,12 @@ struct WarningTests {
     let binding =
       #"{"metadata":{"name":"b"},"spec":{"policyName":"p","validationActions":["Warn"]}}"#
     let path = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolic"
-    #expect(try await server.ask("POST", path + "ies", policy).head.contains(" 201 "))
-    #expect(try await server.ask("POST", path + "ybindings", binding).head.contains(" 201 "))
-    let answer = try await server.ask("POST", "/api/v1/namespaces", #"{"metadata":{"name":"n"}}"#)
-    #expect(answer.head.contains(" 201 "))
-    #expect(answer.head.contains("warning: 299 - "))
-    #expect(answer.head.utf8.count < 8_192)
+    #expect(try await server.sendRequest("POST", path + "ies", policy).head.contains(" 201 "))
+    #expect(try await server.sendRequest("POST", path + "ybindings", binding).head.contains(" 201 "))
+    let reply = try await server.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"n"}}"#)
+    #expect(reply.head.contains(" 201 "))
+    #expect(reply.head.contains("warning: 299 - "))
+    #expect(reply.head.utf8.count < 8_192)
     await server.stop()
   }
 }

@@ -34,8 +34,8 @@ struct WatchTests {
     let server = try await Self.start()
     for revision in [Int.max, Int.max - 1] {
       let watch = "\(Self.path)?watch=1&timeoutSeconds=1&resourceVersion=\(revision)"
-      let answer = try await server.ask("GET", watch)
-      #expect(answer.head.hasPrefix("HTTP/1.1 200 ") && answer.body.isEmpty)
+      let reply = try await server.sendRequest("GET", watch)
+      #expect(reply.head.hasPrefix("HTTP/1.1 200 ") && reply.body.isEmpty)
     }
     await server.stop()
   }
@@ -44,8 +44,8 @@ struct WatchTests {
   func stopping() async throws {
     let server = try await Self.start()
     server.api.endWatches()
-    let answer = try await server.ask("GET", Self.path + "?watch=1&resourceVersion=1")
-    #expect(answer.status == 503 && answer.head.lowercased().contains("\r\nretry-after: 1\r\n"))
+    let reply = try await server.sendRequest("GET", Self.path + "?watch=1&resourceVersion=1")
+    #expect(reply.status == 503 && reply.head.lowercased().contains("\r\nretry-after: 1\r\n"))
     await server.stop()
   }
 
@@ -128,10 +128,10 @@ struct WatchTests {
     server.api.endRevokedWatches()
     for watch in [timed, revoked] {
       watch.resume()
-      let answer = try await watch.textToEnd()
-      let told = answer.components(separatedBy: #""type":"DELETED""#).count - 1
+      let reply = try await watch.textToEnd()
+      let told = reply.components(separatedBy: #""type":"DELETED""#).count - 1
       #expect(told > 0 && told < count)
-      #expect(answer.contains(#""type":"ERROR""#) && answer.contains(#""code":410"#))
+      #expect(reply.contains(#""type":"ERROR""#) && reply.contains(#""code":410"#))
     }
     await server.stop()
   }

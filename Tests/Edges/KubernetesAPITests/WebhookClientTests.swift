@@ -26,8 +26,8 @@ struct WebhookClientTests {
           "resources": ["namespaces"]}]}]}
       """
     let path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
-    let answer = try await server.ask("POST", path, configuration)
-    try #require(answer.head.contains(" 201 "), "\(answer.text)")
+    let reply = try await server.sendRequest("POST", path, configuration)
+    try #require(reply.head.contains(" 201 "), "\(reply.text)")
     let type = ResourceType.builtIn("validatingwebhookconfigurations")
     let found = try server.member.store.range(RangeOperation(.prefix(type.prefix())))
     var write = try WriteRequest(
@@ -49,10 +49,10 @@ struct WebhookClientTests {
           "schema": {"openAPIV3Schema": {"type": "object"}}}]}}
       """
     let definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
-    #expect(try await server.ask("POST", definitions, definition).head.contains(" 201 "))
+    #expect(try await server.sendRequest("POST", definitions, definition).head.contains(" 201 "))
     let gadgets = "/apis/shop.example/v1/gadgets"
     #expect(
-      try await server.ask("POST", gadgets, #"{"metadata": {"name": "g"}}"#).head.contains(" 201 "))
+      try await server.sendRequest("POST", gadgets, #"{"metadata": {"name": "g"}}"#).head.contains(" 201 "))
     let configuration = """
       {"metadata": {"name": "w"}, "webhooks": [{"name": "a.shop.example", "sideEffects": "None",
         "admissionReviewVersions": ["v1"],
@@ -61,10 +61,10 @@ struct WebhookClientTests {
           "resources": ["*"]}]}]}
       """
     let path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
-    #expect(try await server.ask("POST", path, configuration).head.contains(" 201 "))
+    #expect(try await server.sendRequest("POST", path, configuration).head.contains(" 201 "))
     // A client's deletion does need the webhook to respond.
-    #expect(try await server.ask("DELETE", gadgets + "/g").head.contains(" 500 "))
-    _ = try await server.ask("DELETE", definitions + "/gadgets.shop.example")
+    #expect(try await server.sendRequest("DELETE", gadgets + "/g").head.contains(" 500 "))
+    _ = try await server.sendRequest("DELETE", definitions + "/gadgets.shop.example")
     let key = "/registry/shop.example/gadgets/g"
     try await waitUntil("the deletion of \(key)") { !server.has(key) }
     await server.stop()

@@ -6,7 +6,7 @@ struct WriteRetryTests {
 
   private static func server() async throws -> TestServer {
     let server = try await TestServer()
-    _ = try await server.ask("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+    _ = try await server.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
     return server
   }
 
@@ -14,7 +14,7 @@ struct WriteRetryTests {
   func contention() async throws {
     let cluster = try await LaggingCluster()
     let server = try await TestServer(member: cluster.follower)
-    _ = try await server.ask("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+    _ = try await server.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
     try await server.create("shared")
     // All patches wait for the read barrier, and then start from the same revision.
     cluster.hold(true)
@@ -24,7 +24,7 @@ struct WriteRetryTests {
       for number in 0..<120 {
         group.addTask {
           let patch = #"{"data":{"key\#(number)":"patched"}}"#
-          return try await server.ask("PATCH", Self.maps + "/shared", patch, type: Safes.merge)
+          return try await server.sendRequest("PATCH", Self.maps + "/shared", patch, type: Safes.merge)
             .status
         }
       }
@@ -54,11 +54,11 @@ struct WriteRetryTests {
       ("PATCH", "patched", Safes.merge),
     ] {
       let path = Self.maps + (method == "POST" ? "" : "/" + name)
-      let response = try await server.ask(method, path, object(name), type: type)
+      let response = try await server.sendRequest(method, path, object(name), type: type)
       #expect(response.status < 300, "\(response.text.prefix(300))")
       #expect(!response.text.contains("managedFields") && response.text.contains(long + "4999"))
     }
-    let applied = try await server.ask(
+    let applied = try await server.sendRequest(
       "PATCH", Self.maps + "/applied?fieldManager=m", object("applied"),
       type: "application/apply-patch+yaml")
     #expect(applied.status == 413)

@@ -234,8 +234,8 @@ struct CodecTests {
       #expect(try SnapshotRequest.decode(request.encoded()) == request)
     }
     #expect(throws: DecodingError.self) { try SnapshotRequest.decode([1, 1, 9, 4, 2, 2, 7, 7, 0]) }
-    for answer in [SnapshotResponse.expects(7), .complete, .refused(.removed)] {
-      #expect(try SnapshotResponse.decode(answer.encoded()) == answer)
+    for response in [SnapshotResponse.expects(7), .complete, .refused(.removed)] {
+      #expect(try SnapshotResponse.decode(response.encoded()) == response)
     }
   }
 

@@ -125,7 +125,7 @@ struct PeerTransportTests {
         }
         first.transport.update([second.description()])
         first.transport.send([first.message(to: second.id, term: term)])
-        return await first.ask(second.id, .propose, [1])
+        return await first.sendRequest(second.id, .propose, [1])
       }
       #expect(await send(term: 1, timeline: nil) == .success([1]))
       #expect(await send(term: 2, timeline: 5) == .success([1]))
@@ -160,25 +160,25 @@ struct PeerTransportTests {
         for number in 0..<200 {
           group.addTask {
             let payload = Bytes(repeating: UInt8(number), count: number * 300) + [1]
-            let answer = await first.ask(second.id, .propose, payload)
-            #expect(answer == .success(payload.reversed()))
+            let reply = await first.sendRequest(second.id, .propose, payload)
+            #expect(reply == .success(payload.reversed()))
           }
         }
       }
       #expect(
-        await first.ask(second.id, .hash, [])
+        await first.sendRequest(second.id, .hash, [])
           == .failure(.refused(PeerRefusal(.unknownMethod, "the method is not known"))))
-      #expect(await first.ask(MemberID(77), .propose, []) == .failure(.unreachable))
+      #expect(await first.sendRequest(MemberID(77), .propose, []) == .failure(.unreachable))
       #expect(
-        await first.ask(second.id, .leases, [], timeout: .milliseconds(80)) == .failure(.timeout))
+        await first.sendRequest(second.id, .leases, [], timeout: .milliseconds(80)) == .failure(.timeout))
     }
   }
 
   @Test("a broken connection is re-established, and the lost messages are reported")
   func reconnection() async throws {
     try await pair { first, second in
-      #expect(await first.ask(second.id, .propose, [1]) == .success([1]))
-      await second.goDeaf()
+      #expect(await first.sendRequest(second.id, .propose, [1]) == .success([1]))
+      await second.stopReading()
       try await waitUntil("a report") {
         first.transport.send([first.message(to: second.id, term: 1)])
         return first.peerHandler.state.withLock { $0.unreachable.contains(second.id) }
@@ -186,11 +186,11 @@ struct PeerTransportTests {
       try await waitUntil("a refusal to try") { first.transport.peers.first?.isConnected == false }
       // The two connections fail one after the other. A call on the one that is still open is lost.
       try await waitUntil("calls to be refused") {
-        await first.ask(second.id, .propose, [1]) == .failure(.unreachable)
+        await first.sendRequest(second.id, .propose, [1]) == .failure(.unreachable)
       }
       try await second.listen()
       try await waitUntil("a connection") { first.transport.peers.first?.isConnected == true }
-      #expect(await first.ask(second.id, .propose, [2]) == .success([2]))
+      #expect(await first.sendRequest(second.id, .propose, [2]) == .success([2]))
       let status = try #require(first.transport.peers.first)
       #expect(status.version == Version.keelson)
       #expect(status.protocolNumber == PeerProtocol.supported.upperBound)
@@ -220,8 +220,8 @@ struct PeerTransportTests {
       cluster: ClusterID(7), from: MemberID(2), to: MemberID(1), protocols: PeerProtocol.supported,
       version: "")
     for _ in 0..<400 {
-      let answer = try await connection.unary(PeerPath.hello, message: hello.encoded())
-      guard case .success = try PeerWelcome.decode(answer) else {
+      let reply = try await connection.unary(PeerPath.hello, message: hello.encoded())
+      guard case .success = try PeerWelcome.decode(reply) else {
         Issue.record("the greeting is refused")
         break
       }
@@ -255,8 +255,8 @@ struct PeerTransportTests {
           to: PeerURL(description.peerURLs[0])!.endpoint)
         let hello = PeerHello(
           cluster: ClusterID(7), from: told, to: told, protocols: 1...1, version: "")
-        let answer = try await connection.unary(PeerPath.hello, message: hello.encoded())
-        guard case .failure(let refusal) = try PeerWelcome.decode(answer) else {
+        let reply = try await connection.unary(PeerPath.hello, message: hello.encoded())
+        guard case .failure(let refusal) = try PeerWelcome.decode(reply) else {
           Issue.record("a member may call itself")
           continue
         }
@@ -281,9 +281,9 @@ struct PeerTransportTests {
       to: PeerURL(member.description().peerURLs[0])!.endpoint)
     let hello = PeerHello(
       cluster: ClusterID(7), from: MemberID(1), to: MemberID(2), protocols: 8...9, version: "9")
-    let answer = try await connection.unary(PeerPath.hello, message: hello.encoded())
+    let reply = try await connection.unary(PeerPath.hello, message: hello.encoded())
     #expect(
-      try PeerWelcome.decode(answer) == .failure(.incompatible(theirs: "8 to 9")))
+      try PeerWelcome.decode(reply) == .failure(.incompatible(theirs: "8 to 9")))
     await connection.close()
     await member.stop()
   }
@@ -344,7 +344,7 @@ struct PeerTransportTests {
         if number == 20 { halfway.raiseAndWait() }
       }
       try await waitUntil("half of the state") { halfway.isRaised }
-      await second.goDeaf()
+      await second.stopReading()
       halfway.letGo()
       // The outage lasts long enough for some attempts to fail.
       try await Task.sleep(for: .milliseconds(50))
@@ -360,8 +360,8 @@ struct PeerTransportTests {
   func probes() async throws {
     try await pair { first, second in
       let url = second.description().peerURLs[0]
-      let answer = try await ClusterProbe.cluster(at: url, tls: nil, timeout: .seconds(30))
-      #expect(answer == [1])
+      let reply = try await ClusterProbe.cluster(at: url, tls: nil, timeout: .seconds(30))
+      #expect(reply == [1])
       await #expect(throws: TransportError.self) {
         try await ClusterProbe.cluster(at: "m2:1", tls: nil, timeout: .seconds(30))
       }
@@ -377,7 +377,7 @@ struct PeerTransportTests {
     try await pair { first, second in
       let registry = MetricRegistry()
       first.transport.register(in: registry)
-      #expect(await first.ask(second.id, .propose, [1]) == .success([1]))
+      #expect(await first.sendRequest(second.id, .propose, [1]) == .success([1]))
       try await waitUntil("both connections") { first.transport.peers.first?.isConnected == true }
       try await waitUntil("a ping") { first.transport.peers.first?.roundTrip != nil }
       let text = registry.exposition()
@@ -416,8 +416,8 @@ struct PeerTransportTests {
     ] {
       let other = TestMember(1) { $0.clientTLS = tls }
       other.transport.update([member.description(isSecure: true)])
-      let answer = await other.ask(member.id, .propose, [1])
-      #expect(answer == (isWelcome ? .success([1]) : .failure(.unreachable)))
+      let reply = await other.sendRequest(member.id, .propose, [1])
+      #expect(reply == (isWelcome ? .success([1]) : .failure(.unreachable)))
       await other.stop()
     }
     await member.stop()

@@ -125,7 +125,7 @@ final class TestMember: Sendable {
   }
 
   /// Closes the listener and all connections to it.
-  func goDeaf() async { await server.withLock { $0.take() }?.shutdown(graceSeconds: 0) }
+  func stopReading() async { await server.withLock { $0.take() }?.shutdown(graceSeconds: 0) }
 
   func description(isSecure: Bool = false) -> ClusterMember {
     let scheme = isSecure ? "https" : "http"
@@ -136,11 +136,11 @@ final class TestMember: Sendable {
 
   func stop() async {
     await transport.stop()
-    await goDeaf()
+    await stopReading()
   }
 
   /// Sends a request to another member, and waits for the result.
-  func ask(
+  func sendRequest(
     _ member: MemberID, _ method: PeerMethod, _ payload: Bytes, timeout: Duration = .seconds(30)
   ) async -> Result<Bytes, PeerCallError> {
     await withCheckedContinuation { continuation in

@@ -144,8 +144,8 @@ struct JSONPathTests {
     let all = Self.cases.map(\.0)
       // An unclosed range would continue into the next template.
       .filter { !$0.hasSuffix("[*]}{.name}") }
-    let answer = try Self.kubectl("jsonpath=" + all.joined(separator: mark))
-    let found = answer.components(separatedBy: mark)
+    let response = try Self.kubectl("jsonpath=" + all.joined(separator: mark))
+    let found = response.components(separatedBy: mark)
     #expect(found.count == all.count)
     for (template, text) in zip(all, found) {
       let own = String(decoding: try JSONPath(template).render(value), as: UTF8.self)

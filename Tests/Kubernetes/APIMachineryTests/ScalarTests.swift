@@ -80,9 +80,9 @@ struct ScalarTests {
       return process.terminationStatus == 0 ? String(decoding: output, as: UTF8.self) : nil
     }
     let accepted = Self.cases.filter { $0.1 != nil }
-    let answer = try #require(
+    let response = try #require(
       try read(accepted.enumerated().map { "d\($0): \($1.0)" }), "kubectl reads the accepted cases")
-    let object = try Value(json: Array(answer.utf8))
+    let object = try Value(json: Array(response.utf8))
     for (index, (text, expected)) in accepted.enumerated() {
       let value = object["d\(index)"].map { String(decoding: $0.json, as: UTF8.self) }
       #expect(value == expected, "\(text)")

@@ -10,14 +10,14 @@ import Synchronization
 final class DiscoveryServer: Sendable {
   private let listener: Int32
   let port: Int
-  private let answers: [String: Bytes]
+  private let responses: [String: Bytes]
   private let requested = Mutex<Set<String>>([])
 
   private typealias Bytes = [UInt8]
 
   /// - Parameter objects: objects by the paths at which they are served.
   init(_ table: ResourceTable = .kubernetes, objects: [String: Value] = [:]) throws {
-    answers = Self.answers(table).merging(objects.mapValues(\.json)) { $1 }
+    responses = Self.responses(table).merging(objects.mapValues(\.json)) { $1 }
     listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
@@ -44,13 +44,13 @@ final class DiscoveryServer: Sendable {
     while true {
       let connection = accept(listener, nil, nil)
       guard connection >= 0 else { break }
-      answer(connection)
+      response(connection)
       close(connection)
     }
     close(listener)
   }
 
-  private func answer(_ connection: Int32) {
+  private func response(_ connection: Int32) {
     var request: Bytes = []
     var chunk = Bytes(repeating: 0, count: 4096)
     while !request.contains(sequence: Bytes("\r\n\r\n".utf8)) {
@@ -61,7 +61,7 @@ final class DiscoveryServer: Sendable {
     let words = String(decoding: request, as: UTF8.self).split(separator: " ")
     let path = words.count > 1 ? String(words[1].prefix { $0 != "?" }) : ""
     requested.withLock { _ = $0.insert(path) }
-    let body = answers[path]
+    let body = responses[path]
     let head =
       "HTTP/1.1 \(body == nil ? "404 Not Found" : "200 OK")\r\nContent-Type: application/json\r\n"
       + "Content-Length: \(body?.count ?? 0)\r\nConnection: close\r\n\r\n"
@@ -77,7 +77,7 @@ final class DiscoveryServer: Sendable {
   }
 
   /// Returns the discovery documents: versions, groups, and the kinds of each version.
-  private static func answers(_ table: ResourceTable) -> [String: Bytes] {
+  private static func responses(_ table: ResourceTable) -> [String: Bytes] {
     var kinds: [String: [Value]] = [:]
     var versions: [String: [String]] = [:]
     for type in table.types {
@@ -96,7 +96,7 @@ final class DiscoveryServer: Sendable {
         }
       }
     }
-    var answers: [String: Bytes] = [
+    var responses: [String: Bytes] = [
       "/api": Value.object(["kind": "APIVersions", "versions": .array(["v1"])]).json,
       "/version": Value.object(["gitVersion": "v1.36.2", "major": "1", "minor": "36"]).json,
     ]
@@ -104,7 +104,7 @@ final class DiscoveryServer: Sendable {
       let list = Value.object([
         "kind": "APIResourceList", "groupVersion": .string(version), "resources": .array(kinds),
       ])
-      answers[version.contains("/") ? "/apis/\(version)" : "/api/\(version)"] = list.json
+      responses[version.contains("/") ? "/apis/\(version)" : "/api/\(version)"] = list.json
     }
     let groups = versions.keys.filter { !$0.isEmpty }.sorted().map { group -> Value in
       let list = (versions[group] ?? []).map { version -> Value in
@@ -116,11 +116,11 @@ final class DiscoveryServer: Sendable {
         "name": .string(group), "versions": .array(list), "preferredVersion": list[0],
       ])
     }
-    answers["/apis"] =
+    responses["/apis"] =
       Value.object([
         "kind": "APIGroupList", "apiVersion": "v1", "groups": .array(groups),
       ]).json
-    return answers
+    return responses
   }
 
   private static func description(of type: ResourceType) -> Value.Object {

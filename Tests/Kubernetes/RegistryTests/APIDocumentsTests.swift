@@ -89,9 +89,9 @@ struct APIDocumentsTests {
   @Test("are available in the protobuf encoding that kubectl requests")
   func binary() throws {
     let accept = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf"
-    let answer = try Self.documents.response(.openAPIv2, accept: accept)
-    #expect(answer.contentType == "application/com.github.proto-openapi.spec.v2.v1.0+protobuf")
-    var reader = ByteReader(answer.body)
+    let received = try Self.documents.response(.openAPIv2, accept: accept)
+    #expect(received.contentType == "application/com.github.proto-openapi.spec.v2.v1.0+protobuf")
+    var reader = ByteReader(received.body)
     var numbers: Set<UInt64> = []
     while !reader.isAtEnd {
       let (number, wireType) = try reader.readTag()

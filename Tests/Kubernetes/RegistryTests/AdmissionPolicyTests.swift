@@ -272,9 +272,9 @@ struct AdmissionPolicyTests {
     #expect(
       errorMessage(#""validations": [{"expression": "1 + 1"}],"#).hasSuffix(
         "must evaluate to bool but got int"))
-    let question = "authorizer.group('').resource('pods').check('get').allowed()"
+    let request = "authorizer.group('').resource('pods').check('get').allowed()"
     #expect(
-      errorMessage("\"validations\": [{\"expression\": \"\(question)\"}],").hasSuffix(
+      errorMessage("\"validations\": [{\"expression\": \"\(request)\"}],").hasSuffix(
         "this server does not evaluate expressions that use authorizer"))
     #expect(
       errorMessage(#""validations": [{"expression": "params.a == 1"}],"#).contains(

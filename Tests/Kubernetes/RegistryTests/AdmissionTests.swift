@@ -18,13 +18,13 @@ struct AdmissionTests {
   @Test("a pod gets a service account and its token, unless either opts out")
   func accounts() throws {
     var store = ObjectServer()
-    let pod = store.post(Self.pod()).answer
+    let pod = store.post(Self.pod()).received
     #expect(pod.text("spec", "serviceAccountName") == "default")
     let volume = pod.list("spec", "volumes").first?.text("name") ?? ""
     #expect(volume.hasPrefix("kube-api-access-"))
     #expect(pod.list("spec", "containers")[0].list("volumeMounts").first?.text("name") == volume)
     var other = ObjectServer()
-    let plain = other.post(Self.pod("", #""automountServiceAccountToken": false, "#)).answer
+    let plain = other.post(Self.pod("", #""automountServiceAccountToken": false, "#)).received
     #expect(plain.list("spec", "volumes").isEmpty)
     let refusal = store.post(Self.pod("", #""serviceAccountName": "x", "#)).refusal
     #expect(refusal?.message.contains("serviceaccount \"x\" not found") == true)
@@ -48,7 +48,7 @@ struct AdmissionTests {
     #expect(try refusal("1600m", "1").contains("per Pod is 1500m, but limit is 1600m"))
     #expect(try refusal("1", "300m").contains("provided ratio is 3.333333"))
     #expect(try refusal("1E", "1n").contains("provided ratio is 1000000000000000"))
-    let pod = store.post(Self.pod()).answer
+    let pod = store.post(Self.pod()).received
     #expect(pod.list("spec", "containers")[0].text("resources", "limits", "cpu") == "1")
   }
 
@@ -95,7 +95,7 @@ struct AdmissionTests {
     var addresses: Set<String> = []
     var ports: Set<Int64> = []
     for index in 0..<4 {
-      let service = try post("s\(index)").answer
+      let service = try post("s\(index)").received
       addresses.insert(service.text("spec", "clusterIP"))
       ports.insert(service.list("spec", "ports")[0].number("nodePort"))
     }
@@ -116,7 +116,7 @@ struct AdmissionTests {
     func post(_ name: String, _ spec: String) throws {
       let service = #"{"apiVersion": "v1", "kind": "Service", "metadata": {"name": "\#(name)"}, "#
       let outcome = store.post(json(service + #""spec": {\#(spec), "ports": [{"port": 80}]}}"#))
-      try #require(outcome.status == 201, "\(outcome.answer.jsonText)")
+      try #require(outcome.status == 201, "\(outcome.received.jsonText)")
     }
     try post("a", #""clusterIP": "10.1.2.1""#)
     #expect(try record("serviceips")?["range"] == "10.1.2.0/24")
@@ -166,7 +166,7 @@ struct AdmissionTests {
         method: method, path: "/api/v1/namespaces/default/services/web",
         body: method == "PATCH" ? Bytes(body.utf8) : [],
         contentType: "application/merge-patch+json"))
-    #expect(outcome.status == 200, "\(outcome.answer.jsonText)")
+    #expect(outcome.status == 200, "\(outcome.received.jsonText)")
     #expect(object("ipaddresses/10.0.3.4") == nil)
     #expect(ports()?.allSatisfy { $0 == 0 } == true)
   }
@@ -220,7 +220,7 @@ struct AdmissionTests {
       "both",
       #""type": "NodePort", "ports": [{"name": "a", "port": 53, "protocol": "UDP"}, "#
         + #"{"name": "b", "port": 53, "protocol": "TCP", "nodePort": 30001}]"#)
-    #expect(both.answer.list("spec", "ports").map { $0["nodePort"] } == [30_001, 30_001])
+    #expect(both.received.list("spec", "ports").map { $0["nodePort"] } == [30_001, 30_001])
 
     let balanced = #""type": "LoadBalancer", "allocateLoadBalancerNodePorts": false, "#
     let named = post("named", balanced + #""ports": [{"port": 80, "nodePort": 30001}]"#)
@@ -233,9 +233,9 @@ struct AdmissionTests {
         == "Internal error occurred: failed to allocate requested HealthCheck NodePort 30001: "
         + "provided port is already allocated")
     let checked = post("checked", local + #", "healthCheckNodePort": 30002"#)
-    #expect(checked.status == 201, "\(checked.answer.jsonText)")
+    #expect(checked.status == 201, "\(checked.received.jsonText)")
     // The port is kept when the update omits it, and cannot be changed.
-    let kept = patch(#""healthCheckNodePort": null"#).answer
+    let kept = patch(#""healthCheckNodePort": null"#).received
     #expect(kept.number("spec", "healthCheckNodePort") == 30_002)
     #expect(
       patch(#""healthCheckNodePort": 30003"#).refusal?.message.hasSuffix(
@@ -265,7 +265,7 @@ struct AdmissionTests {
       #expect(store.post(json(object)).status == 201)
     }
     store.time += 60
-    let addresses = (0..<6).map { post("s\($0)").answer.text("spec", "clusterIP") }
+    let addresses = (0..<6).map { post("s\($0)").received.text("spec", "clusterIP") }
     #expect(addresses.first == "10.1.2.6" && Set(addresses).count == 6, "\(addresses)")
     #expect(post("last").refusal?.message == Self.isFull + " serviceIP: range is full")
   }
@@ -317,7 +317,7 @@ struct AdmissionTests {
         method: "PATCH", path: path + "/status",
         body: Bytes(#"{"metadata": {"finalizers": null}}"#.utf8),
         contentType: "application/merge-patch+json"))
-    #expect(outcome.status == 200, "\(outcome.answer.jsonText)")
+    #expect(outcome.status == 200, "\(outcome.received.jsonText)")
     #expect(store.get(service) == nil)
     #expect(store.records[address] == nil)
     let ports = try #require(store.records[Bytes("/registry/ranges/servicenodeports".utf8)])

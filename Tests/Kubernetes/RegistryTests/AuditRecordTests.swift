@@ -162,11 +162,11 @@ struct AuditRecordTests {
       #expect(outcome.refusal == nil, "\(outcome.refusal?.message ?? "")")
     }
     server.webhook = { call in
-      let answer = """
+      let received = """
         {"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","response":{"uid":"\(call.uid)",
         "allowed":true,"auditAnnotations":{"seen":"yes"}}}
         """
-      return .response(status: 200, isText: false, body: Bytes(answer.utf8))
+      return .response(status: 200, isText: false, body: Bytes(received.utf8))
     }
     let annotations = AuditAnnotations()
     server.auditAnnotations = annotations

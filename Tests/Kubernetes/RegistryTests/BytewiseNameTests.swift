@@ -72,7 +72,7 @@ struct BytewiseNameTests {
           body: Bytes((body + #""data": {"\#(key)": "1"}}"#).utf8),
           contentType: "application/apply-patch+yaml"))
     }
-    #expect(outcome.answer["data"] == json(#"{"a": "1", "b": "1"}"#))
+    #expect(outcome.received["data"] == json(#"{"a": "1", "b": "1"}"#))
   }
 
   @Test("paths are split at bytes, and compared by them")

@@ -31,7 +31,7 @@ struct CRDValidationTests {
 
   /// Returns the causes, with the path of the property `a` shortened.
   private static func causes(_ outcome: ObjectServer.Outcome) -> [String] {
-    outcome.answer.list("details", "causes").map {
+    outcome.received.list("details", "causes").map {
       "\($0.text("field")): \($0.text("message"))".replacing("\(root).properties[a]", with: "a")
     }
   }
@@ -173,7 +173,7 @@ struct CRDValidationTests {
   func ratcheting() throws {
     let old = "{type: string, anyOf: [{type: string}], \(Self.rule("self.shout()"))}"
     var server = ObjectServer()
-    let created = server.post(try yaml(Self.crd())).answer
+    let created = server.post(try yaml(Self.crd())).received
     let versions = try yaml(Self.crd(old))[path: "spec", "versions"]
     try server.put(created.with(path: ["spec", "versions"], versions))
     #expect(try replaceSpec(&server, Self.crd(old + ", b: {type: string}")) == [])

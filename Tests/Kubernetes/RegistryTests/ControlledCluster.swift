@@ -77,7 +77,7 @@ struct MemoryStore: StoreView {
   var takenRevision: Revision { Revision(revision - Int64(changes.count)) }
 
   /// Plans a write, and applies it.
-  mutating func carryOut(_ write: WriteRequest) throws(APIError) -> Value {
+  mutating func applyCommand(_ write: WriteRequest) throws(APIError) -> Value {
     var others: [Bytes: StoredRecord] = [:]
     for need in write.requiredKeys {
       if need.last == UInt8(ascii: "/") {
@@ -102,9 +102,9 @@ struct MemoryStore: StoreView {
     case .delete: put(write.key, nil)
     case .none: break
     }
-    let answer = plan.response(at: Revision(revision))
+    let received = plan.response(at: Revision(revision))
     if write.key.starts(with: ResourceType.customResourceDefinitions.prefix()) { readKinds() }
-    return answer
+    return received
   }
 
   /// Loads the kinds of all stored CRDs.
@@ -189,7 +189,7 @@ struct ControlledCluster {
     writesMax = max(writesMax, step.writes.count)
     for write in step.writes where isDone(write) {
       do throws(APIError) {
-        _ = try store.carryOut(write.write)
+        _ = try store.applyCommand(write.write)
         log.append("\(write.controller) \(String(decoding: write.write.key, as: UTF8.self))")
       } catch {
         refusals.append("\(write.controller): \(error.message)")
@@ -236,7 +236,7 @@ struct ControlledCluster {
         $0["ownerReferences"] = .array(owners.map { Self.reference(to: $0, blocks: blocks) })
       }
     }
-    return try store.carryOut(try write(.create, object))
+    return try store.applyCommand(try write(.create, object))
   }
 
   static func reference(to owner: Value, blocks: Bool = true) -> Value {
@@ -253,12 +253,12 @@ struct ControlledCluster {
   ) throws {
     var options = WriteOptions()
     options.propagationPolicy = policy
-    _ = try store.carryOut(try write(.delete, object, options))
+    _ = try store.applyCommand(try write(.delete, object, options))
   }
 
   /// Changes an object.
   mutating func patch(_ object: Value, _ change: String) throws {
-    _ = try store.carryOut(try write(.patch, object, patch: ObjectPatch(.merge, json(change))))
+    _ = try store.applyCommand(try write(.patch, object, patch: ObjectPatch(.merge, json(change))))
   }
 
   /// Returns the current state of an object; nil if it has been deleted.

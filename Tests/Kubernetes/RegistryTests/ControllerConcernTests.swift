@@ -19,7 +19,7 @@ struct ControllerConcernTests {
   @Test("objects without an owner or pending deletion wake no controller, whatever changes in them")
   func plainObjects() throws {
     var cluster = try ControlledCluster()
-    let definition = try cluster.store.carryOut(
+    let definition = try cluster.store.applyCommand(
       WriteRequest(
         .create, type: .builtIn("customresourcedefinitions"), version: "v1", namespace: nil,
         name: "",

@@ -83,7 +83,7 @@ struct ControllerFaultTests {
           let step = try cluster.controllers.reconcile(
             cluster.store, changed: changes, at: cluster.stamp)
           for write in step.writes where random.toss() {
-            _ = try? cluster.store.carryOut(write.write)
+            _ = try? cluster.store.applyCommand(write.write)
           }
           if round == 0 { swap(&cluster.controllers, &other) }
         }

@@ -16,7 +16,7 @@ extension ConversionTests {
     var server = Cups.server()
     let created = server.post(Cups.cup("v1", #"{"size": "3 ml", "count": 2}"#))
     #expect(created.status == 201)
-    #expect(created.answer["spec"] == json(#"{"size": "3 ml", "count": 2}"#))
+    #expect(created.received["spec"] == json(#"{"size": "3 ml", "count": 2}"#))
     let cup = Cups.cup("v2", "{}")
     #expect(server.get(cup)?["spec"] == json(#"{"amount": 3, "unit": "ml", "replicas": 2}"#))
 
@@ -25,7 +25,7 @@ extension ConversionTests {
       .init(
         method: "PATCH", path: Cups.path + "/c", body: patch,
         contentType: "application/merge-patch+json"))
-    #expect(patched.answer["spec"] == json(#"{"size": "5 cl", "count": 2}"#))
+    #expect(patched.received["spec"] == json(#"{"size": "5 cl", "count": 2}"#))
     #expect(server.get(cup)?["spec"] == json(#"{"amount": 5, "unit": "cl", "replicas": 2}"#))
 
     let scaled = server.handle(
@@ -33,11 +33,11 @@ extension ConversionTests {
         method: "PATCH", path: Cups.path + "/c/scale",
         body: Bytes(#"{"spec": {"replicas": 4}}"#.utf8),
         contentType: "application/merge-patch+json"))
-    #expect(scaled.answer["kind"] == "Scale" && scaled.answer.number("spec", "replicas") == 4)
+    #expect(scaled.received["kind"] == "Scale" && scaled.received.number("spec", "replicas") == 4)
     #expect(server.get(cup)?[path: "spec", "replicas"] == 4)
 
     // An update that changes nothing is not written.
-    let revision = scaled.answer[path: "metadata", "resourceVersion"]
+    let revision = scaled.received[path: "metadata", "resourceVersion"]
     let same = Cups.cup("v1", #"{"size": "5 cl", "count": 4}"#)
       .withMetadata { $0["resourceVersion"] = revision }
     let again = server.handle(
@@ -57,16 +57,16 @@ extension ConversionTests {
     }
     let cup = Cups.cup("v1", #"{"size": "3 big cups"}"#)
     let planned = server.post(cup, parameters: "?dryRun=All")
-    #expect(planned.answer[path: "spec", "size"] == "3 cups" && !planned.isWritten)
-    #expect(planned.answer[path: "metadata", "resourceVersion"] == nil)
+    #expect(planned.received[path: "spec", "size"] == "3 cups" && !planned.isWritten)
+    #expect(planned.received[path: "metadata", "resourceVersion"] == nil)
     let created = server.post(cup)
-    #expect(created.answer[path: "spec", "size"] == "3 cups")
+    #expect(created.received[path: "spec", "size"] == "3 cups")
 
-    let revision = created.answer[path: "metadata", "resourceVersion"]
+    let revision = created.received[path: "metadata", "resourceVersion"]
     let tried = change("?dryRun=All", to: &server)
-    #expect(tried.answer[path: "spec", "size"] == "5 cups" && !tried.isWritten)
-    #expect(tried.answer[path: "metadata", "resourceVersion"] == revision)
-    #expect(change("", to: &server).answer[path: "spec", "size"] == "5 cups")
+    #expect(tried.received[path: "spec", "size"] == "5 cups" && !tried.isWritten)
+    #expect(tried.received[path: "metadata", "resourceVersion"] == revision)
+    #expect(change("", to: &server).received[path: "spec", "size"] == "5 cups")
 
     // From here on, conversion to the storage version fails.
     server.conversion = { call in
@@ -78,7 +78,7 @@ extension ConversionTests {
   @Test("a write is refused if the object cannot be converted, and changes nothing")
   func refusal() throws {
     var server = Cups.server()
-    server.conversion = { Cups.answer($0, [], #"{"status": "Failure", "message": "no"}"#) }
+    server.conversion = { Cups.received($0, [], #"{"status": "Failure", "message": "no"}"#) }
     let refused = server.post(Cups.cup("v1", #"{"size": "3 ml"}"#))
     #expect(
       refused.refusal == .unknown("conversion webhook for shop.example/v1, Kind=Cup failed: no"))
@@ -98,7 +98,7 @@ extension ConversionTests {
       server.conversion = { Cups.convert($0) }
       let marked = server.handle(.init(method: "DELETE", path: Cups.path + "/c"))
       #expect(marked.status == (code == 200 ? 404 : 200))
-      if code == 500 { #expect(marked.answer[path: "spec", "size"] == "3 ml") }
+      if code == 500 { #expect(marked.received[path: "spec", "size"] == "3 ml") }
     }
   }
 
@@ -151,7 +151,7 @@ extension ConversionTests {
 
   /// The managers of an object, each with its fields.
   private static func owners(_ outcome: ObjectServer.Outcome) -> [String] {
-    outcome.answer.list("metadata", "managedFields").map {
+    outcome.received.list("metadata", "managedFields").map {
       "\($0.text("manager")) \($0["fieldsV1"]?["f:spec"]?.jsonText ?? "")"
     }
   }
@@ -163,7 +163,7 @@ extension ConversionTests {
     #expect(first.status == 201 && Self.owners(first) == [#"a {"f:size":{}}"#])
     let other = Self.apply(#"{"replicas": 2}"#, "v2", by: "b", to: &server)
     #expect(
-      Self.owners(other) == [#"a {"f:size":{}}"#, #"b {"f:replicas":{}}"#], "\(other.answer)")
+      Self.owners(other) == [#"a {"f:size":{}}"#, #"b {"f:replicas":{}}"#], "\(other.received)")
     let refused = Self.apply(#"{"amount": 5}"#, "v2", by: "c", to: &server)
     #expect(
       refused.refusal?.message
@@ -171,7 +171,7 @@ extension ConversionTests {
     let forced = Self.apply(#"{"amount": 5}"#, "v2", by: "c", "&force=true", to: &server)
     #expect(
       Self.owners(forced) == [#"b {"f:replicas":{}}"#, #"c {"f:amount":{}}"#],
-      "\(forced.answer)")
+      "\(forced.received)")
   }
 
   @Test("fields that a manager applied in one version are removed when it omits them in another")
@@ -180,7 +180,7 @@ extension ConversionTests {
     #expect(
       Self.apply(#"{"size": "3 ml", "count": 2}"#, "v1", by: "a", to: &server).status == 201)
     let less = Self.apply(#"{"amount": 3, "unit": "ml"}"#, "v2", by: "a", to: &server)
-    #expect(less.answer["spec"] == json(#"{"amount": 3, "unit": "ml"}"#), "\(less)")
+    #expect(less.received["spec"] == json(#"{"amount": 3, "unit": "ml"}"#), "\(less)")
   }
 
   @Test("webhooks are only sent objects that have a name")
@@ -197,7 +197,7 @@ extension ConversionTests {
     let moved = Self.apply(
       #"{"amount": 3, "unit": "ml"}"#, "v2", by: "a", metadata: labels, to: &server)
     #expect(moved.status == 200, "\(moved)")
-    #expect(moved.answer[path: "metadata", "labels", "a"] == "b")
+    #expect(moved.received[path: "metadata", "labels", "a"] == "b")
   }
 
   @Test("no update is rejected because of the versions that other managers have used")
@@ -242,9 +242,9 @@ extension ConversionTests {
       let object = json(text(call.body))[path: "request", "object"]
       guard object?[path: "spec", "amount"] == 3 else { return .none("\(text(call.body))") }
       let steps = #"[{"op": "replace", "path": "/spec/amount", "value": 4}]"#
-      return WebhookTests.answer(call, WebhookTests.patch(steps))
+      return WebhookTests.received(call, WebhookTests.patch(steps))
     }
     let created = server.post(Cups.cup("v1", #"{"size": "3 ml"}"#))
-    #expect(created.refusal == nil && created.answer[path: "spec", "size"] == "4 ml")
+    #expect(created.refusal == nil && created.received[path: "spec", "size"] == "4 ml")
   }
 }

@@ -52,7 +52,7 @@ enum Cups {
   }
 
   /// Returns a webhook response with these objects.
-  static func answer(
+  static func received(
     _ call: ConversionCall, _ objects: [Value], _ result: String = #"{"status": "Success"}"#
   ) -> WebhookResponse {
     let list = text(Value.array(objects).json)
@@ -69,7 +69,7 @@ enum Cups {
   static func convert(_ call: ConversionCall) -> WebhookResponse {
     let request = json(text(call.body))["request"]
     let version = request?.text("desiredAPIVersion") ?? ""
-    return answer(call, (request?.list("objects") ?? []).map { converted($0, to: version) })
+    return received(call, (request?.list("objects") ?? []).map { converted($0, to: version) })
   }
 
   /// Returns a server with the CRD installed.
@@ -144,13 +144,13 @@ struct ConversionTests {
   @Test("a webhook may change fields, labels and annotations, and everything else is preserved")
   func metadata() throws {
     let call = try Self.call([Self.stored().withMetadata { $0["finalizers"] = .array(["a/b"]) }])
-    let answer = Cups.converted(Self.stored(), to: "shop.example/v1").withMetadata {
+    let received = Cups.converted(Self.stored(), to: "shop.example/v1").withMetadata {
       $0["labels"] = .emptyObject
       $0["annotations"] = .object(["k": "v"])
       $0["generation"] = 7
     }
     .with("more", "than the schema has").with(path: ["spec", "count"], .null)
-    let reply = ConversionReply(Cups.answer(call, [answer]), to: call)
+    let reply = ConversionReply(Cups.received(call, [received]), to: call)
     let object = try #require(try reply.objects.get().first)
     #expect(
       object
@@ -248,7 +248,7 @@ struct ConversionTests {
     }
     let labelled = Cups.converted(Self.stored(), to: "shop.example/v1")
       .withMetadata { $0["labels"] = .object(["a": "-"]) }
-    let reply = ConversionReply(Cups.answer(call, [labelled]), to: call)
+    let reply = ConversionReply(Cups.received(call, [labelled]), to: call)
     guard case .failure(let error) = reply.objects else {
       Issue.record("the label was taken")
       return

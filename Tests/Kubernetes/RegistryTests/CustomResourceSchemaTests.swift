@@ -109,7 +109,7 @@ struct CustomResourceSchemaTests {
       "a: {\(map): {type: string}}, b: {\(map): {type: integer, nullable: true}}, "
         + "c: {\(map): {type: integer, default: 7}}")
     let created = try disks.create("a: {k: null}, b: {k: null}, c: {k: null}")
-    #expect(try content(created.answer) == yaml("{a: {}, b: {k: null}, c: {k: 7}}"))
+    #expect(try content(created.received) == yaml("{a: {}, b: {k: null}, c: {k: 7}}"))
   }
 
   @Test("prune and default a stored object on every read, without a write")
@@ -125,7 +125,7 @@ struct CustomResourceSchemaTests {
     let options = try ListOptions(QueryParameters("fieldSelector=tier=fast"), type, version: "v1")
     #expect(options.selector.matches(record))
     let labeled = try disks.patch("{metadata: {labels: {a: b}}}", "?fieldValidation=Strict")
-    #expect(labeled.answer[path: "metadata", "generation"] == 1, "\(labeled.answer.jsonText)")
+    #expect(labeled.received[path: "metadata", "generation"] == 1, "\(labeled.received.jsonText)")
   }
 
   @Test("serve the stored bytes exactly if reading would change nothing")
@@ -207,7 +207,7 @@ struct CustomResourceSchemaTests {
           body: try Disks.disk(content).json, contentType: "application/apply-patch+yaml"))
     }
     #expect(try apply("spec: {a: b}").status == 201)
-    #expect(try apply("spec: {}").answer["spec"] == .emptyObject)
+    #expect(try apply("spec: {}").received["spec"] == .emptyObject)
     #expect(try apply("spec: {a: null}").status == 422)
   }
 
@@ -215,9 +215,9 @@ struct CustomResourceSchemaTests {
   func generation() throws {
     var disks = try Disks("status: {type: string}")
     #expect(try disks.create("").refusal == nil)
-    #expect(try disks.patch("{status: a}").answer[path: "metadata", "generation"] == 2)
+    #expect(try disks.patch("{status: a}").received[path: "metadata", "generation"] == 2)
     try disks.define("status: {type: string}", subresources: "{status: {}}")
-    #expect(try disks.patch("{status: b}", "/status").answer[path: "metadata", "generation"] == 2)
+    #expect(try disks.patch("{status: b}", "/status").received[path: "metadata", "generation"] == 2)
   }
 
   @Test("warn about a new finalizer without a domain")

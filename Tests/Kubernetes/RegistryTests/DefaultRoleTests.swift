@@ -50,7 +50,7 @@ struct DefaultRoleTests {
     }
     let first = try step()
     #expect(first.count == 0)
-    for write in first.writes { _ = try store.carryOut(write.write) }
+    for write in first.writes { _ = try store.applyCommand(write.write) }
     #expect(try step().count == BootstrapPolicy.items.filter { $0.namespace != nil }.count)
   }
 

@@ -129,7 +129,7 @@ struct DeletionTests {
        "metadata": {"name": "o", "namespace": "default", "uid": "1", "finalizers": [\(present)]}}
       """)
     store.put(key, object.json)
-    _ = try store.carryOut(
+    _ = try store.applyCommand(
       WriteRequest(
         .delete, type: type, version: "v1", namespace: "default", name: "o",
         options: WriteOptions(deletion: Bytes(options.utf8), contentType: "application/json"),

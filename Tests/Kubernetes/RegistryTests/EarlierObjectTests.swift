@@ -15,7 +15,7 @@ struct EarlierObjectTests {
         #"{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"}, "spec": {"containers": [{"#
           + #""name": "c", "image": "i", "resources": {"limits": {"cpu": "1250m", "memory": "1Gi"}}}]}}"#
       )
-    ).answer
+    ).received
     func refusal(cpu: String, memory: String) -> Int? {
       let written = text(pod.json).replacing("1250m", with: cpu).replacing("1Gi", with: memory)
       let path = "/api/v1/namespaces/default/pods/p"

@@ -46,7 +46,7 @@ struct EvictionTests {
     #expect(Self.evict(&server, #"{"dryRun": ["All"]}"#).status == 201)
     #expect(Self.hasPod(server))
     let outcome = Self.evict(&server)
-    #expect(outcome.status == 201 && outcome.answer["status"] == "Success")
+    #expect(outcome.status == 201 && outcome.received["status"] == "Success")
     #expect(!Self.hasPod(server))
     let budget = try #require(
       server.get("policy/v1", "PodDisruptionBudget", "b", in: "default"))

@@ -70,9 +70,9 @@ struct MessageResponseTests {
       let content = form.content(of: stored.span)
       var message = Bytes(stored[try #require(content)])
       for round in 0..<4 {
-        if let answer = quickly(message, form.typeIndex) {
+        if let received = quickly(message, form.typeIndex) {
           let other = try carefully(message, type, form.typeIndex)
-          #expect(text(answer) == text(other), "\(type.name), seed \(seed), round \(round)")
+          #expect(text(received) == text(other), "\(type.name), seed \(seed), round \(round)")
           quick += 1
         }
         all += 1
@@ -96,8 +96,8 @@ struct MessageResponseTests {
     var encoder = MessageEncoder()
     let message = try encoder.message(pod, as: type)
     let place = try #require(type.builtInIndex)
-    let answer = try #require(quickly(message, place))
-    #expect(text(answer) == text(try carefully(message, type, place)))
+    let received = try #require(quickly(message, place))
+    #expect(text(received) == text(try carefully(message, type, place)))
     var reader = FastProtobufReader(message)
     let read = reader.object(type, in: message.indices)
     var decoder = MessageDecoder(message)
@@ -107,7 +107,7 @@ struct MessageResponseTests {
 
   @Test("fail for corrupt messages on both paths", arguments: 0..<3)
   func damage(seed: UInt64) throws {
-    var answers = 0
+    var responses = 0
     for resource in ResourceTable.kubernetes.types {
       guard let form = StoredForm(resource), let type = resource.storageSchema else { continue }
       var random = SplitMix64(seed: seed << 32 | UInt64(form.typeIndex))
@@ -122,13 +122,13 @@ struct MessageResponseTests {
           damaged[random.next(below: damaged.count)] = UInt8(truncatingIfNeeded: random.next())
         }
         if quickly(damaged, form.typeIndex) == nil { continue }
-        answers += 1
+        responses += 1
         #expect(throws: Never.self, "\(type.name), seed \(seed)") {
           try carefully(damaged, type, form.typeIndex)
         }
       }
     }
-    #expect(answers > 20)
+    #expect(responses > 20)
   }
 
   @Test(

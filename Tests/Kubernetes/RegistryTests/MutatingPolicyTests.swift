@@ -64,8 +64,8 @@ struct MutatingPolicyTests {
     ])
     let outcome = server.post(Self.pod)
     #expect(outcome.status == 201, "\(outcome.refusal?.message ?? "")")
-    #expect(outcome.answer[path: "metadata", "labels"] == .object(["a": "1", "kind": "Pod"]))
-    let containers = outcome.answer.list("spec", "containers")
+    #expect(outcome.received[path: "metadata", "labels"] == .object(["a": "1", "kind": "Pod"]))
+    let containers = outcome.received.list("spec", "containers")
     #expect(containers.map { $0.text("image") } == ["i", "Pod"])
     #expect(containers.first?["imagePullPolicy"] == "Never")
     // An added container gets the same defaults and mounts as all others.
@@ -84,7 +84,7 @@ struct MutatingPolicyTests {
     ])
     let outcome = server.post(Self.map)
     #expect(outcome.status == 201, "\(outcome.refusal?.message ?? "")")
-    #expect(outcome.answer[path: "metadata", "labels"] == .object(["a/b": "c", "x": "y"]))
+    #expect(outcome.received[path: "metadata", "labels"] == .object(["a/b": "c", "x": "y"]))
   }
 
   @Test("a failed mutation is rejected or ignored, according to the failure policy")
@@ -111,8 +111,8 @@ struct MutatingPolicyTests {
       "variables": [{"name": "n", "expression": "object.metadata.name + '-n'"}],
       "matchConditions": [{"name": "c", "expression": "object.kind == 'ConfigMap'"}],
       """#)
-    #expect(server.post(Self.pod).answer[path: "metadata", "labels"] == .object(["a": "1"]))
-    #expect(server.post(Self.map).answer[path: "metadata", "labels", "n"] == "m-n")
+    #expect(server.post(Self.pod).received[path: "metadata", "labels"] == .object(["a": "1"]))
+    #expect(server.post(Self.map).received[path: "metadata", "labels", "n"] == "m-n")
   }
 
   @Test(

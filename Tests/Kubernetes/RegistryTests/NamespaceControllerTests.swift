@@ -51,7 +51,7 @@ struct NamespaceControllerTests {
     var cluster = try ControlledCluster()
     let namespace = try cluster.create(Self.namespace)
     try cluster.settle()
-    _ = try cluster.store.carryOut(
+    _ = try cluster.store.applyCommand(
       WriteRequest(
         .create, type: .builtIn("customresourcedefinitions"), version: "v1", namespace: nil,
         name: "",
@@ -77,7 +77,7 @@ struct NamespaceControllerTests {
     #expect(cluster.names(in: "shop.example/gadgets/team") == ["g"])
     var options = WriteOptions()
     options.gracePeriodSeconds = 0
-    _ = try cluster.store.carryOut(
+    _ = try cluster.store.applyCommand(
       WriteRequest(
         .delete, type: .builtIn("pods"), version: "v1", namespace: "team", name: "p",
         options: options, kinds: .kubernetes, at: cluster.stamp))
@@ -200,7 +200,7 @@ struct NamespaceControllerTests {
     let write = try #require(step.writes.first { $0.write.name == "m" }).write
     // Meanwhile the namespace has been deleted and re-created.
     cluster.store.put(write.key, map.withMetadata { $0["uid"] = "another" }.json)
-    #expect(throws: APIError.self) { try cluster.store.carryOut(write) }
+    #expect(throws: APIError.self) { try cluster.store.applyCommand(write) }
     #expect(cluster.store.records[write.key] != nil)
   }
 

@@ -25,7 +25,7 @@ struct ObjectServer {
   /// The result of a request.
   struct Outcome {
     var status = 200
-    var answer = Value.null
+    var received = Value.null
     var warnings: [String] = []
     var refusal: APIError?
     /// Whether a record was written or deleted.
@@ -91,11 +91,11 @@ struct ObjectServer {
     let apiVersion = object.text("apiVersion")
     let kind = GroupVersionKind(apiVersion: apiVersion, kind: object.text("kind"))
     let type = kinds.type(apiVersion: apiVersion, kind: kind.kind)
-    let question = ServedResource.virtualResources.first { $0.kind == kind }
-    guard let plural = type?.plural ?? question?.name else {
+    let inquiry = ServedResource.virtualResources.first { $0.kind == kind }
+    guard let plural = type?.plural ?? inquiry?.name else {
       return Outcome(refusal: .unknownResource)
     }
-    let isNamespaced = type?.isNamespaced ?? question?.isNamespaced ?? false
+    let isNamespaced = type?.isNamespaced ?? inquiry?.isNamespaced ?? false
     let namespace = object.text("metadata", "namespace", or: "default")
     let path =
       (apiVersion.contains("/") ? "/apis/" : "/api/") + apiVersion
@@ -107,19 +107,19 @@ struct ObjectServer {
   mutating func handle(_ request: Request) -> Outcome {
     time += 1
     do throws(APIError) {
-      return try carryOut(request)
+      return try applyCommand(request)
     } catch {
-      return Outcome(status: error.code, answer: error.status, refusal: error)
+      return Outcome(status: error.code, received: error.status, refusal: error)
     }
   }
 
-  private mutating func carryOut(_ request: Request) throws(APIError) -> Outcome {
+  private mutating func applyCommand(_ request: Request) throws(APIError) -> Outcome {
     let parts = request.path.split(separator: "?", maxSplits: 1).map(String.init)
     let query = QueryParameters(parts.count > 1 ? parts[1] : "")
     guard case .objects(let path) = try RequestPath(parts[0], in: kinds) else {
       throw .unknownResource
     }
-    guard let type = path.resource.type else { return try answer(request, path, query) }
+    guard let type = path.resource.type else { return try received(request, path, query) }
     if path.subresource == "token" { return try issueToken(request, path, query) }
     let version = path.resource.version
     let verbs: [Verb: (WriteRequest.Verb, String)] = [
@@ -154,14 +154,14 @@ struct ObjectServer {
       subresource: path.subresource, body: body?.object, patch: patch, options: options,
       kinds: kinds,
       at: RequestStamp(seconds: time, random: numbers.next()))
-    var outcome = try carryOut(
+    var outcome = try applyCommand(
       write, ResponseEncoder(type, version: version, form: ResponseFormat(.json), now: 0))
     outcome.warnings = (body?.warnings ?? []) + outcome.warnings
     return outcome
   }
 
   /// Responds to a review, which changes nothing.
-  private func answer(
+  private func received(
     _ request: Request, _ path: ObjectPath, _ query: QueryParameters
   ) throws(APIError) -> Outcome {
     _ = try path.verb(method: request.method)
@@ -178,7 +178,7 @@ struct ObjectServer {
     let finding = token.map { TokenResult(tokens[$0.text], for: $0.audiences, tokenRules) }
     return Outcome(
       status: 201,
-      answer: try review.response(to: body.object, about: finding ?? .unauthenticated(nil)),
+      received: try review.response(to: body.object, about: finding ?? .unauthenticated(nil)),
       warnings: body.warnings)
   }
 
@@ -191,7 +191,7 @@ struct ObjectServer {
     let body = try ObjectBody(
       request.body, ObjectEncoding(contentType: request.contentType), as: path.resource.kind,
       kinds: kinds)
-    let (answer, warnings) = try TokenRequest(
+    let (received, warnings) = try TokenRequest(
       path.name ?? "", in: path.namespace ?? "", options: options, rules: tokenRules,
       authorizer: roles, at: RequestStamp(seconds: time, random: numbers.next())
     ).response(to: body.object) { key throws(APIError) in
@@ -199,10 +199,10 @@ struct ObjectServer {
     } sign: { _ throws(APIError) in
       "<token>"
     }
-    return Outcome(status: 201, answer: answer, warnings: warnings)
+    return Outcome(status: 201, received: received, warnings: warnings)
   }
 
-  private mutating func carryOut(
+  private mutating func applyCommand(
     _ request: WriteRequest, _ writer: ResponseEncoder
   ) throws(APIError) -> Outcome {
     var write = request
@@ -251,15 +251,15 @@ struct ObjectServer {
     case .delete: records[write.key] = nil
     case .none: break
     }
-    let answer = plan.response(at: Revision(revision))
+    let received = plan.response(at: Revision(revision))
     // Servers encode the response from the bytes that they have written.
     let (body, expected) = (
-      try writer.responseBody(plan, at: Revision(revision)), try writer.responseBody(answer)
+      try writer.responseBody(plan, at: Revision(revision)), try writer.responseBody(received)
     )
     #expect(String(decoding: body, as: UTF8.self) == String(decoding: expected, as: UTF8.self))
-    note(answer)
+    note(received)
     return Outcome(
-      status: plan.status, answer: answer, warnings: plan.warnings, isWritten: plan.change != .none)
+      status: plan.status, received: received, warnings: plan.warnings, isWritten: plan.change != .none)
   }
 
   /// Updates the state that other requests depend on from an object.

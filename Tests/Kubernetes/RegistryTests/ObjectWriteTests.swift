@@ -42,10 +42,10 @@ struct ObjectWriteTests {
     var store = ObjectServer()
     let outcome = store.post(Self.deployment())
     #expect(outcome.status == 201 && outcome.isWritten)
-    let metadata = try #require(outcome.answer["metadata"])
+    let metadata = try #require(outcome.received["metadata"])
     #expect(metadata["resourceVersion"] == .string(String(store.revision)))
     #expect(metadata["generation"] == 1 && metadata.text("uid").utf8.count == 36)
-    #expect(outcome.answer[path: "spec", "revisionHistoryLimit"] == 10)
+    #expect(outcome.received[path: "spec", "revisionHistoryLimit"] == 10)
     #expect(store.post(Self.deployment()).refusal?.reason == "AlreadyExists")
   }
 
@@ -73,7 +73,7 @@ struct ObjectWriteTests {
     var store = ObjectServer()
     let outcome = store.post(Self.map(), parameters: "?dryRun=All")
     #expect(outcome.status == 201 && !outcome.isWritten)
-    #expect(outcome.answer[path: "metadata", "resourceVersion"] == nil)
+    #expect(outcome.received[path: "metadata", "resourceVersion"] == nil)
     #expect(store.get("v1", "ConfigMap", "m", in: "default") == nil)
   }
 
@@ -84,11 +84,11 @@ struct ObjectWriteTests {
     #expect(store.post(map).refusal?.code == 404)
     store.create("v1", "Namespace", "n")
     let deleted = store.handle(.init(method: "DELETE", path: "/api/v1/namespaces/n"))
-    #expect(deleted.answer[path: "status", "phase"] == "Terminating")
+    #expect(deleted.received[path: "status", "phase"] == "Terminating")
     let refusal = store.post(map).refusal
     #expect(refusal?.code == 403)
     #expect(refusal?.details?.causes.first?.reason == .namespaceTerminating)
-    let finalized = deleted.answer.with("spec", .emptyObject)
+    let finalized = deleted.received.with("spec", .emptyObject)
     let end = store.handle(
       .init(method: "PUT", path: "/api/v1/namespaces/n/finalize", body: finalized.json))
     #expect(end.status == 200 && end.isWritten)
@@ -100,17 +100,17 @@ struct ObjectWriteTests {
   @Test("an update needs the current resource version, and is written only if something changes")
   func update() throws {
     var store = ObjectServer()
-    let created = store.post(Self.map()).answer
+    let created = store.post(Self.map()).received
     #expect(!store.handle(.init(method: "PUT", path: Self.maps, body: created.json)).isWritten)
     let changed = created.with("data", .object(["a": "c"]))
     let first = store.handle(.init(method: "PUT", path: Self.maps, body: changed.json))
-    #expect(first.isWritten && first.answer[path: "data", "a"] == "c")
+    #expect(first.isWritten && first.received[path: "data", "a"] == "c")
     let second = store.handle(.init(method: "PUT", path: Self.maps, body: changed.json))
     #expect(second.refusal?.code == 409)
     // Without a resource version the last write wins.
     let free = store.handle(
       .init(method: "PUT", path: Self.maps, body: Self.map(data: "d").json))
-    #expect(free.isWritten && free.answer[path: "metadata", "uid"] == created["metadata"]?["uid"])
+    #expect(free.isWritten && free.received[path: "metadata", "uid"] == created["metadata"]?["uid"])
     let other = json(#"{"metadata": {"name": "x"}}"#)
     #expect(
       store.handle(.init(method: "PUT", path: Self.maps, body: other.json)).refusal?.code == 400)
@@ -122,7 +122,7 @@ struct ObjectWriteTests {
     let path = "/apis/coordination.k8s.io/v1/namespaces/default/leases/n"
     let known = store.post(
       json(#"{"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": "n"}}"#)
-    ).answer
+    ).received
     #expect(store.handle(.init(method: "DELETE", path: path)).isWritten)
     let refusal = store.handle(.init(method: "PUT", path: path, body: known.json)).refusal
     #expect(refusal?.code == 409)
@@ -136,16 +136,16 @@ struct ObjectWriteTests {
     let other = known.withMetadata { $0["uid"] = nil }
     let made = store.handle(.init(method: "PUT", path: path, body: other.json))
     #expect(made.status == 201 && made.isWritten)
-    #expect(made.answer[path: "metadata", "uid"] != known[path: "metadata", "uid"])
+    #expect(made.received[path: "metadata", "uid"] != known[path: "metadata", "uid"])
   }
 
   @Test("spec changes increment the generation, and label and status changes do not")
   func generations() throws {
     var store = ObjectServer()
     func put(_ path: String, _ object: Value) -> Value? {
-      store.handle(.init(method: "PUT", path: path, body: object.json)).answer
+      store.handle(.init(method: "PUT", path: path, body: object.json)).received
     }
-    let created = store.post(Self.deployment()).answer
+    let created = store.post(Self.deployment()).received
     let labelled = try #require(
       put(Self.web, created.withMetadata { $0["labels"] = .object(["x": "y"]) }))
     #expect(labelled.number("metadata", "generation") == 1)
@@ -164,8 +164,8 @@ struct ObjectWriteTests {
     _ = store.post(Self.deployment(replicas: 2))
     let scale = json(#"{"metadata": {"name": "web"}, "spec": {"replicas": 5}}"#)
     let outcome = store.handle(.init(method: "PUT", path: Self.web + "/scale", body: scale.json))
-    #expect(outcome.answer["kind"] == "Scale")
-    #expect(outcome.answer[path: "status", "selector"] == "a=b")
+    #expect(outcome.received["kind"] == "Scale")
+    #expect(outcome.received[path: "status", "selector"] == "a=b")
     let found = store.get("apps/v1", "Deployment", "web", in: "default")
     #expect(found?.number("spec", "replicas") == 5)
   }
@@ -173,7 +173,7 @@ struct ObjectWriteTests {
   @Test("a pod's spec changes only through the dedicated subresources")
   func podParts() throws {
     var store = ObjectServer()
-    let pod = store.post(Self.pod()).answer
+    let pod = store.post(Self.pod()).received
     let debug = Value.object(["name": "d", "image": "i:2"])
     let looked = pod.with("spec", pod["spec"]?.with("ephemeralContainers", .array([debug])))
     func put(_ part: String, _ body: Value) -> ObjectServer.Outcome {
@@ -209,7 +209,7 @@ struct ObjectWriteTests {
   @Test("a binding applies to the intended pod, and not to another one with its name")
   func bindingPreconditions() throws {
     var store = ObjectServer()
-    let pod = store.post(Self.pod()).answer
+    let pod = store.post(Self.pod()).received
     func bind(_ field: String, _ value: Value?) -> ObjectServer.Outcome {
       let target: Value = .object(["target": .object(["kind": "Node", "name": "n"])])
       let binding = target.withMetadata { $0[field] = value }
@@ -225,7 +225,7 @@ struct ObjectWriteTests {
       .init(
         method: "PATCH", path: Self.pods + "/status", body: nomination.json,
         contentType: "application/merge-patch+json"))
-    #expect(nominated.answer.text("status", "nominatedNodeName") == "n")
+    #expect(nominated.received.text("status", "nominatedNodeName") == "n")
     #expect(bind("uid", pod[path: "metadata", "uid"]).status == 201)
     let bound = try #require(store.get("v1", "Pod", "p", in: "default"))
     #expect(bound.text("spec", "nodeName") == "n")
@@ -239,18 +239,18 @@ struct ObjectWriteTests {
     var store = ObjectServer()
     let delete = ObjectServer.Request(method: "DELETE", path: Self.maps)
     _ = store.post(Self.map())
-    #expect(store.handle(delete).answer[path: "details", "name"] == "m")
+    #expect(store.handle(delete).received[path: "details", "name"] == "m")
     #expect(store.handle(delete).refusal?.code == 404)
     _ = store.post(Self.map(#", "finalizers": ["a.example/x"]"#))
     let marked = store.handle(delete)
-    #expect(marked.isWritten && marked.answer[path: "metadata", "deletionTimestamp"] != nil)
+    #expect(marked.isWritten && marked.received[path: "metadata", "deletionTimestamp"] != nil)
     #expect(!store.handle(delete).isWritten)
-    let more = marked.answer.withMetadata {
+    let more = marked.received.withMetadata {
       $0["finalizers"] = .array(["a.example/x", "a.example/y"])
     }
     #expect(
       store.handle(.init(method: "PUT", path: Self.maps, body: more.json)).refusal?.code == 422)
-    let free = marked.answer.withMetadata { $0["finalizers"] = nil }
+    let free = marked.received.withMetadata { $0["finalizers"] = nil }
     #expect(store.handle(.init(method: "PUT", path: Self.maps, body: free.json)).isWritten)
     #expect(store.get("v1", "ConfigMap", "m", in: "default") == nil)
   }
@@ -261,7 +261,7 @@ struct ObjectWriteTests {
     _ = store.post(Self.deployment())
     func finalizers(_ policy: String) -> [Value] {
       let path = Self.web + "?propagationPolicy=\(policy)"
-      return store.handle(.init(method: "DELETE", path: path)).answer.list("metadata", "finalizers")
+      return store.handle(.init(method: "DELETE", path: path)).received.list("metadata", "finalizers")
     }
     #expect(finalizers("Orphan") == ["orphan"])
     #expect(finalizers("Foreground") == ["foregroundDeletion"])
@@ -274,7 +274,7 @@ struct ObjectWriteTests {
     var store = ObjectServer()
     _ = store.post(Self.pod(#""nodeName": "n", "terminationGracePeriodSeconds": 60, "#))
     func seconds(_ parameters: String) -> Int64 {
-      store.handle(.init(method: "DELETE", path: Self.pods + parameters)).answer
+      store.handle(.init(method: "DELETE", path: Self.pods + parameters)).received
         .number("metadata", "deletionGracePeriodSeconds")
     }
     #expect(seconds("") == 60)
@@ -294,10 +294,10 @@ struct ObjectWriteTests {
       var store = ObjectServer()
       _ = store.post(pod)
       let delete = Self.pods + "?gracePeriodSeconds="
-      let marked = store.handle(.init(method: "DELETE", path: "\(delete)\(Int64.max)")).answer
+      let marked = store.handle(.init(method: "DELETE", path: "\(delete)\(Int64.max)")).received
       #expect(marked[path: "metadata", "deletionTimestamp"] == "9999-12-31T23:59:59Z")
       #expect(marked[path: "metadata", "deletionGracePeriodSeconds"] == .integer(.max))
-      let soon = store.handle(.init(method: "DELETE", path: delete + "30")).answer
+      let soon = store.handle(.init(method: "DELETE", path: delete + "30")).received
       #expect(
         soon[path: "metadata", "deletionTimestamp"] == .string(Timestamp.text(store.time + 30)))
     }
@@ -312,12 +312,12 @@ struct ObjectWriteTests {
     let manifest = json(#"{"metadata": {"name": "n", "labels": {"a": "b"}}}"#)
     let replaced = store.handle(
       .init(method: "PUT", path: "/api/v1/namespaces/n", body: manifest.json))
-    #expect(replaced.isWritten && replaced.answer.list("spec", "finalizers") == ["kubernetes"])
+    #expect(replaced.isWritten && replaced.received.list("spec", "finalizers") == ["kubernetes"])
     let patched = store.handle(
       .init(
         method: "PATCH", path: "/api/v1/namespaces/n", body: Bytes(#"{"spec": null}"#.utf8),
         contentType: ObjectPatch.Kind.merge.rawValue))
-    #expect(!patched.isWritten && patched.answer.list("spec", "finalizers") == ["kubernetes"])
+    #expect(!patched.isWritten && patched.received.list("spec", "finalizers") == ["kubernetes"])
   }
 
   @Test("an object of an older server can be changed, and one with unknown fields cannot")
@@ -365,7 +365,7 @@ struct ObjectWriteTests {
             ]),
           ]),
         ])
-      ).answer
+      ).received
       let path = "/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers/\(name)"
       let labels = Bytes(#"{"metadata": {"labels": {"a": "b"}}}"#.utf8)
       let patched = store.handle(
@@ -373,7 +373,7 @@ struct ObjectWriteTests {
           method: "PATCH", path: path, body: labels, contentType: ObjectPatch.Kind.merge.rawValue))
       #expect(patched.isWritten)
       #expect(
-        patched.answer[path: "spec", "targetCPUUtilizationPercentage"]
+        patched.received[path: "spec", "targetCPUUtilizationPercentage"]
           == (metrics.isEmpty ? 80 : nil))
       #expect(store.get(created)?["spec"] == created["spec"])
     }
@@ -387,7 +387,7 @@ struct ObjectWriteTests {
     }
     let owners = [owner("1"), owner("2"), owner("1")].joined(separator: ", ")
     let created = store.post(Self.map(#", "ownerReferences": [\#(owners)]"#))
-    #expect(created.answer.list("metadata", "ownerReferences").map { $0["uid"] } == ["1", "2"])
+    #expect(created.received.list("metadata", "ownerReferences").map { $0["uid"] } == ["1", "2"])
     #expect(created.warnings.count == 1 && created.warnings[0].hasSuffix("observed: 1"))
     let patched = store.handle(
       .init(

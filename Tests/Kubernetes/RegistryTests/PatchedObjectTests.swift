@@ -123,8 +123,8 @@ struct PatchedObjectTests {
     #expect(
       !Self.patch(&server, #"{"spec": {"revisionHistoryLimit": null}}"#, .strategic).isWritten)
     let scaled = Self.patch(&server, #"{"spec": {"replicas": 3}}"#, .merge, Self.web + "/scale")
-    #expect(scaled.isWritten && scaled.answer[path: "spec", "replicas"] == 3)
-    #expect(scaled.answer["kind"] == "Scale")
+    #expect(scaled.isWritten && scaled.received[path: "spec", "replicas"] == 3)
+    #expect(scaled.received["kind"] == "Scale")
   }
 
   // MARK: Owners
@@ -148,11 +148,11 @@ struct PatchedObjectTests {
         method: "PATCH", path: Self.web + "/status",
         body: Bytes(#"{"status":{"replicas":1}}"#.utf8),
         contentType: ObjectPatch.Kind.merge.rawValue, userAgent: "watcher/v1 (linux)"))
-    #expect(Self.owners(outcome.answer) == ["maker Update ", "watcher Update status"])
+    #expect(Self.owners(outcome.received) == ["maker Update ", "watcher Update status"])
     // An empty list stops the tracking.
     let reset = Self.patch(&server, #"{"metadata": {"managedFields": []}}"#)
-    #expect(Self.owners(reset.answer) == [])
-    #expect(Self.owners(Self.patch(&server, #"{"spec": {"replicas": 5}}"#).answer) == [])
+    #expect(Self.owners(reset.received) == [])
+    #expect(Self.owners(Self.patch(&server, #"{"spec": {"replicas": 5}}"#).received) == [])
   }
 
   @Test("that apply a configuration create the object, and conflict on other managers' fields")
@@ -164,11 +164,11 @@ struct PatchedObjectTests {
         Self.map, parameters)
     }
     let made = apply("a: b", "?fieldManager=one")
-    #expect(made.status == 201 && Self.owners(made.answer) == ["one Apply "])
+    #expect(made.status == 201 && Self.owners(made.received) == ["one Apply "])
     #expect(!apply("a: b", "?fieldManager=one").isWritten)
     #expect(apply("a: c", "?fieldManager=two").refusal?.code == 409)
-    #expect(apply("a: c", "?fieldManager=two&force=true").answer[path: "data", "a"] == "c")
-    #expect(apply("c: d", "?fieldManager=two").answer["data"] == json(#"{"c": "d"}"#))
+    #expect(apply("a: c", "?fieldManager=two&force=true").received[path: "data", "a"] == "c")
+    #expect(apply("c: d", "?fieldManager=two").received["data"] == json(#"{"c": "d"}"#))
     #expect(apply("a: c", "").refusal?.message.contains("fieldManager: Required value") == true)
     #expect(
       Self.patch(&server, "{}", .merge, Self.web, "?force=false").refusal?.message
@@ -195,7 +195,7 @@ struct PatchedObjectTests {
       apply("?fieldManager=scaler").refusal?.message
         == "Apply failed with 1 conflict: conflict with \"maker\" using apps/v1: .spec.replicas")
     let scaled = apply("?fieldManager=scaler&force=true")
-    #expect(scaled.answer["kind"] == "Scale" && scaled.answer[path: "spec", "replicas"] == 7)
+    #expect(scaled.received["kind"] == "Scale" && scaled.received[path: "spec", "replicas"] == 7)
     let object = server.get(Self.deployment)
     #expect(object.map(Self.owners) == ["scaler Apply scale", "maker Update "])
     #expect(object?[path: "spec", "replicas"] == 7)
@@ -226,7 +226,7 @@ struct PatchedObjectTests {
     #expect(server.post(farm).refusal == nil)
     let path = "/apis/shop.example/v1/namespaces/default/farms/f/scale"
     let outcome = Self.patch(&server, #"{"spec": {"replicas": 6}}"#, .merge, path)
-    #expect(outcome.answer["status"] == json(#"{"replicas": 4, "selector": "a=b"}"#))
+    #expect(outcome.received["status"] == json(#"{"replicas": 4, "selector": "a=b"}"#))
     let scaled = try #require(server.get("shop.example/v1", "Farm", "f", in: "default"))
     #expect(scaled["spec"] == json(#"{"size": {"wanted": 6}}"#))
     let type = try #require(server.kinds.type(apiVersion: "shop.example/v1", kind: "Farm"))
@@ -247,7 +247,7 @@ struct PatchedObjectTests {
         #"{"metadata": {"labels": {"a": "\#(value)"}}, "spec": {"unschedulable": true}}"#,
         .strategic, "/api/v1/nodes/n/status")
     }
-    let changed = patch("b").answer
+    let changed = patch("b").received
     #expect(changed[path: "metadata", "labels", "a"] == "b")
     #expect(changed[path: "spec", "unschedulable"] == nil)
     #expect(patch("-").refusal?.code == 422)

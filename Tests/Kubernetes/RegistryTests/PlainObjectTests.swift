@@ -103,7 +103,7 @@ struct PlainObjectTests {
       #"{"spec":{"overhead":{"cpu":"x"}}}"#, #"{"spec":{"hostNetwork":true,}}"#,
       #"{"spec":{"priority":1 "hostNetwork":true}}"#, #"{"spec":{"priority" 1}}"#,
     ])
-  func peculiar(text: String) {
+  func special(text: String) {
     let kind = GroupVersionKind(apiVersion: "v1", kind: "Pod")
     #expect(ObjectBody.plain(Bytes(text.utf8), as: kind, .kubernetes) == nil)
   }

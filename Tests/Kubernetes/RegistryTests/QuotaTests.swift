@@ -159,7 +159,7 @@ struct QuotaTests {
     ) throws {
       var options = WriteOptions()
       options.isDryRun = isDryRun
-      _ = try cluster.store.carryOut(
+      _ = try cluster.store.applyCommand(
         WriteRequest(
           verb, type: .builtIn("pods"), version: "v1", namespace: "default",
           name: part == nil ? "" : "a", subresource: part, body: object, options: options,
@@ -227,7 +227,7 @@ struct QuotaTests {
     let claim = try cluster.create(Self.claim("c"))
     let grown = claim.with(
       "status", json(#"{"phase": "Bound", "allocatedResources": {"storage": "4Gi"}}"#))
-    _ = try cluster.store.carryOut(
+    _ = try cluster.store.applyCommand(
       WriteRequest(
         .update, type: .builtIn("persistentvolumeclaims"), version: "v1", namespace: "default",
         name: "c", subresource: "status", body: grown, kinds: .kubernetes, at: cluster.stamp))
@@ -246,7 +246,7 @@ struct QuotaTests {
     #expect(try cluster.get(quota)?[path: "status", "used"] == nil)
     func write(status: String) throws {
       let object = try #require(try cluster.get(quota)).with("status", json(status))
-      _ = try cluster.store.carryOut(
+      _ = try cluster.store.applyCommand(
         WriteRequest(
           .update, type: .resourceQuotas, version: "v1", namespace: "default", name: "q",
           subresource: "status", body: object, kinds: .kubernetes, at: cluster.stamp))
@@ -289,7 +289,7 @@ struct QuotaTests {
     try cluster.delete(pods[0])
     var ended = try #require(try cluster.get(pods[1]))
     ended = ended.with("status", ended["status"]?.with("phase", "Succeeded"))
-    _ = try cluster.store.carryOut(
+    _ = try cluster.store.applyCommand(
       WriteRequest(
         .update, type: .builtIn("pods"), version: "v1", namespace: "default", name: "b",
         subresource: "status", body: ended, kinds: .kubernetes, at: cluster.stamp))
@@ -319,7 +319,7 @@ struct QuotaTests {
       cluster.store, changed: changed, at: cluster.stamp)
     try cluster.create(Self.pod("p"))
     #expect(step.writes.count == 1)
-    for write in step.writes { _ = try cluster.store.carryOut(write.write) }
+    for write in step.writes { _ = try cluster.store.applyCommand(write.write) }
     #expect(try Self.used(cluster) == "pods=1")
   }
 

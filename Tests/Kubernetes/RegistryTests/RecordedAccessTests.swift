@@ -43,7 +43,7 @@ struct RecordedAccessTests {
     }
 
     /// Tries to write a role or a binding. Only updates persist, because the recording deleted what it created.
-    mutating func carryOut(
+    mutating func applyCommand(
       _ attempt: Value, _ requester: UserInfo
     ) throws(APIError) {
       guard case .objects(let path) = try RequestPath(attempt.text("path"), in: .kubernetes),
@@ -61,7 +61,7 @@ struct RecordedAccessTests {
         kinds: .kubernetes, at: cluster.stamp)
       if !requester.isAdministrator { write.authorizer = index }
       var store = cluster.store
-      _ = try store.carryOut(write)
+      _ = try store.applyCommand(write)
       if verb == .create { return }
       cluster.store = store
       learn()
@@ -82,7 +82,7 @@ struct RecordedAccessTests {
       } else if let attempt = line["attempt"] {
         attempts += 1
         var refusal: APIError?
-        do throws(APIError) { try stage.carryOut(attempt, requester) } catch { refusal = error }
+        do throws(APIError) { try stage.applyCommand(attempt, requester) } catch { refusal = error }
         let difference =
           line["refused"].map { Recordings.difference(refusal: $0, refusal) } ?? refusal?.message
         #expect(difference == nil, "\(requester.name): \(attempt.jsonText)")

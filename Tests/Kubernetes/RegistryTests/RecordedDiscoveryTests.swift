@@ -38,9 +38,9 @@ struct RecordedDiscoveryTests {
         document = .resources(
           group: String(parts[1][..<place]), version: String(parts[1][place...].dropFirst()))
       }
-      let answer = try Self.documents.response(
+      let received = try Self.documents.response(
         document, accept: name.hasSuffix("aggregated") ? aggregated : "application/json, */*")
-      let ours = try Recordings.ordered(answer.body).jsonText
+      let ours = try Recordings.ordered(received.body).jsonText
       let theirs = try Recordings.document("discovery/" + file).jsonText
       #expect(Recordings.difference(ours, theirs) == nil, "\(file)")
       if ours == theirs { held += 1 }

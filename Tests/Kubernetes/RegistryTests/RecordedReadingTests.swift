@@ -15,25 +15,25 @@ struct ReadingServer {
   let table: ResourceTable
 
   /// The parts of a response that must match.
-  struct Answer {
+  struct Response {
     var status: Int
     var contentType: String
     var body: Bytes
   }
 
-  func answer(_ exchange: RecordedExchange) throws -> Answer? {
+  func received(_ exchange: RecordedExchange) throws -> Response? {
     var form = ResponseFormat(.json)
     do {
       let path: ObjectPath
       switch try RequestPath(exchange.path, in: table) {
       case .objects(let objects): path = objects
       case .document(let document):
-        let answer = try APIDocuments(table, serverAddress: "127.0.0.1:33002")
+        let received = try APIDocuments(table, serverAddress: "127.0.0.1:33002")
           .response(document, accept: exchange.headers["Accept"] ?? "")
-        return Answer(status: 200, contentType: answer.contentType, body: answer.body)
+        return Response(status: 200, contentType: received.contentType, body: received.body)
       case .other:
         // An unknown path gets a plain text response.
-        return Answer(
+        return Response(
           status: 404, contentType: "text/plain; charset=utf-8",
           body: Bytes("404 page not found\n".utf8))
       }
@@ -64,7 +64,7 @@ struct ReadingServer {
           throw APIError.tooLargeRevision(state, current: Self.current(exchange))
         case (410, _):
           let error = options.start == nil ? APIError.expiredList : .expiredContinue
-          return Answer(
+          return Response(
             status: error.code, contentType: form.contentType,
             body: error.responseBody(form, next: options.start?.atLatestRevision))
         default: break
@@ -73,9 +73,9 @@ struct ReadingServer {
           try options.isWatch
           ? events(exchange, writer) : list(exchange, writer, options, path.namespace)
       }
-      return Answer(status: 200, contentType: form.contentType, body: body)
+      return Response(status: 200, contentType: form.contentType, body: body)
     } catch let error as APIError {
-      return Answer(
+      return Response(
         status: error.code, contentType: ResponseFormat(form.encoding).contentType,
         body: error.responseBody(form))
     }
@@ -88,7 +88,7 @@ struct ReadingServer {
 
   /// Returns the stored record that an object in a response came from.
   private func record(_ object: Value, _ type: ResourceType) throws -> StoredRecord {
-    try StoredRecord(answered: object, type)
+    try StoredRecord(responded: object, type)
   }
 
   private func object(_ exchange: RecordedExchange, _ writer: ResponseEncoder) throws -> Bytes {
@@ -213,11 +213,11 @@ struct RecordedReadingTests {
         {
           continue
         }
-        guard let answer = try server.answer(exchange) else {
+        guard let received = try server.received(exchange) else {
           skipped += 1
           continue
         }
-        if let difference = Self.difference(answer, exchange) {
+        if let difference = Self.difference(received, exchange) {
           others.append("\(exchange.title) \(exchange.path): \(difference)")
         } else {
           held += 1
@@ -234,18 +234,18 @@ struct RecordedReadingTests {
   }
 
   private static func difference(
-    _ answer: ReadingServer.Answer, _ exchange: RecordedExchange
+    _ received: ReadingServer.Response, _ exchange: RecordedExchange
   ) -> String? {
     let type = exchange.line["answerHeaders"]?["Content-Type"]?.text
-    if answer.status != exchange.status { return "status \(answer.status), not \(exchange.status)" }
-    if let type, answer.contentType != type { return "\(answer.contentType), not \(type)" }
+    if received.status != exchange.status { return "status \(received.status), not \(exchange.status)" }
+    if let type, received.contentType != type { return "\(received.contentType), not \(type)" }
     if let text = exchange.line["text"]?.text {
-      return Recordings.difference(String(decoding: answer.body, as: UTF8.self), text)
+      return Recordings.difference(String(decoding: received.body, as: UTF8.self), text)
     }
     if let encoded = exchange.line["base64"]?.text, let theirs = Base64.decoded(encoded) {
       // A single stored object is returned with its own bytes. Lists and errors are re-encoded here, without the empty
       // fields that Go writes, which is equivalent for every decoder.
-      if let left = try? ObjectCodec.decode(answer.body),
+      if let left = try? ObjectCodec.decode(received.body),
         let right = try? ObjectCodec.decode(theirs),
         left.value["kind"]?.text?.hasSuffix("List") == true || left.value["kind"] == "Status"
       {
@@ -253,15 +253,15 @@ struct RecordedReadingTests {
           String(decoding: left.value.json, as: UTF8.self),
           String(decoding: right.value.json, as: UTF8.self))
       }
-      return Recordings.difference(Base64.encoded(answer.body), encoded)
+      return Recordings.difference(Base64.encoded(received.body), encoded)
     }
     if let events = exchange.line["events"]?.elements {
       return Recordings.difference(
-        String(decoding: answer.body, as: UTF8.self),
+        String(decoding: received.body, as: UTF8.self),
         events.map { $0.jsonText + "\n" }.joined())
     }
     guard let body = exchange.body else { return nil }
-    guard let ours = try? Recordings.ordered(answer.body) else { return "no JSON" }
+    guard let ours = try? Recordings.ordered(received.body) else { return "no JSON" }
     return Recordings.difference(ours.jsonText, body.jsonText)
   }
 }

@@ -35,7 +35,7 @@ struct RecordedResponseTests {
       else { continue }
       let version = String(apiVersion.split(separator: "/").last ?? "")
       do {
-        let record = try StoredRecord(answered: node.value, type)
+        let record = try StoredRecord(responded: node.value, type)
         let writer = ResponseEncoder(type, version: version, form: ResponseFormat(.json), now: 0)
         let ours = try Recordings.ordered(writer.responseBody(record)).jsonText
         if let difference = Recordings.difference(ours, node.jsonText) {

@@ -52,7 +52,7 @@ struct RecordedTableTests {
           unknown += 1
           continue
         }
-        known.append((row, try StoredRecord(answered: object, type)))
+        known.append((row, try StoredRecord(responded: object, type)))
         // Derives the time of the recording from the ages.
         for cell in row["cells"]?.elements ?? [] {
           if let text = cell.text, text.hasSuffix("s"), let age = Int64(text.dropLast()),

@@ -118,12 +118,12 @@ struct RecordedWriteTests {
       return Recordings.difference(refusal: refused, outcome.refusal)
     }
     if let refusal = outcome.refusal { return "refused: \(refusal.message)" }
-    if let answer = recording["answer"] {
-      return Recordings.difference(answer, outcome.answer.withoutManagers)
+    if let received = recording["answer"] {
+      return Recordings.difference(received, outcome.received.withoutManagers)
     }
     let stored = recording["stored"] ?? .null
     let found = server.get(
-      stored.withMetadata { $0["name"] = outcome.answer[path: "metadata", "name"] })
+      stored.withMetadata { $0["name"] = outcome.received[path: "metadata", "name"] })
     return Recordings.difference(stored, found?.withoutManagers ?? .null)
   }
 
@@ -224,8 +224,8 @@ struct RecordedWriteTests {
       }
       let warnings = recording.list("warnings").compactMap(\.text)
       if outcome.warnings != warnings { return "warnings \(outcome.warnings)" }
-      if let answer = recording["answer"],
-        let found = Recordings.difference(answer, outcome.answer.withoutManagers)
+      if let received = recording["answer"],
+        let found = Recordings.difference(received, outcome.received.withoutManagers)
       {
         return "answer" + found
       }
@@ -249,22 +249,22 @@ struct RecordedWriteTests {
   private static func difference(
     of exchange: RecordedExchange, in server: inout ObjectServer
   ) -> String? {
-    let answer = exchange.answer ?? .null
-    let times = answer.list("metadata", "managedFields").compactMap { $0["time"]?.text }
+    let received = exchange.received ?? .null
+    let times = received.list("metadata", "managedFields").compactMap { $0["time"]?.text }
     if let time = times.max().flatMap(Timestamp.seconds) { server.time = time - 1 }
-    let before = server.get(answer)
+    let before = server.get(received)
     let outcome = server.handle(
       .init(
         method: exchange.method, path: exchange.target, body: exchange.sent,
         contentType: exchange.headers["Content-Type"] ?? "",
         userAgent: exchange.title.hasPrefix("kubectl") ? "kubectl/v1.36.3 (linux/amd64)" : ""))
-    if outcome.status != exchange.status { return "\(outcome.status): \(outcome.answer.jsonText)" }
+    if outcome.status != exchange.status { return "\(outcome.status): \(outcome.received.jsonText)" }
     let warnings = exchange.line["answerHeaders"]?.value.list("Warning").compactMap(\.text) ?? []
     let headers = outcome.warnings.map { "299 - \(GoText.quoted($0))" }
     if headers != warnings { return "warnings \(headers)" }
     if let before, outcome.refusal == nil, exchange.method != "DELETE" {
       let isWritten =
-        before[path: "metadata", "resourceVersion"] != answer[path: "metadata", "resourceVersion"]
+        before[path: "metadata", "resourceVersion"] != received[path: "metadata", "resourceVersion"]
       if isWritten != outcome.isWritten { return "written: \(outcome.isWritten)" }
     }
     do throws(APIError) {
@@ -288,14 +288,14 @@ struct RecordedWriteTests {
       bytes = refusal.responseBody(form)
     } else if let type = path.resource.type {
       bytes = try ResponseEncoder(type, version: path.resource.version, form: form, now: 0)
-        .responseBody(outcome.answer)
+        .responseBody(outcome.received)
     } else {
-      bytes = form.responseBody(outcome.answer)
+      bytes = form.responseBody(outcome.received)
     }
     if form.encoding == .protobuf {
       let ours = (try? ObjectCodec.decode(bytes))?.value ?? .null
       return Recordings.difference(
-        Recordings.masked(ours.jsonText), Recordings.masked(exchange.answer?.jsonText ?? ""))
+        Recordings.masked(ours.jsonText), Recordings.masked(exchange.received?.jsonText ?? ""))
     }
     return Recordings.difference(
       Recordings.masked(String(decoding: bytes.dropLast(), as: UTF8.self)),
@@ -312,9 +312,9 @@ struct RecordedWriteTests {
     else { return "there is no such object" }
     let writer = ResponseEncoder(
       type, version: path.resource.version, form: ResponseFormat(.json), now: 0)
-    let answer = try writer.responseBody(record, part: path.subresource)
+    let received = try writer.responseBody(record, part: path.subresource)
     return Recordings.difference(
-      String(decoding: answer.dropLast(), as: UTF8.self), exchange.body?.jsonText ?? "")
+      String(decoding: received.dropLast(), as: UTF8.self), exchange.body?.jsonText ?? "")
   }
 
   /// Brings the store to the recorded server's state after an exchange, because other clients wrote there too.

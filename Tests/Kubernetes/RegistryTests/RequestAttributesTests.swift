@@ -85,13 +85,13 @@ struct RequestAttributesTests {
   func recorded() throws {
     var count = 0
     for exchange in try RecordedExchange.all() where exchange.status == 403 {
-      guard let answer = exchange.answer, answer["status"] == "Failure",
-        let user = answer.text("message").firstMatch(of: #/User "([^"]+)" cannot [a-z]+ r/#)
+      guard let received = exchange.received, received["status"] == "Failure",
+        let user = received.text("message").firstMatch(of: #/User "([^"]+)" cannot [a-z]+ r/#)
       else { continue }
       let attributes = RequestAttributes(
         method: exchange.method, path: exchange.path, exchange.query)
       let refusal = AuthorizationAttributes(attributes).forbidden(for: String(user.1)).status
-      #expect(Recordings.difference(answer, refusal) == nil, "\(exchange.target)")
+      #expect(Recordings.difference(received, refusal) == nil, "\(exchange.target)")
       count += 1
     }
     #expect(count >= 5)

@@ -19,9 +19,9 @@ struct ResponseEncoderTests {
 
   @Test("have the fields of Go's structs in their order, and the resource version")
   func pod() throws {
-    let answer = try Self.writer("pods").responseBody(Samples.record(Samples.pod))
+    let received = try Self.writer("pods").responseBody(Samples.record(Samples.pod))
     #expect(
-      text(answer)
+      text(received)
         == #"{"kind":"Pod","apiVersion":"v1","metadata":{"name":"p","namespace":"a","uid":"u","#
         + #""resourceVersion":"7","creationTimestamp":"2026-01-02T03:04:05Z","labels":{"app":"web","z":"1"}},"#
         + #""spec":{"containers":[{"name":"c","image":"\u003ci\u003e \u0026 \u2028","resources":{}}],"#
@@ -69,12 +69,12 @@ struct ResponseEncoderTests {
           "a":{"type":"string","default":""},"b":{"type":"boolean","default":false},
           "c":{"type":"integer","default":0,"enum":[0,1]},"d":{"additionalProperties":false}}}}}]
         """#))
-    let answer = text(ResponseFormat(.json).responseBody(definition))
+    let received = text(ResponseFormat(.json).responseBody(definition))
     for field in [
       #""a":{"type":"string","default":""}"#, #""b":{"type":"boolean","default":false}"#,
       #""c":{"type":"integer","default":0,"enum":[0,1]}"#, #""d":{"additionalProperties":false}"#,
     ] {
-      #expect(answer.contains(field), "\(answer)")
+      #expect(received.contains(field), "\(received)")
     }
     let pod = json(
       #"{"apiVersion":"v1","kind":"Pod","spec":{"containers":[{"livenessProbe":{"tcpSocket":{"port":""}}}]}}"#
@@ -135,8 +135,8 @@ struct ResponseEncoderTests {
     record.value = Bytes(
       #"{"apiVersion":"shop.example/v1","kind":"Gadget","metadata":{"a":1,"a":2,"x":\#(deep)}}"#
         .utf8)
-    let answer = try Self.writer("gadgets.shop.example", ResponseFormat(.yaml)).responseBody(record)
-    #expect(text(answer).contains("metadata:\n  a: 2\n"))
+    let received = try Self.writer("gadgets.shop.example", ResponseFormat(.yaml)).responseBody(record)
+    #expect(text(received).contains("metadata:\n  a: 2\n"))
   }
 
   @Test("pass custom resources through, in each version")
@@ -147,9 +147,9 @@ struct ResponseEncoderTests {
       + #""uid":"u"}"#
     // The schema of v1beta1 declares no fields.
     for (version, spec) in [("v1", #","spec":{"color":"red","size":3}"#), ("v1beta1", "")] {
-      let answer = try Self.writer("gadgets.shop.example", version: version).responseBody(record)
+      let received = try Self.writer("gadgets.shop.example", version: version).responseBody(record)
       #expect(
-        text(answer) == #"{"apiVersion":"shop.example/\#(version)","# + expected + spec + "}\n")
+        text(received) == #"{"apiVersion":"shop.example/\#(version)","# + expected + spec + "}\n")
     }
     // Characters that a browser treats as line ends are escaped, as elsewhere.
     var broken = record
@@ -170,8 +170,8 @@ struct ResponseEncoderTests {
   @Test("pass protobuf through with its revision")
   func protobuf() throws {
     let record = try Samples.record(Samples.pod)
-    let answer = try Self.writer("pods", ResponseFormat(.protobuf)).responseBody(record)
-    let object = try ObjectCodec.decode(answer)
+    let received = try Self.writer("pods", ResponseFormat(.protobuf)).responseBody(record)
+    let object = try ObjectCodec.decode(received)
     #expect(object.issues.isEmpty)
     #expect(object.value["metadata"]?["resourceVersion"] == "7")
     #expect(try object.value == Value(json: Self.writer("pods").responseBody(record)))
@@ -234,7 +234,7 @@ struct ResponseEncoderTests {
     // Corrupted bytes produce JSON or an error, and never a crash.
     var random: UInt64 = 0x9e37_79b9_7f4a_7c15
     let writer = Self.writer("pods")
-    var answers = 0
+    var responses = 0
     for _ in 0..<4000 {
       var other = record
       for _ in 0..<3 {
@@ -242,12 +242,12 @@ struct ResponseEncoderTests {
         let place = Int(truncatingIfNeeded: random >> 33) % (other.value.count - 4) + 4
         other.value[place] = UInt8(truncatingIfNeeded: random >> 24)
       }
-      if let answer = try? writer.responseBody(other) {
-        #expect(throws: Never.self) { try Value(json: answer) }
-        answers += 1
+      if let received = try? writer.responseBody(other) {
+        #expect(throws: Never.self) { try Value(json: received) }
+        responses += 1
       }
     }
-    #expect(answers > 100)
+    #expect(responses > 100)
     record.value = Bytes("k8s:enc:aescbc:v1:key:x".utf8)
     #expect(throws: APIError.self) { try Self.writer("pods").responseBody(record) }
   }

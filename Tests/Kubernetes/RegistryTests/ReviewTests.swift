@@ -15,27 +15,27 @@ struct ReviewTests {
     return server
   }
 
-  private static func ask(_ server: ObjectServer, _ kind: String, _ spec: String) -> Value {
+  private static func sendRequest(_ server: ObjectServer, _ kind: String, _ spec: String) -> Value {
     var server = server
     let group =
       kind.contains("Access") || kind.contains("Rules") ? "authorization" : "authentication"
     return server.post(
       json(#"{"apiVersion": "\#(group).k8s.io/v1", "kind": "\#(kind)", "spec": \#(spec)}"#)
-    ).answer
+    ).received
   }
 
   @Test("administrators may do everything, and others nothing")
   func access() {
-    let question = #"{"resourceAttributes": {"verb": "delete", "resource": "nodes"}}"#
+    let query = #"{"resourceAttributes": {"verb": "delete", "resource": "nodes"}}"#
     for (groups, isAllowed) in [("system:masters", true), ("team", false)] {
-      let own = Self.ask(Self.server(groups), "SelfSubjectAccessReview", question)
+      let own = Self.sendRequest(Self.server(groups), "SelfSubjectAccessReview", query)
       #expect(own[path: "status", "allowed"] == .bool(isAllowed))
-      let other = Self.ask(
+      let other = Self.sendRequest(
         Self.server("system:masters"), "SubjectAccessReview",
         #"{"groups": ["\#(groups)"], "nonResourceAttributes": {"path": "/", "verb": "get"}}"#)
       #expect(other[path: "status", "allowed"] == .bool(isAllowed))
     }
-    let incomplete = Self.ask(Self.server(), "SelfSubjectAccessReview", "{}")
+    let incomplete = Self.sendRequest(Self.server(), "SelfSubjectAccessReview", "{}")
     #expect(
       incomplete.text("message").hasSuffix(
         "exactly one of nonResourceAttributes or resourceAttributes must be specified"))
@@ -50,10 +50,10 @@ struct ReviewTests {
     let old =
       #"{"apiVersion":"authorization.k8s.io/v1beta1","spec":{"user":"ann","group":["devs"]}}"#
     let review = try #require(LegacyReview(Bytes(old.utf8), for: resource))
-    let question = json(String(decoding: review.request, as: UTF8.self))
-    #expect(question.text("apiVersion") == "authorization.k8s.io/v1")
-    #expect(question[path: "spec", "groups"] == .array(["devs"]))
-    #expect(review.downgrade(question) == json(old))
+    let query = json(String(decoding: review.request, as: UTF8.self))
+    #expect(query.text("apiVersion") == "authorization.k8s.io/v1")
+    #expect(query[path: "spec", "groups"] == .array(["devs"]))
+    #expect(review.downgrade(query) == json(old))
     let new = old.replacing("v1beta1", with: "v1")
     #expect(LegacyReview(Bytes(new.utf8), for: resource) == nil)
   }
@@ -62,15 +62,15 @@ struct ReviewTests {
   func token() {
     var server = Self.server()
     server.tokens = ["secret": server.requester]
-    let known = Self.ask(server, "TokenReview", #"{"token": "secret"}"#)
+    let known = Self.sendRequest(server, "TokenReview", #"{"token": "secret"}"#)
     #expect(known[path: "status", "user", "username"] == "jane")
     #expect(known[path: "status", "authenticated"] == true)
     for spec in [#"{"token": "other"}"#, #"{"token": "secret", "audiences": ["vault"]}"#] {
-      let unknown = Self.ask(server, "TokenReview", spec)
+      let unknown = Self.sendRequest(server, "TokenReview", spec)
       #expect(unknown[path: "status", "authenticated"] == nil)
     }
     server.tokenRules.apiAudiences = ["a", "vault"]
-    let meant = Self.ask(server, "TokenReview", #"{"token": "secret", "audiences": ["vault"]}"#)
+    let meant = Self.sendRequest(server, "TokenReview", #"{"token": "secret", "audiences": ["vault"]}"#)
     #expect(meant[path: "status", "audiences"] == .array(["vault"]))
   }
 }

@@ -28,14 +28,14 @@ struct ServiceAccountTokenTests {
   }
 
   /// Requests a token, and returns its claims with the response.
-  private static func ask(
+  private static func sendRequest(
     _ server: ObjectServer, _ spec: String, _ rules: TokenRules = TokenRules()
-  ) throws -> (claims: ServiceAccountClaims, answer: Value, warnings: [String]) {
+  ) throws -> (claims: ServiceAccountClaims, received: Value, warnings: [String]) {
     var written: Bytes = []
     let order = TokenRequest(
       "robot", in: "default", options: WriteOptions(), rules: rules,
       authorizer: RBACIndex(), at: RequestStamp(seconds: 1_800_000_000, random: 7))
-    let (answer, warnings) = try order.response(
+    let (received, warnings) = try order.response(
       to: json(
         #"{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": \#(spec)}"#)
     ) { key throws(APIError) in
@@ -44,7 +44,7 @@ struct ServiceAccountTokenTests {
       written = claims
       return "t"
     }
-    return (try #require(ServiceAccountClaims(written)), answer, warnings)
+    return (try #require(ServiceAccountClaims(written)), received, warnings)
   }
 
   private static func errorMessage(
@@ -58,7 +58,7 @@ struct ServiceAccountTokenTests {
   @Test("have the claims that kube-apiserver writes")
   func claims() throws {
     let server = try Self.server()
-    var claims = try Self.ask(server, "{}").claims
+    var claims = try Self.sendRequest(server, "{}").claims
     claims.id = "1"
     claims.account.uid = "2"
     #expect(
@@ -90,15 +90,15 @@ struct ServiceAccountTokenTests {
     var server = try Self.server()
     server.create("v1", "Secret", "s")
     let bound = #"{"expirationSeconds": 3607, "boundObjectRef": {"kind": "Pod", "name": "p"}}"#
-    let pod = try Self.ask(server, bound)
+    let pod = try Self.sendRequest(server, bound)
     #expect(pod.claims.pod == .init(name: "p", uid: "pod-uid") && pod.claims.node?.name == "n1")
     // Programs that do not reload their token get a year.
     #expect(pod.claims.renewal == 1_800_003_607 && pod.claims.end == 1_800_000_000 + 31_536_000)
-    #expect(pod.answer.text("status", "expirationTimestamp") == Timestamp.text(1_800_003_607))
+    #expect(pod.received.text("status", "expirationTimestamp") == Timestamp.text(1_800_003_607))
     let names = pod.claims.requester.extra.map { $0.name.split(separator: "/").last ?? "" }
     #expect(names == ["credential-id", "node-name", "node-uid", "pod-name", "pod-uid"])
-    let node = try Self.ask(server, #"{"boundObjectRef": {"kind": "Node", "name": "n1"}}"#).claims
-    let secret = try Self.ask(server, #"{"boundObjectRef": {"kind": "Secret", "name": "s"}}"#)
+    let node = try Self.sendRequest(server, #"{"boundObjectRef": {"kind": "Node", "name": "n1"}}"#).claims
+    let secret = try Self.sendRequest(server, #"{"boundObjectRef": {"kind": "Secret", "name": "s"}}"#)
       .claims
     for claims in [pod.claims, node, secret] {
       #expect(Self.errorMessage(about: claims, in: server) == nil)
@@ -128,7 +128,7 @@ struct ServiceAccountTokenTests {
   @Test("that are stored in a Secret are valid as long as it holds them")
   func stored() throws {
     var server = try Self.server()
-    let account = try Self.ask(server, "{}").claims.account
+    let account = try Self.sendRequest(server, "{}").claims.account
     let claims = ServiceAccountClaims(storedIn: "s", namespace: "default", account: account)
     #expect(
       text(claims.json)
@@ -166,11 +166,11 @@ struct ServiceAccountTokenTests {
     var rules = TokenRules()
     rules.secondsMax = 4_000
     rules.issuers = ["https://a.example", "https://b.example"]
-    let short = try Self.ask(server, #"{"expirationSeconds": 7200}"#, rules)
+    let short = try Self.sendRequest(server, #"{"expirationSeconds": 7200}"#, rules)
     #expect(short.claims.end == 1_800_004_000)
     #expect(short.claims.issuer == "https://a.example")
     #expect(short.claims.audiences == ["https://a.example"])
-    #expect(short.answer[path: "spec", "expirationSeconds"] == 4_000)
+    #expect(short.received[path: "spec", "expirationSeconds"] == 4_000)
     #expect(short.warnings == ["requested expiration of 7200 seconds shortened to 4000 seconds"])
     for (spec, reason) in [
       (#"{"expirationSeconds": 5}"#, "may not specify a duration less than 10 minutes"),
@@ -178,7 +178,7 @@ struct ServiceAccountTokenTests {
       (#"{"boundObjectRef": {"kind": "Pod", "name": "p", "uid": "x"}}"#, "does not match the UID"),
       (#"{"boundObjectRef": {"kind": "Pod", "name": "q"}}"#, #"pods "q" not found"#),
     ] {
-      let error = #expect(throws: APIError.self) { try Self.ask(server, spec) }
+      let error = #expect(throws: APIError.self) { try Self.sendRequest(server, spec) }
       #expect(error?.message.contains(reason) ?? false, "\(error?.message ?? "")")
     }
   }

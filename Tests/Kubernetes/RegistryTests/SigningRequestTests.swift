@@ -209,7 +209,7 @@ struct SigningRequestTests {
   ) throws {
     let now = try #require(try cluster.get(request))
     let body = now.with("status", .object(["conditions": .array([condition(type)])]))
-    _ = try cluster.store.carryOut(
+    _ = try cluster.store.applyCommand(
       WriteRequest(
         .update, type: SigningRequest.type, version: "v1", namespace: nil, name: "r",
         subresource: "approval", body: body.with("apiVersion", "certificates.k8s.io/v1"),
@@ -280,7 +280,7 @@ struct SigningRequestTests {
   @Test(
     "that were stored through the etcd API are checked by the signer",
     arguments: [eve, "\u{feff}\(jane)\n\(jane)"])
-  func otherDoor(request sent: String) throws {
+  func otherAPI(request sent: String) throws {
     var cluster = try Self.cluster()
     let request = try cluster.create(Self.request(Self.jane))
     try Self.decide("Approved", request, in: &cluster)

@@ -55,7 +55,7 @@ enum Samples {
       let type = RequestPathTests.table.type(
         apiVersion: object["apiVersion"]?.text ?? "", kind: object["kind"]?.text ?? "")
     else { throw APIError.badRequest("the sample has an unknown kind") }
-    var record = try StoredRecord(answered: object, type)
+    var record = try StoredRecord(responded: object, type)
     record.modRevision = Revision(revision)
     return record
   }

@@ -233,7 +233,7 @@ struct SystemControllerTests {
       "status",
       try yaml("{startTime: '\(time)', completionTime: '\(time)'}")
         .with("conditions", .array(conditions)))
-    _ = try cluster.store.carryOut(
+    _ = try cluster.store.applyCommand(
       WriteRequest(
         .update, type: .builtIn("jobs"), version: "v1", namespace: "default", name: "j",
         subresource: "status", body: done, kinds: .kubernetes, at: cluster.stamp))

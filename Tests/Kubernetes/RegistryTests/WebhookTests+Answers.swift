@@ -38,8 +38,8 @@ extension WebhookTests {
          "spec": {"containers": [{"name": "c", "image": "i"}]}}
         """))
     #expect(outcome.status == 201, "\(outcome.refusal?.message ?? "")")
-    #expect(outcome.answer[path: "metadata", "labels", "by"] == "a")
-    let side = outcome.answer.list("spec", "containers").last
+    #expect(outcome.received[path: "metadata", "labels", "by"] == "a")
+    let side = outcome.received.list("spec", "containers").last
     #expect(side?["terminationMessagePath"] == "/dev/termination-log")
     #expect(side?.list("volumeMounts").count == 1)
   }
@@ -70,8 +70,8 @@ extension WebhookTests {
          "spec": {"containers": [{"name": "c", "image": "i"}]}}
         """))
     #expect(outcome.refusal?.message == nil)
-    #expect(outcome.answer[path: "spec", "serviceAccount"] == "robot")
-    #expect(outcome.answer[path: "spec", "nodeSelector", "is"] == "fast")
+    #expect(outcome.received[path: "spec", "serviceAccount"] == "robot")
+    #expect(outcome.received[path: "spec", "nodeSelector", "is"] == "fast")
   }
 
   @Test("a webhook's mutation cannot escalate beyond the requester's permissions")
@@ -107,8 +107,8 @@ extension WebhookTests {
       Self.webhook("a", again), Self.webhook("b"), Self.webhook("c", again), Self.webhook("d"),
     ]
     var server = try Self.server([Self.configuration("w", all, changes: true)], webhooks)
-    #expect(server.post(Self.map("m")).answer["data"] == .object(["a": "1", "b": "2", "c": "3"]))
-    #expect(webhooks.takeAsked() == ["a", "b", "c", "d", "a"])
+    #expect(server.post(Self.map("m")).received["data"] == .object(["a": "1", "b": "2", "c": "3"]))
+    #expect(webhooks.takeRequested() == ["a", "b", "c", "d", "a"])
   }
 
   @Test("the scale of a deployment can be changed as an object of its own")
@@ -125,13 +125,13 @@ extension WebhookTests {
         {"replicas": 9, "selector": {"matchLabels": {"a": "b"}}, "template":
           {"metadata": {"labels": {"a": "b"}}, "spec": {"containers": [{"name": "c", "image": "i"}]}}}}
       """)
-    #expect(server.post(deployment).answer[path: "spec", "replicas"] == 9)
+    #expect(server.post(deployment).received[path: "spec", "replicas"] == 9)
     let scaled = server.handle(
       .init(
         method: "PATCH", path: "/apis/apps/v1/namespaces/default/deployments/d/scale",
         body: Bytes(#"{"spec": {"replicas": 7}}"#.utf8),
         contentType: "application/merge-patch+json"))
-    #expect(scaled.answer[path: "spec", "replicas"] == 2)
+    #expect(scaled.received[path: "spec", "replicas"] == 2)
     let stored = server.get("apps/v1", "Deployment", "d", in: "default")
     #expect(stored?[path: "spec", "replicas"] == 2)
   }
@@ -163,7 +163,7 @@ extension WebhookTests {
   }
 
   /// Invalid responses, with their error messages.
-  private static let broken: [(answer: WebhookResponse, errorMessage: String)] = [
+  private static let broken: [(received: WebhookResponse, errorMessage: String)] = [
     (
       .none("Post \"x\": context deadline exceeded"),
       "failed to call webhook: Post \"x\": context deadline exceeded"
@@ -189,12 +189,12 @@ extension WebhookTests {
 
   @Test("an invalid response fails the request, or is ignored", arguments: 0..<5)
   func failures(_ index: Int) throws {
-    let (answer, errorMessage) = Self.broken[index]
+    let (received, errorMessage) = Self.broken[index]
     for policy in ["Fail", "Ignore"] {
       var server = try Self.server([
         Self.configuration("w", [Self.webhook("a", "\"failurePolicy\": \"\(policy)\",")])
       ])
-      server.webhook = { _ in answer }
+      server.webhook = { _ in received }
       let refusal = server.post(Self.map("m")).refusal
       #expect(
         refusal?.message
@@ -261,7 +261,7 @@ extension WebhookTests {
     let configuration = Self.configuration("w", [Self.webhook("a")])
     let old = json(configuration.jsonText.replacing("\"None\"", with: "\"Some\""))
     var server = ObjectServer()
-    server.webhook = { webhooks.answer($0) }
+    server.webhook = { webhooks.received($0) }
     try server.put(old)
     let outcome = server.handle(
       .init(method: "POST", path: Self.path + "?dryRun=All", body: Self.map("m").json))
@@ -273,7 +273,7 @@ extension WebhookTests {
   @Test("controllers identify themselves, and the server's own removals call no webhook")
   func controllers() throws {
     var server = try Self.server([Self.configuration("w", [Self.webhook("a")])])
-    server.webhook = { Self.answer($0, #""allowed": true"#) }
+    server.webhook = { Self.received($0, #""allowed": true"#) }
     #expect(server.post(Self.map("m")).status == 201)
     let type = Samples.type("configmaps")
     let record = try #require(server.records[type.key(namespace: "default", name: "m")])
@@ -296,7 +296,7 @@ extension WebhookTests {
   @Test("a response is reused until the object changes")
   func changes() throws {
     var server = try Self.server([Self.configuration("w", [Self.webhook("a")])])
-    server.webhook = { Self.answer($0, #""allowed": true"#) }
+    server.webhook = { Self.received($0, #""allowed": true"#) }
     #expect(server.post(Self.map("m")).status == 201)
     var write = try WriteRequest(
       .patch, type: Samples.type("configmaps"), version: "v1", namespace: "default", name: "m",
@@ -306,7 +306,7 @@ extension WebhookTests {
     var record = try #require(server.records[write.key])
     let calls = try write.plan(record).calls
     #expect(calls.count == 1)
-    write.addReplies(calls.map { WebhookReply(Self.answer($0, #""allowed": true"#), to: $0) })
+    write.addReplies(calls.map { WebhookReply(Self.received($0, #""allowed": true"#), to: $0) })
     #expect(try write.plan(record).calls.isEmpty)
     record.modRevision = Revision(9_999)
     let others = try write.plan(record).calls

@@ -12,34 +12,34 @@ import Testing
 struct WebhookTests {
   /// Responds as a test specifies, and records the calls.
   final class Webhooks: Sendable {
-    private let state = Mutex<(asked: [String], bodies: [String])>(([], []))
-    private let answers: [String: String]
+    private let state = Mutex<(requested: [String], bodies: [String])>(([], []))
+    private let responses: [String: String]
 
-    /// - Parameter answers: the fields of the responses, by webhook name. All other webhooks allow the request.
-    init(_ answers: [String: String] = [:]) { self.answers = answers }
+    /// - Parameter responses: the fields of the responses, by webhook name. All other webhooks allow the request.
+    init(_ responses: [String: String] = [:]) { self.responses = responses }
 
     /// Returns the webhooks that were called since the previous call of this method.
-    func takeAsked() -> [String] {
+    func takeRequested() -> [String] {
       state.withLock { state in
-        defer { state.asked = [] }
-        return state.asked
+        defer { state.requested = [] }
+        return state.requested
       }
     }
 
     var lastBody: String { state.withLock { $0.bodies.last ?? "" } }
 
-    func answer(_ call: WebhookCall) -> WebhookResponse {
+    func received(_ call: WebhookCall) -> WebhookResponse {
       let name = String(call.webhook.name.prefix { $0 != "." })
       state.withLock { state in
-        state.asked.append(name)
+        state.requested.append(name)
         state.bodies.append(text(call.body))
       }
-      return WebhookTests.answer(call, answers[name] ?? #""allowed": true"#)
+      return WebhookTests.received(call, responses[name] ?? #""allowed": true"#)
     }
   }
 
   /// Returns a response with the call's UID.
-  static func answer(_ call: WebhookCall, _ members: String) -> WebhookResponse {
+  static func received(_ call: WebhookCall, _ members: String) -> WebhookResponse {
     .response(
       status: 200, isText: false,
       body: Bytes(
@@ -85,7 +85,7 @@ struct WebhookTests {
   ) throws -> ObjectServer {
     var server = ObjectServer()
     server.requester = .administrator("admin")
-    server.webhook = { webhooks.answer($0) }
+    server.webhook = { webhooks.received($0) }
     for configuration in configurations {
       let outcome = server.post(configuration)
       try #require(outcome.refusal == nil, "\(outcome.refusal?.message ?? "")")
@@ -120,15 +120,15 @@ struct WebhookTests {
         "parts", rule: #""apiGroups": ["*"], "apiVersions": ["*"], "resources": ["*/status"]"#),
     ]
     var server = try Self.server([Self.configuration("w", all)], webhooks)
-    func asked(_ object: Value) -> [String] {
+    func requested(_ object: Value) -> [String] {
       #expect(server.post(object).status == 201)
-      return webhooks.takeAsked()
+      return webhooks.takeRequested()
     }
-    #expect(asked(Self.map("m")) == ["all"])
-    #expect(asked(Self.map("n", #""labels": {"a": "b"},"#)) == ["all", "labelled", "named"])
-    #expect(asked(Self.map("m", #""namespace": "kube-public","#)) == ["all", "public"])
+    #expect(requested(Self.map("m")) == ["all"])
+    #expect(requested(Self.map("n", #""labels": {"a": "b"},"#)) == ["all", "labelled", "named"])
+    #expect(requested(Self.map("m", #""namespace": "kube-public","#)) == ["all", "public"])
     _ = server.handle(.init(method: "DELETE", path: Self.path + "/m"))
-    #expect(webhooks.takeAsked() == ["all", "updates"])
+    #expect(webhooks.takeRequested() == ["all", "updates"])
   }
 
   @Test(
@@ -150,7 +150,7 @@ struct WebhookTests {
            {"type": "Utilization", "averageUtilization": 70}}}]}}
       """)
     #expect(server.post(scaler).status == 201)
-    #expect(webhooks.takeAsked() == ["other"])
+    #expect(webhooks.takeRequested() == ["other"])
     let request = json(webhooks.lastBody)["request"]
     #expect(request?[path: "object", "spec", "targetCPUUtilizationPercentage"] == 70)
     #expect(request?[path: "kind", "version"] == "v1")
@@ -167,12 +167,12 @@ struct WebhookTests {
         Self.configuration("y", [Self.webhook("c"), Self.webhook("b")], changes: true),
         Self.configuration("x", [Self.webhook("d")], changes: true),
       ], webhooks)
-    #expect(webhooks.takeAsked() == [])
-    #expect(server.post(Self.map("m")).answer["data"] == nil)
-    #expect(webhooks.takeAsked() == ["d", "c", "b", "e"])
+    #expect(webhooks.takeRequested() == [])
+    #expect(server.post(Self.map("m")).received["data"] == nil)
+    #expect(webhooks.takeRequested() == ["d", "c", "b", "e"])
     // Built-in validation runs between mutating and validating webhooks.
     #expect(server.post(Self.map("no name")).status == 422)
-    #expect(webhooks.takeAsked() == ["d", "c", "b"])
+    #expect(webhooks.takeRequested() == ["d", "c", "b"])
   }
 
   // MARK: Reviews
@@ -216,7 +216,7 @@ struct WebhookTests {
       [Self.configuration("w", [Self.webhook("a")], changes: true)], webhooks)
     let object = json(
       #"{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"generateName": "m-"}}"#)
-    let made = server.post(object).answer
+    let made = server.post(object).received
     #expect(made.text("metadata", "name").hasPrefix("m-"))
     #expect(!made.text("metadata", "uid").isEmpty)
     let request = json(webhooks.lastBody)["request"]

@@ -63,11 +63,11 @@ struct CertificateExpiryMonitorTests {
       (1, "other", []), (11, "other", ["old and new"]), (21, nil, ["old and new", "other"]),
       (371, "old and new", ["old and new", "other"]), (401, "old and new", []),
     ] as [(Int64, String?, [String])] {
-      let moment = now + day * Self.day
-      let warnings = calendar.warnings(at: moment)
+      let time = now + day * Self.day
+      let warnings = calendar.warnings(at: time)
       #expect(warnings.map(\.certificate.subject) == (warned.map { [$0] } ?? []), "day \(day)")
       #expect(warnings.allSatisfy { $0.isExpired == (day == 401) }, "day \(day)")
-      #expect(calendar.expiredCAs(at: moment).map(\.certificate.subject) == told, "day \(day)")
+      #expect(calendar.expiredCAs(at: time).map(\.certificate.subject) == told, "day \(day)")
     }
     let metrics = MetricRegistry()
     calendar.register(in: metrics)

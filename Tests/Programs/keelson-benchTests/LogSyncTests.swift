@@ -57,7 +57,7 @@ struct LogSyncTests {
       var finding = NeighbourFinding(neighbour: .list)
       finding.gets.add(milliseconds * 1_000_000)
       finding.puts.add(1_000_000)
-      finding.recovery = .answered(seconds: 0)
+      finding.recovery = .responded(seconds: 0)
       finding.syncs = SyncCounts(metrics: metrics([1, 2, 3, 3]))
       let now = NIODeadline.now()
       if milliseconds > 25 { finding.note(slow: [now - .milliseconds(milliseconds)..<now]) }

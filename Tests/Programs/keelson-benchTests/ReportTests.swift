@@ -67,7 +67,7 @@ struct ReportTests {
     first.note("cpu-get-100x1", ours: 1, theirs: 5, unit: "µs")
     first.add(.init(title: "Puts", text: "Old puts."))
     first.workload = "neighbours"
-    first.addMissing(because: "calls are not answered")
+    first.addMissing(because: "requests get no response")
     first.workload = "idle"
     first.add(.init(title: "Idle", text: "Old words.", columns: ["a"], rows: [["1"]]))
     let old = first.markdown(preamble: "Before.", plots: "p")

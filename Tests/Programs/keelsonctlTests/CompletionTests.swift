@@ -42,8 +42,8 @@ struct CompletionTests {
     "the scripts are read by their shells without an error", arguments: ["bash", "zsh", "fish"])
   func syntax(name: String) throws {
     try withScript(try #require(CompletionShell(rawValue: name))) { path in
-      let answer = try shell(name, ["-n", path])
-      #expect(answer.code == 0 && answer.text.isEmpty, "\(answer.text)")
+      let response = try shell(name, ["-n", path])
+      #expect(response.code == 0 && response.text.isEmpty, "\(response.text)")
     }
   }
 
@@ -59,10 +59,10 @@ struct CompletionTests {
     arguments: TestSettings.size(Array(lines.suffix(1)), long: lines))
   func fish(line: String, expected: String) throws {
     try withScript(.fish) { path in
-      let answer = try shell(
+      let response = try shell(
         "fish", ["--no-config", "-c", "source \(path); complete -C '\(line)'"])
-      let replies = answer.text.split(separator: "\n").map { $0.prefix { $0 != "\t" } }
-      #expect(replies.contains { $0 == expected }, "\(answer.text)")
+      let replies = response.text.split(separator: "\n").map { $0.prefix { $0 != "\t" } }
+      #expect(replies.contains { $0 == expected }, "\(response.text)")
     }
   }
 
@@ -96,9 +96,9 @@ struct CompletionTests {
       try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
       defer { try? FileManager.default.removeItem(atPath: folder) }
       try FileManager.default.copyItem(atPath: path, toPath: folder + "/_keelsonctl")
-      let answer = try shell("zsh", ["-f", "-c", Self.zshCapture, "capture", folder, line])
-      #expect(answer.code == 0)
-      #expect(answer.text.split(separator: "\n").contains { $0 == expected }, "\(answer.text)")
+      let response = try shell("zsh", ["-f", "-c", Self.zshCapture, "capture", folder, line])
+      #expect(response.code == 0)
+      #expect(response.text.split(separator: "\n").contains { $0 == expected }, "\(response.text)")
     }
   }
 
@@ -116,9 +116,9 @@ struct CompletionTests {
         $function keelsonctl '\(words.last ?? "")' '\(words[words.count - 2])' 2>/dev/null
         printf '%s\\n' "${COMPREPLY[@]}"
         """
-      let answer = try shell("bash", ["-c", script])
-      let replies = answer.text.split(separator: "\n").map { $0.drop { $0 == " " } }
-      #expect(replies.contains { $0.hasPrefix(expected) }, "\(answer.text)")
+      let response = try shell("bash", ["-c", script])
+      let replies = response.text.split(separator: "\n").map { $0.drop { $0 == " " } }
+      #expect(replies.contains { $0.hasPrefix(expected) }, "\(response.text)")
     }
   }
 }

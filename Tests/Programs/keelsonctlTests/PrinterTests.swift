@@ -38,9 +38,9 @@ struct PrinterTests {
   }
 
   private func text(
-    _ answer: CommandResult, _ format: OutputFormat, hex: Bool = false
+    _ response: CommandResult, _ format: OutputFormat, hex: Bool = false
   ) throws -> String {
-    String(decoding: try format.render(answer, isHexadecimal: hex), as: UTF8.self)
+    String(decoding: try format.render(response, isHexadecimal: hex), as: UTF8.self)
   }
 
   private var put: CommandResult {
@@ -52,7 +52,7 @@ struct PrinterTests {
   }
 
   @Test("a put")
-  func putAnswer() throws {
+  func putReply() throws {
     #expect(try text(put, .simple) == "OK\nfoo\nbar3\n")
     #expect(
       try text(put, .json)
@@ -101,7 +101,7 @@ struct PrinterTests {
   @Test("a transaction with every kind of response")
   func transaction() throws {
     let inner = Etcdserverpb_ResponseHeader.with { $0.revision = 9 }
-    let answer = CommandResult.transaction(
+    let response = CommandResult.transaction(
       .with {
         $0.header = Self.header
         $0.succeeded = true
@@ -117,9 +117,9 @@ struct PrinterTests {
           .with { $0.responseDeleteRange = .with { $0.header = inner } },
         ]
       })
-    #expect(try text(answer, .simple) == "SUCCESS\n\nOK\n\nfoo\n1\n\n0\n")
+    #expect(try text(response, .simple) == "SUCCESS\n\nOK\n\nfoo\n1\n\n0\n")
     #expect(
-      try text(answer, .json)
+      try text(response, .json)
         == "{\"header\":{\(Self.inlineHeader)},\"succeeded\":true,\"responses\":[{\"Response\":"
         + "{\"response_put\":{\"header\":{\"revision\":9}}}},{\"Response\":{\"response_range\":"
         + "{\"header\":{\"revision\":9},\"kvs\":[{\"key\":\"Zm9v\",\"create_revision\":2,"
@@ -129,7 +129,7 @@ struct PrinterTests {
 
   @Test("events of a watch")
   func watch() throws {
-    let answer = CommandResult.watch(
+    let response = CommandResult.watch(
       .with {
         $0.header = Self.header
         $0.events = [
@@ -143,14 +143,14 @@ struct PrinterTests {
           }
         ]
       })
-    #expect(try text(answer, .simple) == "DELETE\na\nc\na\n\n")
+    #expect(try text(response, .simple) == "DELETE\na\nc\na\n\n")
     #expect(
-      try text(answer, .json)
+      try text(response, .json)
         == "{\"Header\":{\(Self.inlineHeader)},\"Events\":[{\"type\":1,\"kv\":{\"key\":\"YQ==\","
         + "\"mod_revision\":8},\"prev_kv\":{\"key\":\"YQ==\",\"create_revision\":2,"
         + "\"mod_revision\":4,\"version\":3,\"value\":\"Yw==\"}}],\"CompactRevision\":0,"
         + "\"Canceled\":false,\"Created\":false}\n")
-    #expect(try text(answer, .fields).contains("\"Type\" : DELETE\n\"PrevKey\" : \"a\"\n"))
+    #expect(try text(response, .fields).contains("\"Type\" : DELETE\n\"PrevKey\" : \"a\"\n"))
   }
 
   @Test("leases")
@@ -333,36 +333,36 @@ struct PrinterTests {
 
   @Test("the hash of a snapshot file")
   func fileHash() throws {
-    let answer = CommandResult.fileHash(
+    let response = CommandResult.fileHash(
       CommandResult.FileHash(hash: 978_707_889, revision: 12, compactRevision: 5))
-    #expect(try text(answer, .simple) == "978707889, 12, 5\n")
+    #expect(try text(response, .simple) == "978707889, 12, 5\n")
     #expect(
-      try text(answer, .json)
+      try text(response, .json)
         == "{\"hash\":978707889,\"hashRevision\":12,\"compactRevision\":5}\n")
     #expect(
-      try text(answer, .fields) == """
+      try text(response, .fields) == """
         "Hash" : 978707889
         "Hash revision" : 12
         "Compact revision" : 5
 
         """)
     #expect(
-      try text(answer, .table).contains("│ 978707889 │            12 │                5 │"))
-    #expect(throws: Failure.self) { try text(answer, .protobuf) }
+      try text(response, .table).contains("│ 978707889 │            12 │                5 │"))
+    #expect(throws: Failure.self) { try text(response, .protobuf) }
   }
 
   @Test("a snapshot's status")
   func snapshot() throws {
-    let answer = CommandResult.snapshot(
+    let response = CommandResult.snapshot(
       CommandResult.Snapshot(
         hash: 3_814_615_670, revision: 12, totalKeys: 1, totalBytes: 20480, version: "3.7.0"))
-    #expect(try text(answer, .simple) == "e35e6a76, 12, 1, 20 kB, 3.7.0\n")
+    #expect(try text(response, .simple) == "e35e6a76, 12, 1, 20 kB, 3.7.0\n")
     #expect(
-      try text(answer, .json)
+      try text(response, .json)
         == "{\"hash\":3814615670,\"revision\":12,\"totalKey\":1,\"totalSize\":20480,"
         + "\"version\":\"3.7.0\"}\n")
     #expect(
-      try text(answer, .fields)
+      try text(response, .fields)
         == "\"Hash\" : 3814615670\n\"Revision\" : 12\n\"Keys\" : 1\n\"Size\" : 20480\n"
         + "\"Version\" : 3.7.0\n")
   }

@@ -170,11 +170,11 @@ struct BackupTests {
     let member = try start()
     defer { member.stop() }
     @discardableResult
-    func compare(_ moment: String) throws -> Revision {
+    func compare(_ time: String) throws -> Revision {
       var bytes: Bytes = []
       try member.makeSnapshot().write { bytes += $0 }
       let found = try SnapshotHash(of: SnapshotReader(BytesAccess(bytes)))
-      #expect(found.hash == (try member.store.hashKV().hash), "\(moment)")
+      #expect(found.hash == (try member.store.hashKV().hash), "\(time)")
       return found.revision
     }
     try compare("empty")

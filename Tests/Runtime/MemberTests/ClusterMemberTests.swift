@@ -193,7 +193,7 @@ struct ClusterMemberTests {
     defer { cluster.stopAll() }
     for (number, name) in ["a", "b", "c"].enumerated() {
       let lease = LeaseID(Int64(number + 1))
-      let granted = await cluster[name].carryOut(.store(.grantLease(lease, seconds: 600)))
+      let granted = await cluster[name].applyCommand(.store(.grantLease(lease, seconds: 600)))
       #expect(granted.isSuccess)
       #expect(try await cluster[name].renew(lease).get() == 600)
       #expect(try await cluster[name].timeToLive(lease).get().grantedSeconds == 600)
@@ -299,7 +299,7 @@ struct ClusterMemberTests {
     let damaged = try #require(try await cluster.followers().first)
     let lost = SubRevision(main: Revision(11), sub: 0)
     try damaged.lose(lost)
-    let compacted = await cluster["a"].carryOut(.store(.compact(Revision(15))))
+    let compacted = await cluster["a"].applyCommand(.store(.compact(Revision(15))))
     #expect(compacted.isSuccess)
     try await eventually("an alarm") {
       cluster["a"].alarms == [Alarm(member: damaged.id, kind: .corrupt)] ? true : nil
@@ -309,7 +309,7 @@ struct ClusterMemberTests {
     #expect(cluster.members.values.allSatisfy { $0.id == damaged.id || !$0.isQuarantined })
     // After the alarm is disarmed, the member is detected again, because it still differs.
     let alarm = Command.alarm(.deactivate, damaged.id, .corrupt)
-    #expect(await cluster["a"].carryOut(alarm).isSuccess)
+    #expect(await cluster["a"].applyCommand(alarm).isSuccess)
     try await eventually("the alarm again") {
       cluster["a"].alarms == [Alarm(member: damaged.id, kind: .corrupt)] ? true : nil
     }
@@ -321,7 +321,7 @@ struct ClusterMemberTests {
     var batch = EngineBatch()
     batch.put(.records, key: StoreLayout.recordKey(lost), value: record)
     try damaged.store.engine.apply(batch)
-    #expect(await cluster["a"].carryOut(alarm).isSuccess)
+    #expect(await cluster["a"].applyCommand(alarm).isSuccess)
     try await eventually("trust") { damaged.isQuarantined ? nil : true }
     try await cluster["a"].putEventually("more", "value")
   }

@@ -20,7 +20,7 @@ struct CorruptionQuarantineTests {
     let leader = try await cluster.leader()
     for action in [AlarmAction.activate, .deactivate] {
       let alarm = Command.alarm(action, damaged.id, .corrupt)
-      #expect(await leader.carryOut(alarm).isSuccess)
+      #expect(await leader.applyCommand(alarm).isSuccess)
     }
     try await eventually("an alarm of its own") {
       damaged.alarms == [Alarm(member: damaged.id, kind: .corrupt)] ? true : nil

@@ -14,7 +14,7 @@ struct DelayedWriteTests {
 
   private func write(seconds: Int64) -> Submission {
     Submission(
-      kind: .renewLease(LeaseID(seconds)) { _ in }, asked: Self.now,
+      kind: .renewLease(LeaseID(seconds)) { _ in }, arrived: Self.now,
       deadline: Self.now + .seconds(seconds))
   }
 
@@ -58,14 +58,14 @@ struct DelayedWriteTests {
       end.wait()
     }
     try await eventually("the thread is busy") { isBusy.withLock { $0 } ? true : nil }
-    let answers = Mutex(0)
+    let responses = Mutex(0)
     let now = member.clock.now()
     let write = Submission(
-      kind: .renewLease(LeaseID(1)) { _ in answers.withLock { $0 += 1 } }, asked: now,
+      kind: .renewLease(LeaseID(1)) { _ in responses.withLock { $0 += 1 } }, arrived: now,
       deadline: now + .seconds(100))
     let refusal = member.shared.delayedWrites.add(write, bytes: 1) { work.noteDelayedWrite() }
     #expect(refusal == nil)
-    try await eventually("an answer") { answers.withLock { $0 } == 1 ? true : nil }
+    try await eventually("an answer") { responses.withLock { $0 } == 1 ? true : nil }
   }
 
   @Test("have a limit, which admits a single write of any size, and end with the member")

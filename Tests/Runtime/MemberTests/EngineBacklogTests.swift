@@ -39,21 +39,21 @@ struct EngineBacklogTests {
     let release = DispatchSemaphore(value: 0)
     defer { release.signal() }
     try await holdUp(leader, until: release)
-    let answers = Mutex(0)
+    let responses = Mutex(0)
     for number in 0..<20 {
       let put = PutOperation(key: Bytes("key/\(number)".utf8), value: Bytes(Self.value.utf8))
       follower.propose(.store(.put(put))) { result, _ in
-        if result.isSuccess { answers.withLock { $0 += 1 } }
+        if result.isSuccess { responses.withLock { $0 += 1 } }
       }
       try await eventually("it is answered, or waits") {
-        answers.withLock { $0 } > number || leader.shared.delayedWrites.count > 0 ? true : nil
+        responses.withLock { $0 } > number || leader.shared.delayedWrites.count > 0 ? true : nil
       }
     }
-    #expect(leader.store.unwrittenBytes < 2_000_000 && answers.withLock { $0 } < 20)
+    #expect(leader.store.unwrittenBytes < 2_000_000 && responses.withLock { $0 } < 20)
     // Small writes still proceed.
     #expect(await follower.put("short", "1").isSuccess)
     release.signal()
-    try await eventually("all answers") { answers.withLock { $0 } == 20 ? true : nil }
+    try await eventually("all answers") { responses.withLock { $0 } == 20 ? true : nil }
   }
 
   @Test("continues with a follower whose memory would fill up, even if the majority needs it")

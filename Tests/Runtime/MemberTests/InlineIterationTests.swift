@@ -12,7 +12,7 @@ import Testing
 @testable import Member
 
 /// Records which thread completed a request.
-private final class Answer: Sendable {
+private final class Response: Sendable {
   let thread = Mutex<pthread_t?>(nil)
   let error = Mutex<ProposalError?>(nil)
   let count = Atomic<Int>(0)
@@ -33,13 +33,13 @@ private final class Answer: Sendable {
 
 extension Member {
   /// Proposes as an otherwise idle event loop does.
-  fileprivate func proposeHere(_ command: Command) -> Answer {
-    let answer = Answer()
-    propose(command, allowsInline: true) { result, _ in answer.note(result) }
-    return answer
+  fileprivate func proposeHere(_ command: Command) -> Response {
+    let response = Response()
+    propose(command, allowsInline: true) { result, _ in response.note(result) }
+    return response
   }
 
-  fileprivate func putHere(_ key: String, _ value: String, lease: LeaseID = .none) -> Answer {
+  fileprivate func putHere(_ key: String, _ value: String, lease: LeaseID = .none) -> Response {
     var operation = PutOperation(key: Bytes(key.utf8), value: Bytes(value.utf8))
     operation.lease = lease
     return proposeHere(.store(.put(operation)))
@@ -48,9 +48,9 @@ extension Member {
   /// Proposes repeatedly until a request completes on the caller's own thread.
   fileprivate func settle() -> Bool {
     for number in 0..<30_000 {
-      let answer = putHere("settle", "\(number)")
-      answer.wait()
-      if answer.thread.withLock({ $0 }) == pthread_self() { return true }
+      let response = putHere("settle", "\(number)")
+      response.wait()
+      if response.thread.withLock({ $0 }) == pthread_self() { return true }
     }
     return false
   }
@@ -69,9 +69,9 @@ struct InlineIterationTests {
   func oneClient() throws {
     var member = try start()
     #expect(member.settle())
-    let answer = member.putHere("last", "value")
-    answer.wait()
-    #expect(answer.error.withLock { $0 } == nil)
+    let response = member.putHere("last", "value")
+    response.wait()
+    #expect(response.error.withLock { $0 } == nil)
     #expect(try member.value("last") == "value")
     let revision = member.store.currentRevision
     member.stop()
@@ -97,35 +97,35 @@ struct InlineIterationTests {
   func manyThreads() async throws {
     let member = try start()
     let threads = 6
-    let answers = await withTaskGroup(of: [Answer].self) { group in
+    let responses = await withTaskGroup(of: [Response].self) { group in
       for thread in 0..<threads {
         group.addTask {
-          var answers: [Answer] = []
+          var responses: [Response] = []
           for number in 0..<400 {
             let key = "key-\(thread)-\(number % 7)"
-            let answer = Answer()
+            let response = Response()
             let operation = PutOperation(key: Bytes(key.utf8), value: Bytes("\(number)".utf8))
             // Every third request takes the usual path.
             member.propose(.store(.put(operation)), allowsInline: (thread + number) % 3 != 0) {
-              result, _ in answer.note(result)
+              result, _ in response.note(result)
             }
-            answers.append(answer)
-            if number % 5 != 0 { answer.wait() }
+            responses.append(response)
+            if number % 5 != 0 { response.wait() }
             // The member stops while others still propose.
             if thread == 0, number == 380 { member.stop() }
           }
-          return answers
+          return responses
         }
       }
       return await group.reduce(into: []) { $0 += $1 }
     }
     member.stop()
-    for answer in answers { answer.wait() }
-    #expect(answers.count == threads * 400)
-    #expect(answers.allSatisfy { $0.count.load(ordering: .relaxed) == 1 })
-    let errors = answers.compactMap { answer in answer.error.withLock { $0 } }
+    for response in responses { response.wait() }
+    #expect(responses.count == threads * 400)
+    #expect(responses.allSatisfy { $0.count.load(ordering: .relaxed) == 1 })
+    let errors = responses.compactMap { response in response.error.withLock { $0 } }
     #expect(errors.allSatisfy { $0 == .stopped })
-    let done = answers.count - errors.count
+    let done = responses.count - errors.count
     let again = try start()
     defer { again.stop() }
     // The first revision is 1, and publishing the member's attributes makes none.

@@ -9,7 +9,7 @@ import Testing
 
 extension Member {
   /// Proposes and waits.
-  func carryOut(_ command: Command) async -> Result<CommandResult, ProposalError> {
+  func applyCommand(_ command: Command) async -> Result<CommandResult, ProposalError> {
     await withCheckedContinuation { continuation in
       propose(command) { result, _ in continuation.resume(returning: result) }
     }
@@ -20,7 +20,7 @@ extension Member {
   {
     var operation = PutOperation(key: Bytes(key.utf8), value: Bytes(value.utf8))
     operation.lease = lease
-    return await carryOut(.store(.put(operation)))
+    return await applyCommand(.store(.put(operation)))
   }
 
   func value(_ key: String) throws -> String? {
@@ -150,7 +150,7 @@ struct MemberTests {
   @Test("keeps a lease's remaining TTL across a graceful stop, and renews it then")
   func leaseRemainder() async throws {
     var member = try start()
-    let granted = await member.carryOut(.store(.grantLease(LeaseID(7), seconds: 600)))
+    let granted = await member.applyCommand(.store(.grantLease(LeaseID(7), seconds: 600)))
     #expect(granted.isSuccess)
     #expect(await member.put("leased", "x", lease: LeaseID(7)).isSuccess)
     try await waitUntil("a whole second of the lease to pass") {
@@ -227,10 +227,10 @@ struct MemberTests {
     #expect(await member.put("small", "x").error == .noSpace)
     #expect(member.alarms == [Alarm(member: member.id, kind: .noSpace)])
     #expect(
-      await member.carryOut(.store(.grantLease(LeaseID(1), seconds: 10))).error == .noSpace)
+      await member.applyCommand(.store(.grantLease(LeaseID(1), seconds: 10))).error == .noSpace)
 
     let deletion = DeleteRangeOperation(.prefix(Bytes("key".utf8)))
-    #expect(await member.carryOut(.store(.deleteRange(deletion))).isSuccess)
+    #expect(await member.applyCommand(.store(.deleteRange(deletion))).isSuccess)
     let present = member.store.currentRevision
     let compacted = await withCheckedContinuation { continuation in
       member.compact(present, physical: true) { continuation.resume(returning: $0) }
@@ -238,7 +238,7 @@ struct MemberTests {
     #expect(compacted.isSuccess)
     try await eventually("no alarm") { member.alarms.isEmpty ? true : nil }
     #expect(await member.put("small", "x").isSuccess)
-    let disarm = await member.carryOut(.alarm(.deactivate, member.id, .noSpace))
+    let disarm = await member.applyCommand(.alarm(.deactivate, member.id, .noSpace))
     #expect(disarm.isSuccess)
   }
 

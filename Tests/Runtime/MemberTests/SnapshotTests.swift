@@ -15,16 +15,16 @@ struct SnapshotTests {
     let member = try Member.start(
       configuration: MemberConfiguration(dataDirectory: directory.path + "/first"))
     defer { member.stop() }
-    _ = await member.carryOut(.store(.grantLease(LeaseID(5), seconds: 500)))
+    _ = await member.applyCommand(.store(.grantLease(LeaseID(5), seconds: 500)))
     for number in 0..<300 {
       _ = await member.put("key\(number % 40)", String(repeating: "\(number)", count: number))
       if number % 7 == 0 {
         let deletion = DeleteRangeOperation(KeyRange(Bytes("key\(number % 40)".utf8)))
-        _ = await member.carryOut(.store(.deleteRange(deletion)))
+        _ = await member.applyCommand(.store(.deleteRange(deletion)))
       }
     }
     _ = await member.put("leased", "x", lease: LeaseID(5))
-    _ = await member.carryOut(.store(.compact(Revision(100))))
+    _ = await member.applyCommand(.store(.compact(Revision(100))))
     var file: Bytes = []
     try member.makeSnapshot().write { file += $0 }
     return (file, try member.store.hashKV().hash, member.store.currentRevision)
@@ -112,7 +112,7 @@ struct ReclaimTests {
     let configuration = MemberConfiguration(dataDirectory: path)
     let member = try Member.start(configuration: configuration)
     for number in 0..<300 { _ = await member.put("key\(number % 10)", "\(number)") }
-    _ = await member.carryOut(.store(.compact(Revision(290))))
+    _ = await member.applyCommand(.store(.compact(Revision(290))))
     let hash = try member.store.hashKV().hash
     #expect(throws: MemberError.locked(directory: path)) { try DataDirectory.reclaim(at: path) }
     member.stop()

@@ -19,7 +19,7 @@ private final class End: Sendable {
 @Suite("A member that stops", .timeLimit(.minutes(2)))
 struct StoppingMemberTests {
   @Test("responds to every write that it has accepted", arguments: [true, false])
-  func answers(isLeader: Bool) async throws {
+  func responses(isLeader: Bool) async throws {
     let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
     let leader = try await cluster.leader()
@@ -133,15 +133,15 @@ struct StoppingMemberTests {
   @Test("rejects requests that the leader has sent back, because they will not be retried")
   func sentBack() {
     let queue = SubmissionQueue(bound: 10)
-    let answers = Mutex<[ProposalError?]>([])
+    let responses = Mutex<[ProposalError?]>([])
     let now = MonotonicTime(nanoseconds: 0)
     let submission = Submission(
-      kind: .renewLease(LeaseID(1)) { result in answers.withLock { $0.append(result.error) } },
-      asked: now, deadline: now + .seconds(1))
+      kind: .renewLease(LeaseID(1)) { result in responses.withLock { $0.append(result.error) } },
+      arrived: now, deadline: now + .seconds(1))
     queue.add(.again(submission))
-    #expect(answers.withLock { $0 } == [])
+    #expect(responses.withLock { $0 } == [])
     queue.close()
     queue.add(.again(submission))
-    #expect(answers.withLock { $0 } == [.stopped])
+    #expect(responses.withLock { $0 } == [.stopped])
   }
 }

@@ -22,12 +22,12 @@ struct StoreMemoryLimitTests {
     defer { member.stop() }
     let limit = member.shared.delayedWrites.memory
     let lease = Command.store(.grantLease(LeaseID(1), seconds: 60))
-    #expect(await member.carryOut(lease).isSuccess)
+    #expect(await member.applyCommand(lease).isSuccess)
     #expect(await member.put("a", "1").isSuccess)
     let present = limit.memoryBytes.exchange(1_000, ordering: .relaxed)
     try await eventually("a refusal") { limit.isReached ? true : nil }
     for command in [lease, .store(.put(PutOperation(key: [1], value: [2])))] {
-      guard case .failure(.noSpace) = await member.carryOut(command) else {
+      guard case .failure(.noSpace) = await member.applyCommand(command) else {
         Issue.record("\(command) was not refused")
         continue
       }
@@ -39,8 +39,8 @@ struct StoreMemoryLimitTests {
     }
     #expect(renewal == .success(60))
     let deletion = DeleteRangeOperation(KeyRange(Bytes("a".utf8)))
-    #expect(await member.carryOut(.store(.deleteRange(deletion))).isSuccess)
-    #expect(await member.carryOut(.store(.compact(member.store.currentRevision))).isSuccess)
+    #expect(await member.applyCommand(.store(.deleteRange(deletion))).isSuccess)
+    #expect(await member.applyCommand(.store(.compact(member.store.currentRevision))).isSuccess)
     limit.memoryBytes.store(present, ordering: .relaxed)
     try await eventually("an end of the refusals") { limit.isReached ? nil : true }
     #expect(await member.put("b", "1").isSuccess)
@@ -55,7 +55,7 @@ struct StoreMemoryLimitTests {
     defer { member.stop() }
     // Some 100,000 bytes.
     for id in 1...250 as ClosedRange<Int64> {
-      #expect(await member.carryOut(.store(.grantLease(LeaseID(id), seconds: 60))).isSuccess)
+      #expect(await member.applyCommand(.store(.grantLease(LeaseID(id), seconds: 60))).isSuccess)
     }
     let limit = StoreMemoryLimit()
     func look(_ memory: Int, _ resident: Int) -> Bool? {

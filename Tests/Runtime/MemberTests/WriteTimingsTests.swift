@@ -16,7 +16,7 @@ struct WriteTimingsTests {
     .store(.put(PutOperation(key: Bytes(key.utf8), value: [1])))
   }
 
-  private static func carryOut(
+  private static func applyCommand(
     _ command: Command, by member: Member
   ) async -> (result: Result<CommandResult, ProposalError>, steps: WriteTimings?) {
     await withCheckedContinuation { continuation in
@@ -39,7 +39,7 @@ struct WriteTimingsTests {
       #expect(result.isSuccess)
       let times = try #require(steps)
       #expect(times.command == command)
-      #expect(times.asked <= times.taken && times.taken < times.logged)
+      #expect(times.requested <= times.taken && times.taken < times.logged)
       // A single member is its own majority.
       #expect(times.logged == times.agreed && times.agreed <= times.applied)
     }
@@ -51,7 +51,7 @@ struct WriteTimingsTests {
     let member = try Member.start(
       configuration: MemberConfiguration(dataDirectory: directory.path + "/data"))
     member.stop()
-    let (result, steps) = await Self.carryOut(Self.put("key"), by: member)
+    let (result, steps) = await Self.applyCommand(Self.put("key"), by: member)
     #expect(!result.isSuccess && steps == nil)
   }
 
@@ -69,7 +69,7 @@ struct WriteTimingsTests {
       }
     }
     let times = try #require(steps)
-    #expect(times.taken - times.asked >= 100 * Self.milliseconds)
+    #expect(times.taken - times.requested >= 100 * Self.milliseconds)
   }
 
   @Test("show that other members did not respond")
@@ -81,7 +81,7 @@ struct WriteTimingsTests {
       let leader = try await cluster.leader()
       let others = try await cluster.followers()
       for member in others { cluster.network.isolate(member.id) }
-      async let write = Self.carryOut(Self.put("key"), by: leader)
+      async let write = Self.applyCommand(Self.put("key"), by: leader)
       // The length of the partition is what the timings must show.
       try await Task.sleep(for: .milliseconds(150))
       for member in others { cluster.network.isolate(member.id, false) }
@@ -98,10 +98,10 @@ struct WriteTimingsTests {
     defer { cluster.stopAll() }
     let follower = try #require(try await cluster.followers().first)
     try await eventually("a write through a follower") {
-      let (result, steps) = await Self.carryOut(Self.put("key"), by: follower)
+      let (result, steps) = await Self.applyCommand(Self.put("key"), by: follower)
       guard result.isSuccess else { return nil as Bool? }
       let times = try #require(steps)
-      #expect(times.asked <= times.taken && times.taken <= times.logged)
+      #expect(times.requested <= times.taken && times.taken <= times.logged)
       #expect(times.logged <= times.agreed && times.agreed <= times.applied)
       return true
     }

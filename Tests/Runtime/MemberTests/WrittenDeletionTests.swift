@@ -16,7 +16,7 @@ struct WrittenDeletionTests {
     defer { member.stop() }
     var filling = TransactionOperation()
     filling.success = (0..<1_200).map { .put(PutOperation(key: Bytes("k\($0)".utf8), value: [1])) }
-    #expect(await member.carryOut(.store(.transaction(filling))).isSuccess)
+    #expect(await member.applyCommand(.store(.transaction(filling))).isSuccess)
     let stream = member.watches.openStream {}
     _ = stream.create(WatchRequest(KeyRange(Bytes("k7".utf8))))
     let deletion = DeleteRangeOperation(.prefix(Bytes("k".utf8)))

@@ -192,7 +192,7 @@ struct CertificateTests {
     #expect(details.hosts == hosts)
     #expect((start - 1...Date().timeIntervalSince1970).contains(Double(details.end) - 3_600))
     #expect(details.lapse == nil)
-    #expect(CertificateDetails.moment(1_798_759_500) == "2026-12-31 23:25 UTC")
+    #expect(CertificateDetails.formatted(1_798_759_500) == "2026-12-31 23:25 UTC")
     #expect(CertificateDetails(der: [1, 2, 3]) == nil)
   }
 

@@ -154,7 +154,7 @@ struct SignedTokenTests {
   func certificates() throws {
     #expect(CertificateSubject.commonName(TestKeys.certificateOfAnn) == "ann")
     #expect(CertificateSubject.commonName(TestKeys.certificateOfTwo) == nil)
-    #expect(CertificateSubject.commonName(TestKeys.certificateOfNobody) == nil)
+    #expect(CertificateSubject.commonName(TestKeys.namelessCertificate) == nil)
     for count in 0..<TestKeys.certificateOfAnn.count {
       _ = CertificateSubject.commonName(Bytes(TestKeys.certificateOfAnn.prefix(count)))
     }

@@ -9,7 +9,7 @@ struct StaticTokenTests {
     let user = CertificateSubject.user(TestKeys.certificateOfAnn)
     #expect(user?.name == "ann" && user?.groups == ["Keelson"])
     #expect(CertificateSubject.user(TestKeys.certificateOfTwo) == nil)
-    #expect(CertificateSubject.user(TestKeys.certificateOfNobody) == nil)
+    #expect(CertificateSubject.user(TestKeys.namelessCertificate) == nil)
     for count in stride(from: 0, to: TestKeys.certificateOfAnn.count, by: 7) {
       _ = CertificateSubject.user(Bytes(TestKeys.certificateOfAnn.prefix(count)))
     }

@@ -16,10 +16,10 @@ struct ServiceLookupTests {
   }
 
   /// Returns a DNS response: a question section, and records with type and content.
-  private static func answer(_ records: [(type: UInt16, data: [UInt8])]) -> [UInt8] {
+  private static func response(_ records: [(type: UInt16, data: [UInt8])]) -> [UInt8] {
     let head = [7, 0x8180, 1, UInt16(records.count), 0, 0].flatMap(short)
-    let question = wire(name) + short(33) + short(1)
-    return records.reduce(head + question) { bytes, record in
+    let request = wire(name) + short(33) + short(1)
+    return records.reduce(head + request) { bytes, record in
       // The owner's name points back to the question's.
       bytes + short(0xC00C) + short(record.type) + short(1) + [0, 0, 0, 60]
         + short(UInt16(record.data.count)) + record.data
@@ -35,13 +35,13 @@ struct ServiceLookupTests {
   @Test(
     "are returned in the order in which to try them, and other records are skipped")
   func order() throws {
-    let answer = Self.answer([
+    let response = Self.response([
       Self.service("late.example.org", 2380, priority: 9, weight: 50),
       (type: 5, data: Self.wire("alias.example.org")),
       Self.service("light.example.org", 2381, priority: 1, weight: 2),
       Self.service("heavy.example.org", 2382, priority: 1, weight: 3),
     ])
-    let records = try ServiceLookup.parse(answer, of: Self.name)
+    let records = try ServiceLookup.parse(response, of: Self.name)
     #expect(
       records.map(\.address) == [
         "heavy.example.org:2382", "light.example.org:2381", "late.example.org:2380",
@@ -52,27 +52,27 @@ struct ServiceLookupTests {
 
   @Test("that name no host mean that there is no such service")
   func root() {
-    for answer in [Self.answer([]), Self.answer([Self.service("", 0)])] {
+    for response in [Self.response([]), Self.response([Self.service("", 0)])] {
       #expect(throws: ServiceLookupError(name: Self.name, reason: .unknown)) {
-        try ServiceLookup.parse(answer, of: Self.name)
+        try ServiceLookup.parse(response, of: Self.name)
       }
     }
   }
 
   @Test("are rejected if the response is truncated or malformed")
   func hostile() {
-    let whole = Self.answer([Self.service("host.example.org", 2380)])
+    let whole = Self.response([Self.service("host.example.org", 2380)])
     for end in 0..<whole.count {
       #expect(throws: ServiceLookupError.self) {
         try ServiceLookup.parse(Array(whole[..<end]), of: Self.name)
       }
     }
     // A name that points at itself, and data too short for a record.
-    let loop = Self.answer([(33, [0, 0, 0, 0, 9, 9] + Self.short(0xC000 | UInt16(whole.count)))])
-    let brief = Self.answer([(33, [0, 0, 0, 0])])
-    for answer in [loop, brief] {
+    let loop = Self.response([(33, [0, 0, 0, 0, 9, 9] + Self.short(0xC000 | UInt16(whole.count)))])
+    let brief = Self.response([(33, [0, 0, 0, 0])])
+    for response in [loop, brief] {
       #expect(throws: ServiceLookupError(name: Self.name, reason: .malformed)) {
-        try ServiceLookup.parse(answer, of: Self.name)
+        try ServiceLookup.parse(response, of: Self.name)
       }
     }
   }

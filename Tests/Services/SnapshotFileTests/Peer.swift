@@ -32,9 +32,9 @@ final class Peer {
 
   /// Expects `etcdutl snapshot status` to report the same status for a file.
   func expectStatus(_ path: String, _ status: SnapshotStatus) throws {
-    let answer = run("etcdutl", "snapshot status \(path) -w json")
+    let response = run("etcdutl", "snapshot status \(path) -w json")
     #expect(
-      answer == """
+      response == """
         {"hash":\(status.hash),"revision":\(status.revision),"totalKey":\(status.totalKeys),\
         "totalSize":\(status.totalSize)}
 

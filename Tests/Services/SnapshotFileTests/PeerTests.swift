@@ -29,11 +29,11 @@ struct PeerTests {
     // Every version is there: at each revision etcd returns the record's content.
     for record in records[1_500..<1_530] where !record.isTombstone {
       let fields = try fields(of: record.stored)
-      let answer = peer.run(
+      let response = peer.run(
         "etcdctl",
         "\(server.endpoint) get \(fields.key) --rev \(record.revision.main) -w fields")
-      #expect(answer.contains("\"ModRevision\" : \(record.revision.main)\n"))
-      #expect(answer.contains("\"Version\" : \(fields.version)\n"))
+      #expect(response.contains("\"ModRevision\" : \(record.revision.main)\n"))
+      #expect(response.contains("\"Version\" : \(fields.version)\n"))
     }
     let leases = peer.run("etcdctl", "\(server.endpoint) lease timetolive 1234")
     #expect(leases.contains("granted with TTL(4000s)"), "\(leases)")

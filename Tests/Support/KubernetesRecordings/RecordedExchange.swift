@@ -63,7 +63,7 @@ package struct RecordedExchange: Sendable {
   }
 
   /// The response as a value, whatever its encoding; nil if it is not a document.
-  package var answer: Value? {
+  package var response: Value? {
     if let encoded = line["base64"]?.text, let bytes = Base64.decoded(encoded) {
       return try? ObjectCodec.decode(bytes).value
     }
@@ -73,7 +73,7 @@ package struct RecordedExchange: Sendable {
   /// All complete objects in the response.
   package var objects: [Value] {
     let events = (line["events"]?.elements ?? []).compactMap { $0["object"]?.value }
-    return (events + [answer].compactMap(\.self)).flatMap(Self.elements).filter { object in
+    return (events + [response].compactMap(\.self)).flatMap(Self.elements).filter { object in
       let metadata = object["metadata"]
       return metadata?["uid"] != nil && metadata?["resourceVersion"] != nil
         && !object.text("kind").hasPrefix("Partial")
@@ -81,13 +81,13 @@ package struct RecordedExchange: Sendable {
   }
 
   /// Returns the items of a list, which lack their own kind, or the response itself if it is not a list.
-  private static func elements(of answer: Value) -> [Value] {
-    let kind = answer.text("kind")
-    guard kind.hasSuffix("List"), let items = answer["items"]?.elements else { return [answer] }
+  private static func elements(of response: Value) -> [Value] {
+    let kind = response.text("kind")
+    guard kind.hasSuffix("List"), let items = response["items"]?.elements else { return [response] }
     return items.map { item in
       guard case .object(var object) = item else { return item }
       object["kind"] = item["kind"] ?? .string(String(kind.dropLast(4)))
-      object["apiVersion"] = item["apiVersion"] ?? answer["apiVersion"]
+      object["apiVersion"] = item["apiVersion"] ?? response["apiVersion"]
       return .object(object)
     }
   }

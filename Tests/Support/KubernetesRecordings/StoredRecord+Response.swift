@@ -5,7 +5,7 @@ package import Serialization
 
 extension StoredRecord {
   /// Creates the stored record of an object from a response.
-  package init(answered object: Value, _ type: ResourceType) throws {
+  package init(responded object: Value, _ type: ResourceType) throws {
     let namespace = type.isNamespaced ? object.text("metadata", "namespace") : nil
     var stored = object.object ?? Value.Object()
     var metadata = object["metadata"]?.object ?? Value.Object()

@@ -22,14 +22,14 @@ public struct WireClient: Sendable {
 
   /// Calls a method of the package `etcdserverpb`, or one whose path starts with a slash.
   /// - Parameter seconds: the timeout; nil for none.
-  public func call<Answer: Message>(
+  public func call<Response: Message>(
     _ method: String, _ request: any Message, headers: Headers = [], seconds: Int64? = nil,
-    as: Answer.Type = Answer.self
-  ) async throws -> Answer {
-    let answer = try await connection.unary(
+    as: Response.Type = Response.self
+  ) async throws -> Response {
+    let response = try await connection.unary(
       Self.path(method), headers: headers, message: try request.serializedBytes(),
       deadline: seconds.map { .now() + .seconds($0) })
-    return try Answer(serializedBytes: answer)
+    return try Response(serializedBytes: response)
   }
 
   /// Opens a stream of a method.

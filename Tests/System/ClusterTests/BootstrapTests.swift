@@ -117,10 +117,10 @@ struct BootstrapTests {
     ])
   func refused(_ words: [String], _ reason: String) async throws {
     let folder = try TemporaryDirectory()
-    let answer = try await run(
+    let response = try await run(
       try Programs.ours("keelsonctl"),
       ["cluster", "bootstrap"] + words + ["--dir", folder.path + "/new"])
-    #expect(answer.code != 0 && answer.errors.contains(reason), "\(answer.errors)")
+    #expect(response.code != 0 && response.errors.contains(reason), "\(response.errors)")
     #expect(!FileManager.default.fileExists(atPath: folder.path + "/new"))
   }
 }

@@ -65,24 +65,24 @@ struct LoadClient: Sendable {
   }
 
   private func read(_ key: String, _ client: WireClient) async throws -> ClientOperation.Outcome {
-    let answer: Etcdserverpb_RangeResponse = try await client.call(
+    let reply: Etcdserverpb_RangeResponse = try await client.call(
       "KV/Range", Etcdserverpb_RangeRequest.with { $0.key = Data(key.utf8) }, seconds: seconds)
-    let version = answer.kvs.first.map {
+    let version = reply.kvs.first.map {
       RevisionHistory.Version(value: Bytes($0.value), modified: Revision($0.modRevision))
     }
-    return .read(version, at: Revision(answer.header.revision))
+    return .read(version, at: Revision(reply.header.revision))
   }
 
   private func write(
     _ key: String, _ value: String, _ client: WireClient
   ) async throws -> ClientOperation.Outcome {
-    let answer: Etcdserverpb_PutResponse = try await client.call(
+    let reply: Etcdserverpb_PutResponse = try await client.call(
       "KV/Put",
       Etcdserverpb_PutRequest.with {
         $0.key = Data(key.utf8)
         $0.value = Data(value.utf8)
       }, seconds: seconds)
-    return .written(at: Revision(answer.header.revision))
+    return .written(at: Revision(reply.header.revision))
   }
 }
 

@@ -93,10 +93,10 @@ struct DamageTests {
       hashes = []
       for node in cluster.nodes {
         guard let client = try? await node.client() else { continue }
-        let answer: Etcdserverpb_HashKVResponse? = try? await client.call(
+        let response: Etcdserverpb_HashKVResponse? = try? await client.call(
           "Maintenance/HashKV", Etcdserverpb_HashKVRequest(), seconds: 5)
         await client.connection.close()
-        if let answer { hashes.append(answer.hash) }
+        if let response { hashes.append(response.hash) }
       }
       return hashes.count == cluster.nodes.count && Set(hashes).count == 1
     }

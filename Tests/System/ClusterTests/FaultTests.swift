@@ -116,14 +116,14 @@ struct FaultTests {
     // A write that every member has applied acts as a barrier for requests in flight.
     let last: Int64 = try await eventually("a write to succeed", seconds: 60) {
       guard let client = try? await cluster.nodes[0].client() else { return nil }
-      let answer: Etcdserverpb_PutResponse? = try? await client.call(
+      let response: Etcdserverpb_PutResponse? = try? await client.call(
         "KV/Put",
         Etcdserverpb_PutRequest.with {
           $0.key = Data("end".utf8)
           $0.value = Data(UUID().uuidString.utf8)
         }, seconds: 5)
       await client.connection.close()
-      return answer?.header.revision
+      return response?.header.revision
     }
     var hashes: Set<UInt32> = []
     for node in cluster.nodes {

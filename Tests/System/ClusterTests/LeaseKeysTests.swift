@@ -22,10 +22,10 @@ struct LeaseKeysTests {
     let value = String(repeating: "v", count: 1_000_000)
     for number in 0..<40 { try await writer.put("/k/\(number)", value, lease: lease.id) }
     follower.process?.signal(SIGCONT)
-    let answer: Etcdserverpb_LeaseTimeToLiveResponse = try await reader.call(
+    let response: Etcdserverpb_LeaseTimeToLiveResponse = try await reader.call(
       "Lease/LeaseTimeToLive",
       Etcdserverpb_LeaseTimeToLiveRequest.with { ($0.id, $0.keys) = (lease.id, true) })
-    #expect(answer.keys.count == 40)
+    #expect(response.keys.count == 40)
     await writer.connection.close()
     await reader.connection.close()
   }

@@ -118,10 +118,10 @@ struct MembershipTests {
   private func follows(_ node: Node, _ cluster: TestCluster) async throws {
     try await waitUntil("\(node.name) to follow: \(node.log.suffix(3_000))", seconds: 60) {
       guard let client = try? await node.client() else { return false }
-      let answer: Etcdserverpb_RangeResponse? = try? await client.call(
+      let response: Etcdserverpb_RangeResponse? = try? await client.call(
         "KV/Range", Etcdserverpb_RangeRequest.with { $0.key = Data("end".utf8) }, seconds: 5)
       await client.connection.close()
-      return answer != nil
+      return response != nil
     }
   }
 

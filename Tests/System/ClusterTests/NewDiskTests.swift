@@ -139,13 +139,13 @@ struct NewDiskTests {
   }
 
   /// Sends a request to a member, and retries it during leader changes.
-  private func ask<Answer>(
-    _ node: Node, _ cluster: TestCluster, _ body: (WireClient) async throws -> Answer
-  ) async throws -> Answer {
+  private func sendRequest<Response>(
+    _ node: Node, _ cluster: TestCluster, _ body: (WireClient) async throws -> Response
+  ) async throws -> Response {
     var failure = ""
     return try await eventually(
       "\(node.name): \(failure)\n\(cluster.nodes.map { $0.log.suffix(2_000) })", seconds: 60
-    ) { () async -> Answer? in
+    ) { () async -> Response? in
       do {
         let client = try await node.client()
         defer { Task { await client.connection.close() } }
@@ -162,24 +162,24 @@ struct NewDiskTests {
       $0.key = Data(key.utf8)
       $0.value = Data(key.utf8)
     }
-    let _: Etcdserverpb_PutResponse = try await ask(node, cluster) {
+    let _: Etcdserverpb_PutResponse = try await sendRequest(node, cluster) {
       try await $0.call("KV/Put", request, seconds: 10)
     }
   }
 
   private func read(_ key: String, at node: Node, _ cluster: TestCluster) async throws -> String? {
     let request = Etcdserverpb_RangeRequest.with { $0.key = Data(key.utf8) }
-    let answer: Etcdserverpb_RangeResponse = try await ask(node, cluster) {
+    let response: Etcdserverpb_RangeResponse = try await sendRequest(node, cluster) {
       try await $0.call("KV/Range", request, seconds: 10)
     }
-    return answer.kvs.first.map { String(decoding: $0.value, as: UTF8.self) }
+    return response.kvs.first.map { String(decoding: $0.value, as: UTF8.self) }
   }
 
   /// Waits until all members are voters, including the one with this ID.
   private func votes(_ id: UInt64, _ cluster: TestCluster) async throws {
     var list = Etcdserverpb_MemberListResponse()
     try await waitUntil("all members to vote: \(list)", seconds: 60) {
-      list = try await ask(cluster.nodes[1], cluster) {
+      list = try await sendRequest(cluster.nodes[1], cluster) {
         try await $0.call("Cluster/MemberList", Etcdserverpb_MemberListRequest(), seconds: 10)
       }
       return list.members.allSatisfy { !$0.isLearner }

@@ -68,7 +68,7 @@ struct QuorumLossTests {
       try Programs.ours("keelsonctl"),
       ["--endpoints", endpoint, "--command-timeout", "8s", "put", "key", "value"],
       in: folder.path)
-    let reason = "the cluster has no leader: no answer from "
+    let reason = "the cluster has no leader: no response from "
     var firstErrors = ""
     let isTold = try await put.wait(seconds: 30) {
       firstErrors = $0.errors

@@ -60,12 +60,12 @@ private struct SecureCluster {
   /// Runs etcdctl once, without retries.
   @discardableResult
   func control(_ places: [Int], _ command: String...) async throws -> String {
-    let answer = try await run(try Programs.peer("bin/etcdctl"), words(places, command))
-    guard answer.code == 0 else {
+    let response = try await run(try Programs.peer("bin/etcdctl"), words(places, command))
+    guard response.code == 0 else {
       let logs = members.map { ($0.output + $0.errors).suffix(1_500) }.joined(separator: "\n--\n")
-      throw HarnessError("\(command) at \(places): \(answer.errors)\n\(logs)")
+      throw HarnessError("\(command) at \(places): \(response.errors)\n\(logs)")
     }
-    return answer.output
+    return response.output
   }
 }
 

@@ -45,9 +45,9 @@ struct RestoredClusterTests {
       try await waits("\(node.name) to be ready", cluster) { node.isReady }
       let client = try await node.client()
       let range = Etcdserverpb_RangeRequest.with { $0.key = Data("a".utf8) }
-      let answer = try await client.range(range)
-      #expect(answer.kvs.first?.value == Data("old".utf8))
-      revisions.insert(answer.header.revision)
+      let response = try await client.range(range)
+      #expect(response.kvs.first?.value == Data("old".utf8))
+      revisions.insert(response.header.revision)
       await client.connection.close()
     }
     let client = try await cluster.nodes[2].client()
@@ -125,8 +125,8 @@ struct RestoredClusterTests {
     }
     try await waits("the restored one to serve", cluster) { restored.isReady }
     let client = try await restored.client()
-    let answer = try await client.range(Etcdserverpb_RangeRequest.with { $0.key = Data("a".utf8) })
-    #expect(answer.kvs.first?.value == Data("old".utf8))
+    let response = try await client.range(Etcdserverpb_RangeRequest.with { $0.key = Data("a".utf8) })
+    #expect(response.kvs.first?.value == Data("old".utf8))
     await client.connection.close()
   }
 
@@ -150,9 +150,9 @@ struct RestoredClusterTests {
       ),
     ] {
       let path = folder.path + "/data"
-      let answer = try await run(
+      let response = try await run(
         try Programs.ours("keelsonctl"), ["snapshot", "restore", file, "--data-dir", path] + words)
-      #expect(answer.code != 0 && answer.errors.contains(reason), "\(words): \(answer.errors)")
+      #expect(response.code != 0 && response.errors.contains(reason), "\(words): \(response.errors)")
       #expect(!FileManager.default.fileExists(atPath: path + "/member"))
     }
   }

@@ -108,12 +108,12 @@ final class TestCluster: Sendable {
 
   /// Adds an empty node as a voter, and starts it.
   /// - Returns: its member ID.
-  func join(_ node: Node, by asked: Node) async throws -> UInt64 {
-    let client = try await asked.client()
+  func join(_ node: Node, by requested: Node) async throws -> UInt64 {
+    let client = try await requested.client()
     let request = Etcdserverpb_MemberAddRequest.with { $0.peerUrls = [node.peerURL(scheme)] }
-    let answer: Etcdserverpb_MemberAddResponse = try await Self.change("MemberAdd", request, client)
+    let response: Etcdserverpb_MemberAddResponse = try await Self.change("MemberAdd", request, client)
     await client.connection.close()
-    let names = answer.members.map { member in
+    let names = response.members.map { member in
       "\(member.name.isEmpty ? node.name : member.name)=\(member.peerUrls.first ?? "")"
     }
     try start(
@@ -121,25 +121,25 @@ final class TestCluster: Sendable {
       extra: [
         "--initial-cluster", names.joined(separator: ","), "--initial-cluster-state", "existing",
       ])
-    return answer.member.id
+    return response.member.id
   }
 
   /// Removes a member.
-  func remove(_ id: UInt64, by asked: Node) async throws {
-    let client = try await asked.client()
+  func remove(_ id: UInt64, by requested: Node) async throws {
+    let client = try await requested.client()
     let _: Etcdserverpb_MemberRemoveResponse = try await Self.change(
       "MemberRemove", Etcdserverpb_MemberRemoveRequest.with { $0.id = id }, client)
     await client.connection.close()
   }
 
   /// Requests a membership change, with retries: changes are rejected until all members are healthy.
-  private static func change<Answer: Message>(
+  private static func change<Response: Message>(
     _ method: String, _ request: any Message, _ client: WireClient
-  ) async throws -> Answer {
+  ) async throws -> Response {
     var failure = ""
-    return try await eventually("\(method) to succeed: \(failure)") { () async -> Answer? in
+    return try await eventually("\(method) to succeed: \(failure)") { () async -> Response? in
       do {
-        return try await client.call("Cluster/" + method, request, seconds: 30, as: Answer.self)
+        return try await client.call("Cluster/" + method, request, seconds: 30, as: Response.self)
       } catch {
         failure = "\(error)"
         return nil

@@ -51,9 +51,9 @@ struct ClockStepTests {
   }
 
   private func grant(_ client: WireClient, seconds: Int64) async throws -> Int64 {
-    let answer: Etcdserverpb_LeaseGrantResponse = try await client.call(
+    let response: Etcdserverpb_LeaseGrantResponse = try await client.call(
       "Lease/LeaseGrant", Etcdserverpb_LeaseGrantRequest.with { $0.ttl = seconds })
-    return answer.id
+    return response.id
   }
 
   private func exists(_ client: WireClient, _ key: String) async throws -> Bool {
@@ -61,8 +61,8 @@ struct ClockStepTests {
   }
 
   private func remaining(_ client: WireClient, _ lease: Int64) async throws -> Int64 {
-    let answer: Etcdserverpb_LeaseTimeToLiveResponse = try await client.call(
+    let response: Etcdserverpb_LeaseTimeToLiveResponse = try await client.call(
       "Lease/LeaseTimeToLive", Etcdserverpb_LeaseTimeToLiveRequest.with { $0.id = lease })
-    return answer.ttl
+    return response.ttl
   }
 }

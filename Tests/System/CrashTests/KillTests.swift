@@ -72,9 +72,9 @@ struct KillTests {
 
   private static func grant(_ server: ServerProcess) async throws -> Int64 {
     let client = try await WireClient(port: server.clientPort)
-    let answer: Etcdserverpb_LeaseGrantResponse = try await client.call(
+    let response: Etcdserverpb_LeaseGrantResponse = try await client.call(
       "Lease/LeaseGrant", Etcdserverpb_LeaseGrantRequest.with { $0.ttl = 7_200 })
-    return answer.id
+    return response.id
   }
 
   private static func connect(_ server: ServerProcess, count: Int) async throws -> [WireClient] {

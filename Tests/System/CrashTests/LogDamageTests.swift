@@ -12,9 +12,9 @@ struct LogDamageTests {
     try await server.start()
     let client = try await WireClient(port: server.clientPort)
     for number in 0..<count {
-      let answer = try await client.put(
+      let response = try await client.put(
         "k\(number)", String(repeating: "\(number % 10)", count: 300))
-      #expect(answer.header.revision == Int64(number) + 2)
+      #expect(response.header.revision == Int64(number) + 2)
     }
     server.kill()
   }

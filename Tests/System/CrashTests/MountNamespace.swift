@@ -30,10 +30,10 @@ struct MountNamespace {
 
   /// Runs a shell command in the namespace.
   func run(_ command: String) async throws -> Finished {
-    let answer = try await ProcessHarness.run(
+    let response = try await ProcessHarness.run(
       entering[0], Array(entering.dropFirst()) + ["/bin/sh", "-c", command])
-    guard answer.code == 0 else { throw HarnessError("`\(command)`: \(answer.errors)") }
-    return answer
+    guard response.code == 0 else { throw HarnessError("`\(command)`: \(response.errors)") }
+    return response
   }
 
   /// Releases the namespace. Its mounts disappear once no process is left in it.

@@ -23,17 +23,17 @@ struct Writer: Sendable {
         case 0 where deletes: try await delete(client, key)
         case 1: try await pair(client, key, value)
         case 2:
-          let answer = try await client.put("leased/" + key, value, lease: lease)
+          let reply = try await client.put("leased/" + key, value, lease: lease)
           ledger.acknowledge(
-            [.init(key: "leased/" + key, value: value)], at: answer.header.revision)
+            [.init(key: "leased/" + key, value: value)], at: reply.header.revision)
         case 3:
           let long =
             value + String(repeating: ".", count: Int.random(in: 0..<60_000, using: &generator))
-          let answer = try await client.put(key, long)
-          ledger.acknowledge([.init(key: key, value: long)], at: answer.header.revision)
+          let reply = try await client.put(key, long)
+          ledger.acknowledge([.init(key: key, value: long)], at: reply.header.revision)
         default:
-          let answer = try await client.put(key, value)
-          ledger.acknowledge([.init(key: key, value: value)], at: answer.header.revision)
+          let reply = try await client.put(key, value)
+          ledger.acknowledge([.init(key: key, value: value)], at: reply.header.revision)
         }
       } catch {
         return
@@ -42,11 +42,11 @@ struct Writer: Sendable {
   }
 
   private func delete(_ client: WireClient, _ key: String) async throws {
-    let answer: Etcdserverpb_DeleteRangeResponse = try await client.call(
+    let reply: Etcdserverpb_DeleteRangeResponse = try await client.call(
       "KV/DeleteRange", Etcdserverpb_DeleteRangeRequest.with { $0.key = Data(key.utf8) })
     // A delete that matches no key creates no revision.
-    if answer.deleted == 1 {
-      ledger.acknowledge([.init(key: key, value: nil)], at: answer.header.revision)
+    if reply.deleted == 1 {
+      ledger.acknowledge([.init(key: key, value: nil)], at: reply.header.revision)
     }
   }
 
@@ -56,7 +56,7 @@ struct Writer: Sendable {
       Ledger.Write(key: key, value: value),
       Ledger.Write(key: key + "/twin", value: value + "-twin"),
     ]
-    let answer = try await client.commit(
+    let reply = try await client.commit(
       .with {
         $0.success = writes.map { write in
           .with {
@@ -67,7 +67,7 @@ struct Writer: Sendable {
           }
         }
       })
-    ledger.acknowledge(writes, at: answer.header.revision)
+    ledger.acknowledge(writes, at: reply.header.revision)
   }
 }
 

@@ -88,12 +88,12 @@ enum Chart {
 
   private static func render(cases: [[String: Any]], checks: [String]) async throws -> [Rendering] {
     let input = try JSONSerialization.data(withJSONObject: cases)
-    let answer = try await run(
+    let response = try await run(
       try Programs.peer("python/bin/python3"),
       [Programs.packageRoot + "/Tests/Support/Scripts/render_chart.py", path] + checks,
       input: String(decoding: input, as: UTF8.self),
       environment: ["PYTHONDONTWRITEBYTECODE": "1"], seconds: 120)
-    guard answer.code == 0 else { throw HarnessError(answer.errors) }
-    return try JSONDecoder().decode([Rendering].self, from: Data(answer.output.utf8))
+    guard response.code == 0 else { throw HarnessError(response.errors) }
+    return try JSONDecoder().decode([Rendering].self, from: Data(response.output.utf8))
   }
 }

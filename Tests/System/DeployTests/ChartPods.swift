@@ -110,7 +110,7 @@ final class ChartPods {
   }
 
   /// Runs `keelsonctl` against the pods.
-  func ask(_ ordinals: some Sequence<Int>, _ words: [String]) async throws -> Finished {
+  func sendRequest(_ ordinals: some Sequence<Int>, _ words: [String]) async throws -> Finished {
     let isSecure = chart.flags.contains { $0.hasPrefix("--cert-file") }
     let scheme = isSecure ? "https" : "http"
     let endpoints = ordinals.map { "\(scheme)://\(host($0)):\(ports[0].here)" }
@@ -163,15 +163,15 @@ final class ChartPods {
   ) async throws -> String {
     var errors = ""
     return try await eventually("\(words): \(errors)", seconds: seconds) {
-      let answer = try await ask(ordinals, words)
-      errors = answer.errors
-      return answer.code == 0 ? answer.output : nil
+      let response = try await sendRequest(ordinals, words)
+      errors = response.errors
+      return response.code == 0 ? response.output : nil
     }
   }
 
   /// Returns the member list, one row per member.
   func members(_ ordinal: Int = 0) async throws -> [[String]] {
-    try await ask([ordinal], ["member", "list"]).output.split(separator: "\n").map {
+    try await sendRequest([ordinal], ["member", "list"]).output.split(separator: "\n").map {
       $0.split(separator: ", ", omittingEmptySubsequences: false).map(String.init)
     }
   }
@@ -205,8 +205,8 @@ final class ChartPods {
     }
     commands.append(["client", "root", "--dir", folder.path + "/server"])
     for words in commands {
-      let answer = try await run(control, ["pki"] + words)
-      guard answer.code == 0 else { throw HarnessError("\(words): \(answer.errors)") }
+      let response = try await run(control, ["pki"] + words)
+      guard response.code == 0 else { throw HarnessError("\(words): \(response.errors)") }
     }
     for (kind, stem, secrets) in [
       ("peer", "peer", ["peer"]), ("server", "server", ["tls"]),

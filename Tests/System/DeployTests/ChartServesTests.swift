@@ -78,9 +78,9 @@ struct ChartServesTests {
     #expect(try child.variables.contains("SWIFT_BACKTRACE=enable=no"))
     for probe in ["startupProbe", "livenessProbe", "readinessProbe"] {
       let page = chart.member[probe]["httpGet"]["path"].text ?? ""
-      let answer = try await HTTPResponse.fetch(
+      let reply = try await HTTPResponse.fetch(
         page, from: .tcp(host: "127.0.0.1", port: pod.metricsPort))
-      #expect(answer.status == 200, "\(probe)")
+      #expect(reply.status == 200, "\(probe)")
     }
     #expect(FileManager.default.fileExists(atPath: pod.folder.path + "/data/member"))
     #expect(!child.errors.contains("this flag has no effect"), "\(child.errors)")

@@ -40,7 +40,7 @@ struct ChartStartTests {
     #expect(waits, "\(first.errors)")
     for ordinal in 1..<3 { try pods.start(ordinal) }
     try await pods.settle(3)
-    let put = try await pods.ask([2], ["put", "greeting", "hello"])
+    let put = try await pods.sendRequest([2], ["put", "greeting", "hello"])
     #expect(put.code == 0, "\(put.errors)")
     let began = try (0..<3).filter { try pods.child($0).errors.contains("it begins one of 3") }
     #expect(began.count >= 2)
@@ -62,7 +62,7 @@ struct ChartStartTests {
     for ordinal in [3, 4] {
       let errors = try pods.child(ordinal).errors
       #expect(errors.contains("keelson-\(ordinal) is a learner of the cluster now"), "\(errors)")
-      let got = try await pods.ask([ordinal], ["get", "greeting"])
+      let got = try await pods.sendRequest([ordinal], ["get", "greeting"])
       #expect(got.output == "greeting\nhello\n", "\(got.errors)")
     }
     try await leave(pods)
@@ -70,7 +70,7 @@ struct ChartStartTests {
 
   private func leave(_ pods: ChartPods) async throws {
     let removed = try await pods.id(4)
-    let removal = try await pods.ask([0], ["member", "remove", removed])
+    let removal = try await pods.sendRequest([0], ["member", "remove", removed])
     #expect(removal.code == 0, "\(removal.errors)")
     #expect(try await pods.child(4).wait(seconds: 30) == 0)
     // The kubelet restarts the pod, and it does not rejoin.
@@ -95,7 +95,7 @@ struct ChartStartTests {
     #expect(isReady, "\(again.errors)")
     try await pods.settle(5)
     #expect(try await pods.id(3) == lost)
-    let got = try await pods.ask([3], ["get", "greeting"])
+    let got = try await pods.sendRequest([3], ["get", "greeting"])
     #expect(got.output == "greeting\nhello\n", "\(got.errors)")
   }
 
@@ -107,7 +107,7 @@ struct ChartStartTests {
     try await pods.settle(1)
     let address = try #require(try await pods.members().first)[3]
     let id = try await pods.id(0)
-    let moved = try await pods.ask(
+    let moved = try await pods.sendRequest(
       [0], ["member", "update", id, "--peer-urls", "http://localhost:2380"])
     #expect(moved.code == 0, "\(moved.errors)")
     pods.chart = try await Self.render(3, rest, isUpgrade: true)
@@ -115,12 +115,12 @@ struct ChartStartTests {
     #expect(try await refused.wait(seconds: 30) == 1)
     let advice = "keelsonctl member update \(id) --peer-urls \(address)"
     #expect(refused.errors.contains(advice), "\(refused.errors)")
-    let corrected = try await pods.ask([0], ["member", "update", id, "--peer-urls", address])
+    let corrected = try await pods.sendRequest([0], ["member", "update", id, "--peer-urls", address])
     #expect(corrected.code == 0, "\(corrected.errors)")
     for ordinal in [1, 2] { try pods.start(ordinal) }
     try await pods.settle(3)
     try await pods.stop(0)
-    let put = try await pods.ask([1, 2], ["put", "one", "away"])
+    let put = try await pods.sendRequest([1, 2], ["put", "one", "away"])
     #expect(put.code == 0, "\(put.errors)")
   }
 
@@ -148,7 +148,7 @@ struct ChartStartTests {
     #expect(waits, "\(again.errors)")
     // Two of three members run, and one of them has lost its Raft state.
     try pods.comeBack(late, absence)
-    let refused = try await pods.ask([late], ["put", "later", "perhaps"])
+    let refused = try await pods.sendRequest([late], ["put", "later", "perhaps"])
     #expect(refused.code != 0, "\(refused)")
 
     try pods.comeBack(witness, absence)

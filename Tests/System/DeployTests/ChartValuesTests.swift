@@ -110,9 +110,9 @@ struct ChartValuesTests {
           else: yield ".".join(path), json.dumps(value)
       print(json.dumps(dict(walk(yaml.safe_load(open(sys.argv[1])), []))))
       """
-    let answer = try await run(
+    let response = try await run(
       try Programs.peer("python/bin/python3"), ["-c", script, Chart.path + "/values.yaml"])
-    let defaults = try JSONDecoder().decode([String: String].self, from: Data(answer.output.utf8))
+    let defaults = try JSONDecoder().decode([String: String].self, from: Data(response.output.utf8))
     let readme = try String(contentsOfFile: Chart.path + "/README.md", encoding: .utf8)
     var table: [String: String] = [:]
     for line in readme.split(separator: "\n") {
@@ -127,8 +127,8 @@ struct ChartValuesTests {
   @Test("the chart's appVersion matches the program, and its name matches the folder")
   func version() async throws {
     let file = try String(contentsOfFile: Chart.path + "/Chart.yaml", encoding: .utf8)
-    let answer = try await run(try Programs.ours("keelson"), ["--version"])
-    let version = try #require(answer.output.firstMatch(of: /Keelson Version: (\S+)/)?.1)
+    let response = try await run(try Programs.ours("keelson"), ["--version"])
+    let version = try #require(response.output.firstMatch(of: /Keelson Version: (\S+)/)?.1)
     #expect(file.contains("\nappVersion: \"\(version)\"\n"))
     #expect(file.contains("\nname: keelson\n"))
   }

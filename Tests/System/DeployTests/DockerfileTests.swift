@@ -41,9 +41,9 @@ struct DockerfileTests {
     "hadolint finds nothing",
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
   func lint() async throws {
-    let answer = try await run(
+    let response = try await run(
       try Programs.peer("bin/hadolint"), ["--no-color", Self.root + "/deploy/Dockerfile"])
-    #expect(answer.code == 0, "\(answer.output)\(answer.errors)")
+    #expect(response.code == 0, "\(response.output)\(response.errors)")
   }
 
   @Test("copies what exists, what is not ignored, and every folder that the manifest names")
@@ -100,14 +100,14 @@ struct DockerfileTests {
     let essential: Set = ["libc6", "libgcc-s1"]
     #expect(Set(packages) == direct.subtracting(essential))
     var installed = essential.union(packages)
-    let answer = try await run(
+    let response = try await run(
       "/usr/bin/apt-cache",
       [
         "depends", "--recurse", "--installed", "--no-recommends", "--no-suggests",
         "--no-conflicts", "--no-breaks", "--no-replaces", "--no-enhances",
       ] + packages, seconds: 120)
-    let known = answer.output.split(separator: "\n").map { Self.plain(String($0)) }
-    #expect(Set(packages).subtracting(known) == [], "\(answer.errors)")
+    let known = response.output.split(separator: "\n").map { Self.plain(String($0)) }
+    #expect(Set(packages).subtracting(known) == [], "\(response.errors)")
     installed.formUnion(known)
     #expect(all.subtracting(installed) == [])
   }
@@ -117,8 +117,8 @@ struct DockerfileTests {
     // dpkg knows files by the path that they were installed under, before /usr was merged.
     let real = URL(filePath: file).resolvingSymlinksInPath().path
     for path in [real, String(real.trimmingPrefix("/usr")), "/usr" + real, file] {
-      let answer = try await run("/usr/bin/dpkg", ["-S", path])
-      if answer.code == 0, let name = answer.output.split(separator: ":").first {
+      let response = try await run("/usr/bin/dpkg", ["-S", path])
+      if response.code == 0, let name = response.output.split(separator: ":").first {
         return String(name)
       }
     }

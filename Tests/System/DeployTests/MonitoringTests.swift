@@ -31,8 +31,8 @@ struct MonitoringTests {
       ["check", "rules", Self.folder + "prometheus/keelson.rules.yaml"],
       ["test", "rules", Self.folder + "prometheus/keelson.rules.test.yaml"],
     ] {
-      let answer = try await run(try Programs.peer("bin/promtool"), words, seconds: 180)
-      #expect(answer.code == 0, "\(answer.output)\(answer.errors)")
+      let response = try await run(try Programs.peer("bin/promtool"), words, seconds: 180)
+      #expect(response.code == 0, "\(response.output)\(response.errors)")
     }
     let tests = try String(
       contentsOfFile: Self.folder + "prometheus/keelson.rules.test.yaml", encoding: .utf8)
@@ -52,9 +52,9 @@ struct MonitoringTests {
     let folder = try TemporaryDirectory()
     let path = folder.path + "/rules.yaml"
     try rules.write(toFile: path, atomically: true, encoding: .utf8)
-    let answer = try await run(
+    let response = try await run(
       try Programs.peer("bin/promtool"), ["check", "rules", "--lint=none", path])
-    #expect(answer.code == 0, "\(answer.output)\(answer.errors)")
+    #expect(response.code == 0, "\(response.output)\(response.errors)")
   }
 
   @Test("a live member exposes every metric that they name, in a form that promtool accepts")

@@ -10,9 +10,9 @@ struct PackageTests {
     let programs = URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent()
     let folder = programs.deletingLastPathComponent().path + "/packages"
     try? FileManager.default.removeItem(atPath: folder)
-    let answer = try await run(
+    let response = try await run(
       Programs.packageRoot + "/scripts/package", [programs.path, folder, "--quick"], seconds: 120)
-    guard answer.code == 0 else { throw HarnessError(answer.output + answer.errors) }
+    guard response.code == 0 else { throw HarnessError(response.output + response.errors) }
     return folder
   }
 
@@ -39,9 +39,9 @@ struct PackageTests {
       (["apply", "-f", "-"], "settings"),
       (["kube", "get", "configmap/settings", "-n", "shop", "-o", "yaml"], "currency: EUR"),
     ] {
-      let answer = try await root.run(
+      let response = try await root.run(
         [control, "--endpoints", "127.0.0.1:\(port)"] + words, input: manifest)
-      #expect(answer.code == 0 && answer.output.contains(shown), "\(answer)")
+      #expect(response.code == 0 && response.output.contains(shown), "\(response)")
     }
   }
 
@@ -55,9 +55,9 @@ struct PackageTests {
   @Test("the checksums match the files", .timeLimit(.minutes(3)))
   func checksums() async throws {
     let sums = try await Self.package("SHA256SUMS")
-    let answer = try await run(
+    let response = try await run(
       "/bin/sh", ["-c", #"cd "$(dirname "$0")" && sha256sum -c "$0""#, sums])
-    #expect(answer.code == 0 && answer.output.split(separator: "\n").count == 3, "\(answer)")
+    #expect(response.code == 0 && response.output.split(separator: "\n").count == 3, "\(response)")
   }
 
   /// Checks the files that accompany the programs in a folder, and that the programs are stripped.
@@ -114,13 +114,13 @@ struct PackageTests {
     let folder = try TemporaryDirectory()
     let programs = URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent()
     func make(_ target: String) async throws {
-      let answer = try await run(
+      let response = try await run(
         "/usr/bin/make",
         [
           "-C", Programs.packageRoot, target, "PREFIX=/opt/keelson", "DESTDIR=\(folder.path)",
           "RELEASE=\(programs.deletingLastPathComponent().path)",
         ], environment: ["MAKEFLAGS": ""], seconds: 120)
-      #expect(answer.code == 0, "\(answer)")
+      #expect(response.code == 0, "\(response)")
     }
     try await make("install")
     let installed = folder.path + "/opt/keelson"

@@ -19,10 +19,10 @@ struct ClientTests {
     defer { server.kill() }
     try await server.start()
     for _ in 1...2 {
-      let answer = try await run(
+      let response = try await run(
         program, arguments(server), environment: try environment(server), seconds: 60)
-      #expect(answer.code == 0, "\(answer.errors)")
-      #expect(answer.output == shown)
+      #expect(response.code == 0, "\(response.errors)")
+      #expect(response.output == shown)
     }
   }
 

@@ -12,8 +12,8 @@ struct ControlPlaneTests {
 
   private static func made() async throws -> TemporaryDirectory {
     let folder = try TemporaryDirectory()
-    let answer = try await run(script, ["certificates", folder.path], seconds: 60)
-    #expect(answer.code == 0, "\(answer.errors)")
+    let response = try await run(script, ["certificates", folder.path], seconds: 60)
+    #expect(response.code == 0, "\(response.errors)")
     return folder
   }
 
@@ -26,18 +26,18 @@ struct ControlPlaneTests {
       "deploy/debian/postinst", "deploy/debian/prerm", "deploy/debian/postrm",
       "deploy/container-start",
     ]
-    let answer = try await run(
+    let response = try await run(
       try Programs.peer("bin/shellcheck"),
       ["--severity=style", "--exclude=SC1091"] + scripts.map { Documents.root + "/" + $0 })
-    #expect(answer.code == 0, "\(answer.output)")
+    #expect(response.code == 0, "\(response.output)")
   }
 
   @Test("invalid arguments print the usage")
   func usage() async throws {
     for words in [[], ["certificates"], ["start", "/tmp"]] {
-      let answer = try await run(Self.script, words)
-      #expect(answer.code == 2)
-      #expect(answer.errors.contains("control-plane kube-apiserver FOLDER"), "\(answer.errors)")
+      let response = try await run(Self.script, words)
+      #expect(response.code == 2)
+      #expect(response.errors.contains("control-plane kube-apiserver FOLDER"), "\(response.errors)")
     }
   }
 
@@ -51,13 +51,13 @@ struct ControlPlaneTests {
       ("store-client", "ca", "sslclient", false),
     ]
     for (name, authority, purpose, isValid) in cases {
-      let answer = try await run(
+      let response = try await run(
         "/usr/bin/openssl",
         [
           "verify", "-CAfile", "\(folder.path)/\(authority).crt", "-purpose", purpose,
           "\(folder.path)/\(name).crt",
         ])
-      #expect((answer.code == 0) == isValid, "\(name): \(answer.errors)")
+      #expect((response.code == 0) == isValid, "\(name): \(response.errors)")
     }
     for file in try FileManager.default.contentsOfDirectory(atPath: folder.path)
     where file.hasSuffix(".key") {
@@ -95,11 +95,11 @@ struct ControlPlaneTests {
     let stranger =
       words + ["--cert", folder.path + "/admin.crt", "--key", folder.path + "/admin.key"]
     for (credentials, isIn) in [(known, true), (words, false), (stranger, false)] {
-      let answer = try await run(
+      let response = try await run(
         try Programs.peer("bin/etcdctl"),
         credentials + ["--dial-timeout=1s", "--command-timeout=2s", "put", key, "x"],
         environment: ["ETCDCTL_API": "3"])
-      #expect((answer.code == 0) == isIn, "\(answer.output)\(answer.errors)")
+      #expect((response.code == 0) == isIn, "\(response.output)\(response.errors)")
     }
     let probe = try await run(
       "/usr/bin/curl", ["-sS", "--max-time", "10", "http://127.0.0.1:\(ports[1])/readyz"])
@@ -131,13 +131,13 @@ struct ControlPlaneTests {
     let listens = try await server.wait(seconds: 120) { $0.errors.contains("Serving securely") }
     try #require(listens, "\(server.errors)")
     try await waitUntil("the namespace default: \(server.errors)", seconds: 120) {
-      let answer = try await run(
+      let response = try await run(
         try Programs.peer("bin/kubectl"),
         [
           "--kubeconfig", folder.path + "/kubeconfig", "get", "namespaces", "-o",
           "jsonpath={.items[*].metadata.name}",
         ], environment: ["HOME": folder.path])
-      return answer.output.split(separator: " ").contains("default")
+      return response.output.split(separator: " ").contains("default")
     }
   }
 
@@ -149,11 +149,11 @@ struct ControlPlaneTests {
     try "#!/bin/sh\nprintf '%s\\n' \"$@\"\n".write(
       toFile: standIn, atomically: true, encoding: .utf8)
     try FileManager.default.setAttributes([.posixPermissions: 0o700], ofItemAtPath: standIn)
-    let answer = try await run(
+    let response = try await run(
       Self.script, ["kube-apiserver", folder.path],
       environment: ["KUBE_APISERVER": standIn, "STORE_PORT": "\(storePort)"])
-    #expect(answer.code == 0, "\(answer.errors)")
-    return answer.output.split(separator: "\n").map(String.init)
+    #expect(response.code == 0, "\(response.errors)")
+    return response.output.split(separator: "\n").map(String.init)
   }
 
   @Test("the API server gets files that exist, and every flag that its document explains")

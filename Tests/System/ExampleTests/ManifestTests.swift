@@ -17,12 +17,12 @@ struct ManifestTests {
   func schemas() async throws {
     let folder = Documents.root + "/examples/manifests/"
     let files = try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
-    let answer = try await run(
+    let response = try await run(
       try Programs.peer("python/bin/python3"),
       [Documents.root + "/Tests/Support/Scripts/check_manifests.py"] + files.map { folder + $0 },
       environment: ["PYTHONDONTWRITEBYTECODE": "1"], seconds: 120)
-    #expect(answer.code == 0, "\(answer.errors)")
-    let checked = try JSONDecoder().decode([Checked].self, from: Data(answer.output.utf8))
+    #expect(response.code == 0, "\(response.errors)")
+    let checked = try JSONDecoder().decode([Checked].self, from: Data(response.output.utf8))
     #expect(checked.count > 30)
     #expect(Set(checked.map(\.file)) == Set(files))
     for object in checked {

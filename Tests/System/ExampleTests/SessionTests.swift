@@ -46,7 +46,7 @@ struct SessionTests {
         #expect(stored.code == 0, "\(stored.errors)")
       }
       for (command, shown) in steps {
-        let answer = try await run(
+        let response = try await run(
           "/bin/bash", ["-c", "cd \(server.folder.path) && \(command)"],
           environment: [
             "PATH": try searchPath(), "KEELSONCTL_ENDPOINTS": server.endpoint,
@@ -54,7 +54,7 @@ struct SessionTests {
             "KUBECONFIG": server.dataDirectory + "/kube/admin.kubeconfig",
             "HOME": server.folder.path,
           ])
-        let got = (answer.output + answer.errors).split(
+        let got = (response.output + response.errors).split(
           separator: "\n", omittingEmptySubsequences: false
         ).map { Self.masked(String($0)) }
         let lines = Array(got.reversed().drop { $0.isEmpty }.reversed())

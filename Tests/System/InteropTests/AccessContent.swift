@@ -67,13 +67,13 @@ struct AccessContent: Equatable {
   static func login(_ store: WireClient, _ user: String, _ password: String) async throws
     -> Headers
   {
-    let answer: Etcdserverpb_AuthenticateResponse = try await store.call(
+    let reply: Etcdserverpb_AuthenticateResponse = try await store.call(
       "Auth/Authenticate",
       Etcdserverpb_AuthenticateRequest.with {
         $0.name = user
         $0.password = password
       })
-    return [("token", answer.token)]
+    return [("token", reply.token)]
   }
 
   /// Reads the content from a server as root.
@@ -129,9 +129,9 @@ struct AccessContent: Equatable {
       }, Etcdserverpb_AuthRoleGrantPermissionResponse.self)
   }
 
-  private static func call<Answer: Message>(
-    _ store: WireClient, _ method: String, _ request: any Message, _ type: Answer.Type
+  private static func call<Reply: Message>(
+    _ store: WireClient, _ method: String, _ request: any Message, _ type: Reply.Type
   ) async throws {
-    let _: Answer = try await store.call("Auth/" + method, request)
+    let _: Reply = try await store.call("Auth/" + method, request)
   }
 }

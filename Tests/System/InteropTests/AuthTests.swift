@@ -26,11 +26,11 @@ struct AuthTests {
     for kind in [ServerProcess.Kind.etcd, .underTest] {
       try await withServer(kind, flags: ["--bcrypt-cost", "4"]) { server in
         try await Self.addUsers(server)
-        let answer = try await run(
+        let reply = try await run(
           python, [script, String(server.clientPort)],
           environment: ["PYTHONDONTWRITEBYTECODE": "1"], seconds: 60)
-        #expect(answer.code == 0, "\(kind): \(answer.output)\(answer.errors)")
-        outputs.append(answer.output.split(separator: "\n"))
+        #expect(reply.code == 0, "\(kind): \(reply.output)\(reply.errors)")
+        outputs.append(reply.output.split(separator: "\n"))
       }
     }
     #expect(outputs[0].count > 8)

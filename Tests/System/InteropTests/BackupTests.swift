@@ -47,14 +47,14 @@ struct BackupTests {
         let target = try ServerProcess(kind)
         defer { target.kill() }
         let peer = "http://127.0.0.1:\(target.peerPort)"
-        let answer = try await run(
+        let reply = try await run(
           program,
           [
             "snapshot", "restore", saved, "--data-dir", target.dataDirectory, "--name", "m1",
             "--initial-cluster", "m1=\(peer)", "--initial-advertise-peer-urls", peer,
             "--initial-cluster-token", "interop",
           ])
-        #expect(answer.code == 0, "\(answer.output)\(answer.errors)")
+        #expect(reply.code == 0, "\(reply.output)\(reply.errors)")
         try await target.start()
         let restored = try await WireClient(port: target.clientPort)
         let range = try await restored.range(

@@ -30,7 +30,7 @@ struct GatewayRequest: Sendable {
 
   /// The requests that both servers get, in this order, starting from an empty store.
   static let table: [GatewayRequest] =
-    keys + strangeBodies + escapes + doors + leases + watches + maintenance + locks + elections
+    keys + strangeBodies + escapes + apis + leases + watches + maintenance + locks + elections
     + users
 
   private static let keys = [
@@ -121,7 +121,7 @@ struct GatewayRequest: Sendable {
       + #""raft_term":"N"},"watch_id":"-1","created":true,"canceled":true,"cancel_reason":"#
       + #""rpc error: code = InvalidArgument desc = etcdserver: user name is empty"}}"# + "\n")
 
-  private static let doors = [
+  private static let apis = [
     GatewayRequest("/v3/kv/range", nil, newer: notAllowed),
     GatewayRequest("/v3/kv/range/", "{}", newer: notFound),
     GatewayRequest("/v3/", "{}", newer: notFound),

@@ -13,15 +13,15 @@ struct GatewayTests {
   @Test(
     "responds as etcd's gateway does, line by line",
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
-  func sameAnswers() async throws {
+  func sameResponses() async throws {
     var shown: [[Shown]] = []
     for kind in [ServerProcess.Kind.etcd, .underTest] {
       try await withServer(kind) { server in
-        var answers: [Shown] = []
+        var responses: [Shown] = []
         for request in GatewayRequest.table {
-          answers.append(try await Self.ask(request, server))
+          responses.append(try await Self.sendRequest(request, server))
         }
-        shown.append(answers)
+        shown.append(responses)
       }
     }
     for (index, request) in GatewayRequest.table.enumerated() {
@@ -31,12 +31,12 @@ struct GatewayTests {
         continue
       }
       if theirs == ours { continue }
-      let asked = "\(request.path) \(request.body ?? "") \(request.options.joined(separator: " "))"
-      Issue.record("\(asked)\netcd: \(theirs)\nkeelson: \(ours)")
+      let requested = "\(request.path) \(request.body ?? "") \(request.options.joined(separator: " "))"
+      Issue.record("\(requested)\netcd: \(theirs)\nkeelson: \(ours)")
     }
   }
 
-  private static func ask(_ request: GatewayRequest, _ server: ServerProcess) async throws -> Shown
+  private static func sendRequest(_ request: GatewayRequest, _ server: ServerProcess) async throws -> Shown
   {
     var words = ["-sSiN", "--max-time", "20", "http://" + server.endpoint + request.path]
     if let body = request.body { words += ["-X", "POST", "-d", body] }

@@ -132,9 +132,9 @@ struct KubernetesWatchTests {
       #expect(Set(ids.values).count == 50)
       let cancelled = try #require(ids["/registry/kind107/"])
       try await watch.send(.with { $0.cancelRequest = .with { $0.watchID = cancelled } })
-      let answer = try await watch.next()
-      #expect(answer.canceled)
-      #expect(answer.watchID == cancelled)
+      let reply = try await watch.next()
+      #expect(reply.canceled)
+      #expect(reply.watchID == cancelled)
       for prefix in ids.keys.sorted() { try await store.put(prefix + "a", prefix) }
       var seen: [Int64: [String]] = [:]
       for _ in 0..<49 {

@@ -9,9 +9,9 @@ import Testing
 @Suite("the Lock and Election services", .serialized)
 struct LockTests {
   private static func lease(_ client: WireClient, seconds: Int64 = 600) async throws -> Int64 {
-    let answer: Etcdserverpb_LeaseGrantResponse = try await client.call(
+    let reply: Etcdserverpb_LeaseGrantResponse = try await client.call(
       "Lease/LeaseGrant", Etcdserverpb_LeaseGrantRequest.with { $0.ttl = seconds })
-    return answer.id
+    return reply.id
   }
 
   private static func lock(
@@ -26,14 +26,14 @@ struct LockTests {
   }
 
   private static func waiters(_ client: WireClient, _ name: String) async throws -> Int64 {
-    let answer: Etcdserverpb_RangeResponse = try await client.call(
+    let reply: Etcdserverpb_RangeResponse = try await client.call(
       "KV/Range",
       Etcdserverpb_RangeRequest.with {
         $0.key = Data((name + "/").utf8)
         $0.rangeEnd = Data((name + "0").utf8)
         $0.countOnly = true
       })
-    return answer.count
+    return reply.count
   }
 
   /// Waits until this many callers are queued.
@@ -148,14 +148,14 @@ struct LockTests {
         serializedBytes: try #require(try await observer.receive()))
       #expect(seen.kv.value == Data("from etcdctl".utf8))
       let campaign = Task {
-        let answer: V3electionpb_CampaignResponse = try await other.call(
+        let reply: V3electionpb_CampaignResponse = try await other.call(
           "/v3electionpb.Election/Campaign",
           V3electionpb_CampaignRequest.with {
             $0.name = Data("office".utf8)
             $0.lease = lease
             $0.value = Data("from the service".utf8)
           })
-        return answer.leader
+        return reply.leader
       }
       try await Self.wait(store, "office", for: 2)
       leader.signal(SIGTERM)

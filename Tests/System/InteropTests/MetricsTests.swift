@@ -138,9 +138,9 @@ struct MetricsTests {
   }
 
   private func page(_ server: ServerProcess) async throws -> String {
-    let answer = try await HTTPResponse.fetch(
+    let reply = try await HTTPResponse.fetch(
       "/metrics", from: .tcp(host: "127.0.0.1", port: server.clientPort))
-    return String(decoding: answer.body, as: UTF8.self)
+    return String(decoding: reply.body, as: UTF8.self)
   }
 
   /// Ten puts, one that is refused, a lease, a hash, a watch and a compaction.

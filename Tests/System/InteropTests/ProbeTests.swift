@@ -9,8 +9,8 @@ import Testing
 struct ProbeTests {
   private static func page(_ path: String, _ port: Int) async throws -> (status: Int, body: String)
   {
-    let answer = try await HTTPResponse.fetch(path, from: .tcp(host: "127.0.0.1", port: port))
-    return (answer.status, String(decoding: answer.body, as: UTF8.self))
+    let reply = try await HTTPResponse.fetch(path, from: .tcp(host: "127.0.0.1", port: port))
+    return (reply.status, String(decoding: reply.body, as: UTF8.self))
   }
 
   @Test("the status reports a version of at least 3.5.13, and a size")
@@ -35,9 +35,9 @@ struct ProbeTests {
   @Test("gRPC health reports SERVING, as a unary call and as a stream")
   func health() async throws {
     try await withStore { store, _ in
-      let answer: Grpc_Health_V1_HealthCheckResponse = try await store.call(
+      let reply: Grpc_Health_V1_HealthCheckResponse = try await store.call(
         "/grpc.health.v1.Health/Check", Grpc_Health_V1_HealthCheckRequest())
-      #expect(answer.status == .serving)
+      #expect(reply.status == .serving)
       let stream = try await store.stream("/grpc.health.v1.Health/Watch")
       try await stream.send(try Grpc_Health_V1_HealthCheckRequest().serializedBytes())
       stream.halfClose()
@@ -98,10 +98,10 @@ struct ProbeTests {
   func curl() async throws {
     try await withStore { _, server in
       for option in ["--http1.1", "--http2-prior-knowledge"] {
-        let answer = try await run(
+        let reply = try await run(
           "/usr/bin/curl", ["-sS", "--max-time", "10", option, "http://\(server.endpoint)/health"])
-        #expect(answer.code == 0, "\(answer.errors)")
-        #expect(answer.output.contains(#""health":"true""#), "\(option): \(answer.output)")
+        #expect(reply.code == 0, "\(reply.errors)")
+        #expect(reply.output.contains(#""health":"true""#), "\(option): \(reply.output)")
       }
     }
   }
@@ -142,10 +142,10 @@ struct ProbeTests {
 
   @Test("`--version` prints the line that process tests read")
   func versionLine() async throws {
-    let answer = try await run(try Programs.ours("keelson"), ["--version"])
-    #expect(answer.code == 0)
-    #expect(answer.output.contains(/(?m)^etcd Version: 3\.[0-9]+\.[0-9]+$/))
-    #expect(answer.output.lowercased().contains("keelson"))
+    let reply = try await run(try Programs.ours("keelson"), ["--version"])
+    #expect(reply.code == 0)
+    #expect(reply.output.contains(/(?m)^etcd Version: 3\.[0-9]+\.[0-9]+$/))
+    #expect(reply.output.lowercased().contains("keelson"))
   }
 
   @Test("SIGTERM shuts the server down cleanly while calls are open, and a restart continues")

@@ -29,11 +29,11 @@ struct PythonTests {
     var outputs: [[Substring]] = []
     for kind in [ServerProcess.Kind.etcd, .underTest] {
       try await withServer(kind) { server in
-        let answer = try await run(
+        let reply = try await run(
           python, [script, String(server.clientPort), server.folder.path + "/snapshot"],
           environment: ["PYTHONDONTWRITEBYTECODE": "1"], seconds: 90)
-        #expect(answer.code == 0, "\(kind): \(answer.output)\(answer.errors)")
-        outputs.append(answer.output.split(separator: "\n"))
+        #expect(reply.code == 0, "\(kind): \(reply.output)\(reply.errors)")
+        outputs.append(reply.output.split(separator: "\n"))
       }
     }
     #expect(outputs[0].count > lines)

@@ -11,7 +11,7 @@ import Testing
   .serialized)
 struct SameResponsesTests {
   @Test("get the same responses from Keelson as from etcd", .timeLimit(.minutes(3)))
-  func sameAnswers() async throws {
+  func sameResponses() async throws {
     let seed = SeededGenerator.fromEnvironment()
     var requests = RandomRequests(seed: seed.seed)
     try await withServer(.etcd) { etcd in
@@ -21,8 +21,8 @@ struct SameResponsesTests {
         var differences: [String] = []
         for number in 0..<TestSettings.size(1_500, long: 4_000) where differences.count < 10 {
           let (method, request) = requests.next()
-          async let first = Self.answer(left, method, request)
-          async let second = Self.answer(right, method, request)
+          async let first = Self.reply(left, method, request)
+          async let second = Self.reply(right, method, request)
           let (expected, got) = try await (first, second)
           if let compaction = request as? Etcdserverpb_CompactionRequest, expected.revision > 0 {
             requests.floor = compaction.revision
@@ -98,41 +98,41 @@ struct SameResponsesTests {
     return told
   }
 
-  private struct Answer: Equatable, CustomStringConvertible, Sendable {
+  private struct Reply: Equatable, CustomStringConvertible, Sendable {
     /// The message without identities, or the status.
     var description: String
     var revision: Int64 = 0
   }
 
-  private static func answer(
+  private static func reply(
     _ client: WireClient, _ method: String, _ request: any Message
-  ) async throws -> Answer {
+  ) async throws -> Reply {
     do {
       switch method {
       case "KV/Range":
         let target = (request as? Etcdserverpb_RangeRequest)?.sortTarget ?? .key
-        return try await answer(client, method, request, \Etcdserverpb_RangeResponse.header) {
+        return try await reply(client, method, request, \Etcdserverpb_RangeResponse.header) {
           if target != .key { Self.orderTies(&$0.kvs, by: target) }
         }
       case "KV/Put":
-        return try await answer(client, method, request, \Etcdserverpb_PutResponse.header)
+        return try await reply(client, method, request, \Etcdserverpb_PutResponse.header)
       case "KV/DeleteRange":
-        return try await answer(client, method, request, \Etcdserverpb_DeleteRangeResponse.header)
+        return try await reply(client, method, request, \Etcdserverpb_DeleteRangeResponse.header)
       case "KV/Txn":
-        return try await answer(client, method, request, \Etcdserverpb_TxnResponse.header)
+        return try await reply(client, method, request, \Etcdserverpb_TxnResponse.header)
       case "KV/Compact":
-        return try await answer(client, method, request, \Etcdserverpb_CompactionResponse.header)
+        return try await reply(client, method, request, \Etcdserverpb_CompactionResponse.header)
       case "Lease/LeaseGrant":
-        return try await answer(client, method, request, \Etcdserverpb_LeaseGrantResponse.header)
+        return try await reply(client, method, request, \Etcdserverpb_LeaseGrantResponse.header)
       case "Lease/LeaseRevoke":
-        return try await answer(client, method, request, \Etcdserverpb_LeaseRevokeResponse.header)
+        return try await reply(client, method, request, \Etcdserverpb_LeaseRevokeResponse.header)
       case "Maintenance/HashKV":
-        return try await answer(client, method, request, \Etcdserverpb_HashKVResponse.header) {
+        return try await reply(client, method, request, \Etcdserverpb_HashKVResponse.header) {
           // This field is newer than the etcd under comparison.
           $0.hashRevision = 0
         }
       default:
-        return try await answer(
+        return try await reply(
           client, method, request, \Etcdserverpb_LeaseTimeToLiveResponse.header
         ) {
           // Masks the remaining TTL. The order of the keys is not guaranteed.
@@ -141,7 +141,7 @@ struct SameResponsesTests {
         }
       }
     } catch let status as CallStatus {
-      return Answer(description: status.description)
+      return Reply(description: status.description)
     }
   }
 
@@ -166,15 +166,15 @@ struct SameResponsesTests {
     }
   }
 
-  private static func answer<Response: Message>(
+  private static func reply<Response: Message>(
     _ client: WireClient, _ method: String, _ request: any Message,
     _ header: WritableKeyPath<Response, Etcdserverpb_ResponseHeader>,
     _ mask: (inout Response) -> Void = { _ in }
-  ) async throws -> Answer {
+  ) async throws -> Reply {
     var response: Response = try await client.call(method, request)
     let revision = response[keyPath: header].revision
     response[keyPath: header] = .with { $0.revision = revision }
     mask(&response)
-    return Answer(description: try response.jsonString(), revision: revision)
+    return Reply(description: try response.jsonString(), revision: revision)
   }
 }

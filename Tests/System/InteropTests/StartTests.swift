@@ -39,9 +39,9 @@ struct StartTests {
       let id = try #require(list.output.split(separator: ",").first).description
       for (url, reason) in cases {
         for command in [["member", "add", "m2"], ["member", "update", id]] {
-          let answer = try await server.control(command + ["--peer-urls", url])
-          #expect(answer.code != 0)
-          #expect(answer.errors.contains(reason), "\(answer.errors)")
+          let reply = try await server.control(command + ["--peer-urls", url])
+          #expect(reply.code != 0)
+          #expect(reply.errors.contains(reason), "\(reply.errors)")
         }
       }
     }
@@ -64,10 +64,10 @@ struct StartTests {
             "--initial-advertise-peer-urls", "http://127.0.0.1:1",
           ],
         ] {
-          let answer = try await run(
+          let reply = try await run(
             program, ["snapshot", "restore", file, "--data-dir", folder.path + "/new"] + flags)
-          #expect(answer.code != 0, "\(program) \(flags)")
-          #expect((answer.output + answer.errors).contains(url))
+          #expect(reply.code != 0, "\(program) \(flags)")
+          #expect((reply.output + reply.errors).contains(url))
         }
       }
     }
@@ -133,9 +133,9 @@ struct StartTests {
     try await withServer(kind, flags: flags) { _ in
       for host in ["127.0.0.1", "[::1]"] {
         for page in ["\(port)/health", "\(peer)/version"] {
-          let answer = try await run(
+          let reply = try await run(
             "/usr/bin/curl", ["-sS", "-g", "--max-time", "10", "http://\(host):\(page)"])
-          #expect(answer.code == 0 && answer.output.hasPrefix("{"), "\(answer.errors)")
+          #expect(reply.code == 0 && reply.output.hasPrefix("{"), "\(reply.errors)")
         }
       }
     }

@@ -10,7 +10,7 @@ struct StoredFormTests {
   @Test("Google's protobuf library and Keelson read each other's encoding, for every kind")
   func independentProtobuf() async throws {
     let seed = TestSettings.seed ?? 1
-    let answer = try await run(
+    let reply = try await run(
       try Programs.peer("python/bin/python3"),
       [
         Programs.packageRoot + "/Tests/Support/Scripts/storage_protobuf.py",
@@ -20,8 +20,8 @@ struct StoredFormTests {
         "\(seed)",
       ], environment: ["PYTHONDONTWRITEBYTECODE": "1"], seconds: 240)
     let replay = TestSettings.replay(seed: seed, filter: "StoredFormTests/independentProtobuf")
-    #expect(answer.code == 0, "\(answer.errors)\(replay)")
-    #expect(answer.output.split(separator: "\n").count == 54)
+    #expect(reply.code == 0, "\(reply.errors)\(replay)")
+    #expect(reply.output.split(separator: "\n").count == 54)
   }
 
   static let pod = """
@@ -110,9 +110,9 @@ struct StoredFormTests {
     ])
   func refusals(input: String, flags: String, errors: String, code: Int32) async throws {
     let control = try Programs.ours("keelsonctl")
-    let answer = try await run(
+    let reply = try await run(
       "/bin/sh", ["-c", "\(control) kube encode \(flags) >/dev/null"], input: input)
-    #expect(answer.errors == errors)
-    #expect(answer.code == code)
+    #expect(reply.errors == errors)
+    #expect(reply.code == code)
   }
 }

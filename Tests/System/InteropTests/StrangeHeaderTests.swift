@@ -26,9 +26,9 @@ struct StrangeHeaderTests {
         configuration.authority = authority
         let connection = try await ClientConnection.connect(
           to: .tcp(host: "127.0.0.1", port: server.clientPort), configuration: configuration)
-        let answer = try await connection.unary(
+        let reply = try await connection.unary(
           "/etcdserverpb.KV/Range", headers: [("x-note", " a ")], message: request)
-        #expect(try Etcdserverpb_RangeResponse(serializedBytes: answer).header.revision == 1)
+        #expect(try Etcdserverpb_RangeResponse(serializedBytes: reply).header.revision == 1)
         await connection.close()
       }
     }

@@ -204,7 +204,7 @@ struct AccessTests {
   }
 
   @Test("keelsonctl explains a decision, and another API server can delegate authorization")
-  func questions() async throws {
+  func requests() async throws {
     let office = Office(cluster: try await KubernetesCluster())
     try await office.administrator.can(
       "create rolebinding runs-it -n default --clusterrole=edit --user=ann")
@@ -234,8 +234,8 @@ struct AccessTests {
     #expect(try await office.cluster.kubectl(words, input: review).code != 0)
     try await office.administrator.can(
       "create clusterrolebinding api-server --clusterrole=system:auth-delegator --user=api-server")
-    let answer = try await office.cluster.kubectl(words, input: review)
-    #expect(answer.output.contains(#""allowed":true"#), "\(answer)")
+    let response = try await office.cluster.kubectl(words, input: review)
+    #expect(response.output.contains(#""allowed":true"#), "\(response)")
   }
 
   @Test("RBAC applies to etcd clients if so configured, but not to root")

@@ -130,12 +130,12 @@ struct ControllerTests {
     async let first = create(onMember: 0)
     async let second = create(onMember: 1)
     async let third = create(onMember: 2)
-    let answers = try await [first, second, third]
-    let created = answers.map(\.output).joined().split(separator: "\n")
-    let refused = answers.map(\.errors).joined().split(separator: "\n")
-    #expect(created.count == 5 && refused.count == 10, "\(answers)")
+    let responses = try await [first, second, third]
+    let created = responses.map(\.output).joined().split(separator: "\n")
+    let refused = responses.map(\.errors).joined().split(separator: "\n")
+    #expect(created.count == 5 && refused.count == 10, "\(responses)")
     let reason = "exceeded quota: few, requested: secrets=1, used: secrets=5, limited: secrets=5"
-    #expect(refused.allSatisfy { $0.contains(reason) }, "\(answers)")
+    #expect(refused.allSatisfy { $0.contains(reason) }, "\(responses)")
     let description = try await run(cluster, "describe quota few")
     #expect(description.contains(/\nsecrets +5 +5\n/), "\(description)")
   }

@@ -132,8 +132,8 @@ final class KubernetesCluster: Sendable {
     for place in clientPorts.indices {
       let status = try await control(
         "etcdctl", ["endpoint", "status", "-w", "json"], member: place)
-      let answer = try JSONSerialization.jsonObject(with: Data(status.output.utf8))
-      guard let state = (answer as? [[String: Any]])?.first?["Status"] as? [String: Any],
+      let response = try JSONSerialization.jsonObject(with: Data(status.output.utf8))
+      guard let state = (response as? [[String: Any]])?.first?["Status"] as? [String: Any],
         let header = state["header"] as? [String: Any],
         let own = header["member_id"] as? UInt64,
         let leader = (state["leader"] ?? UInt64(0)) as? UInt64

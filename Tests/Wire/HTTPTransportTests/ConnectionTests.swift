@@ -63,9 +63,9 @@ struct ConnectionTests {
     socket.write(
       "GET /a HTTP/1.1\r\nHost: x\r\nConnection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\n"
         + "HTTP2-Settings: AAMAAABk\r\n\r\n")
-    let answer = try #require(socket.read())
-    #expect(answer.hasPrefix("HTTP/1.1 200 OK\r\n"))
-    #expect(answer.contains("connection: close\r\n"))
+    let response = try #require(socket.read())
+    #expect(response.hasPrefix("HTTP/1.1 200 OK\r\n"))
+    #expect(response.contains("connection: close\r\n"))
     await echo.server.shutdown()
   }
 

@@ -26,7 +26,7 @@ struct HTTP1ConnectionPoolTests {
   }
 
   /// Sends a request, and returns the response.
-  private static func ask(
+  private static func sendRequest(
     _ connections: HTTP1ConnectionPool, _ endpoint: Endpoint, at path: String = "/",
     trusting trust: ServerTrust? = nil, seconds: Double = 30
   ) async throws -> String {
@@ -52,12 +52,12 @@ struct HTTP1ConnectionPoolTests {
     }
     let connections = HTTP1ConnectionPool(countMax: 3, idleSeconds: 3_600)
     let trust = try Self.trust(certificates)
-    let first = try await Self.ask(connections, server.endpoint, trusting: trust)
-    #expect(try await Self.ask(connections, server.endpoint, trusting: trust) == first)
+    let first = try await Self.sendRequest(connections, server.endpoint, trusting: trust)
+    #expect(try await Self.sendRequest(connections, server.endpoint, trusting: trust) == first)
     #expect(connections.count == 1)
     // The same CA file, read again, may have other content.
     let again = try Self.trust(certificates)
-    #expect(try await Self.ask(connections, server.endpoint, trusting: again) != first)
+    #expect(try await Self.sendRequest(connections, server.endpoint, trusting: again) != first)
     #expect(connections.count == 2)
     await server.server.shutdown()
   }
@@ -68,14 +68,14 @@ struct HTTP1ConnectionPoolTests {
     let connections = HTTP1ConnectionPool(countMax: 2, idleSeconds: 3_600)
     let callers = try await withThrowingTaskGroup(of: String.self) { group in
       for _ in 0..<4 {
-        group.addTask { try await Self.ask(connections, server.endpoint, at: "/late") }
+        group.addTask { try await Self.sendRequest(connections, server.endpoint, at: "/late") }
       }
       return try await group.reduce(into: Set()) { $0.insert($1) }
     }
     #expect(callers.count == 4)
     #expect(connections.count == 2)
     let hasty = HTTP1ConnectionPool(countMax: 2, idleSeconds: 0.01)
-    #expect(try await !Self.ask(hasty, server.endpoint).isEmpty)
+    #expect(try await !Self.sendRequest(hasty, server.endpoint).isEmpty)
     try await waitUntil("the idle connection to close") { hasty.count == 0 }
     await server.server.shutdown()
   }
@@ -85,36 +85,36 @@ struct HTTP1ConnectionPoolTests {
     let server = try await EchoServer.start { $0.http = Caller() }
     let connections = HTTP1ConnectionPool(countMax: 2, idleSeconds: 3_600)
     await #expect(throws: TransportError.self) {
-      try await Self.ask(connections, server.endpoint, at: "/late", seconds: 0.05)
+      try await Self.sendRequest(connections, server.endpoint, at: "/late", seconds: 0.05)
     }
     #expect(connections.count == 0)
     await server.server.shutdown()
-    for answer in [
+    for response in [
       "HTTP/1.1 200 OK\r\n\r\na", "HTTP/1.0 200 OK\r\ncontent-length: 1\r\n\r\na",
       "HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: 1\r\n\r\na",
     ] {
-      let peer = ScriptedServer([[answer]])
-      #expect(try await Self.ask(connections, peer.endpoint) == "a")
-      #expect(connections.count == 0, "\(answer)")
+      let peer = ScriptedServer([[response]])
+      #expect(try await Self.sendRequest(connections, peer.endpoint) == "a")
+      #expect(connections.count == 0, "\(response)")
     }
   }
 
   @Test("that the server closes are replaced, and the request succeeds")
   func replacement() async throws {
-    let answer = "HTTP/1.1 200 OK\r\ncontent-length: 1\r\n\r\n"
+    let response = "HTTP/1.1 200 OK\r\ncontent-length: 1\r\n\r\n"
     // The first connection ends with the second request, as if the server had closed it a moment before.
-    let server = ScriptedServer([[answer + "a", ""], [answer + "b"]])
+    let server = ScriptedServer([[response + "a", ""], [response + "b"]])
     let connections = HTTP1ConnectionPool(countMax: 2, idleSeconds: 3_600)
-    #expect(try await Self.ask(connections, server.endpoint) == "a")
+    #expect(try await Self.sendRequest(connections, server.endpoint) == "a")
     #expect(connections.count == 1)
-    #expect(try await Self.ask(connections, server.endpoint) == "b")
+    #expect(try await Self.sendRequest(connections, server.endpoint) == "b")
     #expect(server.requests == 3)
 
     // A partial response counts as a response, so the request is not sent again.
-    let broken = ScriptedServer([[answer + "a", "HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nb"]])
-    #expect(try await Self.ask(connections, broken.endpoint) == "a")
+    let broken = ScriptedServer([[response + "a", "HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nb"]])
+    #expect(try await Self.sendRequest(connections, broken.endpoint) == "a")
     await #expect(throws: TransportError.self) {
-      try await Self.ask(connections, broken.endpoint)
+      try await Self.sendRequest(connections, broken.endpoint)
     }
     #expect(broken.requests == 2)
   }
@@ -122,10 +122,10 @@ struct HTTP1ConnectionPoolTests {
   @Test("buffer no more of a response than the limit allows")
   func room() async throws {
     let server = ScriptedServer([["HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\nabc"]])
-    let asked = Atomic<Int>(0)
+    let requested = Atomic<Int>(0)
     var request = HTTP1Request("GET", "/")
     request.room = { count in
-      asked.add(count, ordering: .relaxed)
+      requested.add(count, ordering: .relaxed)
       return false
     }
     let result = await withCheckedContinuation { [request] continuation in
@@ -133,7 +133,7 @@ struct HTTP1ConnectionPoolTests {
         continuation.resume(returning: $0)
       }
     }
-    #expect(result == .failure(TransportError(.closed, "there is no room for the answer")))
-    #expect(asked.load(ordering: .relaxed) == 3)
+    #expect(result == .failure(TransportError(.closed, "there is no room for the response")))
+    #expect(requested.load(ordering: .relaxed) == 3)
   }
 }

@@ -19,7 +19,7 @@ private struct Description: HTTPHandler {
 @Suite("Requests over HTTP/1.1, as clients write them")
 struct HTTP1RequestReaderTests {
   /// Returns a connection's response to input that arrives in these pieces.
-  private static func answer(_ pieces: [String]) throws -> String {
+  private static func response(_ pieces: [String]) throws -> String {
     let loop = EmbeddedEventLoop()
     let channel = EmbeddedChannel(loop: loop)
     var configuration = ServerConfiguration()
@@ -41,8 +41,8 @@ struct HTTP1RequestReaderTests {
   }
 
   /// Returns the bodies of responses, without their heads.
-  private static func bodies(_ answer: String) -> String {
-    answer.split(separator: ";").map { part in
+  private static func bodies(_ response: String) -> String {
+    response.split(separator: ";").map { part in
       part.firstRange(of: "\r\n\r\n").map { String(part[$0.upperBound...]) } ?? String(part)
     }.joined(separator: ";")
   }
@@ -68,17 +68,17 @@ struct HTTP1RequestReaderTests {
       "GET https://h HTTP/1.1\r\n\r\n": "GET / h,-|",
     ]
     for (request, expected) in requests {
-      #expect(Self.bodies(try Self.answer([request])) == expected)
+      #expect(Self.bodies(try Self.response([request])) == expected)
     }
     let all = requests.map(\.key).joined()
     let expected = requests.map(\.value).joined(separator: ";")
-    #expect(Self.bodies(try Self.answer([all])) == expected)
+    #expect(Self.bodies(try Self.response([all])) == expected)
     let bytes = Array(all.utf8)
     for place in 1..<bytes.count {
       let pieces = [bytes[..<place], bytes[place...]].map { String(decoding: $0, as: UTF8.self) }
       // A split inside a character cannot be sent as a string.
       if pieces.joined() != all { continue }
-      #expect(Self.bodies(try Self.answer(pieces)) == expected, "cut at \(place)")
+      #expect(Self.bodies(try Self.response(pieces)) == expected, "cut at \(place)")
     }
   }
 
@@ -94,8 +94,8 @@ struct HTTP1RequestReaderTests {
   func doubtful(_ fields: String) throws {
     let usual = "POST /a HTTP/1.1\r\nContent-Length: 1\r\n\r\na"
     for start in ["", usual] {
-      let answer = try Self.answer([start + "POST /b HTTP/1.1\r\n" + fields])
-      #expect(!answer.contains("POST /b"), "\(answer)")
+      let response = try Self.response([start + "POST /b HTTP/1.1\r\n" + fields])
+      #expect(!response.contains("POST /b"), "\(response)")
     }
   }
 
@@ -105,15 +105,15 @@ struct HTTP1RequestReaderTests {
   func bothReaders(seed: UInt64) throws {
     // After this request, swift-nio's parser handles all the rest.
     let first = "OPTIONS /first HTTP/1.1\r\n\r\n"
-    let firstAnswer = try Self.answer([first])
+    let firstResponse = try Self.response([first])
     let replay = TestSettings.replay(seed: seed, filter: "HTTPTransportTests.*/bothReaders")
     var random = SplitMix64(seed: seed)
     for _ in 0..<400 {
       let requests = (0..<3).map { _ in Self.oddRequest(&random) }.joined()
-      let expected = try Self.answer([first + requests])
-      #expect(expected.hasPrefix(firstAnswer))
+      let expected = try Self.response([first + requests])
+      #expect(expected.hasPrefix(firstResponse))
       #expect(
-        try Self.answer([requests]) == expected.dropFirst(firstAnswer.count),
+        try Self.response([requests]) == expected.dropFirst(firstResponse.count),
         "\(requests.debugDescription); \(replay)")
     }
   }
@@ -153,20 +153,20 @@ struct HTTP1RequestReaderTests {
   @Test("of HTTP/1.0 clients are rejected if they are chunked")
   func olderChunks() throws {
     let fields = "Connection: keep-alive\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"
-    let answer = try Self.answer(["POST /a HTTP/1.0\r\n" + fields + "GET /b HTTP/1.0\r\n\r\n"])
-    #expect(answer.hasPrefix("HTTP/1.0 400 ") && !answer.contains("/b"), "\(answer)")
+    let response = try Self.response(["POST /a HTTP/1.0\r\n" + fields + "GET /b HTTP/1.0\r\n\r\n"])
+    #expect(response.hasPrefix("HTTP/1.0 400 ") && !response.contains("/b"), "\(response)")
   }
 
   @Test("that ask for a tunnel close the connection, since nothing after them is read")
   func tunnel() throws {
-    #expect(try Self.answer(["CONNECT h:1 HTTP/1.1\r\n\r\n"]).contains("connection: close\r\n"))
+    #expect(try Self.response(["CONNECT h:1 HTTP/1.1\r\n\r\n"]).contains("connection: close\r\n"))
   }
 
   @Test("of HTTP/1.0 clients get one response, whatever their Expect header")
   func expectation() throws {
     let fields = "Expect: 100-continue\r\nContent-Length: 1\r\n\r\na"
-    #expect(try Self.answer(["POST /a HTTP/1.0\r\n" + fields]).hasPrefix("HTTP/1.0 200 "))
-    #expect(try Self.answer(["POST /a HTTP/1.1\r\n" + fields]).hasPrefix("HTTP/1.1 100 "))
+    #expect(try Self.response(["POST /a HTTP/1.0\r\n" + fields]).hasPrefix("HTTP/1.0 200 "))
+    #expect(try Self.response(["POST /a HTTP/1.1\r\n" + fields]).hasPrefix("HTTP/1.1 100 "))
   }
 
   @Test("may have hundreds of header fields, and not thousands")
@@ -174,8 +174,8 @@ struct HTTP1RequestReaderTests {
     let field = "Impersonate-Group: a\r\n"
     for (count, status) in [(1_000, 200), (3_000, 400)] {
       let fields = String(repeating: field, count: count)
-      let answer = try Self.answer(["GET /a HTTP/1.1\r\n\(fields)\r\n"])
-      #expect(answer.hasPrefix("HTTP/1.1 \(status) "), "\(answer.prefix(100))")
+      let response = try Self.response(["GET /a HTTP/1.1\r\n\(fields)\r\n"])
+      #expect(response.hasPrefix("HTTP/1.1 \(status) "), "\(response.prefix(100))")
     }
   }
 
@@ -183,9 +183,9 @@ struct HTTP1RequestReaderTests {
   func longHead() throws {
     // Under TLS this much can arrive in one read.
     let text = String(repeating: "a", count: TransportLimits.headerListBytes)
-    let fields = try Self.answer(["GET /a HTTP/1.1\r\nX-A: \(text)\r\n\r\n"])
+    let fields = try Self.response(["GET /a HTTP/1.1\r\nX-A: \(text)\r\n\r\n"])
     #expect(fields.hasPrefix("HTTP/1.1 431 "), "\(fields.prefix(100))")
-    let target = try Self.answer(["GET /\(text)\(text) HTTP/1.1\r\n\r\n"])
+    let target = try Self.response(["GET /\(text)\(text) HTTP/1.1\r\n\r\n"])
     #expect(target.hasPrefix("HTTP/1.1 400 "), "\(target.prefix(100))")
   }
 
@@ -194,8 +194,8 @@ struct HTTP1RequestReaderTests {
     let head = "POST /a HTTP/1.1\r\nContent-Length: 101\r\n\r\n"
     let body = String(repeating: "a", count: 101)
     for pieces in [[head + body], [head, body], [head + "a", String(body.dropFirst())]] {
-      let answer = try Self.answer(pieces + ["GET /b HTTP/1.1\r\n\r\n"])
-      #expect(answer.hasPrefix("HTTP/1.1 413 ") && !answer.contains("/b"), "\(answer)")
+      let response = try Self.response(pieces + ["GET /b HTTP/1.1\r\n\r\n"])
+      #expect(response.hasPrefix("HTTP/1.1 413 ") && !response.contains("/b"), "\(response)")
     }
   }
 }

@@ -50,9 +50,9 @@ struct HTTP1RequestTests {
     request.host = "hook.example"
     request.headers = [("content-type", "text/x")]
     request.body = Bytes("body".utf8)
-    let answer = try await Self.send(request, to: server.endpoint, trusting: trust).get()
-    #expect(answer.status == 200)
-    #expect(String(decoding: answer.body, as: UTF8.self) == "POST /a hook.example text/x body")
+    let response = try await Self.send(request, to: server.endpoint, trusting: trust).get()
+    #expect(response.status == 200)
+    #expect(String(decoding: response.body, as: UTF8.self) == "POST /a hook.example text/x body")
 
     request.serverName = "localhost"
     #expect(try await Self.send(request, to: server.endpoint, trusting: trust).get().status == 200)
@@ -79,10 +79,10 @@ struct HTTP1RequestTests {
       "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n2\r\nab\r\n1\r\nc\r\n0\r\n\r\n",
       "HTTP/1.1 200 OK\r\n\r\nabc", "HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\nabcdef",
     ])
-  func answers(_ answer: String) async throws {
+  func responses(_ response: String) async throws {
     var request = HTTP1Request("POST", "/")
     request.body = Bytes("body".utf8)
-    let server = ScriptedServer([[answer]])
+    let server = ScriptedServer([[response]])
     let found = try await Self.send(request, to: server.endpoint, trusting: nil).get()
     #expect(found.status == 200 && found.body == Bytes("abc".utf8))
   }
@@ -93,9 +93,9 @@ struct HTTP1RequestTests {
       "", "HTTP/1.1 200 OK\r\ncontent-le", "HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nabc",
       "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n3\r\nabc\r\n", "220 mail ready\r\n",
     ])
-  func halves(_ answer: String) async {
+  func halves(_ response: String) async {
     let found = await Self.send(
-      HTTP1Request("GET", "/"), to: ScriptedServer([[answer]]).endpoint, trusting: nil)
+      HTTP1Request("GET", "/"), to: ScriptedServer([[response]]).endpoint, trusting: nil)
     #expect(Self.code(found) == .closed, "\(found)")
   }
 

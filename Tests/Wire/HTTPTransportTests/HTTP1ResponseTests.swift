@@ -89,8 +89,8 @@ struct HTTP1ResponseTests {
     client.write(
       "GET /late HTTP/1.1\r\n\r\n" + String(repeating: "GET / HTTP/1.1\r\n\r\n", count: count)
         + "GET /last HTTP/1.1\r\nConnection: close\r\n\r\n")
-    let answers = String(decoding: client.read(count: .max), as: UTF8.self)
-    #expect(answers.components(separatedBy: "soon;").count == count + 2)
+    let responses = String(decoding: client.read(count: .max), as: UTF8.self)
+    #expect(responses.components(separatedBy: "soon;").count == count + 2)
     await echo.server.shutdown()
   }
 
@@ -102,9 +102,9 @@ struct HTTP1ResponseTests {
     // The rest arrives separately, while the first request is still pending.
     try await Task.sleep(for: .milliseconds(100))
     client.write("and more")
-    let answers = String(decoding: client.read(count: .max), as: UTF8.self)
-    let statuses = answers.components(separatedBy: "HTTP/1.1 ").dropFirst().map { $0.prefix(3) }
-    #expect(statuses == ["200", "200", "400"] && answers.contains("late;"), "\(answers)")
+    let responses = String(decoding: client.read(count: .max), as: UTF8.self)
+    let statuses = responses.components(separatedBy: "HTTP/1.1 ").dropFirst().map { $0.prefix(3) }
+    #expect(statuses == ["200", "200", "400"] && responses.contains("late;"), "\(responses)")
     await echo.server.shutdown()
   }
 
@@ -213,9 +213,9 @@ struct HTTP1ResponseTests {
     #expect(try channel.readOutbound(as: ByteBuffer.self) == nil)
     channel.isWritable = true
     channel.pipeline.fireChannelWritabilityChanged()
-    var answers = 0
-    while try channel.readOutbound(as: ByteBuffer.self) != nil { answers += 1 }
-    #expect(answers == count)
+    var responses = 0
+    while try channel.readOutbound(as: ByteBuffer.self) != nil { responses += 1 }
+    #expect(responses == count)
     _ = try? channel.finish()
   }
 

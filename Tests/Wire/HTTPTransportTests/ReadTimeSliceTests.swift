@@ -31,11 +31,11 @@ struct ReadTimeSliceTests {
 
     func handle(_ request: HTTPRequest, responder: HTTPResponder) {
       let text = Bytes("<\(request.path) \(request.body.count)>".utf8)
-      let answer = { responder.respond(status: 200, body: text) }
+      let response = { responder.respond(status: 200, body: text) }
       if request.path.hasPrefix("/late") {
-        loop.scheduleTask(in: .microseconds(50), answer)
+        loop.scheduleTask(in: .microseconds(50), response)
       } else {
-        answer()
+        response()
       }
     }
   }
@@ -95,12 +95,12 @@ struct ReadTimeSliceTests {
       if Bool.random(using: &random) { loop.advanceTime(by: .microseconds(100)) }
     }
     loop.advanceTime(by: .milliseconds(100))
-    var answers = ""
+    var responses = ""
     while let piece = try channel.readOutbound(as: ByteBuffer.self) {
-      answers += String(buffer: piece).drop { $0 != "<" }
+      responses += String(buffer: piece).drop { $0 != "<" }
     }
     #expect(
-      answers == expected, "\(TestSettings.replay(seed: seed, filter: "ReadTimeSliceTests/order"))")
+      responses == expected, "\(TestSettings.replay(seed: seed, filter: "ReadTimeSliceTests/order"))")
     _ = try? channel.finish()
   }
 
@@ -116,18 +116,18 @@ struct ReadTimeSliceTests {
     let isHalfClosed = form != "HTTP/2"
     if isHalfClosed { channel.pipeline.fireUserInboundEventTriggered(ChannelEvent.inputClosed) }
     // One millisecond's worth, plus what the parser or the session gets in one piece.
-    var answered = pages.count.load(ordering: .relaxed)
-    #expect((10...130).contains(answered))
-    while answered < count {
+    var responded = pages.count.load(ordering: .relaxed)
+    #expect((10...130).contains(responded))
+    while responded < count {
       // Nothing more happens until other connections have had their time slice.
       loop.run()
-      #expect(pages.count.load(ordering: .relaxed) == answered)
+      #expect(pages.count.load(ordering: .relaxed) == responded)
       loop.advanceTime(by: .milliseconds(20))
-      let before = answered
-      answered = pages.count.load(ordering: .relaxed)
-      if answered == before { break }
+      let before = responded
+      responded = pages.count.load(ordering: .relaxed)
+      if responded == before { break }
     }
-    #expect(answered == count)
+    #expect(responded == count)
     loop.advanceTime(by: .milliseconds(1))
     #expect(channel.isActive != isHalfClosed)
     _ = try? channel.finish()

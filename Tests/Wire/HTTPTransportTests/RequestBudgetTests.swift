@@ -74,11 +74,11 @@ struct RequestBudgetTests {
       ]
     }
     let told = Mutex<[Int]>([])
-    let first = try #require(budget.ask(for: 9_000_000) {})
+    let first = try #require(budget.reserve(for: 9_000_000) {})
     var others = (0..<3).compactMap { number in
-      budget.ask(for: 4_000_000) { told.withLock { $0.append(number) } }
+      budget.reserve(for: 4_000_000) { told.withLock { $0.append(number) } }
     }
-    let short = budget.ask(for: 1) { told.withLock { $0.append(3) } }
+    let short = budget.reserve(for: 1) { told.withLock { $0.append(3) } }
     #expect(!first.isWaiting && others.allSatisfy(\.isWaiting) && short?.isWaiting == true)
     #expect(budget.isAwaited() && budget.take(2_000_000) == nil && budget.heldBytes == 9_000_000)
     #expect(counts() == [4, 4])
@@ -98,10 +98,10 @@ struct RequestBudgetTests {
   @Test("are admitted alone if they exceed the whole budget, and are rejected if too many wait")
   func bounds() {
     let budget = RequestBudget(limit: 1_000_000)
-    var requests = [budget.ask(for: 2_000_000) {}]
+    var requests = [budget.reserve(for: 2_000_000) {}]
     #expect(requests[0]?.isWaiting == false)
-    for _ in 0..<1_000_000 / budget.windowBytes { requests.append(budget.ask(for: 1) {}) }
-    #expect(requests.allSatisfy { $0 != nil } && budget.ask(for: 1) {} == nil)
+    for _ in 0..<1_000_000 / budget.windowBytes { requests.append(budget.reserve(for: 1) {}) }
+    #expect(requests.allSatisfy { $0 != nil } && budget.reserve(for: 1) {} == nil)
     requests = []
     #expect(budget.heldBytes == 0)
   }
@@ -110,15 +110,15 @@ struct RequestBudgetTests {
   func turns() {
     let budget = RequestBudget(limit: 1_000_000)
     let told = Mutex<[Int]>([])
-    func ask(_ number: Int, from connection: ObjectIdentifier? = nil) -> RequestAllowance? {
-      budget.ask(for: 1, from: connection) { told.withLock { $0.append(number) } }
+    func sendRequest(_ number: Int, from connection: ObjectIdentifier? = nil) -> RequestAllowance? {
+      budget.reserve(for: 1, from: connection) { told.withLock { $0.append(number) } }
     }
-    var first = budget.ask(for: 1_000_000) {}
+    var first = budget.reserve(for: 1_000_000) {}
     let busy = ObjectIdentifier(budget)
     let half = 1_000_000 / budget.windowBytes / 2
-    var requests = (0..<half).map { ask($0, from: busy) }
-    #expect(ask(-1, from: busy) == nil)
-    requests += [ask(100), ask(101)]
+    var requests = (0..<half).map { sendRequest($0, from: busy) }
+    #expect(sendRequest(-1, from: busy) == nil)
+    requests += [sendRequest(100), sendRequest(101)]
     #expect(requests.allSatisfy { $0?.isWaiting == true } && told.withLock { $0 } == [])
     withExtendedLifetime(first) {}
     first = nil
@@ -132,17 +132,17 @@ struct RequestBudgetTests {
     let told = Mutex<[Int]>([])
     var requests: [Int: RequestAllowance] = [:]
     // The budget admits one request at a time.
-    func ask(_ number: Int, from connection: ObjectIdentifier? = nil) {
-      requests[number] = budget.ask(for: 1_000_000, from: connection) {
+    func sendRequest(_ number: Int, from connection: ObjectIdentifier? = nil) {
+      requests[number] = budget.reserve(for: 1_000_000, from: connection) {
         told.withLock { $0.append(number) }
       }
     }
     let busy = ObjectIdentifier(budget)
-    ask(0)
-    ask(1, from: busy)
-    ask(2, from: busy)
+    sendRequest(0)
+    sendRequest(1, from: busy)
+    sendRequest(2, from: busy)
     for newcomer in 3..<7 {
-      ask(newcomer)
+      sendRequest(newcomer)
       let last = told.withLock { $0.last } ?? 0
       requests[last] = nil
     }
@@ -150,20 +150,20 @@ struct RequestBudgetTests {
   }
 
   @Test("do not wait for unstreamed responses, which are rejected if there are too many")
-  func answers() {
+  func responses() {
     let budget = RequestBudget(limit: 1_000_000, responseLimit: 9_000_000)
     #expect(budget.takeForResponse(3_000_001) == nil)
-    var answer = budget.takeForResponse(2_000_000)
-    #expect(answer != nil && budget.takeForResponse(2_000_000) == nil)
+    var response = budget.takeForResponse(2_000_000)
+    #expect(response != nil && budget.takeForResponse(2_000_000) == nil)
     // The client may be slow to read the response.
-    #expect(budget.ask(for: 1_000_000) {}?.isWaiting == false)
-    withExtendedLifetime(answer) {}
-    answer = nil
+    #expect(budget.reserve(for: 1_000_000) {}?.isWaiting == false)
+    withExtendedLifetime(response) {}
+    response = nil
     #expect(budget.takeForResponse(3_000_000) != nil)
   }
 
   @Test("release their budget once a response starts that may last", arguments: [true, false])
-  func lastingAnswers(isCall: Bool) {
+  func lastingResponses(isCall: Bool) {
     let budget = RequestBudget(limit: 100_000)
     let client = RawClient(Self.configuration, requests: budget)
     client.send(Self.request(1, "/test.Echo/Many", bytes: 60_000, isCall: isCall))
@@ -174,7 +174,7 @@ struct RequestBudgetTests {
   }
 
   @Test("keep their reservation while their stream sends responses to earlier ones")
-  func answersMeanwhile() {
+  func respondsMeanwhile() {
     let stream = OpenStream()
     var configuration = Self.configuration
     configuration.calls.register("/test.Echo/Open") { call in
@@ -261,11 +261,11 @@ struct RequestBudgetTests {
   private static func crowded(
     _ configuration: ServerConfiguration, _ budget: RequestBudget
   ) -> RawClient {
-    RawClient(configuration, answers: ResponseBudget(limit: -1), requests: budget)
+    RawClient(configuration, responses: ResponseBudget(limit: -1), requests: budget)
   }
 
   /// Makes a client leave so many responses unread that the server stops reading its requests.
-  private static func leaveAnswers(_ client: RawClient) {
+  private static func leaveResponses(_ client: RawClient) {
     for number in 0..<UInt32(130) {
       client.send(request(2 * number + 3, bytes: 10_000) + end(2 * number + 3))
     }
@@ -277,7 +277,7 @@ struct RequestBudgetTests {
     configuration.calls.register("/test.Echo/Late") { call in call.onRequest { _ in } }
     let budget = RequestBudget(limit: 100_000)
     let client = Self.crowded(configuration, budget)
-    Self.leaveAnswers(client)
+    Self.leaveResponses(client)
     client.send(Self.request(1_001, "/test.Echo/Late", bytes: 40_000) + Self.end(1_001))
     #expect(budget.heldBytes == 0)
     // The client opens its window for all responses.
@@ -288,11 +288,11 @@ struct RequestBudgetTests {
   }
 
   @Test("of clients that do not read their responses are rejected while others wait")
-  func unreadAnswers() {
+  func unreadResponses() {
     let budget = RequestBudget(limit: 100_000)
     let idle = Self.crowded(Self.configuration, budget)
     idle.send(Self.request(1, bytes: 60_000, sent: 1_000))
-    Self.leaveAnswers(idle)
+    Self.leaveResponses(idle)
     let client = RawClient(Self.configuration, requests: budget)
     client.send(Self.request(1, bytes: 50_000) + Self.end(1))
     for second in 0...TransportLimits.stalledRequestSeconds {
@@ -395,11 +395,11 @@ struct RequestBudgetTests {
     let address = try await server.bind(
       to: .tcp(host: "127.0.0.1", port: 0), configuration: configuration)
     guard case .tcp(_, let port) = address else { fatalError("\(address) has no port") }
-    let answers = await withCheckedContinuation { done in
+    let responses = await withCheckedContinuation { done in
       // A thread instead of a task, because concurrent tests may keep the whole cooperative pool busy.
       Thread.detachNewThread { done.resume(returning: Self.talkWithPauses(port)) }
     }
-    #expect(answers == ["<0>", "<60000>", "<60000>"])
+    #expect(responses == ["<0>", "<60000>", "<60000>"])
     await server.shutdown()
   }
 
@@ -408,13 +408,13 @@ struct RequestBudgetTests {
     func begin(_ client: PlainSocket, _ path: String) {
       client.write("POST \(path) HTTP/1.1\r\nContent-Length: 60000\r\n\r\n")
     }
-    func answer(_ client: PlainSocket) -> String? {
+    func response(_ client: PlainSocket) -> String? {
       client.read(until: ">")?.split(separator: "\r\n").last.map(String.init)
     }
     let body = String(repeating: "x", count: 60_000)
     let first = PlainSocket(port: port)
     first.write("GET / HTTP/1.1\r\n\r\n")
-    let greeting = answer(first)
+    let greeting = response(first)
     Thread.sleep(forTimeInterval: 3.5)
     begin(first, "/late")
     Thread.sleep(forTimeInterval: 3.5)
@@ -423,7 +423,7 @@ struct RequestBudgetTests {
     let second = PlainSocket(port: port)
     begin(second, "/")
     second.write(body)
-    return [greeting, answer(first), answer(second)]
+    return [greeting, response(first), response(second)]
   }
 
   @Test("over HTTP/1.1 wait as well, and a client that stalls is asked to retry")
@@ -435,18 +435,18 @@ struct RequestBudgetTests {
     let address = try await server.bind(
       to: .tcp(host: "127.0.0.1", port: 0), configuration: configuration)
     guard case .tcp(_, let port) = address else { fatalError("\(address) has no port") }
-    func ask(_ count: Int, lacking: Int = 0, _ fields: String = "") -> PlainSocket {
+    func sendRequest(_ count: Int, lacking: Int = 0, _ fields: String = "") -> PlainSocket {
       let client = PlainSocket(port: port)
       client.write("POST / HTTP/1.1\r\nHost: a\r\n\(fields)Content-Length: \(count)\r\n\r\n")
       client.write(String(repeating: "x", count: count - lacking))
       return client
     }
-    let idle = ask(390_000, lacking: 1)
+    let idle = sendRequest(390_000, lacking: 1)
     try await waitUntil("the first body") {
       metrics.receivedBytes.load(ordering: .relaxed) >= 389_999
     }
-    let waiting = [ask(20_000), ask(60_000, "Connection: close\r\n"), ask(60_000), ask(100_000)]
-    #expect(ask(5_000).read(until: ">")?.hasSuffix("<5000>") == true)
+    let waiting = [sendRequest(20_000), sendRequest(60_000, "Connection: close\r\n"), sendRequest(60_000), sendRequest(100_000)]
+    #expect(sendRequest(5_000).read(until: ">")?.hasSuffix("<5000>") == true)
     for (client, count) in zip(waiting, [20_000, 60_000, 60_000, 100_000]) {
       #expect(client.read(until: ">")?.hasSuffix("<\(count)>") == true)
     }

@@ -26,13 +26,13 @@ final class ScriptedServer: Sendable {
     }
     endpoint = .tcp(host: "127.0.0.1", port: Int(UInt16(bigEndian: address.sin_port)))
     Thread.detachNewThread { [self] in
-      for answers in connections {
+      for responses in connections {
         let connection = accept(listener, nil, nil)
-        for answer in answers {
+        for response in responses {
           var buffer = Bytes(repeating: 0, count: 65_536)
           if recv(connection, &buffer, buffer.count, 0) <= 0 { break }
           count.add(1, ordering: .releasing)
-          let bytes = Bytes(answer.utf8)
+          let bytes = Bytes(response.utf8)
           _ = write(connection, bytes, bytes.count)
         }
         close(connection)

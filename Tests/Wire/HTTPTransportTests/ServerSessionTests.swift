@@ -171,8 +171,8 @@ struct ServerSessionTests {
     let calls = (0..<40).map { _ in pair.call("/test.Echo/Unary", [message]) }
     for call in calls { pair.client.setPaused(call.call, true) }
     pair.pump()
-    #expect(pair.server.bufferedBytes >= TransportLimits.connectionAnswerBytes / 2)
-    #expect(pair.server.bufferedBytes < TransportLimits.connectionAnswerBytes + 2 * message.count)
+    #expect(pair.server.bufferedBytes >= TransportLimits.connectionResponseBytes / 2)
+    #expect(pair.server.bufferedBytes < TransportLimits.connectionResponseBytes + 2 * message.count)
     for call in calls { pair.client.setPaused(call.call, false) }
     pair.pump()
     #expect(calls.allSatisfy { $0.status == .ok && $0.messages == [message] })
@@ -270,7 +270,7 @@ struct ServerSessionTests {
   }
 
   @Test("responses are compressed unless that would block the event loop")
-  func compressedAnswers() {
+  func compressedResponses() {
     var client = ClientConfiguration()
     client.compressesMessages = true
     let pair = SessionPair(server: echo { $0.maxRequestBytes = 1_000_000 }, client: client)
@@ -281,8 +281,8 @@ struct ServerSessionTests {
       #expect(call.status == .ok && call.messages.first?.count == count)
       return pair.server.movedBytes - before
     }
-    #expect(sentBytes(TransportLimits.wholeAnswerBytes) < 1_000)
-    #expect(sentBytes(TransportLimits.wholeAnswerBytes + 1) > TransportLimits.wholeAnswerBytes)
+    #expect(sentBytes(TransportLimits.wholeResponseBytes) < 1_000)
+    #expect(sentBytes(TransportLimits.wholeResponseBytes + 1) > TransportLimits.wholeResponseBytes)
   }
 
   @Test("an unknown encoding is UNIMPLEMENTED, a flag without an encoding INTERNAL")

@@ -19,7 +19,7 @@ struct ServerTimeSliceTests {
     private let client = HTTP2ClientSession(
       configuration: ClientConfiguration(), authority: "test",
       mailbox: EventLoopMailbox(eventLoop: nil))
-    private(set) var answers: [Bytes] = []
+    private(set) var responses: [Bytes] = []
 
     init(_ loop: EmbeddedEventLoop, _ mailbox: EventLoopMailbox) throws {
       self.loop = loop
@@ -42,11 +42,11 @@ struct ServerTimeSliceTests {
     }
 
     /// Sends messages for the server to echo.
-    func ask(_ messages: [Bytes]) {
+    func sendRequest(_ messages: [Bytes]) {
       for message in messages {
         let call = ClientCall(
           path: "/test.Echo/Unary", headers: [], deadline: nil, maxMessageBytes: 8_388_608,
-          onMessage: { self.answers.append($0) }, onEnd: { #expect($0 == .ok) })
+          onMessage: { self.responses.append($0) }, onEnd: { #expect($0 == .ok) })
         client.start(call)
         client.send(message, on: call)
         client.halfClose(call)
@@ -77,9 +77,9 @@ struct ServerTimeSliceTests {
     let loop = EmbeddedEventLoop()
     let peer = try Peer(loop, EventLoopMailbox(eventLoop: loop))
     let messages = (0..<10).map { Bytes(repeating: $0, count: 200_000) }
-    peer.ask(messages)
+    peer.sendRequest(messages)
     var turns: [Int] = []
-    while peer.answers.count < messages.count, turns.count < 50 {
+    while peer.responses.count < messages.count, turns.count < 50 {
       try peer.send()
       turns.append(try peer.receive())
       #expect(turns[turns.count - 1] <= Self.sliceBytes)
@@ -88,7 +88,7 @@ struct ServerTimeSliceTests {
       #expect(try peer.receive() == 0)
       loop.advanceTime(by: Self.pause)
     }
-    #expect(Set(peer.answers) == Set(messages))
+    #expect(Set(peer.responses) == Set(messages))
     #expect(turns.contains { $0 >= 524_288 }, "\(turns)")
     _ = try? peer.channel.finish()
   }
@@ -168,9 +168,9 @@ struct ServerTimeSliceTests {
     let mailbox = EventLoopMailbox(eventLoop: loop)
     let peers = try (0..<8).map { _ in try Peer(loop, mailbox) }
     let messages = (0..<10).map { Bytes(repeating: $0, count: 200_000) }
-    for peer in peers { peer.ask(messages) }
+    for peer in peers { peer.sendRequest(messages) }
     var turns: [Int] = []
-    while peers.contains(where: { $0.answers.count < messages.count }), turns.count < 500 {
+    while peers.contains(where: { $0.responses.count < messages.count }), turns.count < 500 {
       for peer in peers {
         try peer.send()
         _ = try peer.receive()
@@ -181,7 +181,7 @@ struct ServerTimeSliceTests {
     }
     #expect(turns.count { $0 >= 131_072 } > peers.count, "\(turns)")
     for peer in peers {
-      #expect(Set(peer.answers) == Set(messages))
+      #expect(Set(peer.responses) == Set(messages))
       _ = try? peer.channel.finish()
     }
   }

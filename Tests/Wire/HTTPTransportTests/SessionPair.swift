@@ -82,13 +82,13 @@ final class RawClient {
 
   init(
     _ configuration: ServerConfiguration, sendsPreface: Bool = true,
-    answers: ResponseBudget = ResponseBudget(limit: .max),
+    responses: ResponseBudget = ResponseBudget(limit: .max),
     requests: RequestBudget = RequestBudget(limit: .max)
   ) {
     let clock = clock
     server = HTTP2ServerSession(
       configuration: configuration, peer: PeerIdentity(remoteAddress: "test"), mailbox: mailbox,
-      budget: answers, requests: requests, now: { clock.now })
+      budget: responses, requests: requests, now: { clock.now })
     if sendsPreface {
       send(Bytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8) + Self.frame(4, 0, 0, []))
     }

@@ -44,11 +44,11 @@ struct SilentServerTests {
     #expect(write.status?.code == .deadlineExceeded)
     // No call is left, and the ping is still unacknowledged.
     pass(5, pair)
-    #expect(pair.client.failure == "the server does not answer a ping")
+    #expect(pair.client.failure == "the server does not respond to a ping")
   }
 
   @Test("is not one that is merely slow: that acknowledges pings, which are not too frequent")
-  func slowAnswers() {
+  func slowResponses() {
     let pair = pair()
     for _ in 0..<5 {
       let call = pair.call("/test.Echo/Never", [[1]], timeout: .seconds(6))
@@ -102,17 +102,17 @@ struct SilentServerTests {
       let connection = try await ClientConnection.connect(
         to: echo.endpoint, configuration: configuration)
       for other in others { other.cancel() }
-      let answer = try await connection.unary("/test.Echo/Unary", message: [1])
-      exit(answer == [1] ? 0 : 1)
+      let response = try await connection.unary("/test.Echo/Unary", message: [1])
+      exit(response == [1] ? 0 : 1)
     }
   }
 
   @Test("a call that the server refuses, or that was never sent, counts as not started")
   func unsentCalls() {
     let pair = pair()
-    let answered = pair.call("/test.Echo/Never", [[1]])
+    let responded = pair.call("/test.Echo/Never", [[1]])
     pair.pump()
-    #expect(answered.call.isSent)
+    #expect(responded.call.isSent)
     pair.server.announceShutdown()
     pair.pump()
     let late = pair.call("/test.Echo/Unary", [[1]])

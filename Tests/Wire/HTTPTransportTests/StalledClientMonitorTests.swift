@@ -11,11 +11,11 @@ import Testing
 @Suite("responses that wait for their clients", .serialized)
 struct StalledClientMonitorTests {
   /// More than the buffers of two sockets hold.
-  private static let answer = Bytes((0..<16_000_000).map { UInt8(truncatingIfNeeded: $0 / 251) })
+  private static let response = Bytes((0..<16_000_000).map { UInt8(truncatingIfNeeded: $0 / 251) })
 
-  private struct LargeAnswer: HTTPHandler {
+  private struct LargeResponse: HTTPHandler {
     func handle(_ request: HTTPRequest, responder: HTTPResponder) {
-      responder.respond(status: 200, headers: [], body: StalledClientMonitorTests.answer)
+      responder.respond(status: 200, headers: [], body: StalledClientMonitorTests.response)
     }
   }
 
@@ -23,7 +23,7 @@ struct StalledClientMonitorTests {
     _ server: HTTPServer, _ adjust: (inout ServerConfiguration) -> Void = { _ in }
   ) async throws -> PlainSocket {
     var configuration = ServerConfiguration()
-    configuration.http = LargeAnswer()
+    configuration.http = LargeResponse()
     adjust(&configuration)
     let address = try await server.bind(
       to: .tcp(host: "127.0.0.1", port: 0), configuration: configuration)
@@ -44,7 +44,7 @@ struct StalledClientMonitorTests {
     try await Task.sleep(for: .milliseconds(400))
     var count = 10
     while case let part = client.read(count: 1_000_000), !part.isEmpty { count += part.count }
-    #expect(count > Self.answer.count)
+    #expect(count > Self.response.count)
     await stopped
   }
 
@@ -57,7 +57,7 @@ struct StalledClientMonitorTests {
     try await waitUntil("the connection to stall") {
       metrics.stalledConnections.load(ordering: .relaxed) > 0
     }
-    #expect(client.read(count: Self.answer.count).count < Self.answer.count)
+    #expect(client.read(count: Self.response.count).count < Self.response.count)
     await server.shutdown()
   }
 

@@ -45,7 +45,7 @@ private final class Sender: @unchecked Sendable {
 
 /// A message that claims a length above the maximum.
 private final class Endless: StreamedMessage {
-  let count = ProtocolLimits.answerBytes + 1
+  let count = ProtocolLimits.responseBytes + 1
   func read(into writer: inout MessageWriter) {}
 }
 

@@ -47,7 +47,7 @@ public final class MemoryShare: Sendable {
   /// Reserves more memory, before it is used.
   /// - Throws: `noMemory` if the budget or the maximum response size would be exceeded.
   func take(_ more: Int) throws(StoreError) {
-    if bytes + more > ProtocolLimits.answerBytes || !change(to: bytes + more) { throw .noMemory }
+    if bytes + more > ProtocolLimits.responseBytes || !change(to: bytes + more) { throw .noMemory }
   }
 
   /// Shrinks the reservation to `maximum` bytes, after records were freed or became shared with the store.

@@ -64,7 +64,7 @@ extension Store {
   /// - Returns: nil if the examined keys are not enough to decide.
   public func hasMemory(for command: StoreCommand, mayTakeLong: Bool = true) -> Bool? {
     if !command.mayNeedEngine(hasValuesInEngine) { return true }
-    let maximum = min(configuration.responseMemoryBytes, ProtocolLimits.answerBytes)
+    let maximum = min(configuration.responseMemoryBytes, ProtocolLimits.responseBytes)
     var needs = MemoryNeeds(store: self, mayTakeLong: mayTakeLong)
     let bytes: Int
     switch command {

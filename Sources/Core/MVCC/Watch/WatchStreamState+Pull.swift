@@ -107,7 +107,7 @@ extension WatchStreamState {
       fallBehind(slot, firstMissed: last.main, target: last.main)
       return nil
     }
-    invariant(found.count == count, "\(count) events were asked for, \(found.count) found")
+    invariant(found.count == count, "\(count) events were requested, \(found.count) found")
     let isPlain = !slots[slot].request.previous
     if !isPlain, found.contains(where: \.lacksPreviousValue) {
       // Evicted previous values must be read on a thread that may block on the engine.

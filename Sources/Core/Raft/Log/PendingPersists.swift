@@ -36,7 +36,7 @@ struct PendingPersists: Sendable {
   /// Removes and returns the oldest effect, if its number is at most `number`.
   mutating func next(through number: PersistNumber) -> Pending? {
     guard let first = pending.first, first.number <= number else { return nil }
-    invariant(number <= lastNumber, "persist \(number.rawValue) was never asked for")
+    invariant(number <= lastNumber, "persist \(number.rawValue) was never requested")
     return pending.removeFirst()
   }
 }

@@ -105,11 +105,11 @@ extension Command {
       writer.append(string: name)
       writer.append(strings: clientURLs)
       writer.appendVarint(level.rawValue)
-    case .memberInstance(let member, let instance, let takesPart):
+    case .memberInstance(let member, let instance, let isParticipating):
       writer.append(Kind.memberInstance.rawValue)
       writer.appendVarint(member.rawValue)
       writer.appendVarint(instance.rawValue)
-      writer.append(takesPart ? 1 as UInt8 : 0)
+      writer.append(isParticipating ? 1 as UInt8 : 0)
     case .memberPeerURLs(let member, let peerURLs):
       writer.append(Kind.memberPeerURLs.rawValue)
       writer.appendVarint(member.rawValue)
@@ -240,7 +240,7 @@ extension Command {
     case .memberInstance:
       .memberInstance(
         MemberID(try reader.readVarint()), MemberInstance(rawValue: try reader.readVarint()),
-        takesPart: try reader.readFlags(allowed: 1) == 1)
+        isParticipating: try reader.readFlags(allowed: 1) == 1)
     case .memberPeerURLs:
       .memberPeerURLs(MemberID(try reader.readVarint()), try reader.readStrings())
     case .access: .access(try reader.readAccessChange())

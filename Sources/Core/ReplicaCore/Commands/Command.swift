@@ -11,9 +11,9 @@ public enum Command: Hashable, Sendable {
   case alarm(AlarmAction, MemberID, AlarmKind)
   /// Records a member's name, its client URLs, and the newest data format version that it supports.
   case memberAttributes(MemberID, name: String, clientURLs: [String], level: FeatureLevel)
-  /// Records a member's first data directory ID or, if `takesPart` is true, that it has started to vote and accept
+  /// Records a member's first data directory ID or, if `isParticipating` is true, that it has started to vote and accept
   /// entries.
-  case memberInstance(MemberID, MemberInstance, takesPart: Bool)
+  case memberInstance(MemberID, MemberInstance, isParticipating: Bool)
   case memberPeerURLs(MemberID, [String])
   /// Changes users or roles, or enables or disables authentication.
   case access(AccessChange)

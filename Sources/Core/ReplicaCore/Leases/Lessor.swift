@@ -48,7 +48,7 @@ struct Lessor {
   /// The minimum pause after a full batch, which limits checkpoints to 10,000 per second.
   static let checkpointPause = Duration.milliseconds(100)
   /// The maximum number of queue entries examined per call, because renewals leave stale entries.
-  private static let maxExamined = 10_000
+  private static let maxScanned = 10_000
 
   /// Leases with a longer TTL than this are checkpointed at this interval.
   let checkpointInterval: Duration
@@ -168,12 +168,12 @@ struct Lessor {
 
   private mutating func takeExpired(now: MonotonicTime) -> [LeaseID] {
     var expired: [LeaseID] = []
-    var examined = 0
-    while expiring < Self.maxExpiring, examined < Self.maxExamined, let first = expiries.min,
+    var scanned = 0
+    while expiring < Self.maxExpiring, scanned < Self.maxScanned, let first = expiries.min,
       first.time <= now
     {
       expiries.removeMin()
-      examined += 1
+      scanned += 1
       guard var lease = leases[first.lease], lease.queuedFor == first.time, !lease.isExpiring
       else { continue }
       if lease.deadline <= now {
@@ -191,13 +191,13 @@ struct Lessor {
   private mutating func takeCheckpoints(now: MonotonicTime, notes: Bool) -> [LeaseCheckpoint] {
     var due: [LeaseCheckpoint] = []
     guard now >= nextCheckpoints else { return due }
-    var examined = 0
-    while due.count < Self.checkpointBatch, examined < Self.maxExamined,
+    var scanned = 0
+    while due.count < Self.checkpointBatch, scanned < Self.maxScanned,
       let first = checkpoints.min,
       first.time <= now
     {
       checkpoints.removeMin()
-      examined += 1
+      scanned += 1
       guard var lease = leases[first.lease], lease.nextCheckpoint == first.time else { continue }
       let remaining = lease.remainingSeconds(at: now)
       // Skip the checkpoint if the lease has its full TTL, a renewal is clearing its checkpoint, or it is expiring.

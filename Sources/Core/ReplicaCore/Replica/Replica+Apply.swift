@@ -181,14 +181,14 @@ extension Replica {
     case .membership where configuration.ignoresMembership,
       .memberInstance where configuration.ignoresMembership:
       return .success(.memberUpdated)
-    case .memberInstance(let member, let instance, let takesPart):
-      guard cluster.setInstance(member, instance, takesPart: takesPart) else {
+    case .memberInstance(let member, let instance, let isParticipating):
+      guard cluster.setInstance(member, instance, isParticipating: isParticipating) else {
         return .failure(.memberNotFound)
       }
       clusterChanged(into: &effects)
       stepNode(.reconfigured(cluster.raftConfiguration), into: &effects)
       // Track the member as recovering, so that the next step notifies it that it may vote.
-      if isServing, !takesPart { note(member, recovering: instance) }
+      if isServing, !isParticipating { note(member, recovering: instance) }
       return .success(.memberUpdated)
     case .memberPeerURLs(let member, let peerURLs):
       guard cluster.setPeerURLs(member, peerURLs) else { return .failure(.memberNotFound) }
@@ -257,12 +257,12 @@ extension Replica {
   ) {
     switch entry.origin {
     case .own: break
-    case .client(let id): effects.append(.answer(id, result.map(ReplicaResponse.command)))
+    case .client(let id): effects.append(.respond(id, result.map(ReplicaResponse.command)))
     case .renewal(let id, let lease):
       if case .renewed(let seconds) = leases.withClock({ [now] in $0.renew(lease, now: now) }) {
-        effects.append(.answer(id, .success(.leaseRenewed(seconds: seconds))))
+        effects.append(.respond(id, .success(.leaseRenewed(seconds: seconds))))
       } else {
-        effects.append(.answer(id, .failure(.store(.leaseNotFound))))
+        effects.append(.respond(id, .failure(.store(.leaseNotFound))))
       }
     }
   }

@@ -69,9 +69,9 @@ extension Replica {
     // Never forward a proposal twice. The origin member will learn of the new leader itself.
     guard let leader = otherLeader, let timeout = configuration.forwardTimeout,
       Envelope.of(proposal.payload) == nil
-    else { return effects.append(.answer(proposal.id, .failure(.noLeader))) }
+    else { return effects.append(.respond(proposal.id, .failure(.noLeader))) }
     guard forwarded.count < ReplicaLimits.queuedProposals else {
-      return effects.append(.answer(proposal.id, .failure(.tooManyRequests)))
+      return effects.append(.respond(proposal.id, .failure(.tooManyRequests)))
     }
     let number = forwarded.add(
       ForwardedRequests.Request(id: proposal.id, leader: leader, deadline: now + timeout))
@@ -89,7 +89,7 @@ extension Replica {
     _ refusals: [(number: UInt64, error: ProposalError)], into effects: inout [ReplicaEffect]
   ) {
     for (number, error) in refusals {
-      if let id = forwarded.remove(number) { effects.append(.answer(id, .failure(error))) }
+      if let id = forwarded.remove(number) { effects.append(.respond(id, .failure(error))) }
     }
   }
 
@@ -101,19 +101,19 @@ extension Replica {
     guard let envelope = Envelope.of(payload), envelope.origin == configuration.member,
       let id = forwarded.remove(envelope.number)
     else { return }
-    effects.append(.answer(id, result.map(ReplicaResponse.command)))
+    effects.append(.respond(id, result.map(ReplicaResponse.command)))
   }
 
   /// Fails the proposals that were forwarded to a previous leader. The new leader may still commit them.
   func forgetForwarded(into effects: inout [ReplicaEffect]) {
     for id in forwarded.remove(where: { $0.leader != node.leader }) {
-      effects.append(.answer(id, .failure(has(.deniedForward) ? .noLeader : .leaderChanged)))
+      effects.append(.respond(id, .failure(has(.deniedForward) ? .noLeader : .leaderChanged)))
     }
   }
 
   func expireForwarded(into effects: inout [ReplicaEffect]) {
     for id in forwarded.remove(where: { $0.deadline <= now }) {
-      effects.append(.answer(id, .failure(.timeout)))
+      effects.append(.respond(id, .failure(.timeout)))
     }
   }
 }

@@ -86,7 +86,7 @@ extension Replica {
       effects.append(.contradicted(by: member, at: index))
     case .refuseReads(let reads):
       for purpose in self.reads.remove(reads) {
-        effects.append(.answer(purpose.request, .failure(.noLeader)))
+        effects.append(.respond(purpose.request, .failure(.noLeader)))
       }
     }
   }
@@ -154,7 +154,7 @@ extension Replica {
       return fail("\(error)", into: &effects)
     }
     for purpose in reads.removeAll() {
-      effects.append(.answer(purpose.request, .failure(.noLeader)))
+      effects.append(.respond(purpose.request, .failure(.noLeader)))
     }
     hasFailed = true
     effects.append(.installSnapshot(metadata))
@@ -203,7 +203,7 @@ extension Replica {
     for entry in pending[pendingHead...] {
       switch entry.origin {
       case .client(let id), .renewal(let id, _):
-        effects.append(.answer(id, .failure(.leaderChanged)))
+        effects.append(.respond(id, .failure(.leaderChanged)))
       case .own: break
       }
     }

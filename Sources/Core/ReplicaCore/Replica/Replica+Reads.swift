@@ -69,7 +69,7 @@ extension Replica {
   /// Requests a read index from Raft, which covers every acknowledged write.
   func confirm(_ purpose: PendingReads.Purpose, into effects: inout [ReplicaEffect]) {
     if selfRemovalIndex != nil {
-      return effects.append(.answer(purpose.request, .failure(.noLeader)))
+      return effects.append(.respond(purpose.request, .failure(.noLeader)))
     }
     stepRaft(.read(reads.add(purpose)), into: &effects)
   }
@@ -80,7 +80,7 @@ extension Replica {
     if timeline.forkIndex != nil { return }
     for purpose in reads.takeServable(applied: node.lastApplied) {
       switch purpose {
-      case .read(let id): effects.append(.answer(id, .success(.readable)))
+      case .read(let id): effects.append(.respond(id, .success(.readable)))
       case .renewal(let id, let lease): reads.renewals.append((id, lease))
       }
     }
@@ -89,7 +89,7 @@ extension Replica {
   /// Fails the reads whose index was not applied in time.
   func expireReads(into effects: inout [ReplicaEffect]) {
     for purpose in reads.takeOverdue(at: now) {
-      effects.append(.answer(purpose.request, .failure(.timeout)))
+      effects.append(.respond(purpose.request, .failure(.timeout)))
     }
   }
 

@@ -64,7 +64,7 @@ extension Replica {
       } else if known.instance == instance || isOnlyOther(known) {
         stepRaft(.admitted(member, instance), into: &effects)
       } else {
-        record([Recording(member: member, instance: instance, takesPart: false)], into: &effects)
+        record([Recording(member: member, instance: instance, isParticipating: false)], into: &effects)
       }
       if hasFailed || !isServing { return }
     }
@@ -96,7 +96,7 @@ extension Replica {
 
   /// Returns whether a member may have voted or acknowledged entries. Below feature level `instances`, that is assumed.
   private func hasParticipated(_ member: ClusterMember) -> Bool {
-    cluster.level < .instances || member.takesPart || !member.clientURLs.isEmpty
+    cluster.level < .instances || member.isParticipating || !member.clientURLs.isEmpty
   }
 
   /// Returns whether a member is the only other voter. Nothing can then be recorded without it, and this leader has
@@ -111,10 +111,10 @@ extension Replica {
     let heard = [(configuration.member, configuration.instance)] + node.followerInstances
     let updates = heard.filter { member, instance in
       guard instance != .unknown, let known = cluster.member(member) else { return false }
-      return !known.takesPart && (known.instance == .unknown || known.instance == instance)
+      return !known.isParticipating && (known.instance == .unknown || known.instance == instance)
     }
     if updates.isEmpty { return }
-    record(updates.map { Recording(member: $0, instance: $1, takesPart: true) }, into: &effects)
+    record(updates.map { Recording(member: $0, instance: $1, isParticipating: true) }, into: &effects)
   }
 
   private func record(_ wanted: [Recording], into effects: inout [ReplicaEffect]) {
@@ -134,7 +134,7 @@ extension Replica {
 struct Recording: Equatable {
   var member: MemberID
   var instance: MemberInstance
-  var takesPart: Bool
+  var isParticipating: Bool
 
-  var command: Command { .memberInstance(member, instance, takesPart: takesPart) }
+  var command: Command { .memberInstance(member, instance, isParticipating: isParticipating) }
 }

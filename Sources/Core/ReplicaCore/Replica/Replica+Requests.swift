@@ -65,17 +65,17 @@ extension Replica {
           forward(proposal, &forwards, into: &effects)
           continue
         }
-        effects.append(.answer(request.id, .failure(.noLeader)))
+        effects.append(.respond(request.id, .failure(.noLeader)))
         continue
       }
       switch request {
       case .read: break
       case .propose(let proposal)
       where !takesCommands || !canPropose(proposal, after: admission):
-        effects.append(.answer(proposal.id, .failure(.tooManyRequests)))
+        effects.append(.respond(proposal.id, .failure(.tooManyRequests)))
       case .propose(let proposal):
         if let refusal = refusal(of: proposal, &admission) {
-          effects.append(.answer(proposal.id, .failure(refusal)))
+          effects.append(.respond(proposal.id, .failure(refusal)))
         } else {
           admission.append(.client(proposal.id), proposal)
         }
@@ -88,16 +88,16 @@ extension Replica {
         }
       case .leaseTimeToLive(let id, let lease):
         guard let left = leases.withClock({ [now] in $0.timeToLive(lease, now: now) }) else {
-          effects.append(.answer(id, .failure(.store(.leaseNotFound))))
+          effects.append(.respond(id, .failure(.store(.leaseNotFound))))
           continue
         }
         let response = ReplicaResponse.leaseTimeToLive(
           grantedSeconds: left.grantedSeconds, remainingSeconds: left.remainingSeconds)
-        effects.append(.answer(id, .success(response)))
+        effects.append(.respond(id, .success(response)))
       case .leases(let id):
         let list = listed ?? leases.byDeadline
         listed = list
-        effects.append(.answer(id, .success(.leases(list))))
+        effects.append(.respond(id, .success(.leases(list))))
       }
     }
     send(forwards, into: &effects)
@@ -121,7 +121,7 @@ extension Replica {
       if isServing, node.acceptsProposals {
         renew(lease, for: request, &admission, into: &effects)
       } else {
-        effects.append(.answer(request, .failure(.noLeader)))
+        effects.append(.respond(request, .failure(.noLeader)))
       }
     }
     propose(admission, into: &effects)
@@ -175,9 +175,9 @@ extension Replica {
     into effects: inout [ReplicaEffect]
   ) {
     switch leases.withClock({ [now] in $0.renew(lease, now: now, removes: true) }) {
-    case .notFound: effects.append(.answer(id, .failure(.store(.leaseNotFound))))
+    case .notFound: effects.append(.respond(id, .failure(.store(.leaseNotFound))))
     case .renewed(let seconds):
-      effects.append(.answer(id, .success(.leaseRenewed(seconds: seconds))))
+      effects.append(.respond(id, .success(.leaseRenewed(seconds: seconds))))
     case .checkpointed:
       let checkpoint = LeaseCheckpoint(lease: lease, remainingSeconds: 0)
       let command = Command.store(.checkpointLeases([checkpoint]))
@@ -320,10 +320,10 @@ extension Replica {
   private func refuse(_ admission: Admission, into effects: inout [ReplicaEffect]) {
     for (origin, _) in admission.origins {
       switch origin {
-      case .client(let id): effects.append(.answer(id, .failure(.noLeader)))
+      case .client(let id): effects.append(.respond(id, .failure(.noLeader)))
       case .renewal(let id, let lease):
         leases.withClock { $0.endRemoval(lease) }
-        effects.append(.answer(id, .failure(.noLeader)))
+        effects.append(.respond(id, .failure(.noLeader)))
       case .own: break
       }
     }

@@ -373,7 +373,7 @@ public final class Replica {
   private func refuseAll(_ event: ReplicaEvent, into effects: inout [ReplicaEffect]) {
     guard case .requests(let requests, _) = event else { return }
     for request in requests {
-      effects.append(.answer(request.id, .failure(.stopped)))
+      effects.append(.respond(request.id, .failure(.stopped)))
     }
   }
 

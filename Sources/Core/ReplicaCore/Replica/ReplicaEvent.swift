@@ -109,7 +109,7 @@ public enum ReplicaEvent: Sendable {
 /// An action that the replica's owner must perform, in the order given.
 public enum ReplicaEffect: Sendable {
   /// Complete a request. Any write that it reports is durable and applied.
-  case answer(RequestID, Result<ReplicaResponse, ProposalError>)
+  case respond(RequestID, Result<ReplicaResponse, ProposalError>)
   /// A new revision is visible to readers: notify the watches.
   case publish(Revision)
   /// The store has batches or tombstones to write: do so in the background.

@@ -59,7 +59,7 @@ extension ByteWriter {
     if member.recoveringInstance != nil { flags |= 4 }
     if member.level != .unknown { flags |= 8 }
     if member.instance != .unknown { flags |= 16 }
-    if member.takesPart { flags |= 32 }
+    if member.isParticipating { flags |= 32 }
     append(flags)
     if let instance = member.recoveringInstance { appendVarint(instance.rawValue) }
     if member.level != .unknown { appendVarint(member.level.rawValue) }
@@ -84,7 +84,7 @@ extension ByteReader {
     member.recoveringInstance = recoveringInstance
     member.level = level
     member.instance = instance
-    member.takesPart = flags & 32 != 0
+    member.isParticipating = flags & 32 != 0
     return member
   }
 }

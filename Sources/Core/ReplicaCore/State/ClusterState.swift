@@ -17,7 +17,7 @@ public struct ClusterMember: Hashable, Sendable {
   /// participates, and below feature level `instances`.
   public internal(set) var instance = MemberInstance.unknown
   /// Whether the member may have voted or acknowledged entries, which a new data directory would lack.
-  public internal(set) var takesPart = false
+  public internal(set) var isParticipating = false
   /// The ID of the data directory with which the member recovers from lost state. Nil once it is promoted again.
   public internal(set) var recoveringInstance: MemberInstance?
   /// Whether this learner is promoted automatically once it has caught up, because it was added that way or was
@@ -103,14 +103,14 @@ public struct ClusterState: Hashable, Sendable {
   }
 
   /// Records a member's data directory ID. Returns false if the member does not exist.
-  /// - Parameter takesPart: whether the member may have voted or acknowledged entries. Once true, the stored flag stays
+  /// - Parameter isParticipating: whether the member may have voted or acknowledged entries. Once true, the stored flag stays
   ///   true.
   mutating func setInstance(
-    _ id: MemberID, _ instance: MemberInstance, takesPart: Bool
+    _ id: MemberID, _ instance: MemberInstance, isParticipating: Bool
   ) -> Bool {
     guard let position = members.firstIndex(where: { $0.id == id }) else { return false }
     members[position].instance = instance
-    members[position].takesPart = members[position].takesPart || takesPart
+    members[position].isParticipating = members[position].isParticipating || isParticipating
     return true
   }
 
@@ -155,7 +155,7 @@ public struct ClusterState: Hashable, Sendable {
       members[position].recoveringInstance = instance
       if level >= .instances {
         members[position].instance = instance
-        members[position].takesPart = true
+        members[position].isParticipating = true
       }
     }
     return nil

@@ -106,7 +106,7 @@ struct ClientHTTPHandler: HTTPHandler {
   /// Rejects an unknown host name, to prevent DNS rebinding attacks.
   private func refuse(_ host: String, _ responder: HTTPResponder) {
     let text =
-      "The Host header \"\(host)\" is not among the names that this server answers to without TLS.\n"
+      "The Host header \"\(host)\" is not among the names that this server accepts without TLS.\n"
       + "Use TLS, or add the name with --host-whitelist.\n"
     responder.respond(
       status: 421, headers: [("content-type", "text/plain; charset=utf-8")],

@@ -24,7 +24,7 @@ public struct SlowRequest: Sendable {
       /// The keys were read from the store.
       case read
       /// The response waited for the event loop.
-      case answer
+      case respond = "answer"
     }
 
     public var kind: Kind
@@ -67,8 +67,8 @@ extension APIContext {
     report(
       call, until: now,
       [
-        (.receive, steps.asked), (.queue, steps.taken), (.log, steps.logged),
-        (.majority, steps.agreed), (.apply, steps.applied), (.answer, now),
+        (.receive, steps.arrived), (.queue, steps.taken), (.log, steps.logged),
+        (.majority, steps.agreed), (.apply, steps.applied), (.respond, now),
       ],
       request: RequestSummary.describe(steps.command))
   }
@@ -80,7 +80,7 @@ extension APIContext {
     if let confirmed = steps.confirmed { ends.append((.majority, confirmed.uptimeNanoseconds)) }
     if let begun = steps.begun { ends.append((.queue, begun.uptimeNanoseconds)) }
     ends.append((.read, steps.read?.uptimeNanoseconds ?? now))
-    if steps.read != nil { ends.append((.answer, now)) }
+    if steps.read != nil { ends.append((.respond, now)) }
     report(call, until: now, ends, request: RequestSummary.describe(steps.operation))
   }
 

@@ -60,7 +60,7 @@ struct KVService: Sendable {
     let inPieces = call.streamsLargeMessages
     let isShort =
       records <= APIContext.shortRangeKeys
-      && (inPieces || result.length(header) <= TransportLimits.wholeAnswerBytes)
+      && (inPieces || result.length(header) <= TransportLimits.wholeResponseBytes)
     let isOffloaded =
       !isShort
       && context.runRead(ofRecords: records) {
@@ -77,13 +77,13 @@ struct KVService: Sendable {
   ) {
     let length = result.length(header)
     // A response above the size limit takes this path too, and is rejected without being encoded.
-    if length > (inPieces ? TransportLimits.wholeAnswerBytes : ProtocolLimits.answerBytes) {
+    if length > (inPieces ? TransportLimits.wholeResponseBytes : ProtocolLimits.responseBytes) {
       let response = StreamedResponse(
         result, header: header, length: length, offload: context.runRead)
       hop { call.finish(response) }
-    } else if length > TransportLimits.wholeAnswerBytes, !call.hasRoom(forBufferedResponse: length)
+    } else if length > TransportLimits.wholeResponseBytes, !call.hasRoom(forBufferedResponse: length)
     {
-      let text = "too much memory for \(length) bytes: ask for fewer keys, or over gRPC"
+      let text = "too much memory for \(length) bytes: request fewer keys, or over gRPC"
       hop { call.finish(CallStatus(.resourceExhausted, text)) }
     } else {
       let message = Bytes.message(count: length) { result.append(header, to: &$0) }
@@ -230,7 +230,7 @@ struct KVService: Sendable {
         let result = try store.range(range)
         finish(SingleRangeChunk(range: result), result.revision, records: result.records.count)
       case .transaction(let transaction):
-        guard let result = try store.read(transaction, maxBytes: ProtocolLimits.answerBytes) else {
+        guard let result = try store.read(transaction, maxBytes: ProtocolLimits.responseBytes) else {
           return refuse(.responseTooLarge)
         }
         finish(result, result.revision, records: result.recordCount)

@@ -157,7 +157,7 @@ struct LeaseService: Sendable {
       let isWhole =
         response.append { context.header().append(to: &$0) } && content(response) && response.end()
       let isLongInOnePiece =
-        !call.streamsLargeMessages && response.count > TransportLimits.wholeAnswerBytes
+        !call.streamsLargeMessages && response.count > TransportLimits.wholeResponseBytes
       if !isWhole || isLongInOnePiece && !call.hasRoom(forBufferedResponse: response.count) {
         return call.execute { call.finish(.noMemory) }
       }

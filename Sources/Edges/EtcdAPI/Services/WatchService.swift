@@ -117,7 +117,7 @@ private final class WatchConnection: @unchecked Sendable {
         .permission(.keys(.watch, keys)), for: call)
     } catch {
       if error == .undecided { return false }
-      context.auditing?.begin(watching: keys, call)?.answer(error.httpStatus.code, error.message)
+      context.auditing?.begin(watching: keys, call)?.recordResponse(error.httpStatus.code, error.message)
       refuse(error.asCancelReason, context.member.store.currentRevision)
       return true
     }
@@ -133,11 +133,11 @@ private final class WatchConnection: @unchecked Sendable {
     switch stream.create(watch) {
     case .created(let id, let revision):
       ongoingPermissions[id] = ongoingPermission
-      auditEvent?.answer(200, "")
+      auditEvent?.recordResponse(200, "")
       audited[id] = auditEvent
       send(id, revision) { $0.appendBoolField(3, true) }
     case .refused(let reason, let revision):
-      auditEvent?.answer(400, reason)
+      auditEvent?.recordResponse(400, reason)
       refuse(reason, revision)
     }
     return true
@@ -305,7 +305,7 @@ private final class WatchConnection: @unchecked Sendable {
   ) -> Response {
     let shown = withoutCompacted(events)
     let length = StreamedEvents.length(of: shown)
-    if length > TransportLimits.wholeAnswerBytes {
+    if length > TransportLimits.wholeResponseBytes {
       let head = response(id, revision) { $0.appendBoolField(7, isFragment) }
       return .streamed(
         StreamedEvents(shown, head: head, length: length, offload: context.runRead))

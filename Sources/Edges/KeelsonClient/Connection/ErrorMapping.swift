@@ -31,7 +31,7 @@ extension KeelsonError {
       switch (code, status.message.isEmpty) {
       case (.deadlineExceeded, _) where !status.message.hasPrefix("etcdserver:"):
         "the deadline passed while waiting for \(endpoint)"
-      case (_, true): "\(endpoint) answered \(status.code) without a message"
+      case (_, true): "\(endpoint) returned \(status.code) without a message"
       case (.unavailable, false) where !status.message.hasPrefix("etcdserver:"):
         "\(endpoint): \(status.message)"
       default: status.message

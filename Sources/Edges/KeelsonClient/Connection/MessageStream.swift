@@ -8,9 +8,9 @@ internal import SwiftProtobuf
 public struct MessageStream<Element: Sendable>: AsyncSequence, Sendable {
   private let start: @Sendable () async throws(KeelsonError) -> Source
 
-  init<Answer: Message>(
+  init<Response: Message>(
     client: StoreClient, path: String, timeout: Timeout, request: some Message,
-    _ transform: @escaping @Sendable (Answer) -> Element
+    _ transform: @escaping @Sendable (Response) -> Element
   ) {
     start = { () async throws(KeelsonError) in
       let deadline = Deadline(after: timeout.limit(client.configuration.requestTimeout))

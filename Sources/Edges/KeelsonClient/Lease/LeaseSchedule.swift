@@ -104,7 +104,7 @@ struct LeaseSchedule {
       let error =
         entry.isTimeKnown
         ? KeelsonError(
-          .leaseNotFound, "no server answered within the time to live of lease \(lease)")
+          .leaseNotFound, "no server responded within the time to live of lease \(lease)")
         : KeelsonError(
           .unavailable, "no server confirms that lease \(lease) is alive", outcome: .notApplied)
       ended += entry.mailboxes.map { ($0, error) }

@@ -152,9 +152,9 @@ extension StoreClient {
 
   /// Waits until the lease is lost or the task is cancelled, and returns the reason.
   private static func loss(of renewals: LeaseRenewals) async -> KeelsonError {
-    var answers = renewals.makeAsyncIterator()
+    var responses = renewals.makeAsyncIterator()
     do throws(KeelsonError) {
-      while try await answers.next() != nil {}
+      while try await responses.next() != nil {}
       return .clientClosed
     } catch {
       return error

@@ -60,7 +60,7 @@ private final class AuditedCallResponse: AuditedResponse, @unchecked Sendable {
 
   deinit { log.add(record, .responseComplete) }
 
-  func answer(_ code: Int, _ message: String) {
+  func recordResponse(_ code: Int, _ message: String) {
     if code >= 400 { record.setError(APIError(code, Self.reasons[code] ?? "", message)) }
     record.setStatusCode(code)
     if record.isLongRunning, code < 400 { log.add(record, .responseStarted) }

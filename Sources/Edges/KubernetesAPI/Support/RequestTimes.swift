@@ -39,7 +39,7 @@ final class RequestTimes: @unchecked Sendable {
 
   /// Adds the phases of a committed write.
   func add(_ write: WriteTimings) {
-    var last = write.asked
+    var last = write.arrived
     for (part, end) in [
       (Part.queue, write.taken), (.log, write.logged), (.majority, write.agreed),
       (.apply, write.applied),

@@ -155,7 +155,7 @@ final class WebhookClient: Sendable {
     request.body = body
     request.room = { share.take($0) }
     request.send(
-      to: endpoint, trusting: trust, seconds: seconds, limit: ObjectLimits.webhookAnswerBytes,
+      to: endpoint, trusting: trust, seconds: seconds, limit: ObjectLimits.webhookResponseBytes,
       over: connections
     ) { result in
       switch result {

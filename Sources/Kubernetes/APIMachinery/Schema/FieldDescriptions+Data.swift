@@ -204,7 +204,7 @@ extension FieldDescriptions {
      successThreshold Successes in a row after which the check counts as passed again.
      tcpSocket A connection to a port.
      terminationGracePeriodSeconds Seconds that the container has to end when the check has failed.
-     timeoutSeconds Seconds after which a check without an answer has failed.
+     timeoutSeconds Seconds after which a check without a response has failed.
     core.v1.HTTPGetAction
      host The host. By default it is the address of the pod.
      httpHeaders Header fields of the request.

@@ -39,8 +39,8 @@ struct AdmissionExpression: Sendable {
     } catch {
       code = nil
       let loose = try? Expression(source, variables: variables, checking: .none)
-      let asksWhoMay = names.hasAuthorizer && loose?.uses("authorizer") == true
-      problem = asksWhoMay ? Self.authorizer : "compilation failed: \(error.text)"
+      let usesAuthorizer = names.hasAuthorizer && loose?.uses("authorizer") == true
+      problem = usesAuthorizer ? Self.authorizer : "compilation failed: \(error.text)"
     }
   }
 

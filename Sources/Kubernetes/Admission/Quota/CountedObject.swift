@@ -86,8 +86,8 @@ public struct CountedObject: Equatable, Sendable {
   }
 
   private mutating func read(claim: Value) {
-    let asked = Quantity(claim.text("spec", "resources", "requests", "storage"))
-    var storage = asked?.roundedUp
+    let requested = Quantity(claim.text("spec", "resources", "requests", "storage"))
+    var storage = requested?.roundedUp
     if let granted = Quantity(claim.text("status", "allocatedResources", "storage")),
       let known = storage, granted.billionths > known.billionths
     {

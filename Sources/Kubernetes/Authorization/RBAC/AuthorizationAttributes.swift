@@ -84,11 +84,11 @@ public struct AuthorizationAttributes: Hashable, Sendable {
       self.init(path.text("verb"), path: path.text("path"))
       return
     }
-    let asked = spec["resourceAttributes"] ?? .emptyObject
+    let requested = spec["resourceAttributes"] ?? .emptyObject
     self.init(
-      asked.text("verb"), asked.text("resource"), subresource: asked.text("subresource"),
-      apiGroup: asked.text("group"), name: asked.text("name"), namespace: asked.text("namespace"))
-    selectedFields = Self.fields(selectedBy: asked["fieldSelector"] ?? .emptyObject)
+      requested.text("verb"), requested.text("resource"), subresource: requested.text("subresource"),
+      apiGroup: requested.text("group"), name: requested.text("name"), namespace: requested.text("namespace"))
+    selectedFields = Self.fields(selectedBy: requested["fieldSelector"] ?? .emptyObject)
   }
 
   /// Parses a review's field selector. An invalid selector yields no terms.

@@ -50,7 +50,7 @@ final class DocumentSplitter {
     sawDots = false
     isAtEnd = false
     firstLine = lines
-    examine()
+    inspect()
     while !isAtEnd, buffer.count - offset < Self.windowBytes, try fill() {}
     return offset < buffer.count
   }
@@ -111,12 +111,12 @@ final class DocumentSplitter {
       failure = error
       throw error
     }
-    examine()
+    inspect()
     return true
   }
 
   /// Advances `scanned` over the bytes that certainly belong to the current document.
-  private func examine() {
+  private func inspect() {
     unsafe buffer.withUnsafeBytes { bytes in
       while !isAtEnd, scanned < bytes.count {
         if !isInLine {

@@ -150,8 +150,8 @@ public struct ResponseFormat: Hashable, Sendable {
 
   /// Returns the `pretty` query parameter. If it is absent, interactive user agents get indented output.
   private static func isPretty(_ query: QueryParameters, _ userAgent: String) -> Bool {
-    if let asked = query["pretty"], !asked.isEmpty {
-      return ["1", "t", "T", "true", "TRUE", "True"].contains(asked)
+    if let requested = query["pretty"], !requested.isEmpty {
+      return ["1", "t", "T", "true", "TRUE", "True"].contains(requested)
     }
     return !userAgent.isEmpty && readers.contains { userAgent.hasPrefix($0) }
   }

@@ -71,8 +71,8 @@ enum LegacyDefaults {
     if case .object(var resources)? = object["resources"],
       let limits = resources["limits"]?.object, let requests = resources["requests"]
     {
-      let asked = applied[path: "resources", "requests"] ?? .emptyObject
-      let rest = without(limits, in: requests, asked)
+      let requested = applied[path: "resources", "requests"] ?? .emptyObject
+      let rest = without(limits, in: requests, requested)
       resources["requests"] = rest == .emptyObject ? nil : rest
       object["resources"] = .object(resources)
     }

@@ -128,7 +128,7 @@ struct ObjectChecker {
         report(
           node.position,
           "the object belongs to the namespace \"\(text)\", not to "
-            + "\"\(rules.defaultNamespace)\", which was asked for")
+            + "\"\(rules.defaultNamespace)\", which was requested")
         return nil
       }
       written = text

@@ -40,7 +40,7 @@ extension WebhookResponse {
 
   private static let limits: DocumentLimits = {
     var limits = DocumentLimits()
-    limits.bytes = ObjectLimits.webhookAnswerBytes
+    limits.bytes = ObjectLimits.webhookResponseBytes
     // The review wraps objects that may themselves have the maximum depth.
     limits.depth += 3
     return limits

@@ -125,7 +125,7 @@ final class LoadRun: @unchecked Sendable {
   func drain(seconds: Double) async throws {
     let deadline = NIODeadline.now() + .milliseconds(Int64(seconds * 1000))
     while try await onLoop({ self.inFlight }) > 0 {
-      guard NIODeadline.now() < deadline else { throw BenchError("calls are not answered") }
+      guard NIODeadline.now() < deadline else { throw BenchError("requests get no response") }
       try await Task.sleep(for: .milliseconds(2))
     }
     try await check()

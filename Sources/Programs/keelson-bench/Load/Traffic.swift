@@ -66,22 +66,22 @@ final class ReadTraffic: Traffic {
   private let method: String
   private let pairs: [Pair]
   private var order = KeyOrder()
-  private var asked: [Int]
+  private var requested: [Int]
   let writes = 0
 
   init(_ pairs: [Pair], method: String = Methods.range, clients: Int) {
     self.pairs = pairs
     self.method = method
-    asked = [Int](repeating: 0, count: clients)
+    requested = [Int](repeating: 0, count: clients)
   }
 
   func request(_ client: Int) -> (method: String, message: Bytes) {
     let number = order.next(below: pairs.count)
-    asked[client] = number
+    requested[client] = number
     return (method, pairs[number].request)
   }
 
   func isCorrect(_ response: Bytes, _ client: Int) -> Bool {
-    response == pairs[asked[client]].response
+    response == pairs[requested[client]].response
   }
 }

@@ -110,12 +110,12 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
     try await Self.call(member, "Maintenance/Status", Etcdserverpb_StatusRequest())
   }
 
-  private static func call<Answer: Message>(
+  private static func call<Response: Message>(
     _ member: RunningServer, _ method: String, _ request: some Message
-  ) async throws -> Answer {
+  ) async throws -> Response {
     let response = try await member.call(
       "/etcdserverpb." + method, try request.serializedBytes(), seconds: 10)
-    return try Answer(serializedBytes: response)
+    return try Response(serializedBytes: response)
   }
 
   /// Adds a member as a learner, and waits until it is promoted.

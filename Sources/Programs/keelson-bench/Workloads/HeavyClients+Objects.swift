@@ -20,7 +20,7 @@ extension HeavyClients {
       let response = try await connection.call(Self.map("m\(number)", text: 100_000))
       guard response.status == 201 else {
         throw BenchError(
-          "the Kubernetes API answers the creation of a ConfigMap \(response.status)")
+          "the Kubernetes API responds to the creation of a ConfigMap with \(response.status)")
       }
     }
   }

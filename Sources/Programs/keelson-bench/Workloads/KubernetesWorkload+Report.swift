@@ -21,7 +21,7 @@ extension KubernetesWorkload {
 
   private static let title = "The Kubernetes API"
 
-  private static let moments = [
+  private static let times = [
     ("kube-memory-idle", "when idle"), ("kube-memory-pods", "with 5,000 pods"),
     ("kube-memory-lists", "after the lists"),
   ]
@@ -46,9 +46,9 @@ extension KubernetesWorkload {
     for (id, title, _) in Self.requests {
       add(id, title, ours.microseconds[id] ?? .nan, theirs.microseconds[id] ?? .nan, "µs")
     }
-    for (index, moment) in Self.moments.enumerated() {
+    for (index, time) in Self.times.enumerated() {
       let memory = (ours.memory[index], theirs.memory[index])
-      add(moment.0, "resident memory \(moment.1)", memory.0, memory.1, "MiB")
+      add(time.0, "resident memory \(time.1)", memory.0, memory.1, "MiB")
     }
     add(
       "kube-ready", "from the start until ready, with 5,000 pods", ours.readySeconds,
@@ -76,11 +76,11 @@ extension KubernetesWorkload {
       section.rows.append([title] + figures.map { "\($0.brief) µs" })
       bench.report.note(id, ours: ours, theirs: elsewhere * scale, unit: "µs")
     }
-    for (index, moment) in Self.moments.enumerated() {
+    for (index, time) in Self.times.enumerated() {
       let (ours, theirs) = (found.memory[index], Elsewhere.memory[index])
       section.rows.append(
-        ["resident memory \(moment.1)", "\(ours.brief) MiB", "\(theirs.brief) MiB", "–"])
-      bench.report.note(moment.0, ours: ours, theirs: theirs, unit: "MiB")
+        ["resident memory \(time.1)", "\(ours.brief) MiB", "\(theirs.brief) MiB", "–"])
+      bench.report.note(time.0, ours: ours, theirs: theirs, unit: "MiB")
     }
     section.rows.append([
       "from the start until ready, with 5,000 pods", "\(found.readySeconds.rounded(to: 2)) s",

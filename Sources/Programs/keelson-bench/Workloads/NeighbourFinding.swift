@@ -5,7 +5,7 @@ struct NeighbourFinding: Sendable, CustomStringConvertible {
   /// The server's condition after the large request.
   enum Recovery: Sendable {
     /// The server served a put and a get after this many seconds.
-    case answered(seconds: Double)
+    case responded(seconds: Double)
     /// The server did not respond, and was restarted with its data.
     case restarted
     /// The restart failed.
@@ -45,8 +45,8 @@ struct NeighbourFinding: Sendable, CustomStringConvertible {
   /// Records recent slow calls, converting their times to the wall clock.
   mutating func note(slow calls: [Range<NIODeadline>]) {
     let (now, wallTime) = (NIODeadline.now(), ProcessClock.wallTime)
-    func time(_ moment: NIODeadline) -> Double {
-      wallTime - Double((now - moment).nanoseconds) / 1e9
+    func time(_ instant: NIODeadline) -> Double {
+      wallTime - Double((now - instant).nanoseconds) / 1e9
     }
     slow += calls.map { time($0.lowerBound)..<time($0.upperBound) }
   }

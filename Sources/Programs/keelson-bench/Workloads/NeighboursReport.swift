@@ -87,7 +87,7 @@ struct NeighboursReport {
     }
     let recovery =
       switch finding.recovery {
-      case .answered(let seconds): seconds.brief
+      case .responded(let seconds): seconds.brief
       case .restarted: "started anew"
       case .gone: "never"
       }

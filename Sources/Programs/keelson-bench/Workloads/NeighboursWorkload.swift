@@ -163,7 +163,7 @@ struct NeighboursWorkload: Workload {
         _ = try await server.call(Methods.range, Requests.range(small.key(0)), seconds: 5)
         let seconds = ProcessClock.now - begin
         try await server.waitUntilIdle(seconds: idleSeconds)
-        return .answered(seconds: seconds)
+        return .responded(seconds: seconds)
       } catch { try? await Task.sleep(for: .milliseconds(50)) }
     }
     do {

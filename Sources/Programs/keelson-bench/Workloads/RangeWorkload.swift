@@ -38,7 +38,7 @@ struct RangeWorkload: Workload {
         let request = Requests.range(first, end: keys.end, limit: 500)
         let response = try await connection.unary(Methods.range, message: request)
         guard Responses.occurrences(of: 2, response) == 500, response.count > 500 * 1_024 else {
-          throw BenchError("\(server.name) does not answer with 500 keys")
+          throw BenchError("\(server.name) does not return 500 keys")
         }
         pairs.append((request, response))
       }

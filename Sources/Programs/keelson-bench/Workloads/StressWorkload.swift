@@ -137,7 +137,7 @@ struct StressWorkload: Workload {
         \(finding.peakBytes >> 20) MiB, and \(finding.restBytes >> 20) MiB after the other clients \
         had gone.\(peak ?? "") At the end, all keys had the last value that was acknowledged.
         """,
-      columns: ["", "answers", "failed attempts", "median ms", "p99 ms", "longest ms"])
+      columns: ["", "responses", "failed attempts", "median ms", "p99 ms", "longest ms"])
     for (title, client) in finding.small {
       section.rows.append(
         [title, "\(client.waits.count)", "\(client.failures)"]
@@ -153,7 +153,7 @@ struct StressWorkload: Workload {
           connection after 10 s. A request that the member has not refused by then counts as \
           answered.
           """,
-        columns: ["", "answered", "refused or cut off"],
+        columns: ["", "served", "refused or cut off"],
         rows: HeavyRequest.allCases.map { heavy.row($0) }))
     let longest = finding.small.map(\.finding.longest).max() ?? .infinity
     bench.report.note("stress", ours: longest, theirs: .nan, unit: "s")

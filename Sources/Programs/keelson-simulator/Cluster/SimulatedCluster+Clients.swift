@@ -193,8 +193,8 @@ extension SimulatedCluster {
     var outcome = ClientOperation.Outcome.refused
     switch (request.kind, result) {
     case (.read(let key), .success(.readable)): outcome = read(key, member) ?? .unknown
-    case (.write(let key, let value, _), .success(.command(.store(.transaction(let answer))))):
-      outcome = learn(key, value, answer)
+    case (.write(let key, let value, _), .success(.command(.store(.transaction(let response))))):
+      outcome = learn(key, value, response)
     case (.grant(let lease, let seconds), .success):
       leases.granted(lease, seconds: seconds, requestedAt: request.sentAt)
     case (.renew(let lease), .success(.leaseRenewed)):
@@ -246,16 +246,16 @@ extension SimulatedCluster {
   }
 
   private func learn(
-    _ key: Bytes, _ value: Bytes?, _ answer: TransactionResult
+    _ key: Bytes, _ value: Bytes?, _ response: TransactionResult
   ) -> ClientOperation.Outcome {
-    durability.acknowledge(answer.revision)
-    guard answer.succeeded else {
+    durability.acknowledge(response.revision)
+    guard response.succeeded else {
       mark(.guardRefused)
       known[key] = nil
-      return .unchanged(at: answer.revision)
+      return .unchanged(at: response.revision)
     }
     known[key] = .some(
-      value.map { RevisionHistory.Version(value: $0, modified: answer.revision) })
-    return .written(at: answer.revision)
+      value.map { RevisionHistory.Version(value: $0, modified: response.revision) })
+    return .written(at: response.revision)
   }
 }

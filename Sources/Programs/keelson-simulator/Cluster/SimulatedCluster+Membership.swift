@@ -56,7 +56,7 @@ extension SimulatedCluster {
     if let (id, address) = membership.move, unwarnedFounders.isEmpty {
       return advanceMove(of: id, to: address, leader)
     }
-    if let change = nextChange(replica) { return ask(leader, change) }
+    if let change = nextChange(replica) { return sendRequest(leader, change) }
     // Transfer leadership so that the absent member returns to a leader that it does not know.
     if let absent = membership.absent, !member(absent).isUp, member(absent).isUsable,
       let newest = cluster.raftConfiguration.voters.last, newest != leader.id, member(newest).isUp
@@ -151,7 +151,7 @@ extension SimulatedCluster {
     return staying.count > membership.learners ? .remove(staying[below(staying.count)].id) : nil
   }
 
-  private func ask(_ leader: SimulatedMember, _ change: MembershipChange) {
+  private func sendRequest(_ leader: SimulatedMember, _ change: MembershipChange) {
     membership.requestedAt = now
     nextRequest += 1
     let request = propose(.membership(change), RequestID(rawValue: nextRequest))
@@ -165,7 +165,7 @@ extension SimulatedCluster {
       members.count < Self.maxMachines
     else { return false }
     let any = cluster.members[below(cluster.members.count)].id
-    ask(leader, .remove(below(3) == 0 ? leader.id : any))
+    sendRequest(leader, .remove(below(3) == 0 ? leader.id : any))
     return true
   }
 
@@ -235,7 +235,7 @@ extension SimulatedCluster {
     guard let cluster = leader?.replica?.cluster, isHealthy(cluster),
       cluster.member(victim.id) != nil, members.count < Self.maxMachines
     else { return false }
-    return cluster.members.allSatisfy { $0.takesPart && $0.instance == member($0.id).instance }
+    return cluster.members.allSatisfy { $0.isParticipating && $0.instance == member($0.id).instance }
       && DamageRepair.repair(for: victim.id, in: cluster) == .recoverFromPeers
   }
 

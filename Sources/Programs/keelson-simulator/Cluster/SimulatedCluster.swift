@@ -375,7 +375,7 @@ final class SimulatedCluster {
     case .send(let messages): send(messages, from: member)
     case .sendSnapshot(let to): beginTransfer(from: member, to: to)
     case .installSnapshot: installSnapshot(member)
-    case .answer(let id, let result): handleResponse(id, result, member)
+    case .respond(let id, let result): handleResponse(id, result, member)
     case .publish(let revision):
       compareHistory(member)
       while member.hub?.publish(through: revision) == false {}

@@ -110,9 +110,9 @@ struct PeerSettings: Sendable {
       throw FlagError(
         description: "--peer-cert-allowed-cn and --peer-cert-allowed-hostname exclude each other")
     }
-    let isAsked =
+    let isRequested =
       tls.crlFile != nil || !tls.allowedCommonNames.isEmpty || !tls.allowedHostNames.isEmpty
-    if isAsked, tls.authorityFile == nil {
+    if isRequested, tls.authorityFile == nil {
       throw FlagError(
         description: "--peer-crl-file, --peer-cert-allowed-cn and --peer-cert-allowed-hostname need"
           + " --peer-trusted-ca-file: without it peers present no certificate")

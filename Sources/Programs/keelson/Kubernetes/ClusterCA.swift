@@ -124,8 +124,8 @@ struct InvalidAuthorityError: Error, CustomStringConvertible {
   let validity: Range<Int64>
 
   var description: String {
-    "the CA is valid from \(CertificateDetails.moment(validity.lowerBound)) to"
-      + " \(CertificateDetails.moment(validity.upperBound)), and this machine's clock is outside that period."
+    "the CA is valid from \(CertificateDetails.formatted(validity.lowerBound)) to"
+      + " \(CertificateDetails.formatted(validity.upperBound)), and this machine's clock is outside that period."
       + " Correct the clock. If the clock is right, replace the CA, which invalidates every kubeconfig: run"
       + " 'keelsonctl del \(String(decoding: StoredCA.key, as: UTF8.self))' and restart each member"
   }

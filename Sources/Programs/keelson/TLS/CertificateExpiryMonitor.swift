@@ -31,7 +31,7 @@ struct CertificateExpiryMonitor: Sendable {
       [
         "certificate": "\(entry.role)", "file": "\(entry.file)",
         "subject": "\(certificate.subject)",
-        "end": "\(CertificateDetails.moment(certificate.end))",
+        "end": "\(CertificateDetails.formatted(certificate.end))",
         "days": "\(max(0, secondsLeft / 86_400))", "advice": "\(advice)",
       ]
     }
@@ -130,7 +130,7 @@ struct CertificateExpiryMonitor: Sendable {
     var ends: Logger.Metadata = [:]
     for entry in entries {
       if let first = first(in: entry, at: now) {
-        ends[entry.role] = "\(CertificateDetails.moment(first.end))"
+        ends[entry.role] = "\(CertificateDetails.formatted(first.end))"
       }
     }
     if !ends.isEmpty { logger.info("certificates are valid until", metadata: ends) }

@@ -37,11 +37,11 @@ enum TLSWarnings {
   private static func plainText(
     _ urls: [ListenURL], beside flags: [String], _ values: FlagValues
   ) -> [String] {
-    let asked = flags.filter { TLSFlags.isEnabled(values, $0) }.map { "--" + $0 }
-    if asked.isEmpty { return [] }
+    let requested = flags.filter { TLSFlags.isEnabled(values, $0) }.map { "--" + $0 }
+    if requested.isEmpty { return [] }
     return urls.filter { !$0.isSecure }.map {
       "\($0.text) is served as plain text, without certificates: these flags do not apply to it: "
-        + asked.joined(separator: ", ")
+        + requested.joined(separator: ", ")
     }
   }
 

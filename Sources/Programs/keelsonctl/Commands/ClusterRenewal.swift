@@ -48,7 +48,7 @@ struct ClusterRenewal {
     let made = try CertificateDetails.file("\(folder)/client/root.crt")
     lines += [
       "The new certificate of the user root is in \(folder)/client.",
-      "All are valid until \(CertificateDetails.moment(made[0].end)). Running members need no restart.",
+      "All are valid until \(CertificateDetails.formatted(made[0].end)). Running members need no restart.",
     ]
     return lines.joined(separator: "\n") + "\n"
   }

@@ -86,11 +86,11 @@ struct EndpointStatus: AsyncParsableCommand {
   func run() async throws {
     let session = try Session(global, tables: true, messages: false)
     let endpoints = try await session.endpoints(ofCluster: cluster.cluster)
-    let answers = try await EachEndpoint.ask(
+    let responses = try await EachEndpoint.sendRequest(
       endpoints, session.settings, failing: "Failed to get the status of endpoint"
     ) { client async throws(KeelsonError) in try await client.status().message }
-    try session.print(.statuses(answers.answered))
-    if let failure = answers.failure { throw failure }
+    try session.print(.statuses(responses.responded))
+    if let failure = responses.failure { throw failure }
   }
 }
 
@@ -121,32 +121,32 @@ struct EndpointHashKV: AsyncParsableCommand {
     let session = try Session(global, tables: true, messages: false)
     let endpoints = try await session.endpoints(ofCluster: cluster.cluster)
     let revision = Revision(rev)
-    let answers = try await EachEndpoint.ask(
+    let responses = try await EachEndpoint.sendRequest(
       endpoints, session.settings, failing: "Failed to get the hash of endpoint"
     ) { client async throws(KeelsonError) in try await client.hashKV(at: revision).message }
-    try session.print(.hashes(answers.answered))
-    if let failure = answers.failure { throw failure }
+    try session.print(.hashes(responses.responded))
+    if let failure = responses.failure { throw failure }
   }
 }
 
 /// Sends a request to each endpoint in turn.
 enum EachEndpoint {
   /// Returns the responses and the last failure. Each failure is printed to standard error immediately.
-  static func ask<Content: Sendable>(
+  static func sendRequest<Content: Sendable>(
     _ endpoints: [String], _ settings: Settings, failing: String,
     _ body: (StoreClient) async throws(KeelsonError) -> Content
-  ) async throws(Failure) -> (answered: [CommandResult.Of<Content>], failure: Failure?) {
-    var answered: [CommandResult.Of<Content>] = []
+  ) async throws(Failure) -> (responded: [CommandResult.Of<Content>], failure: Failure?) {
+    var responded: [CommandResult.Of<Content>] = []
     var failure: Failure?
     for endpoint in endpoints {
       let client = try settings.client(of: [endpoint])
       do throws(KeelsonError) {
-        answered.append(CommandResult.Of(endpoint: endpoint, content: try await body(client)))
+        responded.append(CommandResult.Of(endpoint: endpoint, content: try await body(client)))
       } catch {
         Output.writeError("\(failing) \(endpoint) (\(error.message))\n")
         failure = Failure(error)
       }
     }
-    return (answered, failure)
+    return (responded, failure)
   }
 }

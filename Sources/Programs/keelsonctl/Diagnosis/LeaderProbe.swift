@@ -7,7 +7,7 @@ struct LeaderProbe: Equatable {
   struct Status: Equatable {
     var name: String
     var member: MemberID?
-    var answers: Bool
+    var responses: Bool
     /// The leader that the member reports; nil if it did not respond.
     var leader: MemberID?
   }
@@ -20,9 +20,9 @@ struct LeaderProbe: Equatable {
   /// Explains that the cluster has no leader. Nil if it has one, or if no member responds, because the call's own error
   /// then gives the reason.
   var reason: String? {
-    let silent = statuses.filter { !$0.answers }.map(\.name)
+    let silent = statuses.filter { !$0.responses }.map(\.name)
     if silent.count == statuses.count { return nil }
-    let away = silent.isEmpty ? "" : ": no answer from \(silent.joined(separator: " and "))"
+    let away = silent.isEmpty ? "" : ": no response from \(silent.joined(separator: " and "))"
     if statuses.contains(where: { $0.leader == MemberID.none }) {
       let needed = statuses.count / 2 + 1
       let isLost = statuses.count - silent.count < needed
@@ -37,25 +37,25 @@ struct LeaderProbe: Equatable {
 
   /// Probes the endpoints, and then the members that are not among them.
   /// - Parameter timeout: the timeout of one probe. There are at most two rounds.
-  static func ask(_ settings: Settings, timeout: Duration) async -> LeaderProbe {
+  static func sendRequest(_ settings: Settings, timeout: Duration) async -> LeaderProbe {
     let timeout = Timeout.after(timeout)
     let given = Array(settings.endpoints.prefix(membersMax))
-    let answers = await concurrently(given) { endpoint in
+    let responses = await concurrently(given) { endpoint in
       async let status = status(of: endpoint, settings, timeout)
       async let members = members(by: endpoint, settings, timeout)
       return await (status, members)
     }
-    let known = answers.lazy.map(\.1).first { !$0.isEmpty } ?? []
+    let known = responses.lazy.map(\.1).first { !$0.isEmpty } ?? []
     let voters = known.filter { !$0.isLearner }.prefix(membersMax)
-    if voters.isEmpty { return LeaderProbe(statuses: answers.map(\.0), knowsMembers: false) }
+    if voters.isEmpty { return LeaderProbe(statuses: responses.map(\.0), knowsMembers: false) }
     return LeaderProbe(
       statuses: await concurrently(Array(voters)) { voter in
         let name = voter.name.isEmpty ? "\(voter.member)" : voter.name
-        if let heard = answers.map(\.0).first(where: { $0.member == voter.member }) {
-          return Status(name: name, member: voter.member, answers: true, leader: heard.leader)
+        if let heard = responses.map(\.0).first(where: { $0.member == voter.member }) {
+          return Status(name: name, member: voter.member, responses: true, leader: heard.leader)
         }
         guard let url = voter.clientURLs.first else {
-          return Status(name: name, member: voter.member, answers: false)
+          return Status(name: name, member: voter.member, responses: false)
         }
         var status = await status(of: url, settings, timeout)
         (status.name, status.member) = ("\(name) (\(url))", voter.member)
@@ -67,12 +67,12 @@ struct LeaderProbe: Equatable {
     of endpoint: String, _ settings: Settings, _ timeout: Timeout
   ) async -> Status {
     guard let client = try? settings.probe(of: endpoint) else {
-      return Status(name: endpoint, answers: false)
+      return Status(name: endpoint, responses: false)
     }
     let said = try? await client.leader(timeout: timeout)
     await client.shutdown()
     return Status(
-      name: endpoint, member: said?.member, answers: said != nil, leader: said?.leader)
+      name: endpoint, member: said?.member, responses: said != nil, leader: said?.leader)
   }
 
   private static func members(

@@ -90,7 +90,7 @@ final class NoLeaderObserver: ClientObserver {
       if hasMoved { return true }
       // The diagnosis has already been printed.
       if triesLeft == 0 { continue }
-      let probe = await LeaderProbe.ask(settings, timeout: timeout)
+      let probe = await LeaderProbe.sendRequest(settings, timeout: timeout)
       // Allow more time for the next probe, because the machine may be busy.
       timeout = min(timeout * 2, Self.maxTimeout)
       guard let found = probe.reason, calls.withLock({ $0.ended == ended }) else {

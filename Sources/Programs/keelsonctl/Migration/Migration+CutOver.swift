@@ -47,7 +47,7 @@ struct MigrationVerdict {
       // Warn the operator, because idle clients of the source cannot be detected and may write at any time.
       lines += [
         "equal: all keys, values and leases are the same",
-        "Before you move clients, make sure that nobody writes to the source any more: later writes are not copied.",
+        "Before you move clients, make sure that no client writes to the source any more: later writes are not copied.",
         "If the source's revision is higher than \(source.revision) by then, first run the command again with"
           + " --overwrite --cut-over.",
       ]

@@ -72,9 +72,9 @@ final class Mirror: Sendable {
     request.keysOnly = true
     request.limit = 10_000
     while true {
-      let asked = request
+      let requested = request
       let found = try await retrying { () async throws(KeelsonError) in
-        try await self.destination.range(asked)
+        try await self.destination.range(requested)
       }
       for record in found.records
       where !wanted.contains(record.key) && !reserved.contains(record.key) {

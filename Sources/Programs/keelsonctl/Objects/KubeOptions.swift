@@ -114,16 +114,16 @@ struct KubeQuery {
   init(
     _ words: [String], command: String, in objectReader: ObjectReader<KeelsonStore>
   ) async throws(Failure) {
-    let asked = try Self.split(words, command: command)
+    let requested = try Self.split(words, command: command)
     table = .kubernetes
     let known = table
-    if asked.contains(where: { known.type(named: $0.kind) == nil }) {
+    if requested.contains(where: { known.type(named: $0.kind) == nil }) {
       table = try await mappingFailure { () async throws(StoreFailure) in
         try await objectReader.table()
       }
     }
     requests = []
-    for (kind, names) in asked {
+    for (kind, names) in requested {
       if let type = table.type(named: kind) {
         requests.append(Request(type: type, names: names))
         continue
@@ -147,19 +147,19 @@ struct KubeQuery {
       if kinds.isEmpty { throw needsKind }
       return kinds.map { ($0, Array(words.dropFirst())) }
     }
-    var asked: [(kind: String, names: [String])] = []
+    var requested: [(kind: String, names: [String])] = []
     for word in words {
       let parts = word.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
       guard parts.count == 2, !parts[0].isEmpty, !parts[1].isEmpty else {
         throw .badArguments("\"\(word)\" is not of the form kind/name, which the others are")
       }
-      if let last = asked.indices.last, asked[last].kind == parts[0] {
-        asked[last].names.append(parts[1])
+      if let last = requested.indices.last, requested[last].kind == parts[0] {
+        requested[last].names.append(parts[1])
       } else {
-        asked.append((parts[0], [parts[1]]))
+        requested.append((parts[0], [parts[1]]))
       }
     }
-    return asked
+    return requested
   }
 }
 

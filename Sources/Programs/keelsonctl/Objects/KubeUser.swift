@@ -49,7 +49,7 @@ struct KubeUser: AsyncParsableCommand {
 
   func run() async throws {
     let name = try user.name(for: "user")
-    let asked = try days.map(CertificateDays.seconds)
+    let requested = try days.map(CertificateDays.seconds)
     let path = out ?? "\(name).kubeconfig"
     if out == nil, !CertificateFiles.isName(path) {
       throw Failure.badArguments("\"\(name)\" is not a valid file name: give one with --out")
@@ -64,7 +64,7 @@ struct KubeUser: AsyncParsableCommand {
     }
     let revocations = try await store.content(at: StoredRevocations.key, StoredRevocations.init)
     let pair = try issue(
-      name, by: authority, asked, beginning: revocations?.value.minNotBefore(of: name) ?? 0)
+      name, by: authority, requested, beginning: revocations?.value.minNotBefore(of: name) ?? 0)
     let file = Kubeconfig(
       server: server ?? Self.address(of: session.settings.endpoints.first ?? ""),
       caCertificate: authority.certificate, user: name, certificate: pair.certificate,

@@ -14,11 +14,11 @@ enum CommandTree {
   /// Returns the first unknown subcommand if help was requested. Otherwise the parser reports it.
   static func unknownSubcommand(in arguments: [String]) -> UnknownCommand? {
     let words = arguments.prefix { $0 != "--" }
-    let asksByFlag = words.contains("--help") || words.contains("-h")
+    let hasHelpFlag = words.contains("--help") || words.contains("-h")
     var rest = words.filter { !$0.hasPrefix("-") }[...]
     if rest.first == "help" {
       rest.removeFirst()
-    } else if !asksByFlag {
+    } else if !hasHelpFlag {
       return nil
     }
     return unknownSubcommand(among: rest)

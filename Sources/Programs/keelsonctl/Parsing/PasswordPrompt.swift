@@ -4,7 +4,7 @@ internal import Primitives
 /// Prompts for passwords on the terminal, with echo off.
 enum PasswordPrompt {
   /// Prompts once. If standard input is not a terminal, reads its first line.
-  static func ask(_ prompt: String) throws(Failure) -> String {
+  static func readHidden(_ prompt: String) throws(Failure) -> String {
     Output.writeError(prompt)
     var old = termios()
     let isTerminal = unsafe tcgetattr(STDIN_FILENO, &old) == 0
@@ -25,9 +25,9 @@ enum PasswordPrompt {
   /// Reads a new password: by prompting twice, or from the first line of standard input.
   static func newPassword(for user: String, interactive: Bool) throws(Failure) -> String {
     guard interactive else { return try firstLine() }
-    let password = try ask("Password of \(user): ")
+    let password = try readHidden("Password of \(user): ")
     if password.isEmpty { throw .badArguments("empty password") }
-    let again = try ask("Type password of \(user) again for confirmation: ")
+    let again = try readHidden("Type password of \(user) again for confirmation: ")
     guard Bytes(password.utf8) == Bytes(again.utf8) else {
       throw .badArguments("given passwords are different")
     }

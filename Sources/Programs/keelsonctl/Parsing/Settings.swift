@@ -133,7 +133,7 @@ struct Settings {
         credentials.user = String(user[..<colon])
         credentials.password = String(user[user.index(after: colon)...])
       } else {
-        credentials.password = try PasswordPrompt.ask("Password: ")
+        credentials.password = try PasswordPrompt.readHidden("Password: ")
       }
     }
     return credentials.user.isEmpty || credentials.password.isEmpty ? nil : credentials

@@ -78,7 +78,7 @@ final class DelayedWrites: Sendable {
 
 extension Submission {
   fileprivate func isHalfExpired(at now: MonotonicTime) -> Bool {
-    now - marks.asked >= deadline - now
+    now - marks.arrived >= deadline - now
   }
 }
 
@@ -104,7 +104,7 @@ extension SharedMemberState {
       submission.refuse(refusal)
     } else if !engineWork.isBacklogged(for: bytes) {
       // Admit the writes now: the engine has caught up in the meantime, and its thread may not check this queue again.
-      admitDelayedWrites(at: submission.marks.asked)
+      admitDelayedWrites(at: submission.marks.arrived)
     }
     return true
   }

@@ -52,5 +52,5 @@ extension ClusterState {
 
 extension ClusterMember {
   /// Whether the cluster has seen the member run, so that it may have voted or acknowledged entries.
-  var hasRun: Bool { !clientURLs.isEmpty || takesPart }
+  var hasRun: Bool { !clientURLs.isEmpty || isParticipating }
 }

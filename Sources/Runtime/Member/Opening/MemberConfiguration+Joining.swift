@@ -56,7 +56,7 @@ extension MemberConfiguration {
 
   private static func cluster(_ response: Bytes) throws(MemberError) -> ClusterState {
     guard let cluster = try? ClusterState.decode(response) else {
-      throw .file(reason: "what answers at a peer URL is no member of a cluster of this release")
+      throw .file(reason: "the server at a peer URL is not a cluster member of this release")
     }
     return cluster
   }

@@ -138,7 +138,7 @@ struct MemberOpener {
     opening.storeConfiguration = { engine in
       var settings = StoreConfiguration()
       settings.memoryBytes = configuration.memoryBytes
-      settings.responseMemoryBytes = ResourceLimits.present.answerBytes
+      settings.responseMemoryBytes = ResourceLimits.present.responseBytes
       settings.canReleaseMore = { trimming.look($0) }
       settings.pause = { _ = usleep(Self.slicePause) }
       settings.onLostValue = { line in configuration.onFatal(line) }

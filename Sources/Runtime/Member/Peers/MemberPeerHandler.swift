@@ -152,7 +152,7 @@ final class MemberPeerHandler: PeerHandler {
   private func add(_ kind: Submission.Kind) {
     let now = clock.now()
     let submission = Submission(
-      kind: kind, asked: now, deadline: now + shared.configuration.requestTimeout)
+      kind: kind, arrived: now, deadline: now + shared.configuration.requestTimeout)
     if let refusal = shared.queue.add(submission) { submission.refuse(refusal) }
   }
 
@@ -185,7 +185,7 @@ final class MemberPeerHandler: PeerHandler {
         id: RequestID(rawValue: 0), command: command, by: author, payload: payload)
       let submission = Submission(
         kind: .propose(proposal) { result, _ in outcome.note(index, result.refusal) },
-        asked: now, deadline: deadline)
+        arrived: now, deadline: deadline)
       if shared.delays(submission, command, bytes: payload.count) { continue }
       submissions.append(submission)
     }

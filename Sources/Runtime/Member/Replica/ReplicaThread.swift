@@ -206,7 +206,7 @@ final class ReplicaThread: @unchecked Sendable {
     if contents.reads.isEmpty { return }
     requests.removeAll(keepingCapacity: true)
     let deadline = now + shared.configuration.requestTimeout
-    admit(Submission(kind: .reads(contents.reads), asked: now, deadline: deadline), at: now)
+    admit(Submission(kind: .reads(contents.reads), arrived: now, deadline: deadline), at: now)
     contents.reads = []
     if !requests.isEmpty { replica.step(.requests(requests, now), into: &effects) }
   }
@@ -299,7 +299,7 @@ final class ReplicaThread: @unchecked Sendable {
     var outgoing: [Message] = []
     for effect in effects {
       switch effect {
-      case .answer(let id, let result): completeRequest(Int(id.rawValue), result)
+      case .respond(let id, let result): completeRequest(Int(id.rawValue), result)
       case .publish(let revision): publish(through: revision)
       case .writeToEngine: hasUnwrittenRecords = true
       case .flushEngine: shared.engineWork.requestFlush()
@@ -336,7 +336,7 @@ final class ReplicaThread: @unchecked Sendable {
     shared.publishPosition(of: replica)
     loop: for effect in effects {
       switch effect {
-      case .answer(let id, let result): completeRequest(Int(id.rawValue), result)
+      case .respond(let id, let result): completeRequest(Int(id.rawValue), result)
       case .publish(let revision): publish(through: revision)
       case .writeToEngine: hasUnwrittenRecords = true
       case .send(let messages): outgoing.append(contentsOf: messages)
@@ -393,7 +393,7 @@ final class ReplicaThread: @unchecked Sendable {
 
   private func completeRequest(_ slot: Int, _ result: Result<ReplicaResponse, ProposalError>) {
     guard var submission = waiting[slot].take() else {
-      invariant(false, "request \(slot) was answered twice")
+      invariant(false, "request \(slot) got two responses")
       return
     }
     free.append(slot)

@@ -12,7 +12,7 @@ struct Submission: Sendable {
 
   /// The times at which a request was submitted, dequeued and written to the log.
   struct Marks: Sendable {
-    var asked: MonotonicTime
+    var arrived: MonotonicTime
     var taken: MonotonicTime
     var logged: MonotonicTime
   }
@@ -32,10 +32,10 @@ struct Submission: Sendable {
   var deadline: MonotonicTime
   var marks: Marks
 
-  init(kind: Kind, asked: MonotonicTime, deadline: MonotonicTime) {
+  init(kind: Kind, arrived: MonotonicTime, deadline: MonotonicTime) {
     self.kind = kind
     self.deadline = deadline
-    marks = Marks(asked: asked, taken: asked, logged: asked)
+    marks = Marks(arrived: arrived, taken: arrived, logged: arrived)
   }
 
   func refuse(_ error: ProposalError) {
@@ -68,7 +68,7 @@ struct Submission: Sendable {
     case (.leases(let completion), .success(.leases(let leases))): completion(.success(leases))
     case (.reads(let completions), .success(.readable)):
       for completion in completions { completion(.success(())) }
-    default: invariant(false, "an answer of another kind than its request: \(result)")
+    default: invariant(false, "the response does not match its request: \(result)")
     }
   }
 }

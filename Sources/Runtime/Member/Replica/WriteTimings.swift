@@ -9,7 +9,7 @@ public struct WriteTimings: Sendable {
   public var command: Command { proposal.command }
   public var author: CommandAuthor { proposal.author }
   /// When the write was submitted. Capped at `taken`, because the replica reads the clock before it drains the queue.
-  public var asked: UInt64 { min(marks.asked, marks.taken).nanoseconds }
+  public var arrived: UInt64 { min(marks.arrived, marks.taken).nanoseconds }
   /// When the replica dequeued the write.
   public var taken: UInt64 { marks.taken.nanoseconds }
   /// When the write was durable in the local log. Equal to `taken` on a follower.

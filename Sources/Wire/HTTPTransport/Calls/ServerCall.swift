@@ -258,10 +258,10 @@ public final class ServerCall: @unchecked Sendable {
 
   /// Fails the call with grpc-go's error if a message exceeds the clients' size limit.
   private func refuses(_ source: any StreamedMessage) -> Bool {
-    if source.count <= ProtocolLimits.answerBytes { return false }
+    if source.count <= ProtocolLimits.responseBytes { return false }
     let text = "grpc: trying to send message larger than max"
     finish(
-      CallStatus(.resourceExhausted, "\(text) (\(source.count) vs. \(ProtocolLimits.answerBytes))"))
+      CallStatus(.resourceExhausted, "\(text) (\(source.count) vs. \(ProtocolLimits.responseBytes))"))
     return true
   }
 

@@ -52,7 +52,7 @@ struct ClientKeepalive {
   }
 
   /// Records that response headers have arrived.
-  mutating func answered() { hasReceivedResponse = true }
+  mutating func didReceiveResponse() { hasReceivedResponse = true }
 
   /// Records that a call starts on an idle connection, where earlier silence was expected.
   mutating func expect(at instant: NIODeadline) { quietSince = max(quietSince, instant) }

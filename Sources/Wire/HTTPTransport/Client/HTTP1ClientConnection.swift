@@ -25,7 +25,7 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     /// Returns why `count` more body bytes must be rejected, or nil.
     func rejection(about count: Int) -> String? {
       if response.body.count + count > limit { return "the response is larger than \(limit) bytes" }
-      return room?(count) == false ? "there is no room for the answer" : nil
+      return room?(count) == false ? "there is no room for the response" : nil
     }
   }
 

@@ -176,7 +176,7 @@ final class HTTP2ClientSession: HTTP2Session {
   }
 
   override func didReceiveHeaders(stream: Int32, isRequest: Bool, isLast: Bool) {
-    keepalive.answered()
+    keepalive.didReceiveResponse()
     guard let call = call(stream) else { return }
     let status = response.status(isFirst: !call.hasResponse)
     if response.isFinal || call.hasResponse { call.hasResponse = true }
@@ -280,7 +280,7 @@ final class HTTP2ClientSession: HTTP2Session {
     }
   }
 
-  static let unresponsive = "the server does not answer a ping"
+  static let unresponsive = "the server does not respond to a ping"
 
   private func checkCalls(_ instant: NIODeadline) {
     var next: NIODeadline?

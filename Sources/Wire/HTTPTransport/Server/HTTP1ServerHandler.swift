@@ -188,7 +188,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
 
   private func reserveBudget() {
     guard case .receiving(let request) = state else { return }
-    allowance = acceptor.requests.ask(for: request.lengthToExpect(bodyLimit)) { [weak self] in
+    allowance = acceptor.requests.reserve(for: request.lengthToExpect(bodyLimit)) { [weak self] in
       guard let self else { return }
       self.mailbox.execute { self.budgetGranted() }
     }

@@ -14,7 +14,7 @@ extension HTTP2ServerSession {
   func reserveBudget(for call: ServerCall) -> CallStatus? {
     let mailbox = mailbox
     let length = call.input.assembler.length
-    let allowance = requests.ask(for: length, from: ObjectIdentifier(self)) { [weak call] in
+    let allowance = requests.reserve(for: length, from: ObjectIdentifier(self)) { [weak call] in
       guard let call else { return }
       mailbox.execute { call.session?.budgetGranted(for: call) }
     }

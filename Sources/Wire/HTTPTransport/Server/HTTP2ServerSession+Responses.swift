@@ -21,7 +21,7 @@ extension HTTP2ServerSession {
   /// Returns whether a message of this size is compressed. Compression blocks the event loop for up to 20 µs per KiB,
   /// so large messages are sent uncompressed, which gRPC allows per message.
   func compresses(_ count: Int, on call: ServerCall) -> Bool {
-    call.state.compressesResponses && count <= TransportLimits.wholeAnswerBytes
+    call.state.compressesResponses && count <= TransportLimits.wholeResponseBytes
   }
 
   /// Sends a message. With `isLast`, the call ends with OK.

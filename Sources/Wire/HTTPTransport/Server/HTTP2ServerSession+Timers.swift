@@ -23,7 +23,7 @@ extension HTTP2ServerSession {
     switch pings.tick(at: instant, hasReceived: hasReceived, configuration.keepalive) {
     case .nothing: break
     case .ping: submitPing()
-    case .giveUp: fail("the client does not answer a ping")
+    case .giveUp: fail("the client does not respond to a ping")
     }
     hasReceived = false
   }

@@ -79,7 +79,7 @@ final class HTTP2ServerSession: HTTP2Session {
   /// The number of unsent response bytes at which the session stops reading requests.
   private var responseLimit: Int {
     budget.isExceeded
-      ? TransportLimits.connectionBufferBytes : TransportLimits.connectionAnswerBytes
+      ? TransportLimits.connectionBufferBytes : TransportLimits.connectionResponseBytes
   }
 
   var openCalls: [ServerCall] {

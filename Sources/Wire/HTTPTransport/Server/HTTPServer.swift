@@ -27,30 +27,30 @@ public final class HTTPServer: Sendable {
   ///   - wholeAnswerBytes: the memory budget for fully buffered responses. Further ones are rejected.
   ///   - metrics: counts the queued requests of all listeners.
   public convenience init(
-    eventLoops: Int = 1, heldBytes: Int = TransportLimits.heldAnswerBytes,
-    requestBytes: Int = TransportLimits.heldRequestBytes, wholeAnswerBytes: Int = .max,
+    eventLoops: Int = 1, heldBytes: Int = TransportLimits.heldResponseBytes,
+    requestBytes: Int = TransportLimits.heldRequestBytes, wholeResponseBytes: Int = .max,
     metrics: TransportMetrics = TransportMetrics()
   ) {
     self.init(
       group: MultiThreadedEventLoopGroup(numberOfThreads: max(1, eventLoops)), ownsGroup: true,
-      heldBytes: heldBytes, requestBytes: requestBytes, wholeAnswerBytes: wholeAnswerBytes,
+      heldBytes: heldBytes, requestBytes: requestBytes, wholeResponseBytes: wholeResponseBytes,
       metrics: metrics)
   }
 
   /// Creates a server without listeners, on shared event loops that outlive it.
   public convenience init(on group: MultiThreadedEventLoopGroup) {
     self.init(
-      group: group, ownsGroup: false, heldBytes: TransportLimits.heldAnswerBytes,
+      group: group, ownsGroup: false, heldBytes: TransportLimits.heldResponseBytes,
       requestBytes: TransportLimits.heldRequestBytes)
   }
 
   private init(
     group: MultiThreadedEventLoopGroup, ownsGroup: Bool, heldBytes: Int, requestBytes: Int,
-    wholeAnswerBytes: Int = .max, metrics: TransportMetrics = TransportMetrics()
+    wholeResponseBytes: Int = .max, metrics: TransportMetrics = TransportMetrics()
   ) {
     budget = ResponseBudget(limit: heldBytes)
     requests = RequestBudget(
-      limit: requestBytes, responseLimit: wholeAnswerBytes, metrics: metrics
+      limit: requestBytes, responseLimit: wholeResponseBytes, metrics: metrics
     ) { [connections] budget in
       Self.endStalledRequests(budget, connections, group.next())
     }

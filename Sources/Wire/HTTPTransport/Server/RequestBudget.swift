@@ -112,7 +112,7 @@ final class RequestBudget: Sendable {
   ///   - connection: the request's connection, or nil if it carries one request at a time.
   ///   - onGranted: called on any thread when a queued reservation is granted.
   /// - Returns: the reservation, which may be queued, or nil if the queue is full.
-  func ask(
+  func reserve(
     for bytes: Int, from connection: ObjectIdentifier? = nil,
     onGranted: @escaping @Sendable () -> Void
   ) -> RequestAllowance? {

@@ -67,7 +67,7 @@ enum TLSFailure {
     case .revoked: return ", which is revoked"
     default:
       return " of \(own.subject), which \"\(own.issuer)\" signed and which lasts until"
-        + " \(CertificateDetails.moment(own.end)); the other end's log may say why"
+        + " \(CertificateDetails.formatted(own.end)); the other end's log may say why"
     }
   }
 

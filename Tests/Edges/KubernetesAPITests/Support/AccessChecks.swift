@@ -39,47 +39,47 @@ struct AccessChecks {
     }
     let namespace = object[path: "metadata", "namespace"]?.text
     let place = namespace.map { "/namespaces/\($0)/" } ?? "/"
-    let answer = try await server.text(
+    let reply = try await server.text(
       "POST", (version.contains("/") ? "/apis/" : "/api/") + version + place + type.plural,
       String(decoding: object.json, as: UTF8.self))
-    if answer.contains(#""kind":"Status""#) { throw HarnessError(answer) }
+    if reply.contains(#""kind":"Status""#) { throw HarnessError(reply) }
   }
 
   /// Returns each method's decision for each request; nil where the method cannot express the request.
   func decisions(
-    about asker: TestUser, _ questions: [AccessRequest]
+    about requester: TestUser, _ queries: [AccessRequest]
   ) async throws -> [[Method: Bool]] {
-    var decisions: [[Method: Bool]] = questions.map { _ in [:] }
-    var places: [(question: Int, method: Method)] = []
+    var decisions: [[Method: Bool]] = queries.map { _ in [:] }
+    var places: [(query: Int, method: Method)] = []
     var requests: [PlainRequest] = []
-    for (place, question) in questions.enumerated() {
-      if let request = question.request(as: asker) {
+    for (place, query) in queries.enumerated() {
+      if let request = query.request(as: requester) {
         places.append((place, .api))
         requests.append(request)
       }
       for method in [Method.review, .webhook] {
         places.append((place, method))
-        requests.append(question.review(of: asker, forWebhook: method == .webhook))
+        requests.append(query.review(of: requester, forWebhook: method == .webhook))
       }
     }
-    let answers = try await KeepAliveConnection.answers(to: requests, port: server.port)
-    for (place, answer) in zip(places, answers) {
+    let responses = try await KeepAliveConnection.responses(to: requests, port: server.port)
+    for (place, reply) in zip(places, responses) {
       if place.method != .api {
-        decisions[place.question][place.method] = answer.body.contains(#""allowed":true"#)
+        decisions[place.query][place.method] = reply.body.contains(#""allowed":true"#)
         // Each response has the API version of its request.
-        let isFormer = answer.body.contains(#""apiVersion":"authorization.k8s.io/v1beta1""#)
-        if answer.status != 201 || isFormer != (place.method == .webhook) {
-          throw HarnessError("\(answer)")
+        let isFormer = reply.body.contains(#""apiVersion":"authorization.k8s.io/v1beta1""#)
+        if reply.status != 201 || isFormer != (place.method == .webhook) {
+          throw HarnessError("\(reply)")
         }
-      } else if answer.status != 405 {
+      } else if reply.status != 405 {
         // An authorized request for a missing object gets a status other than 403.
-        decisions[place.question][.api] = answer.status != 403
+        decisions[place.query][.api] = reply.status != 403
       }
     }
-    let client = try await etcd.connect(asker.isAnonymous ? nil : asker.name, asker.groups)
-    for (place, question) in questions.enumerated() {
-      guard let type = question.type(in: kinds) else { continue }
-      decisions[place][.keys] = try await question.isAllowed(client, type)
+    let client = try await etcd.connect(requester.isAnonymous ? nil : requester.name, requester.groups)
+    for (place, query) in queries.enumerated() {
+      guard let type = query.type(in: kinds) else { continue }
+      decisions[place][.keys] = try await query.isAllowed(client, type)
     }
     await client.connection.close()
     return decisions
@@ -87,13 +87,13 @@ struct AccessChecks {
 
   /// Fills the keys that checks of create requests use, so that those create nothing. Call this only after the API
   /// checks.
-  func occupy(_ questions: [AccessRequest]) async throws {
-    for question in Set(questions) where question.verb == "create" && question.name.isEmpty {
-      guard let type = question.type(in: kinds),
-        !type.isNamespaced || !question.namespace.isEmpty
+  func occupy(_ queries: [AccessRequest]) async throws {
+    for query in Set(queries) where query.verb == "create" && query.name.isEmpty {
+      guard let type = query.type(in: kinds),
+        !type.isNamespaced || !query.namespace.isEmpty
       else { continue }
       let key = type.key(
-        namespace: type.isNamespaced ? question.namespace : nil, name: AccessRequest.nobody)
+        namespace: type.isNamespaced ? query.namespace : nil, name: AccessRequest.nobody)
       try await server.put(String(decoding: key, as: UTF8.self), "x")
     }
   }

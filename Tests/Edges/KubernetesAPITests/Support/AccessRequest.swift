@@ -33,10 +33,10 @@ struct AccessRequest: Hashable, Sendable {
 
   /// Returns a request that changes nothing, and fails with another error if it is authorized; nil if the API has no
   /// such request.
-  func request(as asker: TestUser) -> PlainRequest? {
+  func request(as requester: TestUser) -> PlainRequest? {
     let headers =
-      asker.groups.map { "Impersonate-Group: \($0)" } + [
-        "Impersonate-User: \(asker.name)", "Authorization: Bearer \(TestServer.token)",
+      requester.groups.map { "Impersonate-Group: \($0)" } + [
+        "Impersonate-User: \(requester.name)", "Authorization: Bearer \(TestServer.token)",
       ]
     if let path {
       return PlainRequest(method: verb.uppercased(), path: path, headers: headers)
@@ -72,14 +72,14 @@ struct AccessRequest: Hashable, Sendable {
 
   /// Returns the check as a SubjectAccessReview, in the version that an API server sends to its webhook, or in the
   /// current one.
-  func review(of asker: TestUser, forWebhook: Bool) -> PlainRequest {
+  func review(of requester: TestUser, forWebhook: Bool) -> PlainRequest {
     func object(_ members: KeyValuePairs<String, String>) -> Value {
       var object = Value.Object()
       for (name, text) in members where !text.isEmpty { object[name] = .string(text) }
       return .object(object)
     }
-    var spec: Value.Object = ["user": .string(asker.name)]
-    spec[forWebhook ? "group" : "groups"] = .array(asker.groups.map(Value.string))
+    var spec: Value.Object = ["user": .string(requester.name)]
+    spec[forWebhook ? "group" : "groups"] = .array(requester.groups.map(Value.string))
     if let path {
       spec["nonResourceAttributes"] = object(["path": path, "verb": verb])
     } else {

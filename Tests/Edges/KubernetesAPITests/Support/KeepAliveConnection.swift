@@ -36,7 +36,7 @@ struct KeepAliveConnection {
   }
 
   /// Sends requests, and returns the status and the body of each response.
-  static func answers(
+  static func responses(
     to requests: [PlainRequest], port: Int
   ) async throws -> [(status: Int, body: String)] {
     // Blocking would starve the cooperative thread pool, which other tests share.
@@ -45,13 +45,13 @@ struct KeepAliveConnection {
         continuation.resume(
           with: Result {
             var conversation = try KeepAliveConnection(port: port)
-            return try requests.map { try conversation.answer(to: $0) }
+            return try requests.map { try conversation.reply(to: $0) }
           })
       }
     }
   }
 
-  private mutating func answer(to request: PlainRequest) throws -> (status: Int, body: String) {
+  private mutating func reply(to request: PlainRequest) throws -> (status: Int, body: String) {
     try connection.write(contentsOf: Data(request.text.utf8))
     let head = String(decoding: try read(through: "\r\n\r\n"), as: UTF8.self).lowercased()
     let status = Int(head.split(separator: " ").dropFirst().first ?? "") ?? 0

@@ -33,9 +33,9 @@ final class Browser: Sendable {
     let wanted: [String: Any] = [
       "capabilities": ["alwaysMatch": ["goog:chromeOptions": ["args": arguments]]]
     ]
-    let answer = try await ask("POST", "/session", wanted, port)
-    guard let session = (answer as? [String: Any])?["sessionId"] as? String else {
-      throw HarnessError("no session: \(String(describing: answer))")
+    let response = try await sendRequest("POST", "/session", wanted, port)
+    guard let session = (response as? [String: Any])?["sessionId"] as? String else {
+      throw HarnessError("no session: \(String(describing: response))")
     }
     return Browser(driver, port: port, session: session, folder: folder)
   }
@@ -52,15 +52,15 @@ final class Browser: Sendable {
 
   /// Closes the browser, and then stops its driver.
   func close() async {
-    _ = try? await ask("DELETE", "", nil)
+    _ = try? await sendRequest("DELETE", "", nil)
     driver.kill()
   }
 
-  private func ask(_ method: String, _ path: String, _ body: [String: Any]?) async throws -> Any? {
-    try await Self.ask(method, "/session/\(session)\(path)", body, port)
+  private func sendRequest(_ method: String, _ path: String, _ body: [String: Any]?) async throws -> Any? {
+    try await Self.sendRequest(method, "/session/\(session)\(path)", body, port)
   }
 
-  private static func ask(
+  private static func sendRequest(
     _ method: String, _ path: String, _ body: [String: Any]?, _ port: Int
   ) async throws -> Any? {
     var request = HTTP1Request(method, path)
@@ -70,9 +70,9 @@ final class Browser: Sendable {
         to: .tcp(host: "127.0.0.1", port: port), trusting: nil, seconds: 60, limit: 67_108_864
       ) { continuation.resume(returning: $0) }
     }
-    let answer = try result.get()
-    let told = try JSONSerialization.jsonObject(with: Data(answer.body)) as? [String: Any]
-    guard answer.status == 200 else {
+    let response = try result.get()
+    let told = try JSONSerialization.jsonObject(with: Data(response.body)) as? [String: Any]
+    guard response.status == 200 else {
       throw HarnessError("\(method) \(path): \(String(describing: told?["value"]))")
     }
     return told?["value"]
@@ -80,7 +80,7 @@ final class Browser: Sendable {
 
   // MARK: User actions
 
-  func open(_ url: String) async throws { _ = try await ask("POST", "/url", ["url": url]) }
+  func open(_ url: String) async throws { _ = try await sendRequest("POST", "/url", ["url": url]) }
 
   /// Sets the window width and the preferred colour scheme.
   func show(width: Int, isDark: Bool = false) async throws {
@@ -92,12 +92,12 @@ final class Browser: Sendable {
   }
 
   private func tell(_ command: String, _ parameters: [String: Any]) async throws {
-    _ = try await ask("POST", "/goog/cdp/execute", ["cmd": command, "params": parameters])
+    _ = try await sendRequest("POST", "/goog/cdp/execute", ["cmd": command, "params": parameters])
   }
 
   /// Runs a function body in the page, and returns its result.
   func value<Value>(_ script: String, as: Value.Type = Value.self) async throws -> Value {
-    let result = try await ask("POST", "/execute/sync", ["script": script, "args": [Any]()])
+    let result = try await sendRequest("POST", "/execute/sync", ["script": script, "args": [Any]()])
     guard let value = result as? Value else {
       throw HarnessError("\(script) is \(String(describing: result))")
     }
@@ -125,13 +125,13 @@ final class Browser: Sendable {
 
   /// Types into a field with the keyboard.
   func type(_ text: String, into field: String) async throws {
-    let found = try await ask(
+    let found = try await sendRequest(
       "POST", "/element", ["using": "css selector", "value": field])
     guard let element = (found as? [String: String])?.values.first else {
       throw HarnessError("there is no \(field)")
     }
-    _ = try await ask("POST", "/element/\(element)/clear", [:])
-    _ = try await ask("POST", "/element/\(element)/value", ["text": text])
+    _ = try await sendRequest("POST", "/element/\(element)/clear", [:])
+    _ = try await sendRequest("POST", "/element/\(element)/value", ["text": text])
   }
 
   /// Saves a screenshot to the folder that `KEELSON_PICTURES` names, if it is set.
@@ -139,7 +139,7 @@ final class Browser: Sendable {
     guard let folder = ProcessInfo.processInfo.environment["KEELSON_PICTURES"] else { return }
     let size = try await value("return document.documentElement.scrollHeight", as: Int.self)
     let width = try await value("return innerWidth", as: Int.self)
-    let picture = try await ask(
+    let picture = try await sendRequest(
       "POST", "/goog/cdp/execute",
       [
         "cmd": "Page.captureScreenshot",

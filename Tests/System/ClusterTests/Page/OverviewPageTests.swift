@@ -15,10 +15,10 @@ struct OverviewPageTests {
     let cluster = try TestCluster()
     try cluster.start()
     let leader = try await cluster.leader()
-    let (asked, other, third) = (cluster.nodes[0], cluster.nodes[1], cluster.nodes[2])
+    let (requested, other, third) = (cluster.nodes[0], cluster.nodes[1], cluster.nodes[2])
     try await Browser.with { browser in
       try await browser.show(width: 1_280)
-      try await browser.open("http://127.0.0.1:\(asked.clientPort)/")
+      try await browser.open("http://127.0.0.1:\(requested.clientPort)/")
       try await browser.waits(
         for: "All 3 members are connected, and \(leader.name) leads.", refreshing: true)
       let text = try await browser.text
@@ -36,8 +36,8 @@ struct OverviewPageTests {
 
       other.process?.kill()
       try await browser.waits(for: "There is no leader", refreshing: true)
-      asked.process?.kill()
-      try await browser.waits(for: "This member does not answer", refreshing: true)
+      requested.process?.kill()
+      try await browser.waits(for: "This member does not respond", refreshing: true)
       #expect(try await browser.text.contains("m1"))
       try await browser.keepPicture("three-no-answer")
 
@@ -232,11 +232,11 @@ struct OverviewPageTests {
   func programs() async throws {
     try await withServer(.keelson) { server in
       for (accepted, status) in [("text/html,*/*;q=0.8", 200), ("*/*", 404)] {
-        let answer = try await run(
+        let response = try await run(
           "/usr/bin/curl", ["-si", "-H", "accept: \(accepted)", "http://\(server.endpoint)/"])
-        #expect(answer.output.hasPrefix("HTTP/1.1 \(status) "), "\(accepted): \(answer.output)")
-        #expect(answer.output.contains("404 page not found") == (status == 404))
-        #expect(answer.output.contains("frame-ancestors 'none'") == (status == 200))
+        #expect(response.output.hasPrefix("HTTP/1.1 \(status) "), "\(accepted): \(response.output)")
+        #expect(response.output.contains("404 page not found") == (status == 404))
+        #expect(response.output.contains("frame-ancestors 'none'") == (status == 200))
       }
     }
   }

@@ -9,7 +9,7 @@ import TestSupport
 /// One request to a member's Kubernetes API, on its own connection. The response can be read while it streams.
 final class HTTPCall: Sendable {
   /// The response received so far.
-  struct Answer: Sendable {
+  struct Response: Sendable {
     var status = 0
     var headers = HTTPHeaders()
     var body: [UInt8] = []
@@ -18,7 +18,7 @@ final class HTTPCall: Sendable {
     var failure: String?
   }
 
-  private let answer: Mutex<Answer>
+  private let response: Mutex<Response>
   private let channel: any Channel
 
   /// Connects, and sends the request.
@@ -34,7 +34,7 @@ final class HTTPCall: Sendable {
       head.headers.add(name: "Content-Length", value: "\(body.count)")
     }
     let request = head
-    answer = Mutex(Answer())
+    response = Mutex(Response())
     channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
       .connect(host: "127.0.0.1", port: port).get()
     try await channel.eventLoop.submit { [weak self, channel] in
@@ -54,14 +54,14 @@ final class HTTPCall: Sendable {
   deinit { channel.close(promise: nil) }
 
   private func take(_ part: Result<HTTPClientResponsePart, any Error>) {
-    answer.withLock { answer in
+    response.withLock { response in
       switch part {
       case .success(.head(let head)):
-        answer.status = Int(head.status.code)
-        answer.headers = head.headers
-      case .success(.body(let bytes)): answer.body.append(contentsOf: bytes.readableBytesView)
-      case .success(.end): answer.hasEnded = true
-      case .failure(let error): answer.failure = answer.failure ?? "\(error)"
+        response.status = Int(head.status.code)
+        response.headers = head.headers
+      case .success(.body(let bytes)): response.body.append(contentsOf: bytes.readableBytesView)
+      case .success(.end): response.hasEnded = true
+      case .failure(let error): response.failure = response.failure ?? "\(error)"
       }
     }
   }
@@ -69,12 +69,12 @@ final class HTTPCall: Sendable {
   /// Waits until the response is complete, `isEnough` accepts it, or the timeout expires.
   /// - Returns: the response received so far.
   /// - Throws: if the connection closes before the response.
-  func wait(seconds: Double, until isEnough: (Answer) -> Bool = { _ in false }) async throws
-    -> Answer
+  func wait(seconds: Double, until isEnough: (Response) -> Bool = { _ in false }) async throws
+    -> Response
   {
     let deadline = ContinuousClock.now + .seconds(seconds)
-    return try await eventually("a response", seconds: seconds) { () throws -> Answer? in
-      let found = answer.withLock { $0 }
+    return try await eventually("a response", seconds: seconds) { () throws -> Response? in
+      let found = response.withLock { $0 }
       if found.hasEnded || isEnough(found) || ContinuousClock.now >= deadline { return found }
       if let failure = found.failure { throw HarnessError(failure) }
       return nil

@@ -42,7 +42,7 @@ extension RecordedExchange {
 
   /// Whether the request deleted the named object immediately.
   var removesObject: Bool {
-    method == "DELETE" && mayWrite && answer?[path: "metadata", "deletionTimestamp"] == nil
+    method == "DELETE" && mayWrite && response?[path: "metadata", "deletionTimestamp"] == nil
   }
 
   /// The address that the recorded server advertises.
@@ -86,7 +86,7 @@ extension RecordedExchange {
       default: break
       }
     }
-    if let answer { look(answer) }
+    if let response { look(response) }
     for event in line["events"]?.elements ?? [] { look(event.value) }
     return found
   }
@@ -104,13 +104,13 @@ extension RecordedExchange {
     guard let place = RecordedPath(path), place.leads(to: object) else { return false }
     if status == 404 { return place.name == object.name && place.part == nil }
     if method == "POST", status == 201, place.name == nil {
-      return answer?.text("metadata", "name") == object.name
+      return response?.text("metadata", "name") == object.name
     }
     if parameter("sendInitialEvents") == "true" {
       return parameter("fieldSelector") == "metadata.name=" + object.name
     }
-    guard method == "GET", status == 200, place.name == nil, !isWatch, let answer,
-      answer["metadata"]?["continue"] == nil, parameter("continue") == nil,
+    guard method == "GET", status == 200, place.name == nil, !isWatch, let response,
+      response["metadata"]?["continue"] == nil, parameter("continue") == nil,
       parameter("fieldSelector") == nil
     else { return false }
     guard let selector = parameter("labelSelector") else { return true }

@@ -7,7 +7,7 @@ import Primitives
 /// Responses as documents, whatever their encoding.
 extension RecordedExchange {
   /// The recorded response; nil if there is nothing to compare.
-  var comparedAnswer: OrderedValue? {
+  var comparedResponse: OrderedValue? {
     if let events = line["events"]?.elements { return Self.withoutLaterBookmarks(events) }
     if let encoded = line["base64"]?.text { return Base64.decoded(encoded).flatMap(compared) }
     if let name = line["see"]?.text {
@@ -21,7 +21,7 @@ extension RecordedExchange {
     return body
   }
 
-  /// Converts an actual response like `comparedAnswer`; nil if it is not such a document.
+  /// Converts an actual response like `comparedResponse`; nil if it is not such a document.
   func compared(_ found: Bytes) -> OrderedValue? {
     if line["events"] != nil {
       let lines = found.split(separator: UInt8(ascii: "\n"))

@@ -91,15 +91,15 @@ struct ReplayPlan {
     before exchange: RecordedExchange, _ revision: Int64
   ) throws {
     guard exchange.mayWrite, ["PATCH", "PUT", "DELETE"].contains(exchange.method),
-      RecordedPath(exchange.path)?.part == nil, let answer = exchange.answer,
-      let known = residents[answer.text("metadata", "uid")]?.object,
-      let status = answer["status"], known["status"] != nil, known["status"] != status,
+      RecordedPath(exchange.path)?.part == nil, let response = exchange.response,
+      let known = residents[response.text("metadata", "uid")]?.object,
+      let status = response["status"], known["status"] != nil, known["status"] != status,
       !own.contains(revision)
     else { return }
     func isOfStatus(_ entry: Value) -> Bool { entry["subresource"] == "status" }
     let entries =
       known.list("metadata", "managedFields").filter { !isOfStatus($0) }
-      + answer.list("metadata", "managedFields").filter(isOfStatus)
+      + response.list("metadata", "managedFields").filter(isOfStatus)
     var object = known.merging(
       .object(["metadata": .object(["managedFields": .array(entries)])])
     ).object
@@ -110,7 +110,7 @@ struct ReplayPlan {
   private mutating func put(_ object: Value, at revision: Int64) throws {
     guard let type = kinds.type(of: object) else { return }
     let revision = max(revision, firstRevision + 1)
-    let record = try StoredRecord(answered: transposed(object), type)
+    let record = try StoredRecord(responded: transposed(object), type)
     if changes[revision]?.contains(where: { $0.key == record.key }) == true { return }
     changes[revision, default: []].append(Change(key: record.key, value: record.value))
   }
@@ -119,17 +119,17 @@ struct ReplayPlan {
   private func span(of exchange: RecordedExchange, after revision: Int64) -> ClosedRange<Int64> {
     let revision = exchange.findsHistoryGone ? max(revision, forgotten) : revision
     if exchange.isWatch { return exchange.watchedRevisions(after: revision) }
-    let shown = exchange.answer?.revision
+    let shown = exchange.response?.revision
     guard exchange.mayWrite else {
       let start = max(revision, shown ?? exchange.currentRevision ?? 0)
       return start...start
     }
-    if let shown, exchange.answer?["items"] == nil {
+    if let shown, exchange.response?["items"] == nil {
       return shown > revision ? shown - 1...shown : revision...revision
     }
     // The objects of a collection are deleted one by one. A response without an object refers to a deleted one.
     let start = max(revision, shown ?? 0)
-    return start...start + Int64(exchange.answer?["items"]?.elements?.count ?? 1)
+    return start...start + Int64(exchange.response?["items"]?.elements?.count ?? 1)
   }
 
   // MARK: Removals

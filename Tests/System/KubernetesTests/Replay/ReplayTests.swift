@@ -94,11 +94,11 @@ struct ReplayTests {
     for difference in KnownDifference.deliberate {
       for example in difference.examples {
         let body = example.body.replacing("PORT", with: "\(member.port)")
-        let answer = try await member.call(
+        let response = try await member.call(
           example.method, example.path, headers: ["Content-Type": "application/json"],
           body: Bytes(body.utf8), as: example.user
         ).wait(seconds: 30)
-        let text = String(decoding: answer.body, as: UTF8.self)
+        let text = String(decoding: response.body, as: UTF8.self)
         #expect(text.contains(example.ours), "\(difference.what): \(text)")
         #expect(!text.contains(example.theirs), "\(difference.what): \(text)")
       }

@@ -71,7 +71,7 @@ struct ReplayedMember: Sendable {
   func waitForAggregatedRoles() async throws {
     try await waitUntil("the ClusterRoles to be aggregated") {
       let path = "/apis/rbac.authorization.k8s.io/v1/clusterroles"
-      let roles = try await answer(to: "GET", path).object.list("items")
+      let roles = try await response(to: "GET", path).object.list("items")
       return ["view", "edit", "admin"].allSatisfy { name in
         let own = roles.first { $0.text("metadata", "name") == name }?.list("rules") ?? []
         let label = "rbac.authorization.k8s.io/aggregate-to-" + name
@@ -82,7 +82,7 @@ struct ReplayedMember: Sendable {
   }
 
   /// The response to an administrator's request.
-  struct Answer {
+  struct Response {
     var status: Int
     var warnings: [String]
     /// Null if the body is not JSON.
@@ -90,15 +90,15 @@ struct ReplayedMember: Sendable {
   }
 
   /// Sends a document, and waits for the response.
-  func answer(
+  func response(
     to method: String, _ path: String, _ body: Value? = nil,
     contentType: String = "application/json"
-  ) async throws -> Answer {
+  ) async throws -> Response {
     let headers: HTTPHeaders = body == nil ? [:] : ["Content-Type": contentType]
-    let answer = try await call(method, path, headers: headers, body: body?.json ?? [])
+    let response = try await call(method, path, headers: headers, body: body?.json ?? [])
       .wait(seconds: 30)
-    return Answer(
-      status: answer.status, warnings: answer.headers["Warning"],
-      object: (try? Value(json: answer.body)) ?? .null)
+    return Response(
+      status: response.status, warnings: response.headers["Warning"],
+      object: (try? Value(json: response.body)) ?? .null)
   }
 }

@@ -19,7 +19,7 @@ struct ReplayedStore: Sendable {
   @discardableResult
   func write(_ changes: [ReplayPlan.Change]) async throws -> Int64 {
     let something = ReplayPlan.Change(key: Bytes("/elsewhere".utf8), value: [])
-    let answer = try await client.commit(
+    let response = try await client.commit(
       .with { request in
         for change in changes + [something] {
           request.success.append(
@@ -35,7 +35,7 @@ struct ReplayedStore: Sendable {
             })
         }
       })
-    return answer.header.revision
+    return response.header.revision
   }
 
   /// Compacts the history before a revision.

@@ -115,13 +115,13 @@ struct SessionReplay {
     _ exchange: RecordedExchange, _ plan: ReplayPlan
   ) async throws -> [ResponseDifference] {
     let call = try await call(exchange)
-    let answer =
+    let response =
       exchange.isWatch
       ? try await watched(exchange, call, plan) : try await call.wait(seconds: 30)
-    if let tag = answer.headers.first(name: "ETag") { tags[exchange.path] = tag }
+    if let tag = response.headers.first(name: "ETag") { tags[exchange.path] = tag }
     var differences: [ResponseDifference] = []
-    if answer.status != exchange.status {
-      let found = "\(answer.status) " + String(decoding: answer.body.prefix(300), as: UTF8.self)
+    if response.status != exchange.status {
+      let found = "\(response.status) " + String(decoding: response.body.prefix(300), as: UTF8.self)
       differences.append(.init(path: "status", recorded: "\(exchange.status)", found: found))
       return differences
     }
@@ -129,14 +129,14 @@ struct SessionReplay {
     where exchange.line["answerHeaders"] != nil {
       let header = exchange.line["answerHeaders"]?[name]
       let wanted = header?.elements?.compactMap(\.text) ?? [header?.text].compactMap(\.self)
-      if wanted != answer.headers[name] {
+      if wanted != response.headers[name] {
         differences.append(
           .init(
             path: name, recorded: wanted.joined(separator: ", "),
-            found: answer.headers[name].joined(separator: ", ")))
+            found: response.headers[name].joined(separator: ", ")))
       }
     }
-    return differences + body(exchange, answer.body)
+    return differences + body(exchange, response.body)
   }
 
   private mutating func body(_ exchange: RecordedExchange, _ found: Bytes) -> [ResponseDifference] {
@@ -145,7 +145,7 @@ struct SessionReplay {
         .scalar(.string(text)), .scalar(.string(String(decoding: found, as: UTF8.self))), at: "text"
       )
     }
-    guard let wanted = exchange.comparedAnswer else {
+    guard let wanted = exchange.comparedResponse else {
       return exchange.line["base64"] == nil ? [] : [.init(path: "body", recorded: "no object")]
     }
     guard let ours = exchange.compared(comparison.restored(found)) else {
@@ -157,12 +157,12 @@ struct SessionReplay {
   /// Makes the changes that a watch should report, and waits until it has reported them.
   private mutating func watched(
     _ exchange: RecordedExchange, _ call: HTTPCall, _ plan: ReplayPlan
-  ) async throws -> HTTPCall.Answer {
+  ) async throws -> HTTPCall.Response {
     let events = (exchange.line["events"]?.elements ?? []).map(\.value)
     for (place, event) in events.enumerated() {
       if let revision = event["object"]?.revision { _ = try await advance(to: revision, plan) }
-      _ = try await call.wait(seconds: 30) { answer in
-        answer.body.count { $0 == UInt8(ascii: "\n") } > place
+      _ = try await call.wait(seconds: 30) { response in
+        response.body.count { $0 == UInt8(ascii: "\n") } > place
       }
     }
     let seconds = Double(exchange.parameter("timeoutSeconds") ?? "") ?? 60

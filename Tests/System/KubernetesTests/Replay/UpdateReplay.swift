@@ -25,8 +25,8 @@ struct UpdateReplay {
   /// Creates the CRD that the recorded changes use.
   static func prepare(_ member: ReplayedMember) async throws {
     let path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
-    let answer = try await member.answer(to: "POST", path, try definition())
-    if answer.status != 201 { throw HarnessError(answer.object.jsonText) }
+    let response = try await member.response(to: "POST", path, try definition())
+    if response.status != 201 { throw HarnessError(response.object.jsonText) }
   }
 
   /// The differences of one recorded change.
@@ -42,17 +42,17 @@ struct UpdateReplay {
     let requests = recording["sent"]?.elements ?? [recording["request"] ?? .null]
     var found: [ResponseDifference] = []
     for request in requests.map({ $0.unmasked(version: version) }) {
-      let answer = try await member.answer(
+      let response = try await member.response(
         to: request.text("method"), request.text("path"), request["body"],
         contentType: request.text("type", or: "application/json"))
-      found += Self.differences(recording, request, answer)
+      found += Self.differences(recording, request, response)
     }
     return try await found + state(recording, since: revision)
   }
 
   private static func change(_ object: Value) throws -> ReplayPlan.Change? {
     try kinds.type(apiVersion: object.text("apiVersion"), kind: object.text("kind")).map { type in
-      let record = try StoredRecord(answered: object, type)
+      let record = try StoredRecord(responded: object, type)
       return ReplayPlan.Change(key: record.key, value: record.value)
     }
   }
@@ -81,28 +81,28 @@ struct UpdateReplay {
   // MARK: Comparison
 
   private static func differences(
-    _ recording: Value, _ request: Value, _ answer: ReplayedMember.Answer
+    _ recording: Value, _ request: Value, _ response: ReplayedMember.Response
   ) -> [ResponseDifference] {
     if let refused = recording["refused"] {
-      return refusalDifferences(refused, answer.object)
+      return refusalDifferences(refused, response.object)
     }
     let status = request["status"] ?? recording["status"] ?? .null
-    if status != .integer(Int64(answer.status)) {
+    if status != .integer(Int64(response.status)) {
       return [
         .init(
           path: "status", recorded: status.jsonText,
-          found: "\(answer.status) \(answer.object.text("message"))")
+          found: "\(response.status) \(response.object.text("message"))")
       ]
     }
     let warnings = recording.list("warnings").compactMap(\.text).map {
       "299 - " + OrderedValue.scalar(.string($0)).jsonText
     }
     var found: [ResponseDifference] = []
-    if warnings != answer.warnings {
-      found.append(.init(path: "Warning", recorded: "\(warnings)", found: "\(answer.warnings)"))
+    if warnings != response.warnings {
+      found.append(.init(path: "Warning", recorded: "\(warnings)", found: "\(response.warnings)"))
     }
     if let wanted = recording["answer"],
-      let difference = Recordings.difference(wanted, answer.object.withoutManagers)
+      let difference = Recordings.difference(wanted, response.object.withoutManagers)
     {
       found.append(.init(path: "answer" + difference))
     }
@@ -141,15 +141,15 @@ struct UpdateReplay {
     else { return [] }
     let space = type.isNamespaced ? "namespaces/\(after.text("metadata", "namespace"))/" : ""
     let version = after.text("apiVersion")
-    let answer = try await member.answer(
+    let response = try await member.response(
       to: "GET",
       "/\(type.group.isEmpty ? "api" : "apis")/\(version)/\(space)\(type.plural)/"
         + after.text("metadata", "name"))
     if recording["gone"] == true {
-      return answer.status == 404 ? [] : [.init(path: "gone", found: "it is still there")]
+      return response.status == 404 ? [] : [.init(path: "gone", found: "it is still there")]
     }
     var all: [ResponseDifference] = []
-    let isWritten = answer.object.revision != revision
+    let isWritten = response.object.revision != revision
     if let wanted = recording["written"]?.boolValue, wanted != isWritten {
       all.append(.init(path: "written", recorded: "\(wanted)", found: "\(isWritten)"))
     }
@@ -157,8 +157,8 @@ struct UpdateReplay {
     let isFull = after["metadata"]?["managedFields"] != nil
     let difference =
       isFull
-      ? Recordings.difference(after.withSortedManagers, answer.object.withSortedManagers)
-      : Recordings.difference(after, answer.object.withoutManagers)
+      ? Recordings.difference(after.withSortedManagers, response.object.withSortedManagers)
+      : Recordings.difference(after, response.object.withoutManagers)
     return all + (difference.map { [.init(path: "after" + $0)] } ?? [])
   }
 }

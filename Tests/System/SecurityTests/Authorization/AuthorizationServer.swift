@@ -173,13 +173,13 @@ final class AuthorizationServer {
   }
 
   private func logIn(_ user: String) async throws -> String {
-    let answer: Etcdserverpb_AuthenticateResponse = try await plain.call(
+    let response: Etcdserverpb_AuthenticateResponse = try await plain.call(
       "Auth/Authenticate",
       Etcdserverpb_AuthenticateRequest.with {
         $0.name = user
         $0.password = user
       })
-    return answer.token
+    return response.token
   }
 
   /// Logs all users in again if users or roles have changed, because that invalidates signed tokens.
@@ -263,8 +263,8 @@ final class AuthorizationServer {
         defer { stream.cancel() }
         try await stream.send(request)
         if row.shape == .stream { stream.halfClose() }
-        let answer = try await stream.receive()
-        if row.shape == .watch, let answer { return Self.outcome(ofWatch: answer) }
+        let response = try await stream.receive()
+        if row.shape == .watch, let response { return Self.outcome(ofWatch: response) }
       }
       return .permitted
     } catch {
@@ -277,9 +277,9 @@ final class AuthorizationServer {
   // MARK: Single calls
 
   /// Calls a method as the given caller.
-  func call<Answer: Message>(
-    _ method: String, _ request: any Message, as caller: Caller, giving: Answer.Type = Answer.self
-  ) async throws -> Answer {
+  func call<Response: Message>(
+    _ method: String, _ request: any Message, as caller: Caller, giving: Response.Type = Response.self
+  ) async throws -> Response {
     try await plain.call(method, request, headers: headers(of: caller))
   }
 
@@ -292,8 +292,8 @@ final class AuthorizationServer {
     tokens[caller].map { [("token", $0)] } ?? []
   }
 
-  private static func outcome(ofWatch answer: Bytes) -> Outcome {
-    guard let first = try? Etcdserverpb_WatchResponse(serializedBytes: answer) else {
+  private static func outcome(ofWatch response: Bytes) -> Outcome {
+    guard let first = try? Etcdserverpb_WatchResponse(serializedBytes: response) else {
       return .other("no answer to a watch")
     }
     return first.canceled ? Outcome(reason: first.cancelReason) : .permitted

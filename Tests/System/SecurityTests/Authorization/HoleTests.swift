@@ -23,9 +23,9 @@ struct HoleTests {
   private static func value(_ key: String, _ server: AuthorizationServer) async throws
     -> Mvccpb_KeyValue
   {
-    let answer: Etcdserverpb_RangeResponse = try await server.call(
+    let response: Etcdserverpb_RangeResponse = try await server.call(
       "KV/Range", Etcdserverpb_RangeRequest.with { $0.key = Data(key.utf8) }, as: .user("root"))
-    return try #require(answer.kvs.first)
+    return try #require(response.kvs.first)
   }
 
   private static func expectDenied(
@@ -103,8 +103,8 @@ struct HoleTests {
         $0.key = Data("k".utf8)
         $0.rangeEnd = Data(end.utf8)
       }
-      let answer = try await watches.next()
-      #expect(answer.canceled && answer.cancelReason.hasSuffix("permission denied"))
+      let response = try await watches.next()
+      #expect(response.canceled && response.cancelReason.hasSuffix("permission denied"))
     }
     let watches = try await server.watches(as: .user("point"))
     try await watches.create { $0.key = Data("k".utf8) }

@@ -52,13 +52,13 @@ final class LoginServer: Sendable {
   static func headers(_ token: String?) -> Headers { token.map { [("token", $0)] } ?? [] }
 
   func logIn(_ user: String, _ password: String? = nil) async throws -> String {
-    let answer: Etcdserverpb_AuthenticateResponse = try await client.call(
+    let response: Etcdserverpb_AuthenticateResponse = try await client.call(
       "Auth/Authenticate",
       Etcdserverpb_AuthenticateRequest.with {
         $0.name = user
         $0.password = password ?? user
       })
-    return answer.token
+    return response.token
   }
 
   func changePassword(of user: String, to password: String) async throws {
@@ -80,12 +80,12 @@ final class LoginServer: Sendable {
     let lease: Etcdserverpb_LeaseGrantResponse = try await client.call(
       "Lease/LeaseGrant", Etcdserverpb_LeaseGrantRequest.with { $0.ttl = 600 },
       headers: Self.headers(token))
-    let answer: V3lockpb_LockResponse = try await client.call(
+    let response: V3lockpb_LockResponse = try await client.call(
       "/v3lockpb.Lock/Lock",
       V3lockpb_LockRequest.with {
         $0.name = Data(name.utf8)
         $0.lease = lease.id
       }, headers: Self.headers(token), seconds: seconds)
-    return answer.key
+    return response.key
   }
 }

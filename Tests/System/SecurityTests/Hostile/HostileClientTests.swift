@@ -14,9 +14,9 @@ struct HostileClientTests {
   private static func isServed(_ port: Int) async throws -> Bool {
     let client = try await WireClient(port: port)
     try await client.put("served", "yes")
-    let answer = try await client.range(.with { $0.key = Data("served".utf8) })
+    let response = try await client.range(.with { $0.key = Data("served".utf8) })
     await client.connection.close()
-    return answer.count == 1
+    return response.count == 1
   }
 
   /// Returns the server's resident memory in bytes.
@@ -156,8 +156,8 @@ struct HostileClientTests {
       for number in 0..<3 { try await client.put("k\(number)", "v") }
       var seen: [Int64: [String]] = [:]
       for _ in 0..<3_000 where seen.values.reduce(0, { $0 + $1.count }) < 3_000 {
-        let answer = try await watches.next()
-        seen[answer.watchID, default: []] += answer.events.map {
+        let response = try await watches.next()
+        seen[response.watchID, default: []] += response.events.map {
           String(decoding: $0.kv.key, as: UTF8.self)
         }
       }

@@ -33,7 +33,7 @@ struct SmallMemoryTests {
     let served = try await withThrowingTaskGroup(of: Void.self) { tasks in
       for number in 0..<4 { tasks.addTask { await crowd.repeating { try await $0.write(number) } } }
       for _ in 0..<4 { tasks.addTask { await crowd.repeating { try await $0.list() } } }
-      for _ in 0..<10 { tasks.addTask { await crowd.repeating { try await $0.ask() } } }
+      for _ in 0..<10 { tasks.addTask { await crowd.repeating { try await $0.sendRequest() } } }
       for _ in 0..<4 { tasks.addTask { await crowd.repeating { try await $0.watch() } } }
       let served = try await crowd.live()
       try await tasks.waitForAll()
@@ -90,9 +90,9 @@ private final class Crowd: Sendable {
         $0.value = Data("\(served)".utf8)
       }
       let _: Etcdserverpb_PutResponse = try await client.call("KV/Put", put, seconds: 30)
-      let answer: Etcdserverpb_RangeResponse = try await client.call(
+      let response: Etcdserverpb_RangeResponse = try await client.call(
         "KV/Range", Etcdserverpb_RangeRequest.with { $0.key = key }, seconds: 30)
-      #expect(answer.kvs.first?.value == put.value)
+      #expect(response.kvs.first?.value == put.value)
       served += 1
       try await Task.sleep(for: .milliseconds(20))
     }
@@ -129,7 +129,7 @@ private final class Crowd: Sendable {
   }
 
   /// Requests all keys many times, and reads no response for two seconds.
-  func ask() async throws {
+  func sendRequest() async throws {
     let client = try await WireClient(port: port)
     var streams: [ClientStream] = []
     let request: [UInt8] = try Self.everything(of: "large/").serializedBytes()

@@ -50,13 +50,13 @@ private final class PeerPort: Sendable {
       to: .tcp(host: "127.0.0.1", port: port), configuration: ClientConfiguration(tls: tls))
   }
 
-  func call<Answer: SwiftProtobuf.Message>(
+  func call<Response: SwiftProtobuf.Message>(
     _ method: String, _ request: any SwiftProtobuf.Message
-  ) async throws -> Answer {
+  ) async throws -> Response {
     let client = try await WireClient(host: "127.0.0.1", port: server.clientPort)
-    let answer: Answer = try await client.call(method, request)
+    let response: Response = try await client.call(method, request)
     await client.connection.close()
-    return answer
+    return response
   }
 }
 
@@ -84,9 +84,9 @@ struct PeerPortTests {
       let hello = PeerHello(
         cluster: caller.cluster, from: caller.from, to: to, protocols: PeerProtocol.supported,
         version: "test")
-      let answer = try await connection.unary(PeerPath.hello, message: hello.encoded())
+      let response = try await connection.unary(PeerPath.hello, message: hello.encoded())
       await connection.close()
-      switch try PeerWelcome.decode(answer) {
+      switch try PeerWelcome.decode(response) {
       case .success: return "welcome"
       case .failure(let refusal): return "\(refusal.code): \(words(refusal.message))"
       }
@@ -96,9 +96,9 @@ struct PeerPortTests {
   private static func members(_ caller: Caller, _ port: PeerPort) async -> String {
     do {
       let connection = try await port.connect(as: caller.certificate)
-      let answer = try await connection.unary(PeerPath.members, message: [])
+      let response = try await connection.unary(PeerPath.members, message: [])
       await connection.close()
-      let state = try ClusterState.decode(answer)
+      let state = try ClusterState.decode(response)
       return state.members.allSatisfy { $0.instance == .unknown } ? "the list" : "secrets"
     } catch let status as CallStatus { return words(status.message) } catch {
       return "no certificate"
@@ -150,8 +150,8 @@ struct PeerPortTests {
         $0.peerUrls = [host]
         $0.isLearner = true
       }
-      let answer: Etcdserverpb_MemberAddResponse = try await port.call("Cluster/MemberAdd", request)
-      return answer.member.id
+      let response: Etcdserverpb_MemberAddResponse = try await port.call("Cluster/MemberAdd", request)
+      return response.member.id
     }
     let removed = try await add("https://127.0.0.1:1")
     let _: Etcdserverpb_MemberRemoveResponse = try await port.call(
@@ -197,8 +197,8 @@ struct PeerPortTests {
       let done = try await port.server.control(line.split(separator: " ").map(String.init))
       #expect(done.code == 0, "\(line): \(done.errors)")
     }
-    let ask = ["--user", "root:secret", "member", "add", "m2", "--learner", "--peer-urls"]
-    let added = try await port.server.control(ask + ["https://127.0.0.1:2"])
+    let sendRequest = ["--user", "root:secret", "member", "add", "m2", "--learner", "--peer-urls"]
+    let added = try await port.server.control(sendRequest + ["https://127.0.0.1:2"])
     let found = try #require(
       added.output.firstMatch(of: /Member +([0-9a-f]+) added to cluster +([0-9a-f]+)/))
     let member = MemberID(try #require(UInt64(found.output.1, radix: 16)))
@@ -212,13 +212,13 @@ struct PeerPortTests {
       cluster: cluster, from: member, to: to, protocols: PeerProtocol.supported, version: "test")
     _ = try await connection.unary(PeerPath.hello, message: hello.encoded())
     let identity = StreamIdentity(cluster: cluster, from: member, to: to, protocolNumber: 3)
-    let answered = Mutex(false)
+    let responded = Mutex(false)
     let stream = connection.openStream(
       PeerPath.messages, headers: [(StreamIdentity.header, identity.text)], onSent: { _ in },
-      onMessage: { _ in answered.withLock { $0 = true } }, onEnd: { _ in })
+      onMessage: { _ in responded.withLock { $0 = true } }, onEnd: { _ in })
     let command = Command.access(.disable).encoded(by: .member)
     stream.send(PeerFrame.encode([.request(number: 1, .propose, PeerCallCodec.encode([command]))]))
-    try await waitUntil("a response") { answered.withLock { $0 } }
+    try await waitUntil("a response") { responded.withLock { $0 } }
     await connection.close()
     let refused = try await port.server.control(["put", "key", "value"])
     #expect(refused.errors.contains("user name is empty"), "authentication is off: \(refused)")

@@ -34,9 +34,9 @@ struct ClientCertificateTests {
     let control = try Programs.ours("keelsonctl")
     let address = "127.0.0.1:\(server.port)"
     func errors(_ flags: [String]) async throws -> String {
-      let answer = try await run(control, flags + ["get", "key"])
-      #expect(answer.code != 0)
-      return answer.errors
+      let response = try await run(control, flags + ["get", "key"])
+      #expect(response.code != 0)
+      return response.errors
     }
     let plain = try await errors(["--endpoints", "http://" + address])
     #expect(plain.contains("the server speaks TLS there"), "\(plain)")
@@ -57,15 +57,15 @@ struct ClientCertificateTests {
     func errors(_ server: SecureServer, _ client: TestAuthority, _ name: String) async throws
       -> String
     {
-      let answer = try await run(
+      let response = try await run(
         control,
         [
           "--endpoints", "https://127.0.0.1:\(server.port)", "--cacert", client.path("ca.pem"),
           "--cert", client.path(name + ".pem"), "--key", client.path(name + ".key"),
           "--command-timeout", "5s", "get", "key",
         ])
-      #expect(answer.code != 0)
-      return answer.errors
+      #expect(response.code != 0)
+      return response.errors
     }
     func waits(for text: String, in server: SecureServer) async throws {
       try await waitUntil("\(text) in \(server.server.log.suffix(2_000))") {
@@ -108,9 +108,9 @@ struct ClientCertificateTests {
         + ["--client-crl-file", authority.path("revoked.pem")])
     let session = authority.path("session")
     for (version, client) in [("-tls1_2", "bad"), ("-tls1_3", "bad"), ("-tls1_2", "good")] {
-      let answer = try await server.health(
+      let response = try await server.health(
         as: client, [version, "-sess_out", session + version + client])
-      #expect(SecureServer.isHealthy(answer), "\(client): \(answer)")
+      #expect(SecureServer.isHealthy(response), "\(client): \(response)")
     }
     try await authority.revoke(["bad"], isBinary: true)
     #expect(SecureServer.isHealthy(try await server.health(as: "good")))
@@ -171,12 +171,12 @@ struct ClientCertificateTests {
     let expiry = ContinuousClock.now + .seconds(9)
     let clients = [("short", []), ("good", ["-cert_chain", authority.path("middle.pem")])]
     func health(_ version: String, _ word: String) async throws -> [String] {
-      var answers: [String] = []
+      var responses: [String] = []
       for (client, chain) in clients {
         let file = authority.path("session" + version + client)
-        answers.append(try await server.health(as: client, [version, word, file] + chain))
+        responses.append(try await server.health(as: client, [version, word, file] + chain))
       }
-      return answers
+      return responses
     }
     for version in ["-tls1_2", "-tls1_3"] {
       let first = try await health(version, "-sess_out")

@@ -19,27 +19,27 @@ struct KubernetesCertificateTests {
         "--listen-kube-urls", "https://127.0.0.1:\(port)", "--client-ca-file",
         authority.path("ca.pem"), "--kube-client-crl-file", authority.path("revoked.pem"),
       ])
-    func ask(_ client: String, of owner: TestAuthority) async throws -> String {
+    func sendRequest(_ client: String, of owner: TestAuthority) async throws -> String {
       // The etcd API is served before the Kubernetes API.
       try await eventually("a response to \(client)") { () async throws -> String? in
-        let answer = try await run(
+        let response = try await run(
           "/usr/bin/openssl",
           [
             "s_client", "-connect", "127.0.0.1:\(port)", "-ign_eof", "-quiet", "-cert",
             owner.path(client + ".pem"), "-key", owner.path(client + ".key"),
           ], input: "GET /api/v1/pods HTTP/1.1\r\nConnection: close\r\n\r\n"
         ).output
-        return answer.contains("HTTP/1.1 ") ? answer : nil
+        return response.contains("HTTP/1.1 ") ? response : nil
       }
     }
     for name in ["good", "bad"] {
-      let answer = try await ask(name, of: authority)
-      #expect(answer.contains(#"User \"\#(name)\" cannot list resource"#), "\(answer)")
+      let response = try await sendRequest(name, of: authority)
+      #expect(response.contains(#"User \"\#(name)\" cannot list resource"#), "\(response)")
     }
-    let late = try await ask("late", of: authority)
+    let late = try await sendRequest("late", of: authority)
     #expect(
       late.contains("HTTP/1.1 401 ") && late.contains("the certificate of late expired on 20"))
-    let unknown = try await ask("eve", of: stranger)
+    let unknown = try await sendRequest("eve", of: stranger)
     #expect(
       unknown.contains("HTTP/1.1 401 ") && unknown.contains("the certificate of eve is not trusted")
     )
@@ -47,9 +47,9 @@ struct KubernetesCertificateTests {
     #expect(server.server.log.contains("than the one in"))
 
     try await authority.revoke(["bad"])
-    let revoked = try await ask("bad", of: authority)
+    let revoked = try await sendRequest("bad", of: authority)
     #expect(
       revoked.contains("HTTP/1.1 401 ") && revoked.contains("the certificate of bad is revoked"))
-    #expect(try await ask("good", of: authority).contains("HTTP/1.1 403 "))
+    #expect(try await sendRequest("good", of: authority).contains("HTTP/1.1 403 "))
   }
 }

@@ -47,7 +47,7 @@ final class SecureServer: Sendable {
     return done.output + done.errors
   }
 
-  static func isHealthy(_ answer: String) -> Bool { answer.contains("{\"health\":\"true\"") }
+  static func isHealthy(_ response: String) -> Bool { response.contains("{\"health\":\"true\"") }
 
   /// Runs etcdctl with a certificate.
   func control(_ line: String, as client: String) async throws -> Finished {

@@ -44,8 +44,8 @@ struct ServerTLSTests {
     ] {
       let socket = try RawSocket(port: server.port)
       socket.write(text)
-      let answer = String(decoding: socket.readToEnd(), as: UTF8.self)
-      #expect(!answer.contains("HTTP/") && !answer.contains("health"), "\(answer)")
+      let response = String(decoding: socket.readToEnd(), as: UTF8.self)
+      #expect(!response.contains("HTTP/") && !response.contains("health"), "\(response)")
     }
     // On a plaintext port an upgrade is ignored too: the response is HTTP/1.1, or there is none.
     try await withServer(.keelson) { plain in
@@ -83,10 +83,10 @@ struct ServerTLSTests {
     for _ in 0..<2 {
       let server = try await SecureServer(
         authority, flags: ["--auto-tls"], certificate: [], dataDirectory: data)
-      let answer = try await server.health(["-showcerts"])
-      #expect(SecureServer.isHealthy(answer))
+      let response = try await server.health(["-showcerts"])
+      #expect(SecureServer.isHealthy(response))
       shown.append(
-        String(answer.split(separator: "-----BEGIN CERTIFICATE-----").dropFirst().first ?? ""))
+        String(response.split(separator: "-----BEGIN CERTIFICATE-----").dropFirst().first ?? ""))
       try await server.server.stop()
     }
     #expect(shown[0].count > 100 && shown[0].prefix(400) == shown[1].prefix(400))

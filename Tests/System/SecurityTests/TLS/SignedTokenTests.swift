@@ -53,10 +53,10 @@ struct SignedTokenTests {
   }
 
   private static func token(_ server: ServerProcess, _ user: String) async throws -> String {
-    let answer = try await post(
+    let response = try await post(
       server, "auth/authenticate", "{\"name\":\"\(user)\",\"password\":\"\(user.prefix(1))\"}")
-    let fields = try JSONSerialization.jsonObject(with: Data(answer.utf8)) as? [String: Any]
-    return try #require(fields?["token"] as? String, "\(answer)")
+    let fields = try JSONSerialization.jsonObject(with: Data(response.utf8)) as? [String: Any]
+    return try #require(fields?["token"] as? String, "\(response)")
   }
 
   @Test("each algorithm family signs and verifies, and etcd and Keelson accept each other's tokens")
@@ -105,8 +105,8 @@ struct SignedTokenTests {
       "\(parts[0]).\(parts[1]).", "\(parts[0]).\(parts[1]).\(parts[2].dropLast(4))",
       "\(parts[0]).\(parts[1])", "..", "x",
     ] {
-      let answer = try await post(server, "kv/range", "{\"key\":\"aw==\"}", token: forged)
-      #expect(answer.contains("invalid auth token"), "\(method) took \(forged): \(answer)")
+      let response = try await post(server, "kv/range", "{\"key\":\"aw==\"}", token: forged)
+      #expect(response.contains("invalid auth token"), "\(method) took \(forged): \(response)")
     }
   }
 }

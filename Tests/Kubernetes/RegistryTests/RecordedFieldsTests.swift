@@ -7,7 +7,7 @@ import Testing
 @testable import Kinds
 
 @Suite("Updates of fields that their manager already owns")
-struct BookedFieldsTests {
+struct RecordedFieldsTests {
   @Test(
     "give the same managedFields as parsing all field sets, for any manager and change",
     arguments: 1...4)
@@ -26,12 +26,12 @@ struct BookedFieldsTests {
         let changes = FieldComparison(round == 1 ? .emptyObject : object, new, ValueSchema(type))
         let manager = manager(name, applies: round == 0)
         let time = "2030-01-01T00:00:0\(round)Z"
-        let booked = StoredManagedFields(managed.value)?.noting(changes, by: manager, time: time)
+        let recorded = StoredManagedFields(managed.value)?.noting(changes, by: manager, time: time)
         managed.record(changes, by: manager, apiVersion: kind.apiVersion, time: time)
-        if let booked {
+        if let recorded {
           count += 1
           #expect(
-            managed.value == booked, "\(kind), seed \(seed), round \(round)")
+            managed.value == recorded, "\(kind), seed \(seed), round \(round)")
         }
         object = new
       }
