@@ -77,6 +77,9 @@ func support(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target
 
 func name(_ path: String) -> String { String(path.split(separator: "/").last!) }
 
+let deque = Target.Dependency.product(name: "DequeModule", package: "swift-collections")
+let heap = Target.Dependency.product(name: "HeapModule", package: "swift-collections")
+let protobuf = Target.Dependency.product(name: "SwiftProtobuf", package: "swift-protobuf")
 let nio: [Target.Dependency] = [
   .product(name: "NIOCore", package: "swift-nio"),
   .product(name: "NIOPosix", package: "swift-nio"),
@@ -126,7 +129,7 @@ let package = Package(
     module("Base/LinuxEnvironment", ["Environment", "Primitives"]),
     module(
       "Base/Simulation",
-      ["Primitives", "Environment", .product(name: "HeapModule", package: "swift-collections")]),
+      ["Primitives", "Environment", heap]),
     module("Base/ClientHistory", ["Primitives"]),
     module(
       "Base/Telemetry",
@@ -134,16 +137,16 @@ let package = Package(
 
     // Core: the replicated store, synchronous and deterministic.
     module(
-      "Core/Raft", ["Primitives", .product(name: "DequeModule", package: "swift-collections")]),
+      "Core/Raft", ["Primitives", deque]),
     module("Core/WriteAheadLog", ["Primitives", "Environment"]),
     module("Core/Engine", ["Primitives", "CRocksDB", "CRocksFlush"]),
-    module("Core/MVCC", ["Primitives", "Engine"]),
+    module("Core/MVCC", ["Primitives", "Engine", deque]),
     module("Core/Access", ["Primitives"]),
     module(
       "Core/ReplicaCore",
       [
         "Primitives", "Environment", "Raft", "WriteAheadLog", "MVCC", "Engine", "Access",
-        .product(name: "HeapModule", package: "swift-collections"),
+        heap,
       ]),
     module(
       "Core/Storage",
@@ -200,8 +203,8 @@ let package = Package(
       [
         "Certificates", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization",
         "Requests", "FieldManager", "Authorization", "Admission", "Registry",
-        .product(name: "DequeModule", package: "swift-collections"),
-        .product(name: "HeapModule", package: "swift-collections"),
+        deque,
+        heap,
       ]),
     module(
       "Kubernetes/Manifests",
@@ -221,7 +224,7 @@ let package = Package(
       ]),
     .target(
       name: "EtcdProtocol",
-      dependencies: [.product(name: "SwiftProtobuf", package: "swift-protobuf")],
+      dependencies: [protobuf],
       path: "Sources/Wire/EtcdProtocol", exclude: ["proto"]),
 
     // Runtime: the core on real threads.
@@ -229,7 +232,7 @@ let package = Package(
       "Runtime/Member",
       [
         "Primitives", "Environment", "LinuxEnvironment", "Engine", "MVCC", "Raft", "ReplicaCore",
-        "Access", "WriteAheadLog", "Storage", "Telemetry", "SnapshotFile", "CFutex",
+        "Access", "WriteAheadLog", "Storage", "Telemetry", "SnapshotFile", "CFutex", deque,
       ]),
     module(
       "Runtime/Jobs", ["Primitives", "Descriptors", "MVCC", "Member", "SnapshotFile", "Telemetry"]),
@@ -238,7 +241,7 @@ let package = Package(
       [
         "Primitives", "Environment", "LinuxEnvironment", "Access", "MVCC", "ReplicaCore", "Member",
         "SnapshotFile", "Identity", "EtcdProtocol",
-        .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        protobuf,
       ]),
 
     // Edges: the served APIs, and the clients of other processes.
@@ -246,14 +249,14 @@ let package = Package(
       "Edges/PeerTransport",
       nio + [
         "Primitives", "Raft", "ReplicaCore", "Member", "HTTPTransport", "Telemetry",
-        .product(name: "DequeModule", package: "swift-collections"),
+        deque,
       ]),
     module(
       "Edges/EtcdAPI",
       nio + [
         "Primitives", "MVCC", "ReplicaCore", "Member", "HTTPTransport", "EtcdProtocol",
         "SnapshotFile", "Telemetry", "Access", "Identity", "CWebPage", "Environment",
-        .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        protobuf,
       ]),
     module(
       "Edges/KubernetesAPI",
@@ -262,13 +265,13 @@ let package = Package(
         "Identity", "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents",
         "APIMachinery", "Serialization", "Requests", "FieldManager", "Encoding", "Authorization",
         "Admission", "Controllers", "Kinds",
-        .product(name: "DequeModule", package: "swift-collections"),
+        deque,
       ]),
     module(
       "Edges/KeelsonClient",
       nio + [
         "Primitives", "Descriptors", "HTTPTransport", "EtcdProtocol",
-        .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        protobuf,
       ]),
     module(
       "Edges/KeelsonClientService",
@@ -295,7 +298,7 @@ let package = Package(
         "Primitives", "KeelsonClient", "EtcdProtocol", "Registry", "SnapshotFile", "Member",
         "Certificates", "EtcdReplay", "ServiceRecords", "Descriptors", "Identity", "Jobs",
         "Documents", "APIMachinery", "Serialization", "Authorization", "Controllers", "Manifests",
-        .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
     program(
@@ -303,7 +306,7 @@ let package = Package(
       nio + [
         "Primitives", "HTTPTransport", "EtcdProtocol", "Certificates",
         .product(name: "NIOSSL", package: "swift-nio-ssl"),
-        .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: isTesting ? unoptimized : shipped),
     program(
@@ -375,14 +378,14 @@ let package = Package(
       "Runtime/EtcdReplay",
       [
         "EtcdReplay", "EtcdProtocol", "ReplicaCore", "Access", "MVCC", "Primitives",
-        .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        protobuf,
       ]),
     tests(
       "Edges/EtcdAPI",
       [
         "EtcdAPI", "EtcdProtocol", "HTTPTransport", "MVCC", "Primitives", "Member", "Identity",
         "Access", "Telemetry", "Simulation", "ReplicaCore",
-        .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        protobuf,
       ]),
     tests(
       "Edges/KubernetesAPI",
@@ -391,7 +394,7 @@ let package = Package(
         "Identity", "Primitives", "ProcessHarness", "Telemetry", "Access", "Certificates",
         "EtcdAPI", "EtcdProtocol", "Environment", "Documents", "APIMachinery", "Serialization",
         "Requests", "Encoding", "Authorization", "Admission", "Controllers",
-        .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        protobuf,
       ], exclude: ["Golden"]),
     tests("Services/ServiceRecords", ["ServiceRecords"]),
     tests(
@@ -449,21 +452,21 @@ let package = Package(
       [
         "keelsonctl", "KeelsonClient", "TestPeers", "ProcessHarness", "EtcdProtocol", "Primitives",
         "ServiceRecords",
-        .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], exclude: ["Tables"]),
     tests(
       "Programs/keelson-bench",
       nio + [
         "keelson-bench", "EtcdProtocol", "Primitives", "Documents",
-        .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        protobuf,
       ]),
     .target(
       name: "FuzzEntries",
       dependencies: [
         "CEL", "EtcdAPI", "EtcdProtocol", "Environment", "HTTPTransport", "MVCC", "PeerTransport",
         "Primitives", "Raft", "ReplicaCore", "Simulation", "SnapshotFile", "WriteAheadLog",
-        "Documents", "Serialization", .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        "Documents", "Serialization", protobuf,
       ],
       path: "Fuzzing/FuzzEntries", swiftSettings: strict),
     tests("House/Fuzz", ["FuzzEntries", "Primitives", "keelsonctl"]),
@@ -471,44 +474,36 @@ let package = Package(
       "ProcessHarness",
       nio + [
         "HTTPTransport", "EtcdProtocol", "Primitives", "TestSupport",
-        .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        protobuf,
       ]),
     tests(
       "System/Interop",
-      ["ProcessHarness", "TestPeers", "HTTPTransport", "EtcdProtocol", "Primitives"] + [
-        .product(name: "SwiftProtobuf", package: "swift-protobuf")
-      ]),
+      ["ProcessHarness", "TestPeers", "HTTPTransport", "EtcdProtocol", "Primitives", protobuf]),
     tests(
       "System/Kubernetes",
       nio + [
         "ProcessHarness", "KubernetesRecordings", "EtcdProtocol", "Primitives", "Documents",
         "APIMachinery", "Serialization", .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOSSL", package: "swift-nio-ssl"),
-        .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        protobuf,
       ], exclude: ["Exchanges"]),
     tests(
       "System/Security",
       nio + [
         "ProcessHarness", "HTTPTransport", "EtcdProtocol", "Primitives", "PeerTransport", "Member",
-        "ReplicaCore", "Raft", "Access",
-      ] + [
-        .product(name: "SwiftProtobuf", package: "swift-protobuf")
+        "ReplicaCore", "Raft", "Access", protobuf,
       ], exclude: ["Golden"]),
     tests(
       "System/Cluster",
       [
         "ClientHistory", "ProcessHarness", "TestPeers", "HTTPTransport", "EtcdProtocol",
-        "Primitives", "KeelsonClient",
-      ] + [
-        .product(name: "SwiftProtobuf", package: "swift-protobuf")
+        "Primitives", "KeelsonClient", protobuf,
       ]),
     tests("System/Deploy", ["ProcessHarness", "TestPeers", "HTTPTransport"]),
     tests("System/Example", ["ProcessHarness"]),
     tests(
       "System/Crash",
-      ["ProcessHarness", "HTTPTransport", "EtcdProtocol", "Primitives"] + [
-        .product(name: "SwiftProtobuf", package: "swift-protobuf")
-      ]),
+      ["ProcessHarness", "HTTPTransport", "EtcdProtocol", "Primitives", protobuf]),
   ],
   swiftLanguageModes: [.v6],
   cxxLanguageStandard: .cxx17

@@ -1,3 +1,4 @@
+internal import DequeModule
 internal import Primitives
 
 /// Identifies a watch within its stream. The generation distinguishes watches that reuse a slot.
@@ -38,9 +39,9 @@ struct Watch: Sendable {
   /// The highest revision that an unsynced watch was notified of. It must catch up this far to become synced.
   var target = Revision.zero
   /// The positions of the unsent events in the store's recent records.
-  var queue = FIFOQueue<SubRevision>()
+  var queue = Deque<SubRevision>()
   /// Events that were read during catch-up. They are sent before `queue`.
-  var fetched = FIFOQueue<WatchEvent>()
+  var fetched = Deque<WatchEvent>()
   /// The revision up to which the client has all events once `fetched` has been sent.
   var fetchedThrough = Revision.zero
   /// Whether the watch is in the stream's list of watches that have events to send.

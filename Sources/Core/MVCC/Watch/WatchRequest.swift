@@ -1,3 +1,4 @@
+internal import DequeModule
 public import Primitives
 
 public struct WatchRequest: Hashable, Sendable {

@@ -1,3 +1,4 @@
+internal import DequeModule
 internal import Primitives
 internal import Synchronization
 

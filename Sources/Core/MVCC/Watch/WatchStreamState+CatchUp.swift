@@ -1,3 +1,4 @@
+internal import DequeModule
 internal import Primitives
 
 /// Catch-up: reading missed events for unsynced watches.

@@ -1,3 +1,4 @@
+internal import DequeModule
 internal import Primitives
 
 /// A very large transaction must be sent as one response, which is slow to build. So a thread that may block builds it,
@@ -23,25 +24,24 @@ extension WatchStreamState {
     return true
   }
 
-  private func beginsLong(_ events: FIFOQueue<WatchEvent>) -> Bool {
-    let waiting = events.waiting
-    guard waiting.count > bounds.movedAtOnce, let first = waiting.first else { return false }
-    return waiting[waiting.startIndex + bounds.movedAtOnce].revision.main == first.revision.main
+  private func beginsLong(_ events: Deque<WatchEvent>) -> Bool {
+    events.count > bounds.movedAtOnce
+      && events[bounds.movedAtOnce].revision.main == events[0].revision.main
   }
 
   /// Removes and returns the fetched events of the watch whose large response is to be built.
-  mutating func beginLongResponse() -> (handle: WatchHandle, events: FIFOQueue<WatchEvent>)? {
+  mutating func beginLongResponse() -> (handle: WatchHandle, events: Deque<WatchEvent>)? {
     guard case .wanted(let handle) = longResponse, let slot = live(handle) else { return nil }
     longResponse = .inProgress(handle)
     let events = slots[slot].fetched
-    slots[slot].fetched = FIFOQueue()
+    slots[slot].fetched = Deque()
     statistics.pendingEvents -= events.count
     return (handle, events)
   }
 
   /// Stores a built response for `next` to send, and returns the remaining events to the watch.
   mutating func endLongResponse(
-    _ handle: WatchHandle, _ events: [WatchEvent], rest: FIFOQueue<WatchEvent>
+    _ handle: WatchHandle, _ events: [WatchEvent], rest: Deque<WatchEvent>
   ) {
     // The watch may have been canceled in the meantime.
     guard case .inProgress(handle) = longResponse, let slot = live(handle), let last = events.last
@@ -74,11 +74,11 @@ extension WatchStreamState {
   }
 }
 
-extension FIFOQueue<WatchEvent> {
+extension Deque<WatchEvent> {
   /// Removes and returns the events of the first transaction.
   mutating func takeTransaction() -> [WatchEvent] {
     guard let revision = first?.revision.main else { return [] }
-    let events = Array(waiting.prefix { $0.revision.main == revision })
+    let events = Array(prefix { $0.revision.main == revision })
     removeFirst(events.count)
     return events
   }

@@ -1,3 +1,4 @@
+internal import DequeModule
 internal import Primitives
 
 extension WatchStreamState {
@@ -67,7 +68,7 @@ extension WatchStreamState {
       let events = last.events(
         at: position, withPrevious: slots[slot].request.previous, in: source)
     else { return nil }
-    slots[slot].queue.removeFirst(1)
+    slots[slot].queue.removeFirst()
     pendingPositions -= 1
     statistics.pendingEvents -= 1
     statistics.deliveredEvents += 1
@@ -85,12 +86,13 @@ extension WatchStreamState {
   private mutating func takeFetched(_ slot: Int, _ maxBytes: Int) -> (
     events: ArraySlice<WatchEvent>, revision: Revision
   )? {
-    let waiting = slots[slot].fetched.waiting
-    let events = waiting.prefix(Self.wholeTransactions(waiting, maxBytes: maxBytes))
-    slots[slot].fetched.removeFirst(events.count)
+    let count = Self.wholeTransactions(slots[slot].fetched, maxBytes: maxBytes)
+    let events = ArraySlice(slots[slot].fetched.prefix(count))
+    let isAll = count == slots[slot].fetched.count
+    // A deque keeps its capacity, which a catch-up can make large.
+    if isAll { slots[slot].fetched = [] } else { slots[slot].fetched.removeFirst(count) }
     statistics.pendingEvents -= events.count
     guard let last = events.last else { return nil }
-    let isAll = events.count == waiting.count
     return (
       events, isAll ? max(slots[slot].fetchedThrough, last.revision.main) : last.revision.main
     )
@@ -100,10 +102,10 @@ extension WatchStreamState {
   private mutating func takeQueued(
     _ slot: Int, _ maxBytes: Int, _ published: Revision, _ source: any WatchSource
   ) -> (events: ArraySlice<WatchEvent>, revision: Revision)? {
-    let waiting = slots[slot].queue.waiting
-    let count = Self.wholeTransactions(waiting, atMost: bounds.lookup, published: published)
+    let count = Self.wholeTransactions(
+      slots[slot].queue, atMost: bounds.lookup, published: published)
     guard count > 0, let last = slots[slot].queue.last else { return nil }
-    guard let found = source.recentEvents(at: waiting.prefix(count)) else {
+    guard let found = source.recentEvents(at: ArraySlice(slots[slot].queue.prefix(count))) else {
       fallBehind(slot, firstMissed: last.main, target: last.main)
       return nil
     }
@@ -117,6 +119,8 @@ extension WatchStreamState {
     let all = isPlain ? found.map { WatchEvent(record: $0.record, previous: nil) } : found
     let taken = all.prefix(Self.wholeTransactions(all[...], maxBytes: maxBytes))
     slots[slot].queue.removeFirst(taken.count)
+    // Free the buffer that a burst of events has grown.
+    if taken.count > 64, slots[slot].queue.isEmpty { slots[slot].queue = [] }
     pendingPositions -= taken.count
     statistics.pendingEvents -= taken.count
     guard let lastTaken = taken.last?.revision.main else { return nil }
@@ -157,7 +161,7 @@ extension WatchStreamState {
   }
 
   /// Returns how many events make up whole transactions of about `maxBytes`, and at least one transaction.
-  static func wholeTransactions(_ events: ArraySlice<WatchEvent>, maxBytes: Int) -> Int {
+  static func wholeTransactions(_ events: some Sequence<WatchEvent>, maxBytes: Int) -> Int {
     var bytes = 0
     var count = 0
     var previous: Revision?
@@ -174,7 +178,7 @@ extension WatchStreamState {
   /// Counts the leading positions that form whole published transactions, stopping at the first boundary from `bound`
   /// on.
   private static func wholeTransactions(
-    _ positions: ArraySlice<SubRevision>, atMost bound: Int, published: Revision
+    _ positions: Deque<SubRevision>, atMost bound: Int, published: Revision
   ) -> Int {
     var count = 0
     var previous: Revision?

@@ -1,3 +1,4 @@
+internal import DequeModule
 internal import Primitives
 
 /// A stream's watches and their pending output. All methods require the stream lock.
@@ -43,10 +44,10 @@ struct WatchStreamState: Sendable {
   var slotOfID: [Int64: Int32] = [:]
   var nextID: Int64 = 0
 
-  var ready = FIFOQueue<WatchHandle>()
+  var ready = Deque<WatchHandle>()
   var behind: [WatchHandle] = []
-  var idle = FIFOQueue<WatchHandle>()
-  var cancellations = FIFOQueue<Cancellation>()
+  var idle = Deque<WatchHandle>()
+  var cancellations = Deque<Cancellation>()
   var fragments: OpenFragments?
   var longResponse = LongResponseState.none
   /// Registrations to remove from the hub once the lock is released.
@@ -201,8 +202,8 @@ struct WatchStreamState: Sendable {
   /// Prunes removed watches from the lists, which would otherwise grow if the client does not pull.
   private mutating func pruneLists() {
     let bound = 2 * slotOfID.count + 64
-    if ready.count > bound { ready = ready.filtered { live($0) != nil } }
-    if idle.count > bound { idle = idle.filtered { live($0) != nil } }
+    if ready.count > bound { ready = ready.filter { live($0) != nil } }
+    if idle.count > bound { idle = idle.filter { live($0) != nil } }
     if behind.count > bound { pruneBehind() }
   }
 
@@ -237,7 +238,7 @@ struct WatchStreamState: Sendable {
     let first = slots[slot].queue.first?.main ?? firstMissed
     slots[slot].next = max(slots[slot].next, first)
     slots[slot].target = max(target, slots[slot].queue.last?.main ?? .zero)
-    slots[slot].queue.removeAll()
+    slots[slot].queue = []
     pendingPositions -= queued
     statistics.pendingEvents -= queued
     statistics.fallenBehind += 1
