@@ -44,7 +44,7 @@ public struct KubernetesAPI: HTTPHandler {
       request.body = []
       return handle(request, responder: responder)
     }
-    RequestPipeline.start(KubernetesCall(context, request, responder))
+    RequestPipeline.start(request, responder, in: context)
   }
 
   /// The 413 response that the HTTP server sends, without reading the body, if a request is too large.

@@ -1,15 +1,18 @@
 internal import APIMachinery
 internal import Authorization
+internal import Encoding
 internal import HTTPTransport
+internal import MVCC
 internal import Member
 internal import Primitives
 internal import Requests
+internal import Serialization
 
-/// Runs a request through its stages, from authentication to the handler of its verb.
+/// Runs a request through its stages, from authentication to the audit log.
 ///
-/// Stages run synchronously on the connection's event loop. A stage that must wait returns `.suspend`, and the pipeline
-/// resumes after that stage. The pipeline is a value on the stack, so a request that never waits allocates nothing
-/// here.
+/// Stages start on the connection's event loop. A stage that must wait returns `.suspend`, and the pipeline resumes after
+/// that stage, on a reader thread if the rest may block. The pipeline is a value on the stack, so a request that never
+/// waits allocates nothing here.
 struct RequestPipeline: Sendable {
   /// The stages, in order. An error that one of them throws becomes the response.
   private enum Stage: UInt8 {
@@ -22,17 +25,12 @@ struct RequestPipeline: Sendable {
     case syncNodeGraph
     case authorize
     case offloadLargeBody
-    /// Decodes the body, and runs admission and storage. Every handler ends by encoding its result and passing it to
-    /// `KubernetesCall.respond` or `begin`, which record the audit event and the metrics.
+    case decode
+    case admit
     case execute
-  }
-
-  private enum Outcome {
-    case proceed
-    /// The request has been responded to, or passed to a handler.
-    case finished
-    /// Starts a wait, which calls `resume` once, or else restarts or rejects the request.
-    case suspend((KubernetesCall, _ resume: @escaping @Sendable () -> Void) -> Void)
+    case convert
+    /// Passes the response to `finish`, which audits and sends it.
+    case encode
   }
 
   private enum Route {
@@ -45,12 +43,17 @@ struct RequestPipeline: Sendable {
   private let call: KubernetesCall
   /// The request's target, as set by `resolve`.
   private var route = Route.nonResource
+  /// The write of one object, as set by `decode`.
+  private var write: WriteHandler?
 
   /// How often a request is restarted because its CRD keeps changing.
   private static let rerunsMax = 8
 
   /// Serves a request, immediately or later.
-  static func start(_ call: KubernetesCall) {
+  static func start(
+    _ request: HTTPRequest, _ responder: HTTPResponder, in context: KubernetesContext
+  ) {
+    let call = KubernetesCall(context, request, responder, finish: finish)
     call.assertOnLoop()
     var pipeline = RequestPipeline(call: call)
     pipeline.run(from: .authenticate)
@@ -59,7 +62,7 @@ struct RequestPipeline: Sendable {
   /// Serves an authenticated request again, because the CRDs with which it was resolved may be outdated.
   private static func rerun(_ call: KubernetesCall) {
     call.assertOnLoop()
-    (call.subject, call.crd, call.rerun, call.deprecation) = (nil, nil, nil, nil)
+    (call.subject, call.crd, call.rerun, call.deprecation, call.object) = (nil, nil, nil, nil, nil)
     call.rerunCount += 1
     var pipeline = RequestPipeline(call: call)
     pipeline.run(from: .syncCRDs)
@@ -69,7 +72,7 @@ struct RequestPipeline: Sendable {
     var next = first
     while let stage = next {
       next = Stage(rawValue: stage.rawValue + 1)
-      let outcome: Outcome
+      let outcome: StageOutcome
       do throws(APIError) { outcome = try perform(stage) } catch { return call.reject(error) }
       switch outcome {
       case .proceed: continue
@@ -83,7 +86,7 @@ struct RequestPipeline: Sendable {
     }
   }
 
-  private mutating func perform(_ stage: Stage) throws(APIError) -> Outcome {
+  private mutating func perform(_ stage: Stage) throws(APIError) -> StageOutcome {
     switch stage {
     case .authenticate: try authenticate()
     case .denyAnonymous: try denyAnonymous()
@@ -94,14 +97,18 @@ struct RequestPipeline: Sendable {
     case .syncNodeGraph: syncNodeGraph()
     case .authorize: try authorize()
     case .offloadLargeBody: offloadLargeBody()
+    case .decode: try decode()
+    case .admit: write?.admit() ?? .proceed
     case .execute: try execute()
+    case .convert: convert()
+    case .encode: try encode()
     }
   }
 
   // MARK: Stages
 
   /// Identifies the user by client certificate or bearer token. Suspends if that needs the store or an OIDC issuer.
-  private func authenticate() throws(APIError) -> Outcome {
+  private func authenticate() throws(APIError) -> StageOutcome {
     if let sender = try call.context.authenticator.sender(
       of: call.request, call.client, call.fields)
     {
@@ -123,20 +130,20 @@ struct RequestPipeline: Sendable {
   }
 
   /// Rejects anonymous requests for non-public paths. Runs before `resolve`, so that they cannot discover resources.
-  private func denyAnonymous() throws(APIError) -> Outcome {
+  private func denyAnonymous() throws(APIError) -> StageOutcome {
     try call.denyAnonymousUnlessPublic()
     return .proceed
   }
 
   /// Serves the public health endpoints, which need no RBAC. A member with corrupt data serves nothing else.
-  private func serveHealthChecks() throws(APIError) -> Outcome {
+  private func serveHealthChecks() throws(APIError) -> StageOutcome {
     if HealthEndpoints.serve(call, isAuthorized: call.bypassesAuthorization) { return .finished }
     if call.context.member.isQuarantined { throw .unavailable("etcdserver: corrupt cluster") }
     return .proceed
   }
 
   /// Selects the request's resource table. Suspends if the path may name a custom resource and CRDs have changed.
-  private func syncCRDs() -> Outcome {
+  private func syncCRDs() -> StageOutcome {
     let cache = call.context.kinds
     if let kinds = call.rerunCount == 0
       ? cache.version(for: call.request.path) : cache.cache.current
@@ -156,13 +163,13 @@ struct RequestPipeline: Sendable {
   }
 
   /// Suspends while the RBAC index lags behind the store.
-  private func syncRBAC() -> Outcome {
+  private func syncRBAC() -> StageOutcome {
     if call.areAuthorizersCurrent() { return .proceed }
     return .suspend { call, resume in call.syncRBAC(then: resume) }
   }
 
   /// Maps the path and the method to a resource and a verb.
-  private mutating func resolve() throws(APIError) -> Outcome {
+  private mutating func resolve() throws(APIError) -> StageOutcome {
     let path: RequestPath
     do throws(APIError) { path = try RequestPath(call.request.path, in: call.kinds) } catch {
       if mayLackCRD { return .suspend(Self.rerunAfterReadBarrier) }
@@ -198,13 +205,13 @@ struct RequestPipeline: Sendable {
   }
 
   /// Suspends a kubelet's request that the Node authorizer might deny only because this member lags.
-  private func syncNodeGraph() -> Outcome {
+  private func syncNodeGraph() -> StageOutcome {
     guard case .resource = route, call.needsNodeGraphSync(for: attributes) else { return .proceed }
     return .suspend { call, resume in call.syncNodeGraph(then: resume) }
   }
 
   /// Authorizes the request with RBAC and the Node authorizer. Only `GET /version` is exempt.
-  private func authorize() throws(APIError) -> Outcome {
+  private func authorize() throws(APIError) -> StageOutcome {
     if case .document(.version) = route, call.request.method == "GET" { return .proceed }
     try call.authorize(attributes)
     call.deprecation = call.subject?.resource.deprecation
@@ -212,7 +219,7 @@ struct RequestPipeline: Sendable {
   }
 
   /// Moves a write with a large body to a reader thread, because decoding it would stall the event loop.
-  private func offloadLargeBody() -> Outcome {
+  private func offloadLargeBody() -> StageOutcome {
     guard call.request.body.count > SizeThreshold.inlineWrite,
       case .resource(let verb, let path) = route, verb != .get, verb != .list, verb != .watch,
       path.resource.type == nil || !call.isNodeProxy(path)
@@ -220,9 +227,36 @@ struct RequestPipeline: Sendable {
     return .suspend { call, resume in call.onReaderThread(resume) }
   }
 
-  private func execute() throws(APIError) -> Outcome {
+  /// Decodes the options and the body of a write of one stored object.
+  private mutating func decode() throws(APIError) -> StageOutcome {
+    guard case .resource(let verb, let path) = route,
+      verb == .create || verb == .update || verb == .patch || verb == .delete,
+      let type = path.resource.type, path.subresource != "token", !call.isNodeProxy(path)
+    else { return .proceed }
+    do throws(APIError) { write = try WriteHandler(call, verb, path, type) } catch {
+      if call.crd == nil { throw error }
+      // A newer CRD, which this member has not applied yet, may allow the body.
+      return .suspend { call, _ in
+        call.afterReadBarrier {
+          call.rejectingErrors { () throws(APIError) in
+            try call.checkCRD()
+            throw error
+          }
+        }
+      }
+    }
+    return .proceed
+  }
+
+  /// Commits a write or reads one object. Other requests go to a handler that encodes its response as it proceeds.
+  private func execute() throws(APIError) -> StageOutcome {
+    if let write { return write.execute() }
     switch route {
-    case .resource(let verb, let path): try execute(verb, path)
+    case .resource(let verb, let path):
+      if verb == .get, let type = path.resource.type, !call.isNodeProxy(path) {
+        return try call.get(path, type)
+      }
+      try execute(verb, path)
     case .document(let document): call.serve(document)
     case .nonResource:
       if HealthEndpoints.serve(call, isAuthorized: true) { break }
@@ -245,13 +279,66 @@ struct RequestPipeline: Sendable {
     }
     if call.isNodeProxy(path) { return call.rejectNodeProxy(path, type) }
     switch verb {
-    case .get: try call.get(path, type)
     case .list: try ListHandler(call, path, type).start()
     case .watch: try WatchHandler(call, path, type).start()
     case _ where path.subresource == "token": try call.issueToken(path)
-    case .deleteCollection: try DeleteCollectionHandler(call, path, type).start()
-    default: try WriteHandler.start(call, verb, path, type)
+    default: try DeleteCollectionHandler(call, path, type).start()
     }
+  }
+
+  /// Converts the object of a get. If its stored bytes can be sent without decoding them, the request ends here.
+  private func convert() -> StageOutcome {
+    guard case .resource(_, let path) = route, let type = path.resource.type else {
+      return .proceed
+    }
+    switch call.object {
+    case nil: return .proceed
+    case .copied(let record): return call.convert(record, path, type)
+    case .resident(let record):
+      if path.subresource == nil, sendStoredBytes(of: record, path) { return .finished }
+      return call.convert(StoredRecord(record), path, type)
+    }
+  }
+
+  private func sendStoredBytes(of record: Record, _ path: ObjectPath) -> Bool {
+    unsafe record.withValue { value in
+      let value = unsafe value.assumingMemoryBound(to: UInt8.self).span
+      return path.resource.withResponseBody(value, at: record.revision.main, in: call.form) {
+        body in
+        if body.count >= SizeThreshold.compression {
+          return unsafe body.withUnsafeBufferPointer { unsafe call.respond(200, Bytes($0)) }
+        }
+        Self.audit(call, status: 200, isComplete: true)
+        call.responder.respond(status: 200, headers: call.responseHeaders(), lending: body)
+      }
+    }
+  }
+
+  private func encode() throws(APIError) -> StageOutcome {
+    try write?.encode()
+    if case .copied(let record) = call.object, case .resource(_, let path) = route,
+      let type = path.resource.type
+    {
+      let encoder = ResponseEncoder(type, version: path.resource.version, form: call.form)
+      call.respond(200, try encoder.responseBody(record, part: path.subresource))
+    }
+    return .finished
+  }
+
+  /// The end of every request, also of one that a stage has rejected. Callable from any thread.
+  private static func finish(_ call: KubernetesCall, _ response: EncodedResponse) {
+    let (status, headers) = (response.status, response.headers)
+    audit(call, status: status, isComplete: response.body != nil)
+    guard let body = response.body else {
+      return call.responder.begin(status: status, headers: headers)
+    }
+    call.responder.perform { call.responder.respond(status: status, headers: headers, body: body) }
+  }
+
+  /// Records the response in the audit log and the metrics, before the client can see it.
+  private static func audit(_ call: KubernetesCall, status: Int, isComplete: Bool) {
+    call.audit?.recordResponse(status)
+    call.recordMetrics(status, isComplete: isComplete)
   }
 
   private var attributes: AuthorizationAttributes {

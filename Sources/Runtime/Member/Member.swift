@@ -29,7 +29,7 @@ public final class Member: Sendable {
   let clock: any Clock
   let entropy = LinuxEntropy()
   let membership: MembershipChanges
-  private let readers: ReaderPool
+  package let readers: ReaderPool
   private let engineThread: MemberThread
   private let deletionThread: MemberThread
   private let replicaThread: MemberThread
@@ -183,7 +183,8 @@ public final class Member: Sendable {
   private func add(_ kind: Submission.Kind) {
     let now = clock.now()
     Self.add(
-      Submission(kind: kind, arrived: now, deadline: now + configuration.requestTimeout), to: shared)
+      Submission(kind: kind, arrived: now, deadline: now + configuration.requestTimeout), to: shared
+    )
   }
 
   /// Compacts the history up to `revision`. With `physical`, it completes only when the history is also removed from
@@ -224,16 +225,18 @@ public final class Member: Sendable {
   }
 
   /// Runs a read on a reader thread, where it may block. Returns false, without running it, if the queue is full.
-  public func runRead(_ body: @escaping @Sendable () -> Void) -> Bool { readers.run(body) }
+  public func runRead(_ body: @escaping @Sendable () -> Void) -> Bool {
+    readers.run(in: .short, body)
+  }
 
   /// Like `runRead`, for thousands of keys or one chunk of a stream. Such reads alternate with short ones.
   public func runBulkRead(_ body: @escaping @Sendable () -> Void) -> Bool {
-    readers.run(body, as: .bulk)
+    readers.run(in: .bulk, body)
   }
 
   /// Like `runRead`, for reads that may take seconds. They never occupy all reader threads.
   public func runLongRead(_ body: @escaping @Sendable () -> Void) -> Bool {
-    readers.run(body, as: .long)
+    readers.run(in: .long, body)
   }
 
   /// Runs a read that builds the response to an applied write, even if the queue is full. Returns false only during
@@ -241,7 +244,7 @@ public final class Member: Sendable {
   public func runWriteResultRead(
     _ body: @escaping @Sendable () -> Void, isLong: Bool, isBulk: Bool
   ) -> Bool {
-    readers.run(body, as: isLong ? .long : isBulk ? .bulk : .short, isOwed: true)
+    readers.run(in: isLong ? .long : isBulk ? .bulk : .short, queuedMax: .max, body)
   }
 
   // MARK: Leases

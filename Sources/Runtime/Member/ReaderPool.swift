@@ -1,109 +1,132 @@
-internal import Glibc
-internal import Primitives
+internal import DequeModule
 internal import Synchronization
 
-/// A thread pool for slow reads, so that they block neither the event loops nor the apply path.
+/// The thread pool for reads that may block or be slow, so that they delay neither the event loops nor the apply path.
 ///
-/// Reads that take seconds never occupy all threads, so watch catch-up and medium-sized lists always make progress.
-/// Reads of many keys alternate with short reads, so a get does not wait behind a hundred lists or watch chunks.
-final class ReaderPool: Sendable {
-  /// The size class of a read. Each class has its own queue.
-  enum Kind: Int, CaseIterable {
+/// Each API has one queue for each `Lane`. The queues are served round-robin, so a get does not wait behind a hundred
+/// lists or watch chunks. Long reads never occupy all threads, and neither do the other reads of the Kubernetes API.
+package final class ReaderPool: Sendable {
+  package enum Lane: Int, CaseIterable, Sendable {
+    /// A few keys, authentication or authorization.
     case short
-    /// A read of thousands of keys, or of one chunk of a stream.
+    /// Thousands of keys, the start of a list or a watch, or a very large request body.
     case bulk
+    /// The later chunks of lists and watches.
+    case stream
     /// A read that may take seconds.
     case long
   }
 
+  package enum API: Int, CaseIterable, Sendable {
+    /// The etcd API, and the member's own reads.
+    case etcd
+    case kubernetes
+  }
+
+  private struct Queue {
+    let api: API
+    let isLong: Bool
+    var waiting = Deque<@Sendable () -> Void>()
+    var running = 0
+  }
+
   private struct State {
-    private var queues = Kind.allCases.map { _ in WaitingWork() }
-    /// Whether a read of many keys is dequeued before the next short read.
-    var isBulkDue = false
-    /// The number of running reads of the class that may take seconds.
-    var runningLongReads = 0
+    let threadCount: Int
+    var queues = API.allCases.flatMap { api in
+      Lane.allCases.map { Queue(api: api, isLong: $0 == .long) }
+    }
+    /// The indexes of the queues that were served last, among those of long reads and among the others.
+    var lastServed = (long: 0, other: 0)
     /// Idle threads that have not been woken yet. The list shares the lock with the queues. Otherwise a read could wake
     /// a thread that has just become busy, and wait for it while the other threads sleep.
     var idle: [FutexSignal] = []
     var isClosed = false
 
-    subscript(kind: Kind) -> WaitingWork {
-      get { queues[kind.rawValue] }
-      _modify { yield &queues[kind.rawValue] }
+    func running(isLong: Bool, of api: API? = nil) -> Int {
+      queues.reduce(0) { $1.isLong == isLong && $1.api == api ?? $1.api ? $0 + $1.running : $0 }
+    }
+
+    /// Whether a read of the queue may start. The Kubernetes API leaves one slot for a long read to lagging followers.
+    func mayStart(_ index: Int) -> Bool {
+      let (api, isLong) = (queues[index].api, queues[index].isLong)
+      if isClosed { return true }
+      if isLong, running(isLong: true) >= threadCount - 1 { return false }
+      return api == .etcd || running(isLong: isLong, of: api) < threadCount - (isLong ? 2 : 1)
+    }
+
+    private func nextQueue(isLong: Bool) -> Int? {
+      let last = isLong ? lastServed.long : lastServed.other
+      return (last + 1...last + queues.count).lazy.map { $0 % queues.count }.first {
+        queues[$0].isLong == isLong && !queues[$0].waiting.isEmpty && mayStart($0)
+      }
+    }
+
+    /// Dequeues the next read. Long reads go last, except that one always runs, because they could otherwise starve.
+    mutating func take() -> (body: @Sendable () -> Void, queue: Int)? {
+      let long = nextQueue(isLong: true)
+      let isLongDue = long != nil && running(isLong: true) == 0
+      guard let index = isLongDue ? long : nextQueue(isLong: false) ?? long else { return nil }
+      if index == long { lastServed.long = index } else { lastServed.other = index }
+      queues[index].running += 1
+      return (queues[index].waiting.removeFirst(), index)
     }
   }
 
-  private let state = Mutex(State())
+  private let state: Mutex<State>
   /// One wake-up signal for each thread.
-  private let readers: [FutexSignal]
+  private let signals: [FutexSignal]
   private let threads = Mutex<[MemberThread]>([])
 
-  /// - Parameter count: the number of threads. At least two are started, because slow reads may never occupy all.
   init(threads count: Int) throws(MemberError) {
-    readers = (0..<max(2, count)).map { _ in FutexSignal() }
-    for reader in readers {
-      let thread = try MemberThread("keelson-read") { [self] in run(reader) }
+    state = Mutex(State(threadCount: count))
+    signals = (0..<count).map { _ in FutexSignal() }
+    for signal in signals {
+      let thread = try MemberThread("keelson-read") { [self] in work(signal) }
       threads.withLock { $0.append(thread) }
     }
   }
 
-  /// Queues `body`. Returns false if the queue is full or the pool is closed.
-  /// - Parameter isOwed: whether the read builds the response to an applied write. Such reads ignore the queue limit,
-  ///   because the number of writes bounds them.
-  func run(
-    _ body: @escaping @Sendable () -> Void, as kind: Kind = .short, isOwed: Bool = false
+  /// Queues `body`. Returns false if `queuedMax` reads wait in its queue, or the pool is closed.
+  package func run(
+    in lane: Lane = .short, for api: API = .etcd, queuedMax: Int = MemberLimits.waitingReads,
+    _ body: @escaping @Sendable () -> Void
   ) -> Bool {
-    let (isTaken, idle) = state.withLock { state -> (Bool, FutexSignal?) in
-      if state.isClosed || !isOwed && state[kind].count >= MemberLimits.waitingReads {
-        return (false, nil)
-      }
-      state[kind].append(body)
-      return (true, state.idle.popLast())
+    let index = api.rawValue * Lane.allCases.count + lane.rawValue
+    let (isAccepted, idle) = state.withLock { state -> (Bool, FutexSignal?) in
+      if state.isClosed || state.queues[index].waiting.count >= queuedMax { return (false, nil) }
+      state.queues[index].waiting.append(body)
+      return (true, state.mayStart(index) ? state.idle.popLast() : nil)
     }
     idle?.signal()
-    return isTaken
+    return isAccepted
   }
 
   /// Drains the queues, and joins the threads.
   func close() {
     state.withLock { $0.isClosed = true }
-    for reader in readers { reader.signal() }
+    for signal in signals { signal.signal() }
     for thread in threads.withLock({ $0 }) { thread.join() }
   }
 
-  private func run(_ reader: FutexSignal) {
+  private func work(_ signal: FutexSignal) {
+    var finished: Int?
     while true {
-      let (next, isFinished) = state.withLock { state in
-        let next = take(from: &state)
+      let (next, isClosed) = state.withLock { state in
+        if let finished { state.queues[finished].running -= 1 }
+        let next = state.take()
         // A wake-up may be spurious, so this thread may still be in the list.
-        state.idle.removeAll { $0 === reader }
-        if next == nil { state.idle.append(reader) }
-        return (next, state.isClosed && state[.long].count == 0)
+        state.idle.removeAll { $0 === signal }
+        if next == nil { state.idle.append(signal) }
+        return (next, state.isClosed)
       }
+      finished = next?.queue
       if let next {
         next.body()
-        if next.isLong { state.withLock { $0.runningLongReads -= 1 } }
-      } else if isFinished {
+      } else if isClosed {
         return
       } else {
-        reader.wait(timeoutNanoseconds: nil)
+        signal.wait(timeoutNanoseconds: nil)
       }
     }
-  }
-
-  /// Dequeues the next read to run.
-  private func take(from state: inout State) -> (body: @Sendable () -> Void, isLong: Bool)? {
-    // Give one thread to the queue of reads that may take seconds, which could otherwise starve.
-    let isLongDue = state.runningLongReads == 0 && state[.long].count > 0
-    let isBulk = state[.bulk].count > 0 && (state.isBulkDue || state[.short].count == 0)
-    if !isLongDue, let body = state[isBulk ? .bulk : .short].popFirst() {
-      state.isBulkDue = !isBulk
-      return (body, false)
-    }
-    guard state.runningLongReads < readers.count - 1 || state.isClosed,
-      let body = state[.long].popFirst()
-    else { return nil }
-    state.runningLongReads += 1
-    return (body, true)
   }
 }

@@ -202,7 +202,7 @@ final class SharedMemberState: Sendable {
 
   /// Runs a read that may take seconds on a reader thread. Returns false if the queue is full.
   func runLongRead(_ body: @escaping @Sendable () -> Void) -> Bool {
-    readers.withLock { $0 }?.run(body, as: .long) ?? false
+    readers.withLock { $0 }?.run(in: .long, body) ?? false
   }
 
   func notifyAccessObserver(_ notice: TokenInvalidation) {

@@ -116,8 +116,7 @@ struct AccessMatrixTests {
       }
     }
     var lines = [Self.preface, Self.line("", ["root", "ann", "bob", "cid", "eve", "nobody"])]
-    for (query, cells) in zip(queries, cells) where cells.contains(where: { $0.first != " " })
-    {
+    for (query, cells) in zip(queries, cells) where cells.contains(where: { $0.first != " " }) {
       let resource = query.resource + (query.group.isEmpty ? "" : ".\(query.group)")
       let title = [
         query.verb, resource + (query.name.isEmpty ? "" : "/\(query.name)"),

@@ -45,8 +45,10 @@ struct AccessTests {
       other.text.contains(
         #"configmaps is forbidden: User \"bob\" cannot list resource \"configmaps\" in API group \"\" in the namespace \"shop\""#
       ), "\(other.text)")
-    #expect(Self.status(try await server.sendRequest("DELETE", Self.path + "/one", as: "ann")) == 403)
-    #expect(Self.status(try await server.sendRequest("GET", "/api/v1/configmaps", as: "ann")) == 403)
+    #expect(
+      Self.status(try await server.sendRequest("DELETE", Self.path + "/one", as: "ann")) == 403)
+    #expect(
+      Self.status(try await server.sendRequest("GET", "/api/v1/configmaps", as: "ann")) == 403)
     #expect(Self.status(try await server.sendRequest("GET", "/api/v1/nothing", as: "ann")) == 403)
     #expect(Self.status(try await server.sendRequest("GET", Self.path, as: "nobody")) == 401)
     #expect(Self.status(try await server.sendRequest("GET", "/version", isAnonymous: true)) == 200)
@@ -122,7 +124,8 @@ struct AccessTests {
     let server = try await Self.start()
     func sendRequest(_ name: String, as user: String? = nil) async throws -> Int {
       Self.status(
-        try await server.sendRequest("GET", Self.path, as: user, headers: "Impersonate-User: \(name)\r\n"))
+        try await server.sendRequest(
+          "GET", Self.path, as: user, headers: "Impersonate-User: \(name)\r\n"))
     }
     #expect(try await sendRequest("ann") == 200)
     #expect(try await sendRequest("bob") == 403)
@@ -135,7 +138,8 @@ struct AccessTests {
     let server = try await Self.start()
     try await server.allowEverything(to: "User", "system:anonymous")
     for headers in ["", "Impersonate-User: ann\r\n"] {
-      let reply = try await server.sendRequest("GET", Self.path, isAnonymous: true, headers: headers)
+      let reply = try await server.sendRequest(
+        "GET", Self.path, isAnonymous: true, headers: headers)
       #expect(Self.status(reply) == 403, "\(headers)")
     }
     await server.stop()
@@ -172,7 +176,7 @@ struct AccessTests {
   /// Blocks all three threads that can read roles.
   private static func holdReaders(of server: TestServer) async throws -> HeldThreads {
     let held = HeldThreads()
-    for _ in 0..<3 { #expect(server.api.context.readers.run { held.hold() }) }
+    for _ in 0..<3 { #expect(server.api.context.readers.submit { held.hold() }) }
     try await held.wait(for: 3)
     return held
   }
@@ -212,7 +216,7 @@ struct AccessTests {
     let watch = try await server.watch(
       Self.path + "?watch=1&resourceVersion=\(revision)", as: "ann")
     let held = try await Self.holdReaders(of: server)
-    while server.api.context.readers.run({}) {}
+    while server.api.context.readers.submit({}) {}
     try await Self.changeRolesAndObject(on: server)
     // Nothing shows that the watch has found the queue full. If it comes later, the result is the same.
     try await Task.sleep(for: .milliseconds(300))

@@ -17,7 +17,8 @@ struct AcknowledgedPolicyTests {
     let path = "/api/v1/namespaces/shop/configmaps"
     let map = #"{"metadata":{"generateName":"m"}}"#
     #expect(
-      try await leader.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#).status
+      try await leader.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+        .status
         == 201)
     #expect(try await follower.sendRequest("POST", path, map).status == 201)
 
@@ -30,7 +31,8 @@ struct AcknowledgedPolicyTests {
     let binding =
       #"{"metadata":{"name":"none"},"spec":{"policyName":"none","validationActions":["Deny"]}}"#
     for (kind, object) in [("policies", policy), ("policybindings", binding)] {
-      let reply = try await leader.sendRequest("POST", Self.group + "validatingadmission\(kind)", object)
+      let reply = try await leader.sendRequest(
+        "POST", Self.group + "validatingadmission\(kind)", object)
       #expect(reply.status == 201, "\(reply.text)")
     }
     async let write = follower.sendRequest("POST", path, map)

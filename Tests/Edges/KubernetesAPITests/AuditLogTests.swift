@@ -195,12 +195,12 @@ struct AuditLogTests {
     func told(_ event: Value) -> String {
       let object = event["objectRef"] ?? .emptyObject
       return [
-        event.text("user", "username"), event.text("verb"),
+        event.string("user", "username"), event.string("verb"),
         [
-          object.text("apiGroup"), object.text("resource"), object.text("namespace"),
-          object.text("name"),
+          object.string("apiGroup"), object.string("resource"), object.string("namespace"),
+          object.string("name"),
         ].joined(separator: "/"),
-        event.text("annotations", "authorization.k8s.io/decision"), event.text("requestURI"),
+        event.string("annotations", "authorization.k8s.io/decision"), event.string("requestURI"),
       ].joined(separator: " ")
     }
     #expect(
@@ -216,7 +216,7 @@ struct AuditLogTests {
           + "&range_end=/registry/secrets0",
       ])
     let first = try #require(events.first)
-    #expect(first.text("level") == "Metadata")
+    #expect(first.string("level") == "Metadata")
     #expect(first.list("sourceIPs") == ["127.0.0.1"])
     #expect(first.list("user", "groups") == ["system:masters", "system:authenticated"])
   }

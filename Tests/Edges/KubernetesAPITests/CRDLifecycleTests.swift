@@ -81,7 +81,8 @@ struct CRDLifecycleTests {
     try await Safes.change(to: Safes.versions(["old", "new"]), on: leader)
     let patch = #"{"spec":{"new":"precious"}}"#
     try #require(
-      try await leader.sendRequest("PATCH", Safes.path + "/s", patch, type: Safes.merge).status == 200)
+      try await leader.sendRequest("PATCH", Safes.path + "/s", patch, type: Safes.merge).status
+        == 200)
   }
 
   @Test("a lagging member's patch keeps a field that its cached CRD lacks")
@@ -151,7 +152,8 @@ struct CRDLifecycleTests {
     let watch = try await server.watch(Safes.path + "?watch=1")
     try await watch.text(through: #""name":"s""#)
     let label = #"{"metadata":{"labels":{"a":"b"}}}"#
-    #expect(try await server.sendRequest("PATCH", Safes.crd, label, type: Safes.merge).status == 200)
+    #expect(
+      try await server.sendRequest("PATCH", Safes.crd, label, type: Safes.merge).status == 200)
     let created = try await server.text("POST", Safes.path, Safes.object("t"))
     try await watch.text(through: #""name":"t""#)
     try await Safes.change(
@@ -195,13 +197,15 @@ struct CRDLifecycleTests {
        {"name":"v2","served":false,"storage":false,\(schema)},
        {"name":"v3","served":true,"storage":false,"deprecated":true,\(schema)}]
       """
-    #expect(try await server.sendRequest("POST", Safes.crds, Safes.definition(versions)).status == 201)
+    #expect(
+      try await server.sendRequest("POST", Safes.crds, Safes.definition(versions)).status == 201)
     for (version, warning) in [
       ("v1alpha1", #"too \"old\""#), ("v1", nil), ("v3", "example.org/v3 Safe is deprecated"),
       ("v1beta1", "example.org/v1beta1 Safe is deprecated; use example.org/v1 Safe"),
     ] {
       for name in ["", "/missing"] {
-        let head = try await server.sendRequest("GET", "/apis/example.org/\(version)/safes" + name).head
+        let head = try await server.sendRequest("GET", "/apis/example.org/\(version)/safes" + name)
+          .head
         let found = head.firstMatch(of: /warning: 299 - "([^\r\n]*)"/).map { String($0.1) }
         #expect(found == warning, "\(head)")
       }

@@ -119,17 +119,17 @@ final class CupWebhook: HTTPHandler {
 
   private static func reply(_ review: Value, _ objects: [Value], _ mood: Mood) -> Bytes {
     if mood == .confused { return Bytes("<html>".utf8) }
-    let version = review["request"]?["desiredAPIVersion"]?.text ?? ""
+    let version = review["request"]?["desiredAPIVersion"]?.string ?? ""
     let isRefused =
       mood == .refusing
-      || mood == .picky && objects.contains { $0["metadata"]?["name"]?.text == "c0" }
+      || mood == .picky && objects.contains { $0["metadata"]?["name"]?.string == "c0" }
     let status =
       isRefused ? #""status": "Failure", "message": "no cups""# : #""status": "Success""#
     let converted = Value.array(objects.map { Self.converted($0, to: version) })
     return Bytes(
       """
       {"apiVersion": "apiextensions.k8s.io/v1", "kind": "ConversionReview", "response": {
-        "uid": "\(review["request"]?["uid"]?.text ?? "")", "result": {\(status)},
+        "uid": "\(review["request"]?["uid"]?.string ?? "")", "result": {\(status)},
         "convertedObjects": \(String(decoding: converted.json, as: UTF8.self))}}
       """.utf8)
   }
@@ -140,7 +140,7 @@ final class CupWebhook: HTTPHandler {
     let spec = cup["spec"]
     let amount =
       spec?["amount"]?.integerValue
-      ?? spec?["size"]?.text?.split(separator: " ").first.flatMap { Int64($0) }
+      ?? spec?["size"]?.string?.split(separator: " ").first.flatMap { Int64($0) }
     if let amount {
       converted["spec"] =
         version.hasSuffix("2")

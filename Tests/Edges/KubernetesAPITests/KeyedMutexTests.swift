@@ -45,25 +45,4 @@ struct KeyedMutexTests {
     #expect(log.all == [0, 1, 4, 2])
   }
 
-  @Test("releases work that has been dequeued")
-  func memory() {
-    var work = WaitingWork()
-    weak var kept: Log?
-    do {
-      let log = Log()
-      kept = log
-      work.append { log.add(1) }
-      for _ in 0..<100 { work.append {} }
-    }
-    #expect(kept != nil)
-    work.popFirst()?()
-    #expect(kept == nil)
-    #expect(work.count == 100)
-    var count = 0
-    while let next = work.popFirst() {
-      next()
-      count += 1
-    }
-    #expect(count == 100)
-  }
 }

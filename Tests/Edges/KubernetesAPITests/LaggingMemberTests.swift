@@ -75,7 +75,8 @@ struct LaggingMemberTests {
       member: cluster.follower,
       certificate: ClientCertificateTests.certificate(
         of: "ann", in: ["system:masters"], seconds: 3_600))
-    let space = try await leader.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+    let space = try await leader.sendRequest(
+      "POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
     #expect(space.status == 201)
     let path = "/api/v1/namespaces/shop/configmaps"
     #expect(try await follower.sendRequest("GET", path, isAnonymous: true).status == 200)

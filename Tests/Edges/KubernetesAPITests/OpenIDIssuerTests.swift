@@ -108,7 +108,8 @@ struct OpenIDIssuerTests {
       let reply = try await sendRequest(token)
       #expect(reply.status == 403 && reply.text.contains(#"User \"id:ann\""#), "\(reply.text)")
     }
-    #expect(try await sendRequest(try key.sign(Self.claims(issuer.name, audience: "b"))).status == 401)
+    #expect(
+      try await sendRequest(try key.sign(Self.claims(issuer.name, audience: "b"))).status == 401)
     let stranger = try TokenKey(privateKey: TokenKey.makePrivateKey())
     for _ in 0..<3 {
       #expect(try await sendRequest(try stranger.sign(Self.claims(issuer.name))).status == 401)

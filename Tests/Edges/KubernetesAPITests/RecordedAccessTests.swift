@@ -39,8 +39,8 @@ struct RecordedAccessTests {
     var askers: [String: TestUser] = [:]
     for line in lines {
       if let object = line["object"] { try await AccessChecks.make(server, object) }
-      guard let groups = line["groups"]?.elements, let user = line["user"]?.text else { continue }
-      askers[user] = TestUser(name: user, groups: groups.compactMap(\.text))
+      guard let groups = line["groups"]?.elements, let user = line["user"]?.string else { continue }
+      askers[user] = TestUser(name: user, groups: groups.compactMap(\.string))
     }
     try await Self.waitForAggregation(server)
     server.api.stopControllers()
@@ -50,7 +50,7 @@ struct RecordedAccessTests {
     let checks = try await AccessChecks(server, kinds)
     var queries: [String: [(query: AccessRequest, isAllowed: Bool)]] = [:]
     for line in lines {
-      queries[line["user"]?.text ?? "", default: []] += Self.queries(in: line)
+      queries[line["user"]?.string ?? "", default: []] += Self.queries(in: line)
     }
     try await checks.occupy(queries.values.flatMap { $0.map(\.query) })
     var counts: [AccessChecks.Method: Int] = [:]
@@ -95,12 +95,12 @@ struct RecordedAccessTests {
   private static func queries(
     in line: Value
   ) -> [(query: AccessRequest, isAllowed: Bool)] {
-    func text(_ name: String) -> String { line[name]?.text ?? "" }
+    func text(_ name: String) -> String { line[name]?.string ?? "" }
     return [("allowed", true), ("denied", false)].flatMap { field, isAllowed in
       (line[field]?.object?.members ?? []).flatMap { $0.value.elements ?? [] }
-        .compactMap(\.text).map { verb in
+        .compactMap(\.string).map { verb in
           var query = AccessRequest(verb: verb)
-          query.path = line["path"]?.text
+          query.path = line["path"]?.string
           (query.group, query.resource) = (text("group"), text("resource"))
           (query.subresource, query.name) = (text("subresource"), text("name"))
           query.namespace = text("namespace")

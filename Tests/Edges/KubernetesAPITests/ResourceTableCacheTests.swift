@@ -34,7 +34,8 @@ struct ResourceTableCacheTests {
     let vaults = try #require(try compiled()[1])
 
     let label = #"{"metadata":{"labels":{"a":"b"}}}"#
-    #expect(try await server.sendRequest("PATCH", Safes.crd, label, type: Safes.merge).status == 200)
+    #expect(
+      try await server.sendRequest("PATCH", Safes.crd, label, type: Safes.merge).status == 200)
     #expect(try compiled()[0] === safes && compiled()[1] === vaults)
     try await Safes.change(to: Safes.versions(["new"]), on: server)
     #expect(try compiled()[0] != safes && compiled()[1] === vaults)

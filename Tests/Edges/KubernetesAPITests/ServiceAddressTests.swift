@@ -22,7 +22,9 @@ struct ServiceAddressTests {
     let statuses = try await withThrowingTaskGroup(of: Int.self) { group in
       for number in 0..<60 {
         // Two requests use each name, and the second is rejected.
-        group.addTask { try await server.sendRequest("POST", path, Self.service("s\(number / 2)")).status }
+        group.addTask {
+          try await server.sendRequest("POST", path, Self.service("s\(number / 2)")).status
+        }
         if number % 20 == 10 {
           let other =
             #"{"spec":{"clusterIP":"10.96.1.\#(number)","clusterIPs":["10.96.1.\#(number)"]}}"#

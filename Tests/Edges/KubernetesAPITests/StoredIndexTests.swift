@@ -195,7 +195,7 @@ struct StoredIndexTests {
     for _ in 0...KubernetesLimits.waitingObjectReads { sendRequest(Self.threads(server)) }
     #expect(errors.withLock { $0 } == [.stopping, .tooManyRequests])
     let isFree = Atomic<Bool>(false)
-    #expect(server.api.context.readers.run { isFree.store(true, ordering: .relaxed) })
+    #expect(server.api.context.readers.submit { isFree.store(true, ordering: .relaxed) })
     try await waitUntil("a free reader thread") { isFree.load(ordering: .relaxed) }
     #expect(errors.withLock { $0.count } == 2)
     SlowIndex.turns.signal()

@@ -19,7 +19,8 @@ struct StoredValueTests {
   {
     let server = try await TestServer(metrics: metrics)
     _ = try await server.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
-    try #require(try await server.sendRequest("POST", Safes.crds, Safes.definition(open)).status == 201)
+    try #require(
+      try await server.sendRequest("POST", Safes.crds, Safes.definition(open)).status == 201)
     return server
   }
 
@@ -79,12 +80,15 @@ struct StoredValueTests {
     let versions =
       #"[{"name":"v1","served":true,"storage":true,"schema":{"openAPIV3Schema":"#
       + #"{"type":"object","properties":{"spec":\#(schema)}}}}]"#
-    #expect(try await server.sendRequest("POST", Safes.crds, Safes.definition(versions)).status == 201)
+    #expect(
+      try await server.sendRequest("POST", Safes.crds, Safes.definition(versions)).status == 201)
     for (path, accept) in [
       (Safes.crds, "application/yaml"), (Safes.crds, "application/vnd.kubernetes.protobuf"),
       ("/openapi/v3/apis/example.org/v1", "*/*"), ("/openapi/v2", "*/*"),
       ("/openapi/v2", "application/com.github.proto-openapi.spec.v2@v1.0+protobuf"),
-    ] { #expect(try await server.sendRequest("GET", path, accept: accept).status == 200, "\(path)") }
+    ] {
+      #expect(try await server.sendRequest("GET", path, accept: accept).status == 200, "\(path)")
+    }
     await server.stop()
   }
 
@@ -103,7 +107,8 @@ struct StoredValueTests {
     try await server.put(Safes.key, Safes.definition(versions))
     let read = try await server.sendRequest("GET", Safes.path + "/s")
     #expect(read.status == 200 && (16_000_000..<18_000_000).contains(read.body.count))
-    #expect(try await server.sendRequest("POST", Safes.path, Safes.object("t", spec: "{}")).status == 413)
+    #expect(
+      try await server.sendRequest("POST", Safes.path, Safes.object("t", spec: "{}")).status == 413)
     #expect(try await server.sendRequest("DELETE", Safes.path + "/s").status == 200)
     await server.stop()
   }
@@ -113,7 +118,8 @@ struct StoredValueTests {
     let server = try await Self.server()
     try await server.put("/registry/example.org/safes/s", Safes.object("s", spec: #"{"a":1e999}"#))
     for name in ["", "/s"] {
-      let response = try await server.sendRequest("GET", Safes.path + name, accept: "application/yaml")
+      let response = try await server.sendRequest(
+        "GET", Safes.path + name, accept: "application/yaml")
       #expect(
         response.text.contains("1e999") || response.text.contains("StorageReadError"),
         "\(response.text)")
@@ -150,14 +156,16 @@ struct StoredValueTests {
     )
     let denied = try await server.sendRequest("DELETE", list + "/bad" + option, as: "ann")
     #expect(denied.status == 403 && denied.text.contains("unsafe-delete-ignore-read-errors"))
-    #expect(try await server.sendRequest("DELETE", list + "/bad" + option + "&dryRun=All").status == 422)
+    #expect(
+      try await server.sendRequest("DELETE", list + "/bad" + option + "&dryRun=All").status == 422)
     #expect(try await server.sendRequest("DELETE", list + option).status == 422)
     #expect(server.has(key))
     #expect(try await server.sendRequest("DELETE", list + "/bad" + option).status == 200)
     #expect(!server.has(key))
 
     // The option does not bypass the finalizers of an object that can be decoded.
-    _ = try await server.sendRequest("POST", list, #"{"metadata":{"name":"held","finalizers":["a.b/c"]}}"#)
+    _ = try await server.sendRequest(
+      "POST", list, #"{"metadata":{"name":"held","finalizers":["a.b/c"]}}"#)
     #expect(try await server.sendRequest("DELETE", list + "/held" + option).status == 200)
     #expect(server.has("/registry/configmaps/shop/held"))
     await server.stop()
@@ -174,7 +182,8 @@ struct StoredValueTests {
     let (key, path) = ("/registry/configmaps/shop/m", "/api/v1/namespaces/shop/configmaps/m")
     let metadata = Self.field(1, "m") + Self.field(3, "shop") + Self.field(14, "a.b/c")
     try await Self.put(key, "v1", "ConfigMap", Self.field(1, metadata) + unknown, on: server)
-    let patched = try await server.sendRequest("PATCH", path, #"{"data":{"a":"b"}}"#, type: Safes.merge)
+    let patched = try await server.sendRequest(
+      "PATCH", path, #"{"data":{"a":"b"}}"#, type: Safes.merge)
     #expect(patched.status == (isUnset ? 200 : 500), "\(patched.text)")
     #expect(try await server.sendRequest("DELETE", path).status == 200)
     let release = #"{"metadata":{"finalizers":null}}"#
@@ -209,7 +218,8 @@ struct StoredValueTests {
         #"{"metadata":{"name":"r","finalizers":["a.b/c"]},"data": \#(data),"revision":1}"#)
     }
     #expect(isKept())
-    let patched = try await server.sendRequest("PATCH", path + "/r", #"{"revision":2}"#, type: Safes.merge)
+    let patched = try await server.sendRequest(
+      "PATCH", path + "/r", #"{"revision":2}"#, type: Safes.merge)
     #expect(patched.status == 200 && isKept(), "\(patched.text)")
     #expect(try await server.sendRequest("DELETE", path + "/r").status == 200)
     #expect(isKept())

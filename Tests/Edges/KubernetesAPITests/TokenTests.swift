@@ -25,15 +25,17 @@ struct TokenTests {
   }
 
   private static func make(_ account: String, on server: TestServer) async throws {
-    let reply = try await server.sendRequest("POST", accounts, #"{"metadata":{"name":"\#(account)"}}"#)
+    let reply = try await server.sendRequest(
+      "POST", accounts, #"{"metadata":{"name":"\#(account)"}}"#)
     #expect(reply.status == 201, "\(reply.text)")
   }
 
   /// Gets a token.
   private static func token(_ server: TestServer, _ spec: String = "{}") async throws -> String {
-    let reply = try await server.sendRequest("POST", accounts + "/robot/token", #"{"spec":\#(spec)}"#)
+    let reply = try await server.sendRequest(
+      "POST", accounts + "/robot/token", #"{"spec":\#(spec)}"#)
     #expect(reply.status == 201, "\(reply.text)")
-    return try json(reply).text("status", "token")
+    return try json(reply).string("status", "token")
   }
 
   private static func json(_ reply: Response) throws -> Value {
@@ -46,7 +48,7 @@ struct TokenTests {
     let reply = try await server.sendRequest("GET", "/api/v1/namespaces/shop/secrets", with: token)
     if reply.status == 401 { return nil }
     #expect(reply.status == 403, "\(reply.text)")
-    return try json(reply).text("message").split(separator: "\"").dropFirst().first.map(
+    return try json(reply).string("message").split(separator: "\"").dropFirst().first.map(
       String.init)
   }
 
@@ -70,7 +72,7 @@ struct TokenTests {
     for _ in 0..<2 { #expect(try await Self.name(server, with: token) == Self.robot) }
     let review = try await Self.review(server, token)
     #expect(review["authenticated"] == true)
-    #expect(review.text("user", "username") == Self.robot)
+    #expect(review.string("user", "username") == Self.robot)
 
     // Tokens with a foreign signature, modified tokens, and tokens for another audience.
     let forged = try TokenKey(privateKey: TokenKey.makePrivateKey()).sign(
@@ -79,7 +81,7 @@ struct TokenTests {
     #expect(try await Self.name(server, with: String(token.dropLast(4)) + "AAAA") == nil)
     let other = try await Self.token(server, #"{"audiences":["vault"]}"#)
     #expect(try await Self.name(server, with: other) == nil)
-    #expect(try await Self.review(server, other).text("error").contains("token audiences"))
+    #expect(try await Self.review(server, other).string("error").contains("token audiences"))
     let meant = try await Self.review(server, other, for: "vault")
     #expect(meant["authenticated"] == true && meant["audiences"] == .array(["vault"]))
 
@@ -88,7 +90,7 @@ struct TokenTests {
     try await Self.make("robot", on: server)
     #expect(try await Self.name(server, with: token) == nil)
     #expect(
-      try await Self.review(server, token).text("error").hasPrefix(
+      try await Self.review(server, token).string("error").hasPrefix(
         "[invalid bearer token, service account UID"))
 
     let lines = server.notices.all
@@ -214,10 +216,10 @@ struct TokenTests {
   private static func storedToken(_ name: String, on server: TestServer) async throws -> String {
     try await eventually("a token in \(name)") { () async throws -> String? in
       let secret = try json(try await server.sendRequest("GET", secrets + "/" + name))
-      guard let token = Base64.decoded(secret.text("data", "token")), !token.isEmpty else {
+      guard let token = Base64.decoded(secret.string("data", "token")), !token.isEmpty else {
         return nil
       }
-      #expect(Base64.decoded(secret.text("data", "namespace")) == Bytes("shop".utf8))
+      #expect(Base64.decoded(secret.string("data", "namespace")) == Bytes("shop".utf8))
       return String(decoding: token, as: UTF8.self)
     }
   }
@@ -261,14 +263,15 @@ struct TokenTests {
       #expect(try await server.sendRequest("GET", path, as: "ann").status == 403)
       #expect(try await server.sendRequest("GET", path, isAnonymous: true).status == 403)
     }
-    let configuration = try Self.json(try await server.sendRequest("GET", documents[0], with: token))
-    #expect(configuration.text("issuer") == "https://kubernetes.default.svc")
-    #expect(configuration.text("jwks_uri") == "https://127.0.0.1:6443/openid/v1/jwks")
+    let configuration = try Self.json(
+      try await server.sendRequest("GET", documents[0], with: token))
+    #expect(configuration.string("issuer") == "https://kubernetes.default.svc")
+    #expect(configuration.string("jwks_uri") == "https://127.0.0.1:6443/openid/v1/jwks")
     let reply = try await server.sendRequest("GET", documents[1], with: token)
     #expect(reply.head.contains("application/jwk-set+json"))
     var members: [String: String] = [:]
     for member in try Self.json(reply).list("keys").first?.object?.members ?? [] {
-      members[member.name] = member.value.text
+      members[member.name] = member.value.string
     }
     let method = try #require(SigningMethod("RS256"))
     let key = try #require(TokenKey(webKey: members, for: [method]))
@@ -283,7 +286,8 @@ struct TokenTests {
     #expect(try await server.sendRequest("GET", documents[1], isAnonymous: true).status == 200)
     let other = "Impersonate-User: ann\r\n"
     #expect(
-      try await server.sendRequest("GET", documents[1], isAnonymous: true, headers: other).status == 403)
+      try await server.sendRequest("GET", documents[1], isAnonymous: true, headers: other).status
+        == 403)
     await server.stop()
   }
 }

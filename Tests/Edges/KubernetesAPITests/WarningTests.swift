@@ -17,8 +17,10 @@ struct WarningTests {
       #"{"metadata":{"name":"b"},"spec":{"policyName":"p","validationActions":["Warn"]}}"#
     let path = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolic"
     #expect(try await server.sendRequest("POST", path + "ies", policy).head.contains(" 201 "))
-    #expect(try await server.sendRequest("POST", path + "ybindings", binding).head.contains(" 201 "))
-    let reply = try await server.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"n"}}"#)
+    #expect(
+      try await server.sendRequest("POST", path + "ybindings", binding).head.contains(" 201 "))
+    let reply = try await server.sendRequest(
+      "POST", "/api/v1/namespaces", #"{"metadata":{"name":"n"}}"#)
     #expect(reply.head.contains(" 201 "))
     #expect(reply.head.contains("warning: 299 - "))
     #expect(reply.head.utf8.count < 8_192)

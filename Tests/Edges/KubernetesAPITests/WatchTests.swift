@@ -24,8 +24,8 @@ struct WatchTests {
   ) throws -> [(kind: String, name: String, revision: Int)] {
     try body.utf8.split(separator: 10).map { line in
       let event = try Value(json: Bytes(line))
-      let revision = try #require(Int(event.text("object", "metadata", "resourceVersion")))
-      return (event.text("type"), event.text("object", "metadata", "name"), revision)
+      let revision = try #require(Int(event.string("object", "metadata", "resourceVersion")))
+      return (event.string("type"), event.string("object", "metadata", "name"), revision)
     }
   }
 

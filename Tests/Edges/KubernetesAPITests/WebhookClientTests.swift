@@ -52,7 +52,8 @@ struct WebhookClientTests {
     #expect(try await server.sendRequest("POST", definitions, definition).head.contains(" 201 "))
     let gadgets = "/apis/shop.example/v1/gadgets"
     #expect(
-      try await server.sendRequest("POST", gadgets, #"{"metadata": {"name": "g"}}"#).head.contains(" 201 "))
+      try await server.sendRequest("POST", gadgets, #"{"metadata": {"name": "g"}}"#).head.contains(
+        " 201 "))
     let configuration = """
       {"metadata": {"name": "w"}, "webhooks": [{"name": "a.shop.example", "sideEffects": "None",
         "admissionReviewVersions": ["v1"],

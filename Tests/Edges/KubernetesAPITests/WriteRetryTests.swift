@@ -24,8 +24,10 @@ struct WriteRetryTests {
       for number in 0..<120 {
         group.addTask {
           let patch = #"{"data":{"key\#(number)":"patched"}}"#
-          return try await server.sendRequest("PATCH", Self.maps + "/shared", patch, type: Safes.merge)
-            .status
+          return try await server.sendRequest(
+            "PATCH", Self.maps + "/shared", patch, type: Safes.merge
+          )
+          .status
         }
       }
       try await server.waitForConnections(120)

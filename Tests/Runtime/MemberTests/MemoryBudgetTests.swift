@@ -20,7 +20,9 @@ struct MemoryBudgetTests {
     }
     // A busy machine may have dropped the whole history before the values are checked.
     for _ in 0..<5 {
-      for _ in 0..<160 { #expect(await member.applyCommand(.store(.transaction(rewrite))).isSuccess) }
+      for _ in 0..<160 {
+        #expect(await member.applyCommand(.store(.transaction(rewrite))).isSuccess)
+      }
       let revision = member.store.currentRevision
       let dropped = member.store.statistics.compactedVersions
       member.compact(revision, physical: false) { _ in }

@@ -13,11 +13,10 @@ import Testing
     let end = DispatchSemaphore(value: 0)
     let done = Atomic<Int>(0)
     for _ in 0..<8 {
-      let isTaken = pool.run(
-        {
-          end.wait()
-          done.add(1, ordering: .relaxed)
-        }, as: .long)
+      let isTaken = pool.run(in: .long) {
+        end.wait()
+        done.add(1, ordering: .relaxed)
+      }
       #expect(isTaken)
     }
     // More of the others than there are threads.
@@ -50,7 +49,7 @@ import Testing
         done.withLock { $0.append(name) }
         begun.signal()
       }
-      #expect(pool.run(read, as: name.hasPrefix("piece") ? .bulk : .short))
+      #expect(pool.run(in: name.hasPrefix("piece") ? .bulk : .short, read))
     }
     end.signal()
     for _ in 0..<6 { #expect(begun.wait(timeout: .now() + 60) == .success) }
@@ -95,7 +94,7 @@ import Testing
     }
     for _ in 0..<MemberLimits.waitingReads { _ = pool.run { done.add(1, ordering: .relaxed) } }
     #expect(!pool.run {})
-    let isTaken = pool.run({ done.add(1, ordering: .relaxed) }, isOwed: true)
+    let isTaken = pool.run(queuedMax: .max) { done.add(1, ordering: .relaxed) }
     #expect(isTaken)
     for _ in 0..<2 { end.signal() }
     pool.close()
@@ -120,7 +119,7 @@ import Testing
     let traffic = Traffic(pool)
     for _ in 0..<8 { traffic.add() }
     let long = DispatchSemaphore(value: 0)
-    let isTaken = pool.run({ long.signal() }, as: .long)
+    let isTaken = pool.run(in: .long) { long.signal() }
     #expect(isTaken)
     #expect(long.wait(timeout: .now() + 60) == .success)
     traffic.isOver.store(true, ordering: .relaxed)

@@ -154,16 +154,16 @@ final class OpenIDIssuer: Sendable {
     let issuer = configuration.rules.issuer
     let base = issuer.hasSuffix("/") ? String(issuer.dropLast()) : issuer
     get(base + IssuerDocument.configuration.rawValue) { document in
-      guard document["issuer"]?.text == issuer else {
+      guard document["issuer"]?.string == issuer else {
         return self.end(nil, "its configuration names another issuer")
       }
-      guard let keysURL = document["jwks_uri"]?.text, keysURL.hasPrefix(HTTPSAddress.start) else {
+      guard let keysURL = document["jwks_uri"]?.string, keysURL.hasPrefix(HTTPSAddress.start) else {
         return self.end(nil, "its configuration has no https jwks_uri")
       }
       self.get(keysURL) { document in
         let keys = (document["keys"]?.elements ?? []).prefix(Self.keysMax).compactMap { key in
           var members: [String: String] = [:]
-          for member in key.object?.members ?? [] { members[member.name] = member.value.text }
+          for member in key.object?.members ?? [] { members[member.name] = member.value.string }
           return TokenKey(webKey: members, for: self.methods)
         }
         self.end(keys, keys.isEmpty ? "it publishes no usable key" : nil)

@@ -18,7 +18,7 @@ final class RequestAuthenticator: Sendable {
   private let accounts: ServiceAccountTokens
   private let openID: OpenIDIssuer?
   private let member: Member
-  private let readers: ReaderScheduler
+  private let readers: ReaderPool
   private let metrics: AuthenticationMetrics
   private let failureLog: AuthenticationFailureLog
   /// The audiences that a token must match to authenticate a request.
@@ -26,7 +26,7 @@ final class RequestAuthenticator: Sendable {
 
   /// Creates an authenticator that reports authentication failures to `log`.
   init(
-    _ configuration: AuthenticationOptions, _ member: Member, _ readers: ReaderScheduler,
+    _ configuration: AuthenticationOptions, _ member: Member, _ readers: ReaderPool,
     _ metrics: AuthenticationMetrics, log: @escaping @Sendable (MemberNotice) -> Void
   ) {
     self.configuration = configuration
@@ -90,7 +90,7 @@ final class RequestAuthenticator: Sendable {
     completion: @escaping @Sendable (Result<UserInfo, APIError>) -> Void
   ) {
     if !request.peer.certificates.isEmpty, !certificates.isUpToDate {
-      let isAccepted = readers.run {
+      let isAccepted = readers.submit {
         do throws(APIError) {
           try self.certificates.refresh()
           if let sender = try self.sender(of: request) { return completion(.success(sender)) }
@@ -201,7 +201,7 @@ final class RequestAuthenticator: Sendable {
     completion: @escaping @Sendable (Result<TokenResult, APIError>) -> Void
   ) {
     let last: @Sendable () -> Void = {
-      let isAccepted = self.readers.run {
+      let isAccepted = self.readers.submit {
         let result = self.review(token, for: audiences, isFinalAttempt: true)
         completion(.success(result ?? .unauthenticated(nil)))
       }
@@ -263,7 +263,7 @@ final class RequestAuthenticator: Sendable {
     else {
       return nil
     }
-    let name = (try? Value(json: read.claims))?["iss"]?.text ?? ""
+    let name = (try? Value(json: read.claims))?["iss"]?.string ?? ""
     if rules.accepts(issuer: name) { return .accounts }
     return name == openID?.name ? .openID : nil
   }

@@ -1,11 +1,12 @@
 internal import APIMachinery
 internal import Environment
+internal import Member
 internal import Primitives
 internal import Synchronization
 
 /// The threads that load a `StoredIndex` and serve the requests that wait for it.
 struct IndexThreads: Sendable {
-  let readers: ReaderScheduler
+  let readers: ReaderPool
   /// Whether the server is shutting down, and so waits for all queued work.
   let isStopping: @Sendable () -> Bool
   /// Runs a closure after a delay in seconds, on a thread that must not block.
@@ -72,7 +73,7 @@ extension StoredIndex {
       if expectsWatchDelivery(of: first.revision, since: first.since) {
         return threads.pause(Self.pauseSeconds) { self.serveWaiters(on: threads) }
       }
-      let isAccepted = threads.readers.run(isLong: mayTakeLong(through: first.revision)) {
+      let isAccepted = threads.readers.submit(isLong: mayTakeLong(through: first.revision)) {
         if !threads.isStopping() {
           do throws(APIError) {
             try self.read(through: first.revision)

@@ -174,7 +174,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     let readsMuch =
       isBehind.load(ordering: .acquiring) || watches.published < revision
       || feed.withLock { $0.stream == nil }
-    return readsMuch && costOfAll > ReaderScheduler.longReadObjects
+    return readsMuch && costOfAll > SizeThreshold.longReadObjects
   }
 
   /// The approximate number of indexed objects.
@@ -187,7 +187,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   private var isHistoryShorter: Bool {
     let cost = costOfAll
     let revisions = store.currentRevision.rawValue - reached.load(ordering: .acquiring)
-    return cost > ReaderScheduler.longReadObjects && revisions <= Int64(cost)
+    return cost > SizeThreshold.longReadObjects && revisions <= Int64(cost)
   }
 
   /// Updates the index up to `revision`, as defined by `isUpToDate`. May be slow and block on disk I/O, but never

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Encoding
 internal import HTTPTransport
+internal import Member
 internal import Primitives
 internal import Requests
 
@@ -39,7 +40,7 @@ extension KubernetesCall {
     all.append(headers)
     if body.count >= SizeThreshold.compression, acceptsGzip {
       let plain = all
-      let isAccepted = context.readers.run(
+      let isAccepted = context.readers.submit(
         in: .bulk, isLong: body.count >= Self.longCompressedBytes
       ) {
         var fields = plain
@@ -51,14 +52,10 @@ extension KubernetesCall {
     send(status, all, body)
   }
 
-  /// Sends an encoded object from a borrowed buffer. Event loop only.
-  func respond(lending body: Span<UInt8>) {
+  /// Starts a streamed response.
+  func begin(_ headers: Headers) {
     assertOnLoop()
-    if body.count >= SizeThreshold.compression {
-      return unsafe body.withUnsafeBufferPointer { unsafe respond(200, Bytes($0)) }
-    }
-    recordResponse(200)
-    responder.respond(status: 200, headers: responseHeaders(), lending: body)
+    finish(self, EncodedResponse(status: 200, headers: headers))
   }
 
   /// Responds as kube-apiserver does to a path that no handler serves.
@@ -91,10 +88,7 @@ extension KubernetesCall {
 
   /// Sends a response without adding headers or compression. Callable from any thread.
   func send(_ status: Int, _ headers: Headers, _ body: Bytes = []) {
-    recordResponse(status)
-    responder.perform {
-      self.responder.respond(status: status, headers: headers, body: body)
-    }
+    finish(self, EncodedResponse(status: status, headers: headers, body: body))
   }
 
   /// Responds with an error `Status`, or restarts a request that used an outdated CRD. Callable from any thread.

@@ -39,6 +39,10 @@ final class KubernetesCall: @unchecked Sendable {
   var authorization = AuthorizationState()
   /// The continue token for a 410 response, with which a list resumes at the newest revision.
   var restart: ContinueToken?
+  /// The result of a get.
+  var object: ReadObject?
+  /// Passes a response to the last stages of the pipeline.
+  let finish: @Sendable (KubernetesCall, EncodedResponse) -> Void
   /// The request's audit events, or nil if there is no audit log.
   let audit: AuditedRequest?
 
@@ -47,7 +51,11 @@ final class KubernetesCall: @unchecked Sendable {
   /// The body size in bytes above which a request queues with lists, because it takes far longer than a typical write.
   private static let bulkBytes = 65_536
 
-  init(_ context: KubernetesContext, _ request: HTTPRequest, _ responder: HTTPResponder) {
+  init(
+    _ context: KubernetesContext, _ request: HTTPRequest, _ responder: HTTPResponder,
+    finish: @escaping @Sendable (KubernetesCall, EncodedResponse) -> Void
+  ) {
+    self.finish = finish
     self.context = context
     self.request = request
     self.responder = responder
@@ -69,27 +77,13 @@ final class KubernetesCall: @unchecked Sendable {
     assert(responder.loop.isCurrent, "a request for \(request.path) left its event loop")
   }
 
-  /// Starts a streamed response.
-  func begin(_ headers: Headers) {
-    assertOnLoop()
-    count(200, after: nanoseconds)
-    responder.begin(status: 200, headers: headers)
-  }
-
-  /// Records the status in the audit log and the metrics.
-  private func count(_ status: Int, after nanoseconds: Int64) {
-    endInFlight()
-    audit?.recordResponse(status)
-    context.metrics.note(
-      request, subject, code: status, nanoseconds: nanoseconds,
-      ofWebhooks: times[.webhooks])
-  }
-
-  /// Records a complete response in the audit log, the metrics and the slow request log.
-  func recordResponse(_ status: Int) {
+  /// Records the response in the metrics, and in the slow request log if it is complete.
+  func recordMetrics(_ status: Int, isComplete: Bool) {
     let nanoseconds = nanoseconds
-    count(status, after: nanoseconds)
-    logIfSlow(after: nanoseconds)
+    endInFlight()
+    context.metrics.note(
+      request, subject, code: status, nanoseconds: nanoseconds, ofWebhooks: times[.webhooks])
+    if isComplete { logIfSlow(after: nanoseconds) }
   }
 
   private var nanoseconds: Int64 { context.metrics.nanoseconds(since: arrival) }
@@ -149,16 +143,16 @@ final class KubernetesCall: @unchecked Sendable {
     afterReadBarrier(body)
   }
 
-  var readerLane: ReaderScheduler.Lane { request.body.count > Self.bulkBytes ? .bulk : .single }
+  var readerLane: ReaderPool.Lane { request.body.count > Self.bulkBytes ? .bulk : .short }
 
   /// Runs `body` on a reader thread, which may block on disk I/O. Responds with 429 if the queue is full.
   /// - Parameter lane: the queue to wait in. By default, the size of the request body selects it.
   func onReaderThread(
-    in lane: ReaderScheduler.Lane? = nil, isLong: Bool = false,
+    in lane: ReaderPool.Lane? = nil, isLong: Bool = false,
     _ body: @escaping @Sendable () -> Void
   ) {
     let startTime = RequestTimes.now
-    let isAccepted = context.readers.run(in: lane ?? readerLane, isLong: isLong) {
+    let isAccepted = context.readers.submit(in: lane ?? readerLane, isLong: isLong) {
       self.times.add(.queue, since: startTime)
       // Shutdown waits for the queue to drain, so queued work fails fast.
       self.context.streams.isClosed ? self.reject(.stopping) : body()
@@ -177,7 +171,7 @@ extension KubernetesCall {
   var threads: ObjectTransaction.Threads {
     ObjectTransaction.Threads(
       execute: { [responder] in responder.execute($0) },
-      read: { [readers = context.readers, readerLane] in readers.run(in: readerLane, $0) })
+      read: { [readers = context.readers, readerLane] in readers.submit(in: readerLane, $0) })
   }
 }
 

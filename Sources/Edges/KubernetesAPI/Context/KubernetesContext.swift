@@ -44,7 +44,7 @@ final class KubernetesContext: Sendable {
       loop.isTimeSliceExpired(after: 8 * $0)
     }
   }
-  let readers: ReaderScheduler
+  let readers: ReaderPool
   let services: ServiceIndex
   let policies: AdmissionPolicyCache
   let quotas: QuotaIndex
@@ -100,15 +100,15 @@ final class KubernetesContext: Sendable {
     }
     self.serverAddress = serverAddress
     kinds = ResourceTableCache(member.store)
-    let readers = ReaderScheduler(member)
+    let readers = member.readers
     self.readers = readers
     self.authenticator = RequestAuthenticator(
       clients, member, readers, metrics.authentication, log: log)
     discovery = DocumentCache(serverAddress: serverAddress) { [streams] in
-      !streams.isClosed && readers.run($0)
+      !streams.isClosed && readers.submit($0)
     }
     openAPI = DocumentCache(serverAddress: serverAddress) { [streams] in
-      !streams.isClosed && readers.run(isLong: true, $0)
+      !streams.isClosed && readers.submit(isLong: true, $0)
     }
     services = ServiceIndex(member.store)
     policies = AdmissionPolicyCache(member.store)

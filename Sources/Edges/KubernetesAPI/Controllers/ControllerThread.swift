@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Controllers
+internal import DequeModule
 internal import Environment
 internal import LinuxEnvironment
 internal import MVCC
@@ -21,7 +22,7 @@ final class ControllerThread: Sendable {
   private let wake = FutexSignal()
   private let isStopping = Atomic<Bool>(false)
   /// Closures that other threads have queued to run on the controller thread.
-  private let waiting = Mutex(WaitingWork())
+  private let waiting = Mutex(Deque<@Sendable () -> Void>())
   private let thread = Mutex<MemberThread?>(nil)
   private let clock = LinuxClock()
 
@@ -238,10 +239,10 @@ final class ControllerThread: Sendable {
         self.perform(body)
         return true
       })
-    ObjectTransaction(write.write, of: write.type, in: context, on: threads) { outcome in
+    ObjectTransaction(write.write, of: write.type, in: context, on: threads).run { outcome in
       if case .failure(let error) = outcome { self.report(error, write) }
       completion()
-    }.run()
+    }
   }
 
   /// Logs a failed write, unless it lost a race, which the next reconcile step resolves.

@@ -54,7 +54,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
   /// Whether the collection is so large that its scan is scheduled as slow work, apart from short reads.
   private var isLong: Bool {
     let all = RangeOperation(.prefix(type.prefix(namespace: path.namespace)))
-    return call.context.member.store.estimatedCost(of: all) > ReaderScheduler.longReadObjects
+    return call.context.member.store.estimatedCost(of: all) > SizeThreshold.longReadObjects
   }
 
   private func read() {
@@ -96,11 +96,11 @@ final class DeleteCollectionHandler: @unchecked Sendable {
         name: object.name, body: nil, options: options, kinds: call.kinds, at: .now)
       ObjectTransaction(
         write, of: type, definedBy: call.crd, in: call.context, on: call.threads, noting: call.times
-      ) { outcome in
+      ).run { outcome in
         // An object that is already gone counts as deleted.
         if case .failure(let error) = outcome, error.code != 404 { return self.call.reject(error) }
         self.call.responder.execute { self.deleteNext() }
-      }.run()
+      }
     }
   }
 

@@ -50,7 +50,7 @@ final class ListHandler: Sendable {
     guard case .exactly(let requested) = options.consistency else { return false }
     var operation = RangeOperation(keys)
     operation.revision = requested
-    return call.context.member.store.estimatedCost(of: operation) > ReaderScheduler.longCountKeys
+    return call.context.member.store.estimatedCost(of: operation) > SizeThreshold.longCountKeys
   }
 
   private var keys: KeyRange {

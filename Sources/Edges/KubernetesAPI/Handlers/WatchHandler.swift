@@ -260,7 +260,7 @@ final class WatchHandler: @unchecked Sendable {
   }
 
   private func continueHistory(_ stream: WatchStream, mayTakeLong: Bool) {
-    let isAccepted = call.context.readers.run(in: .stream, isLong: mayTakeLong) {
+    let isAccepted = call.context.readers.submit(in: .stream, isLong: mayTakeLong) {
       let isDone = stream.readHistory(mayTakeLong: mayTakeLong)
       self.call.responder.execute {
         if isDone { self.resume() } else { self.continueHistory(stream, mayTakeLong: true) }
@@ -325,7 +325,7 @@ final class WatchHandler: @unchecked Sendable {
       return send(events)
     }
     (isEncoding, isConverting) = (true, true)
-    let isAccepted = call.context.readers.run(in: .stream) {
+    let isAccepted = call.context.readers.submit(in: .stream) {
       self.call.context.convertedRecords.convert(visible.records, by: converter) { outcome in
         self.call.responder.execute {
           if self.stream == nil { return }
@@ -345,7 +345,7 @@ final class WatchHandler: @unchecked Sendable {
 
   private func refreshCRDs(then body: @escaping @Sendable () -> Void) {
     isEncoding = true
-    let isAccepted = call.context.readers.run {
+    let isAccepted = call.context.readers.submit {
       let isRead = (try? self.call.context.kinds.refresh()) != nil
       self.call.responder.execute {
         self.isEncoding = false
@@ -366,7 +366,7 @@ final class WatchHandler: @unchecked Sendable {
       }
     if isLong {
       isEncoding = true
-      let isAccepted = call.context.readers.run(in: .stream) {
+      let isAccepted = call.context.readers.submit(in: .stream) {
         let chunks = Result { () throws(APIError) in try self.changes.chunks(events) }
         self.call.responder.execute {
           self.isEncoding = false

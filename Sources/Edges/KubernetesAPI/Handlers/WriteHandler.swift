@@ -7,31 +7,16 @@ internal import Primitives
 internal import Registry
 internal import Requests
 
-/// Serves `create`, `update`, `patch` and `delete` of one object.
+/// The stages of `create`, `update`, `patch` and `delete` of one object.
 struct WriteHandler {
   private let call: KubernetesCall
   private let type: ResourceType
   private let version: String
-  private let write: WriteRequest
+  private let transaction: ObjectTransaction
   private let warnings: [String]
 
-  static func start(
-    _ call: KubernetesCall, _ verb: Verb, _ path: ObjectPath, _ type: ResourceType
-  ) throws(APIError) {
-    do throws(APIError) { try WriteHandler(call, verb, path, type).start() } catch {
-      if call.crd == nil { throw error }
-      // A newer CRD, which this member has not applied yet, may allow the body.
-      call.afterReadBarrier {
-        call.rejectingErrors { () throws(APIError) in
-          try call.checkCRD()
-          throw error
-        }
-      }
-    }
-  }
-
   /// Decodes the request's options and body.
-  private init(
+  init(
     _ call: KubernetesCall, _ verb: Verb, _ path: ObjectPath, _ type: ResourceType
   ) throws(APIError) {
     self.call = call
@@ -73,34 +58,38 @@ struct WriteHandler {
     write.keepRawExtensions(of: request.body)
     if !call.requester.isAdministrator { write.authorizer = call.context.authorizer }
     write.auditAnnotations = call.audit?.annotations
-    self.write = write
+    transaction = ObjectTransaction(
+      write, of: type, definedBy: call.crd, isLong: request.body.count > SizeThreshold.inlineWrite,
+      in: call.context, on: call.threads, noting: call.times)
   }
 
-  /// Admits and commits the write, and then encodes the response.
-  private func start() {
-    let (call, type, version, warnings) = (call, type, version, warnings)
-    let transaction = ObjectTransaction(
-      write, of: type, definedBy: call.crd,
-      isLong: call.request.body.count > SizeThreshold.inlineWrite,
-      in: call.context, on: call.threads, noting: call.times
-    ) { outcome in
-      let respond: @Sendable () -> Void = {
-        call.rejectingErrors { () throws(APIError) in
-          let (plan, revision) = try outcome.mapError { error in
-            var error = error
-            error.warnings = warnings + error.warnings
-            return error
-          }.get()
-          let writer = ResponseEncoder(type, version: version, form: call.form)
-          let body = try writer.responseBody(plan, at: revision)
-          call.respond(plan.status, body, warnings: warnings + plan.warnings)
-        }
-      }
-      // A committed write must get its response, so it is encoded inline if the reader queue is full.
-      if (try? outcome.get())?.plan.isLong == true, call.context.readers.run(respond) { return }
-      respond()
+  /// Reads the current object, and runs defaulting, admission and validation.
+  func admit() -> StageOutcome {
+    .suspend { [transaction] call, resume in
+      call.afterReadBarrier { transaction.admit(then: resume) }
     }
-    call.afterReadBarrier { transaction.run() }
+  }
+
+  /// Commits the admitted write. After a conflict, admission runs again.
+  func execute() -> StageOutcome {
+    .suspend { [transaction] call, resume in
+      transaction.commit {
+        // A committed write must get its response, so it is encoded inline if the reader queue is full.
+        let isLong = (try? transaction.outcome.get())?.plan.isLong == true
+        if !isLong || !call.context.readers.submit(resume) { resume() }
+      }
+    }
+  }
+
+  func encode() throws(APIError) {
+    let (plan, revision) = try transaction.outcome.mapError { error in
+      var error = error
+      error.warnings = warnings + error.warnings
+      return error
+    }.get()
+    let encoder = ResponseEncoder(type, version: version, form: call.form)
+    let body = try encoder.responseBody(plan, at: revision)
+    call.respond(plan.status, body, warnings: warnings + plan.warnings)
   }
 }
 

@@ -126,9 +126,9 @@ struct KeyRequests {
     func group(_ apiVersion: String) -> Substring {
       apiVersion.contains("/") ? apiVersion.prefix { $0 != "/" } : ""
     }
-    return object.text("kind") != type.kind
-      || group(object.text("apiVersion")) != group(type.storageVersion)
-      || !isSame(object.text("metadata", "name"), location.name)
-      || !isSame(object.text("metadata", "namespace"), location.namespace)
+    return object.string("kind") != type.kind
+      || group(object.string("apiVersion")) != group(type.storageVersion)
+      || !isSame(object.string("metadata", "name"), location.name)
+      || !isSame(object.string("metadata", "namespace"), location.namespace)
   }
 }

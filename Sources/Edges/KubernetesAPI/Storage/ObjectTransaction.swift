@@ -43,7 +43,13 @@ final class ObjectTransaction: @unchecked Sendable {
   private let threads: Threads
   /// Accumulates the waiting times, for the slow request log.
   private let times: RequestTimes?
-  private let completion: (Outcome) -> Void
+  /// The continuation of `admit` or `commit`.
+  private var resume: (@Sendable () -> Void)?
+  /// The plan that has passed admission, until `commit` is called.
+  private var admitted: (plan: WritePlan, current: StoredRecord?)?
+  private var isCommitting = false
+  /// The result, once `commit` has resumed.
+  private(set) var outcome = Outcome.failure(.requestTimeout)
   /// Whether this is a retry that may bypass the storage quota, because the write is part of a deletion.
   private var isCleanup = false
   private var holdsServiceLock = false
@@ -69,12 +75,10 @@ final class ObjectTransaction: @unchecked Sendable {
   private static let recountsMax = 4
 
   /// - Parameter isLong: whether the request is too large for an event loop.
-  /// - Parameter completion: called once, on either of the `threads`.
   init(
     _ write: WriteRequest, of type: ResourceType, definedBy crd: CRDRevision? = nil,
     isLong: Bool = false,
-    in context: KubernetesContext, on threads: Threads, noting times: RequestTimes? = nil,
-    completion: @escaping (Outcome) -> Void
+    in context: KubernetesContext, on threads: Threads, noting times: RequestTimes? = nil
   ) {
     self.write = write
     self.write.read = { [objects = context.objects] in objects.object(of: $0) }
@@ -85,11 +89,26 @@ final class ObjectTransaction: @unchecked Sendable {
     self.context = context
     self.threads = threads
     self.times = times
-    self.completion = completion
   }
 
-  /// Starts the write. Call it on the request's event loop, or on the controller thread for a controller's write.
-  func run() {
+  /// Admits and commits the write. `completion` is called once, on either of the `threads`.
+  func run(completion: @escaping (Outcome) -> Void) {
+    // Like the transaction, the closure is used by one thread at a time.
+    nonisolated(unsafe) let completion = completion
+    admit { self.commit { unsafe completion(self.outcome) } }
+  }
+
+  /// Proposes the admitted write, or resumes at once if admission has failed.
+  func commit(then resume: @escaping @Sendable () -> Void) {
+    guard let (plan, current) = admitted.take() else { return resume() }
+    (self.resume, isCommitting) = (resume, true)
+    propose(plan, current)
+  }
+
+  /// Runs admission. Call it on the request's event loop, or on the controller thread for a controller's write. `resume`
+  /// must call `commit` at once, because the write holds locks.
+  func admit(then resume: @escaping @Sendable () -> Void) {
+    self.resume = resume
     if write.isInternal { return begin() }
     if let policies = context.policies.current {
       write.policies = policies
@@ -100,10 +119,10 @@ final class ObjectTransaction: @unchecked Sendable {
         self.write.policies = try self.context.policies.refresh()
         self.threads.execute { self.begin() }
       } catch {
-        self.completion(.failure(.unavailable("the store cannot be read: \(error)")))
+        self.end(.failure(.unavailable("the store cannot be read: \(error)")))
       }
     }
-    if !isAccepted { completion(.failure(.tooManyRequests)) }
+    if !isAccepted { end(.failure(.tooManyRequests)) }
   }
 
   private func begin(_ current: Current = .unread) {
@@ -149,7 +168,8 @@ final class ObjectTransaction: @unchecked Sendable {
 
   private func end(_ outcome: Outcome) {
     releaseLocks()
-    completion(outcome)
+    self.outcome = outcome
+    resume.take()?()
   }
 
   private func releaseLocks() {
@@ -265,7 +285,9 @@ final class ObjectTransaction: @unchecked Sendable {
       let plan = try request.plan(current, others, allocator: allocator)
       if !plan.calls.isEmpty || plan.conversion != nil { return invoke(plan) }
       attempts += 1
-      commit(plan, current, at: request.key)
+      if isCommitting { return propose(plan, current) }
+      admitted = (plan, current)
+      resume.take()?()
     } catch {
       attempts += 1
       // Retry if a name from `generateName` already exists.
@@ -284,7 +306,7 @@ final class ObjectTransaction: @unchecked Sendable {
       webhookDeadline ?? ContinuousClock.now + .seconds(KubernetesLimits.webhookSeconds)
     webhookDeadline = deadline
     let rest = deadline - ContinuousClock.now
-    if rest <= .zero { return completion(.failure(.requestTimeout)) }
+    if rest <= .zero { return end(.failure(.requestTimeout)) }
     let (startTime, seconds) = (RequestTimes.now, rest / .seconds(1))
     do throws(APIError) {
       if let conversion = plan.conversion {
@@ -305,7 +327,7 @@ final class ObjectTransaction: @unchecked Sendable {
         }
       }
     } catch {
-      completion(.failure(error))
+      end(.failure(error))
     }
   }
 
@@ -314,11 +336,12 @@ final class ObjectTransaction: @unchecked Sendable {
     case .success(let reply):
       record(reply)
       begin()
-    case .failure(let error): completion(.failure(error))
+    case .failure(let error): end(.failure(error))
     }
   }
 
-  private func commit(_ plan: WritePlan, _ current: StoredRecord?, at key: Bytes) {
+  private func propose(_ plan: WritePlan, _ current: StoredRecord?) {
+    let key = write.key
     guard let changes = plan.transaction(key, replacing: current) else {
       return end(.success((plan, current?.modRevision ?? .zero)))
     }

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Environment
 internal import HTTPTransport
+internal import Member
 internal import Primitives
 
 enum ResponseProgress {
@@ -70,7 +71,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
 
   /// Queues the encoding of the next chunk for a reader thread. Returns false if the queue is full.
   private func scheduleChunk() -> Bool {
-    call.context.readers.run(in: .stream, isLong: isLong) { self.makeChunk() }
+    call.context.readers.submit(in: .stream, isLong: isLong) { self.makeChunk() }
   }
 
   private func makeChunk() {

@@ -1,3 +1,4 @@
+internal import DequeModule
 internal import Member
 internal import Synchronization
 
@@ -5,7 +6,7 @@ internal import Synchronization
 final class KeyedMutex: Sendable {
   private let waitingMax: Int
   /// The waiters for each locked name. A name without an entry is unlocked.
-  private let waiting = Mutex<[String: WaitingWork]>([:])
+  private let waiting = Mutex<[String: Deque<@Sendable () -> Void>]>([:])
 
   /// - Parameter waitingMax: the maximum number of waiters for each name.
   init(waitingMax: Int) { self.waitingMax = waitingMax }
@@ -15,7 +16,7 @@ final class KeyedMutex: Sendable {
   func lock(for name: String = "", _ body: @escaping @Sendable () -> Void) -> Bool {
     let isAcquired = waiting.withLock { waiting -> Bool? in
       guard let count = waiting[name]?.count else {
-        waiting[name] = WaitingWork()
+        waiting[name] = Deque<@Sendable () -> Void>()
         return true
       }
       if count >= waitingMax { return nil }

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import MVCC
+internal import Member
 internal import Primitives
 internal import Requests
 
@@ -11,7 +12,7 @@ struct RecordConverter: Sendable {
   typealias Completion = @Sendable (Result<[Record], APIError>) -> Void
 
   let conversion: RecordConversion
-  let readers: ReaderScheduler
+  let readers: ReaderPool
   let webhooks: WebhookClient
 
   /// The cache key of this conversion. It differs between conversions that may yield different objects.
@@ -57,7 +58,7 @@ struct RecordConverter: Sendable {
       if rest.isEmpty { return completion(.success(done)) }
       let isAccepted =
         isWanted()
-        && readers.run(in: .stream) {
+        && readers.submit(in: .stream) {
           convert(rest, behind: done, while: isWanted, completion: completion)
         }
       if !isAccepted { completion(.failure(.tooManyRequests)) }

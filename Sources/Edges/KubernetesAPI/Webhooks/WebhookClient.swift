@@ -4,6 +4,7 @@ internal import Environment
 internal import HTTPTransport
 internal import LinuxEnvironment
 internal import MVCC
+internal import Member
 internal import Primitives
 internal import Requests
 internal import Serialization
@@ -27,7 +28,7 @@ final class WebhookClient: Sendable {
 
   private let store: Store
   private let metrics: WebhookMetrics
-  private let readers: ReaderScheduler
+  private let readers: ReaderPool
   private let memory = ByteBudget(limit: KubernetesLimits.webhookBytes)
   private let connections = HTTP1ConnectionPool(
     countMax: KubernetesLimits.idleWebhookConnections,
@@ -35,7 +36,7 @@ final class WebhookClient: Sendable {
   private let clock = LinuxClock()
   private let state = Mutex(State())
 
-  init(_ store: Store, _ metrics: WebhookMetrics, _ readers: ReaderScheduler) {
+  init(_ store: Store, _ metrics: WebhookMetrics, _ readers: ReaderPool) {
     self.store = store
     self.metrics = metrics
     self.readers = readers
@@ -99,7 +100,7 @@ final class WebhookClient: Sendable {
           replies.note(read(call, response, elapsed), at: index)
         }
         // A received response is never dropped, so it is decoded inline if the reader queue is full.
-        if response.byteCount > SizeThreshold.inlineRead, self.readers.run(finish) { return }
+        if response.byteCount > SizeThreshold.inlineRead, self.readers.submit(finish) { return }
         finish()
       }
     }

@@ -32,12 +32,12 @@ struct AccessChecks {
 
   /// Creates an object through the API.
   static func make(_ server: TestServer, _ object: Value) async throws {
-    let kind = object["kind"]?.text ?? ""
-    let version = object["apiVersion"]?.text ?? ""
+    let kind = object["kind"]?.string ?? ""
+    let version = object["apiVersion"]?.string ?? ""
     guard let type = ResourceTable.kubernetes.type(apiVersion: version, kind: kind) else {
       throw HarnessError("there is no \(kind)")
     }
-    let namespace = object[path: "metadata", "namespace"]?.text
+    let namespace = object[path: "metadata", "namespace"]?.string
     let place = namespace.map { "/namespaces/\($0)/" } ?? "/"
     let reply = try await server.text(
       "POST", (version.contains("/") ? "/apis/" : "/api/") + version + place + type.plural,
@@ -76,7 +76,8 @@ struct AccessChecks {
         decisions[place.query][.api] = reply.status != 403
       }
     }
-    let client = try await etcd.connect(requester.isAnonymous ? nil : requester.name, requester.groups)
+    let client = try await etcd.connect(
+      requester.isAnonymous ? nil : requester.name, requester.groups)
     for (place, query) in queries.enumerated() {
       guard let type = query.type(in: kinds) else { continue }
       decisions[place][.keys] = try await query.isAllowed(client, type)

@@ -6,14 +6,14 @@ import Testing
 @testable import KubernetesAPI
 
 @Suite("Long reads", .timeLimit(.minutes(2)))
-struct ReaderSchedulerTests {
+struct LongReadTests {
 
   @Test("leave one thread for other reads, and one for those of etcd clients")
   func threads() async throws {
     let server = try await TestServer()
-    let readers = ReaderScheduler(server.member)
+    let readers = server.member.readers
     let held = HeldThreads()
-    for _ in 0..<4 { #expect(readers.run(isLong: true) { held.hold() }) }
+    for _ in 0..<4 { #expect(readers.submit(isLong: true) { held.hold() }) }
     #expect(server.member.runLongRead { held.hold() })
     try await held.wait(for: 3)
     let others = HeldThreads()
@@ -28,24 +28,25 @@ struct ReaderSchedulerTests {
   @Test("serve the queues round-robin, and keep the order within each")
   func lines() async throws {
     let server = try await TestServer()
-    let readers = ReaderScheduler(server.member)
+    let readers = server.member.readers
     let held = HeldThreads()
-    for _ in 0..<3 { #expect(readers.run { held.hold() }) }
-    try await held.wait(for: 3)
+    for _ in 0..<3 { #expect(readers.submit { held.hold() }) }
+    #expect(server.member.runRead { held.hold() })
+    try await held.wait(for: 4)
     let done = Notices()
-    for (line, count) in [(ReaderScheduler.Lane.stream, 4), (.bulk, 2), (.single, 1)] {
+    for (line, count) in [(ReaderPool.Lane.stream, 4), (.bulk, 2), (.short, 1)] {
       for number in 1...count {
-        #expect(readers.run(in: line) { done.append("\(line) \(number)") })
+        #expect(readers.submit(in: line) { done.append("\(line) \(number)") })
       }
     }
     let last = HeldThreads()
-    #expect(readers.run(in: .stream) { last.hold() })
+    #expect(readers.submit(in: .stream) { last.hold() })
     held.release(1)
     try await last.wait(for: 1)
     #expect(
-      done.all == ["bulk 1", "stream 1", "single 1", "bulk 2", "stream 2", "stream 3", "stream 4"])
+      done.all == ["bulk 1", "stream 1", "short 1", "bulk 2", "stream 2", "stream 3", "stream 4"])
     last.release(1)
-    held.release(2)
+    held.release(3)
     await server.stop()
   }
 
@@ -53,7 +54,7 @@ struct ReaderSchedulerTests {
   func pods() async throws {
     let server = try await TestServer()
     try await NodeTests.prepare(server)
-    try await server.putMany(ReaderScheduler.longReadObjects + 1, below: "/registry/pods/shop/")
+    try await server.putMany(SizeThreshold.longReadObjects + 1, below: "/registry/pods/shop/")
     let held = HeldThreads()
     for _ in 0..<3 { #expect(server.member.runLongRead { held.hold() }) }
     try await held.wait(for: 3)
@@ -83,7 +84,7 @@ struct ReaderSchedulerTests {
   @Test("are those of very many objects at once, and of the largest documents")
   func requests() async throws {
     let server = try await TestServer()
-    try await server.putMany(ReaderScheduler.longCountKeys, below: "/registry/configmaps/shop/")
+    try await server.putMany(SizeThreshold.longCountKeys, below: "/registry/configmaps/shop/")
     let revision = server.member.store.currentRevision.rawValue
     try await server.put("/elsewhere", "")
     let held = HeldThreads()
