@@ -36,9 +36,9 @@ struct CRDController: ObjectController {
     let isValid = StoredCRDs.problem(with: crd, at: object.key) == nil
     let names = Self.names(
       isValid ? crd[path: "status", "acceptedNames"] : nil,
-      in: crd.text("spec", "group"))
+      in: crd.string("spec", "group"))
     let unblocked = givenNames.set(
-      names, since: crd.text("metadata", "creationTimestamp"), of: object.key)
+      names, since: crd.string("metadata", "creationTimestamp"), of: object.key)
     for key in unblocked { queue.add(key) }
   }
 
@@ -48,10 +48,10 @@ struct CRDController: ObjectController {
     }
     guard let names else { return [] }
     let resources =
-      [names.text("plural"), names.text("singular")]
-      + names.list("shortNames").compactMap(\.text)
+      [names.string("plural"), names.string("singular")]
+      + names.list("shortNames").compactMap(\.string)
     return all(resources, isKind: false)
-      + all([names.text("kind"), names.text("listKind")], isKind: true)
+      + all([names.string("kind"), names.string("listKind")], isKind: true)
   }
 
   mutating func reconcile(
@@ -83,7 +83,7 @@ struct CRDController: ObjectController {
       conditions.set("Established", false, "NotAccepted", "not all names are accepted")
       return conditions.applied(to: crd)
     }
-    let group = crd.text("spec", "group")
+    let group = crd.string("spec", "group")
     let wanted = crd[path: "spec", "names"]?.object ?? Value.Object()
     let given = crd[path: "status", "acceptedNames"]
     var names = Value.Object()

@@ -54,7 +54,7 @@ struct CertificateSigner: ObjectController {
     do throws(CertificateError) { request = try csr.request() } catch {
       return fail(error.description)
     }
-    let usages = object.list("spec", "usages").compactMap(\.text)
+    let usages = object.list("spec", "usages").compactMap(\.string)
     if let errorMessage = signer.errorMessage(about: request, usages: usages) {
       return fail(errorMessage)
     }
@@ -95,13 +95,13 @@ struct SigningRequestExpiry: ExpiryController {
       Timestamp.seconds(text).map { $0 &+ seconds }
     }
     if request.conditions.isEmpty {
-      return time(object.text("metadata", "creationTimestamp"), pendingSeconds)
+      return time(object.string("metadata", "creationTimestamp"), pendingSeconds)
     }
     let certificate = request.certificate
     var ends = request.conditions.filter {
-      let type = $0.text("type")
+      let type = $0.string("type")
       return ["Denied", "Failed"].contains(type) || type == "Approved" && !certificate.isEmpty
-    }.map { time($0.text("lastUpdateTime"), doneSeconds) }
+    }.map { time($0.string("lastUpdateTime"), doneSeconds) }
     if request.has("Approved"), !certificate.isEmpty {
       ends.append(CertificateIssuer.end(of: certificate))
     }

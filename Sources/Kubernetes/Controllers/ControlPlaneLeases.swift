@@ -47,9 +47,9 @@ public struct ControlPlaneLeases: Sendable {
     _ record: StoredRecord, _ former: Renewal?, at seconds: Int64
   ) -> Bool {
     guard let spec = StoredValue(record.value).object?["spec"],
-      !spec.text("holderIdentity").isEmpty
+      !spec.string("holderIdentity").isEmpty
     else { return false }
-    let text = spec.text("renewTime")
+    let text = spec.string("renewTime")
     guard let written = Timestamp.seconds(text) else { return false }
     var renewal = former ?? Renewal(text: text, seconds: min(written, seconds))
     if renewal.text != text { renewal = Renewal(text: text, seconds: seconds) }

@@ -73,7 +73,7 @@ struct ControllerPass: ReadBudget {
 
   /// Updates a subresource, conditional on the `resourceVersion` of `object`, which is the whole object.
   mutating func replace(_ part: String, _ type: ResourceType, _ object: Value) {
-    let identity = (object.text("metadata", "namespace"), object.text("metadata", "name"))
+    let identity = (object.string("metadata", "namespace"), object.string("metadata", "name"))
     add(.update, type, identity, part, body: object)
   }
 

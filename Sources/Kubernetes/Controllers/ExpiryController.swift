@@ -67,7 +67,7 @@ struct EventExpiry: ExpiryController {
     ]
     // Include the times in `managedFields`, which record any other update.
     times += metadata.list("managedFields").map { $0["time"] }
-    return times.compactMap { $0?.text.flatMap(Timestamp.seconds) }.max()
+    return times.compactMap { $0?.string.flatMap(Timestamp.seconds) }.max()
       .map { $0 &+ lifetimeSeconds }
   }
 }
@@ -86,7 +86,7 @@ struct FinishedJobExpiry: ExpiryController {
       ["Complete", "Failed"].contains($0["type"]) && $0["status"] == "True"
     }
     // A stored JSON value can exceed the field's 32 bits, which would overflow the expiry time.
-    return end?["lastTransitionTime"]?.text.flatMap(Timestamp.seconds)
+    return end?["lastTransitionTime"]?.string.flatMap(Timestamp.seconds)
       .map { $0 + Int64(Int32(clamping: lifetime)) }
   }
 }

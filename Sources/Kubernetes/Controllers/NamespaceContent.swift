@@ -86,7 +86,7 @@ struct RootCertificatePublisher: NamespaceContent {
     }
     guard let record else { return pass.create(Self.type, in: namespace, body) }
     guard let map = StoredValue(record.value).object else { return }
-    let isExplained = !map.text("metadata", "annotations", Self.annotation).isEmpty
+    let isExplained = !map.string("metadata", "annotations", Self.annotation).isEmpty
     if map["data"] == data, isExplained { return }
     // A merge patch keeps the keys that it does not mention, so remove the others explicitly.
     var all = Value.Object()

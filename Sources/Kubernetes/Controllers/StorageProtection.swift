@@ -68,18 +68,18 @@ struct PVCProtection: ObjectController {
   /// Returns the keys of the PVCs that a pod uses. An unscheduled pod uses none, because it cannot start with a
   /// terminating PVC.
   private static func claims(of pod: Value) -> [Bytes] {
-    if pod.text("spec", "nodeName").isEmpty { return [] }
+    if pod.string("spec", "nodeName").isEmpty { return [] }
     // A stopped pod may be waiting for the deletion of its ephemeral PVCs, so it must not block them.
     let isStopped =
       pod[path: "metadata", "deletionTimestamp"] != nil
       && pod[path: "metadata", "deletionGracePeriodSeconds"]?.integerValue == 0
     var keys: [Bytes] = []
     for volume in pod.list("spec", "volumes") {
-      var name = volume.text("persistentVolumeClaim", "claimName")
+      var name = volume.string("persistentVolumeClaim", "claimName")
       if volume["ephemeral"] != nil, !isStopped {
-        name = pod.text("metadata", "name") + "-" + volume.text("name")
+        name = pod.string("metadata", "name") + "-" + volume.string("name")
       }
-      let key = claims.key(namespace: pod.text("metadata", "namespace"), name: name)
+      let key = claims.key(namespace: pod.string("metadata", "namespace"), name: name)
       if !name.isEmpty, !keys.contains(key) { keys.append(key) }
     }
     return keys
@@ -112,7 +112,7 @@ struct PVProtection: ObjectController {
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
     guard let record = try view.record(key), let volume = StoredValue(record.value).object,
-      volume.text("status", "phase") != "Bound"
+      volume.string("status", "phase") != "Bound"
     else { return }
     pass.release(record, Self.type, from: Self.finalizer)
   }

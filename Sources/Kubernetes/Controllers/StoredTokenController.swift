@@ -77,7 +77,7 @@ struct StoredTokenController: ObjectController {
     for member in data.members where wanted.data[member.name] == member.value {
       data[member.name] = nil
     }
-    if wanted.data.text("token").isEmpty {
+    if wanted.data.string("token").isEmpty {
       let claims = ServiceAccountClaims(
         storedIn: wanted.name, namespace: wanted.namespace,
         account: .init(name: wanted.account, uid: uid))

@@ -15,7 +15,7 @@ struct SystemObjects: ObjectController {
     /// The fields that are restored if a client changes them.
     var enforced: Value?
 
-    var key: Bytes { type.key(namespace: namespace, name: object.text("metadata", "name")) }
+    var key: Bytes { type.key(namespace: namespace, name: object.string("metadata", "name")) }
   }
 
   /// The system objects, in dependency order.

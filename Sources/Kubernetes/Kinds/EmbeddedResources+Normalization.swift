@@ -7,7 +7,7 @@ extension EmbeddedResources {
   public static func normalized(_ value: Value, _ schema: StructuralSchema) -> Value {
     schema.mapEmbeddedResources(in: value) { resource, _ in
       var resource = resource
-      for name in ["apiVersion", "kind"] where resource[name]?.text == nil {
+      for name in ["apiVersion", "kind"] where resource[name]?.string == nil {
         resource = resource.with(name, nil)
       }
       guard let metadata = resource["metadata"], metadata.isNull || metadata.object != nil else {

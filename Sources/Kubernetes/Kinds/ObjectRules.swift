@@ -16,7 +16,7 @@ public enum ObjectRules {
       return errors + (existing.map { updateErrors(from: $0, to: object, type) } ?? [])
     }
     guard let existing,
-      let version = existing["apiVersion"]?.text,
+      let version = existing["apiVersion"]?.string,
       let schema = StorageVersion.schema(of: type, version, in: .kubernetes)
     else { return errors }
     // kube-apiserver also defaults the stored object when it reads it.

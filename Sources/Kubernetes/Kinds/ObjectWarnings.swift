@@ -16,7 +16,7 @@ public enum ObjectWarnings {
     }
     var warnings: [String] = []
     if old == nil, let use = strategy.useOfNameInDNS {
-      let messages = NameRules.errorMessages(label: object.text("metadata", "name"))
+      let messages = NameRules.errorMessages(label: object.string("metadata", "name"))
       if !messages.isEmpty {
         warnings.append(
           "metadata.name: this is used in \(use), which can result in surprising behavior; a DNS label is "
@@ -33,7 +33,7 @@ public enum ObjectWarnings {
   private static func finalizerWarnings(for object: Value, replacing old: Value?) -> [String] {
     let known: [Value] =
       ["orphan", "foregroundDeletion", "kubernetes"] + (old?.list("metadata", "finalizers") ?? [])
-    let added = Set(object.list("metadata", "finalizers")).subtracting(known).compactMap(\.text)
+    let added = Set(object.list("metadata", "finalizers")).subtracting(known).compactMap(\.string)
     return added.filter { !$0.contains("/") }.sorted().map { name in
       "metadata.finalizers: \(GoText.quoted(name)): prefer a domain-qualified finalizer name "
         + (name.contains(".") ? "including a path (/) " : "")

@@ -7,13 +7,13 @@ public import Primitives
 extension ResourceType {
   /// Returns a decoded custom resource, pruned and defaulted in its own version.
   public func normalized(stored object: Value) -> Value {
-    guard let schema = storedSchema(object.text("apiVersion")) else { return object }
+    guard let schema = storedSchema(object.string("apiVersion")) else { return object }
     return EmbeddedResources.normalized(schema.defaulted(schema.pruned(object)), schema)
   }
 
   /// Converts a custom resource without a webhook: it changes the `apiVersion`, and prunes what that version lacks.
   public func relabeled(_ object: Value, as apiVersion: String) -> Value {
-    if object["apiVersion"]?.text == apiVersion { return object }
+    if object["apiVersion"]?.string == apiVersion { return object }
     let object = object.with("apiVersion", .string(apiVersion))
     guard conversion == nil, let schema = schemas[apiVersion]?.structural else { return object }
     return EmbeddedResources.normalized(schema.pruned(object), schema)

@@ -23,7 +23,7 @@ public enum Scale {
   }
 
   private static func selector(of object: Value, _ paths: ScalePaths) -> String {
-    if let path = paths.selector { return object.value(at: path)?.text ?? "" }
+    if let path = paths.selector { return object.value(at: path)?.string ?? "" }
     let selector = object[path: "spec", "selector"]
     // A ReplicationController's selector is a plain map of labels.
     let isOld = object["kind"] == "ReplicationController"

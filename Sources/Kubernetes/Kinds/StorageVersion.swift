@@ -8,8 +8,8 @@ public import Documents
 public enum StorageVersion {
   /// Converts an object to another version, or returns it unchanged if there is no such conversion.
   public static func converted(_ object: Value, to apiVersion: String) -> Value {
-    if object["apiVersion"]?.text == apiVersion { return object }
-    return switch (object["kind"]?.text, object["apiVersion"]?.text, apiVersion) {
+    if object["apiVersion"]?.string == apiVersion { return object }
+    return switch (object["kind"]?.string, object["apiVersion"]?.string, apiVersion) {
     case ("Event", "events.k8s.io/v1", "v1"): coreEvent(object)
     case ("Event", "v1", "events.k8s.io/v1"): groupedEvent(object)
     case ("HorizontalPodAutoscaler", "autoscaling/v1", "autoscaling/v2"):
@@ -51,8 +51,8 @@ public enum StorageVersion {
 
   /// Converts a v1beta1 CRD, which kube-apiserver stores but no longer serves, to v1. Other objects are unchanged.
   public static func served(_ object: Value) -> Value {
-    guard object["kind"]?.text == "CustomResourceDefinition",
-      object["apiVersion"]?.text == "apiextensions.k8s.io/v1beta1",
+    guard object["kind"]?.string == "CustomResourceDefinition",
+      object["apiVersion"]?.string == "apiextensions.k8s.io/v1beta1",
       case .object(var crd) = object, case .object(var spec)? = object["spec"]
     else { return object }
     crd["apiVersion"] = "apiextensions.k8s.io/v1"

@@ -25,9 +25,9 @@ public enum TableColumns {
   public static func builtInCell(_ title: String, of type: ResourceType) -> Cell? {
     if let cell = type.strategy.cells[title] { return cell }
     return switch title {
-    case "Name": { object, _ in object.text("metadata", "name") }
+    case "Name": { object, _ in object.string("metadata", "name") }
     case "Age": { object, context in context.age(object[path: "metadata", "creationTimestamp"]) }
-    case "Created At": { object, _ in object.text("metadata", "creationTimestamp") }
+    case "Created At": { object, _ in object.string("metadata", "creationTimestamp") }
     default: nil
     }
   }

@@ -23,7 +23,7 @@ struct ObjectCreation: Sendable {
         405, "MethodNotAllowed",
         "create not allowed while custom resource definition is terminating")
     }
-    let version = proposed.object.text("metadata", "resourceVersion")
+    let version = proposed.object.string("metadata", "resourceVersion")
     if version != "", version != "0" {
       throw .unknown("resourceVersion should not be set on objects to be created")
     }
@@ -90,7 +90,7 @@ struct ObjectCreation: Sendable {
       object = try target.owned(object, proposed, replacing: nil)
     }
     object = try admission.mutate(object)
-    object = try mutated(object, isNamed: !proposed.object.text("metadata", "name").isEmpty)
+    object = try mutated(object, isNamed: !proposed.object.string("metadata", "name").isEmpty)
 
     guard !type.isCustom, case .object(var members) = object else { return (object, fields) }
     strategy.prepareForCreate(&members, now: target.time)
@@ -120,7 +120,7 @@ struct ObjectCreation: Sendable {
     let changed = try admission.mutateDynamically(
       visible(object), by: .create, isNamed: isNamed
     ) { (object: Value) throws(APIError) in
-      let name = object.text("metadata", "name")
+      let name = object.string("metadata", "name")
       if name != (isNamed ? target.name : "") {
         throw .internalError("policies and webhooks may not name an object, such as \"\(name)\"")
       }

@@ -38,13 +38,13 @@ struct ObjectRemoval: Sendable {
       error.details?.kind = target.type.kind
       return error
     }
-    let uid = object.text("metadata", "uid")
+    let uid = object.string("metadata", "uid")
     if let wanted = target.options.uid, wanted != uid {
       throw conflict(
         "the UID in the precondition (\(wanted)) does not match the UID in record (\(uid)). The "
           + "object might have been deleted and then recreated")
     }
-    let version = object.text("metadata", "resourceVersion")
+    let version = object.string("metadata", "resourceVersion")
     if let wanted = target.options.resourceVersion, wanted != version {
       throw conflict(
         "the ResourceVersion in the precondition (\(wanted)) does not match the ResourceVersion in "
@@ -72,7 +72,7 @@ struct ObjectRemoval: Sendable {
       plan = WritePlan(effective, response: target.inResponseForm(object))
     } else {
       var details = APIError.Details(target.type, name: target.name)
-      details.uid = object.text("metadata", "uid")
+      details.uid = object.string("metadata", "uid")
       plan = WritePlan(effective, done: details)
     }
     plan.removesObject = change == .delete

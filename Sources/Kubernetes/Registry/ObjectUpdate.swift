@@ -144,11 +144,11 @@ struct ObjectUpdate: Sendable {
 
   /// Checks that a UID in the proposed object matches the stored one.
   func checkIdentity(_ proposed: Value, _ old: Value) throws(APIError) {
-    try target.check("UID", proposed.text("metadata", "uid"), old.text("metadata", "uid"))
+    try target.check("UID", proposed.string("metadata", "uid"), old.string("metadata", "uid"))
   }
 
   func checkVersion(_ proposed: Value, _ current: StoredRecord) throws(APIError) {
-    let text = proposed.text("metadata", "resourceVersion")
+    let text = proposed.string("metadata", "resourceVersion")
     guard let version = text.isEmpty ? 0 : UInt64(text) else {
       throw .unknown(GoText.errorMessage(number: text, "ParseUint"))
     }

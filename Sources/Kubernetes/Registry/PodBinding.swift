@@ -9,22 +9,22 @@ struct PodBinding: Sendable {
   var binding: Value
 
   func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
-    let written = binding.text("metadata", "name")
+    let written = binding.string("metadata", "name")
     if !written.isEmpty, written != target.name {
       throw .badRequest("name in URL does not match name in Binding object")
     }
     guard let current else { throw .notFound(target.type, target.name) }
-    let kind = binding.text("target", "kind")
+    let kind = binding.string("target", "kind")
     if !kind.isEmpty, kind != "Node" {
       throw .unknown(
         "target.kind: Unsupported value: \"\(kind)\": supported values: \"Node\", \"<empty>\"")
     }
-    let node = binding.text("target", "name")
+    let node = binding.string("target", "name")
     if node.isEmpty { throw .unknown("target.name: Required value") }
     let pod = try target.read(current)
     // The pod may have been recreated or modified since the scheduler read it.
     for (name, field) in [("UID", "uid"), ("ResourceVersion", "resourceVersion")] {
-      try target.check(name, binding.text("metadata", field), pod.text("metadata", field))
+      try target.check(name, binding.string("metadata", field), pod.string("metadata", field))
     }
     if let conflictReason = conflictReason(pod) {
       var error = APIError.conflict(target.type, target.name, conflictReason)
@@ -42,7 +42,7 @@ struct PodBinding: Sendable {
     if pod[path: "metadata", "deletionTimestamp"] != nil {
       return "pod \(target.name) is being deleted, cannot be assigned to a host"
     }
-    let node = pod.text("spec", "nodeName")
+    let node = pod.string("spec", "nodeName")
     if !node.isEmpty { return "pod \(target.name) is already assigned to node \"\(node)\"" }
     return pod.list("spec", "schedulingGates").isEmpty
       ? nil : "pod \(target.name) has non-empty .spec.schedulingGates"

@@ -30,7 +30,7 @@ struct PodEviction: Sendable {
   }
 
   func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
-    if eviction.text("metadata", "name") != target.name {
+    if eviction.string("metadata", "name") != target.name {
       throw .badRequest("name in URL does not match name in Eviction object")
     }
     guard let current else { throw .notFound(target.type, target.name) }
@@ -51,7 +51,7 @@ struct PodEviction: Sendable {
   /// Whether evicting the pod counts as a disruption.
   private static func isGuarded(_ pod: Value) -> Bool {
     pod[path: "metadata", "deletionTimestamp"] == nil
-      && !["Succeeded", "Failed", "Pending"].contains(pod.text("status", "phase"))
+      && !["Succeeded", "Failed", "Pending"].contains(pod.string("status", "phase"))
   }
 
   /// Returns the write that charges one disruption to the pod's budget, or nil if no budget is charged.
@@ -72,7 +72,7 @@ struct PodEviction: Sendable {
       type: Self.budgetType, version: Self.budgetType.versions[0], namespace: target.namespace,
       name: "", kinds: target.kinds, options: target.options, stamp: target.stamp)
     let budget = try budgetTarget.read(record)
-    budgetTarget.name = budget.text("metadata", "name")
+    budgetTarget.name = budget.string("metadata", "name")
     let conditions = pod.list("status", "conditions")
     let isReady = conditions.contains { $0["type"] == "Ready" && $0["status"] == "True" }
     if !isReady, allowsUnhealthyEviction(budget) { return nil }
@@ -84,7 +84,7 @@ struct PodEviction: Sendable {
 
   /// Whether a pod that is not ready can be evicted without charging the budget.
   private func allowsUnhealthyEviction(_ budget: Value) -> Bool {
-    if budget.text("spec", "unhealthyPodEvictionPolicy") == "AlwaysAllow" { return true }
+    if budget.string("spec", "unhealthyPodEvictionPolicy") == "AlwaysAllow" { return true }
     let wanted = budget.number("status", "desiredHealthy")
     return wanted > 0 && budget.number("status", "currentHealthy") >= wanted
   }

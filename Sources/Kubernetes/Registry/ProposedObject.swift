@@ -36,7 +36,7 @@ struct ProposedObject: Sendable {
     warnings.append(
       ".metadata.ownerReferences contains duplicate entries\(event); API server dedups owner references "
         + "in 1.20+, and may reject such requests as early as 1.24; please fix your requests; "
-        + "duplicate UID(s) observed: \(repeated.map { $0?.text ?? "" }.joined(separator: ", "))")
+        + "duplicate UID(s) observed: \(repeated.map { $0?.string ?? "" }.joined(separator: ", "))")
   }
 
   /// Applies a patch to `old`, which is the object or subresource in its response form and has the given `kind`.
@@ -56,7 +56,7 @@ struct ProposedObject: Sendable {
         [FieldError(.invalid, "patch", "Invalid value: \(GoText.quoted(text)): \(message)")])
     }
     let named = GroupVersionKind(
-      apiVersion: patched.text("apiVersion"), kind: patched.text("kind"))
+      apiVersion: patched.string("apiVersion"), kind: patched.string("kind"))
     if let errorMessage = ObjectBody.errorMessage(about: named, as: kind, target.kinds) {
       throw invalidPatch(errorMessage)
     }
@@ -79,7 +79,7 @@ struct ProposedObject: Sendable {
       }
       errorMessages += reader.strictMessages
     }
-    if object["apiVersion"]?.text != kind.apiVersion {
+    if object["apiVersion"]?.string != kind.apiVersion {
       object = object.with("apiVersion", .string(kind.apiVersion))
     }
     switch target.options.fieldValidation {

@@ -25,11 +25,11 @@ extension ServiceAllocator {
     guard let name = Self.type.identity(ofKey: record.key)?.name else { return }
     let object = StoredValue(record.value).object
     let parent = object?[path: "spec", "parentRef"]
-    let isService = parent?.text("resource") == "services"
-    let time = object.flatMap { Timestamp.seconds($0.text("metadata", "creationTimestamp")) } ?? 0
+    let isService = parent?.string("resource") == "services"
+    let time = object.flatMap { Timestamp.seconds($0.string("metadata", "creationTimestamp")) } ?? 0
     ipAddresses[name] = IPAddressEntry(
       revision: record.modRevision,
-      service: isService ? parent.map { "\($0.text("namespace"))/\($0.text("name"))" } : nil,
+      service: isService ? parent.map { "\($0.string("namespace"))/\($0.string("name"))" } : nil,
       end: time + Self.orphanSeconds)
   }
 
@@ -72,8 +72,8 @@ extension ServiceAllocator {
         ]),
         "spec": .object([
           "parentRef": .object([
-            "resource": "services", "namespace": .string(service.text("metadata", "namespace")),
-            "name": .string(service.text("metadata", "name")),
+            "resource": "services", "namespace": .string(service.string("metadata", "namespace")),
+            "name": .string(service.string("metadata", "name")),
           ])
         ]),
       ])

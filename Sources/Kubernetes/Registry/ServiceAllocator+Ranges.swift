@@ -28,7 +28,7 @@ public struct ServiceAllocations: Hashable, Sendable {
     // A headless Service has no addresses, whatever `clusterIPs` lists.
     let isHeadless = spec?["clusterIP"] == "None"
     for address in isHeadless ? [] : [spec?["clusterIP"]] + (spec?.list("clusterIPs") ?? []) {
-      guard let text = address?.text, !text.isEmpty, text != "None" else { continue }
+      guard let text = address?.string, !text.isEmpty, text != "None" else { continue }
       addresses.insert(IPAddress(text)?.text ?? text)
     }
     for port in (spec?.list("ports") ?? []).map({ $0["nodePort"] }) + [spec?["healthCheckNodePort"]]
@@ -56,9 +56,9 @@ extension ServiceAllocator {
   /// Creates an empty allocator from the records at `recordKeys`. Returns nil if they define no ClusterIP range.
   public init?(_ records: [Bytes: StoredRecord]) {
     func object(_ key: Bytes) -> Value? { records[key].flatMap { StoredValue($0.value).object } }
-    var ranges = Self.addressKeys.compactMap { object($0)?["range"]?.text }
+    var ranges = Self.addressKeys.compactMap { object($0)?["range"]?.string }
     if ranges.isEmpty {
-      ranges = (object(Self.rangesKey)?.list("spec", "cidrs") ?? []).compactMap(\.text)
+      ranges = (object(Self.rangesKey)?.list("spec", "cidrs") ?? []).compactMap(\.string)
     }
     guard !ranges.isEmpty else { return nil }
     if let ports = object(Self.portsKey).flatMap(Self.ports) {
@@ -72,7 +72,7 @@ extension ServiceAllocator {
   }
 
   private static func ports(in record: Value) -> ClosedRange<Int64>? {
-    let ends = record.text("range").split(separator: "-").compactMap { UInt16($0) }
+    let ends = record.string("range").split(separator: "-").compactMap { UInt16($0) }
     return ends.count == 2 && ends[0] <= ends[1] ? Int64(ends[0])...Int64(ends[1]) : nil
   }
 
@@ -100,7 +100,7 @@ extension ServiceAllocator {
     for (key, taken) in ranges.map({ ($0.key, $0.taken) }) + [(Self.portsKey, recordedPorts)] {
       states[key] = .changed(at: records[key]?.modRevision ?? .zero)
       guard let record = records[key] else { continue }
-      let data = StoredValue(record.value).object?["data"]?.text ?? ""
+      let data = StoredValue(record.value).object?["data"]?.string ?? ""
       guard let number = Base64.decoded(data), taken.contains(number) else { return false }
     }
     rangeStates = states
@@ -151,7 +151,7 @@ extension ServiceAllocator {
     var related = removals(of: claims.addresses)
     guard !claims.ports.isEmpty, let record = records[portsKey],
       let object = StoredValue(record.value).object, let ports = ports(in: object),
-      let number = Base64.decoded(object.text("data"))
+      let number = Base64.decoded(object.string("data"))
     else { return related }
     var allocator = ServiceAllocator(ranges: [], ports: ports)
     allocator.rangeStates[portsKey] = .changed(at: record.modRevision)

@@ -91,7 +91,7 @@ public struct ServiceAllocator: Sendable {
     to spec: inout Value.Object, _ old: Value?, _ target: WriteTarget
   ) throws(APIError) -> [FieldError] {
     let known = ranges.map(\.range)
-    var families = (spec["ipFamilies"]?.elements ?? []).compactMap(\.text)
+    var families = (spec["ipFamilies"]?.elements ?? []).compactMap(\.string)
     var addresses = (spec["clusterIPs"]?.elements ?? []).filter { $0 != "" }
     // Validation rejects such a Service. Return early, because a long list would delay other allocations.
     if families.count > 2 || addresses.count > 2 { return [] }
@@ -111,7 +111,7 @@ public struct ServiceAllocator: Sendable {
     }
     var errors: [FieldError] = []
     for address in addresses where !(old?.list("clusterIPs").contains(address) ?? false) {
-      let text = address.text ?? ""
+      let text = address.string ?? ""
       guard let number = IPAddress(text) else { continue }
       let isInside = known.contains { Self.isAllocatable(number, in: $0) }
       if isInside, !isTaken(number.text, for: target) { continue }

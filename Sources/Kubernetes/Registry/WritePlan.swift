@@ -81,7 +81,7 @@ public struct WritePlan: Sendable {
 
   /// Returns the bytes to be written if the response is that same whole object.
   func writtenObject(_ type: ResourceType) -> Bytes? {
-    guard isObject, case .write(let bytes) = change, object["kind"]?.text == type.kind else {
+    guard isObject, case .write(let bytes) = change, object["kind"]?.string == type.kind else {
       return nil
     }
     return bytes

@@ -76,8 +76,8 @@ public struct WriteRequest: Sendable {
     if let patch { try options.check(patch.kind) }
     self.body = body
     self.patch = patch
-    let written = body?.text("metadata", "name") ?? ""
-    let start = body?.text("metadata", "generateName") ?? ""
+    let written = body?.string("metadata", "name") ?? ""
+    let start = body?.string("metadata", "generateName") ?? ""
     let isGenerated = verb == .create && name.isEmpty && written.isEmpty && !start.isEmpty
     generateName = isGenerated ? start : nil
     if name.isEmpty { target.name = isGenerated ? Self.name(start, stamp) : written }
@@ -179,7 +179,7 @@ public struct WriteRequest: Sendable {
   public func isPartOfDeletion(of record: StoredRecord?) -> Bool {
     guard let record else { return false }
     return verb == .delete || subresource == "eviction" || isByController
-      || read(record)?[path: "metadata", "deletionTimestamp"]?.text != nil
+      || read(record)?[path: "metadata", "deletionTimestamp"]?.string != nil
   }
 
   private var isService: Bool { target.type.strategy.allocatesAddresses }
@@ -300,7 +300,7 @@ public struct WriteRequest: Sendable {
         var new = try proposed(nil, nil)
         if verb == .update {
           // A UID precondition must fail for a deleted object, while its old resourceVersion is ignored.
-          try target.check("UID", new.object.text("metadata", "uid"), "")
+          try target.check("UID", new.object.string("metadata", "uid"), "")
           new.object = new.object.withMetadata { $0["resourceVersion"] = nil }
         }
         try escalationGuard?.checkCreation()
@@ -376,7 +376,7 @@ public struct WriteRequest: Sendable {
         of: target.type, version: target.version, subresource: subresource)
       proposed = try ProposedObject(patch, of: part ?? .emptyObject, kind, target)
     }
-    let uid = proposed.object.text("metadata", "uid")
+    let uid = proposed.object.string("metadata", "uid")
     if old == nil, !uid.isEmpty {
       throw .conflict(
         target.type, target.name,
@@ -399,7 +399,7 @@ public struct WriteRequest: Sendable {
 
   /// Checks that the body's namespace, if set, matches the one in the URL path.
   private static func check(namespace body: Value, _ target: WriteTarget) throws(APIError) {
-    let written = body.text("metadata", "namespace")
+    let written = body.string("metadata", "namespace")
     guard target.type.isNamespaced, !written.isEmpty, written != target.namespace else { return }
     throw .badRequest(
       "the namespace of the provided object does not match the namespace sent on the request")
@@ -407,7 +407,7 @@ public struct WriteRequest: Sendable {
 
   /// Checks that the body of an update has the name in the URL path.
   private static func check(name body: Value, _ target: WriteTarget) throws(APIError) {
-    let written = body.text("metadata", "name")
+    let written = body.string("metadata", "name")
     if written.isEmpty {
       throw .badRequest(
         "the name of the object (\(target.name) based on URL) was undeterminable: name must be "

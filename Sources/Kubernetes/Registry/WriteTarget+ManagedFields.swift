@@ -21,7 +21,7 @@ extension WriteTarget {
     if let old, !keepsVersion, let versions = FieldVersions(self, subresource, isNeeded: false) {
       let managers = [object, old].flatMap { $0.list("metadata", "managedFields") }
       elsewhere = try versions.changes(
-        from: old, to: object, for: managers.map { $0.text("apiVersion") })
+        from: old, to: object, for: managers.map { $0.string("apiVersion") })
     }
     return FieldOwnership.recorded(
       object, replacing: old, manager: options.manager, subresource: subresource ?? "",
@@ -36,7 +36,7 @@ extension WriteTarget {
       proposed.object["metadata"]?["managedFields"] == nil,
       // Require protobuf in the storage version, because other stored forms are not known before encoding.
       type.isStoredAsProtobuf, apiVersion == type.storageVersion,
-      object["apiVersion"]?.text == apiVersion, let schema, schema.kind?.apiVersion == apiVersion,
+      object["apiVersion"]?.string == apiVersion, let schema, schema.kind?.apiVersion == apiVersion,
       schema.hasMessage, let index = schema.builtInIndex, ResetFields.areUsual(schema),
       let fields = CreatorFields.text(
         of: object, index, besides: FieldOwnership.emptyObject(schema))

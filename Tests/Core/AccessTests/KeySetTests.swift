@@ -41,7 +41,8 @@ struct KeySetTests {
     let set = KeySet(ranges)
     for requested in Self.ranges(&n) {
       #expect(
-        set.covers(requested) == Self.leadsThrough(ranges, requested), "seed \(seed), asked \(requested)")
+        set.covers(requested) == Self.leadsThrough(ranges, requested),
+        "seed \(seed), asked \(requested)")
     }
   }
 

@@ -37,7 +37,9 @@ struct StateLossTests {
   }
 
   private func isGranted(_ contents: [Message.Content]) -> Bool {
-    contents.contains { if case .voteResponse(let response) = $0 { response.isGranted } else { false } }
+    contents.contains {
+      if case .voteResponse(let response) = $0 { response.isGranted } else { false }
+    }
   }
 
   @Test("and has lost its leader lets others be elected, whatever timeout it drew")

@@ -85,12 +85,14 @@ struct ReplicaTests {
     world.crash()
     world.start()
     #expect(world.replica?.cluster.alarms == [alarm])
-    guard case .success(.alarms([alarm])) = applyCommand(.alarm(.deactivate, World.member, .noSpace))
+    guard
+      case .success(.alarms([alarm])) = applyCommand(.alarm(.deactivate, World.member, .noSpace))
     else {
       Issue.record("the alarm was not cleared")
       return
     }
-    guard case .success(.alarms([])) = applyCommand(.alarm(.deactivate, World.member, .noSpace)) else {
+    guard case .success(.alarms([])) = applyCommand(.alarm(.deactivate, World.member, .noSpace))
+    else {
       Issue.record("clearing a cleared alarm failed")
       return
     }

@@ -51,7 +51,9 @@ struct SimulationTests {
       try #require(world.failures.isEmpty, "\(world.failures.prefix(5)); \(replay)")
     }
     // A few seeds of a replay may lie below the average.
-    if TestSettings.seed == nil || TestSettings.isLong { #expect(responses > 70 * Self.seeds.count) }
+    if TestSettings.seed == nil || TestSettings.isLong {
+      #expect(responses > 70 * Self.seeds.count)
+    }
   }
 
   @Test("is checked by simulations that detect a log truncated too early")

@@ -183,14 +183,17 @@ struct AuthorizationTests {
     try await server.addUsers(Self.users)
     let root = ["token": try await server.logIn("root")]
     let stream = try await server.open("Watch/Watch", ["token": try await server.logIn("both")])
-    func sendRequest(_ request: Etcdserverpb_WatchRequest) async throws -> Etcdserverpb_WatchResponse {
+    func sendRequest(_ request: Etcdserverpb_WatchRequest) async throws
+      -> Etcdserverpb_WatchResponse
+    {
       try await stream.send(Self.encoded(request))
       return try await next()
     }
     func next() async throws -> Etcdserverpb_WatchResponse {
       try Etcdserverpb_WatchResponse(serializedBytes: try #require(try await stream.receive()))
     }
-    #expect(try await sendRequest(.with { $0.createRequest = .with { $0.key = Data("k".utf8) } }).created)
+    #expect(
+      try await sendRequest(.with { $0.createRequest = .with { $0.key = Data("k".utf8) } }).created)
 
     let (changes, source) = AsyncStream.makeStream(of: Void.self)
     let isLookedAt = DispatchSemaphore(value: 0)

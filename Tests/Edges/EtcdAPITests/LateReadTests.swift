@@ -16,7 +16,9 @@ struct LateReadTests {
   private static let keys = 1_200
   private static let all = KeyRange(Bytes("k".utf8), end: Bytes("l".utf8))
 
-  private static func applyCommand(_ command: Command, _ member: Member) async throws -> CommandResult {
+  private static func applyCommand(_ command: Command, _ member: Member) async throws
+    -> CommandResult
+  {
     try await withCheckedContinuation { continuation in
       member.propose(command) { result, _ in continuation.resume(returning: result) }
     }.get()

@@ -56,7 +56,8 @@ struct LeaseListTests {
       #expect(reply.id == 9 && reply.grantedTtl == 600 && reply.header.revision > 30)
       #expect(Set(reply.keys) == Set((0..<3_000).map { Data("k/\($0)".utf8) }))
     }
-    #expect(await server.call("Lease/LeaseTimeToLive", sendRequest(8), both).code == .permissionDenied)
+    #expect(
+      await server.call("Lease/LeaseTimeToLive", sendRequest(8), both).code == .permissionDenied)
     for _ in 0..<3 { end.signal() }
     let message = try await server.reply("Lease/LeaseLeases", [], root)
     let reply = try Etcdserverpb_LeaseLeasesResponse(serializedBytes: message)

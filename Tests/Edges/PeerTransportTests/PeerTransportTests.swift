@@ -170,7 +170,8 @@ struct PeerTransportTests {
           == .failure(.refused(PeerRefusal(.unknownMethod, "the method is not known"))))
       #expect(await first.sendRequest(MemberID(77), .propose, []) == .failure(.unreachable))
       #expect(
-        await first.sendRequest(second.id, .leases, [], timeout: .milliseconds(80)) == .failure(.timeout))
+        await first.sendRequest(second.id, .leases, [], timeout: .milliseconds(80))
+          == .failure(.timeout))
     }
   }
 

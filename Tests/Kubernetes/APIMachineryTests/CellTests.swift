@@ -177,7 +177,7 @@ struct CellTests {
     let type = try #require(ResourceTable.kubernetes.type(named: kind))
     let value = try #require(try documents(yaml).first).value
     let record = StoredRecord(
-      key: type.key(namespace: "n", name: value.text("metadata", "name")), value: value.json,
+      key: type.key(namespace: "n", name: value.string("metadata", "name")), value: value.json,
       modRevision: Revision(3))
     let object = try #require(StoredObject(record, type: type))
     var style = TableStyle(now: Self.now)

@@ -11,7 +11,7 @@ struct DefaultsTests {
     let value = try #require(try documents(text).first).value
     let type = try #require(
       Schema.kubernetes.type(
-        apiVersion: value["apiVersion"]?.text ?? "", kind: value["kind"]?.text ?? ""))
+        apiVersion: value["apiVersion"]?.string ?? "", kind: value["kind"]?.string ?? ""))
     let filled = ObjectDefaults.defaulted(value, type)
     #expect(
       ObjectDefaults.defaulted(filled, type).json == filled.json, "filling twice changes nothing")
@@ -56,7 +56,9 @@ struct DefaultsTests {
     #expect(pod["terminationGracePeriodSeconds"] == 30)
     let containers = try #require(pod["containers"]?.elements)
     #expect(
-      containers.map { $0["imagePullPolicy"]?.text } == ["Always", "IfNotPresent", "IfNotPresent"])
+      containers.map { $0["imagePullPolicy"]?.string } == [
+        "Always", "IfNotPresent", "IfNotPresent",
+      ])
     #expect(containers[0]["terminationMessagePath"] == "/dev/termination-log")
     #expect(containers[0]["ports"]?.elements?[0]["protocol"] == "TCP")
     #expect(containers[1][path: "readinessProbe", "periodSeconds"] == 10)

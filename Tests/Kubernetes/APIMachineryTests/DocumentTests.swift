@@ -155,7 +155,7 @@ struct DocumentTests {
   @Test("a scalar of 10 MB is read")
   func longScalars() throws {
     let long = String(repeating: "x", count: 10_000_000)
-    #expect(try documents("a: \"\(long)\"\n")[0]["a"]?.text?.utf8.count == 10_000_000)
+    #expect(try documents("a: \"\(long)\"\n")[0]["a"]?.string?.utf8.count == 10_000_000)
   }
 
   @Test("the limit applies to each document, not to the stream")

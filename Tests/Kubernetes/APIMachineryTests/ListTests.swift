@@ -78,7 +78,7 @@ struct ListTests {
     var count = 0
     while let part = try reader.nextPart() {
       count += 1
-      #expect(part.node["kind"]?.text == "Node")
+      #expect(part.node["kind"]?.string == "Node")
     }
     #expect(count == 20_000)
   }
@@ -128,9 +128,9 @@ struct ListTests {
   @Test("a string of ten million characters is read, and one above the limit is rejected")
   func large() throws {
     let text = "a: \"" + String(repeating: "x", count: 10_000_000) + "\"\n"
-    #expect(try parts(text).first?.node["a"]?.text?.utf8.count == 10_000_000)
+    #expect(try parts(text).first?.node["a"]?.string?.utf8.count == 10_000_000)
     let block = "a: |\n" + String(repeating: "  some text\n", count: 800_000)
-    #expect(try parts(block).first?.node["a"]?.text?.utf8.count == 8_000_000)
+    #expect(try parts(block).first?.node["a"]?.string?.utf8.count == 8_000_000)
     var limits = DocumentLimits()
     limits.bytes = 1 << 20
     #expect(errorMessage(text, limits: limits)?.contains("longer than 1048576 bytes") == true)

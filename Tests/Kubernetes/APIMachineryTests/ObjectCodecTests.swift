@@ -289,7 +289,7 @@ struct ObjectCodecTests {
       let value = try Value(json: Bytes(text.utf8))
       let type = try #require(
         table.type(
-          apiVersion: value["apiVersion"]?.text ?? "", kind: value["kind"]?.text ?? ""))
+          apiVersion: value["apiVersion"]?.string ?? "", kind: value["kind"]?.string ?? ""))
       let encoded = try ObjectCodec.encodeForStorage(value, type)
       #expect(encoded.issues == [])
       #expect((encoded.form == .protobuf) == (encoded.bytes.first == UInt8(ascii: "k")))

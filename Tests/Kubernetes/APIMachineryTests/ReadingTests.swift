@@ -32,7 +32,7 @@ struct ReadingTests {
       """
     ).map(\.value)
     var values = services.map { service in
-      (service.text("metadata", "namespace"), service.text("metadata", "name"), service.json)
+      (service.string("metadata", "namespace"), service.string("metadata", "name"), service.json)
     }
     values.append(("shop", "zz", Bytes("k8s".utf8) + [0]))
     let objects = values.compactMap { namespace, name, value in

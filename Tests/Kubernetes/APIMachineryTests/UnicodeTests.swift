@@ -36,7 +36,7 @@ struct UnicodeTests {
   private static func names(_ bytes: Bytes, step: Int = .max) throws -> [String?] {
     var reader = DocumentReader(SlowSource(bytes, step: step))
     var names: [String?] = []
-    while let node = try reader.next() { names.append(node["metadata"]?["name"]?.text) }
+    while let node = try reader.next() { names.append(node["metadata"]?["name"]?.string) }
     return names
   }
 

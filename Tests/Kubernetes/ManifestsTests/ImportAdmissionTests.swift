@@ -97,7 +97,7 @@ struct ImportAdmissionTests {
       #expect(summary == "20 created, 0 configured, 0 unchanged, 0 failed")
     }
     let services = try (0..<20).map { try served.object("/registry/services/specs/default/s\($0)") }
-    let addresses = Set(services.compactMap { $0?.text("spec", "clusterIP") })
+    let addresses = Set(services.compactMap { $0?.string("spec", "clusterIP") })
     #expect(addresses.count == 20 && addresses.allSatisfy { $0.hasPrefix("10.7.0.") })
     #expect(Set(services.compactMap { $0?.list("spec", "ports").first?["nodePort"] }).count == 20)
     // Other allocators read this record to see what is in use.
@@ -166,7 +166,7 @@ struct ImportAdmissionTests {
     let (_, summary) = try await importing(text, into: store)
     #expect(summary == "60 created, 0 configured, 0 unchanged, 0 failed")
     let addresses = try (0..<60).map {
-      try store.object("/registry/services/specs/default/s\($0)")?.text("spec", "clusterIP")
+      try store.object("/registry/services/specs/default/s\($0)")?.string("spec", "clusterIP")
     }
     #expect(Set(addresses).count == 60)
     let again = try await importing(text, into: store).summary

@@ -53,7 +53,7 @@ struct ImportTests {
     #expect(object[path: "metadata", "creationTimestamp"] == "2023-11-14T22:13:20Z")
     #expect(object[path: "metadata", "namespace"] == "default")
     #expect(object[path: "metadata", "generation"] == nil)
-    let uid = try #require(object[path: "metadata", "uid"]?.text)
+    let uid = try #require(object[path: "metadata", "uid"]?.string)
     let parts = uid.split(separator: "-")
     #expect(parts.map(\.count) == [8, 4, 4, 4, 12])
     #expect(parts[2].first == "4")

@@ -38,7 +38,7 @@ struct KubectlReadingTests {
     return objects.compactMap {
       StoredObject(
         StoredRecord(
-          key: type.key(namespace: "default", name: $0[path: "metadata", "name"]?.text ?? ""),
+          key: type.key(namespace: "default", name: $0[path: "metadata", "name"]?.string ?? ""),
           value: $0.json, modRevision: Revision(7)), type: type)
     }
   }

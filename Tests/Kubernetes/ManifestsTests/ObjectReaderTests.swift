@@ -1,8 +1,8 @@
 import Primitives
-@testable import Documents
 import Testing
 
 @testable import APIMachinery
+@testable import Documents
 @testable import Manifests
 @testable import Serialization
 
@@ -23,7 +23,7 @@ struct ObjectReaderTests {
     #expect(all.map(\.name) == ["m0", "m2", "m4", "m6", "m1", "m3", "m5"])
     #expect(try await catalogue.list(type, namespace: "n1").map(\.name) == ["m1", "m3", "m5"])
     // An import writes several objects at the same time, so they take their revisions in any order.
-    let revisions = all.map { $0.stored.object?.text("metadata", "resourceVersion") ?? "" }
+    let revisions = all.map { $0.stored.object?.string("metadata", "resourceVersion") ?? "" }
     #expect(revisions.sorted() == (2...8).map(String.init))
     #expect(try await catalogue.object(type, namespace: "n0", name: "m1") == nil)
     #expect(try await catalogue.object(type, namespace: "n1", name: "m1")?.title == "configmap/m1")

@@ -44,12 +44,12 @@ struct RecordedObjectTests {
     return try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").compactMap {
       let line = expanded(try Value(json: Bytes($0.utf8)))
       // Subresource requests, and requests by users other than administrators, need a served API.
-      let path = line.text("path")
+      let path = line.string("path")
       guard line["input"]?.object != nil, line["user"] == nil,
         line["answer"] == nil || line["stored"] != nil,
         path.isEmpty || path.hasSuffix("/gadgets")
       else { return nil }
-      return Recording(name: line.text("name"), line: line)
+      return Recording(name: line.string("name"), line: line)
     }
   }
 
@@ -99,7 +99,7 @@ struct RecordedObjectTests {
     let table = try await ObjectReader(store).table()
     return try #require(
       table.type(
-        apiVersion: recording.input.text("apiVersion"), kind: recording.input.text("kind")))
+        apiVersion: recording.input.string("apiVersion"), kind: recording.input.string("kind")))
   }
 
   @Test(
@@ -127,7 +127,7 @@ struct RecordedObjectTests {
       guard let causes = refusal["causes"]?.elements else { return nil }
       // A cause that the server repeats is reported once.
       let wanted = Set(causes).filter { $0["field"] != "<nil>" }
-        .map { "\($0.text("reason")) \($0.text("field"))" }
+        .map { "\($0.string("reason")) \($0.string("field"))" }
       let found = outcome.errors.map {
         "\($0.cause?.reason.rawValue ?? "") \($0.cause?.field ?? $0.message)"
       }
@@ -137,8 +137,8 @@ struct RecordedObjectTests {
     let wanted = try #require(recording.line["stored"])
     let type = try await type(of: recording, in: store)
     let object = try await ObjectReader(store).object(
-      type, namespace: type.isNamespaced ? wanted.text("metadata", "namespace") : nil,
-      name: wanted.text("metadata", "name"))
+      type, namespace: type.isNamespaced ? wanted.string("metadata", "namespace") : nil,
+      name: wanted.string("metadata", "name"))
     return difference(comparable(wanted), comparable(object?.stored.object ?? .null))
   }
 
@@ -152,9 +152,9 @@ struct RecordedObjectTests {
       let noted = try await Self.store(for: recording)
       _ = try await Self.apply(recording.input, to: noted)
       let type = try await Self.type(of: recording, in: noted)
-      let namespace = type.isNamespaced ? wanted.text("metadata", "namespace") : nil
+      let namespace = type.isNamespaced ? wanted.string("metadata", "namespace") : nil
       let own = try await ObjectReader(noted).object(
-        type, namespace: namespace, name: wanted.text("metadata", "name"))
+        type, namespace: namespace, name: wanted.string("metadata", "name"))
       // Rejected on purpose, as the other test shows: there is no annotation to begin with.
       guard let own else {
         #expect(Self.differences.contains(recording.name), "\(recording.name) was not stored")
@@ -172,7 +172,7 @@ struct RecordedObjectTests {
       metadata["resourceVersion"] = nil
       live["metadata"] = .object(metadata)
       let bytes = try ObjectCodec.encodeForStorage(.object(live), type).bytes
-      let key = type.key(namespace: namespace, name: wanted.text("metadata", "name"))
+      let key = type.key(namespace: namespace, name: wanted.string("metadata", "name"))
       store.state.withLock { $0.set(key, bytes) }
       let outcome = try await Self.apply(recording.input, to: store)
       #expect(outcome.actions == [.unchanged], "\(recording.name): \(outcome.errors)")
@@ -209,8 +209,8 @@ struct RecordedObjectTests {
 
   /// Returns the first difference, or nil. A mask matches any string or number.
   private static func difference(_ wanted: Value, _ found: Value, _ path: String = "") -> String? {
-    if let text = wanted.text, masks.contains(where: text.contains) {
-      return found.text != nil || found.integerValue != nil ? nil : "\(path): \(found)"
+    if let text = wanted.string, masks.contains(where: text.contains) {
+      return found.string != nil || found.integerValue != nil ? nil : "\(path): \(found)"
     }
     switch (wanted, found) {
     case (.object(let left), .object(let right)):

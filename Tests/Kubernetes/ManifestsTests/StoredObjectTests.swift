@@ -41,14 +41,14 @@ struct StoredObjectTests {
         let stored = try ObjectCodec.decode(bytes)
         #expect(stored.issues.isEmpty, "\(title)")
         let value = stored.value
-        #expect(value["kind"]?.text == type.kind, "\(title)")
+        #expect(value["kind"]?.string == type.kind, "\(title)")
         // CRDs are read in every version. Ours is the one that is served.
         let expected = type.kind == "CustomResourceDefinition" ? type.apiVersion("v1") : nil
-        #expect(value["apiVersion"]?.text == expected ?? type.storageVersion, "\(title)")
+        #expect(value["apiVersion"]?.string == expected ?? type.storageVersion, "\(title)")
         #expect(value[path: "metadata", "name"] == "a", "\(title)")
-        #expect(value[path: "metadata", "namespace"]?.text == (type.isNamespaced ? "n" : nil))
+        #expect(value[path: "metadata", "namespace"]?.string == (type.isNamespaced ? "n" : nil))
         #expect(value[path: "metadata", "creationTimestamp"] == "2023-11-14T22:13:20Z", "\(title)")
-        #expect(value[path: "metadata", "uid"]?.text?.utf8.count == 36, "\(title)")
+        #expect(value[path: "metadata", "uid"]?.string?.utf8.count == 36, "\(title)")
         // The resource version is the store's revision, and is not written into the object.
         #expect(value[path: "metadata", "resourceVersion"] == nil, "\(title)")
         let isBinary = bytes.starts(with: [0x6b, 0x38, 0x73, 0])

@@ -159,7 +159,7 @@ struct StrategyTests {
       "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: s, creationTimestamp: null}\n"
         + "data: {run: \"a && b > <c\\u2028\\b\\f\"}\n", "configmaps/default/s")
     #expect(
-      map[path: "metadata", "annotations", LastApplied.annotation]?.text
+      map[path: "metadata", "annotations", LastApplied.annotation]?.string
         == #"{"apiVersion":"v1","data":{"run":"a \u0026\u0026 b \u003e \u003cc\u2028\b\f"},"kind":"ConfigMap","#
         + #""metadata":{"annotations":{},"creationTimestamp":null,"name":"s","namespace":"default"}}"#
         + "\n")

@@ -19,10 +19,10 @@ struct AdmissionTests {
   func accounts() throws {
     var store = ObjectServer()
     let pod = store.post(Self.pod()).received
-    #expect(pod.text("spec", "serviceAccountName") == "default")
-    let volume = pod.list("spec", "volumes").first?.text("name") ?? ""
+    #expect(pod.string("spec", "serviceAccountName") == "default")
+    let volume = pod.list("spec", "volumes").first?.string("name") ?? ""
     #expect(volume.hasPrefix("kube-api-access-"))
-    #expect(pod.list("spec", "containers")[0].list("volumeMounts").first?.text("name") == volume)
+    #expect(pod.list("spec", "containers")[0].list("volumeMounts").first?.string("name") == volume)
     var other = ObjectServer()
     let plain = other.post(Self.pod("", #""automountServiceAccountToken": false, "#)).received
     #expect(plain.list("spec", "volumes").isEmpty)
@@ -49,7 +49,7 @@ struct AdmissionTests {
     #expect(try refusal("1", "300m").contains("provided ratio is 3.333333"))
     #expect(try refusal("1E", "1n").contains("provided ratio is 1000000000000000"))
     let pod = store.post(Self.pod()).received
-    #expect(pod.list("spec", "containers")[0].text("resources", "limits", "cpu") == "1")
+    #expect(pod.list("spec", "containers")[0].string("resources", "limits", "cpu") == "1")
   }
 
   @Test("a namespace enforces a Pod Security level on its pods")
@@ -96,7 +96,7 @@ struct AdmissionTests {
     var ports: Set<Int64> = []
     for index in 0..<4 {
       let service = try post("s\(index)").received
-      addresses.insert(service.text("spec", "clusterIP"))
+      addresses.insert(service.string("spec", "clusterIP"))
       ports.insert(service.list("spec", "ports")[0].number("nodePort"))
     }
     #expect(addresses.count == 4 && addresses.allSatisfy { $0.hasPrefix("10.1.2.") })
@@ -131,7 +131,7 @@ struct AdmissionTests {
     #expect(port >= 30_086)
     try post("d", #""type": "ClusterIP""#)
     let last = try #require(store.get("v1", "Service", "d", in: "default"))
-    #expect(IPAddress(last.text("spec", "clusterIP")).map { $0.bits & 255 > 16 } == true)
+    #expect(IPAddress(last.string("spec", "clusterIP")).map { $0.bits & 255 > 16 } == true)
   }
 
   private static func service(_ name: String, _ spec: String) -> Value {
@@ -149,15 +149,15 @@ struct AdmissionTests {
       store.records[Bytes("/registry/\(key)".utf8)].flatMap { StoredValue($0.value).object }
     }
     func ports() -> Bytes? {
-      object("ranges/servicenodeports").flatMap { Base64.decoded($0.text("data")) }
+      object("ranges/servicenodeports").flatMap { Base64.decoded($0.string("data")) }
     }
     let web = Self.service("web", #""type": "NodePort", "clusterIP": "10.0.3.4""#)
     #expect(store.post(web).status == 201)
     let address = try #require(object("ipaddresses/10.0.3.4"))
-    #expect(address.text("spec", "parentRef", "resource") == "services")
-    #expect(address.text("spec", "parentRef", "namespace") == "default")
-    #expect(address.text("spec", "parentRef", "name") == "web")
-    #expect(address.text("metadata", "labels", "ipaddress.kubernetes.io/ip-family") == "IPv4")
+    #expect(address.string("spec", "parentRef", "resource") == "services")
+    #expect(address.string("spec", "parentRef", "namespace") == "default")
+    #expect(address.string("spec", "parentRef", "name") == "web")
+    #expect(address.string("metadata", "labels", "ipaddress.kubernetes.io/ip-family") == "IPv4")
     #expect(ports()?.contains { $0 != 0 } == true)
     // An ExternalName service has neither a ClusterIP nor a NodePort.
     let body = #"{"spec": {"type": "ExternalName", "externalName": "a.b"}}"#
@@ -265,7 +265,7 @@ struct AdmissionTests {
       #expect(store.post(json(object)).status == 201)
     }
     store.time += 60
-    let addresses = (0..<6).map { post("s\($0)").received.text("spec", "clusterIP") }
+    let addresses = (0..<6).map { post("s\($0)").received.string("spec", "clusterIP") }
     #expect(addresses.first == "10.1.2.6" && Set(addresses).count == 6, "\(addresses)")
     #expect(post("last").refusal?.message == Self.isFull + " serviceIP: range is full")
   }
@@ -321,7 +321,7 @@ struct AdmissionTests {
     #expect(store.get(service) == nil)
     #expect(store.records[address] == nil)
     let ports = try #require(store.records[Bytes("/registry/ranges/servicenodeports".utf8)])
-    let data = StoredValue(ports.value).object?.text("data") ?? ""
+    let data = StoredValue(ports.value).object?.string("data") ?? ""
     #expect(Base64.decoded(data)?.allSatisfy { $0 == 0 } == true)
   }
 

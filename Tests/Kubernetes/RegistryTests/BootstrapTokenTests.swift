@@ -24,7 +24,7 @@ struct BootstrapTokenTests {
       + #""usage-bootstrap-authentication": "true"}"#
     for object in [json(usual), json("{\(change)}")] {
       for member in object.object?.members ?? [] {
-        data[member.name] = .string(Base64.encoded(Bytes((member.value.text ?? "").utf8)))
+        data[member.name] = .string(Base64.encoded(Bytes((member.value.string ?? "").utf8)))
       }
     }
     let secret = Value.object([

@@ -32,7 +32,7 @@ struct CRDValidationTests {
   /// Returns the causes, with the path of the property `a` shortened.
   private static func causes(_ outcome: ObjectServer.Outcome) -> [String] {
     outcome.received.list("details", "causes").map {
-      "\($0.text("field")): \($0.text("message"))".replacing("\(root).properties[a]", with: "a")
+      "\($0.string("field")): \($0.string("message"))".replacing("\(root).properties[a]", with: "a")
     }
   }
 

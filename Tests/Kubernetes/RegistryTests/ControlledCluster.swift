@@ -214,13 +214,13 @@ struct ControlledCluster {
     _ verb: WriteRequest.Verb, _ object: Value, patch: ObjectPatch? = nil,
     _ options: WriteOptions = WriteOptions()
   ) throws -> WriteRequest {
-    let apiVersion = object.text("apiVersion")
+    let apiVersion = object.string("apiVersion")
     let type = try #require(
-      store.kinds.type(apiVersion: apiVersion, kind: object.text("kind")), "\(object)")
+      store.kinds.type(apiVersion: apiVersion, kind: object.string("kind")), "\(object)")
     return try WriteRequest(
       verb, type: type, version: String(apiVersion.split(separator: "/").last ?? ""),
-      namespace: object.text("metadata", "namespace", or: "default"),
-      name: verb == .create ? "" : object.text("metadata", "name"),
+      namespace: object.string("metadata", "namespace", or: "default"),
+      name: verb == .create ? "" : object.string("metadata", "name"),
       body: verb == .create ? object : nil, patch: patch, options: options, kinds: store.kinds,
       at: stamp)
   }

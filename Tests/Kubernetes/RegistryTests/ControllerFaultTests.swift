@@ -129,7 +129,7 @@ struct ControllerFaultTests {
 
     private mutating func touch() -> Value {
       let object = any()
-      touched.insert(object.text("metadata", "name"))
+      touched.insert(object.string("metadata", "name"))
       return object
     }
 
@@ -171,8 +171,8 @@ struct ControllerFaultTests {
       try cluster.settle(seconds: 1_000)
       var safe: Set<String> = []
       for object in crowd.objects {
-        let name = object.text("metadata", "name")
-        let owners = object.list("metadata", "ownerReferences").map { $0.text("name") }
+        let name = object.string("metadata", "name")
+        let owners = object.list("metadata", "ownerReferences").map { $0.string("name") }
         if !crowd.touched.contains(name), owners.isEmpty || !safe.isDisjoint(with: owners) {
           safe.insert(name)
         }
@@ -184,7 +184,7 @@ struct ControllerFaultTests {
         #expect(!metadata.isDeleted, "\(name) is half deleted; \(replay)")
         for owner in metadata.owners {
           let other = try cluster.get("v1", "ConfigMap", owner.name)
-          #expect(other?.text("metadata", "uid") == owner.uid, "\(name) is alone; \(replay)")
+          #expect(other?.string("metadata", "uid") == owner.uid, "\(name) is alone; \(replay)")
         }
       }
     }

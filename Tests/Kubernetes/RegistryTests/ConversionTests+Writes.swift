@@ -152,7 +152,7 @@ extension ConversionTests {
   /// The managers of an object, each with its fields.
   private static func owners(_ outcome: ObjectServer.Outcome) -> [String] {
     outcome.received.list("metadata", "managedFields").map {
-      "\($0.text("manager")) \($0["fieldsV1"]?["f:spec"]?.jsonText ?? "")"
+      "\($0.string("manager")) \($0["fieldsV1"]?["f:spec"]?.jsonText ?? "")"
     }
   }
 
@@ -188,7 +188,7 @@ extension ConversionTests {
     var server = Cups.server()
     server.conversion = { call in
       let objects = json(text(call.body))["request"]?.list("objects") ?? []
-      let areNamed = objects.allSatisfy { $0.text("metadata", "name") == "c" }
+      let areNamed = objects.allSatisfy { $0.string("metadata", "name") == "c" }
       return areNamed ? Cups.convert(call) : .none("\(text(call.body))")
     }
     let labels = #""labels": {"a": "b"},"#

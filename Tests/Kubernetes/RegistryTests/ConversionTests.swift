@@ -40,12 +40,12 @@ enum Cups {
     let spec = cup["spec"] ?? .emptyObject
     var new = Value.Object()
     if apiVersion.hasSuffix("v2") {
-      let parts = spec.text("size").split(separator: " ").map(String.init)
+      let parts = spec.string("size").split(separator: " ").map(String.init)
       new["amount"] = parts.first.flatMap { Int64($0) }.map(Value.integer)
       new["unit"] = parts.last.map(Value.string)
       new["replicas"] = spec["count"]
     } else {
-      new["size"] = .string("\(spec.number("amount")) \(spec.text("unit"))")
+      new["size"] = .string("\(spec.number("amount")) \(spec.string("unit"))")
       new["count"] = spec["replicas"]
     }
     return cup.with("apiVersion", .string(apiVersion)).with("spec", .object(new))
@@ -68,7 +68,7 @@ enum Cups {
   /// Converts the objects, using only the content of the request.
   static func convert(_ call: ConversionCall) -> WebhookResponse {
     let request = json(text(call.body))["request"]
-    let version = request?.text("desiredAPIVersion") ?? ""
+    let version = request?.string("desiredAPIVersion") ?? ""
     return received(call, (request?.list("objects") ?? []).map { converted($0, to: version) })
   }
 
@@ -131,7 +131,7 @@ struct ConversionTests {
     let stamp = RequestStamp(seconds: 0, random: 1)
     let batch = try conversion.batch(
       [Self.stored().json, Cups.cup("v1", "{}").json, Bytes("?".utf8)], at: stamp)
-    #expect(batch.call?.objects.map { $0.text("apiVersion") } == ["shop.example/v1"])
+    #expect(batch.call?.objects.map { $0.string("apiVersion") } == ["shop.example/v1"])
     // Older objects lack the defaults that the CRD has now.
     #expect(batch.replacements.map { $0 != nil } == [true, false, false])
     let filled = try Value(json: try #require(batch.replacements[0]))

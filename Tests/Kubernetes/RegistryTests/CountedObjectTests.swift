@@ -12,7 +12,7 @@ struct CountedObjectTests {
     let object = try yaml(text)
     let type = try #require(
       ResourceTable.kubernetes.type(
-        apiVersion: object.text("apiVersion"), kind: object.text("kind")))
+        apiVersion: object.string("apiVersion"), kind: object.string("kind")))
     return CountedObject(object, type)
   }
 

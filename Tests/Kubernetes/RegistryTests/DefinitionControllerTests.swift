@@ -32,7 +32,7 @@ struct DefinitionControllerTests {
 
   private static func conditions(_ definition: Value?) -> [String] {
     (definition?.list("status", "conditions") ?? []).map {
-      "\($0.text("type")) \($0.text("status")) \($0.text("reason")): \($0.text("message"))"
+      "\($0.string("type")) \($0.string("status")) \($0.string("reason")): \($0.string("message"))"
     }
   }
 

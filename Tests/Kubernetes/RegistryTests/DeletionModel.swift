@@ -28,8 +28,8 @@ struct DeletionModel {
     /// Whether its CRD was missing while its namespace was being deleted.
     var mayOutliveNamespace = false
 
-    var namespace: String { value.text("metadata", "namespace") }
-    var kind: String { value.text("kind") }
+    var namespace: String { value.string("metadata", "namespace") }
+    var kind: String { value.string("kind") }
   }
 
   private enum CRDState: Equatable {
@@ -83,7 +83,7 @@ struct DeletionModel {
 
   private static func key(ofCRD kind: String) -> Bytes {
     ResourceType.customResourceDefinitions.key(
-      namespace: nil, name: crd(kind).text("metadata", "name"))
+      namespace: nil, name: crd(kind).string("metadata", "name"))
   }
 
   private mutating func number(below bound: Int) -> Int {
@@ -194,8 +194,8 @@ struct DeletionModel {
     }
     let value = try cluster.create(body.jsonText)
     let type = try #require(
-      cluster.store.kinds.type(apiVersion: body.text("apiVersion"), kind: kind))
-    let key = type.key(namespace: namespace, name: body.text("metadata", "name"))
+      cluster.store.kinds.type(apiVersion: body.string("apiVersion"), kind: kind))
+    let key = type.key(namespace: namespace, name: body.string("metadata", "name"))
     objects.append(
       Object(value: value, key: key, content: stored(key)?.with("metadata", nil), owners: owners))
   }

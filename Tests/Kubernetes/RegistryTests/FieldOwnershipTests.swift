@@ -81,8 +81,8 @@ struct FieldOwnershipTests {
     /// The managers and their fields: `MANAGER(MINUTE) FIELDS`.
     var owners: [String] {
       (object?["metadata"]?["managedFields"]?.elements ?? []).map { entry in
-        let minute = entry["time"]?.text?.split(separator: ":")[1] ?? "-"
-        return "\(entry["manager"]?.text ?? "")(\(minute)) \(entry["fieldsV1"]?.jsonText ?? "")"
+        let minute = entry["time"]?.string?.split(separator: ":")[1] ?? "-"
+        return "\(entry["manager"]?.string ?? "")(\(minute)) \(entry["fieldsV1"]?.jsonText ?? "")"
       }
     }
 
@@ -248,7 +248,7 @@ struct FieldOwnershipTests {
     #expect(map.apply(#"{"data":{"a":"3"}}"#, by: "other")?.hasPrefix("409") == true)
     #expect(map.apply(#"{"data":{"a":"3"}}"#, by: "kubectl") == nil)
     #expect(
-      map.object?["metadata"]?["annotations"]?[annotation]?.text
+      map.object?["metadata"]?["annotations"]?[annotation]?.string
         == #"{"apiVersion":"v1","data":{"a":"3"},"kind":"ConfigMap","metadata":{"name":"a"}}"#
         + "\n")
   }

@@ -66,7 +66,7 @@ struct MutatingPolicyTests {
     #expect(outcome.status == 201, "\(outcome.refusal?.message ?? "")")
     #expect(outcome.received[path: "metadata", "labels"] == .object(["a": "1", "kind": "Pod"]))
     let containers = outcome.received.list("spec", "containers")
-    #expect(containers.map { $0.text("image") } == ["i", "Pod"])
+    #expect(containers.map { $0.string("image") } == ["i", "Pod"])
     #expect(containers.first?["imagePullPolicy"] == "Never")
     // An added container gets the same defaults and mounts as all others.
     #expect(containers.last?.list("volumeMounts").count == 1)

@@ -21,7 +21,10 @@ struct NamespaceControllerTests {
     let conditions = namespace?.list("status", "conditions") ?? []
     return Dictionary(
       uniqueKeysWithValues: conditions.map {
-        ($0.text("type"), "\($0.text("status")) \($0.text("reason")): \($0.text("message"))")
+        (
+          $0.string("type"),
+          "\($0.string("status")) \($0.string("reason")): \($0.string("message"))"
+        )
       })
   }
 
@@ -34,7 +37,8 @@ struct NamespaceControllerTests {
     let account = try #require(try cluster.get("v1", "ServiceAccount", "default", in: "team"))
     let map = try #require(try cluster.get("v1", "ConfigMap", "kube-root-ca.crt", in: "team"))
     #expect(map["data"] == .object(["ca.crt": "-----BEGIN CERTIFICATE-----\n"]))
-    #expect(map.text("metadata", "annotations", "kubernetes.io/description").hasPrefix("Contains"))
+    #expect(
+      map.string("metadata", "annotations", "kubernetes.io/description").hasPrefix("Contains"))
     #expect(map.list("metadata", "managedFields").first?["manager"] == "kube-controller-manager")
     try cluster.delete(account)
     try cluster.patch(

@@ -163,7 +163,7 @@ struct ObjectBodyTests {
     #expect(yaml.object["kind"] == "Pod")
     let bytes = try ObjectCodec.encode(yaml.object, as: .protobuf).bytes
     let body = try ObjectBody(bytes, .protobuf, as: Self.pod, kinds: .kubernetes)
-    #expect(body.object.text("spec", "nodeName") == "n1")
+    #expect(body.object.string("spec", "nodeName") == "n1")
     #expect(throws: APIError.self) {
       try ObjectBody(Bytes("{}".utf8), .protobuf, as: Self.pod, kinds: .kubernetes)
     }

@@ -88,15 +88,15 @@ struct ObjectServer {
 
   /// Creates an object in its own namespace, or in `default`.
   mutating func post(_ object: Value, _ body: Bytes? = nil, parameters: String = "") -> Outcome {
-    let apiVersion = object.text("apiVersion")
-    let kind = GroupVersionKind(apiVersion: apiVersion, kind: object.text("kind"))
+    let apiVersion = object.string("apiVersion")
+    let kind = GroupVersionKind(apiVersion: apiVersion, kind: object.string("kind"))
     let type = kinds.type(apiVersion: apiVersion, kind: kind.kind)
     let inquiry = ServedResource.virtualResources.first { $0.kind == kind }
     guard let plural = type?.plural ?? inquiry?.name else {
       return Outcome(refusal: .unknownResource)
     }
     let isNamespaced = type?.isNamespaced ?? inquiry?.isNamespaced ?? false
-    let namespace = object.text("metadata", "namespace", or: "default")
+    let namespace = object.string("metadata", "namespace", or: "default")
     let path =
       (apiVersion.contains("/") ? "/apis/" : "/api/") + apiVersion
       + (isNamespaced ? "/namespaces/\(namespace)" : "") + "/\(plural)" + parameters
@@ -259,13 +259,14 @@ struct ObjectServer {
     #expect(String(decoding: body, as: UTF8.self) == String(decoding: expected, as: UTF8.self))
     note(received)
     return Outcome(
-      status: plan.status, received: received, warnings: plan.warnings, isWritten: plan.change != .none)
+      status: plan.status, received: received, warnings: plan.warnings,
+      isWritten: plan.change != .none)
   }
 
   /// Updates the state that other requests depend on from an object.
   private mutating func note(_ object: Value) {
     if object["kind"] == "CustomResourceDefinition" { kinds.define(object) }
-    if object.text("apiVersion").hasPrefix("admissionregistration.k8s.io/") {
+    if object.string("apiVersion").hasPrefix("admissionregistration.k8s.io/") {
       policies = policies.updated(
         records.values.filter { record in
           AdmissionPolicies.prefixes.contains { record.key.starts(with: $0) }
@@ -281,7 +282,7 @@ struct ObjectServer {
   /// Stores an object unchanged, at its own resource version.
   mutating func put(_ object: Value) throws {
     let target = try #require(self.target(of: object))
-    revision = Int64(object.text("metadata", "resourceVersion")) ?? revision + 1
+    revision = Int64(object.string("metadata", "resourceVersion")) ?? revision + 1
     records[target.key] = StoredRecord(
       key: target.key, value: try target.stored(object), modRevision: Revision(revision))
     note(object)
@@ -290,12 +291,12 @@ struct ObjectServer {
   mutating func remove(_ key: Bytes) { records[key] = nil }
 
   private func target(of object: Value) -> WriteTarget? {
-    let apiVersion = object.text("apiVersion")
-    return kinds.type(apiVersion: apiVersion, kind: object.text("kind")).map { type in
+    let apiVersion = object.string("apiVersion")
+    return kinds.type(apiVersion: apiVersion, kind: object.string("kind")).map { type in
       WriteTarget(
         type: type, version: String(apiVersion.split(separator: "/").last ?? ""),
-        namespace: type.isNamespaced ? object.text("metadata", "namespace") : nil,
-        name: object.text("metadata", "name"), kinds: kinds, options: WriteOptions(),
+        namespace: type.isNamespaced ? object.string("metadata", "namespace") : nil,
+        name: object.string("metadata", "name"), kinds: kinds, options: WriteOptions(),
         stamp: RequestStamp(seconds: 0, random: 0))
     }
   }

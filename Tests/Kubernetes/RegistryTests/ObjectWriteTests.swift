@@ -44,7 +44,7 @@ struct ObjectWriteTests {
     #expect(outcome.status == 201 && outcome.isWritten)
     let metadata = try #require(outcome.received["metadata"])
     #expect(metadata["resourceVersion"] == .string(String(store.revision)))
-    #expect(metadata["generation"] == 1 && metadata.text("uid").utf8.count == 36)
+    #expect(metadata["generation"] == 1 && metadata.string("uid").utf8.count == 36)
     #expect(outcome.received[path: "spec", "revisionHistoryLimit"] == 10)
     #expect(store.post(Self.deployment()).refusal?.reason == "AlreadyExists")
   }
@@ -131,7 +131,7 @@ struct ObjectWriteTests {
       refusal?.message
         == "Operation cannot be fulfilled on leases.coordination.k8s.io \"n\": StorageError: invalid "
         + "object, Code: 4, Key: /registry/leases/default/n, ResourceVersion: 0, AdditionalErrorMsg: "
-        + "Precondition failed: UID in precondition: \(known.text("metadata", "uid")), "
+        + "Precondition failed: UID in precondition: \(known.string("metadata", "uid")), "
         + "UID in object meta: ")
     let other = known.withMetadata { $0["uid"] = nil }
     let made = store.handle(.init(method: "PUT", path: path, body: other.json))
@@ -202,7 +202,8 @@ struct ObjectWriteTests {
       method: "POST", path: Self.pods + "/binding", body: binding.json)
     #expect(store.handle(request).status == 201)
     let pod = try #require(store.get("v1", "Pod", "p", in: "default"))
-    #expect(pod.text("spec", "nodeName") == "n" && pod.text("metadata", "annotations", "x") == "y")
+    #expect(
+      pod.string("spec", "nodeName") == "n" && pod.string("metadata", "annotations", "x") == "y")
     #expect(store.handle(request).refusal?.code == 409)
   }
 
@@ -225,10 +226,10 @@ struct ObjectWriteTests {
       .init(
         method: "PATCH", path: Self.pods + "/status", body: nomination.json,
         contentType: "application/merge-patch+json"))
-    #expect(nominated.received.text("status", "nominatedNodeName") == "n")
+    #expect(nominated.received.string("status", "nominatedNodeName") == "n")
     #expect(bind("uid", pod[path: "metadata", "uid"]).status == 201)
     let bound = try #require(store.get("v1", "Pod", "p", in: "default"))
-    #expect(bound.text("spec", "nodeName") == "n")
+    #expect(bound.string("spec", "nodeName") == "n")
     #expect(bound[path: "status", "nominatedNodeName"] == nil)
   }
 
@@ -261,7 +262,8 @@ struct ObjectWriteTests {
     _ = store.post(Self.deployment())
     func finalizers(_ policy: String) -> [Value] {
       let path = Self.web + "?propagationPolicy=\(policy)"
-      return store.handle(.init(method: "DELETE", path: path)).received.list("metadata", "finalizers")
+      return store.handle(.init(method: "DELETE", path: path)).received.list(
+        "metadata", "finalizers")
     }
     #expect(finalizers("Orphan") == ["orphan"])
     #expect(finalizers("Foreground") == ["foregroundDeletion"])

@@ -131,7 +131,7 @@ struct PatchedObjectTests {
 
   private static func owners(_ object: Value) -> [String] {
     object.list("metadata", "managedFields").map {
-      "\($0.text("manager")) \($0.text("operation")) \($0.text("subresource"))"
+      "\($0.string("manager")) \($0.string("operation")) \($0.string("subresource"))"
     }
   }
 

@@ -27,10 +27,10 @@ struct RecordedAccessTests {
       }
       for line in lines {
         if let object = line["object"] { try cluster.create(object.jsonText) }
-        let groups = line.list("groups").compactMap(\.text)
+        let groups = line.list("groups").compactMap(\.string)
         if groups.isEmpty { continue }
         var user = UserInfo()
-        (user.name, user.groups) = (line.text("user"), groups)
+        (user.name, user.groups) = (line.string("user"), groups)
         users[user.name] = user
       }
       try cluster.settle()
@@ -46,10 +46,10 @@ struct RecordedAccessTests {
     mutating func applyCommand(
       _ attempt: Value, _ requester: UserInfo
     ) throws(APIError) {
-      guard case .objects(let path) = try RequestPath(attempt.text("path"), in: .kubernetes),
+      guard case .objects(let path) = try RequestPath(attempt.string("path"), in: .kubernetes),
         let type = path.resource.type
       else { throw .unknownResource }
-      let verb = try path.verb(method: attempt.text("method"))
+      let verb = try path.verb(method: attempt.string("method"))
       try index.check(AuthorizationAttributes(verb, path, QueryParameters("")), for: requester)
       var options = WriteOptions()
       options.requester = requester
@@ -75,8 +75,8 @@ struct RecordedAccessTests {
     var decisions = 0
     var attempts = 0
     for line in lines {
-      let requester = stage.users[line.text("user")] ?? UserInfo()
-      if let name = line["aggregated"]?.text {
+      let requester = stage.users[line.string("user")] ?? UserInfo()
+      if let name = line["aggregated"]?.string {
         let role = try stage.cluster.get("rbac.authorization.k8s.io/v1", "ClusterRole", name)
         #expect(role.map(PolicyRule.all) == PolicyRule.all(of: line), "\(name)")
       } else if let attempt = line["attempt"] {
@@ -101,14 +101,14 @@ struct RecordedAccessTests {
     var count = 0
     for (field, isAllowed) in [("allowed", true), ("denied", false)] {
       for (reason, verbs) in (line[field]?.object?.members ?? []).map({ ($0.name, $0.value) }) {
-        for verb in (verbs.elements ?? []).compactMap(\.text) {
+        for verb in (verbs.elements ?? []).compactMap(\.string) {
           count += 1
           let request =
-            line["path"]?.text.map { AuthorizationAttributes(verb, path: $0) }
+            line["path"]?.string.map { AuthorizationAttributes(verb, path: $0) }
             ?? AuthorizationAttributes(
-              verb, line.text("resource"), subresource: line.text("subresource"),
-              apiGroup: line.text("group"), name: line.text("name"),
-              namespace: line.text("namespace"))
+              verb, line.string("resource"), subresource: line.string("subresource"),
+              apiGroup: line.string("group"), name: line.string("name"),
+              namespace: line.string("namespace"))
           #expect(
             index.allows(request, to: requester) == isAllowed, "\(requester.name): \(request)")
           // If several bindings allow a request, the recording names any one of them.

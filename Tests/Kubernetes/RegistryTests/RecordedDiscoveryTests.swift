@@ -118,7 +118,7 @@ struct RecordedDiscoveryTests {
   /// - Parameter shared: the parameters that the document defines once for all paths.
   private static func compared(_ value: Value, _ shared: Value.Object) -> Value {
     let prefix = "#/parameters/"
-    if let name = value["$ref"]?.text, name.hasPrefix(prefix),
+    if let name = value["$ref"]?.string, name.hasPrefix(prefix),
       let parameter = shared[String(name.dropFirst(prefix.count))]
     {
       return compared(parameter, shared)
@@ -146,7 +146,7 @@ struct RecordedDiscoveryTests {
         }
         // Every group has its own copy of the options.
         if member.name == "x-kubernetes-group-version-kind", let kinds = member.value.elements,
-          kinds.contains(where: { ["DeleteOptions", "WatchEvent"].contains($0["kind"]?.text) })
+          kinds.contains(where: { ["DeleteOptions", "WatchEvent"].contains($0["kind"]?.string) })
         {
           continue
         }

@@ -120,9 +120,9 @@ struct ReadingServer {
     let records = try (body["items"]?.elements ?? []).map { try record($0, writer.type) }
     for record in records { #expect(options.selector.matches(record), "\(exchange.title)") }
     #expect(options.limit == 0 || records.count <= options.limit, "\(exchange.title)")
-    let revision = Revision(Int64(metadata?["resourceVersion"]?.text ?? "") ?? 0)
+    let revision = Revision(Int64(metadata?["resourceVersion"]?.string ?? "") ?? 0)
     var next: ContinueToken?
-    if let token = metadata?["continue"]?.text, !token.isEmpty, let last = records.last {
+    if let token = metadata?["continue"]?.string, !token.isEmpty, let last = records.last {
       next = ContinueToken(
         after: last.key, prefix: writer.type.prefix(namespace: namespace), revision: revision)
       #expect(try next == ContinueToken(token))
@@ -145,11 +145,11 @@ struct ReadingServer {
       case .bookmark:
         let metadata = object["metadata"] ?? .null
         writer.appendBookmark(
-          revision: Revision(Int64(metadata.text("resourceVersion")) ?? 0),
+          revision: Revision(Int64(metadata.string("resourceVersion")) ?? 0),
           marksInitialEvents: metadata[path: "annotations", "k8s.io/initial-events-end"] != nil,
           to: &output)
       case .error:
-        let numbers = (object["message"]?.text ?? "").split { !$0.isNumber }.compactMap {
+        let numbers = (object["message"]?.string ?? "").split { !$0.isNumber }.compactMap {
           Int64($0)
         }
         writer.appendError(
@@ -237,7 +237,9 @@ struct RecordedReadingTests {
     _ received: ReadingServer.Response, _ exchange: RecordedExchange
   ) -> String? {
     let type = exchange.line["answerHeaders"]?["Content-Type"]?.text
-    if received.status != exchange.status { return "status \(received.status), not \(exchange.status)" }
+    if received.status != exchange.status {
+      return "status \(received.status), not \(exchange.status)"
+    }
     if let type, received.contentType != type { return "\(received.contentType), not \(type)" }
     if let text = exchange.line["text"]?.text {
       return Recordings.difference(String(decoding: received.body, as: UTF8.self), text)
@@ -247,7 +249,7 @@ struct RecordedReadingTests {
       // fields that Go writes, which is equivalent for every decoder.
       if let left = try? ObjectCodec.decode(received.body),
         let right = try? ObjectCodec.decode(theirs),
-        left.value["kind"]?.text?.hasSuffix("List") == true || left.value["kind"] == "Status"
+        left.value["kind"]?.string?.hasSuffix("List") == true || left.value["kind"] == "Status"
       {
         return Recordings.difference(
           String(decoding: left.value.json, as: UTF8.self),

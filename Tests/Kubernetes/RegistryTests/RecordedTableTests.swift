@@ -22,7 +22,7 @@ struct RecordedTableTests {
     var objects: [String: Value] = [:]
     for object in exchanges.flatMap(\.objects) {
       let metadata = object["metadata"] ?? .emptyObject
-      objects["\(metadata.text("uid")) \(metadata.text("resourceVersion"))"] = object
+      objects["\(metadata.string("uid")) \(metadata.string("resourceVersion"))"] = object
     }
     return objects
   }
@@ -47,7 +47,8 @@ struct RecordedTableTests {
       var times: Set<Int64> = [0]
       for row in body["rows"]?.elements ?? [] {
         let metadata = row["object"]?.value["metadata"] ?? .emptyObject
-        guard let object = objects["\(metadata.text("uid")) \(metadata.text("resourceVersion"))"]
+        guard
+          let object = objects["\(metadata.string("uid")) \(metadata.string("resourceVersion"))"]
         else {
           unknown += 1
           continue
@@ -56,7 +57,7 @@ struct RecordedTableTests {
         // Derives the time of the recording from the ages.
         for cell in row["cells"]?.elements ?? [] {
           if let text = cell.text, text.hasSuffix("s"), let age = Int64(text.dropLast()),
-            let start = Timestamp.seconds(metadata.text("creationTimestamp"))
+            let start = Timestamp.seconds(metadata.string("creationTimestamp"))
           {
             times.insert(start + age)
           }
@@ -72,8 +73,8 @@ struct RecordedTableTests {
         var list = ListResponse(
           writer,
           ListPage(
-            revision: Revision(Int64(metadata?["resourceVersion"]?.text ?? "") ?? 0),
-            next: try metadata?["continue"]?.text.map { text in try ContinueToken(text) },
+            revision: Revision(Int64(metadata?["resourceVersion"]?.string ?? "") ?? 0),
+            next: try metadata?["continue"]?.string.map { text in try ContinueToken(text) },
             remaining: metadata?["remainingItemCount"]?.integerValue), to: &output)
         try list.append(known.map(\.record), to: &output)
         list.end(to: &output)

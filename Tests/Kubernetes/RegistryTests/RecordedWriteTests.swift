@@ -74,7 +74,7 @@ struct RecordedWriteTests {
     var last: (given: Value?, server: ObjectServer)?
     for line in try Recordings.lines("objects.jsonl") {
       let recording = line.value
-      let name = recording.text("name")
+      let name = recording.string("name")
       var server = ObjectServer()
       server.requester = recording["user"] == "dev" ? Self.developer : Self.requester
       server.tokens = ["dev-token": Self.developer]
@@ -106,11 +106,11 @@ struct RecordedWriteTests {
       let outcome = other.post(input, body, parameters: "?fieldValidation=Strict")
       if let found = Recordings.difference(refusal: strict, outcome.refusal) { return found }
     }
-    let path = recording.text("path")
+    let path = recording.string("path")
     let outcome =
       path.isEmpty
       ? server.post(input, body) : server.handle(.init(method: "POST", path: path, body: body))
-    let warnings = recording.list("warnings").compactMap(\.text)
+    let warnings = recording.list("warnings").compactMap(\.string)
     if outcome.refusal == nil, outcome.warnings.sorted() != warnings.sorted() {
       return "warnings \(outcome.warnings), not \(warnings)"
     }
@@ -203,7 +203,7 @@ struct RecordedWriteTests {
     _ = server.post(gadgets)
     let before = recording["before"].flatMap { $0 == .null ? nil : $0.unmasked(version: nil) }
     if let before { try server.put(before) }
-    let name = recording.text("name")
+    let name = recording.string("name")
     let version = server.revision - (name.hasSuffix("old version") ? 1 : 0)
     // For kubectl commands, the requests that it sent are replayed.
     let requests = recording["sent"]?.elements ?? [recording["request"] ?? .null]
@@ -211,8 +211,8 @@ struct RecordedWriteTests {
     for request in requests.map({ $0.unmasked(version: version) }) {
       let outcome = server.handle(
         .init(
-          method: request.text("method"), path: request.text("path"),
-          body: request["body"]?.json ?? [], contentType: request.text("type")))
+          method: request.string("method"), path: request.string("path"),
+          body: request["body"]?.json ?? [], contentType: request.string("type")))
       if let refused = recording["refused"] {
         return Recordings.difference(
           refusal: endsWithStructures.contains(name) ? refused.withoutStructures : refused,
@@ -222,7 +222,7 @@ struct RecordedWriteTests {
       if status != .integer(Int64(outcome.status)) {
         return "\(outcome.status): \(outcome.refusal?.message ?? "")"
       }
-      let warnings = recording.list("warnings").compactMap(\.text)
+      let warnings = recording.list("warnings").compactMap(\.string)
       if outcome.warnings != warnings { return "warnings \(outcome.warnings)" }
       if let received = recording["answer"],
         let found = Recordings.difference(received, outcome.received.withoutManagers)
@@ -249,7 +249,7 @@ struct RecordedWriteTests {
   private static func difference(
     of exchange: RecordedExchange, in server: inout ObjectServer
   ) -> String? {
-    let received = exchange.received ?? .null
+    let received = exchange.response ?? .null
     let times = received.list("metadata", "managedFields").compactMap { $0["time"]?.text }
     if let time = times.max().flatMap(Timestamp.seconds) { server.time = time - 1 }
     let before = server.get(received)
@@ -258,8 +258,10 @@ struct RecordedWriteTests {
         method: exchange.method, path: exchange.target, body: exchange.sent,
         contentType: exchange.headers["Content-Type"] ?? "",
         userAgent: exchange.title.hasPrefix("kubectl") ? "kubectl/v1.36.3 (linux/amd64)" : ""))
-    if outcome.status != exchange.status { return "\(outcome.status): \(outcome.received.jsonText)" }
-    let warnings = exchange.line["answerHeaders"]?.value.list("Warning").compactMap(\.text) ?? []
+    if outcome.status != exchange.status {
+      return "\(outcome.status): \(outcome.received.jsonText)"
+    }
+    let warnings = exchange.line["answerHeaders"]?.value.list("Warning").compactMap(\.string) ?? []
     let headers = outcome.warnings.map { "299 - \(GoText.quoted($0))" }
     if headers != warnings { return "warnings \(headers)" }
     if let before, outcome.refusal == nil, exchange.method != "DELETE" {
@@ -295,7 +297,7 @@ struct RecordedWriteTests {
     if form.encoding == .protobuf {
       let ours = (try? ObjectCodec.decode(bytes))?.value ?? .null
       return Recordings.difference(
-        Recordings.masked(ours.jsonText), Recordings.masked(exchange.received?.jsonText ?? ""))
+        Recordings.masked(ours.jsonText), Recordings.masked(exchange.response?.jsonText ?? ""))
     }
     return Recordings.difference(
       Recordings.masked(String(decoding: bytes.dropLast(), as: UTF8.self)),

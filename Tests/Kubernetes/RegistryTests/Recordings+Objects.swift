@@ -9,14 +9,14 @@ extension Recordings {
   static func difference(refusal wanted: Value, _ found: APIError?) -> String? {
     guard let found else { return "it is taken" }
     if wanted.number("code") != Int64(found.code) { return "\(found.code): \(found.message)" }
-    if wanted.text("reason") != found.reason { return "\(found.reason): \(found.message)" }
+    if wanted.string("reason") != found.reason { return "\(found.reason): \(found.message)" }
     let causes = (found.details?.causes ?? []).map {
       masked("\($0.reason.rawValue) \($0.field) \($0.message)")
     }
     let wantedCauses = (wanted.list("causes") + wanted.list("details", "causes")).map {
-      masked("\($0.text("reason")) \($0.text("field")) \($0.text("message"))")
+      masked("\($0.string("reason")) \($0.string("field")) \($0.string("message"))")
     }
-    let (ours, theirs) = (masked(found.message), masked(wanted.text("message")))
+    let (ours, theirs) = (masked(found.message), masked(wanted.string("message")))
     if ours == theirs, causes == wantedCauses { return nil }
     // Go iterates over maps in random order.
     if causes.count > 1, causes.sorted() == wantedCauses.sorted(),

@@ -85,7 +85,7 @@ struct RequestAttributesTests {
   func recorded() throws {
     var count = 0
     for exchange in try RecordedExchange.all() where exchange.status == 403 {
-      guard let received = exchange.received, received["status"] == "Failure",
+      guard let received = exchange.response, received["status"] == "Failure",
         let user = received.text("message").firstMatch(of: #/User "([^"]+)" cannot [a-z]+ r/#)
       else { continue }
       let attributes = RequestAttributes(

@@ -135,7 +135,8 @@ struct ResponseEncoderTests {
     record.value = Bytes(
       #"{"apiVersion":"shop.example/v1","kind":"Gadget","metadata":{"a":1,"a":2,"x":\#(deep)}}"#
         .utf8)
-    let received = try Self.writer("gadgets.shop.example", ResponseFormat(.yaml)).responseBody(record)
+    let received = try Self.writer("gadgets.shop.example", ResponseFormat(.yaml)).responseBody(
+      record)
     #expect(text(received).contains("metadata:\n  a: 2\n"))
   }
 

@@ -37,7 +37,7 @@ struct ReviewTests {
     }
     let incomplete = Self.sendRequest(Self.server(), "SelfSubjectAccessReview", "{}")
     #expect(
-      incomplete.text("message").hasSuffix(
+      incomplete.string("message").hasSuffix(
         "exactly one of nonResourceAttributes or resourceAttributes must be specified"))
   }
 
@@ -51,7 +51,7 @@ struct ReviewTests {
       #"{"apiVersion":"authorization.k8s.io/v1beta1","spec":{"user":"ann","group":["devs"]}}"#
     let review = try #require(LegacyReview(Bytes(old.utf8), for: resource))
     let query = json(String(decoding: review.request, as: UTF8.self))
-    #expect(query.text("apiVersion") == "authorization.k8s.io/v1")
+    #expect(query.string("apiVersion") == "authorization.k8s.io/v1")
     #expect(query[path: "spec", "groups"] == .array(["devs"]))
     #expect(review.downgrade(query) == json(old))
     let new = old.replacing("v1beta1", with: "v1")
@@ -70,7 +70,8 @@ struct ReviewTests {
       #expect(unknown[path: "status", "authenticated"] == nil)
     }
     server.tokenRules.apiAudiences = ["a", "vault"]
-    let meant = Self.sendRequest(server, "TokenReview", #"{"token": "secret", "audiences": ["vault"]}"#)
+    let meant = Self.sendRequest(
+      server, "TokenReview", #"{"token": "secret", "audiences": ["vault"]}"#)
     #expect(meant[path: "status", "audiences"] == .array(["vault"]))
   }
 }

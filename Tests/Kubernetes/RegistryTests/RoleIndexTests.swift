@@ -13,7 +13,7 @@ extension RBACIndex {
     // In the order in which a kube-apiserver listed the permissions.
     let first = ["system:basic-user", "cluster-admin", "system:public-info-viewer"]
     func rank(_ item: BootstrapPolicy.Item) -> Int {
-      first.firstIndex(of: item.object.text("metadata", "name")) ?? first.count
+      first.firstIndex(of: item.object.string("metadata", "name")) ?? first.count
     }
     for item in BootstrapPolicy.items.sorted(by: { rank($0) < rank($1) }) {
       index.update(item.key, item.object.json)
@@ -25,9 +25,9 @@ extension RBACIndex {
   mutating func apply(_ text: String) throws {
     let object = try yaml(text)
     let type = try #require(
-      Self.types.first { $0.kind == object.text("kind") }, "\(object.text("kind"))")
-    let namespace = type.isNamespaced ? object.text("metadata", "namespace") : nil
-    update(type.key(namespace: namespace, name: object.text("metadata", "name")), object.json)
+      Self.types.first { $0.kind == object.string("kind") }, "\(object.string("kind"))")
+    let namespace = type.isNamespaced ? object.string("metadata", "namespace") : nil
+    update(type.key(namespace: namespace, name: object.string("metadata", "name")), object.json)
   }
 }
 

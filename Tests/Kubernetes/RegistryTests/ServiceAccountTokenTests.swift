@@ -67,7 +67,7 @@ struct ServiceAccountTokenTests {
         + #""iss":"https://kubernetes.default.svc","jti":"1","kubernetes.io":{"namespace":"default","#
         + #""serviceaccount":{"name":"robot","uid":"2"}},"nbf":1800000000,"#
         + #""sub":"system:serviceaccount:default:robot"}"#)
-    #expect(claims.requester.value.text("username") == "system:serviceaccount:default:robot")
+    #expect(claims.requester.value.string("username") == "system:serviceaccount:default:robot")
     #expect(
       claims.requester.groups == [
         "system:serviceaccounts", "system:serviceaccounts:default", "system:authenticated",
@@ -94,12 +94,15 @@ struct ServiceAccountTokenTests {
     #expect(pod.claims.pod == .init(name: "p", uid: "pod-uid") && pod.claims.node?.name == "n1")
     // Programs that do not reload their token get a year.
     #expect(pod.claims.renewal == 1_800_003_607 && pod.claims.end == 1_800_000_000 + 31_536_000)
-    #expect(pod.received.text("status", "expirationTimestamp") == Timestamp.text(1_800_003_607))
+    #expect(pod.received.string("status", "expirationTimestamp") == Timestamp.text(1_800_003_607))
     let names = pod.claims.requester.extra.map { $0.name.split(separator: "/").last ?? "" }
     #expect(names == ["credential-id", "node-name", "node-uid", "pod-name", "pod-uid"])
-    let node = try Self.sendRequest(server, #"{"boundObjectRef": {"kind": "Node", "name": "n1"}}"#).claims
-    let secret = try Self.sendRequest(server, #"{"boundObjectRef": {"kind": "Secret", "name": "s"}}"#)
+    let node = try Self.sendRequest(server, #"{"boundObjectRef": {"kind": "Node", "name": "n1"}}"#)
       .claims
+    let secret = try Self.sendRequest(
+      server, #"{"boundObjectRef": {"kind": "Secret", "name": "s"}}"#
+    )
+    .claims
     for claims in [pod.claims, node, secret] {
       #expect(Self.errorMessage(about: claims, in: server) == nil)
       var other = server

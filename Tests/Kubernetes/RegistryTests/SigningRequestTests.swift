@@ -272,7 +272,7 @@ struct SigningRequestTests {
     let failed = SigningRequest(try #require(try cluster.get(request)))
     #expect(failed.certificate.isEmpty && failed.has("Approved"))
     let condition = failed.conditions.first { $0["type"] == "Failed" }
-    #expect(condition?.text("message") == errorMessage && condition?["lastUpdateTime"] != nil)
+    #expect(condition?.string("message") == errorMessage && condition?["lastUpdateTime"] != nil)
     try cluster.settle(seconds: 3_700)
     #expect(try cluster.get(request) == nil)
   }

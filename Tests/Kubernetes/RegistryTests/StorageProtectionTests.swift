@@ -39,7 +39,7 @@ struct StorageProtectionTests {
     for pod in pods {
       #expect(try cluster.get(claim) != nil)
       // Its node has stopped it.
-      cluster.store.put(Bytes("/registry/pods/default/\(pod.text("metadata", "name"))".utf8), nil)
+      cluster.store.put(Bytes("/registry/pods/default/\(pod.string("metadata", "name"))".utf8), nil)
       try cluster.settle()
     }
     #expect(try cluster.get(claim) == nil)

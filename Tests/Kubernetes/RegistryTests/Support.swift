@@ -53,7 +53,7 @@ enum Samples {
     let object = json(text)
     guard
       let type = RequestPathTests.table.type(
-        apiVersion: object["apiVersion"]?.text ?? "", kind: object["kind"]?.text ?? "")
+        apiVersion: object["apiVersion"]?.string ?? "", kind: object["kind"]?.string ?? "")
     else { throw APIError.badRequest("the sample has an unknown kind") }
     var record = try StoredRecord(responded: object, type)
     record.modRevision = Revision(revision)

@@ -217,8 +217,8 @@ struct WebhookTests {
     let object = json(
       #"{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"generateName": "m-"}}"#)
     let made = server.post(object).received
-    #expect(made.text("metadata", "name").hasPrefix("m-"))
-    #expect(!made.text("metadata", "uid").isEmpty)
+    #expect(made.string("metadata", "name").hasPrefix("m-"))
+    #expect(!made.string("metadata", "uid").isEmpty)
     let request = json(webhooks.lastBody)["request"]
     #expect(request?["name"] == nil)
     let fields = request?[path: "object", "metadata"]?.object?.members.map(\.name)

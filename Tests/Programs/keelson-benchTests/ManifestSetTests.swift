@@ -20,8 +20,8 @@ struct ManifestSetTests {
     for text in texts {
       var reader = DocumentReader(Bytes(text.utf8))
       let object = try #require(try reader.next()?.value)
-      let kind = try #require(object["kind"]?.text)
-      let name = try #require(object[path: "metadata", "name"]?.text)
+      let kind = try #require(object["kind"]?.string)
+      let name = try #require(object[path: "metadata", "name"]?.string)
       kinds[kind, default: 0] += 1
       #expect(names.insert("\(kind)/\(name)").inserted)
     }

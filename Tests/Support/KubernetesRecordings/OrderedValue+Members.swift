@@ -1,7 +1,7 @@
 package import Documents
 
 extension OrderedValue {
-  package var text: String? { if case .scalar(let value) = self { value.text } else { nil } }
+  package var text: String? { if case .scalar(let value) = self { value.string } else { nil } }
 
   package var elements: [OrderedValue]? {
     if case .array(let elements) = self { elements } else { nil }

@@ -76,13 +76,13 @@ package struct RecordedExchange: Sendable {
     return (events + [response].compactMap(\.self)).flatMap(Self.elements).filter { object in
       let metadata = object["metadata"]
       return metadata?["uid"] != nil && metadata?["resourceVersion"] != nil
-        && !object.text("kind").hasPrefix("Partial")
+        && !object.string("kind").hasPrefix("Partial")
     }
   }
 
   /// Returns the items of a list, which lack their own kind, or the response itself if it is not a list.
   private static func elements(of response: Value) -> [Value] {
-    let kind = response.text("kind")
+    let kind = response.string("kind")
     guard kind.hasSuffix("List"), let items = response["items"]?.elements else { return [response] }
     return items.map { item in
       guard case .object(var object) = item else { return item }

@@ -77,8 +77,8 @@ package enum Recordings {
 
   /// Returns the first difference, or nil. A mask matches any string or number.
   package static func difference(_ wanted: Value, _ found: Value, _ path: String = "") -> String? {
-    if let text = wanted.text, masks.contains(where: text.contains) {
-      return found.text != nil || found.integerValue != nil ? nil : "\(path): \(found)"
+    if let text = wanted.string, masks.contains(where: text.contains) {
+      return found.string != nil || found.integerValue != nil ? nil : "\(path): \(found)"
     }
     switch (wanted, found) {
     case (.object(let left), .object(let right)):

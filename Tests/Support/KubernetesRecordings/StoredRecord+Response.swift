@@ -6,7 +6,7 @@ package import Serialization
 extension StoredRecord {
   /// Creates the stored record of an object from a response.
   package init(responded object: Value, _ type: ResourceType) throws {
-    let namespace = type.isNamespaced ? object.text("metadata", "namespace") : nil
+    let namespace = type.isNamespaced ? object.string("metadata", "namespace") : nil
     var stored = object.object ?? Value.Object()
     var metadata = object["metadata"]?.object ?? Value.Object()
     metadata["resourceVersion"] = nil
@@ -14,8 +14,8 @@ extension StoredRecord {
     stored["apiVersion"] = object["apiVersion"] ?? .string(type.apiVersion(type.versions[0]))
     stored["kind"] = .string(type.kind)
     self.init(
-      key: type.key(namespace: namespace, name: object.text("metadata", "name")),
+      key: type.key(namespace: namespace, name: object.string("metadata", "name")),
       value: try ObjectCodec.encodeForStorage(.object(stored), type).bytes,
-      modRevision: Revision(Int64(object.text("metadata", "resourceVersion")) ?? 1))
+      modRevision: Revision(Int64(object.string("metadata", "resourceVersion")) ?? 1))
   }
 }

@@ -9,7 +9,9 @@ extension Value {
   /// The object with its managedFields sorted as strings. They are normally ordered by time, which is masked.
   package var withSortedManagers: Value {
     let managers = list("metadata", "managedFields").sorted {
-      ($0.text("manager"), $0.text("operation")) < ($1.text("manager"), $1.text("operation"))
+      ($0.string("manager"), $0.string("operation")) < (
+        $1.string("manager"), $1.string("operation")
+      )
     }
     return changed("metadata") { $0["managedFields"] = .array(managers) }
   }
@@ -17,7 +19,7 @@ extension Value {
   /// A `Status` without the struct diff that ends its messages.
   package var withoutStructures: Value {
     func cut(_ value: Value) -> Value {
-      let text = value.text("message")
+      let text = value.string("message")
       let end = text.firstRange(of: "\n@@")?.lowerBound ?? text.endIndex
       return value.changed { $0["message"] = .string(String(text[..<end])) }
     }

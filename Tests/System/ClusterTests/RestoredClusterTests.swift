@@ -125,7 +125,8 @@ struct RestoredClusterTests {
     }
     try await waits("the restored one to serve", cluster) { restored.isReady }
     let client = try await restored.client()
-    let response = try await client.range(Etcdserverpb_RangeRequest.with { $0.key = Data("a".utf8) })
+    let response = try await client.range(
+      Etcdserverpb_RangeRequest.with { $0.key = Data("a".utf8) })
     #expect(response.kvs.first?.value == Data("old".utf8))
     await client.connection.close()
   }
@@ -152,7 +153,8 @@ struct RestoredClusterTests {
       let path = folder.path + "/data"
       let response = try await run(
         try Programs.ours("keelsonctl"), ["snapshot", "restore", file, "--data-dir", path] + words)
-      #expect(response.code != 0 && response.errors.contains(reason), "\(words): \(response.errors)")
+      #expect(
+        response.code != 0 && response.errors.contains(reason), "\(words): \(response.errors)")
       #expect(!FileManager.default.fileExists(atPath: path + "/member"))
     }
   }

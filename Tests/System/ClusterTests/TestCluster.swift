@@ -111,7 +111,8 @@ final class TestCluster: Sendable {
   func join(_ node: Node, by requested: Node) async throws -> UInt64 {
     let client = try await requested.client()
     let request = Etcdserverpb_MemberAddRequest.with { $0.peerUrls = [node.peerURL(scheme)] }
-    let response: Etcdserverpb_MemberAddResponse = try await Self.change("MemberAdd", request, client)
+    let response: Etcdserverpb_MemberAddResponse = try await Self.change(
+      "MemberAdd", request, client)
     await client.connection.close()
     let names = response.members.map { member in
       "\(member.name.isEmpty ? node.name : member.name)=\(member.peerUrls.first ?? "")"

@@ -115,7 +115,8 @@ struct ChartStartTests {
     #expect(try await refused.wait(seconds: 30) == 1)
     let advice = "keelsonctl member update \(id) --peer-urls \(address)"
     #expect(refused.errors.contains(advice), "\(refused.errors)")
-    let corrected = try await pods.sendRequest([0], ["member", "update", id, "--peer-urls", address])
+    let corrected = try await pods.sendRequest(
+      [0], ["member", "update", id, "--peer-urls", address])
     #expect(corrected.code == 0, "\(corrected.errors)")
     for ordinal in [1, 2] { try pods.start(ordinal) }
     try await pods.settle(3)

@@ -39,10 +39,12 @@ struct GatewayAccessTests {
         ("store.example", 200), ("store.example:2379", 200), ("evil.example", 421),
         ("evil.example:2379", 421),
       ] {
-        let reply = try await Self.sendRequest(server, "/v3/kv/range", key, ["-H", "Host: \(host)"])
+        let reply = try await Self.sendRequest(
+          server, "/v3/kv/range", key, ["-H", "Host: \(host)"])
         #expect(reply.status == status, "\(host)")
         #expect(
-          try await Self.sendRequest(server, "/health", nil, ["-H", "Host: \(host)"]).status == status)
+          try await Self.sendRequest(server, "/health", nil, ["-H", "Host: \(host)"]).status
+            == status)
       }
     }
   }
@@ -80,10 +82,12 @@ struct GatewayAccessTests {
       let a = #"{"key":"YQ=="}"#
       #expect(try await Self.sendRequest(server, "/v3/kv/range", a).status == 400)
       #expect(try await Self.sendRequest(server, "/v3/kv/range", a, own).status == 200)
-      #expect(try await Self.sendRequest(server, "/v3/kv/range", #"{"key":"Yg=="}"#, own).status == 403)
+      #expect(
+        try await Self.sendRequest(server, "/v3/kv/range", #"{"key":"Yg=="}"#, own).status == 403)
       #expect(try await Self.sendRequest(server, "/v3/kv/put", a, own).status == 403)
       #expect(
-        try await Self.sendRequest(server, "/v3/kv/range", a, ["-H", "Authorization: forged"]).status
+        try await Self.sendRequest(server, "/v3/kv/range", a, ["-H", "Authorization: forged"])
+          .status
           == 401)
       let lock = try await Self.sendRequest(server, "/v3/lock/lock", #"{"name":"bG9jaw=="}"#, own)
       #expect(lock.body.contains("permission denied"))

@@ -31,12 +31,14 @@ struct GatewayTests {
         continue
       }
       if theirs == ours { continue }
-      let requested = "\(request.path) \(request.body ?? "") \(request.options.joined(separator: " "))"
+      let requested =
+        "\(request.path) \(request.body ?? "") \(request.options.joined(separator: " "))"
       Issue.record("\(requested)\netcd: \(theirs)\nkeelson: \(ours)")
     }
   }
 
-  private static func sendRequest(_ request: GatewayRequest, _ server: ServerProcess) async throws -> Shown
+  private static func sendRequest(_ request: GatewayRequest, _ server: ServerProcess) async throws
+    -> Shown
   {
     var words = ["-sSiN", "--max-time", "20", "http://" + server.endpoint + request.path]
     if let body = request.body { words += ["-X", "POST", "-d", body] }

@@ -100,7 +100,8 @@ struct ReadTimeSliceTests {
       responses += String(buffer: piece).drop { $0 != "<" }
     }
     #expect(
-      responses == expected, "\(TestSettings.replay(seed: seed, filter: "ReadTimeSliceTests/order"))")
+      responses == expected,
+      "\(TestSettings.replay(seed: seed, filter: "ReadTimeSliceTests/order"))")
     _ = try? channel.finish()
   }
 

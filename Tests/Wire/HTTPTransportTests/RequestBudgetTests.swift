@@ -445,7 +445,10 @@ struct RequestBudgetTests {
     try await waitUntil("the first body") {
       metrics.receivedBytes.load(ordering: .relaxed) >= 389_999
     }
-    let waiting = [sendRequest(20_000), sendRequest(60_000, "Connection: close\r\n"), sendRequest(60_000), sendRequest(100_000)]
+    let waiting = [
+      sendRequest(20_000), sendRequest(60_000, "Connection: close\r\n"), sendRequest(60_000),
+      sendRequest(100_000),
+    ]
     #expect(sendRequest(5_000).read(until: ">")?.hasSuffix("<5000>") == true)
     for (client, count) in zip(waiting, [20_000, 60_000, 60_000, 100_000]) {
       #expect(client.read(until: ">")?.hasSuffix("<\(count)>") == true)

@@ -64,7 +64,8 @@ extension Replica {
       } else if known.instance == instance || isOnlyOther(known) {
         stepRaft(.admitted(member, instance), into: &effects)
       } else {
-        record([Recording(member: member, instance: instance, isParticipating: false)], into: &effects)
+        record(
+          [Recording(member: member, instance: instance, isParticipating: false)], into: &effects)
       }
       if hasFailed || !isServing { return }
     }
@@ -114,7 +115,8 @@ extension Replica {
       return !known.isParticipating && (known.instance == .unknown || known.instance == instance)
     }
     if updates.isEmpty { return }
-    record(updates.map { Recording(member: $0, instance: $1, isParticipating: true) }, into: &effects)
+    record(
+      updates.map { Recording(member: $0, instance: $1, isParticipating: true) }, into: &effects)
   }
 
   private func record(_ wanted: [Recording], into effects: inout [ReplicaEffect]) {

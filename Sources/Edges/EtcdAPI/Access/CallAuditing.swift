@@ -17,7 +17,9 @@ struct CallAuditing: Sendable {
     for path in router.paths where path != Self.watches {
       router.observe(path) { call, message in
         let auditEvent = begin(call, CallNames(path, message, operationsMax: operationsMax))
-        if let auditEvent { call.onOutcome = { auditEvent.recordResponse($0.httpStatus.code, $0.message) } }
+        if let auditEvent {
+          call.onOutcome = { auditEvent.recordResponse($0.httpStatus.code, $0.message) }
+        }
       }
     }
   }

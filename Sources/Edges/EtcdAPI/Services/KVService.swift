@@ -81,7 +81,8 @@ struct KVService: Sendable {
       let response = StreamedResponse(
         result, header: header, length: length, offload: context.runRead)
       hop { call.finish(response) }
-    } else if length > TransportLimits.wholeResponseBytes, !call.hasRoom(forBufferedResponse: length)
+    } else if length > TransportLimits.wholeResponseBytes,
+      !call.hasRoom(forBufferedResponse: length)
     {
       let text = "too much memory for \(length) bytes: request fewer keys, or over gRPC"
       hop { call.finish(CallStatus(.resourceExhausted, text)) }
@@ -230,7 +231,8 @@ struct KVService: Sendable {
         let result = try store.range(range)
         finish(SingleRangeChunk(range: result), result.revision, records: result.records.count)
       case .transaction(let transaction):
-        guard let result = try store.read(transaction, maxBytes: ProtocolLimits.responseBytes) else {
+        guard let result = try store.read(transaction, maxBytes: ProtocolLimits.responseBytes)
+        else {
           return refuse(.responseTooLarge)
         }
         finish(result, result.revision, records: result.recordCount)

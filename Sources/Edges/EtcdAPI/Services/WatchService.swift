@@ -117,7 +117,8 @@ private final class WatchConnection: @unchecked Sendable {
         .permission(.keys(.watch, keys)), for: call)
     } catch {
       if error == .undecided { return false }
-      context.auditing?.begin(watching: keys, call)?.recordResponse(error.httpStatus.code, error.message)
+      context.auditing?.begin(watching: keys, call)?.recordResponse(
+        error.httpStatus.code, error.message)
       refuse(error.asCancelReason, context.member.store.currentRevision)
       return true
     }

@@ -80,10 +80,10 @@ extension FieldError {
     switch node.content {
     case .object(let members):
       if let member = members.first(where: { $0.name == badValue }) { return member.position }
-      return members.first { badValue != nil && $0.node.text == badValue }?.node.position
+      return members.first { badValue != nil && $0.node.string == badValue }?.node.position
         ?? position
     case .array(let elements):
-      return elements.first { badValue != nil && $0.text == badValue }?.position ?? position
+      return elements.first { badValue != nil && $0.string == badValue }?.position ?? position
     case .scalar: return position
     }
   }

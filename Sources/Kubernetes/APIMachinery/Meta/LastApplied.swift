@@ -20,7 +20,7 @@ public enum LastApplied {
     root["metadata"] = .object(metadata)
     let configuration = text(of: applied)
     let bytes = annotations.members.reduce(annotation.utf8.count + configuration.count) {
-      $0 + $1.name.utf8.count + ($1.value.text?.utf8.count ?? 0)
+      $0 + $1.name.utf8.count + ($1.value.string?.utf8.count ?? 0)
     }
     guard bytes <= annotationBytesMax else { return .object(root) }
     annotations[annotation] = .string(String(decoding: configuration, as: UTF8.self))
@@ -49,8 +49,8 @@ public enum LastApplied {
   public static func configuration(
     of object: Value, besides manifest: Value, with applied: Value?
   ) -> Value? {
-    if let applied, let old = object[path: "metadata", "annotations", annotation]?.text,
-      let new = manifest[path: "metadata", "annotations", annotation]?.text, isSame(old, new)
+    if let applied, let old = object[path: "metadata", "annotations", annotation]?.string,
+      let new = manifest[path: "metadata", "annotations", annotation]?.string, isSame(old, new)
     {
       return noted(applied)
     }
@@ -59,13 +59,13 @@ public enum LastApplied {
 
   /// Returns the last applied configuration of a stored object; nil if it is absent or unreadable.
   public static func configuration(of object: Value) -> Value? {
-    guard let text = object[path: "metadata", "annotations", annotation]?.text,
+    guard let text = object[path: "metadata", "annotations", annotation]?.string,
       let value = try? Value(json: Bytes(text.utf8)), value.object != nil
     else { return nil }
     return value
   }
 
   public static func isIn(_ object: Value) -> Bool {
-    object[path: "metadata", "annotations", annotation]?.text != nil
+    object[path: "metadata", "annotations", annotation]?.string != nil
   }
 }

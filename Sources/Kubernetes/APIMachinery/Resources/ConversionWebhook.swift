@@ -17,6 +17,6 @@ public struct ConversionWebhook: Hashable, Sendable {
     client = webhook?["clientConfig"] ?? conversion?["webhookClientConfig"] ?? .emptyObject
     let versions =
       webhook?["conversionReviewVersions"] ?? conversion?["conversionReviewVersions"]
-    reviewVersions = (versions?.elements ?? []).compactMap(\.text)
+    reviewVersions = (versions?.elements ?? []).compactMap(\.string)
   }
 }

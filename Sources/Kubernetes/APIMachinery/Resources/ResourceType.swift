@@ -192,38 +192,38 @@ public struct ResourceType: Hashable, Sendable {
 
   /// Returns the `specDigest` of a CRD's type, at a small part of the cost of creating the type.
   public static func specDigest(of crd: Value) -> Bytes {
-    sha256(Bytes(crd.text("metadata", "uid").utf8) + (crd["spec"]?.json ?? []))
+    sha256(Bytes(crd.string("metadata", "uid").utf8) + (crd["spec"]?.json ?? []))
   }
 
   /// Creates the type that a CRD declares; nil if the CRD lacks a group, kind, plural or served version.
   public init?(crd: Value) {
-    guard let spec = crd["spec"], let group = spec["group"]?.text,
-      let kind = spec[path: "names", "kind"]?.text,
-      let plural = spec[path: "names", "plural"]?.text
+    guard let spec = crd["spec"], let group = spec["group"]?.string,
+      let kind = spec[path: "names", "kind"]?.string,
+      let plural = spec[path: "names", "plural"]?.string
     else { return nil }
     var versions = (spec["versions"]?.elements ?? []).filter { $0["served"]?.boolValue != false }
-      .compactMap { $0["name"]?.text }
-    if versions.isEmpty, let version = spec["version"]?.text { versions = [version] }
+      .compactMap { $0["name"]?.string }
+    if versions.isEmpty, let version = spec["version"]?.string { versions = [version] }
     guard !versions.isEmpty, !group.isEmpty, !plural.isEmpty, !kind.isEmpty else { return nil }
     var contents = Contents()
     contents.group = group
     contents.versions = versions
     contents.kind = kind
-    contents.listKind = spec[path: "names", "listKind"]?.text ?? kind + "List"
+    contents.listKind = spec[path: "names", "listKind"]?.string ?? kind + "List"
     contents.plural = plural
-    contents.singular = spec[path: "names", "singular"]?.text ?? kind.lowercased()
-    contents.shortNames = (spec[path: "names", "shortNames"]?.elements ?? []).compactMap(\.text)
-    contents.isNamespaced = spec["scope"]?.text == "Namespaced"
+    contents.singular = spec[path: "names", "singular"]?.string ?? kind.lowercased()
+    contents.shortNames = (spec[path: "names", "shortNames"]?.elements ?? []).compactMap(\.string)
+    contents.isNamespaced = spec["scope"]?.string == "Namespaced"
     contents.storagePath = "\(group)/\(plural)"
     let sharedSubresources = spec["subresources"]
     for version in versions {
-      let own = (spec["versions"]?.elements ?? []).first { $0["name"]?.text == version }
+      let own = (spec["versions"]?.elements ?? []).first { $0["name"]?.string == version }
       let parts = own?["subresources"] ?? sharedSubresources
       contents.customSubresources[version] = ["scale", "status"].filter { parts?[$0] != nil }
       contents.customScales[version] = parts?["scale"].map(ScalePaths.init)
       let selectable = own?["selectableFields"] ?? spec["selectableFields"]
       contents.customSelectors[version] = (selectable?.elements ?? []).compactMap {
-        $0["jsonPath"]?.text.map { String($0.drop { $0 == "." }) }
+        $0["jsonPath"]?.string.map { String($0.drop { $0 == "." }) }
       }
     }
     let parts = Set(contents.customSubresources.values.joined())
@@ -231,10 +231,10 @@ public struct ResourceType: Hashable, Sendable {
     contents.isCustom = true
     contents.isTerminating = crd[path: "metadata", "deletionTimestamp"] != nil
     contents.conversion = ConversionWebhook(crd: crd)
-    contents.categories = (spec[path: "names", "categories"]?.elements ?? []).compactMap(\.text)
+    contents.categories = (spec[path: "names", "categories"]?.elements ?? []).compactMap(\.string)
     contents.verbs = Self.usualVerbs
     let stored = (spec["versions"]?.elements ?? []).first { $0["storage"]?.boolValue == true }
-    contents.storageVersion = "\(group)/\(stored?["name"]?.text ?? versions[0])"
+    contents.storageVersion = "\(group)/\(stored?["name"]?.string ?? versions[0])"
     contents.isStoredAsProtobuf = false
     contents.columns = [:]
     for version in versions {
@@ -284,7 +284,7 @@ public struct ScalePaths: Hashable, Sendable {
   /// Reads `subresources.scale` of a CRD.
   init(_ scale: Value) {
     func path(_ field: String) -> [String]? {
-      let names = scale[field]?.text?.split(separator: ".").map(String.init)
+      let names = scale[field]?.string?.split(separator: ".").map(String.init)
       // Ignore a path that is deeper than the nesting limit of objects.
       return names.flatMap { $0.count <= DocumentLimits().depth ? $0 : nil }
     }

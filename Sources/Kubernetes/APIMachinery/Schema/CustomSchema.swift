@@ -10,22 +10,22 @@ struct CustomSchema {
 
   /// Returns a type for each version of a CRD, served or not; empty if the CRD lacks a group or kind.
   static func types(of crd: Value) -> [(GroupVersionKind, SchemaType)] {
-    guard let spec = crd["spec"], let group = spec["group"]?.text,
-      let kind = spec[path: "names", "kind"]?.text
+    guard let spec = crd["spec"], let group = spec["group"]?.string,
+      let kind = spec[path: "names", "kind"]?.string
     else { return [] }
     let shared = spec[path: "validation", "openAPIV3Schema"]
     var versions = (spec["versions"]?.elements ?? []).compactMap { version in
-      version["name"]?.text.map {
+      version["name"]?.string.map {
         (name: $0, schema: version[path: "schema", "openAPIV3Schema"] ?? shared)
       }
     }
-    if versions.isEmpty, let version = spec["version"]?.text { versions = [(version, shared)] }
+    if versions.isEmpty, let version = spec["version"]?.string { versions = [(version, shared)] }
     let keepsAll = spec["preserveUnknownFields"]?.boolValue == true
     return versions.map { version in
       let identity = GroupVersionKind(apiVersion: "\(group)/\(version.name)", kind: kind)
       let maker = CustomSchema(name: "\(group).\(version.name).\(kind)")
       let schema = version.schema ?? .emptyObject
-      let own = spec["versions"]?.elements?.first { $0["name"]?.text == version.name }
+      let own = spec["versions"]?.elements?.first { $0["name"]?.string == version.name }
       let type = SchemaFields(
         name: maker.name, fields: maker.fields(of: schema, isResource: true),
         keepsUnknownFields: keepsUnknownFields(schema) || keepsAll || version.schema == nil,
@@ -42,17 +42,17 @@ struct CustomSchema {
   /// Returns the `additionalPrinterColumns` of a version; nil if it has none.
   static func columns(of crd: Value, version: String) -> [ResourceColumn]? {
     let spec = crd["spec"]
-    let own = spec?["versions"]?.elements?.first { $0["name"]?.text == version }
+    let own = spec?["versions"]?.elements?.first { $0["name"]?.string == version }
     let listed =
       own?["additionalPrinterColumns"]?.elements ?? spec?["additionalPrinterColumns"]?.elements
     guard let listed, !listed.isEmpty else { return nil }
     return listed.compactMap { column in
-      guard let name = column["name"]?.text,
-        let path = column["jsonPath"]?.text ?? column["JSONPath"]?.text
+      guard let name = column["name"]?.string,
+        let path = column["jsonPath"]?.string ?? column["JSONPath"]?.string
       else { return nil }
       return ResourceColumn(
-        name: name, kind: column["type"]?.text.flatMap(ResourceColumn.Kind.init) ?? .string,
-        format: column["format"]?.text ?? "", description: column["description"]?.text ?? "",
+        name: name, kind: column["type"]?.string.flatMap(ResourceColumn.Kind.init) ?? .string,
+        format: column["format"]?.string ?? "", description: column["description"]?.string ?? "",
         priority: column["priority"]?.integerValue.map(Int.init(clamping:)) ?? 0, jsonPath: path)
     }
   }
@@ -69,7 +69,7 @@ struct CustomSchema {
   }
 
   private func fields(of schema: Value, isResource: Bool) -> [SchemaField] {
-    let required = (schema["required"]?.elements ?? []).compactMap(\.text)
+    let required = (schema["required"]?.elements ?? []).compactMap(\.string)
     var fields: [SchemaField] = []
     for member in schema["properties"]?.object?.members ?? [] {
       var field = CustomSchema(name: "\(name).\(member.name)").field(member.name, member.value)
@@ -91,17 +91,17 @@ struct CustomSchema {
   private func field(_ name: String, _ schema: Value) -> SchemaField {
     var field = SchemaField(name, type(of: schema))
     field.listType =
-      switch schema["x-kubernetes-list-type"]?.text {
+      switch schema["x-kubernetes-list-type"]?.string {
       case "set": .set
       case "map":
-        .map(keys: (schema["x-kubernetes-list-map-keys"]?.elements ?? []).compactMap(\.text))
+        .map(keys: (schema["x-kubernetes-list-map-keys"]?.elements ?? []).compactMap(\.string))
       case "atomic": .atomic
       default: nil
       }
-    field.isAtomicMap = schema["x-kubernetes-map-type"]?.text == "atomic"
+    field.isAtomicMap = schema["x-kubernetes-map-type"]?.string == "atomic"
     field.defaultValue = schema["default"]
     let allowed = schema["enum"]?.elements ?? []
-    let texts = allowed.compactMap(\.text)
+    let texts = allowed.compactMap(\.string)
     if texts.count == allowed.count { field.enumeration = texts }
     field.isNullable = schema["nullable"]?.boolValue == true
     field.keepsZero = true
@@ -112,14 +112,14 @@ struct CustomSchema {
   private func type(of schema: Value) -> FieldType {
     if schema["x-kubernetes-int-or-string"]?.boolValue == true { return .intOrString }
     let isResource = schema["x-kubernetes-embedded-resource"]?.boolValue == true
-    switch schema["type"]?.text {
+    switch schema["type"]?.string {
     case "string":
-      return switch schema["format"]?.text {
+      return switch schema["format"]?.string {
       case "byte": .bytes
       case "date-time": .time
       default: .string
       }
-    case "integer": return schema["format"]?.text == "int32" ? .int32 : .int64
+    case "integer": return schema["format"]?.string == "int32" ? .int32 : .int64
     case "number": return .double
     case "boolean": return .boolean
     case "array": return .list(schema["items"].map(type) ?? .any)

@@ -74,11 +74,11 @@ public final class StructuralSchema: Sendable {
       value?.object.map { StructuralSchema(.object($0)) }
     }
     source = schema
-    let type = schema["type"]?.text ?? ""
+    let type = schema["type"]?.string ?? ""
     types =
       schema["x-kubernetes-int-or-string"] == true
       ? ["integer", "string"] : type.isEmpty ? [] : [type]
-    format = schema["format"]?.text.flatMap(StringFormat.init(name:))
+    format = schema["format"]?.string.flatMap(StringFormat.init(name:))
     isNullable = schema["nullable"] == true
     let isEmbedded = !isResource && schema["x-kubernetes-embedded-resource"] == true
     isEmbeddedResource = isEmbedded
@@ -97,9 +97,9 @@ public final class StructuralSchema: Sendable {
     let items = node(schema["items"])
     self.items = items
     let listType: ListType =
-      switch schema["x-kubernetes-list-type"]?.text {
+      switch schema["x-kubernetes-list-type"]?.string {
       case "set": .set
-      case "map": .map(keys: schema.list("x-kubernetes-list-map-keys").compactMap(\.text))
+      case "map": .map(keys: schema.list("x-kubernetes-list-map-keys").compactMap(\.string))
       default: .atomic
       }
     self.listType = listType

@@ -33,13 +33,13 @@ public struct LabelSelector: Hashable, Sendable {
     case .exists(let key): labels?[key] != nil
     case .isAbsent(let key): labels?[key] == nil
     case .isOneOf(let key, let values):
-      labels?[key]?.text.map { value in values.contains { isSame($0, value) } } ?? false
+      labels?[key]?.string.map { value in values.contains { isSame($0, value) } } ?? false
     case .isNoneOf(let key, let values):
-      labels?[key]?.text.map { value in !values.contains { isSame($0, value) } } ?? true
+      labels?[key]?.string.map { value in !values.contains { isSame($0, value) } } ?? true
     case .isGreater(let key, let bound): number(labels?[key]).map { $0 > bound } ?? false
     case .isLess(let key, let bound): number(labels?[key]).map { $0 < bound } ?? false
     }
   }
 
-  private static func number(_ label: Value?) -> Int64? { label?.text.flatMap { Int64($0) } }
+  private static func number(_ label: Value?) -> Int64? { label?.string.flatMap { Int64($0) } }
 }

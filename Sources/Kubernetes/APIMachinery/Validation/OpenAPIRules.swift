@@ -5,8 +5,8 @@ extension SchemaChecker {
   mutating func check(_ node: Node, openAPI rules: Value) {
     if case .scalar(let value) = node.content {
       let violations = OpenAPIViolation.all(inScalar: value, rules)
-      report(value.text == nil ? violations.reversed() : violations, node, unit: "characters")
-      if value.text == nil, let allowed = rules["enum"]?.elements, !allowed.contains(value) {
+      report(value.string == nil ? violations.reversed() : violations, node, unit: "characters")
+      if value.string == nil, let allowed = rules["enum"]?.elements, !allowed.contains(value) {
         let texts = allowed.map(\.jsonText)
         report(
           .notSupported, node.position,
@@ -42,7 +42,7 @@ extension SchemaChecker {
           "must be \(isExclusive ? "more than" : "at least") \(bound)"
         case .maxCount(let bound, let count): "has \(count) \(unit), but must have at most \(bound)"
         case .minCount(let low, let count): "has \(count) \(unit), but must have at least \(low)"
-        case .pattern(let pattern): "\"\(node.value.text ?? "")\" must match \(pattern)"
+        case .pattern(let pattern): "\"\(node.value.string ?? "")\" must match \(pattern)"
         }
       let isTooLong = if case .maxCount = violation { unit == "characters" } else { false }
       report(isTooLong ? .tooLong : .invalid, node.position, "\(path.text) \(message)")

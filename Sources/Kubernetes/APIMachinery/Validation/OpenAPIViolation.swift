@@ -16,9 +16,9 @@ public enum OpenAPIViolation {
   /// Checks a number or a string. The order of the result is kube-apiserver's.
   public static func all(inScalar value: Value, _ schema: Value) -> [OpenAPIViolation] {
     var found: [OpenAPIViolation] = []
-    if let text = value.text {
+    if let text = value.string {
       found = all(inCount: text.unicodeScalars.count, schema, "minLength", "maxLength").reversed()
-      if let pattern = schema["pattern"]?.text, !PatternCache.matches(pattern, text) {
+      if let pattern = schema["pattern"]?.string, !PatternCache.matches(pattern, text) {
         found.append(.pattern(pattern))
       }
     }

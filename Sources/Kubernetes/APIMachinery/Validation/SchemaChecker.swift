@@ -112,7 +112,7 @@ public struct SchemaChecker {
   private mutating func checkEntry(_ member: Node.Member, _ type: FieldType) {
     // kube-apiserver decodes null in a map of strings as the empty string.
     if member.node.isNull, type == .string || type == .bytes { return }
-    if type == .string, member.node.text == nil {
+    if type == .string, member.node.string == nil {
       report(
         member.node.position,
         "\(path.text) must hold strings, not \(member.node.kindName): put the value of "
@@ -185,11 +185,11 @@ public struct SchemaChecker {
   /// Checks a field's constraints besides its type: enumerations, list keys and OpenAPI validations.
   private mutating func checkFurther(_ node: Node, _ field: SchemaField) {
     if !field.enumeration.isEmpty {
-      if let text = node.text {
+      if let text = node.string {
         checkAllowed(text, at: node.position, field.enumeration)
       } else {
         for element in node.elements ?? [] {
-          if let text = element.text {
+          if let text = element.string {
             checkAllowed(text, at: element.position, field.enumeration)
           }
         }
@@ -223,7 +223,7 @@ public struct SchemaChecker {
       }
       guard key.contains(where: { $0 != nil }), !seen.insert(key).inserted else { continue }
       let text = zip(keys, key).compactMap { name, value in
-        value.map { "\(name) \($0.text ?? $0.jsonText)" }
+        value.map { "\(name) \($0.string ?? $0.jsonText)" }
       }
       let position = keys.lazy.compactMap { element[$0]?.position }.first ?? element.position
       report(
@@ -239,7 +239,7 @@ public struct SchemaChecker {
       guard case .scalar(let value) = element.content, !seen.insert(value).inserted else {
         continue
       }
-      let text = value.text ?? value.jsonText
+      let text = value.string ?? value.jsonText
       report(
         .duplicate, element.position, "\(path.text): \"\(text)\" occurs twice in the list",
         field: "\(path.text)[\(index)]")

@@ -120,7 +120,7 @@ private struct SchemaValidator {
     if fits { return }
     if schema.format != nil, !mayHaveFormat {
       let width = found == "integer" ? "int64" : found == "number" ? "float64" : ""
-      outcome.add(typeError(schema.source.text("format"), found: width))
+      outcome.add(typeError(schema.source.string("format"), found: width))
     } else {
       outcome.add(typeError(types.joined(separator: ","), found: found))
     }
@@ -138,7 +138,7 @@ private struct SchemaValidator {
     if !value.isNull, allowed.contains(where: { $0 == value || $0 == whole }) {
       return
     }
-    let texts = allowed.map { GoText.quoted($0.text ?? $0.causeJSON) }.joined(separator: ", ")
+    let texts = allowed.map { GoText.quoted($0.string ?? $0.causeJSON) }.joined(separator: ", ")
     outcome.add(
       FieldError(
         .notSupported, field, "Unsupported value: \(value.causeText): supported values: \(texts)"))
@@ -189,14 +189,14 @@ private struct SchemaValidator {
       outcome.add(error(first, .string(text), unit: "chars"))
     }
     if schema.format?.matches(text) == false {
-      outcome.add(typeError(schema.source.text("format"), found: text))
+      outcome.add(typeError(schema.source.string("format"), found: text))
     }
   }
 
   private func checkNumber(_ value: Value, _ schema: StructuralSchema, _ outcome: inout Outcome) {
     outcome.score += 2
     if schema.types.count == 1 {
-      let (type, format) = (schema.types[0], schema.source.text("format"))
+      let (type, format) = (schema.types[0], schema.source.string("format"))
       let fits =
         switch (type, format, value) {
         case ("integer", "int32", .integer(let number)): Int32(exactly: number) != nil

@@ -96,7 +96,7 @@ public struct AdmissionChain: Sendable {
     for object in objects(type)
     where object[path: "metadata", "annotations", annotation] == "true" {
       classes.append(
-        (object.text("metadata", "creationTimestamp"), object.text("metadata", "name")))
+        (object.string("metadata", "creationTimestamp"), object.string("metadata", "name")))
     }
     classes.sort { $0.time == $1.time ? $0.name < $1.name : $0.time > $1.time }
     return classes.map(\.name)

@@ -28,7 +28,7 @@ public enum AdmissionObjectRules {
   private static func reasonErrors(in policy: Value) -> [FieldError] {
     let known = ["Forbidden", "Invalid", "RequestEntityTooLarge", "Unauthorized"]
     return policy.list("spec", "validations").enumerated().compactMap { index, validation in
-      guard let reason = validation["reason"], !known.contains(reason.text ?? "") else {
+      guard let reason = validation["reason"], !known.contains(reason.string ?? "") else {
         return nil
       }
       return .unsupported("spec.validations[\(index)].reason", reason, known)
@@ -39,7 +39,7 @@ public enum AdmissionObjectRules {
     guard let reference = binding[path: "spec", "paramRef"] else { return [] }
     let field = "spec.paramRef"
     var errors: [FieldError] = []
-    let hasName = !reference.text("name").isEmpty
+    let hasName = !reference.string("name").isEmpty
     let hasSelector = reference["selector"] != nil
     if hasName, hasSelector {
       for name in ["name", "selector"] {
@@ -50,7 +50,7 @@ public enum AdmissionObjectRules {
     }
     let actions = ["Allow", "Deny"]
     if let action = reference["parameterNotFoundAction"] {
-      if !actions.contains(action.text ?? "") {
+      if !actions.contains(action.string ?? "") {
         errors.append(.unsupported("\(field).parameterNotFoundAction", action, actions))
       }
     } else {

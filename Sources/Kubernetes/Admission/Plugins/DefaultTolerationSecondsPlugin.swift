@@ -11,7 +11,7 @@ struct DefaultTolerationSecondsPlugin: AdmissionPlugin {
       var tolerations = spec["tolerations"]?.elements ?? []
       for (key, toleration) in Self.defaultTolerations {
         let isTolerated = tolerations.contains {
-          ["", key].contains($0.text("key")) && ["", "NoExecute"].contains($0.text("effect"))
+          ["", key].contains($0.string("key")) && ["", "NoExecute"].contains($0.string("effect"))
         }
         if !isTolerated { tolerations.append(toleration) }
       }
@@ -20,6 +20,6 @@ struct DefaultTolerationSecondsPlugin: AdmissionPlugin {
   }
 
   private static let defaultTolerations = InjectedValue.tolerations.map { part in
-    (key: part.value.text("key"), toleration: part.value)
+    (key: part.value.string("key"), toleration: part.value)
   }
 }

@@ -39,7 +39,7 @@ enum LimitRanger {
           resources[field] = .object(amounts)
           notes.append(
             added.map(\.name).joined(separator: ", ") + " \(word) for \(title) "
-              + container.text("name"))
+              + container.string("name"))
         }
         completed.append(container.with("resources", .object(resources)))
       }
@@ -69,10 +69,10 @@ enum LimitRanger {
 
     init(_ resources: Value?) {
       for member in resources?["requests"]?.object?.members ?? [] {
-        requests[member.name] = Quantity(member.value.text ?? "")
+        requests[member.name] = Quantity(member.value.string ?? "")
       }
       for member in resources?["limits"]?.object?.members ?? [] {
-        limits[member.name] = Quantity(member.value.text ?? "")
+        limits[member.name] = Quantity(member.value.string ?? "")
       }
     }
   }
@@ -109,7 +109,7 @@ enum LimitRanger {
   ) -> [String] {
     var errorMessages: [String] = []
     for member in item["min"]?.object?.members ?? [] {
-      guard let bound = Quantity(member.value.text ?? "") else { continue }
+      guard let bound = Quantity(member.value.string ?? "") else { continue }
       let start = "minimum \(member.name) usage per \(title) is \(bound.canonical)"
       if let request = amounts.requests[member.name] {
         if request.billionths < bound.billionths {
@@ -122,7 +122,7 @@ enum LimitRanger {
       }
     }
     for member in item["maxLimitRequestRatio"]?.object?.members ?? [] {
-      guard let bound = Quantity(member.value.text ?? "") else { continue }
+      guard let bound = Quantity(member.value.string ?? "") else { continue }
       let start =
         "\(member.name) max limit to request ratio per \(title) is \(bound.canonical), but "
       let request = amounts.requests[member.name]?.billionths ?? 0
@@ -141,7 +141,7 @@ enum LimitRanger {
       }
     }
     for member in item["max"]?.object?.members ?? [] {
-      guard let bound = Quantity(member.value.text ?? "") else { continue }
+      guard let bound = Quantity(member.value.string ?? "") else { continue }
       let start = "maximum \(member.name) usage per \(title) is \(bound.canonical)"
       if let limit = amounts.limits[member.name] {
         if limit.billionths > bound.billionths {
@@ -161,7 +161,7 @@ enum LimitRanger {
     guard let request = amounts.requests["storage"] else { return [] }
     var errorMessages: [String] = []
     for (list, word) in [("min", "minimum"), ("max", "maximum")] {
-      guard let bound = Quantity(item.text(list, "storage")) else { continue }
+      guard let bound = Quantity(item.string(list, "storage")) else { continue }
       let isKept =
         list == "min"
         ? request.billionths >= bound.billionths : request.billionths <= bound.billionths

@@ -114,7 +114,7 @@ public struct NodeRestriction: Sendable {
 
   // MARK: Pods
 
-  private func isOnNode(_ object: Value) -> Bool { isSame(object.text("spec", "nodeName"), node) }
+  private func isOnNode(_ object: Value) -> Bool { isSame(object.string("spec", "nodeName"), node) }
 
   /// A kubelet may create only mirror pods for its own node, and they must not reference other objects.
   private func checkPod(_ pod: Value, _ owner: Value?) throws(APIError) {
@@ -127,8 +127,8 @@ public struct NodeRestriction: Sendable {
     if !isOnNode(pod) { throw forbidden("\(only) spec.nodeName set to itself") }
     let owners = pod.list("metadata", "ownerReferences")
     if owners.count > 1 { throw forbidden("\(only) a single owner reference set to itself") }
-    guard let reference = owners.first, reference.text("apiVersion") == "v1",
-      reference.text("kind") == "Node", isSame(reference.text("name"), node)
+    guard let reference = owners.first, reference.string("apiVersion") == "v1",
+      reference.string("kind") == "Node", isSame(reference.string("name"), node)
     else { throw forbidden("\(only) an owner reference set to itself") }
     if reference["controller"] != true {
       throw forbidden("\(only) a controller owner reference set to itself")
@@ -142,9 +142,9 @@ public struct NodeRestriction: Sendable {
       error.details?.kind = "node"
       throw error
     }
-    let uid = owner.text("metadata", "uid")
-    if uid != reference.text("uid") {
-      throw forbidden("node \(node) UID mismatch: expected \(reference.text("uid")) got \(uid)")
+    let uid = owner.string("metadata", "uid")
+    if uid != reference.string("uid") {
+      throw forbidden("node \(node) UID mismatch: expected \(reference.string("uid")) got \(uid)")
     }
     if let reference = Self.reference(in: pod) {
       throw forbidden("\(title) can not create pods that reference \(reference)")
@@ -240,7 +240,7 @@ public struct NodeRestriction: Sendable {
 
   private static func labels(_ object: Value) -> [String: String] {
     let labels = object[path: "metadata", "labels"]?.object?.members ?? []
-    return Dictionary(labels.map { ($0.name, $0.value.text ?? "") }) { $1 }
+    return Dictionary(labels.map { ($0.name, $0.value.string ?? "") }) { $1 }
   }
 
   // MARK: Other objects

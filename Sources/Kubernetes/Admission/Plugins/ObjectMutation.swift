@@ -90,8 +90,8 @@ public struct ObjectMutation {
     var identity: String {
       let metadata = parameters?["metadata"]
       return [
-        "policy", policy.base.name, binding.name, metadata?.text("namespace") ?? "",
-        metadata?.text("name") ?? "",
+        "policy", policy.base.name, binding.name, metadata?.string("namespace") ?? "",
+        metadata?.string("name") ?? "",
       ].joined(separator: "/")
     }
   }

@@ -13,12 +13,12 @@ struct PodSecurity {
   /// Describes how a pod violates the level that the namespace's labels set for a mode; nil if it complies.
   static func violation(of pod: Value, _ labels: Value, _ mode: String) -> String? {
     let label = "pod-security.kubernetes.io/\(mode)"
-    guard let level = labels[label]?.text, level != "privileged" else { return nil }
+    guard let level = labels[label]?.string, level != "privileged" else { return nil }
     var check = PodSecurity(pod)
     check.checkBaseline(isRestricted: level == "restricted")
     if level == "restricted" { check.checkRestricted() }
     if check.errorMessages.isEmpty { return nil }
-    let version = labels["\(label)-version"]?.text ?? "latest"
+    let version = labels["\(label)-version"]?.string ?? "latest"
     return "PodSecurity \"\(level):\(version)\": \(check.errorMessages.joined(separator: ", "))"
   }
 
@@ -35,7 +35,7 @@ struct PodSecurity {
 
   /// Returns `container "a"` or `containers "a", "b"`.
   private static func title(_ containers: [Value]) -> String {
-    "container\(containers.count == 1 ? "" : "s") \(quoted(containers.map { $0.text("name") }))"
+    "container\(containers.count == 1 ? "" : "s") \(quoted(containers.map { $0.string("name") }))"
   }
 
   private mutating func report(_ what: String, _ details: [String]) {
@@ -78,7 +78,7 @@ struct PodSecurity {
       "host namespaces", shared.isEmpty ? [] : [shared.map { "\($0)=true" }.joined(separator: ", ")]
     )
     if !isRestricted {
-      let volumes = spec.list("volumes").filter { $0["hostPath"] != nil }.map { $0.text("name") }
+      let volumes = spec.list("volumes").filter { $0["hostPath"] != nil }.map { $0.string("name") }
       report(
         "hostPath volumes",
         volumes.isEmpty ? [] : ["volume\(volumes.count == 1 ? "" : "s") \(Self.quoted(volumes))"])
@@ -93,7 +93,7 @@ struct PodSecurity {
     checkSELinux()
     if !isRestricted { checkSeccomp() }
     let settings = spec.list("securityContext", "sysctls").compactMap { $0["name"] }
-      .filter { !Self.safeSysctls.contains($0) }.compactMap(\.text)
+      .filter { !Self.safeSysctls.contains($0) }.compactMap(\.string)
     report("forbidden sysctls", settings.isEmpty ? [] : [settings.joined(separator: ", ")])
     checkWindows()
   }
@@ -119,7 +119,7 @@ struct PodSecurity {
     var names: [String] = []
     let violators = containers.filter { container in
       let added = container.list("securityContext", "capabilities", "add")
-        .filter { !Self.baselineCapabilities.contains($0) }.compactMap(\.text)
+        .filter { !Self.baselineCapabilities.contains($0) }.compactMap(\.string)
       names += added.filter { !names.contains($0) }
       return !added.isEmpty
     }
@@ -153,8 +153,8 @@ struct PodSecurity {
   private mutating func checkSELinux() {
     func violates(_ owner: Value) -> Bool {
       guard let options = owner[path: "securityContext", "seLinuxOptions"] else { return false }
-      return !Self.seLinuxTypes.contains(options["type"] ?? "") || !options.text("user").isEmpty
-        || !options.text("role").isEmpty
+      return !Self.seLinuxTypes.contains(options["type"] ?? "") || !options.string("user").isEmpty
+        || !options.string("role").isEmpty
     }
     var details: [String] = []
     let rule = "set forbidden securityContext.seLinuxOptions"
@@ -233,7 +233,7 @@ struct PodSecurity {
     var names: [String] = []
     let violators = containers.filter { container in
       let added = container.list("securityContext", "capabilities", "add")
-        .filter { $0 != "NET_BIND_SERVICE" }.compactMap(\.text)
+        .filter { $0 != "NET_BIND_SERVICE" }.compactMap(\.string)
       names += added.filter { !names.contains($0) }
       return !added.isEmpty
     }
@@ -254,7 +254,7 @@ struct PodSecurity {
       let kind = volume.object?.members.first { !Self.restrictedVolumeTypes.contains($0.name) }?
         .name
       return kind.map {
-        "volume \"\(volume.text("name"))\" uses restricted volume type \"\($0)\""
+        "volume \"\(volume.string("name"))\" uses restricted volume type \"\($0)\""
       }
     }
     report("restricted volume types", violators)

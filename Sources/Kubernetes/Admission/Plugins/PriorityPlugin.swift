@@ -14,13 +14,13 @@ struct PriorityPlugin: AdmissionPlugin {
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
     try object.withSpec { (spec) throws(APIError) in
       let classes = chain.objects(.priorityClasses)
-      let name = spec["priorityClassName"]?.text ?? ""
+      let name = spec["priorityClassName"]?.string ?? ""
       var found: Value?
       if name.isEmpty {
         found = classes.filter { $0["globalDefault"] == true }
           .min { $0.number("value") < $1.number("value") }
       } else {
-        found = classes.first { $0.text("metadata", "name") == name }
+        found = classes.first { $0.string("metadata", "name") == name }
         if found == nil { throw chain.forbidden("no PriorityClass with name \(name) was found") }
       }
       let priority = found?.number("value") ?? 0
@@ -30,8 +30,8 @@ struct PriorityPlugin: AdmissionPlugin {
             + "admission controller computed \(priority) from the given PriorityClass name")
       }
       let policy =
-        found?.text("preemptionPolicy", or: "PreemptLowerPriority") ?? "PreemptLowerPriority"
-      if let given = spec["preemptionPolicy"]?.text, given != policy {
+        found?.string("preemptionPolicy", or: "PreemptLowerPriority") ?? "PreemptLowerPriority"
+      if let given = spec["preemptionPolicy"]?.string, given != policy {
         throw chain.forbidden(
           "the string value of PreemptionPolicy (\(given)) must not be provided in pod spec; priority "
             + "admission controller computed \(policy) from the given PriorityClass name")

@@ -9,14 +9,14 @@ struct RuntimeClassPlugin: AdmissionPlugin {
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
     if mayChange { return [ResourceType.runtimeClasses.prefix()] }
-    guard let name = object[path: "spec", "runtimeClassName"]?.text else { return [] }
+    guard let name = object[path: "spec", "runtimeClassName"]?.string else { return [] }
     return [ResourceType.runtimeClasses.key(namespace: nil, name: name)]
   }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
     if object[path: "spec", "runtimeClassName"] == nil { return }
     try object.withSpec { (spec) throws(APIError) in
-      guard let name = spec["runtimeClassName"]?.text, !name.isEmpty else { return }
+      guard let name = spec["runtimeClassName"]?.string, !name.isEmpty else { return }
       guard let runtime = chain.object(.runtimeClasses, name) else {
         throw chain.forbidden("pod rejected: RuntimeClass \"\(name)\" not found")
       }
@@ -34,8 +34,8 @@ struct RuntimeClassPlugin: AdmissionPlugin {
           if let given = selector[member.name], given != member.value {
             throw chain.forbidden(
               "conflict: runtimeClass.scheduling.nodeSelector[\(member.name)] = "
-                + "\(member.value.text ?? ""); pod.spec.nodeSelector[\(member.name)] = "
-                + "\(given.text ?? "")")
+                + "\(member.value.string ?? ""); pod.spec.nodeSelector[\(member.name)] = "
+                + "\(given.string ?? "")")
           }
           selector[member.name] = member.value
         }

@@ -12,8 +12,8 @@ struct ServiceAccountPlugin: AdmissionPlugin {
   private static let tokenPath = "/var/run/secrets/kubernetes.io/serviceaccount"
 
   private static func account(of pod: Value) -> String {
-    let name = pod.text("spec", "serviceAccountName")
-    return name.isEmpty ? pod.text("spec", "serviceAccount", or: "default") : name
+    let name = pod.string("spec", "serviceAccountName")
+    return name.isEmpty ? pod.string("spec", "serviceAccount", or: "default") : name
   }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
@@ -62,7 +62,7 @@ struct ServiceAccountPlugin: AdmissionPlugin {
   /// Mounts the token volume in every container that has no mount at the token path.
   private func addToken(to spec: inout Value.Object, _ chain: AdmissionChain) {
     let volumes = spec["volumes"]?.elements ?? []
-    let known = volumes.map { $0.text("name") }.first { $0.hasPrefix("kube-api-access-") }
+    let known = volumes.map { $0.string("name") }.first { $0.hasPrefix("kube-api-access-") }
     let name = known ?? "kube-api-access-" + chain.target.stamp.nameSuffix(1)
     let mount = Self.tokenMount.with("name", .string(name))
     var isNeeded = false
@@ -71,7 +71,9 @@ struct ServiceAccountPlugin: AdmissionPlugin {
       spec[list] = .array(
         containers.map { container in
           let mounts = container.list("volumeMounts")
-          if mounts.contains(where: { $0.text("mountPath") == Self.tokenPath }) { return container }
+          if mounts.contains(where: { $0.string("mountPath") == Self.tokenPath }) {
+            return container
+          }
           isNeeded = true
           return container.with("volumeMounts", .array(mounts + [mount]))
         })

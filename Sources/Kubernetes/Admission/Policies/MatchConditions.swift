@@ -17,7 +17,7 @@ struct MatchConditions: Sendable {
 
   init(_ conditions: [Value], _ names: AdmissionExpression.Names) {
     expressions = conditions.map {
-      AdmissionExpression($0.text("expression"), names, results: [.bool])
+      AdmissionExpression($0.string("expression"), names, results: [.bool])
     }
   }
 

@@ -28,7 +28,7 @@ struct MutatingPolicy: Sendable {
       let part = mutation[isConfiguration ? "applyConfiguration" : "jsonPatch"]
       return Mutation(
         expression: AdmissionExpression(
-          part?.text("expression") ?? "", names,
+          part?.string("expression") ?? "", names,
           results: [isConfiguration ? .extended("Object") : .list(.extended("JSONPatch"))]),
         isConfiguration: isConfiguration)
     }

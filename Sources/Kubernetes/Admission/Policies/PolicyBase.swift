@@ -19,11 +19,11 @@ struct PolicyBase: Sendable {
 
   init(_ policy: Value) {
     let spec = policy["spec"] ?? .emptyObject
-    name = policy.text("metadata", "name")
+    name = policy.string("metadata", "name")
     matcher = RequestMatcher(spec["matchConstraints"])
     ignoresFailures = spec["failurePolicy"] == "Ignore"
     parameterKind = spec["paramKind"].map {
-      GroupVersionKind(apiVersion: $0.text("apiVersion"), kind: $0.text("kind"))
+      GroupVersionKind(apiVersion: $0.string("apiVersion"), kind: $0.string("kind"))
     }
     var names = AdmissionExpression.Names()
     names.hasParameters = parameterKind != nil
@@ -40,9 +40,9 @@ struct PolicyBase: Sendable {
           "Too many: \(written.count): must have at most \(Self.variablesMax) items"))
     }
     for (index, variable) in written.prefix(Self.variablesMax).enumerated() {
-      let name = variable.text("name")
+      let name = variable.string("name")
       let field = "spec.variables[\(index)]"
-      let expression = AdmissionExpression(variable.text("expression"), names, results: [])
+      let expression = AdmissionExpression(variable.string("expression"), names, results: [])
       errors += expression.errors(at: "\(field).expression")
       if !Self.isName(name) {
         errors.append(

@@ -25,13 +25,13 @@ struct PolicyBinding: Sendable {
 
   init(_ binding: Value) {
     let spec = binding["spec"] ?? .emptyObject
-    name = binding.text("metadata", "name")
-    policy = spec.text("policyName")
+    name = binding.string("metadata", "name")
+    policy = spec.string("policyName")
     matcher = RequestMatcher(spec["matchResources"])
-    actions = Set(spec.list("validationActions").compactMap(\.text))
+    actions = Set(spec.list("validationActions").compactMap(\.string))
     parameters = spec["paramRef"].map {
       Parameters(
-        name: $0.text("name"), namespace: $0.text("namespace"), selector: $0["selector"],
+        name: $0.string("name"), namespace: $0.string("namespace"), selector: $0["selector"],
         areRequired: $0["parameterNotFoundAction"] == "Deny")
     }
   }

@@ -17,7 +17,7 @@ struct RequestMatcher: Sendable {
     var names: [String]
 
     init(_ rule: Value) {
-      func texts(_ field: String) -> [String] { rule.list(field).compactMap(\.text) }
+      func texts(_ field: String) -> [String] { rule.list(field).compactMap(\.string) }
       operations = texts("operations")
       groups = texts("apiGroups")
       versions = texts("apiVersions")
@@ -25,7 +25,7 @@ struct RequestMatcher: Sendable {
         let parts = resource.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
         return (parts[0], parts.count > 1 ? parts[1] : "")
       }
-      scope = rule.text("scope", or: "*")
+      scope = rule.string("scope", or: "*")
       names = texts("resourceNames")
     }
 

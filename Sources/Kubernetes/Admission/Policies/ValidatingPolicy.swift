@@ -35,19 +35,19 @@ struct ValidatingPolicy: Sendable {
     var plain = names
     plain.hasAuthorizer = false
     validations = spec.list("validations").map { validation in
-      let message = validation.text("messageExpression")
+      let message = validation.string("messageExpression")
       return Validation(
         expression: AdmissionExpression(
-          validation.text("expression"), names, results: [.bool]),
-        message: validation.text("message"),
+          validation.string("expression"), names, results: [.bool]),
+        message: validation.string("message"),
         messageExpression: message.isEmpty
           ? nil : AdmissionExpression(message, plain, results: [.string]),
-        reason: validation.text("reason", or: "Invalid"))
+        reason: validation.string("reason", or: "Invalid"))
     }
     annotations = spec.list("auditAnnotations").map {
       (
-        "\(policy.text("metadata", "name"))/\($0.text("key"))",
-        AdmissionExpression($0.text("valueExpression"), names, results: [.string, .null])
+        "\(policy.string("metadata", "name"))/\($0.string("key"))",
+        AdmissionExpression($0.string("valueExpression"), names, results: [.string, .null])
       )
     }
   }

@@ -61,12 +61,12 @@ public struct CountedObject: Equatable, Sendable {
       var most = ResourceList()
       for item in alternatives.isEmpty ? [request["exactly"] ?? request] : alternatives {
         let count =
-          switch item.text("allocationMode") {
+          switch item.string("allocationMode") {
           case "All": Self.devicesMax
           case "ExactCount": Int(item.number("count"))
           default: 0
           }
-        let name = item.text("deviceClassName") + ResourceType.deviceClassSuffix
+        let name = item.string("deviceClassName") + ResourceType.deviceClassSuffix
         most.raise(to: ResourceList(name, Quantity(count)))
       }
       permanentUsage.add(most)
@@ -75,7 +75,7 @@ public struct CountedObject: Equatable, Sendable {
 
   private mutating func read(service: Value) {
     let ports = service.list("spec", "ports")
-    let type = service.text("spec", "type")
+    let type = service.string("spec", "type")
     if type == "LoadBalancer" { permanentUsage["services.loadbalancers"] = Quantity(1) }
     let hasChosenPorts =
       type == "LoadBalancer" && service[path: "spec", "allocateLoadBalancerNodePorts"] == false
@@ -86,39 +86,39 @@ public struct CountedObject: Equatable, Sendable {
   }
 
   private mutating func read(claim: Value) {
-    let requested = Quantity(claim.text("spec", "resources", "requests", "storage"))
+    let requested = Quantity(claim.string("spec", "resources", "requests", "storage"))
     var storage = requested?.roundedUp
-    if let granted = Quantity(claim.text("status", "allocatedResources", "storage")),
+    if let granted = Quantity(claim.string("status", "allocatedResources", "storage")),
       let known = storage, granted.billionths > known.billionths
     {
       storage = granted.roundedUp
     }
     permanentUsage["requests.storage"] = storage
-    let name = claim.text(
+    let name = claim.string(
       "metadata", "annotations", "volume.beta.kubernetes.io/storage-class",
-      or: claim.text("spec", "storageClassName"))
+      or: claim.string("spec", "storageClassName"))
     if !name.isEmpty {
       let start = name + ResourceType.storageClassInfix
       permanentUsage[start + "persistentvolumeclaims"] = Quantity(1)
       permanentUsage[start + "requests.storage"] = storage
     }
     let names = [
-      claim.text("spec", "volumeAttributesClassName"),
-      claim.text("status", "currentVolumeAttributesClassName"),
-      claim.text("status", "modifyVolumeStatus", "targetVolumeAttributesClassName"),
+      claim.string("spec", "volumeAttributesClassName"),
+      claim.string("status", "currentVolumeAttributesClassName"),
+      claim.string("status", "modifyVolumeStatus", "targetVolumeAttributesClassName"),
     ]
     classes["VolumeAttributesClass"] = names.filter { !$0.isEmpty }
   }
 
   private mutating func read(pod: Value) {
     scopes.insert(Self.hasDeadline(pod) ? "Terminating" : "NotTerminating")
-    let isBestEffort = pod.text("status", "qosClass") == "BestEffort"
+    let isBestEffort = pod.string("status", "qosClass") == "BestEffort"
     scopes.insert(isBestEffort ? "BestEffort" : "NotBestEffort")
     if Self.hasCrossNamespaceAffinity(pod) { scopes.insert("CrossNamespacePodAffinity") }
-    let name = pod.text("spec", "priorityClassName")
+    let name = pod.string("spec", "priorityClassName")
     classes["PriorityClass"] = name.isEmpty ? [] : [name]
-    if ["Failed", "Succeeded"].contains(pod.text("status", "phase")) { return }
-    if let end = Timestamp.seconds(pod.text("metadata", "deletionTimestamp")),
+    if ["Failed", "Succeeded"].contains(pod.string("status", "phase")) { return }
+    if let end = Timestamp.seconds(pod.string("metadata", "deletionTimestamp")),
       let grace = pod[path: "metadata", "deletionGracePeriodSeconds"]?.integerValue
     {
       // Stop charging a deleted pod after its grace period, because a lost node never reports its termination.

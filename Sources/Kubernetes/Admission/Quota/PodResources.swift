@@ -33,7 +33,7 @@ enum PodResources {
       let list = name.hasPrefix("limits.") ? "limits" : "requests"
       let resource = String(name.split(separator: ".").last ?? "")
       let silent = containers.filter { $0[path: "resources", list, resource] == nil }
-        .map { $0.text("name") }.sorted()
+        .map { $0.string("name") }.sorted()
       return silent.isEmpty ? nil : "\(name) for: \(silent.joined(separator: ","))"
     }
     return errorMessages.isEmpty ? nil : "must specify " + errorMessages.joined(separator: "; ")

@@ -21,15 +21,15 @@ public struct Quota: Sendable {
     hard = ResourceList(object[path: "status", "hard"])
     used = ResourceList(object[path: "status", "used"])
     selectors =
-      object.list("spec", "scopes").map { QuotaSelector(scope: $0.text ?? "") }
+      object.list("spec", "scopes").map { QuotaSelector(scope: $0.string ?? "") }
       + object.list("spec", "scopeSelector", "matchExpressions").map { expression in
         QuotaSelector(
-          scope: expression.text("scopeName"), comparison: expression.text("operator"),
-          classes: Set(expression.list("values").compactMap(\.text)))
+          scope: expression.string("scopeName"), comparison: expression.string("operator"),
+          classes: Set(expression.list("values").compactMap(\.string)))
       }
   }
 
-  var name: String { object.text("metadata", "name") }
+  var name: String { object.string("metadata", "name") }
 
   /// Whether the status is up to date with the spec.
   public var isCounted: Bool {

@@ -7,7 +7,7 @@ public struct ResourceList: Equatable, Sendable {
 
   init(_ map: Value?) {
     for member in map?.object?.members ?? [] {
-      quantities[member.name] = member.value.text.flatMap { Quantity($0) }
+      quantities[member.name] = member.value.string.flatMap { Quantity($0) }
     }
   }
 

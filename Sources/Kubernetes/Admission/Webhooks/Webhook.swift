@@ -21,16 +21,16 @@ struct Webhook: Sendable {
   private let conditions: MatchConditions
 
   init(_ webhook: Value, in configuration: Value) {
-    name = webhook.text("name")
+    name = webhook.string("name")
     identity =
-      "\(configuration.text("kind"))/\(configuration.text("metadata", "name"))/\(name)"
+      "\(configuration.string("kind"))/\(configuration.string("metadata", "name"))/\(name)"
     isMutating = configuration["kind"] == "MutatingWebhookConfiguration"
     address = WebhookAddress(webhook["clientConfig"] ?? .emptyObject)
     timeoutSeconds = webhook["timeoutSeconds"]?.integerValue ?? 10
-    reviewVersion = webhook.list("admissionReviewVersions").compactMap(\.text)
+    reviewVersion = webhook.list("admissionReviewVersions").compactMap(\.string)
       .first { ["v1", "v1beta1"].contains($0) }
     ignoresFailures = webhook["failurePolicy"] == "Ignore"
-    supportsDryRun = ["None", "NoneOnDryRun"].contains(webhook.text("sideEffects"))
+    supportsDryRun = ["None", "NoneOnDryRun"].contains(webhook.string("sideEffects"))
     allowsReinvocation = webhook["reinvocationPolicy"] == "IfNeeded"
     matcher = RequestMatcher(webhook, rules: "rules")
     conditions = MatchConditions(

@@ -22,27 +22,27 @@ struct WebhookVerdict: Sendable {
     guard let response = review["response"], response != .null else {
       throw invalid("webhook response was absent")
     }
-    let patch = response.text("patch")
+    let patch = response.string("patch")
     // Like kube-apiserver, apply these checks only to `v1` responses.
     if call.webhook.reviewVersion == "v1" {
-      let uid = response.text("uid")
+      let uid = response.string("uid")
       if uid != call.uid {
         throw invalid("expected response.uid=\"\(call.uid)\", got \(GoText.quoted(uid))")
       }
-      let version = review.text("apiVersion")
+      let version = review.string("apiVersion")
       if version != "admission.k8s.io/v1" || review["kind"] != "AdmissionReview" {
         let found = (version.contains("/") ? "" : "/") + version
         throw invalid(
           "expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got \(found), "
-            + "Kind=\(review.text("kind"))")
+            + "Kind=\(review.string("kind"))")
       }
       if let errorMessage = Self.errorMessage(about: patch, response["patchType"], call) {
         throw invalid(errorMessage)
       }
     }
-    warnings = response.list("warnings").compactMap(\.text)
+    warnings = response.list("warnings").compactMap(\.string)
     annotations = (response["auditAnnotations"]?.object?.members ?? [])
-      .compactMap { member in member.value.text.map { (member.name, $0) } }
+      .compactMap { member in member.value.string.map { (member.name, $0) } }
     if response["allowed"] != true {
       rejection = Self.rejection(response["status"], by: call.webhook.name)
     } else if call.webhook.isMutating, !patch.isEmpty {
@@ -62,7 +62,7 @@ struct WebhookVerdict: Sendable {
     case (false, nil): return "webhook returned response.patch but not response.patchType"
     case (true, .some): return "webhook returned response.patchType but not response.patch"
     case (false, let type?) where type != "JSONPatch":
-      return "unsupported patch type \(GoText.quoted(type.text ?? ""))"
+      return "unsupported patch type \(GoText.quoted(type.string ?? ""))"
     default: return nil
     }
   }
@@ -80,22 +80,22 @@ struct WebhookVerdict: Sendable {
   /// Builds the client's error from the `status` in a webhook's denial.
   private static func rejection(_ status: Value?, by webhook: String) -> APIError {
     let title = "admission webhook \(GoText.quoted(webhook)) denied the request"
-    let reason = status?.text("reason") ?? ""
-    let text = status?.text("message", or: reason) ?? reason
+    let reason = status?.string("reason") ?? ""
+    let text = status?.string("message", or: reason) ?? reason
     let code = status?["code"]?.integerValue ?? 0
     let found = status?["details"]
     var details: APIError.Details?
     if let found, found != .null {
       var given = APIError.Details()
-      given.name = found.text("name")
-      given.group = found.text("group")
-      given.kind = found.text("kind")
-      given.uid = found.text("uid")
+      given.name = found.string("name")
+      given.group = found.string("group")
+      given.kind = found.string("kind")
+      given.uid = found.string("uid")
       given.retryAfterSeconds = found.number("retryAfterSeconds")
       given.causes = found.list("causes").map { cause in
         FieldError(
-          FieldError.Reason(rawValue: cause.text("reason")) ?? .unexpected, cause.text("field"),
-          cause.text("message"))
+          FieldError.Reason(rawValue: cause.string("reason")) ?? .unexpected, cause.string("field"),
+          cause.string("message"))
       }
       details = given
     }

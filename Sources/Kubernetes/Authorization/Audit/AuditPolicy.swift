@@ -15,8 +15,8 @@ public struct AuditPolicy: Sendable {
   public init(_ text: Bytes) throws(SyntaxError) {
     var reader = DocumentReader(text)
     let document = try reader.next()
-    guard let document, document["apiVersion"]?.text == Self.apiVersion,
-      document["kind"]?.text == "Policy"
+    guard let document, document["apiVersion"]?.string == Self.apiVersion,
+      document["kind"]?.string == "Policy"
     else { throw SyntaxError(.start, "a Policy of \(Self.apiVersion) is expected") }
     if let other = try reader.next(), !other.isNull {
       throw SyntaxError(other.position, "one policy is expected, and there are several")
@@ -68,7 +68,7 @@ struct AuditFields {
   func strings(_ name: String) throws(SyntaxError) -> [String] {
     var strings: [String] = []
     for element in try nodes(name) {
-      guard let text = element.text else {
+      guard let text = element.string else {
         throw SyntaxError(element.position, "\(name) must contain strings, not \(element.kindName)")
       }
       strings.append(text)
@@ -87,7 +87,7 @@ struct AuditFields {
   ) throws(SyntaxError) -> [Choice] {
     var choices: [Choice] = []
     for element in try nodes(name) {
-      guard let choice = element.text.flatMap(Choice.init(rawValue:)) else {
+      guard let choice = element.string.flatMap(Choice.init(rawValue:)) else {
         let known = type.allCases.map(\.rawValue).joined(separator: ", ")
         throw SyntaxError(element.position, "\(name) may have \(known)")
       }

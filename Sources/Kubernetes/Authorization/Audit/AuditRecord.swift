@@ -110,7 +110,7 @@ public struct AuditRecord: Sendable {
 
   public mutating func setRequestObject(_ sent: Value) {
     func complete(_ known: inout String, _ field: String) {
-      if known.isEmpty { known = sent.text("metadata", field) }
+      if known.isEmpty { known = sent.string("metadata", field) }
     }
     complete(&object.name, "name")
     complete(&object.namespace, "namespace")

@@ -55,7 +55,7 @@ struct AuditRule: Sendable {
   }
 
   private static func level(_ rule: Node) throws(SyntaxError) -> AuditLevel {
-    let text = rule["level"]?.text ?? ""
+    let text = rule["level"]?.string ?? ""
     if let level = AuditLevel(rawValue: text) { return level }
     let position = rule["level"]?.position ?? rule.position
     if text == "RequestResponse" {
@@ -70,7 +70,7 @@ struct AuditRule: Sendable {
   private static func resources(_ node: Node) throws(SyntaxError) -> Resources {
     let fields = try AuditFields(
       node, "an element of resources", ["group", "resourceNames", "resources"])
-    let group = node["group"]?.text ?? ""
+    let group = node["group"]?.string ?? ""
     // Appending a version to the group is a common mistake, and the rule would never match.
     if !group.isEmpty, !NameRules.isSubdomain(group) {
       throw SyntaxError(

@@ -29,8 +29,8 @@ public struct StoredCA: Hashable, Sendable {
 
   /// Decodes the stored value; nil if it is malformed.
   public init?(_ stored: Bytes) {
-    guard let value = try? Value(json: stored), let certificate = value["certificate"]?.text,
-      let key = value["key"]?.text, let token = value["token"]?.text, !token.isEmpty
+    guard let value = try? Value(json: stored), let certificate = value["certificate"]?.string,
+      let key = value["key"]?.string, let token = value["token"]?.string, !token.isEmpty
     else { return nil }
     self.init(certificate: Bytes(certificate.utf8), privateKey: Bytes(key.utf8), token: token)
   }

@@ -19,7 +19,7 @@ public struct StoredTokenKeys: Hashable, Sendable {
     guard let keys = (try? Value(json: stored))?["keys"]?.elements, !keys.isEmpty,
       keys.count <= Self.countMax
     else { return nil }
-    privateKeys = keys.compactMap { $0.text.map { Bytes($0.utf8) } }
+    privateKeys = keys.compactMap { $0.string.map { Bytes($0.utf8) } }
     if privateKeys.count < keys.count { return nil }
   }
 

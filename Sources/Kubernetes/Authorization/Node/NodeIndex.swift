@@ -94,7 +94,7 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
   /// Extracts a PersistentVolume's claim and Secrets; nil if it has no `claimRef`.
   private static func volume(_ object: Value) -> Volume? {
     guard let claim = object[path: "spec", "claimRef"] else { return nil }
-    let namespace = claim.text("namespace")
+    let namespace = claim.string("namespace")
     var secrets: [Bytes] = []
     func add(_ name: String, in secretNamespace: String) {
       if name.isEmpty { return }
@@ -104,13 +104,13 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
     }
     for (source, field) in secretReferences {
       guard let reference = object[path: "spec", source, field] else { continue }
-      add(reference.text("name"), in: reference.text("namespace"))
+      add(reference.string("name"), in: reference.string("namespace"))
     }
     if let file = object[path: "spec", "azureFile"] {
-      add(file.text("secretName"), in: file.text("secretNamespace"))
+      add(file.string("secretName"), in: file.string("secretNamespace"))
     }
     return Volume(
-      claim: PodReferences.claims.key(namespace: namespace, name: claim.text("name")),
+      claim: PodReferences.claims.key(namespace: namespace, name: claim.string("name")),
       secrets: secrets)
   }
 
@@ -144,6 +144,6 @@ struct NodeName: Sendable {
     if let lookup, let message = form.flatMap({ StoredMessage(value, $0) }) {
       return lookup.text(in: message)
     }
-    return StoredValue(value).object?.text("spec", "nodeName") ?? ""
+    return StoredValue(value).object?.string("spec", "nodeName") ?? ""
   }
 }

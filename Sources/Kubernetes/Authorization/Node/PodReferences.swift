@@ -117,7 +117,7 @@ public struct PodReferences: Sendable {
     }
     for volume in pod.list("spec", "volumes") where volume["ephemeral"] != nil {
       // The PVC of an ephemeral volume is named after the pod and the volume.
-      let name = pod.text("metadata", "name") + "-" + volume.text("name")
+      let name = pod.string("metadata", "name") + "-" + volume.string("name")
       add(claims, name, in: namespace, to: &keys)
     }
     return keys
@@ -138,7 +138,7 @@ public struct PodReferences: Sendable {
       for element in elements { visit(element, path, body) }
     } else if let name = path.first {
       if let next = value[name] { visit(next, path.dropFirst(), body) }
-    } else if let text = value.text {
+    } else if let text = value.string {
       body(text)
     }
   }

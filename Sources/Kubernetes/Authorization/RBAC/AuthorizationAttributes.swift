@@ -81,25 +81,27 @@ public struct AuthorizationAttributes: Hashable, Sendable {
 
   init(review spec: Value) {
     if let path = spec["nonResourceAttributes"] {
-      self.init(path.text("verb"), path: path.text("path"))
+      self.init(path.string("verb"), path: path.string("path"))
       return
     }
     let requested = spec["resourceAttributes"] ?? .emptyObject
     self.init(
-      requested.text("verb"), requested.text("resource"), subresource: requested.text("subresource"),
-      apiGroup: requested.text("group"), name: requested.text("name"), namespace: requested.text("namespace"))
+      requested.string("verb"), requested.string("resource"),
+      subresource: requested.string("subresource"),
+      apiGroup: requested.string("group"), name: requested.string("name"),
+      namespace: requested.string("namespace"))
     selectedFields = Self.fields(selectedBy: requested["fieldSelector"] ?? .emptyObject)
   }
 
   /// Parses a review's field selector. An invalid selector yields no terms.
   private static func fields(selectedBy selector: Value) -> [FieldTerm] {
     let requirements = selector.list("requirements")
-    if requirements.isEmpty { return (try? FieldTerm.terms(selector.text("rawSelector"))) ?? [] }
+    if requirements.isEmpty { return (try? FieldTerm.terms(selector.string("rawSelector"))) ?? [] }
     let terms = requirements.compactMap { requirement -> FieldTerm? in
-      let values = requirement.list("values").compactMap(\.text)
-      let isEqual = ["In": true, "NotIn": false][requirement.text("operator")]
+      let values = requirement.list("values").compactMap(\.string)
+      let isEqual = ["In": true, "NotIn": false][requirement.string("operator")]
       guard let isEqual, values.count == 1 else { return nil }
-      return FieldTerm(field: requirement.text("key"), value: values[0], isEqual: isEqual)
+      return FieldTerm(field: requirement.string("key"), value: values[0], isEqual: isEqual)
     }
     return terms.count == requirements.count ? terms : []
   }

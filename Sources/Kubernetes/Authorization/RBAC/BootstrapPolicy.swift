@@ -9,7 +9,9 @@ public enum BootstrapPolicy {
     public var namespace: String?
     public var object: Value
 
-    public var key: Bytes { type.key(namespace: namespace, name: object.text("metadata", "name")) }
+    public var key: Bytes {
+      type.key(namespace: namespace, name: object.string("metadata", "name"))
+    }
   }
 
   public static let group = "rbac.authorization.k8s.io"

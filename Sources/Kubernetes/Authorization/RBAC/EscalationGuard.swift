@@ -62,13 +62,13 @@ public struct EscalationGuard: Sendable {
 
   private func checkBinding(_ new: Value, _ old: Value?) throws(APIError) {
     if changesOnlyGCFields(new, old) { return }
-    let kind = new.text("roleRef", "kind")
-    let name = new.text("roleRef", "name")
+    let kind = new.string("roleRef", "kind")
+    let name = new.string("roleRef", "name")
     let resources = ["ClusterRole": "clusterroles", "Role": "roles"]
     // Validation rejects a `roleRef` of any other kind.
     guard let resource = resources[kind] else { return }
     let binding = AuthorizationAttributes(
-      "bind", resource, apiGroup: new.text("roleRef", "apiGroup", or: Self.group), name: name,
+      "bind", resource, apiGroup: new.string("roleRef", "apiGroup", or: Self.group), name: name,
       namespace: namespace)
     if authorizer.allows(binding, to: user) { return }
     let rules = authorizer.rules(ofRole: name, in: kind == "Role" ? namespace : "")
@@ -110,7 +110,7 @@ public struct EscalationGuard: Sendable {
 
   /// Whether the update changes the certificate or the conditions, which requires the `sign` permission.
   private func isSigned(_ new: Value, _ old: Value) -> Bool {
-    new.text("status", "certificate") != old.text("status", "certificate")
+    new.string("status", "certificate") != old.string("status", "certificate")
       || new.list("status", "conditions") != old.list("status", "conditions")
   }
 
@@ -121,7 +121,7 @@ public struct EscalationGuard: Sendable {
     case "status" where isSigned(new, old): verb = "sign"
     default: return
     }
-    let name = old.text("spec", "signerName")
+    let name = old.string("spec", "signerName")
     let domain = name.prefix { $0 != "/" }
     let isAllowed = [name, "\(domain)/*"].contains {
       authorizer.allows(

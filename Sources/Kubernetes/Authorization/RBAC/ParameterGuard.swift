@@ -42,18 +42,18 @@ public struct ParameterGuard: Sendable {
       throw invalid(
         "paramKind",
         "must have \"get\" permission on all objects of the referenced paramKind "
-          + "(kind=\(kind.text("kind")), apiVersion=\(kind.text("apiVersion")))")
+          + "(kind=\(kind.string("kind")), apiVersion=\(kind.string("apiVersion")))")
     }
     guard let parameters = spec["paramRef"], parameters != .null,
       !isUnchanged("paramRef") || !isUnchanged("policyName")
     else { return }
-    let policy = records[policies.key(namespace: nil, name: spec.text("policyName"))]
+    let policy = records[policies.key(namespace: nil, name: spec.string("policyName"))]
       .flatMap { StoredValue($0.value).object }
-    let name = parameters.text("name")
+    let name = parameters.string("name")
     let verb = name.isEmpty ? "list" : "get"
     let isAllowed = allows(
       verb, policy?[path: "spec", "paramKind"], name: name,
-      namespace: parameters.text("namespace"))
+      namespace: parameters.string("namespace"))
     if isAllowed { return }
     throw invalid(
       "paramRef", "does not have \"\(verb)\" permission on the object referenced by paramRef")
@@ -65,9 +65,9 @@ public struct ParameterGuard: Sendable {
   ) -> Bool {
     var (group, resource) = ("*", "*")
     if let kind {
-      let apiVersion = kind.text("apiVersion")
+      let apiVersion = kind.string("apiVersion")
       group = apiVersion.contains("/") ? String(apiVersion.prefix { $0 != "/" }) : ""
-      let type = target.kinds.type(apiVersion: apiVersion, kind: kind.text("kind"))
+      let type = target.kinds.type(apiVersion: apiVersion, kind: kind.string("kind"))
       resource = type?.plural ?? resource
     }
     return authorizer.allows(

@@ -29,7 +29,7 @@ public struct PolicyRule: Hashable, Sendable {
   }
 
   init(_ rule: Value) {
-    func strings(_ field: String) -> [String] { rule.list(field).compactMap(\.text) }
+    func strings(_ field: String) -> [String] { rule.list(field).compactMap(\.string) }
     self.init(
       verbs: strings("verbs"), apiGroups: strings("apiGroups"), resources: strings("resources"),
       resourceNames: strings("resourceNames"), nonResourceURLs: strings("nonResourceURLs"))

@@ -14,12 +14,12 @@ struct RoleBinding: Sendable {
 
     /// Parses a subject; nil for an unknown kind, or for a service account without a namespace.
     init?(_ subject: Value, in namespace: String) {
-      kind = subject.text("kind")
-      title = subject.text("name")
+      kind = subject.string("kind")
+      title = subject.string("name")
       switch kind {
       case "User", "Group": name = ExactString(title)
       case "ServiceAccount":
-        let own = subject.text("namespace", or: namespace)
+        let own = subject.string("namespace", or: namespace)
         if own.isEmpty { return nil }
         name = ExactString("system:serviceaccount:\(own):\(title)")
         title += "/\(own)"
@@ -41,10 +41,10 @@ struct RoleBinding: Sendable {
     name = identity.name
     let namespace = identity.namespace ?? ""
     self.namespace = ExactString(namespace)
-    roleKind = binding.text("roleRef", "kind")
+    roleKind = binding.string("roleRef", "kind")
     roleName = RBACIndex.RoleName(
       namespace: ExactString(roleKind == "Role" ? namespace : ""),
-      name: ExactString(binding.text("roleRef", "name")))
+      name: ExactString(binding.string("roleRef", "name")))
     subjects = binding.list("subjects").compactMap { Subject($0, in: namespace) }
   }
 

@@ -16,7 +16,7 @@ public struct LegacyReview: Sendable {
   /// Converts a request body; nil unless it is a `v1beta1` SubjectAccessReview.
   public init?(_ body: Bytes, for resource: ServedResource) {
     guard resource.name == "subjectaccessreviews",
-      let review = try? Value(json: body), review.text("apiVersion") == Self.version
+      let review = try? Value(json: body), review.string("apiVersion") == Self.version
     else { return nil }
     request = Self.rewritten(review, Self.currentVersion, from: "group", to: "groups").json
   }

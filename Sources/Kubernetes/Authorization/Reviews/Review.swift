@@ -30,9 +30,9 @@ public struct Review: Sendable {
     in review: Value, _ rules: TokenRules
   ) throws(APIError) -> (text: String, audiences: [String])? {
     guard resource.name == "tokenreviews" else { return nil }
-    let token = review.text("spec", "token")
+    let token = review.string("spec", "token")
     if token.isEmpty { throw .badRequest("token is required for TokenReview in authentication") }
-    let audiences = review.list("spec", "audiences").compactMap(\.text)
+    let audiences = review.list("spec", "audiences").compactMap(\.string)
     return (token, audiences.isEmpty ? rules.audiences : audiences)
   }
 
@@ -94,7 +94,7 @@ public struct Review: Sendable {
             "spec.nonResourceAttributes", Self.attributes(spec),
             "disallowed on this kind of request"))
       }
-      let named = spec.text("resourceAttributes", "namespace")
+      let named = spec.string("resourceAttributes", "namespace")
       if spec["resourceAttributes"] != nil, named != namespace {
         errors.append(
           .invalid(
@@ -119,9 +119,9 @@ public struct Review: Sendable {
       return options.requester
     }
     var user = UserInfo()
-    user.name = review.text("spec", "user")
+    user.name = review.string("spec", "user")
     // No groups are implied, because the review may be about an anonymous user.
-    user.groups = review.list("spec", "groups").compactMap(\.text)
+    user.groups = review.list("spec", "groups").compactMap(\.string)
     return user
   }
 
@@ -139,7 +139,7 @@ public struct Review: Sendable {
           "spec.resourceAttributes", .null,
           "exactly one of nonResourceAttributes or resourceAttributes must be specified"))
     }
-    if !isAboutSelf, spec.text("user").isEmpty, spec.list("groups").isEmpty {
+    if !isAboutSelf, spec.string("user").isEmpty, spec.list("groups").isEmpty {
       errors.append(
         .invalid("spec.user", "", "at least one of user or group must be specified"))
     }
@@ -149,15 +149,15 @@ public struct Review: Sendable {
   /// The non-resource attributes under their Go field names, as kube-apiserver's errors show them.
   private static func attributes(_ spec: Value) -> Value {
     .object([
-      "Path": .string(spec.text("nonResourceAttributes", "path")),
-      "Verb": .string(spec.text("nonResourceAttributes", "verb")),
+      "Path": .string(spec.string("nonResourceAttributes", "path")),
+      "Verb": .string(spec.string("nonResourceAttributes", "verb")),
     ])
   }
 
   // MARK: SelfSubjectRulesReview
 
   private func rules(_ review: Value) throws(APIError) -> Value {
-    let namespace = review.text("spec", "namespace")
+    let namespace = review.string("spec", "namespace")
     if namespace.isEmpty { throw .badRequest("no namespace on request") }
     let (rules, resolutionError) = authorizer.rules(for: options.requester, in: namespace)
     let incompletenessReason = authorizer.incompletenessReason(for: options.requester)

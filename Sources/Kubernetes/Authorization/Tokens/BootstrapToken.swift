@@ -37,10 +37,10 @@ public struct BootstrapToken: Sendable {
 
   /// Authenticates the token against its Secret at `seconds` since 1970. Returns nil if it is invalid or expired.
   public func requester(by record: StoredRecord, at seconds: Int64) -> UserInfo? {
-    guard let object = StoredValue(record.value).object, object.text("type") == Self.secretType,
+    guard let object = StoredValue(record.value).object, object.string("type") == Self.secretType,
       object[path: "metadata", "deletionTimestamp"] == nil
     else { return nil }
-    func data(_ name: String) -> Bytes { Base64.decoded(object.text("data", name)) ?? [] }
+    func data(_ name: String) -> Bytes { Base64.decoded(object.string("data", name)) ?? [] }
     func text(_ name: String) -> String { String(decoding: data(name), as: UTF8.self) }
     guard isSecret(data("token-secret")), text("token-id") == identifier,
       text("usage-bootstrap-authentication") == "true"

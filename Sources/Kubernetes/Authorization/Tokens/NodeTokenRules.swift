@@ -24,22 +24,23 @@ struct NodeTokenRules {
   func check(_ spec: Value, find: Finder) throws(APIError) {
     if node.isEmpty { throw forbidden(NodeRules.namelessMessage) }
     let boundRef = spec["boundObjectRef"] ?? .emptyObject
-    let name = boundRef.text("name")
-    guard boundRef.text("apiVersion") == "v1", boundRef.text("kind") == "Pod", !name.isEmpty else {
+    let name = boundRef.string("name")
+    guard boundRef.string("apiVersion") == "v1", boundRef.string("kind") == "Pod", !name.isEmpty
+    else {
       throw forbidden("node requested token not bound to a pod")
     }
-    let uid = boundRef.text("uid")
+    let uid = boundRef.string("uid")
     if uid.isEmpty { throw forbidden("node requested token with a pod binding without a uid") }
     guard let pod = try find(.builtIn("pods"), name) else { throw NodeRules.missingPod(name) }
-    if pod.text("metadata", "uid") != uid {
+    if pod.string("metadata", "uid") != uid {
       throw forbidden(
         "the UID in the bound object reference (\(uid)) does not match the UID in record. The object "
           + "might have been deleted and then recreated")
     }
-    if !isSame(pod.text("spec", "nodeName"), node) {
+    if !isSame(pod.string("spec", "nodeName"), node) {
       throw forbidden("node requested token bound to a pod scheduled on a different node")
     }
-    let audiences = spec.list("audiences").compactMap(\.text)
+    let audiences = spec.list("audiences").compactMap(\.string)
     if audiences.count > 1 { throw forbidden("node may only request 0 or 1 audiences") }
     try check(audience: audiences.first ?? "", of: pod, find)
   }
@@ -53,7 +54,7 @@ struct NodeTokenRules {
   ]
 
   private static func driver(_ source: Value) -> String {
-    let name = source.text("csi", "driver")
+    let name = source.string("csi", "driver")
     return name.isEmpty ? drivers.first { source[$0.key] != nil }?.value ?? "" : name
   }
 
@@ -61,21 +62,21 @@ struct NodeTokenRules {
   private func check(audience: String, of pod: Value, _ find: Finder) throws(APIError) {
     for volume in pod.list("spec", "volumes") {
       let isNamed = volume.list("projected", "sources").contains {
-        $0["serviceAccountToken"] != nil && $0.text("serviceAccountToken", "audience") == audience
+        $0["serviceAccountToken"] != nil && $0.string("serviceAccountToken", "audience") == audience
       }
       if isNamed { return }
       var source = volume
-      var claim = volume.text("persistentVolumeClaim", "claimName")
+      var claim = volume.string("persistentVolumeClaim", "claimName")
       if volume["ephemeral"] != nil {
-        claim = pod.text("metadata", "name") + "-" + volume.text("name")
+        claim = pod.string("metadata", "name") + "-" + volume.string("name")
       }
       if !claim.isEmpty {
-        let name = try find(PodReferences.claims, claim)?.text("spec", "volumeName") ?? ""
+        let name = try find(PodReferences.claims, claim)?.string("spec", "volumeName") ?? ""
         source = try find(.builtIn("persistentvolumes"), name)?["spec"] ?? .emptyObject
       }
       let driver = try find(.builtIn("csidrivers"), Self.driver(source))
       let isDriven = driver?.list("spec", "tokenRequests").contains {
-        $0.text("audience") == audience
+        $0.string("audience") == audience
       }
       if isDriven ?? false { return }
     }

@@ -39,10 +39,10 @@ public struct OpenIDRules: Sendable {
     guard let claims = try? Value(json: claims) else {
       throw ValidationError("parse claims: invalid JSON")
     }
-    guard claims["iss"]?.text == issuer else {
+    guard claims["iss"]?.string == issuer else {
       throw ValidationError("verify token: unexpected issuer")
     }
-    let audiences = claims["aud"]?.text.map { [$0] } ?? claims.list("aud").compactMap(\.text)
+    let audiences = claims["aud"]?.string.map { [$0] } ?? claims.list("aud").compactMap(\.string)
     guard containsExact(audiences, client) else {
       throw ValidationError("verify token: expected audience \(GoText.quoted(client))")
     }
@@ -60,7 +60,7 @@ public struct OpenIDRules: Sendable {
   }
 
   private func user(_ claims: Value) throws(ValidationError) -> String {
-    guard let name = claims[userClaim]?.text, !name.isEmpty else {
+    guard let name = claims[userClaim]?.string, !name.isEmpty else {
       throw ValidationError("parse username claims \(GoText.quoted(userClaim)): claim not present")
     }
     guard userClaim == "email" else { return (userPrefix ?? "\(issuer)#") + name }
@@ -73,7 +73,7 @@ public struct OpenIDRules: Sendable {
   private func groups(_ claims: Value) throws(ValidationError) -> [String] {
     guard !groupsClaim.isEmpty, let claim = claims[groupsClaim], claim != .null else { return [] }
     // Some issuers send a single string instead of a list.
-    let names = claim.text.map { [$0] } ?? claim.elements?.compactMap(\.text)
+    let names = claim.string.map { [$0] } ?? claim.elements?.compactMap(\.string)
     guard let names, names.count == claim.elements?.count ?? 1 else {
       throw ValidationError(
         "parse groups claim \(GoText.quoted(groupsClaim)): not a list of strings")

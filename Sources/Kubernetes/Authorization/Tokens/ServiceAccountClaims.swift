@@ -69,11 +69,11 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   }
 
   private init?(stored claims: Value) {
-    func text(_ name: String) -> String { claims.text("\(Self.stored)/\(name)") }
+    func text(_ name: String) -> String { claims.string("\(Self.stored)/\(name)") }
     let account = Reference(name: text("service-account.name"), uid: text("service-account.uid"))
     self.init(storedIn: text("secret.name"), namespace: text("namespace"), account: account)
     let all = [namespace, account.name, account.uid, secret?.name ?? ""]
-    guard !all.contains(""), claims.text("sub") == Self.user(namespace, account.name) else {
+    guard !all.contains(""), claims.string("sub") == Self.user(namespace, account.name) else {
       return nil
     }
   }
@@ -81,7 +81,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   /// Parses JSON claims. Returns nil if they are incomplete or not those of a service account token.
   public init?(_ json: Bytes) {
     guard let claims = try? Value(json: json) else { return nil }
-    if claims["iss"]?.text == Self.legacyIssuer {
+    if claims["iss"]?.string == Self.legacyIssuer {
       self.init(stored: claims)
     } else {
       self.init(issued: claims)
@@ -91,12 +91,12 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   private init?(issued claims: Value) {
     guard let own = claims[Self.own], let account = Reference(own["serviceaccount"]),
       let end = claims["exp"]?.numericDate,
-      case let namespace = own.text("namespace"), !namespace.isEmpty,
-      claims.text("sub") == Self.user(namespace, account.name)
+      case let namespace = own.string("namespace"), !namespace.isEmpty,
+      claims.string("sub") == Self.user(namespace, account.name)
     else { return nil }
-    issuer = claims.text("iss")
-    audiences = claims["aud"]?.text.map { [$0] } ?? claims.list("aud").compactMap(\.text)
-    id = claims.text("jti")
+    issuer = claims.string("iss")
+    audiences = claims["aud"]?.string.map { [$0] } ?? claims.list("aud").compactMap(\.string)
+    id = claims.string("jti")
     self.end = end
     start = max(claims["nbf"]?.numericDate ?? 0, claims["iat"]?.numericDate ?? 0)
     renewal = own["warnafter"]?.numericDate
@@ -210,7 +210,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
       }
       guard metadata.isDeleted else { continue }
       // Tokens of a terminating object stay valid for a grace period, so that it can finish its work.
-      let deletion = StoredValue(record.value).object?.text("metadata", "deletionTimestamp") ?? ""
+      let deletion = StoredValue(record.value).object?.string("metadata", "deletionTimestamp") ?? ""
       let last = (Timestamp.seconds(deletion) ?? 0) + Self.leewaySeconds
       if last < seconds {
         return isAccount
@@ -224,8 +224,8 @@ public struct ServiceAccountClaims: Hashable, Sendable {
 
 extension ServiceAccountClaims.Reference {
   fileprivate init?(_ written: Value?) {
-    guard let name = written?["name"]?.text, !name.isEmpty else { return nil }
-    self.init(name: name, uid: written?["uid"]?.text ?? "")
+    guard let name = written?["name"]?.string, !name.isEmpty else { return nil }
+    self.init(name: name, uid: written?["uid"]?.string ?? "")
   }
 
   fileprivate var value: Value {

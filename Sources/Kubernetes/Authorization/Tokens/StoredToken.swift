@@ -34,13 +34,13 @@ public struct StoredToken {
   /// Decodes a token Secret; nil if the Secret has another type or names no service account.
   public init?(_ record: StoredRecord) {
     guard let secret = StoredValue(record.value).object,
-      secret.text("type") == Self.secretType,
+      secret.string("type") == Self.secretType,
       let identity = Self.type.identity(ofKey: record.key)
     else { return nil }
     namespace = identity.namespace ?? ""
     name = identity.name
-    account = secret.text("metadata", "annotations", Self.nameAnnotation)
-    accountUID = secret.text("metadata", "annotations", Self.uidAnnotation)
+    account = secret.string("metadata", "annotations", Self.nameAnnotation)
+    accountUID = secret.string("metadata", "annotations", Self.uidAnnotation)
     isDeleted = secret[path: "metadata", "deletionTimestamp"] != nil
     data = secret["data"] ?? .emptyObject
     if account.isEmpty { return nil }
@@ -49,6 +49,6 @@ public struct StoredToken {
   public var accountKey: Bytes { Self.accounts.key(namespace: namespace, name: account) }
 
   func holds(_ token: String) -> Bool {
-    Base64.decoded(data.text("token")).map { $0 == Bytes(token.utf8) } ?? false
+    Base64.decoded(data.string("token")).map { $0 == Bytes(token.utf8) } ?? false
   }
 }

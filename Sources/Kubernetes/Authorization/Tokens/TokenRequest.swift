@@ -53,7 +53,7 @@ public struct TokenRequest: Sendable {
       }
     }
     try check(request["metadata"] ?? .emptyObject)
-    let uid = try object(Self.accounts, account, read).text("metadata", "uid")
+    let uid = try object(Self.accounts, account, read).string("metadata", "uid")
     var spec = request["spec"]?.object ?? Value.Object()
     let seconds = spec["expirationSeconds"]?.integerValue ?? Self.defaultSeconds
     spec["expirationSeconds"] = .integer(seconds)
@@ -67,7 +67,7 @@ public struct TokenRequest: Sendable {
     }
     try check(seconds: seconds)
     var claims = ServiceAccountClaims(
-      issuer: rules.issuers[0], audiences: spec["audiences"]?.elements?.compactMap(\.text) ?? [],
+      issuer: rules.issuers[0], audiences: spec["audiences"]?.elements?.compactMap(\.string) ?? [],
       id: RequestStamp.uniqueIdentifier(
         UInt64(truncatingIfNeeded: stamp.random >> 64), UInt64(truncatingIfNeeded: stamp.random)),
       start: stamp.seconds, end: 0, namespace: namespace,
@@ -107,7 +107,7 @@ public struct TokenRequest: Sendable {
   /// Checks that any name and namespace in the body match the path.
   private func check(_ metadata: Value) throws(APIError) {
     for (field, wanted) in [("name", account), ("namespace", namespace)] {
-      let given = metadata.text(field)
+      let given = metadata.string(field)
       if given.isEmpty || given == wanted { continue }
       throw invalid(
         account,
@@ -137,22 +137,23 @@ public struct TokenRequest: Sendable {
     _ claims: inout ServiceAccountClaims, to boundRef: Value,
     _ read: (Bytes) throws(APIError) -> StoredRecord?
   ) throws(APIError) {
-    let kind = boundRef.text("kind")
-    let name = boundRef.text("name")
-    let parts = boundRef.text("apiVersion").split(separator: "/", omittingEmptySubsequences: false)
+    let kind = boundRef.string("kind")
+    let name = boundRef.string("name")
+    let parts = boundRef.string("apiVersion").split(
+      separator: "/", omittingEmptySubsequences: false)
     let group = parts.count > 1 ? String(parts[0]) : ""
     let uid: String
     switch (group, kind) {
     case ("", "Pod"):
       let pod = try object(.builtIn("pods"), name, read)
-      guard pod.text("spec", "serviceAccountName") == account else {
+      guard pod.string("spec", "serviceAccountName") == account else {
         throw .badRequest(
           "cannot bind token for serviceaccount \(GoText.quoted(account)) to pod running with "
             + "different serviceaccount name.")
       }
-      uid = pod.text("metadata", "uid")
+      uid = pod.string("metadata", "uid")
       claims.pod = .init(name: name, uid: uid)
-      let nodeName = pod.text("spec", "nodeName")
+      let nodeName = pod.string("spec", "nodeName")
       if !nodeName.isEmpty {
         // The pod's node may not exist yet, or may have been deleted.
         let node = try read(ResourceType.builtIn("nodes").key(namespace: nil, name: nodeName))
@@ -160,16 +161,16 @@ public struct TokenRequest: Sendable {
         claims.node = .init(name: nodeName, uid: found?.uid ?? "")
       }
     case ("", "Secret"):
-      uid = try object(.builtIn("secrets"), name, read).text("metadata", "uid")
+      uid = try object(.builtIn("secrets"), name, read).string("metadata", "uid")
       claims.secret = .init(name: name, uid: uid)
     case ("", "Node"):
-      uid = try object(.builtIn("nodes"), name, read).text("metadata", "uid")
+      uid = try object(.builtIn("nodes"), name, read).string("metadata", "uid")
       claims.node = .init(name: name, uid: uid)
     default:
       throw .badRequest(
         "cannot bind token to object of type \(group)/\(parts.last ?? ""), Kind=\(kind)")
     }
-    let wanted = boundRef.text("uid")
+    let wanted = boundRef.string("uid")
     if wanted.isEmpty || wanted == uid { return }
     var details = APIError.Details()
     (details.name, details.kind) = (name, kind)

@@ -47,7 +47,7 @@ final class SchemaSize {
       let length = bound("maxLength", schema).map { $0 * 4 }
       return SchemaSize(length ?? Estimate(contentBytes), bytesMin: 1)
     }
-    switch schema["type"]?.text {
+    switch schema["type"]?.string {
     case "boolean": return SchemaSize(bytesMin: 4)
     case "integer", "number": return SchemaSize(bytesMin: 1)
     case "string": return string(schema)
@@ -72,7 +72,7 @@ final class SchemaSize {
 
   private static func string(_ schema: any DataNode) -> SchemaSize {
     let length = bound("maxLength", schema)
-    switch schema["format"]?.text {
+    switch schema["format"]?.string {
     case "byte": return SchemaSize(length ?? Estimate(contentBytes), bytesMin: 2)
     case "duration": return SchemaSize(32, bytesMin: 3)
     case "date": return SchemaSize(12, bytesMin: 12)
@@ -80,7 +80,7 @@ final class SchemaSize {
     default:
       // `maxLength` counts characters, which have up to four bytes.
       if let length { return SchemaSize(length * 4, bytesMin: 2) }
-      let longest = schema["enum"]?.elements.map { $0.text?.utf8.count ?? 0 }.max()
+      let longest = schema["enum"]?.elements.map { $0.string?.utf8.count ?? 0 }.max()
       return SchemaSize(Estimate(longest ?? contentBytes), bytesMin: 2)
     }
   }
@@ -97,7 +97,7 @@ final class SchemaSize {
       members["kind"] = (text, false)
       members["metadata"] = (metadata, false)
     }
-    let required = Set(schema["required"]?.elements.compactMap(\.text) ?? [])
+    let required = Set(schema["required"]?.elements.compactMap(\.string) ?? [])
     var fields: [String: SchemaSize] = [:]
     var bytesMin = 2
     for (name, member) in members {

@@ -11,10 +11,10 @@ extension ExpressionType {
       self = .dyn
       return
     }
-    switch schema["type"]?.text {
+    switch schema["type"]?.string {
     case "string":
       self =
-        switch schema["format"]?.text {
+        switch schema["format"]?.string {
         case "byte": .bytes
         case "duration": .duration
         case "date", "date-time": .timestamp
@@ -27,11 +27,11 @@ extension ExpressionType {
       guard let items = schema["items"], let element = ExpressionType(schema: items) else {
         return nil
       }
-      switch schema["x-kubernetes-list-type"]?.text {
+      switch schema["x-kubernetes-list-type"]?.string {
       case "set": self = .unordered(element, keys: [])
       case "map":
         self = .unordered(
-          element, keys: schema["x-kubernetes-list-map-keys"]?.elements.compactMap(\.text) ?? [])
+          element, keys: schema["x-kubernetes-list-map-keys"]?.elements.compactMap(\.string) ?? [])
       default: self = .list(element)
       }
     case "object":
@@ -76,6 +76,6 @@ extension DataNode {
     let metadata = properties?["metadata"]?["properties"]
     return [
       properties?["apiVersion"], properties?["kind"], metadata?["name"], metadata?["generateName"],
-    ].allSatisfy { $0?["type"]?.text == "string" }
+    ].allSatisfy { $0?["type"]?.string == "string" }
   }
 }

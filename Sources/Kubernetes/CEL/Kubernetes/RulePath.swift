@@ -58,7 +58,7 @@ public struct RulePath: Hashable, Sendable {
       path.parts.append(isField ? .field(name) : .key(name))
       schema = next
     }
-    return (path, schema["type"]?.text)
+    return (path, schema["type"]?.string)
   }
 
   /// Reads a delimiter, or the text up to the next one.

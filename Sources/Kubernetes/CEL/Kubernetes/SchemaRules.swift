@@ -42,7 +42,7 @@ public final class SchemaRules: Sendable {
     }
     let type = ExpressionType(schema: schema, isResource: isRoot) ?? .dyn
     self.type = type
-    typeName = schema["type"]?.text ?? ""
+    typeName = schema["type"]?.string ?? ""
     rules = (schema["x-kubernetes-validations"]?.elements ?? []).compactMap {
       ValidationRule($0, schema: schema, type: type)
     }

@@ -29,7 +29,7 @@ struct ValidationRule: Sendable {
     let hasOptionalOldSelf = node["optionalOldSelf"]?.boolValue == true
     let variables = Self.variables(type, hasOptionalOldSelf: hasOptionalOldSelf)
     func compiled(_ field: String, _ result: ExpressionType) -> Expression? {
-      guard let text = node[field]?.text,
+      guard let text = node[field]?.string,
         let expression = try? Expression(text, variables: variables)
       else { return nil }
       return expression.type == result || expression.type == .dyn ? expression : nil
@@ -37,11 +37,11 @@ struct ValidationRule: Sendable {
     guard let rule = compiled("rule", .bool) else { return nil }
     self.rule = rule
     self.hasOptionalOldSelf = hasOptionalOldSelf
-    message = Self.trimmed(node["message"]?.text ?? "")
-    reason = node["reason"]?.text ?? "FieldValueInvalid"
+    message = Self.trimmed(node["message"]?.string ?? "")
+    reason = node["reason"]?.string ?? "FieldValueInvalid"
     messageExpression = compiled("messageExpression", .string)
     fieldPath =
-      (try? RulePath.resolve(node["fieldPath"]?.text ?? "", in: schema))?.path ?? RulePath()
+      (try? RulePath.resolve(node["fieldPath"]?.string ?? "", in: schema))?.path ?? RulePath()
   }
 
   struct Failure {

@@ -24,7 +24,7 @@ public enum DataForm: Sendable {
 }
 
 extension DataNode {
-  var text: String? {
+  var string: String? {
     if case .string(let text) = form { text } else { nil }
   }
 

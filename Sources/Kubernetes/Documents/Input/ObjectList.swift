@@ -29,7 +29,7 @@ struct ObjectList {
   init(at position: Position) { self.position = position }
 
   private func text(_ name: String) -> String? {
-    members.first { $0.name == name }?.node.text
+    members.first { $0.name == name }?.node.string
   }
 
   var header: ListHeader { ListHeader(apiVersion: text("apiVersion"), kind: text("kind")) }
@@ -38,7 +38,7 @@ struct ObjectList {
   /// decides.
   func mayContain(_ element: Node) -> Bool {
     if let kind = text("kind") { return kind.hasSuffix("List") }
-    return element["apiVersion"]?.text != nil && element["kind"]?.text != nil
+    return element["apiVersion"]?.string != nil && element["kind"]?.string != nil
       && element["metadata"]?.members != nil
   }
 
@@ -47,7 +47,7 @@ struct ObjectList {
     guard let kind = members.first(where: { $0.name == "kind" }) else {
       return SyntaxError(position, "the object has no kind, such as List")
     }
-    guard let text = kind.node.text, text.hasSuffix("List") else {
+    guard let text = kind.node.string, text.hasSuffix("List") else {
       return SyntaxError(kind.node.position, "only a List can hold objects in items")
     }
     return nil

@@ -49,7 +49,7 @@ public struct Node: Hashable, Sendable {
     if case .array(let nodes) = content { nodes } else { nil }
   }
 
-  public var text: String? {
+  public var string: String? {
     if case .scalar(.string(let text)) = content { text } else { nil }
   }
 

@@ -1,7 +1,7 @@
 extension Quantity {
   /// Rounds a quantity string up to a multiple of 0.001. Other values are returned unchanged.
   public static func roundedUpToMilli(_ value: Value) -> Value {
-    guard let text = value.text, mayHaveSubMilliPart(text), let quantity = Quantity(text) else {
+    guard let text = value.string, mayHaveSubMilliPart(text), let quantity = Quantity(text) else {
       return value
     }
     let rounded = quantity.roundedUp(to: 1_000_000)

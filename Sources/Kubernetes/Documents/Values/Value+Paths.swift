@@ -1,19 +1,19 @@
 extension Value {
   /// Returns the value at a path as a string, or `missing` if it is absent, null or empty. The fixed-arity overloads
   /// avoid an array allocation.
-  public func text(_ path: String..., or missing: String = "") -> String {
-    Self.text(find(path), or: missing)
+  public func string(_ path: String..., or missing: String = "") -> String {
+    Self.string(find(path), or: missing)
   }
 
-  public func text(_ name: String, or missing: String = "") -> String {
-    Self.text(self[name], or: missing)
+  public func string(_ name: String, or missing: String = "") -> String {
+    Self.string(self[name], or: missing)
   }
 
-  public func text(_ first: String, _ second: String, or missing: String = "") -> String {
-    Self.text(self[path: first, second], or: missing)
+  public func string(_ first: String, _ second: String, or missing: String = "") -> String {
+    Self.string(self[path: first, second], or: missing)
   }
 
-  private static func text(_ value: Value?, or missing: String) -> String {
+  private static func string(_ value: Value?, or missing: String) -> String {
     switch value {
     case nil, .null?: missing
     case .string(let text)?: text.isEmpty ? missing : text

@@ -25,7 +25,7 @@ public enum Value: Hashable, Sendable {
   public static let emptyObject = Value.object(Object())
 
   @inlinable
-  public var text: String? {
+  public var string: String? {
     if case .string(let text) = self { text } else { nil }
   }
 

@@ -59,7 +59,7 @@ enum OpenAPIMessage {
     var output: Bytes = []
     switch (message, value) {
     case (.texts, .array(let texts)):
-      for text in texts { append(1, Bytes((text.text ?? "").utf8), to: &output) }
+      for text in texts { append(1, Bytes((text.string ?? "").utf8), to: &output) }
       return output
     // These messages are `oneof` wrappers.
     case (.additional, .bool(let boolValue)): return [2 << 3, boolValue ? 1 : 0]
@@ -69,7 +69,7 @@ enum OpenAPIMessage {
     case (.parameter, _): return parameter(value)
     case (.response, _):
       var response: Bytes = []
-      if let text = value["description"]?.text { append(1, Bytes(text.utf8), to: &response) }
+      if let text = value["description"]?.string { append(1, Bytes(text.utf8), to: &response) }
       if let schema = value["schema"] {
         var item: Bytes = []
         append(1, encoded(schema, .schema), to: &item)
@@ -80,7 +80,7 @@ enum OpenAPIMessage {
     case (.security, _):
       var key: Bytes = []
       for (number, name) in [(UInt8(1), "type"), (2, "name"), (3, "in")] {
-        append(number, Bytes((value[name]?.text ?? "").utf8), to: &key)
+        append(number, Bytes((value[name]?.string ?? "").utf8), to: &key)
       }
       append(2, key, to: &output)
       return output
@@ -102,10 +102,10 @@ enum OpenAPIMessage {
 
   private static func append(_ field: Field, _ value: Value, to output: inout Bytes) {
     switch field {
-    case .text(let number): append(number, Bytes((value.text ?? "").utf8), to: &output)
+    case .text(let number): append(number, Bytes((value.string ?? "").utf8), to: &output)
     case .texts(let number):
       for text in value.elements ?? [] {
-        append(number, Bytes((text.text ?? "").utf8), to: &output)
+        append(number, Bytes((text.string ?? "").utf8), to: &output)
       }
     case .boolValue(let number):
       if value == true { output += tag(number, 0) + [1] }
@@ -170,9 +170,9 @@ enum OpenAPIMessage {
     }
     let isInPath = value["in"] == "path"
     if isRequired { content += tag(1, 0) + [1] }
-    append(2, Bytes((value["in"]?.text ?? "").utf8), to: &content)
-    append(4, Bytes((value["name"]?.text ?? "").utf8), to: &content)
-    append(isInPath ? 5 : 6, Bytes((value["type"]?.text ?? "").utf8), to: &content)
+    append(2, Bytes((value["in"]?.string ?? "").utf8), to: &content)
+    append(4, Bytes((value["name"]?.string ?? "").utf8), to: &content)
+    append(isInPath ? 5 : 6, Bytes((value["type"]?.string ?? "").utf8), to: &content)
     content += tag(isInPath ? 19 : 20, 0) + [1]
     return wrapped(1, wrapped(2, wrapped(isInPath ? 4 : 3, content)))
   }

@@ -84,7 +84,7 @@ struct PublishedSchema {
     }
     // kubectl treats null as missing.
     let required = (schema["required"]?.elements ?? []).filter { name in
-      let field = schema["properties"]?[name.text ?? ""] ?? schema["additionalProperties"]
+      let field = schema["properties"]?[name.string ?? ""] ?? schema["additionalProperties"]
       return field?["nullable"] != true
     }
     schema["required"] = required.isEmpty ? nil : .array(required)

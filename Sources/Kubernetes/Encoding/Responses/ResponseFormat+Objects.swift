@@ -12,7 +12,7 @@ extension ResponseFormat {
       return encoded.bytes
     }
     let kind = GroupVersionKind(
-      apiVersion: object["apiVersion"]?.text ?? "", kind: object["kind"]?.text ?? "")
+      apiVersion: object["apiVersion"]?.string ?? "", kind: object["kind"]?.string ?? "")
     var output: Bytes = []
     if let typeIndex = Schema.kubernetes.type(kind)?.builtInIndex {
       var text = TextBuffer(capacity: 4_096)
@@ -61,10 +61,10 @@ extension ResponseEncoder {
   /// - Parameter object: an object of this kind in the requested version, which gets the requested shape. Any other
   ///   kind, such as `Status`, is encoded whole.
   public func responseBody(_ object: Value) throws(APIError) -> Bytes {
-    if form.shape == .whole || object["kind"]?.text != type.kind {
+    if form.shape == .whole || object["kind"]?.string != type.kind {
       return form.responseBody(object)
     }
-    let revision = Int64(object["metadata"]?["resourceVersion"]?.text ?? "") ?? 0
+    let revision = Int64(object["metadata"]?["resourceVersion"]?.string ?? "") ?? 0
     let stored: Bytes
     do throws(CodecError) {
       stored = try ObjectCodec.encodeForStorage(object, type).bytes

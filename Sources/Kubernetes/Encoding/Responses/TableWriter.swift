@@ -46,7 +46,7 @@ struct TableWriter: Sendable {
       output.append(contentsOf: value(cell(object, context), column).goJSON)
     }
     output.append(UInt8(ascii: "]"))
-    guard marksCompletedRows, let phase = object[path: "status", "phase"]?.text,
+    guard marksCompletedRows, let phase = object[path: "status", "phase"]?.string,
       ["Failed", "Succeeded"].contains(phase)
     else { return }
     output.append(

@@ -104,7 +104,7 @@ struct ApplyRequest {
   /// Returns the unchanged fields of the last client-side apply, which kubectl may take over without force.
   private func fieldsAppliedByClient() -> FieldSet {
     guard manager.name == "kubectl", let applied = LastApplied.configuration(of: live),
-      applied["apiVersion"]?.text == apiVersion,
+      applied["apiVersion"]?.string == apiVersion,
       ConfigurationChecker.errorMessage(about: applied, schema) == nil
     else { return FieldSet() }
     let changes = FieldComparison(applied, live, schema)
@@ -136,7 +136,7 @@ extension Value {
   func withLastApplied(_ configuration: Value) -> Value {
     guard case .object(var object) = self, case .object(var metadata)? = object["metadata"],
       case .object(var annotations)? = metadata["annotations"],
-      annotations[LastApplied.annotation]?.text?.isEmpty == false
+      annotations[LastApplied.annotation]?.string?.isEmpty == false
     else { return self }
     var applied = configuration.object ?? Value.Object()
     if case .object(var metadata)? = applied["metadata"],
@@ -149,7 +149,7 @@ extension Value {
     let text = String(decoding: Value.object(applied).goJSON, as: UTF8.self) + "\n"
     annotations[LastApplied.annotation] = .string(text)
     let bytes = annotations.members.reduce(0) {
-      $0 + $1.name.utf8.count + ($1.value.text?.utf8.count ?? 0)
+      $0 + $1.name.utf8.count + ($1.value.string?.utf8.count ?? 0)
     }
     if bytes > LastApplied.annotationBytesMax { annotations[LastApplied.annotation] = nil }
     metadata["annotations"] = .object(annotations)

@@ -100,7 +100,7 @@ extension ValueSchema {
       case .intOrString, .quantity, .any, .either: return .any
       }
     case .openAPI(let schema, _):
-      switch schema["type"]?.text {
+      switch schema["type"]?.string {
       case "integer", "number": return .numeric
       case "string": return (schema["format"] ?? "byte") == "byte" ? .string : .scalar
       case "boolean": return .boolean

@@ -140,10 +140,10 @@ public enum FieldOwnership {
   private static func check(
     _ configuration: Value, _ live: Value?, _ apiVersion: String, _ schema: SchemaType?
   ) throws(APIError) {
-    let kind = configuration["kind"]?.text ?? ""
-    let version = configuration["apiVersion"]?.text ?? ""
+    let kind = configuration["kind"]?.string ?? ""
+    let version = configuration["apiVersion"]?.string ?? ""
     let title = "\(version.contains("/") ? "" : "/")\(version), Kind=\(kind)"
-    guard version == apiVersion, kind == schema?.kind?.kind ?? live?["kind"]?.text ?? kind else {
+    guard version == apiVersion, kind == schema?.kind?.kind ?? live?["kind"]?.string ?? kind else {
       throw .badRequest("invalid object type: \(title)")
     }
     let metadata = configuration["metadata"]
@@ -153,7 +153,7 @@ public enum FieldOwnership {
     if let errorMessage = ConfigurationChecker.errorMessage(
       about: configuration, ValueSchema(schema))
     {
-      let name = "\(metadata?["namespace"]?.text ?? "")/\(metadata?["name"]?.text ?? "")"
+      let name = "\(metadata?["namespace"]?.string ?? "")/\(metadata?["name"]?.string ?? "")"
       throw .unknown("failed to create typed patch object (\(name); \(title)): \(errorMessage)")
     }
   }

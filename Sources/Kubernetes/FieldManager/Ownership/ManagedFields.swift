@@ -27,13 +27,13 @@ public struct ManagedFields {
 
     /// Reads the manager of an entry; nil if the entry is malformed.
     init?(_ entry: Value) {
-      guard let operation = entry["operation"]?.text, ["Apply", "Update"].contains(operation),
-        let apiVersion = entry["apiVersion"]?.text, !apiVersion.isEmpty,
+      guard let operation = entry["operation"]?.string, ["Apply", "Update"].contains(operation),
+        let apiVersion = entry["apiVersion"]?.string, !apiVersion.isEmpty,
         entry["fieldsType"] == "FieldsV1"
       else { return nil }
       self.init(
-        entry["manager"]?.text ?? "", applies: operation == "Apply", apiVersion: apiVersion,
-        subresource: entry["subresource"]?.text ?? "")
+        entry["manager"]?.string ?? "", applies: operation == "Apply", apiVersion: apiVersion,
+        subresource: entry["subresource"]?.string ?? "")
     }
 
     /// The manager as conflict messages print it.
@@ -78,8 +78,8 @@ public struct ManagedFields {
     for element in value?.elements ?? [] {
       guard let manager = Manager(element) else { return nil }
       let entry = Entry(
-        manager: manager, apiVersion: element["apiVersion"]?.text ?? "",
-        time: element["time"]?.text,
+        manager: manager, apiVersion: element["apiVersion"]?.string ?? "",
+        time: element["time"]?.string,
         fields: FieldSet(fieldsV1: element["fieldsV1"]?.object ?? Value.Object()))
       if let index = indexByKey[entry.manager] {
         entries[index] = entry
@@ -98,7 +98,7 @@ public struct ManagedFields {
     if entries.count < 2 { return .array(entries) }
     func key(_ entry: Value) -> [String] {
       // "Apply" sorts before "Update".
-      ["operation", "time", "manager", "apiVersion", "subresource"].map { entry[$0]?.text ?? "" }
+      ["operation", "time", "manager", "apiVersion", "subresource"].map { entry[$0]?.string ?? "" }
     }
     return .array(
       entries.map { (key($0), $0) }

@@ -25,7 +25,7 @@ struct StoredManagedFields {
     for index in entries.indices {
       guard let entry = ManagedFields.Manager(entries[index]),
         case .object(let owned)? = entries[index]["fieldsV1"], !owned.isEmpty,
-        !entries[index].text("manager").isEmpty
+        !entries[index].string("manager").isEmpty
       else { return nil }
       if entry == manager, !hasEntry {
         guard Self.has(owned, all: fields) else { return nil }

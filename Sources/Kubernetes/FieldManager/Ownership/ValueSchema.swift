@@ -59,7 +59,7 @@ public enum ValueSchema: Sendable {
     case .typed(.list, let listType, _): return Self.parts(listType)
     case .typed: return .none
     case .openAPI(let schema, _):
-      switch schema["type"]?.text {
+      switch schema["type"]?.string {
       case "object": return schema["x-kubernetes-map-type"] == "atomic" ? .none : .members
       case "array": return Self.parts(Self.listType(schema))
       case nil where schema["properties"] != nil: return .members
@@ -78,10 +78,10 @@ public enum ValueSchema: Sendable {
   }
 
   private static func listType(_ schema: Value) -> ListType? {
-    switch schema["x-kubernetes-list-type"]?.text {
+    switch schema["x-kubernetes-list-type"]?.string {
     case "set": .set
     case "map":
-      .map(keys: (schema["x-kubernetes-list-map-keys"]?.elements ?? []).compactMap(\.text))
+      .map(keys: (schema["x-kubernetes-list-map-keys"]?.elements ?? []).compactMap(\.string))
     default: nil
     }
   }

@@ -38,7 +38,7 @@ public struct JSONPatch: Sendable {
       }
       func text(_ name: String) throws(APIError) -> String? {
         guard let value = element[name], value != .null else { return nil }
-        guard let text = value.text else {
+        guard let text = value.string else {
           throw Self.unreadable(value, "struct field jsonPatchOp.\(name) of type string")
         }
         return text

@@ -12,11 +12,11 @@ public enum ManifestMerge {
     _ manifest: Value, into existing: Value, _ type: ResourceType, _ schema: SchemaType?,
     applying applied: Value? = nil
   ) -> Value {
-    let version = manifest["apiVersion"]?.text ?? ""
+    let version = manifest["apiVersion"]?.string ?? ""
     let original = LastApplied.configuration(of: existing, besides: manifest, with: applied)
       .map { StorageVersion.converted(desiredState($0, type), to: version) }
     let merged = ThreeWayMerge.merged(
-      original: original?["apiVersion"]?.text == version ? original : nil,
+      original: original?["apiVersion"]?.string == version ? original : nil,
       modified: desiredState(manifest, type),
       current: LegacyDefaults.removed(from: existing, original, type), type: schema,
       isCustom: type.isCustom)

@@ -134,7 +134,7 @@ enum StrategicMergePatch {
             member.value.elements
         } else {
           guard let names = member.value.elements else { throw Self.badNames }
-          retainedNames = Set(names.compactMap(\.text))
+          retainedNames = Set(names.compactMap(\.string))
         }
       }
       if let retainedNames,

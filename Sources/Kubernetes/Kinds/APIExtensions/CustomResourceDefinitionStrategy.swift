@@ -45,7 +45,7 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
 
   private static func warnings(for node: SchemaNode) -> [String] {
     var warnings: [String] = []
-    let (format, pattern) = (node.value.text("format"), node.value.text("pattern"))
+    let (format, pattern) = (node.value.string("format"), node.value.string("pattern"))
     if node.type == "string", !format.isEmpty, StringFormat(name: format) == nil {
       warnings.append("unrecognized format \(GoText.quoted(format))")
     }
@@ -73,7 +73,7 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
   var computedDefaults: DefaultFunctions {
     [
       "apiextensions.v1.CustomResourceDefinitionNames": { names, _ in
-        guard let kind = names["kind"]?.text, !kind.isEmpty else { return }
+        guard let kind = names["kind"]?.string, !kind.isEmpty else { return }
         if names["singular"] == nil { names["singular"] = .string(kind.lowercased()) }
         if names["listKind"] == nil { names["listKind"] = .string(kind + "List") }
       }

@@ -55,11 +55,11 @@ extension RuleChecker {
   }
 
   private mutating func checkEmbedded(metadata: Value) {
-    let (name, prefix) = (metadata.text("name"), metadata.text("generateName"))
+    let (name, prefix) = (metadata.string("name"), metadata.string("generateName"))
     // A suffix is appended to `generateName`, so it may consist of dots.
     invalid("generateName", prefix, NameRules.errorMessages(name: prefix + "x", rule: .pathSegment))
     invalid("name", name, NameRules.errorMessages(name: name, rule: .pathSegment))
-    let namespace = metadata.text("namespace")
+    let namespace = metadata.string("namespace")
     if !namespace.isEmpty {
       invalid("namespace", namespace, NameRules.errorMessages(label: namespace))
     }

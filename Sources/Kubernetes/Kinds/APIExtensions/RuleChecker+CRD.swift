@@ -10,7 +10,7 @@ extension RuleChecker {
 
   /// Validates a new CRD.
   mutating func checkNewCRD(_ crd: Value) {
-    if !crd.text("metadata", "name").isEmpty { checkCRDName(crd) }
+    if !crd.string("metadata", "name").isEmpty { checkCRDName(crd) }
     checkCRD(crd)
     checkSchemas(crd, replacing: nil)
     checkApproval(crd, replacing: nil)
@@ -49,8 +49,8 @@ extension RuleChecker {
   }
 
   mutating func checkCRDName(_ crd: Value) {
-    let wanted = crd.text("spec", "names", "plural") + "." + crd.text("spec", "group")
-    if crd.text("metadata", "name") != wanted {
+    let wanted = crd.string("spec", "names", "plural") + "." + crd.string("spec", "group")
+    if crd.string("metadata", "name") != wanted {
       invalid(
         "metadata.name", crd[path: "metadata", "name"],
         "must be spec.names.plural+\".\"+spec.group", hint: ": \"\(wanted)\"")
@@ -70,7 +70,7 @@ extension RuleChecker {
 
   private mutating func checkCRD(_ crd: Value) {
     let spec = crd["spec"] ?? .emptyObject
-    checkGroup(spec.text("group"))
+    checkGroup(spec.string("group"))
     check(spec["scope"], .present, at: "spec.scope")
     check(spec["scope"], .oneOf(["Cluster", "Namespaced"]), at: "spec.scope")
     checkVersions(spec.list("versions"))
@@ -85,22 +85,22 @@ extension RuleChecker {
   }
 
   mutating func checkCRDNames(_ names: Value, at base: String) {
-    for field in ["plural", "singular"] where !names.text(field).isEmpty {
-      checkIdentifier(names.text(field), at: "\(base).\(field)")
+    for field in ["plural", "singular"] where !names.string(field).isEmpty {
+      checkIdentifier(names.string(field), at: "\(base).\(field)")
     }
-    for field in ["kind", "listKind"] where !names.text(field).isEmpty {
-      let errorMessages = NameRules.errorMessages(label1035: names.text(field).lowercased())
+    for field in ["kind", "listKind"] where !names.string(field).isEmpty {
+      let errorMessages = NameRules.errorMessages(label1035: names.string(field).lowercased())
       if errorMessages.isEmpty { continue }
       invalid(
         "\(base).\(field)", names[field],
         "may have mixed case, but should otherwise match: " + errorMessages.joined(separator: ","))
     }
-    if !names.text("kind").isEmpty, names["kind"] == names["listKind"] {
+    if !names.string("kind").isEmpty, names["kind"] == names["listKind"] {
       invalid("\(base).listKind", names["listKind"], "kind and listKind may not be the same")
     }
     for field in ["shortNames", "categories"] {
       for (index, name) in names.list(field).enumerated() {
-        checkIdentifier(name.text ?? "", at: "\(base).\(field)[\(index)]")
+        checkIdentifier(name.string ?? "", at: "\(base).\(field)[\(index)]")
       }
     }
   }
@@ -118,13 +118,13 @@ extension RuleChecker {
     if stored.isEmpty { return invalid(field, nil, "must have at least one stored version") }
     var unmatched = Set(stored)
     for version in versions {
-      let name = version.text("name")
+      let name = version.string("name")
       if unmatched.remove(.string(name)) == nil, version["storage"] == true {
         invalid(field, .array(stored), "must have the storage version \(name)")
       }
     }
     for (index, version) in stored.enumerated() where unmatched.contains(version) {
-      let name = version.text ?? ""
+      let name = version.string ?? ""
       invalid(
         "\(field)[\(index)]", version,
         "missing from spec.versions; \(name) was previously a storage version, and must remain in "
@@ -138,9 +138,9 @@ extension RuleChecker {
     if Self.schemaNodes(in: spec).contains(where: { $0.has("default") }) {
       invalid(field, true, "must be false in order to use defaults in the schema")
     }
-    if spec.text("conversion", "strategy") != "None" {
+    if spec.string("conversion", "strategy") != "None" {
       invalid(
-        "spec.conversion.strategy", .string(spec.text("conversion", "strategy")),
+        "spec.conversion.strategy", .string(spec.string("conversion", "strategy")),
         "must be None if spec.preserveUnknownFields is true")
     }
     invalid(
@@ -154,14 +154,14 @@ extension RuleChecker {
   private enum Approval { case missing, malformed, given }
 
   private static func approval(of crd: Value) -> Approval {
-    let text = crd.text("metadata", "annotations", approval)
+    let text = crd.string("metadata", "annotations", approval)
     if text.isEmpty { return .missing }
     return text.hasPrefix("unapproved") || URLParts(text)?.host.isEmpty == false
       ? .given : .malformed
   }
 
   private mutating func checkApproval(_ crd: Value, replacing old: Value?) {
-    let group = "." + crd.text("spec", "group")
+    let group = "." + crd.string("spec", "group")
     let state = Self.approval(of: crd)
     guard group.hasSuffix(".k8s.io") || group.hasSuffix(".kubernetes.io"),
       state != old.map(Self.approval(of:))
@@ -200,7 +200,7 @@ extension RuleChecker {
       required(Self.clientField, "required when strategy is set to Webhook")
     }
     var seen: Set<String> = []
-    for (index, version) in versions.compactMap(\.text).enumerated() {
+    for (index, version) in versions.compactMap(\.string).enumerated() {
       invalid(
         "\(versionsField)[\(index)]", version,
         seen.insert(version).inserted
@@ -217,7 +217,7 @@ extension RuleChecker {
     let base = "\(Self.clientField).service"
     // kube-apiserver reports each of these two fields under the other's name.
     for (field, shown) in [("namespace", "name"), ("name", "namespace")]
-    where service.text(field).isEmpty {
+    where service.string(field).isEmpty {
       report(.required, "\(base).\(shown)", "Required value", hint: ": set the \(field)")
     }
     if !(1...65_535).contains(service.number("port", or: 443)) {
@@ -225,7 +225,7 @@ extension RuleChecker {
         "\(base).port", service["port"], "port is not valid: must be between 1 and 65535, inclusive"
       )
     }
-    let path = service.text("path")
+    let path = service.string("path")
     if path.isEmpty || path == "/" { return }
     var details = path.utf8.first == UInt8(ascii: "/") ? [] : ["must start with a '/'"]
     var rest = path.utf8.dropFirst()
@@ -243,7 +243,7 @@ extension RuleChecker {
 
   /// Requires a certificate in the CA bundle. New CRDs are exempt, because they often have a placeholder there.
   private mutating func checkCABundle(_ crd: Value) {
-    let text = crd.text("spec", "conversion", "webhook", "clientConfig", "caBundle")
+    let text = crd.string("spec", "conversion", "webhook", "clientConfig", "caBundle")
     guard crd[path: "spec", "conversion", "strategy"] == "Webhook", !text.isEmpty else { return }
     let blocks = PEMBlock.all(in: Base64.decoded(text) ?? [])
     let certificates = blocks.filter { $0.type == "CERTIFICATE" && !$0.hasHeaders }

@@ -43,11 +43,11 @@ extension RuleChecker {
 
   mutating func checkSchemas(_ crd: Value, replacing old: Value?) {
     let stored = old?.list("spec", "versions") ?? []
-    let storedByName = Dictionary(grouping: stored) { $0.text("name") }
+    let storedByName = Dictionary(grouping: stored) { $0.string("name") }
     for schema in Self.values(of: "schema", in: crd.list("spec", "versions")) {
       guard let root = schema.value["openAPIV3Schema"] else { continue }
       let replaced = schema.versions.compactMap {
-        storedByName[$0.text("name")]?.first?[path: "schema", "openAPIV3Schema"]
+        storedByName[$0.string("name")]?.first?[path: "schema", "openAPIV3Schema"]
       }
       let field = "\(schema.field).openAPIV3Schema"
       for error in CRDSchemaValidator.errors(in: root, at: field, replacing: replaced) {
@@ -63,10 +63,10 @@ extension RuleChecker {
       if version[path: "schema", "openAPIV3Schema"] == nil {
         required("\(base).schema.openAPIV3Schema")
       }
-      checkIdentifier(version.text("name"), at: "\(base).name")
+      checkIdentifier(version.string("name"), at: "\(base).name")
       checkDeprecationWarning(version, at: "\(base).deprecationWarning")
     }
-    if Set(versions.map { $0.text("name") }).count < versions.count {
+    if Set(versions.map { $0.string("name") }).count < versions.count {
       invalid("spec.versions", shown: Self.text(versions), "must contain unique version names")
     }
     if versions.count(where: { $0["storage"] == true }) != 1 {
@@ -74,7 +74,7 @@ extension RuleChecker {
         "spec.versions", shown: Self.text(versions),
         "must have exactly one version marked as storage version")
     }
-    if let first = versions.first?.text("name"), !first.isEmpty {
+    if let first = versions.first?.string("name"), !first.isEmpty {
       checkIdentifier(first, at: "spec.version")
     }
     for schema in Self.values(of: "schema", in: versions)
@@ -105,7 +105,7 @@ extension RuleChecker {
   }
 
   private mutating func checkDeprecationWarning(_ version: Value, at field: String) {
-    guard let text = version["deprecationWarning"]?.text else { return }
+    guard let text = version["deprecationWarning"]?.string else { return }
     guard version["deprecated"] == true else {
       return invalid(field, text, ["can only be set for deprecated versions"])
     }
@@ -159,7 +159,7 @@ extension RuleChecker {
       ("specReplicasPath", [".spec."], ".spec"), ("statusReplicasPath", [".status."], ".status"),
       ("labelSelectorPath", [".spec.", ".status."], "either .spec or .status"),
     ] {
-      let (path, field) = (scale.text(name), "\(base).scale.\(name)")
+      let (path, field) = (scale.string(name), "\(base).scale.\(name)")
       if path.isEmpty, name == "labelSelectorPath" { continue }
       if checkSimplePath(path, at: field),
         !roots.contains(where: { path.utf8.starts(with: $0.utf8) })
@@ -187,19 +187,19 @@ extension RuleChecker {
     for (name, supported) in [
       ("type", ["boolean", "date", "integer", "number", "string"]),
       ("format", ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"]),
-    ] where !supported.contains(column.text(name)) {
+    ] where !supported.contains(column.string(name)) {
       let rule = "must be one of \(supported.joined(separator: ","))"
-      if !column.text(name).isEmpty {
+      if !column.string(name).isEmpty {
         invalid("\(base).\(name)", column[name], rule)
       } else if name == "type" {
         required("\(base).type", rule)
       }
     }
-    _ = checkSimplePath(column.text("jsonPath"), at: "\(base).JSONPath")
+    _ = checkSimplePath(column.string("jsonPath"), at: "\(base).JSONPath")
   }
 
   private mutating func checkSelectableFields(_ fields: VersionField, sharesSchema: Bool) {
-    let paths = (fields.value.elements ?? []).map { $0.text("jsonPath") }
+    let paths = (fields.value.elements ?? []).map { $0.string("jsonPath") }
     if paths.isEmpty { return }
     // kube-apiserver finds the schema only if both fields are shared by all versions, or neither is.
     guard fields.isShared == sharesSchema,

@@ -50,7 +50,7 @@ struct RuleCompilation {
     let isRule = field == "rule"
     let detail: String
     switch analyzer.analyze(
-      rule.value.text(field), as: isRule ? .bool : .string,
+      rule.value.string(field), as: isRule ? .bool : .string,
       hasOptionalOldSelf: rule.value["optionalOldSelf"] == true)
     {
     case .success(let analysis): return analysis

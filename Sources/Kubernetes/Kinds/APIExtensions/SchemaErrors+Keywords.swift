@@ -38,7 +38,7 @@ extension SchemaErrors {
   }
 
   private mutating func checkChoice(_ node: SchemaNode, _ keyword: String, _ supported: [String]) {
-    guard let text = node.value[keyword]?.text, !supported.contains(text) else { return }
+    guard let text = node.value[keyword]?.string, !supported.contains(text) else { return }
     add(.unsupported(node.field(keyword), .string(text), supported))
   }
 
@@ -67,7 +67,7 @@ extension SchemaErrors {
       add(
         .forbidden(
           items.field("nullable"),
-          "cannot be nullable when \(Self.listType) is \(node.value.text(Self.listType))"))
+          "cannot be nullable when \(Self.listType) is \(node.value.string(Self.listType))"))
     }
     if kind == "map" { checkKeysArePresent(node, items) }
   }
@@ -108,7 +108,7 @@ extension SchemaErrors {
     }
     let keys = node.value.list(Self.mapKeys)
     var seen: Set<[UInt8]> = []
-    for key in keys.compactMap(\.text) {
+    for key in keys.compactMap(\.string) {
       if let property = items.property(key) {
         if property.type == "array" || property.type == "object" {
           add(
@@ -132,7 +132,7 @@ extension SchemaErrors {
     let required = Set(items.value.list("required"))
     let cause = "this property is in \(Self.mapKeys), so it"
     for key in node.value.list(Self.mapKeys) {
-      guard let property = key.text.flatMap(items.property) else { continue }
+      guard let property = key.string.flatMap(items.property) else { continue }
       if !required.contains(key), !property.has("default") {
         add(
           .required(

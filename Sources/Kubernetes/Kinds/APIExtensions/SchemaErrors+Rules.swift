@@ -12,7 +12,7 @@ extension SchemaErrors {
     // Paths are resolved only in a schema whose keywords are all supported.
     lazy var resolvesPaths = node.subtree.allSatisfy(\.unsupportedFeatures.isEmpty)
     for rule in node.list("x-kubernetes-validations") {
-      func text(_ name: String) -> String { rule.value.text(name) }
+      func text(_ name: String) -> String { rule.value.string(name) }
       func isBlank(_ name: String) -> Bool { rule.has(name) && Self.trimmed(text(name)).isEmpty }
       func reject(_ name: String, _ detail: String) {
         add(.invalid(rule.field(name), rule.value[name], detail))
@@ -33,7 +33,7 @@ extension SchemaErrors {
           .required(
             rule.field("messageExpression"), "messageExpression must be non-empty if specified"))
       }
-      if let reason = rule.value["reason"]?.text, !Self.reasons.contains(reason) {
+      if let reason = rule.value["reason"]?.string, !Self.reasons.contains(reason) {
         add(.unsupported(rule.field("reason"), .string(reason), Self.reasons))
       }
       if isBlank("fieldPath") { reject("fieldPath", "must be non-empty if specified") }

@@ -88,7 +88,7 @@ extension SchemaErrors {
   }
 
   private mutating func checkPattern(_ node: SchemaNode) {
-    guard let pattern = node.value["pattern"]?.text,
+    guard let pattern = node.value["pattern"]?.string,
       let error = RegularExpression.error(in: pattern), !error.isUnsupported
     else { return }
     add(

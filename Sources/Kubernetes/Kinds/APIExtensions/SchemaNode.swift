@@ -30,7 +30,7 @@ final class SchemaNode {
   func field(_ keyword: String) -> String { "\(path).\(keyword)" }
 
   var isRoot: Bool { parent == nil }
-  var type: String { value.text("type") }
+  var type: String { value.string("type") }
   var isEmbeddedResource: Bool { value["x-kubernetes-embedded-resource"] == true }
   var isIntOrString: Bool { value["x-kubernetes-int-or-string"] == true }
   var preservesUnknownFields: Bool { value["x-kubernetes-preserve-unknown-fields"] == true }

@@ -16,7 +16,7 @@ public enum StoredCRDs {
     guard isAtOwnKey(crd, key) else { return "name, key, group and plural do not match" }
     if let error = nameErrors(in: crd).first { return error.description }
     let (group, plural) = (
-      crd.text("spec", "group"), crd.text("spec", "names", "plural")
+      crd.string("spec", "group"), crd.string("spec", "names", "plural")
     )
     return ResourceTable.builtInType(group: group, plural: plural).map {
       "the name is in use by the built-in resource \($0.qualifiedName)"
@@ -25,9 +25,9 @@ public enum StoredCRDs {
 
   /// Returns whether a CRD's name and key are those that follow from its plural and group.
   public static func isAtOwnKey(_ crd: Value, _ key: Bytes) -> Bool {
-    let name = crd.text("spec", "names", "plural") + "." + crd.text("spec", "group")
+    let name = crd.string("spec", "names", "plural") + "." + crd.string("spec", "group")
     let type = ResourceTable.kubernetes.type(named: "customresourcedefinitions")
-    return crd.text("metadata", "name") == name
+    return crd.string("metadata", "name") == name
       && type?.key(namespace: nil, name: name) == key
   }
 
@@ -36,15 +36,15 @@ public enum StoredCRDs {
   private static func nameErrors(in crd: Value) -> [FieldError] {
     var checker = RuleChecker(root: crd, kind: "", isNew: false)
     checker.checkCRDName(crd)
-    if !crd.text("spec", "group").isEmpty { checker.checkGroup(crd.text("spec", "group")) }
+    if !crd.string("spec", "group").isEmpty { checker.checkGroup(crd.string("spec", "group")) }
     for field in ["plural", "singular", "kind", "listKind"] {
-      guard let name = crd[path: "spec", "names", field]?.text, !name.isEmpty else { continue }
+      guard let name = crd[path: "spec", "names", field]?.string, !name.isEmpty else { continue }
       let label = field == "kind" || field == "listKind" ? name.lowercased() : name
       checker.invalid("spec.names.\(field)", name, NameRules.errorMessages(label: label))
     }
     var names: Set<String> = []
     for (index, version) in crd.list("spec", "versions").enumerated() {
-      let (name, field) = (version["name"]?.text ?? "", "spec.versions[\(index)].name")
+      let (name, field) = (version["name"]?.string ?? "", "spec.versions[\(index)].name")
       if !names.insert(name).inserted { checker.duplicate(field, .string(name)) }
       if !name.isEmpty { checker.checkIdentifier(name, at: field) }
     }

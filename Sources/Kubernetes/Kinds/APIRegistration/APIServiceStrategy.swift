@@ -11,9 +11,9 @@ struct APIServiceStrategy: ResourceStrategy {
 
 extension RuleChecker {
   mutating func checkAPIService(_ spec: Value) {
-    let group = spec["group"]?.text ?? ""
-    let version = spec["version"]?.text ?? ""
-    if root[path: "metadata", "name"]?.text != "\(version).\(group)" {
+    let group = spec["group"]?.string ?? ""
+    let version = spec["version"]?.string ?? ""
+    if root[path: "metadata", "name"]?.string != "\(version).\(group)" {
       outside { checker in
         checker.invalid(
           "metadata.name", checker.root[path: "metadata", "name"],
@@ -44,15 +44,15 @@ extension Cells {
   fileprivate static let apiServiceCells: [String: Cell] = [
     "Service": { object, _ in
       guard let service = object[path: "spec", "service"] else { return "Local" }
-      return service.text("namespace") + "/" + service.text("name")
+      return service.string("namespace") + "/" + service.string("name")
     },
     "Available": { object, _ in
       let conditions = object.list("status", "conditions")
-      guard let condition = conditions.first(where: { $0.text("type") == "Available" }) else {
+      guard let condition = conditions.first(where: { $0.string("type") == "Available" }) else {
         return "Unknown"
       }
-      let status = condition.text("status")
-      return status == "True" ? status : "\(status) (\(condition.text("reason")))"
+      let status = condition.string("status")
+      return status == "True" ? status : "\(status) (\(condition.string("reason")))"
     },
   ]
 }

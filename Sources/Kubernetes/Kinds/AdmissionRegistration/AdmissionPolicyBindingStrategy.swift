@@ -38,11 +38,11 @@ extension RuleChecker {
 
 extension Cells {
   fileprivate static let admissionPolicyBindingCells: [String: Cell] = [
-    "PolicyName": { object, _ in object.text("spec", "policyName") },
+    "PolicyName": { object, _ in object.string("spec", "policyName") },
     "ParamRef": { object, _ in
       guard let reference = object[path: "spec", "paramRef"] else { return unset }
-      let namespace = reference.text("namespace")
-      return (namespace.isEmpty ? "" : "\(namespace)/") + reference.text("name", or: "*")
+      let namespace = reference.string("namespace")
+      return (namespace.isEmpty ? "" : "\(namespace)/") + reference.string("name", or: "*")
     },
   ]
 }

@@ -37,6 +37,6 @@ extension Cells {
 
   static func parameterKind(_ object: Value) -> String {
     guard let kind = object[path: "spec", "paramKind"] else { return unset }
-    return kind.text("apiVersion") + "/" + kind.text("kind")
+    return kind.string("apiVersion") + "/" + kind.string("kind")
   }
 }

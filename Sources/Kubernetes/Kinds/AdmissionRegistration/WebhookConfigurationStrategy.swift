@@ -54,7 +54,7 @@ extension RuleChecker {
   mutating func checkWebhooks(_ configuration: Value) {
     var names: Set<String> = []
     each("webhooks", of: configuration) { checker, _, webhook in
-      let name = webhook["name"]?.text ?? ""
+      let name = webhook["name"]?.string ?? ""
       if name.isEmpty {
         checker.required("name")
       } else if !NameRules.isSubdomain(name) || name.split(separator: ".").count < 3 {
@@ -71,7 +71,7 @@ extension RuleChecker {
     let effects = ["None", "NoneOnDryRun"]
     if Value.isMissing(webhook["sideEffects"]) {
       required("sideEffects", "must specify one of None, NoneOnDryRun")
-    } else if !effects.contains(webhook["sideEffects"]?.text ?? "") {
+    } else if !effects.contains(webhook["sideEffects"]?.string ?? "") {
       unsupported("sideEffects", webhook["sideEffects"], effects)
     }
     let versions = webhook["admissionReviewVersions"]?.elements ?? []

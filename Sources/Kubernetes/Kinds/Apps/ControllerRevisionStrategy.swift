@@ -24,9 +24,9 @@ extension Cells {
       guard let owner = owners.first(where: { $0["controller"]?.boolValue == true }) else {
         return none
       }
-      let group = ResourceTable.groupAndVersion(owner.text("apiVersion")).group
-      let kind = owner.text("kind").lowercased()
-      return (group.isEmpty ? kind : "\(kind).\(group)") + "/" + owner.text("name")
+      let group = ResourceTable.groupAndVersion(owner.string("apiVersion")).group
+      let kind = owner.string("kind").lowercased()
+      return (group.isEmpty ? kind : "\(kind).\(group)") + "/" + owner.string("name")
     },
     "Revision": { object, _ in String(object.number("revision")) },
   ]

@@ -13,7 +13,7 @@ struct DaemonSetStrategy: ResourceStrategy {
   }
 
   func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    let count = Int64(old[path: "metadata", "annotations", Self.templateCount]?.text ?? "") ?? 1
+    let count = Int64(old[path: "metadata", "annotations", Self.templateCount]?.string ?? "") ?? 1
     let isSame = object["spec"]?["template"] == old[path: "spec", "template"]
     setTemplateGeneration(&object, isSame ? count : count &+ 1)
   }
@@ -64,7 +64,7 @@ extension RuleChecker {
       invalid("selector", selector, "empty selector is invalid for daemonset")
     }
     let strategy = spec["updateStrategy"] ?? .emptyObject
-    switch strategy["type"]?.text {
+    switch strategy["type"]?.string {
     case "OnDelete": break
     case "RollingUpdate":
       let update = strategy["rollingUpdate"]

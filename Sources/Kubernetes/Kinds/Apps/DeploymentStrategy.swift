@@ -64,7 +64,7 @@ extension RuleChecker {
     }
     let strategy = spec["strategy"] ?? .emptyObject
     let update = strategy["rollingUpdate"]
-    switch strategy["type"]?.text {
+    switch strategy["type"]?.string {
     case "Recreate":
       if update != nil {
         forbidden(

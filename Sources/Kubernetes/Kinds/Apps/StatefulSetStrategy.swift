@@ -95,7 +95,7 @@ extension RuleChecker {
       invalid("podManagementPolicy", management, "must be 'OrderedReady' or 'Parallel'")
     }
     let strategy = spec["updateStrategy"] ?? .emptyObject
-    switch strategy["type"]?.text {
+    switch strategy["type"]?.string {
     case "RollingUpdate": break
     case "OnDelete":
       if let update = strategy["rollingUpdate"] {

@@ -24,24 +24,24 @@ extension RuleChecker {
   /// Returns a hint that lists the selector's labels that the pod template lacks.
   static func difference(_ selector: Value?, _ labels: Value?) -> String {
     let missing = (selector?["matchLabels"]?.object?.members ?? [])
-      .filter { labels?[$0.name] != $0.value }.map { "\($0.name)=\($0.value.text ?? "")" }
+      .filter { labels?[$0.name] != $0.value }.map { "\($0.name)=\($0.value.string ?? "")" }
     return missing.isEmpty ? "" : ": they lack \(missing.joined(separator: ", "))"
   }
 
   static func isValidSelector(_ selector: Value) -> Bool {
     (selector["matchLabels"]?.object?.members ?? []).allSatisfy {
       NameRules.errorMessages(qualifiedName: $0.name).isEmpty
-        && NameRules.errorMessages(labelValue: $0.value.text ?? "").isEmpty
+        && NameRules.errorMessages(labelValue: $0.value.string ?? "").isEmpty
     }
       && (selector["matchExpressions"]?.elements ?? []).allSatisfy {
-        ["In", "NotIn", "Exists", "DoesNotExist"].contains($0["operator"]?.text ?? "")
-          && NameRules.errorMessages(qualifiedName: $0["key"]?.text ?? "").isEmpty
+        ["In", "NotIn", "Exists", "DoesNotExist"].contains($0["operator"]?.string ?? "")
+          && NameRules.errorMessages(qualifiedName: $0["key"]?.string ?? "").isEmpty
       }
   }
 
   /// Returns whether an int-or-percent value is absent, `0` or `0%`.
   static func isZeroOrUnset(_ value: Value?) -> Bool {
-    value == nil || value == 0 || value?.text.map { Int($0.dropLast()) == 0 } ?? false
+    value == nil || value == 0 || value?.string.map { Int($0.dropLast()) == 0 } ?? false
   }
 
   /// Returns whether a selector has no requirements, and so matches all objects.

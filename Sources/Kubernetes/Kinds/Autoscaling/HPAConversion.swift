@@ -9,7 +9,7 @@ enum HPAConversion {
 
   /// Decodes a round-trip annotation of a v1 object.
   private static func roundTripValue(_ name: String, of hpa: Value.Object) -> Value? {
-    hpa["metadata"]?["annotations"]?[prefix + name]?.text
+    hpa["metadata"]?["annotations"]?[prefix + name]?.string
       .flatMap { try? Value(json: Array($0.utf8)) }
   }
 
@@ -126,7 +126,7 @@ enum HPAConversion {
   /// Converts a metric to the field names of the other version.
   /// - Parameter key: `target` in a spec, `current` in a status.
   private static func renamed(_ metric: Value, _ key: String, toNewer: Bool) -> Value {
-    guard let type = metric["type"]?.text, let first = type.first,
+    guard let type = metric["type"]?.string, let first = type.first,
       let source = metric[first.lowercased() + type.dropFirst()]
     else { return metric }
     var result = Value.Object()

@@ -91,7 +91,7 @@ extension RuleChecker {
       invalid("maxReplicas", .integer(high), "must be greater than or equal to `minReplicas`")
     }
     let target = spec["scaleTargetRef"]
-    let version = target?["apiVersion"]?.text ?? ""
+    let version = target?["apiVersion"]?.string ?? ""
     if ResourceTable.groupAndVersion(version).group.isEmpty,
       target?["kind"] != "ReplicationController"
     {
@@ -106,7 +106,7 @@ extension RuleChecker {
   ]
 
   mutating func checkMetric(_ metric: Value) {
-    guard let type = metric["type"]?.text, !type.isEmpty else { return }
+    guard let type = metric["type"]?.string, !type.isEmpty else { return }
     guard let source = Self.metricSources[type] else {
       return unsupported("type", .string(type), Self.metricSources.keys.sorted())
     }
@@ -134,11 +134,11 @@ extension RuleChecker {
 extension Cells {
   fileprivate static let horizontalPodAutoscalerCells: [String: Cell] = [
     "Reference": { object, _ in
-      object.text("spec", "scaleTargetRef", "kind") + "/"
-        + object.text("spec", "scaleTargetRef", "name")
+      object.string("spec", "scaleTargetRef", "kind") + "/"
+        + object.string("spec", "scaleTargetRef", "name")
     },
     "Targets": { object, _ in targets(object) },
-    "MinPods": { object, _ in object.text("spec", "minReplicas", or: unset) },
+    "MinPods": { object, _ in object.string("spec", "minReplicas", or: unset) },
     "MaxPods": { object, _ in String(object.number("spec", "maxReplicas")) },
     "Replicas": { object, _ in String(object.number("status", "currentReplicas")) },
   ]
@@ -163,7 +163,7 @@ extension Cells {
   }
 
   private static func target(_ metric: Value, _ status: Value?) -> String {
-    let type = metric.text("type")
+    let type = metric.string("type")
     guard ["External", "Pods", "Object", "Resource", "ContainerResource"].contains(type) else {
       return "<unknown type>"
     }
@@ -171,7 +171,7 @@ extension Cells {
     let member = (type.first.map { String($0).lowercased() } ?? "") + type.dropFirst()
     let wanted = metric[path: member, "target"]
     let current = status?[path: member, "current"]
-    let prefix = type.hasSuffix("Resource") ? metric.text(member, "name") + ": " : ""
+    let prefix = type.hasSuffix("Resource") ? metric.string(member, "name") + ": " : ""
     if type.hasSuffix("Resource"), wanted?["averageValue"] == nil {
       func percent(_ value: Value?, _ missing: String) -> String {
         value?["averageUtilization"]?.integerValue.map { "\($0)%" } ?? missing
@@ -182,6 +182,6 @@ extension Cells {
     let field = isAverage ? "averageValue" : "value"
     let suffix = isAverage && (type == "External" || type == "Object") ? " (avg)" : ""
     return
-      "\(prefix)\(current?.text(field, or: unknown) ?? unknown)/\(wanted?.text(field) ?? "")\(suffix)"
+      "\(prefix)\(current?.string(field, or: unknown) ?? unknown)/\(wanted?.string(field) ?? "")\(suffix)"
   }
 }

@@ -31,7 +31,7 @@ struct CronJobStrategy: ResourceStrategy {
 
 extension RuleChecker {
   mutating func checkCronJob(_ spec: Value) {
-    let schedule = spec["schedule"]?.text ?? ""
+    let schedule = spec["schedule"]?.string ?? ""
     if schedule.contains("TZ") {
       invalid(
         "schedule", .string(schedule),
@@ -39,7 +39,7 @@ extension RuleChecker {
     } else if !schedule.isEmpty, let errorMessage = CronSchedule.errorMessage(schedule) {
       invalid("schedule", .string(schedule), errorMessage)
     }
-    guard let zone = spec["timeZone"]?.text else { return }
+    guard let zone = spec["timeZone"]?.string else { return }
     if zone.isEmpty {
       invalid("timeZone", "", "timeZone must be nil or non-empty string")
     } else if !TimeZones.contains(zone) {
@@ -53,8 +53,8 @@ extension RuleChecker {
 
 extension Cells {
   fileprivate static let cronJobCells: [String: Cell] = [
-    "Schedule": { object, _ in object.text("spec", "schedule") },
-    "Timezone": { object, _ in object.text("spec", "timeZone", or: none) },
+    "Schedule": { object, _ in object.string("spec", "schedule") },
+    "Timezone": { object, _ in object.string("spec", "timeZone", or: none) },
     "Suspend": { object, _ in
       object[path: "spec", "suspend"]?.boolValue == true ? "True" : "False"
     },

@@ -158,7 +158,7 @@ extension RuleChecker {
     if spec["manualSelector"] != .bool(true), let identity = root[path: "metadata", "uid"] {
       for label in JobSelector.identityLabels where labels?[label] != identity {
         invalid(
-          "template.metadata.labels[\(label)]", labels, "must be '\(identity.text ?? "")'")
+          "template.metadata.labels[\(label)]", labels, "must be '\(identity.string ?? "")'")
       }
       let own = selector?["matchLabels"]?.object?.members ?? []
       if own.count != 1 || !JobSelector.identityLabels.contains(own[0].name)
@@ -232,8 +232,8 @@ extension Cells {
         return parallelism > 1 ? "\(succeeded)/1 of \(parallelism)" : "\(succeeded)/1"
       },
       "Duration": { object, context in
-        guard let start = Timestamp.seconds(object.text("status", "startTime")) else { return "" }
-        let end = Timestamp.seconds(object.text("status", "completionTime")) ?? context.now
+        guard let start = Timestamp.seconds(object.string("status", "startTime")) else { return "" }
+        let end = Timestamp.seconds(object.string("status", "completionTime")) ?? context.now
         return Age.text(end - start)
       },
     ], template)

@@ -53,7 +53,7 @@ extension RuleChecker {
   ]
 
   mutating func checkSigningRequest(_ spec: Value) {
-    let signer = spec["signerName"]?.text ?? ""
+    let signer = spec["signerName"]?.string ?? ""
     let parts = signer.split(separator: "/", omittingEmptySubsequences: false)
     if !signer.isEmpty,
       parts.count != 2 || !parts[0].contains(".") || !NameRules.isSubdomain(String(parts[0]))
@@ -70,7 +70,8 @@ extension RuleChecker {
         "expirationSeconds", .integer(seconds),
         "may not specify a duration less than 600 seconds (10 minutes)")
     }
-    let request = String(decoding: Base64.decoded(spec["request"]?.text ?? "") ?? [], as: UTF8.self)
+    let request = String(
+      decoding: Base64.decoded(spec["request"]?.string ?? "") ?? [], as: UTF8.self)
     if !request.contains("-----BEGIN CERTIFICATE REQUEST-----") {
       invalid("request", "", ["PEM block type must be CERTIFICATE REQUEST"])
     }
@@ -79,18 +80,18 @@ extension RuleChecker {
 
 extension Cells {
   fileprivate static let certificateSigningRequestCells: [String: Cell] = [
-    "SignerName": { object, _ in object.text("spec", "signerName", or: none) },
-    "Requestor": { object, _ in object.text("spec", "username") },
+    "SignerName": { object, _ in object.string("spec", "signerName", or: none) },
+    "Requestor": { object, _ in object.string("spec", "username") },
     "RequestedDuration": { object, _ in
       object[path: "spec", "expirationSeconds"]?.integerValue.map(Age.text) ?? none
     },
     "Condition": { object, _ in
       func has(_ type: String) -> Bool {
-        object.list("status", "conditions").contains { $0.text("type") == type }
+        object.list("status", "conditions").contains { $0.string("type") == type }
       }
       let state = has("Denied") ? "Denied" : has("Approved") ? "Approved" : "Pending"
       return state + (has("Failed") ? ",Failed" : "")
-        + (object.text("status", "certificate").isEmpty ? "" : ",Issued")
+        + (object.string("status", "certificate").isEmpty ? "" : ",Issued")
     },
   ]
 }

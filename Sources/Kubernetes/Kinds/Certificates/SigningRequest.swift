@@ -14,15 +14,15 @@ public struct SigningRequest {
   public init(_ object: Value) { self.object = object }
 
   /// The requested signer; nil if it is not built in.
-  public var signer: BuiltInSigner? { BuiltInSigner(rawValue: object.text("spec", "signerName")) }
+  public var signer: BuiltInSigner? { BuiltInSigner(rawValue: object.string("spec", "signerName")) }
 
   /// The issued certificate in PEM; empty if none has been issued.
-  public var certificate: Bytes { Base64.decoded(object.text("status", "certificate")) ?? [] }
+  public var certificate: Bytes { Base64.decoded(object.string("status", "certificate")) ?? [] }
 
   public var conditions: [Value] { object.list("status", "conditions") }
 
   public func has(_ condition: String) -> Bool {
-    conditions.contains { $0.text("type") == condition }
+    conditions.contains { $0.string("type") == condition }
   }
 
   /// Whether the request is approved, and neither denied, failed nor issued.
@@ -32,7 +32,7 @@ public struct SigningRequest {
 
   /// Parses `spec.request`.
   public func request() throws(CertificateError) -> CertificateRequest {
-    try CertificateRequest(pem: Base64.decoded(object.text("spec", "request")) ?? [])
+    try CertificateRequest(pem: Base64.decoded(object.string("spec", "request")) ?? [])
   }
 
   /// Returns whether a request names the group `system:masters`, whose access cannot be revoked.

@@ -25,8 +25,8 @@ enum SigningRequestRules {
   static func changed(_ proposed: Value, from old: Value, _ now: Value) -> Value {
     var conditions = proposed.list("status", "conditions")
     for type in decisions {
-      let before = old.list("status", "conditions").filter { $0.text("type") == type }
-      let indices = conditions.indices.filter { conditions[$0].text("type") == type }
+      let before = old.list("status", "conditions").filter { $0.string("type") == type }
+      let indices = conditions.indices.filter { conditions[$0].string("type") == type }
       // An added or removed condition is left for validation to reject.
       guard before.count == indices.count else { continue }
       for (index, condition) in zip(indices, before) { conditions[index] = condition }
@@ -67,7 +67,7 @@ enum SigningRequestRules {
     var errors = conditionErrors(after.conditions)
     let field = "status.conditions"
     func count(_ type: String, in request: SigningRequest) -> Int {
-      request.conditions.count { $0.text("type") == type }
+      request.conditions.count { $0.string("type") == type }
     }
     for type in final where count(type, in: after) < count(type, in: before) {
       errors.append(
@@ -107,7 +107,7 @@ enum SigningRequestRules {
     var seen: Set<String> = []
     for (index, condition) in conditions.enumerated() {
       let field = "status.conditions[\(index)]"
-      let (type, status) = (condition.text("type"), condition.text("status"))
+      let (type, status) = (condition.string("type"), condition.string("status"))
       let supported = final.contains(type) ? ["True"] : ["False", "True", "Unknown"]
       if type.isEmpty { errors.append(.required("\(field).type")) }
       if status.isEmpty {

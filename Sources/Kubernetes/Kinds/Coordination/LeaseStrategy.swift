@@ -17,6 +17,6 @@ struct LeaseStrategy: ResourceStrategy {
 
 extension Cells {
   fileprivate static let leaseCells: [String: Cell] = [
-    "Holder": { object, _ in object.text("spec", "holderIdentity") }
+    "Holder": { object, _ in object.string("spec", "holderIdentity") }
   ]
 }

@@ -27,8 +27,8 @@ extension RuleChecker {
       }
     }
     let bytes =
-      texts.reduce(0) { $0 + ($1.value.text?.utf8.count ?? 0) }
-      + binaries.reduce(0) { $0 + Base64.byteCount($1.value.text ?? "") }
+      texts.reduce(0) { $0 + ($1.value.string?.utf8.count ?? 0) }
+      + binaries.reduce(0) { $0 + Base64.byteCount($1.value.string ?? "") }
     // kube-apiserver reports this error with an empty field path, which prints as `[]`.
     if bytes > Self.dataBytesMax { tooLong("[]", bytesMax: Self.dataBytesMax) }
   }

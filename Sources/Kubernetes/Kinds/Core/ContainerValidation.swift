@@ -4,7 +4,7 @@ internal import Primitives
 
 extension RuleChecker {
   mutating func checkContainer(_ container: Value) {
-    let image = container["image"]?.text ?? ""
+    let image = container["image"]?.string ?? ""
     if image.isEmpty {
       required("image")
     } else if Self.mayBeSpace(image.utf8.first) && image.first?.isWhitespace == true
@@ -37,7 +37,7 @@ extension RuleChecker {
     guard let ports = container["ports"]?.elements, ports.count > 1 else { return }
     var seen: Set<String> = []
     for (index, port) in ports.enumerated() {
-      guard let name = port["name"]?.text, !name.isEmpty else { continue }
+      guard let name = port["name"]?.string, !name.isEmpty else { continue }
       if !seen.insert(name).inserted { duplicate("ports[\(index)].name", .string(name)) }
     }
   }
@@ -47,13 +47,13 @@ extension RuleChecker {
     var paths: Set<Value> = []
     for (index, mount) in mounts.enumerated() {
       var base: String { "volumeMounts[\(index)]" }
-      if let name = mount["name"]?.text, !name.isEmpty, !pod.volumes.contains(name) {
+      if let name = mount["name"]?.string, !name.isEmpty, !pod.volumes.contains(name) {
         let near = EditDistance.nearest(name, among: pod.volumes.sorted())
         report(
           .notFound, "\(base).name", "Not found: \"\(name)\"",
           hint: near.isEmpty ? "" : "; did you mean \(near[0])?")
       }
-      if mounts.count > 1, let path = mount["mountPath"]?.text, !path.isEmpty,
+      if mounts.count > 1, let path = mount["mountPath"]?.string, !path.isEmpty,
         !paths.insert(.string(path)).inserted
       {
         invalid("\(base).mountPath", .string(path), "must be unique")
@@ -106,7 +106,7 @@ extension RuleChecker {
   ]
 
   mutating func checkFieldReference(_ reference: Value) {
-    guard let field = reference["fieldPath"]?.text, !field.isEmpty else { return }
+    guard let field = reference["fieldPath"]?.string, !field.isEmpty else { return }
     for map in ["metadata.labels", "metadata.annotations"] {
       if field == map { return }
       if field.hasPrefix("\(map)['"), field.hasSuffix("']") { return }
@@ -124,7 +124,7 @@ extension RuleChecker {
   private static let resourceFields = ["cpu", "ephemeral-storage", "memory"]
 
   mutating func checkResourceReference(_ reference: Value, at field: String) {
-    let resource = reference["resource"]?.text ?? ""
+    let resource = reference["resource"]?.string ?? ""
     if resource.isEmpty { return required("\(field).resource") }
     let supported = ["limits", "requests"].flatMap { list in
       Self.resourceFields.map { "\(list).\($0)" }

@@ -30,12 +30,12 @@ extension RuleChecker {
     }
     for list in lists {
       for (index, endpoint) in (subset[list]?.elements ?? []).enumerated() {
-        checkEndpointAddress(endpoint["ip"]?.text ?? "", at: "\(list)[\(index)].ip")
+        checkEndpointAddress(endpoint["ip"]?.string ?? "", at: "\(list)[\(index)].ip")
       }
     }
     let ports = subset["ports"]?.elements ?? []
-    for (index, port) in ports.enumerated() where ports.count > 1 && port["name"]?.text ?? "" == ""
-    {
+    for (index, port) in ports.enumerated()
+    where ports.count > 1 && port["name"]?.string ?? "" == "" {
       required("ports[\(index)].name")
     }
   }
@@ -62,7 +62,7 @@ extension Cells {
     if subsets.isEmpty { return none }
     var all: [String] = []
     for subset in subsets {
-      let addresses = subset.list("addresses").map { $0.text("ip") }
+      let addresses = subset.list("addresses").map { $0.string("ip") }
       let ports = subset.list("ports").map { String($0.number("port")) }
       if ports.isEmpty { all += addresses }
       for port in ports {

@@ -43,27 +43,27 @@ extension RuleChecker {
 
   mutating func checkEvent(_ event: Value) {
     if event["eventTime"] == nil { required("eventTime") }
-    let controller = event["reportingController"]?.text ?? ""
+    let controller = event["reportingController"]?.string ?? ""
     if controller.isEmpty { required("reportingController") }
     invalid("reportingController", controller, NameRules.errorMessages(qualifiedName: controller))
     for field in ["reportingInstance", "action", "reason"] where Value.isMissing(event[field]) {
       required(field)
     }
     if event["type"] != "Normal", event["type"] != "Warning" {
-      invalid("type", "", ["has invalid value: \(event["type"]?.text ?? "")"])
+      invalid("type", "", ["has invalid value: \(event["type"]?.string ?? "")"])
     }
     checkSubject(event, "regarding")
   }
 
   /// Checks that an event is in its object's namespace, or in `default` or `kube-system` if the object has none.
   private mutating func checkSubject(_ event: Value, _ field: String) {
-    let own = event[path: "metadata", "namespace"]?.text ?? ""
+    let own = event[path: "metadata", "namespace"]?.string ?? ""
     let namespace = event[path: field, "namespace"]
     if Value.isMissing(namespace) {
       if own != "default", own != "kube-system" {
         invalid("\(field).namespace", "", ["does not match event.namespace"])
       }
-    } else if namespace?.text != own {
+    } else if namespace?.string != own {
       invalid("\(field).namespace", namespace, "does not match event.namespace")
     }
   }
@@ -75,35 +75,35 @@ extension Cells {
     "Last Seen": { object, context in EventTimes(object).last(context) },
     "First Seen": { object, context in EventTimes(object).first(context) },
     "Count": { object, _ in String(EventTimes(object).count) },
-    "Type": { object, _ in object.text("type") },
-    "Reason": { object, _ in object.text("reason") },
+    "Type": { object, _ in object.string("type") },
+    "Reason": { object, _ in object.string("reason") },
     "Object": { object, _ in
       let target = object["involvedObject"] ?? object["regarding"]
-      let kind = target?.text("kind").lowercased() ?? ""
-      let name = target?.text("name") ?? ""
+      let kind = target?.string("kind").lowercased() ?? ""
+      let name = target?.string("name") ?? ""
       return name.isEmpty ? kind : "\(kind)/\(name)"
     },
     "Subobject": { object, _ in
-      (object["involvedObject"] ?? object["regarding"])?.text("fieldPath") ?? ""
+      (object["involvedObject"] ?? object["regarding"])?.string("fieldPath") ?? ""
     },
     "Source": { object, _ in source(ofEvent: object) },
     "Message": { object, _ in message(ofEvent: object) },
   ]
 
   public static func message(ofEvent event: Value) -> String {
-    let text = event.text("message", or: event.text("note"))
+    let text = event.string("message", or: event.string("note"))
     let isSpace: (Character) -> Bool = { $0.isWhitespace }
     return String(text.drop(while: isSpace).reversed().drop(while: isSpace).reversed())
   }
 
   public static func source(ofEvent event: Value) -> String {
     let source = event["source"] ?? event["deprecatedSource"]
-    let component = source?.text("component") ?? ""
-    let host = source?.text("host") ?? ""
+    let component = source?.string("component") ?? ""
+    let host = source?.string("host") ?? ""
     let names = [
       component.isEmpty
-        ? event.text("reportingComponent", or: event.text("reportingController")) : component,
-      host.isEmpty ? event.text("reportingInstance") : host,
+        ? event.string("reportingComponent", or: event.string("reportingController")) : component,
+      host.isEmpty ? event.string("reportingInstance") : host,
     ]
     return names.filter { !$0.isEmpty }.joined(separator: ", ")
   }

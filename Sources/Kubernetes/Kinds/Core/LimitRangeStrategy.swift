@@ -33,7 +33,7 @@ extension RuleChecker {
   mutating func checkLimitRange(_ spec: Value) {
     var seen: Set<String> = []
     each("limits", of: spec) { checker, _, item in
-      let type = item["type"]?.text ?? ""
+      let type = item["type"]?.string ?? ""
       if !["Pod", "Container", "PersistentVolumeClaim"].contains(type), !type.contains("/") {
         checker.invalid("type", .string(type), "must be a standard limit type or fully qualified")
       }
@@ -53,7 +53,7 @@ extension RuleChecker {
           break
         }
         names.insert(member.name)
-        quantities[list, default: [:]][member.name] = Quantity(member.value.text ?? "")
+        quantities[list, default: [:]][member.name] = Quantity(member.value.string ?? "")
         if type != "PersistentVolumeClaim" {
           // Third-party limit types, such as `openshift.io/Image`, limit more than container resources.
           let use: ResourceUse = type == "Pod" || type == "Container" ? .container : .quota

@@ -67,6 +67,6 @@ struct NamespaceStrategy: ResourceStrategy {
 
 extension Cells {
   fileprivate static let namespaceCells: [String: Cell] = [
-    "Status": { object, _ in object.text("status", "phase") }
+    "Status": { object, _ in object.string("status", "phase") }
   ]
 }

@@ -14,7 +14,9 @@ struct NodeStrategy: ResourceStrategy {
 
   func keepUnlistedElements(in object: inout Value.Object, of old: Value) {
     // Keep the taints that controllers set to report the node's state.
-    keepSpecElements(&object, "taints", of: old) { $0.text("key").hasPrefix("node.kubernetes.io/") }
+    keepSpecElements(&object, "taints", of: old) {
+      $0.string("key").hasPrefix("node.kubernetes.io/")
+    }
   }
 
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
@@ -74,7 +76,7 @@ extension RuleChecker {
       duplicate("taints[\(index)]", taint)
     }
     for (index, range) in (node["podCIDRs"]?.elements ?? []).enumerated()
-    where IPRange(range.text ?? "") == nil {
+    where IPRange(range.string ?? "") == nil {
       invalid("podCIDRs[\(index)]", range, IPAddressText.rangeRule)
     }
   }
@@ -83,9 +85,9 @@ extension RuleChecker {
 extension Cells {
   fileprivate static let nodeCells: [String: Cell] = [
     "Status": { object, _ in
-      let ready = object.list("status", "conditions").first { $0.text("type") == "Ready" }
+      let ready = object.list("status", "conditions").first { $0.string("type") == "Ready" }
       let state =
-        ready.map { $0.text("status") == "True" ? "Ready" : "NotReady" } ?? "Unknown"
+        ready.map { $0.string("status") == "True" ? "Ready" : "NotReady" } ?? "Unknown"
       return object[path: "spec", "unschedulable"]?.boolValue == true
         ? state + ",SchedulingDisabled" : state
     },
@@ -95,25 +97,25 @@ extension Cells {
       for label in object[path: "metadata", "labels"]?.object?.members ?? [] {
         if label.name.hasPrefix(mark), label.name.utf8.count > mark.utf8.count {
           roles.insert(String(label.name.dropFirst(mark.count)))
-        } else if label.name == "kubernetes.io/role", let role = label.value.text, !role.isEmpty {
+        } else if label.name == "kubernetes.io/role", let role = label.value.string, !role.isEmpty {
           roles.insert(role)
         }
       }
       return list(roles.sorted())
     },
-    "Version": { object, _ in object.text("status", "nodeInfo", "kubeletVersion") },
+    "Version": { object, _ in object.string("status", "nodeInfo", "kubeletVersion") },
     "Internal-IP": { object, _ in address(object, "InternalIP") },
     "External-IP": { object, _ in address(object, "ExternalIP") },
-    "OS-Image": { object, _ in object.text("status", "nodeInfo", "osImage", or: unknown) },
+    "OS-Image": { object, _ in object.string("status", "nodeInfo", "osImage", or: unknown) },
     "Kernel-Version": { object, _ in
-      object.text("status", "nodeInfo", "kernelVersion", or: unknown)
+      object.string("status", "nodeInfo", "kernelVersion", or: unknown)
     },
     "Container-Runtime": { object, _ in
-      object.text("status", "nodeInfo", "containerRuntimeVersion", or: unknown)
+      object.string("status", "nodeInfo", "containerRuntimeVersion", or: unknown)
     },
   ]
 
   private static func address(_ node: Value, _ type: String) -> String {
-    node.list("status", "addresses").first { $0.text("type") == type }?.text("address") ?? none
+    node.list("status", "addresses").first { $0.string("type") == type }?.string("address") ?? none
   }
 }

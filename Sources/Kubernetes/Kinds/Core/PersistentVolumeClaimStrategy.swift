@@ -20,7 +20,8 @@ struct PersistentVolumeClaimStrategy: ResourceStrategy {
     if old[path: "spec", "volumeName"] == nil { changeable.insert("volumeName") }
     if old[path: "spec", "storageClassName"] == nil { changeable.insert("storageClassName") }
     let size = { (claim: Value) in
-      Quantity(claim[path: "spec", "resources", "requests", "storage"]?.text ?? "")?.billionths ?? 0
+      Quantity(claim[path: "spec", "resources", "requests", "storage"]?.string ?? "")?.billionths
+        ?? 0
     }
     let isBound = old[path: "status", "phase"] == "Bound"
     if isBound { changeable.insert("resources") }
@@ -51,7 +52,7 @@ struct PersistentVolumeClaimStrategy: ResourceStrategy {
   private func syncDataSource(_ object: inout Value.Object) {
     guard case .object(var spec)? = object["spec"] else { return }
     func isKnown(_ source: Value?) -> Bool {
-      switch (source?["apiGroup"]?.text ?? "", source?["kind"]?.text) {
+      switch (source?["apiGroup"]?.string ?? "", source?["kind"]?.string) {
       case ("", "PersistentVolumeClaim"), ("snapshot.storage.k8s.io", "VolumeSnapshot"): true
       default: false
       }
@@ -75,7 +76,7 @@ extension RuleChecker {
     if size == nil {
       // kube-apiserver's error omits `requests` from the path.
       required("resources[storage]")
-    } else if let size, let quantity = Quantity(size.text ?? ""), quantity.billionths <= 0 {
+    } else if let size, let quantity = Quantity(size.string ?? ""), quantity.billionths <= 0 {
       invalid("resources[storage]", size, "must be greater than zero")
     }
     check(spec["storageClassName"], .subdomain, at: "storageClassName")
@@ -85,22 +86,22 @@ extension RuleChecker {
 extension Cells {
   fileprivate static let persistentVolumeClaimCells: [String: Cell] = [
     "Status": { object, _ in phase(object) },
-    "Volume": { object, _ in object.text("spec", "volumeName") },
+    "Volume": { object, _ in object.string("spec", "volumeName") },
     // The bound volume's capacity, not the requested size.
     "Capacity": { object, _ in
-      isBound(object) ? object.text("status", "capacity", "storage", or: "0") : ""
+      isBound(object) ? object.string("status", "capacity", "storage", or: "0") : ""
     },
     "Access Modes": { object, _ in
       isBound(object) ? modes(object.list("status", "accessModes")) : ""
     },
     "StorageClass": { object, _ in storageClass(object) },
     "VolumeAttributesClass": { object, _ in
-      object.text("spec", "volumeAttributesClassName", or: unset)
+      object.string("spec", "volumeAttributesClassName", or: unset)
     },
-    "VolumeMode": { object, _ in object.text("spec", "volumeMode", or: unset) },
+    "VolumeMode": { object, _ in object.string("spec", "volumeMode", or: unset) },
   ]
 
   private static func isBound(_ claim: Value) -> Bool {
-    !claim.text("spec", "volumeName").isEmpty
+    !claim.string("spec", "volumeName").isEmpty
   }
 }

@@ -63,7 +63,9 @@ struct PersistentVolumeStrategy: ResourceStrategy {
 
 extension RuleChecker {
   mutating func checkAzureDisk(_ disk: Value) {
-    guard let address = disk["diskURI"]?.text, !address.isEmpty else { return required("diskURI") }
+    guard let address = disk["diskURI"]?.string, !address.isEmpty else {
+      return required("diskURI")
+    }
     let isManaged = disk["kind"] == "Managed"
     if address.hasPrefix(isManaged ? "/subscriptions/" : "https://") { return }
     let form =
@@ -82,7 +84,7 @@ extension RuleChecker {
       unsupported("capacity", spec["capacity"], ["storage"])
     }
     for member in capacity.members {
-      if let quantity = Quantity(member.value.text ?? ""), quantity.billionths <= 0 {
+      if let quantity = Quantity(member.value.string ?? ""), quantity.billionths <= 0 {
         invalid("capacity[\(member.name)]", member.value, "must be greater than zero")
       }
     }
@@ -102,38 +104,38 @@ extension RuleChecker {
 
 extension Cells {
   fileprivate static let persistentVolumeCells: [String: Cell] = [
-    "Capacity": { object, _ in object.text("spec", "capacity", "storage") },
+    "Capacity": { object, _ in object.string("spec", "capacity", "storage") },
     "Access Modes": { object, _ in modes(object.list("spec", "accessModes")) },
     "Reclaim Policy": { object, _ in
-      object.text("spec", "persistentVolumeReclaimPolicy", or: "Retain")
+      object.string("spec", "persistentVolumeReclaimPolicy", or: "Retain")
     },
     "Status": { object, _ in phase(object) },
     "Claim": { object, _ in
       guard let claim = object[path: "spec", "claimRef"] else { return "" }
-      return claim.text("namespace") + "/" + claim.text("name")
+      return claim.string("namespace") + "/" + claim.string("name")
     },
     "StorageClass": { object, _ in storageClass(object) },
     "VolumeAttributesClass": { object, _ in
-      object.text("spec", "volumeAttributesClassName", or: unset)
+      object.string("spec", "volumeAttributesClassName", or: unset)
     },
-    "Reason": { object, _ in object.text("status", "reason") },
-    "VolumeMode": { object, _ in object.text("spec", "volumeMode", or: unset) },
+    "Reason": { object, _ in object.string("status", "reason") },
+    "VolumeMode": { object, _ in object.string("spec", "volumeMode", or: unset) },
   ]
 
   static func phase(_ object: Value) -> String {
-    isDeleted(object) ? "Terminating" : object.text("status", "phase", or: "Pending")
+    isDeleted(object) ? "Terminating" : object.string("status", "phase", or: "Pending")
   }
 
   /// Returns the storage class. The legacy beta annotation takes precedence over the field.
   static func storageClass(_ object: Value) -> String {
-    object.text(
+    object.string(
       "metadata", "annotations", "volume.beta.kubernetes.io/storage-class",
-      or: object.text("spec", "storageClassName"))
+      or: object.string("spec", "storageClassName"))
   }
 
   /// Abbreviates access modes, without duplicates and in kube-apiserver's order.
   static func modes(_ modes: [Value]) -> String {
-    let given = modes.compactMap(\.text)
+    let given = modes.compactMap(\.string)
     return [
       ("ReadWriteOnce", "RWO"), ("ReadOnlyMany", "ROX"), ("ReadWriteMany", "RWX"),
       ("ReadWriteOncePod", "RWOP"),

@@ -16,13 +16,13 @@ extension Cells {
       return "\(summary.restarts) (\(Age.text(context.now - last)) ago)"
     },
     "IP": { object, _ in
-      object.list("status", "podIPs").first?.text("ip", or: none)
-        ?? object.text("status", "podIP", or: none)
+      object.list("status", "podIPs").first?.string("ip", or: none)
+        ?? object.string("status", "podIP", or: none)
     },
-    "Node": { object, _ in object.text("spec", "nodeName", or: none) },
-    "Nominated Node": { object, _ in object.text("status", "nominatedNodeName", or: none) },
+    "Node": { object, _ in object.string("spec", "nodeName", or: none) },
+    "Nominated Node": { object, _ in object.string("status", "nominatedNodeName", or: none) },
     "Readiness Gates": { object, _ in
-      let gates = object.list("spec", "readinessGates").map { $0.text("conditionType") }
+      let gates = object.list("spec", "readinessGates").map { $0.string("conditionType") }
       if gates.isEmpty { return none }
       return "\(gates.count { isTrue($0, in: object) })/\(gates.count)"
     },
@@ -44,20 +44,22 @@ public struct PodSummary {
 
   public init(_ pod: Value) {
     // A pod without a status counts as pending.
-    let phase = pod.text("status", "phase", or: "Pending")
-    reason = pod.text("status", "reason", or: phase)
+    let phase = pod.string("status", "phase", or: "Pending")
+    reason = pod.string("status", "reason", or: phase)
     if pod.list("status", "conditions").contains(where: {
-      $0.text("type") == "PodScheduled" && $0.text("reason") == "SchedulingGated"
+      $0.string("type") == "PodScheduled" && $0.string("reason") == "SchedulingGated"
     }) {
       reason = "SchedulingGated"
     }
     let initial = pod.list("spec", "initContainers")
-    let sidecars = initial.filter { $0.text("restartPolicy") == "Always" }.map { $0.text("name") }
+    let sidecars = initial.filter { $0.string("restartPolicy") == "Always" }.map {
+      $0.string("name")
+    }
     containers = pod.list("spec", "containers").count + sidecars.count
     let isInitializing = summarizeInitial(pod, count: initial.count, sidecars: sidecars)
     if !isInitializing || Cells.isTrue("Initialized", in: pod) { summarizeContainers(pod) }
     guard Cells.isDeleted(pod) else { return }
-    if pod.text("status", "reason") == "NodeLost" {
+    if pod.string("status", "reason") == "NodeLost" {
       reason = "Unknown"
     } else if phase != "Failed", phase != "Succeeded" {
       reason = "Terminating"
@@ -67,7 +69,7 @@ public struct PodSummary {
   /// Summarizes the init containers, and returns whether one of them is unfinished or has failed.
   private mutating func summarizeInitial(_ pod: Value, count: Int, sidecars: [String]) -> Bool {
     for (index, status) in pod.list("status", "initContainerStatuses").enumerated() {
-      let isSidecar = sidecars.contains(status.text("name"))
+      let isSidecar = sidecars.contains(status.string("name"))
       restarts &+= status.number("restartCount")
       let last = Self.end(status)
       lastRestart = Self.later(lastRestart, last)
@@ -81,7 +83,7 @@ public struct PodSummary {
         if status["ready"]?.boolValue == true { ready += 1 }
         continue
       }
-      let waiting = status.text("state", "waiting", "reason")
+      let waiting = status.string("state", "waiting", "reason")
       if let terminated {
         reason = "Init:" + Self.reason(ofEnd: terminated)
       } else if !waiting.isEmpty, waiting != "PodInitializing" {
@@ -101,7 +103,7 @@ public struct PodSummary {
     for status in pod.list("status", "containerStatuses").reversed() {
       restarts &+= status.number("restartCount")
       lastRestart = Self.later(lastRestart, Self.end(status))
-      let waiting = status.text("state", "waiting", "reason")
+      let waiting = status.string("state", "waiting", "reason")
       if !waiting.isEmpty {
         reason = waiting
       } else if let terminated = status[path: "state", "terminated"] {
@@ -118,13 +120,13 @@ public struct PodSummary {
 
   private static func reason(ofEnd terminated: Value) -> String {
     let signal = terminated.number("signal")
-    return terminated.text(
+    return terminated.string(
       "reason",
       or: signal != 0 ? "Signal:\(signal)" : "ExitCode:\(terminated.number("exitCode"))")
   }
 
   private static func end(_ status: Value) -> Int64? {
-    Timestamp.seconds(status.text("lastState", "terminated", "finishedAt"))
+    Timestamp.seconds(status.string("lastState", "terminated", "finishedAt"))
   }
 
   private static func later(_ left: Int64?, _ right: Int64?) -> Int64? {

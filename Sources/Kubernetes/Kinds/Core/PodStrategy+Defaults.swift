@@ -69,7 +69,7 @@ extension PodStrategy {
   private func defaultPullPolicy(
     _ object: inout Value.Object, _ field: String, _ imageField: String
   ) {
-    guard object[field] == nil, let image = object[imageField]?.text else { return }
+    guard object[field] == nil, let image = object[imageField]?.string else { return }
     object[field] = isPinned(image) ? "IfNotPresent" : "Always"
   }
 

@@ -126,7 +126,7 @@ struct PodStrategy: ResourceStrategy {
   /// Starts or shortens a pod's graceful deletion; nil if it is terminating and the grace period does not shrink.
   private func terminating(_ pod: Value, _ context: DeletionContext) -> Value? {
     let requested = context.gracePeriodSeconds.map { $0 < 0 ? 1 : $0 }
-    if let end = pod[path: "metadata", "deletionTimestamp"]?.text {
+    if let end = pod[path: "metadata", "deletionTimestamp"]?.string {
       let granted = pod.number("metadata", "deletionGracePeriodSeconds")
       if granted == 0 { return pod }
       guard let requested, requested < granted, let seconds = Timestamp.seconds(end) else {
@@ -144,8 +144,8 @@ struct PodStrategy: ResourceStrategy {
       }
     }
     let isRunning =
-      !pod.text("spec", "nodeName").isEmpty
-      && !["Succeeded", "Failed"].contains(pod.text("status", "phase"))
+      !pod.string("spec", "nodeName").isEmpty
+      && !["Succeeded", "Failed"].contains(pod.string("status", "phase"))
     let own = pod.number("spec", "terminationGracePeriodSeconds")
     let grace = isRunning ? requested ?? (own < 0 ? 1 : own) : 0
     return pod.withMetadata { metadata in
@@ -161,7 +161,7 @@ struct PodStrategy: ResourceStrategy {
   private func validateEphemeralContainers(from old: Value, to new: Value) -> [FieldError] {
     let containers = byName(new.list("spec", "ephemeralContainers"))
     return old.list("spec", "ephemeralContainers").compactMap { container in
-      let name = container.text("name")
+      let name = container.string("name")
       let found = containers[name]
       if found == container { return nil }
       return .forbidden(
@@ -172,7 +172,7 @@ struct PodStrategy: ResourceStrategy {
   }
 
   private func byName(_ containers: [Value]) -> [String: Value] {
-    Dictionary(containers.map { ($0.text("name"), $0) }) { first, _ in first }
+    Dictionary(containers.map { ($0.string("name"), $0) }) { first, _ in first }
   }
 
   /// Applies a write to the `resize` subresource, which changes only `resources` and `resizePolicy`.
@@ -185,7 +185,7 @@ struct PodStrategy: ResourceStrategy {
         list,
         .array(
           containers.map { container in
-            guard let new = wanted[container.text("name")] else { return container }
+            guard let new = wanted[container.string("name")] else { return container }
             return container.with("resources", new["resources"])
               .with("resizePolicy", new["resizePolicy"])
           }))
@@ -196,7 +196,7 @@ struct PodStrategy: ResourceStrategy {
   /// Restores the tolerations that the admission plugin `DefaultTolerationSeconds` would add again.
   private func keepTolerations(_ pod: inout Value.Object, of old: Value) {
     keepSpecElements(&pod, "tolerations", of: old) {
-      ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"].contains($0.text("key"))
+      ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"].contains($0.string("key"))
     }
   }
 
@@ -210,9 +210,9 @@ struct PodStrategy: ResourceStrategy {
       guard let containers = spec[list]?.elements else { continue }
       spec[list] = .array(
         containers.map { container in
-          let name = prefix + container.text("name")
+          let name = prefix + container.string("name")
           guard case .object(var object) = container,
-            let text = annotations.first(where: { $0.name == name })?.value.text,
+            let text = annotations.first(where: { $0.name == name })?.value.string,
             let profile = appArmorProfile(text)
           else { return container }
           var context = object["securityContext"]?.object ?? Value.Object()
@@ -242,8 +242,8 @@ struct PodStrategy: ResourceStrategy {
     var hasResources = false
     for part in parts {
       for name in ["cpu", "memory"] {
-        let request = part[path: "resources", "requests", name]?.text
-        let limit = part[path: "resources", "limits", name]?.text
+        let request = part[path: "resources", "requests", name]?.string
+        let limit = part[path: "resources", "limits", name]?.string
         if request != nil || limit != nil { hasResources = true }
         if limit == nil || limit != request { isGuaranteed = false }
       }

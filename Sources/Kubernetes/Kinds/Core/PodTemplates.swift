@@ -28,7 +28,7 @@ public enum PodTemplates {
       for (number, container) in (pod[list]?.elements ?? []).enumerated() {
         let field = "\(list)[\(number)]"
         for (index, first) in repeated(container["env"], ["name"]) {
-          let name = container["env"]?.elements?[first]["name"]?.text ?? ""
+          let name = container["env"]?.elements?[first]["name"]?.string ?? ""
           warn(
             "\(field).env[\(index)]",
             "hides previous definition of \"\(name)\", which may be dropped when using apply")
@@ -45,7 +45,7 @@ public enum PodTemplates {
       warn("imagePullSecrets[\(index)].name", "invalid empty name \"\"")
     }
     for (index, first) in repeated(pod["imagePullSecrets"], ["name"]) {
-      let name = pod["imagePullSecrets"]?.elements?[first]["name"]?.text ?? ""
+      let name = pod["imagePullSecrets"]?.elements?[first]["name"]?.string ?? ""
       if !name.isEmpty { warn("imagePullSecrets[\(index)].name", "duplicate name \"\(name)\"") }
     }
     return warnings
@@ -124,7 +124,7 @@ public enum PodTemplates {
     for list in ["requests", "limits"] {
       guard let quantities = container[path: "resources", list] else { continue }
       for name in ["ephemeral-storage", "memory"] {
-        let text = quantities.text(name)
+        let text = quantities.string(name)
         guard !text.isEmpty, let quantity = Quantity(text), quantity.billionths % 1_000_000_000 != 0
         else { continue }
         warnings.append(

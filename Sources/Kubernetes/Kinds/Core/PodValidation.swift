@@ -5,16 +5,16 @@ extension RuleChecker {
   mutating func checkPod(_ spec: Value) {
     // A StatefulSet's pods get a volume for each claim template.
     let claims = kind == "apps/StatefulSet" ? root.list("spec", "volumeClaimTemplates") : []
-    let volumes = (spec["volumes"]?.elements ?? []).compactMap { $0["name"]?.text }
+    let volumes = (spec["volumes"]?.elements ?? []).compactMap { $0["name"]?.string }
     pod = PodScope(
-      volumes: Set(volumes + claims.compactMap { $0[path: "metadata", "name"]?.text }),
+      volumes: Set(volumes + claims.compactMap { $0[path: "metadata", "name"]?.string }),
       graceSeconds: spec["terminationGracePeriodSeconds"]?.integerValue ?? 30)
     checkRepeated(volumes, "volumes")
     checkContainerNames(spec)
     checkPorts(spec)
     checkNetwork(spec)
     checkScheduling(spec)
-    if let system = spec["os"]?["name"]?.text, !["linux", "windows"].contains(system) {
+    if let system = spec["os"]?["name"]?.string, !["linux", "windows"].contains(system) {
       unsupported("os", .string(system), ["linux", "windows"])
     }
     if kind == "/Pod", isNew, spec["ephemeralContainers"] != nil {
@@ -38,7 +38,7 @@ extension RuleChecker {
     var seen: Set<String> = []
     for (list, containers) in isAlone ? [] : lists {
       for (index, container) in containers.enumerated() {
-        guard let name = container["name"]?.text, !name.isEmpty else { continue }
+        guard let name = container["name"]?.string, !name.isEmpty else { continue }
         if !seen.insert(name).inserted { duplicate("\(list)[\(index)].name", .string(name)) }
       }
     }
@@ -58,7 +58,7 @@ extension RuleChecker {
       checker.each("ports", of: container) { checker, _, port in
         guard let hostPort = port["hostPort"]?.integerValue, hostPort != 0 else { return }
         let text =
-          "\(port["protocol"]?.text ?? "TCP")/\(port["hostIP"]?.text ?? "")/\(hostPort)"
+          "\(port["protocol"]?.string ?? "TCP")/\(port["hostIP"]?.string ?? "")/\(hostPort)"
         if !seen.insert(text).inserted { checker.duplicate("hostPort", .string(text)) }
         if spec["hostNetwork"] == .bool(true), port["containerPort"] != port["hostPort"] {
           checker.invalid(
@@ -135,7 +135,7 @@ extension RuleChecker {
   mutating func checkNodeSelectorTerm(_ term: Value) {
     each("matchExpressions", of: term) { checker, _, requirement in
       let values = requirement["values"]?.elements ?? []
-      switch requirement["operator"]?.text ?? "" {
+      switch requirement["operator"]?.string ?? "" {
       case "In", "NotIn":
         if values.isEmpty {
           checker.required("values", "must be specified when `operator` is 'In' or 'NotIn'")
@@ -149,14 +149,14 @@ extension RuleChecker {
       default:
         checker.invalid("operator", requirement["operator"] ?? "", "not a valid selector operator")
       }
-      let key = requirement["key"]?.text ?? ""
+      let key = requirement["key"]?.string ?? ""
       checker.invalid("key", key, NameRules.errorMessages(qualifiedName: key))
     }
     each("matchFields", of: term) { checker, _, requirement in
       if requirement["key"] != "metadata.name" {
         checker.invalid("key", requirement["key"] ?? "", "must be metadata.name")
       }
-      if !["In", "NotIn"].contains(requirement["operator"]?.text ?? "") {
+      if !["In", "NotIn"].contains(requirement["operator"]?.string ?? "") {
         checker.invalid("operator", requirement["operator"] ?? "", "not a valid selector operator")
       } else if requirement["values"]?.elements?.count != 1 {
         checker.required("values", "must be only one value when `operator` is 'In' or 'NotIn'")
@@ -166,15 +166,15 @@ extension RuleChecker {
 
   mutating func checkAffinityTerm(_ term: Value) {
     for (index, namespace) in (term["namespaces"]?.elements ?? []).enumerated() {
-      let text = namespace.text ?? ""
+      let text = namespace.string ?? ""
       invalid("namespaces[\(index)]", text, NameRules.errorMessages(label: text))
     }
   }
 
   mutating func checkToleration(_ toleration: Value) {
-    let key = toleration["key"]?.text ?? ""
-    let comparison = toleration["operator"]?.text ?? "Equal"
-    let value = toleration["value"]?.text ?? ""
+    let key = toleration["key"]?.string ?? ""
+    let comparison = toleration["operator"]?.string ?? "Equal"
+    let value = toleration["value"]?.string ?? ""
     if !key.isEmpty { invalid("key", key, NameRules.errorMessages(qualifiedName: key)) }
     if key.isEmpty, comparison != "Exists" {
       invalid(

@@ -36,7 +36,7 @@ extension RuleChecker {
   mutating func checkScopes(ofQuota spec: Value) {
     let scopes = spec["scopes"]?.elements ?? []
     let shown = FieldError.text(.array(scopes))
-    for scope in scopes.map({ $0.text ?? "" }) {
+    for scope in scopes.map({ $0.string ?? "" }) {
       if Self.limitable[scope] == nil { invalid("scopes", shown: shown, "unsupported scope") }
       checkResources(in: scope, of: spec, "scopes", shown: shown)
     }
@@ -49,7 +49,7 @@ extension RuleChecker {
     let selector = FieldError.shortened(
       "{\"MatchExpressions\":[\(texts.joined(separator: ","))]}".utf8)
     for expression in expressions {
-      let scope = expression["scopeName"]?.text ?? ""
+      let scope = expression["scopeName"]?.string ?? ""
       checkResources(in: scope, of: spec, field, shown: selector)
       checkClasses(expression, scope, field)
     }
@@ -130,7 +130,7 @@ extension Cells {
   private static func quota(_ object: Value, _ isIncluded: (String) -> Bool) -> String {
     (object[path: "status", "hard"]?.object?.members ?? []).filter { isIncluded($0.name) }
       .map {
-        "\($0.name): \(object.text("status", "used", $0.name, or: "0"))/\(GoText.text($0.value))"
+        "\($0.name): \(object.string("status", "used", $0.name, or: "0"))/\(GoText.text($0.value))"
       }
       .joined(separator: ", ")
   }

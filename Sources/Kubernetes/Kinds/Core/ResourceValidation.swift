@@ -55,7 +55,7 @@ extension RuleChecker {
   mutating func checkQuantity(
     _ value: Value, of name: String, at field: @autoclosure () -> String
   ) {
-    guard let quantity = Quantity(value.text ?? "") else { return }
+    guard let quantity = Quantity(value.string ?? "") else { return }
     if quantity.billionths < 0 {
       invalid(field(), value, "must be greater than or equal to 0")
     }
@@ -83,7 +83,8 @@ extension RuleChecker {
         }
         continue
       }
-      guard let most = Quantity(limit.text ?? ""), let quantity = Quantity(request.value.text ?? "")
+      guard let most = Quantity(limit.string ?? ""),
+        let quantity = Quantity(request.value.string ?? "")
       else { continue }
       if quantity.billionths != most.billionths, cannotExceed {
         invalid(

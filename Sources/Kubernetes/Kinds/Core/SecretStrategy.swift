@@ -14,7 +14,7 @@ struct SecretStrategy: ResourceStrategy {
     if let strings = secret["stringData"]?.object {
       var data = secret["data"]?.object ?? Value.Object()
       for member in strings.members {
-        data[member.name] = .string(Base64.encoded(Array((member.value.text ?? "").utf8)))
+        data[member.name] = .string(Base64.encoded(Array((member.value.string ?? "").utf8)))
       }
       secret["data"] = .object(data)
     }
@@ -28,7 +28,7 @@ struct SecretStrategy: ResourceStrategy {
 
   func warnings(for object: Value, isNew: Bool) -> [String] {
     guard object["type"] == "kubernetes.io/tls" else { return [] }
-    let certificate = Base64.decoded(object.text("data", "tls.crt")) ?? []
+    let certificate = Base64.decoded(object.string("data", "tls.crt")) ?? []
     let hasData = !PEMBlock.all(in: certificate).isEmpty
     return hasData ? [] : ["tls: failed to find any PEM data in certificate input"]
   }
@@ -52,12 +52,13 @@ extension RuleChecker {
   mutating func checkSecret(_ secret: Value) {
     let data = secret["data"]?.object ?? Value.Object()
     for member in data.members { checkDataKey(member.name, in: "data") }
-    if data.members.reduce(0, { $0 + Base64.byteCount($1.value.text ?? "") }) > Self.dataBytesMax {
+    if data.members.reduce(0, { $0 + Base64.byteCount($1.value.string ?? "") }) > Self.dataBytesMax
+    {
       tooLong("data", bytesMax: Self.dataBytesMax)
     }
-    let type = secret["type"]?.text ?? ""
+    let type = secret["type"]?.string ?? ""
     for key in Self.secretKeys[type] ?? [] {
-      guard let text = data[key]?.text else {
+      guard let text = data[key]?.string else {
         required("data[\(key)]")
         continue
       }
@@ -84,7 +85,7 @@ extension RuleChecker {
 
 extension Cells {
   fileprivate static let secretCells: [String: Cell] = [
-    "Type": { object, _ in object.text("type", or: "Opaque") },
+    "Type": { object, _ in object.string("type", or: "Opaque") },
     "Data": { object, _ in String(object["data"]?.object?.count ?? 0) },
   ]
 }

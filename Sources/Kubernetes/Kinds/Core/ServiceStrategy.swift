@@ -105,7 +105,8 @@ struct ServiceStrategy: ResourceStrategy {
     }
     if spec["ipFamilies"] == nil {
       var named: [Value] = []
-      for address in (spec["clusterIPs"]?.elements ?? []).compactMap({ IPAddress($0.text ?? "") }) {
+      for address in (spec["clusterIPs"]?.elements ?? []).compactMap({ IPAddress($0.string ?? "") })
+      {
         let family: Value = address.isVersion6 ? "IPv6" : "IPv4"
         if !named.contains(family) { named.append(family) }
       }
@@ -208,16 +209,16 @@ struct ServiceStrategy: ResourceStrategy {
 
 extension Cells {
   fileprivate static let serviceCells: [String: Cell] = [
-    "Type": { object, _ in object.text("spec", "type", or: "ClusterIP") },
+    "Type": { object, _ in object.string("spec", "type", or: "ClusterIP") },
     "Cluster-IP": { object, _ in
-      object.list("spec", "clusterIPs").first?.text
-        ?? object.text("spec", "clusterIP", or: none)
+      object.list("spec", "clusterIPs").first?.string
+        ?? object.string("spec", "clusterIP", or: none)
     },
     "External-IP": { object, context in
       let external = object.list("spec", "externalIPs").map(GoText.text)
-      switch object.text("spec", "type", or: "ClusterIP") {
+      switch object.string("spec", "type", or: "ClusterIP") {
       case "ClusterIP", "NodePort": return list(external)
-      case "ExternalName": return object.text("spec", "externalName")
+      case "ExternalName": return object.string("spec", "externalName")
       case "LoadBalancer":
         let balancers = balancers(object, context)
         let all = (balancers.isEmpty ? [] : [balancers]) + external
@@ -230,7 +231,7 @@ extension Cells {
         object.list("spec", "ports").map { port in
           let node = port.number("nodePort")
           return "\(port.number("port"))" + (node > 0 ? ":\(node)" : "") + "/"
-            + port.text("protocol", or: "TCP")
+            + port.string("protocol", or: "TCP")
         })
     },
     "Selector": { object, _ in labels(object[path: "spec", "selector"]) },
@@ -240,7 +241,7 @@ extension Cells {
   static func balancers(_ object: Value, _ context: CellContext) -> String {
     let addresses = Set(
       object.list("status", "loadBalancer", "ingress").map {
-        $0.text("ip", or: $0.text("hostname"))
+        $0.string("ip", or: $0.string("hostname"))
       }
       .filter { !$0.isEmpty })
     let text = addresses.sorted().joined(separator: ",")

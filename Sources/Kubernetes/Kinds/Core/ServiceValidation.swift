@@ -3,7 +3,7 @@ public import Documents
 
 extension RuleChecker {
   mutating func checkService(_ spec: Value) {
-    let type = spec["type"]?.text ?? ""
+    let type = spec["type"]?.string ?? ""
     let isHeadless = spec["clusterIP"] == "None"
     if type == "ExternalName" {
       checkExternalName(spec)
@@ -35,13 +35,13 @@ extension RuleChecker {
       check(address, .address, at: "externalIPs[\(index)]")
     }
     for (index, range) in (spec["loadBalancerSourceRanges"]?.elements ?? []).enumerated()
-    where IPRange(range.text?.trimmed ?? "") == nil {
+    where IPRange(range.string?.trimmed ?? "") == nil {
       invalid("loadBalancerSourceRanges[\(index)]", range, IPAddressText.rangeRule)
     }
   }
 
   private mutating func checkExternalName(_ spec: Value) {
-    var name = spec["externalName"]?.text ?? ""
+    var name = spec["externalName"]?.string ?? ""
     if name.isEmpty { return required("externalName") }
     // A trailing dot marks a fully qualified name.
     if name.hasSuffix(".") { name.removeLast() }
@@ -63,7 +63,7 @@ extension RuleChecker {
     let listed = spec["clusterIPs"]?.elements ?? []
     let addresses = listed.isEmpty ? [spec["clusterIP"]].compactMap { $0 } : listed
     for (index, address) in addresses.enumerated() {
-      let text = address.text ?? ""
+      let text = address.string ?? ""
       if text == "None", index == 0 {
         if type != "ClusterIP" {
           invalid("clusterIPs[\(index)]", address, "may not be set to 'None' for \(type) services")
@@ -83,7 +83,7 @@ extension RuleChecker {
       invalid("clusterIPs", list, "'None' must be the first and only value")
     }
     if addresses.count > 2 { invalid("clusterIPs", list, "may only hold up to 2 values") }
-    let known = addresses.compactMap { IPAddress($0.text ?? "") }
+    let known = addresses.compactMap { IPAddress($0.string ?? "") }
     if known.count == addresses.count, Set(known.map(\.isVersion6)).count == 1 {
       invalid("clusterIPs", list, "may specify no more than one IP for each IP family")
     }
@@ -94,7 +94,7 @@ extension RuleChecker {
     var seen: Set<[Value?]> = []
     var seenOnNodes: Set<[Value?]> = []
     for (index, port) in ports.enumerated() {
-      let name = port["name"]?.text ?? ""
+      let name = port["name"]?.string ?? ""
       if name.isEmpty {
         if ports.count > 1 { required("ports[\(index)].name") }
       } else if !names.insert(name).inserted {

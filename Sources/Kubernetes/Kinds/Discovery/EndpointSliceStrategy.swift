@@ -24,18 +24,18 @@ struct EndpointSliceStrategy: ResourceStrategy {
 
 extension RuleChecker {
   mutating func checkEndpointSlice(_ slice: Value) {
-    let type = slice["addressType"]?.text ?? ""
+    let type = slice["addressType"]?.string ?? ""
     each("endpoints", of: slice) { checker, _, endpoint in
       let addresses = endpoint["addresses"]?.elements ?? []
       if addresses.isEmpty { checker.required("addresses", "must contain at least 1 address") }
       if addresses.count > 100 {
         checker.invalid("addresses", .integer(Int64(addresses.count)), "must have at most 100")
       }
-      for address in addresses { checker.checkSliceAddress(address.text ?? "", type) }
+      for address in addresses { checker.checkSliceAddress(address.string ?? "", type) }
     }
     var names: Set<String> = []
     for (index, port) in (slice["ports"]?.elements ?? []).enumerated() {
-      let name = port["name"]?.text ?? ""
+      let name = port["name"]?.string ?? ""
       if !name.isEmpty {
         invalid("ports[\(index)].name", name, NameRules.errorMessages(label: name))
       }
@@ -60,11 +60,11 @@ extension RuleChecker {
 
 extension Cells {
   fileprivate static let endpointSliceCells: [String: Cell] = [
-    "AddressType": { object, _ in object.text("addressType") },
+    "AddressType": { object, _ in object.string("addressType") },
     "Ports": { object, _ in
       list(
         object.list("ports").map { port in
-          port.text("port", or: port.text("name", or: "*"))
+          port.string("port", or: port.string("name", or: "*"))
         }, atMost: 3, empty: unset)
     },
     "Endpoints": { object, _ in

@@ -23,15 +23,15 @@ extension RuleChecker {
 extension Cells {
   fileprivate static let flowSchemaCells: [String: Cell] = [
     "PriorityLevel": { object, _ in
-      object.text("spec", "priorityLevelConfiguration", "name", or: none)
+      object.string("spec", "priorityLevelConfiguration", "name", or: none)
     },
     "MatchingPrecedence": { object, _ in String(object.number("spec", "matchingPrecedence")) },
     "DistinguisherMethod": { object, _ in
-      object.text("spec", "distinguisherMethod", "type", or: none)
+      object.string("spec", "distinguisherMethod", "type", or: none)
     },
     "MissingPL": { object, _ in
-      object.list("status", "conditions").first { $0.text("type") == "Dangling" }?
-        .text("status") ?? "?"
+      object.list("status", "conditions").first { $0.string("type") == "Dangling" }?
+        .string("status") ?? "?"
     },
   ]
 }

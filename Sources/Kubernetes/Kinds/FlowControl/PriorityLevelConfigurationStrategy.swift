@@ -47,11 +47,11 @@ extension RuleChecker {
 
 extension Cells {
   fileprivate static let priorityLevelConfigurationCells: [String: Cell] = [
-    "Type": { object, _ in object.text("spec", "type") },
+    "Type": { object, _ in object.string("spec", "type") },
     "NominalConcurrencyShares": { object, _ in
-      object.text(
+      object.string(
         "spec", "limited", "nominalConcurrencyShares",
-        or: object.text("spec", "exempt", "nominalConcurrencyShares", or: none))
+        or: object.string("spec", "exempt", "nominalConcurrencyShares", or: none))
     },
     "Queues": { object, _ in queuing(object, "queues") },
     "HandSize": { object, _ in queuing(object, "handSize") },
@@ -59,6 +59,6 @@ extension Cells {
   ]
 
   private static func queuing(_ object: Value, _ field: String) -> String {
-    object.text("spec", "limited", "limitResponse", "queuing", field, or: none)
+    object.string("spec", "limited", "limitResponse", "queuing", field, or: none)
   }
 }

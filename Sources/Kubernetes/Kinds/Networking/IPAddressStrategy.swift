@@ -20,9 +20,9 @@ extension Cells {
   fileprivate static let ipAddressCells: [String: Cell] = [
     "ParentRef": { object, _ in
       guard let parent = object[path: "spec", "parentRef"] else { return none }
-      let group = parent.text("group")
-      let resource = parent.text("resource") + (group.isEmpty ? "" : ".\(group)")
-      return [resource, parent.text("namespace"), parent.text("name")]
+      let group = parent.string("group")
+      let resource = parent.string("resource") + (group.isEmpty ? "" : ".\(group)")
+      return [resource, parent.string("namespace"), parent.string("name")]
         .filter { !$0.isEmpty }.joined(separator: "/")
     }
   ]

@@ -36,12 +36,12 @@ extension RuleChecker {
 
 extension Cells {
   fileprivate static let ingressClassCells: [String: Cell] = [
-    "Controller": { object, _ in object.text("spec", "controller") },
+    "Controller": { object, _ in object.string("spec", "controller") },
     "Parameters": { object, _ in
       guard let parameters = object[path: "spec", "parameters"] else { return none }
-      let group = parameters.text("apiGroup")
-      return parameters.text("kind") + (group.isEmpty ? "" : ".\(group)") + "/"
-        + parameters.text("name")
+      let group = parameters.string("apiGroup")
+      return parameters.string("kind") + (group.isEmpty ? "" : ".\(group)") + "/"
+        + parameters.string("name")
     },
   ]
 }

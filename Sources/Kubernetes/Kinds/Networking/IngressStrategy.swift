@@ -37,11 +37,11 @@ extension RuleChecker {
       invalid("", spec, "either `defaultBackend` or `rules` must be specified")
     }
     for (index, rule) in (spec["rules"]?.elements ?? []).enumerated() {
-      checkHost(rule["host"]?.text ?? "", at: "rules[\(index)].host")
+      checkHost(rule["host"]?.string ?? "", at: "rules[\(index)].host")
     }
     for (index, security) in (spec["tls"]?.elements ?? []).enumerated() {
       for (number, host) in (security["hosts"]?.elements ?? []).enumerated() {
-        checkHost(host.text ?? "", at: "tls[\(index)].hosts[\(number)]", isRoute: false)
+        checkHost(host.string ?? "", at: "tls[\(index)].hosts[\(number)]", isRoute: false)
       }
     }
     let annotation = "kubernetes.io/ingress.class"
@@ -69,7 +69,7 @@ extension RuleChecker {
   }
 
   mutating func checkIngressPath(_ path: Value) {
-    let text = path["path"]?.text ?? ""
+    let text = path["path"]?.string ?? ""
     let type = path["pathType"]
     let isExact = type == "Exact" || type == "Prefix"
     if text.utf8.first != UInt8(ascii: "/"), isExact || !text.isEmpty {
@@ -90,7 +90,7 @@ extension RuleChecker {
     case (nil, nil): invalid("", "", "resource or service backend is required")
     case (_?, _?): invalid("", "", "cannot set both resource and service backends")
     case (let service?, nil):
-      let name = service[path: "port", "name"]?.text ?? ""
+      let name = service[path: "port", "name"]?.string ?? ""
       let number = service[path: "port", "number"]?.integerValue ?? 0
       if !name.isEmpty, number != 0 {
         invalid("", "", "cannot set both port name & port number")
@@ -108,10 +108,10 @@ extension RuleChecker {
 
 extension Cells {
   fileprivate static let ingressCells: [String: Cell] = [
-    "Class": { object, _ in object.text("spec", "ingressClassName", or: none) },
+    "Class": { object, _ in object.string("spec", "ingressClassName", or: none) },
     "Hosts": { object, _ in
       let rules = object.list("spec", "rules")
-      let hosts = rules.map { $0.text("host") }.filter { !$0.isEmpty }
+      let hosts = rules.map { $0.string("host") }.filter { !$0.isEmpty }
       if hosts.isEmpty { return "*" }
       let text = hosts.prefix(3).joined(separator: ",")
       return hosts.count > 3 ? "\(text) + \(rules.count - 3) more..." : text

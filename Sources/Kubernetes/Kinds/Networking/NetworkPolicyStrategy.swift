@@ -40,14 +40,14 @@ extension RuleChecker {
   }
 
   mutating func checkBlock(_ block: Value) {
-    guard let text = block["cidr"]?.text, !text.isEmpty else { return }
+    guard let text = block["cidr"]?.string, !text.isEmpty else { return }
     guard let range = IPRange(text) else {
       return invalid(
         "cidr", .string(text), IPAddressText.rangeRule)
     }
     for (index, exception) in (block["except"]?.elements ?? []).enumerated() {
       let field = "except[\(index)]"
-      guard let inner = IPRange(exception.text ?? "") else {
+      guard let inner = IPRange(exception.string ?? "") else {
         invalid(field, exception, IPAddressText.rangeRule)
         continue
       }

@@ -13,7 +13,7 @@ extension RuleChecker {
     if texts.isEmpty { return required("cidrs", "at least one CIDR required") }
     var versions: [Bool] = []
     for (index, text) in texts.enumerated() {
-      guard let range = IPRange(text.text ?? "") else {
+      guard let range = IPRange(text.string ?? "") else {
         invalid("cidrs[\(index)]", text, IPAddressText.rangeRule)
         continue
       }

@@ -13,6 +13,6 @@ struct RuntimeClassStrategy: ResourceStrategy {
 
 extension Cells {
   fileprivate static let runtimeClassCells: [String: Cell] = [
-    "Handler": { object, _ in object.text("handler") }
+    "Handler": { object, _ in object.string("handler") }
   ]
 }

@@ -30,8 +30,8 @@ extension RuleChecker {
 
 extension Cells {
   fileprivate static let podDisruptionBudgetCells: [String: Cell] = [
-    "Min Available": { object, _ in object.text("spec", "minAvailable", or: "N/A") },
-    "Max Unavailable": { object, _ in object.text("spec", "maxUnavailable", or: "N/A") },
+    "Min Available": { object, _ in object.string("spec", "minAvailable", or: "N/A") },
+    "Max Unavailable": { object, _ in object.string("spec", "maxUnavailable", or: "N/A") },
     "Allowed Disruptions": { object, _ in String(object.number("status", "disruptionsAllowed")) },
   ]
 }

@@ -24,7 +24,7 @@ struct RoleBindingStrategy: ResourceStrategy {
   var computedDefaults: DefaultFunctions {
     [
       "rbac.v1.Subject": { subject, _ in
-        if subject["apiGroup"] == nil, ["User", "Group"].contains(subject["kind"]?.text) {
+        if subject["apiGroup"] == nil, ["User", "Group"].contains(subject["kind"]?.string) {
           subject["apiGroup"] = "rbac.authorization.k8s.io"
         }
       }
@@ -49,16 +49,16 @@ extension RuleChecker {
   mutating func checkBinding(_ binding: Value) {
     let isNamespaced = kind.hasSuffix("/RoleBinding")
     let role = binding["roleRef"] ?? .emptyObject
-    if role["apiGroup"]?.text != Self.rbacGroup {
+    if role["apiGroup"]?.string != Self.rbacGroup {
       unsupported("roleRef.apiGroup", role["apiGroup"], [Self.rbacGroup])
     }
     let kinds = isNamespaced ? ["Role", "ClusterRole"] : ["ClusterRole"]
-    if !kinds.contains(role["kind"]?.text ?? "") {
+    if !kinds.contains(role["kind"]?.string ?? "") {
       unsupported("roleRef.kind", role["kind"] ?? "", kinds)
     }
     each("subjects", of: binding) { checker, _, subject in
-      let group = subject["apiGroup"]?.text ?? ""
-      switch subject["kind"]?.text ?? "" {
+      let group = subject["apiGroup"]?.string ?? ""
+      switch subject["kind"]?.string ?? "" {
       case "ServiceAccount":
         if !group.isEmpty { checker.unsupported("apiGroup", .string(group), [""]) }
         // In a RoleBinding, the namespace defaults to that of the binding.
@@ -76,17 +76,18 @@ extension RuleChecker {
 
 extension Cells {
   fileprivate static let roleBindingCells: [String: Cell] = [
-    "Role": { object, _ in object.text("roleRef", "kind") + "/" + object.text("roleRef", "name") },
+    "Role": { object, _ in object.string("roleRef", "kind") + "/" + object.string("roleRef", "name")
+    },
     "Users": { object, _ in subjects(object, "User") },
     "Groups": { object, _ in subjects(object, "Group") },
     "ServiceAccounts": { object, _ in subjects(object, "ServiceAccount") },
   ]
 
   private static func subjects(_ object: Value, _ kind: String) -> String {
-    object.list("subjects").filter { $0.text("kind") == kind }
+    object.list("subjects").filter { $0.string("kind") == kind }
       .map { subject in
-        let namespace = kind == "ServiceAccount" ? subject.text("namespace") + "/" : ""
-        return namespace + subject.text("name")
+        let namespace = kind == "ServiceAccount" ? subject.string("namespace") + "/" : ""
+        return namespace + subject.string("name")
       }
       .joined(separator: ", ")
   }

@@ -40,8 +40,8 @@ extension RuleChecker {
 
 extension Cells {
   fileprivate static let resourceSliceCells: [String: Cell] = [
-    "Node": { object, _ in object.text("spec", "nodeName", or: unset) },
-    "Driver": { object, _ in object.text("spec", "driver") },
-    "Pool": { object, _ in object.text("spec", "pool", "name") },
+    "Node": { object, _ in object.string("spec", "nodeName", or: unset) },
+    "Driver": { object, _ in object.string("spec", "driver") },
+    "Pool": { object, _ in object.string("spec", "pool", "name") },
   ]
 }

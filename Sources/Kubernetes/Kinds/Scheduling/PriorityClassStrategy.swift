@@ -26,7 +26,7 @@ struct PriorityClassStrategy: ResourceStrategy {
 
 extension RuleChecker {
   mutating func checkPriority(_ priority: Value) {
-    let name = priority[path: "metadata", "name"]?.text ?? ""
+    let name = priority[path: "metadata", "name"]?.string ?? ""
     let value = priority["value"]?.integerValue ?? 0
     let known = ["system-cluster-critical": 2_000_000_000, "system-node-critical": 2_000_001_000]
     if name.hasPrefix("system-") {
@@ -50,7 +50,7 @@ extension Cells {
   fileprivate static let priorityClassCells: [String: Cell] = [
     "Value": { object, _ in String(object.number("value")) },
     "Global-Default": { object, _ in boolValue(object["globalDefault"], or: false) },
-    "PreemptionPolicy": { object, _ in object.text("preemptionPolicy", or: "PreemptLowerPriority")
+    "PreemptionPolicy": { object, _ in object.string("preemptionPolicy", or: "PreemptLowerPriority")
     },
   ]
 }

@@ -51,7 +51,7 @@ extension Cells {
       boolValue(object[path: "spec", "storageCapacity"], or: false)
     },
     "TokenRequests": { object, _ in
-      let requests = object.list("spec", "tokenRequests").map { $0.text("audience") }
+      let requests = object.list("spec", "tokenRequests").map { $0.string("audience") }
       return requests.isEmpty ? unset : requests.joined(separator: ",")
     },
     "RequiresRepublish": { object, _ in

@@ -21,17 +21,17 @@ struct StorageClassStrategy: ResourceStrategy {
 extension Cells {
   fileprivate static let storageClassCells: [String: Cell] = [
     "Name": { object, _ in withDefault(object, "storageclass") },
-    "Provisioner": { object, _ in object.text("provisioner") },
-    "ReclaimPolicy": { object, _ in object.text("reclaimPolicy", or: "Delete") },
-    "VolumeBindingMode": { object, _ in object.text("volumeBindingMode", or: "Immediate") },
+    "Provisioner": { object, _ in object.string("provisioner") },
+    "ReclaimPolicy": { object, _ in object.string("reclaimPolicy", or: "Delete") },
+    "VolumeBindingMode": { object, _ in object.string("volumeBindingMode", or: "Immediate") },
     "AllowVolumeExpansion": { object, _ in boolValue(object["allowVolumeExpansion"], or: false) },
   ]
 
   static func withDefault(_ object: Value, _ kind: String) -> String {
     let isDefault = ["", "beta."].contains { stage in
-      object.text("metadata", "annotations", "\(kind).\(stage)kubernetes.io/is-default-class")
+      object.string("metadata", "annotations", "\(kind).\(stage)kubernetes.io/is-default-class")
         == "true"
     }
-    return object.text("metadata", "name") + (isDefault ? " (default)" : "")
+    return object.string("metadata", "name") + (isDefault ? " (default)" : "")
   }
 }

@@ -11,9 +11,9 @@ struct VolumeAttachmentStrategy: ResourceStrategy {
 
 extension Cells {
   fileprivate static let volumeAttachmentCells: [String: Cell] = [
-    "Attacher": { object, _ in object.text("spec", "attacher") },
-    "PV": { object, _ in object.text("spec", "source", "persistentVolumeName") },
-    "Node": { object, _ in object.text("spec", "nodeName") },
+    "Attacher": { object, _ in object.string("spec", "attacher") },
+    "PV": { object, _ in object.string("spec", "source", "persistentVolumeName") },
+    "Node": { object, _ in object.string("spec", "nodeName") },
     "Attached": { object, _ in boolValue(object[path: "status", "attached"], or: false) },
   ]
 }

@@ -23,6 +23,6 @@ struct VolumeAttributesClassStrategy: ResourceStrategy {
 extension Cells {
   fileprivate static let volumeAttributesClassCells: [String: Cell] = [
     "Name": { object, _ in withDefault(object, "volumeattributesclass") },
-    "DriverName": { object, _ in object.text("driverName") },
+    "DriverName": { object, _ in object.string("driverName") },
   ]
 }

@@ -16,7 +16,7 @@ public struct CellContext: Sendable {
 
   /// Formats the time since a timestamp; `<unknown>` if it is missing.
   func age(_ time: Value?) -> String {
-    guard let text = time?.text, let seconds = Timestamp.seconds(text) else { return "<unknown>" }
+    guard let text = time?.string, let seconds = Timestamp.seconds(text) else { return "<unknown>" }
     return Age.text(now - seconds)
   }
 }
@@ -56,9 +56,9 @@ public enum Cells {
       (key: $0.name, text: "\($0.name)=\(GoText.text($0.value))")
     }
     for expression in selector?["matchExpressions"]?.elements ?? [] {
-      let key = expression.text("key")
-      let values = expression.list("values").compactMap(\.text).sorted().joined(separator: ",")
-      switch expression.text("operator") {
+      let key = expression.string("key")
+      let values = expression.list("values").compactMap(\.string).sorted().joined(separator: ",")
+      switch expression.string("operator") {
       case "In": terms.append((key, "\(key) in (\(values))"))
       case "NotIn": terms.append((key, "\(key) notin (\(values))"))
       case "Exists": terms.append((key, key))
@@ -70,16 +70,16 @@ public enum Cells {
   }
 
   static func names(_ containers: [Value]) -> String {
-    containers.map { $0.text("name") }.joined(separator: ",")
+    containers.map { $0.string("name") }.joined(separator: ",")
   }
 
   static func images(_ containers: [Value]) -> String {
-    containers.map { $0.text("image") }.joined(separator: ",")
+    containers.map { $0.string("image") }.joined(separator: ",")
   }
 
   static func isTrue(_ condition: String, in object: Value) -> Bool {
     object.list("status", "conditions").contains {
-      $0.text("type") == condition && $0.text("status") == "True"
+      $0.string("type") == condition && $0.string("status") == "True"
     }
   }
 

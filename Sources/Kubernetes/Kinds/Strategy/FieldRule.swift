@@ -85,18 +85,18 @@ extension RuleChecker {
     case .present:
       if Value.isMissing(value) { required(field) }
     case .oneOf(let supported):
-      if let text = value?.text, !text.isEmpty, !supported.contains(text) {
+      if let text = value?.string, !text.isEmpty, !supported.contains(text) {
         unsupported(field, value, supported)
       }
     case .alwaysOneOf(let supported):
-      if !supported.contains(value?.text ?? "") { unsupported(field, value ?? "", supported) }
+      if !supported.contains(value?.string ?? "") { unsupported(field, value ?? "", supported) }
     case .listOf(let supported):
-      for element in value?.elements ?? [] where !supported.contains(element.text ?? "") {
+      for element in value?.elements ?? [] where !supported.contains(element.string ?? "") {
         unsupported(field, element, supported)
       }
     case .eachOf(let supported):
       for (index, element) in (value?.elements ?? []).enumerated()
-      where !supported.contains(element.text ?? "") {
+      where !supported.contains(element.string ?? "") {
         unsupported("\(field)[\(index)]", element, supported)
       }
     case .nonEmptyList:
@@ -104,7 +104,7 @@ extension RuleChecker {
     case .labels: checkLabels(value, at: field)
     case .quantities:
       for member in value?.object?.members ?? [] {
-        if let quantity = Quantity(member.value.text ?? ""), quantity.billionths < 0 {
+        if let quantity = Quantity(member.value.string ?? ""), quantity.billionths < 0 {
           invalid("\(field)[\(member.name)]", member.value, "must be greater than or equal to 0")
         }
       }
@@ -114,12 +114,12 @@ extension RuleChecker {
     case .presentPort, .portOrName, .port, .nonNegative, .positive, .within, .weight, .fileMode,
       .intOrPercent, .intOrCappedPercent:
       checkNumber(value, rule, at: field)
-    default: checkText(value?.text ?? "", rule, at: field)
+    default: checkText(value?.string ?? "", rule, at: field)
     }
   }
 
   private mutating func checkNumber(_ value: Value?, _ rule: FieldRule, at field: String) {
-    if let text = value?.text {
+    if let text = value?.string {
       switch rule {
       case .portOrName: invalid(field, text, NameRules.errorMessages(portName: text))
       case .intOrPercent, .intOrCappedPercent:
@@ -228,7 +228,7 @@ extension RuleChecker {
   mutating func checkLabels(_ labels: Value?, at field: String) {
     for label in labels?.object?.members ?? [] {
       invalid(field, label.name, NameRules.errorMessages(qualifiedName: label.name))
-      if let text = label.value.text {
+      if let text = label.value.string {
         invalid(field, text, NameRules.errorMessages(labelValue: text))
       }
     }

@@ -4,7 +4,7 @@ internal import Documents
 
 extension RuleChecker {
   mutating func checkClientConfig(_ client: Value, at field: String) {
-    let address = client["url"]?.text
+    let address = client["url"]?.string
     if (address == nil) == (client["service"] == nil) {
       return required(field, "exactly one of url or service is required")
     }

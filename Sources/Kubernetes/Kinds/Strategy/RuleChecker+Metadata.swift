@@ -6,7 +6,7 @@ extension RuleChecker {
 
   mutating func checkMetadata(_ nameRule: NameRules.Rule) {
     let metadata = root["metadata"] ?? .emptyObject
-    let name = metadata["name"]?.text ?? ""
+    let name = metadata["name"]?.string ?? ""
     if name.isEmpty {
       required("metadata.name", "name or generateName is required")
     } else {
@@ -23,7 +23,7 @@ extension RuleChecker {
     }
     checkAnnotations(metadata["annotations"], at: "metadata.annotations")
     for (index, finalizer) in (metadata["finalizers"]?.elements ?? []).enumerated() {
-      let text = finalizer.text ?? ""
+      let text = finalizer.string ?? ""
       invalid("metadata.finalizers[\(index)]", text, NameRules.errorMessages(qualifiedName: text))
     }
     checkOwners(metadata["ownerReferences"]?.elements ?? [])
@@ -49,7 +49,7 @@ extension RuleChecker {
         invalid(
           field, member.name, NameRules.errorMessages(qualifiedName: member.name.lowercased()))
       }
-      bytes += member.name.utf8.count + (member.value.text?.utf8.count ?? 0)
+      bytes += member.name.utf8.count + (member.value.string?.utf8.count ?? 0)
     }
     if bytes > Self.annotationBytesMax { tooLong(field, bytesMax: Self.annotationBytesMax) }
   }
@@ -57,7 +57,7 @@ extension RuleChecker {
   mutating func checkSecurityLevels(_ labels: Value?) {
     for mode in ["enforce", "audit", "warn"] {
       let label = "pod-security.kubernetes.io/\(mode)"
-      guard let level = labels?[label]?.text else { continue }
+      guard let level = labels?[label]?.string else { continue }
       if !["privileged", "baseline", "restricted"].contains(level) {
         invalid(
           "metadata.labels[\(label)]", .string(level),
@@ -70,7 +70,7 @@ extension RuleChecker {
     checkLabels(selector["matchLabels"], at: "matchLabels")
     each("matchExpressions", of: selector) { checker, _, requirement in
       let values = requirement["values"]?.elements ?? []
-      switch requirement["operator"]?.text ?? "" {
+      switch requirement["operator"]?.string ?? "" {
       case "In", "NotIn":
         if values.isEmpty {
           checker.required("values", "must be specified when `operator` is 'In' or 'NotIn'")
@@ -79,10 +79,10 @@ extension RuleChecker {
       default:
         checker.invalid("operator", requirement["operator"] ?? "", "not a valid selector operator")
       }
-      let key = requirement["key"]?.text ?? ""
+      let key = requirement["key"]?.string ?? ""
       checker.invalid("key", key, NameRules.errorMessages(qualifiedName: key))
       for (index, value) in values.enumerated() {
-        let text = value.text ?? ""
+        let text = value.string ?? ""
         checker.invalid("values[\(index)]", text, NameRules.errorMessages(labelValue: text))
       }
     }
@@ -99,9 +99,9 @@ extension RuleChecker {
     let wanted = selector["matchLabels"]?.object?.members ?? []
     guard wanted.allSatisfy({ labels?[$0.name] == $0.value }) else { return false }
     return (selector["matchExpressions"]?.elements ?? []).allSatisfy { requirement in
-      let value = labels?[requirement["key"]?.text ?? ""]
+      let value = labels?[requirement["key"]?.string ?? ""]
       let isListed = value.map { (requirement["values"]?.elements ?? []).contains($0) } ?? false
-      return switch requirement["operator"]?.text {
+      return switch requirement["operator"]?.string {
       case "In": isListed
       case "NotIn": !isListed
       case "Exists": value != nil

@@ -57,7 +57,7 @@ public struct RuleChecker {
     errors.append(
       FieldError(
         reason: reason, field: isJoined ? base + field : "\(base).\(field)", message: message,
-        hint: hint, badValue: badValue?.text))
+        hint: hint, badValue: badValue?.string))
   }
 
   mutating func required(_ field: String, _ detail: String = "") {

@@ -14,7 +14,7 @@ public struct StatusConditions {
   /// Updates a condition, or appends it if it is new.
   public mutating func set(_ type: String, _ isTrue: Bool, _ reason: String, _ message: String) {
     let status: Value = isTrue ? "True" : "False"
-    let index = conditions.firstIndex { $0["type"]?.text == type }
+    let index = conditions.firstIndex { $0["type"]?.string == type }
     let old = index.map { conditions[$0] } ?? .emptyObject
     var condition = old.object ?? Value.Object()
     condition["type"] = .string(type)
@@ -31,10 +31,12 @@ public struct StatusConditions {
     }
   }
 
-  public mutating func remove(_ type: String) { conditions.removeAll { $0["type"]?.text == type } }
+  public mutating func remove(_ type: String) {
+    conditions.removeAll { $0["type"]?.string == type }
+  }
 
   public func isTrue(_ type: String) -> Bool {
-    conditions.contains { $0["type"]?.text == type && $0["status"] == "True" }
+    conditions.contains { $0["type"]?.string == type && $0["status"] == "True" }
   }
 
   public func applied(to object: Value) -> Value {

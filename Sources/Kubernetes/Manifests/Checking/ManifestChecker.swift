@@ -50,7 +50,7 @@ public struct ManifestChecker: Sendable {
       ManifestError(file: file, position: position, message: message)
     }
     guard let members = node.members else {
-      let hint = UnusualWhitespace.hint(node.text ?? "")
+      let hint = UnusualWhitespace.hint(node.string ?? "")
       return [
         .errors(
           [failure(node.position, "expected an object, found \(node.kindName)\(hint)")], of: nil)
@@ -65,7 +65,7 @@ public struct ManifestChecker: Sendable {
           failure(node.position, "the object has no \(name), such as \(example)\(hint)"))
         return nil
       }
-      guard let text = field.text, !text.isEmpty else {
+      guard let text = field.string, !text.isEmpty else {
         errors.append(failure(field.position, "\(name) must be a string, such as \(example)"))
         return nil
       }

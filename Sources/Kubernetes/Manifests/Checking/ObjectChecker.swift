@@ -93,7 +93,7 @@ struct ObjectChecker {
   }
 
   private mutating func checkedName(_ metadata: Node) -> String? {
-    guard let node = metadata["name"], !node.isNull, node.text != "" else {
+    guard let node = metadata["name"], !node.isNull, node.string != "" else {
       let message =
         metadata["generateName"] == nil
         ? "metadata has no name"
@@ -104,7 +104,7 @@ struct ObjectChecker {
           cause: FieldError(reason: .required, field: "metadata.name", message: message)))
       return nil
     }
-    guard let name = node.text else {
+    guard let name = node.string else {
       report(node.position, "metadata.name must be a string, not \(node.kindName)")
       return nil
     }
@@ -113,8 +113,8 @@ struct ObjectChecker {
 
   private mutating func checkedNamespace(_ metadata: Node) -> String? {
     var written: String?
-    if let node = metadata["namespace"], !node.isNull, node.text != "" {
-      guard let text = node.text else {
+    if let node = metadata["namespace"], !node.isNull, node.string != "" {
+      guard let text = node.string else {
         report(node.position, "metadata.namespace must be a string, not \(node.kindName)")
         return nil
       }

@@ -23,7 +23,7 @@ final class CRDConditions: Sendable {
     do throws(StoreFailure) { record = try await store.record(key) } catch { throw .store(error) }
     guard let record, let crd = StoredCRDs.served(StoredValue(record.value), at: key),
       ResourceType.specDigest(of: crd) == type.specDigest,
-      type.isTerminating || crd.text("metadata", "deletionTimestamp").isEmpty
+      type.isTerminating || crd.string("metadata", "deletionTimestamp").isEmpty
     else {
       throw .rejected(
         APIError(409, "Conflict", "its CustomResourceDefinition has changed meanwhile; try again"))

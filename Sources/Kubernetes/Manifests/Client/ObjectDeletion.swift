@@ -90,14 +90,14 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
   private static func outcome(of plan: WritePlan, _ type: ResourceType) -> DeletionOutcome {
     if plan.removesObject { return .deleted }
     let object = plan.response(at: .zero)
-    let finalizers = object.list("metadata", "finalizers").compactMap(\.text)
+    let finalizers = object.list("metadata", "finalizers").compactMap(\.string)
     if type.isA(.namespaces) {
       return .emptying(
-        finalizers: object.list("spec", "finalizers").compactMap(\.text) + finalizers)
+        finalizers: object.list("spec", "finalizers").compactMap(\.string) + finalizers)
     }
     let grace = object.number("metadata", "deletionGracePeriodSeconds")
     return grace > 0
-      ? .stopping(node: object.text("spec", "nodeName"), graceSeconds: grace)
+      ? .stopping(node: object.string("spec", "nodeName"), graceSeconds: grace)
       : .held(finalizers: finalizers)
   }
 

@@ -60,15 +60,16 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
     guard let type = ResourceTable.kubernetes.type(named: "events") else {
       fatalError("the table has no Event")
     }
-    let identity = object.stored.object?[path: "metadata", "uid"]?.text
+    let identity = object.stored.object?[path: "metadata", "uid"]?.string
     // Events about cluster-scoped objects are in the `default` namespace.
     var pages = pages(type, namespace: object.namespace ?? "default")
     var events: [Value] = []
     while let page = try await pages.next() {
       events += page.compactMap(\.stored.object).filter { event in
         guard let target = event["involvedObject"] ?? event["regarding"] else { return false }
-        let uid = target.text("uid")
-        return target.text("kind") == object.type.kind && isSame(target.text("name"), object.name)
+        let uid = target.string("uid")
+        return target.string("kind") == object.type.kind
+          && isSame(target.string("name"), object.name)
           && (uid.isEmpty || identity == nil || uid == identity
             // In events about a Node, the kubelet uses the node's name as the UID.
             || uid == object.name)
@@ -141,7 +142,7 @@ public struct StoredObject: Sendable {
       StorageVersion.served(value), to: type.apiVersion(type.versions[0]))
     guard type.isStoredAsProtobuf,
       let schema = Schema.kubernetes.type(
-        apiVersion: value["apiVersion"]?.text ?? "", kind: type.kind)
+        apiVersion: value["apiVersion"]?.string ?? "", kind: type.kind)
     else { return value }
     return ResponseForm.completed(value, schema)
   }
@@ -162,8 +163,8 @@ extension Value {
 
   /// Returns the time of the last change: the creation time if `isFirst`, or else the latest `managedFields` time.
   public func changeTime(isFirst: Bool) -> String? {
-    if isFirst, let created = self[path: "metadata", "creationTimestamp"]?.text { return created }
-    return list("metadata", "managedFields").compactMap { $0["time"]?.text }
+    if isFirst, let created = self[path: "metadata", "creationTimestamp"]?.string { return created }
+    return list("metadata", "managedFields").compactMap { $0["time"]?.string }
       .max { (Timestamp.seconds($0) ?? .min) < (Timestamp.seconds($1) ?? .min) }
   }
 }

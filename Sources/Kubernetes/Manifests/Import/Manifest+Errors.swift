@@ -10,7 +10,7 @@ extension Manifest {
     case .unreadable(let record):
       let key = String(decoding: record.key, as: UTF8.self)
       let stored = StoredValue(record.value)
-      let form = stored.object?["apiVersion"]?.text ?? stored.name
+      let form = stored.object?["apiVersion"]?.string ?? stored.name
       return [
         errorMessage(
           stored == .unknown

@@ -7,7 +7,7 @@ enum ObjectDifference {
   static func text(_ manifest: Manifest, _ result: ImportResult) -> String {
     guard result.action != .unchanged, let after = result.after else { return "" }
     let path = [
-      manifest.object["apiVersion"]?.text?.split(separator: "/").joined(separator: "."),
+      manifest.object["apiVersion"]?.string?.split(separator: "/").joined(separator: "."),
       manifest.type.kind, manifest.namespace, manifest.name,
     ].compactMap { $0 }.joined(separator: ".")
     return LineDiff.unified(
@@ -36,7 +36,7 @@ enum ObjectDifference {
   /// Replaces each value with a short digest, which shows a change without revealing the secret.
   private static func masked(_ data: Value.Object) -> Value {
     let members = data.members.map { member in
-      Value.Object.Member(member.name, .string("*** (\(fingerprint(member.value.text ?? "")))"))
+      Value.Object.Member(member.name, .string("*** (\(fingerprint(member.value.string ?? "")))"))
     }
     return Value.Object(unordered: members).map(Value.object) ?? .emptyObject
   }

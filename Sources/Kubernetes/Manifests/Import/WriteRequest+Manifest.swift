@@ -9,7 +9,7 @@ extension WriteRequest {
   public init(
     applying manifest: Manifest, options: WriteOptions, kinds: ResourceTable, at stamp: RequestStamp
   ) throws(APIError) {
-    let apiVersion = manifest.object["apiVersion"]?.text ?? ""
+    let apiVersion = manifest.object["apiVersion"]?.string ?? ""
     try self.init(
       .configure, type: manifest.type, version: ResourceTable.groupAndVersion(apiVersion).version,
       namespace: manifest.namespace, name: manifest.name, body: manifest.object, options: options,

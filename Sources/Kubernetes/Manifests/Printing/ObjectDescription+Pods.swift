@@ -11,23 +11,23 @@ extension ObjectDescription {
       for (label, field) in [
         ("Priority Class Name", "priorityClassName"), ("Runtime Class Name", "runtimeClassName"),
         ("Service Account", "serviceAccountName"),
-      ] where !pod.text("spec", field).isEmpty { text.pair(label, pod.text("spec", field)) }
-      let host = pod.text("status", "hostIP")
-      let node = pod.text("spec", "nodeName", or: Cells.none)
+      ] where !pod.string("spec", field).isEmpty { text.pair(label, pod.string("spec", field)) }
+      let host = pod.string("status", "hostIP")
+      let node = pod.string("spec", "nodeName", or: Cells.none)
       text.pair("Node", host.isEmpty ? node : "\(node)/\(host)")
-      let start = pod.text("status", "startTime")
+      let start = pod.string("status", "startTime")
       if !start.isEmpty { text.pair("Start Time", start) }
     }
     text.pair("Status", summary.reason)
     for (label, field) in [("Reason", "reason"), ("Message", "message")]
-    where !pod.text("status", field).isEmpty { text.pair(label, pod.text("status", field)) }
-    text.pair("IP", pod.text("status", "podIP"))
-    let addresses = pod.list("status", "podIPs").map { $0.text("ip") }
+    where !pod.string("status", field).isEmpty { text.pair(label, pod.string("status", field)) }
+    text.pair("IP", pod.string("status", "podIP"))
+    let addresses = pod.list("status", "podIPs").map { $0.string("ip") }
     if addresses.count > 1 { text.pairs("IPs", addresses) }
     let owner = pod.list("metadata", "ownerReferences").first {
       $0["controller"]?.boolValue == true
     }
-    if let owner { text.pair("Controlled By", owner.text("kind") + "/" + owner.text("name")) }
+    if let owner { text.pair("Controlled By", owner.string("kind") + "/" + owner.string("name")) }
     describe(
       containers: pod.list("spec", "initContainers"),
       statuses: pod.list("status", "initContainerStatuses"), title: "Init Containers")
@@ -36,7 +36,7 @@ extension ObjectDescription {
       title: "Containers")
     describeConditions(pod, details: false)
     describe(volumes: pod.list("spec", "volumes"))
-    let quality = pod.text("status", "qosClass")
+    let quality = pod.string("status", "qosClass")
     if !quality.isEmpty { text.pair("QoS Class", quality) }
     text.pairs("Node-Selectors", Self.entries(pod[path: "spec", "nodeSelector"], "="))
     text.pairs("Tolerations", pod.list("spec", "tolerations").map(Self.toleration))
@@ -47,22 +47,22 @@ extension ObjectDescription {
     if containers.isEmpty { return }
     text.line("\(title):", indent: indent)
     for container in containers {
-      let name = container.text("name")
+      let name = container.string("name")
       text.line("\(name):", indent: indent + 1)
       describe(
-        container, status: statuses.first { $0.text("name") == name }, indent: indent + 2)
+        container, status: statuses.first { $0.string("name") == name }, indent: indent + 2)
     }
   }
 
   private mutating func describe(_ container: Value, status: Value?, indent: Int) {
-    if let id = status?.text("containerID"), !id.isEmpty {
+    if let id = status?.string("containerID"), !id.isEmpty {
       text.pair("Container ID", id, indent: indent)
     }
-    text.pair("Image", container.text("image"), indent: indent)
-    if let id = status?.text("imageID"), !id.isEmpty { text.pair("Image ID", id, indent: indent) }
+    text.pair("Image", container.string("image"), indent: indent)
+    if let id = status?.string("imageID"), !id.isEmpty { text.pair("Image ID", id, indent: indent) }
     let ports = container.list("ports").map {
-      "\($0.number("containerPort"))/\($0.text("protocol", or: "TCP"))"
-        + ($0.text("name").isEmpty ? "" : " (\($0.text("name")))")
+      "\($0.number("containerPort"))/\($0.string("protocol", or: "TCP"))"
+        + ($0.string("name").isEmpty ? "" : " (\($0.string("name")))")
     }
     text.pair(
       ports.count > 1 ? "Ports" : "Port",
@@ -101,15 +101,15 @@ extension ObjectDescription {
     for mount in mounts {
       let mode = mount["readOnly"]?.boolValue == true ? "ro" : "rw"
       text.line(
-        "\(mount.text("mountPath")) from \(mount.text("name")) (\(mode))", indent: indent + 1)
+        "\(mount.string("mountPath")) from \(mount.string("name")) (\(mode))", indent: indent + 1)
     }
   }
 
   private mutating func describe(environment container: Value, indent: Int) {
     let sources = container.list("envFrom").map { source in
       let reference =
-        source["configMapRef"].map { ($0.text("name"), "ConfigMap") }
-        ?? source["secretRef"].map { ($0.text("name"), "Secret") } ?? ("", "")
+        source["configMapRef"].map { ($0.string("name"), "ConfigMap") }
+        ?? source["secretRef"].map { ($0.string("name"), "Secret") } ?? ("", "")
       return (reference.0, reference.1)
     }
     if !sources.isEmpty { text.line("Environment Variables from:", indent: indent) }
@@ -118,17 +118,17 @@ extension ObjectDescription {
     if variables.isEmpty { text.pair("Environment", Cells.none, indent: indent) }
     if !variables.isEmpty { text.line("Environment:", indent: indent) }
     for variable in variables {
-      var value = variable.text("value")
+      var value = variable.string("value")
       if let field = variable[path: "valueFrom", "fieldRef"] {
-        value = "(\(field.text("apiVersion", or: "v1")):\(field.text("fieldPath")))"
+        value = "(\(field.string("apiVersion", or: "v1")):\(field.string("fieldPath")))"
       } else if let key = variable[path: "valueFrom", "secretKeyRef"] {
-        value = "<set to the key '\(key.text("key"))' in secret '\(key.text("name"))'>"
+        value = "<set to the key '\(key.string("key"))' in secret '\(key.string("name"))'>"
       } else if let key = variable[path: "valueFrom", "configMapKeyRef"] {
-        value = "<set to the key '\(key.text("key"))' of config map '\(key.text("name"))'>"
+        value = "<set to the key '\(key.string("key"))' of config map '\(key.string("name"))'>"
       } else if let field = variable[path: "valueFrom", "resourceFieldRef"] {
-        value = "(\(field.text("resource")))"
+        value = "(\(field.string("resource")))"
       }
-      text.pair(variable.text("name"), value, indent: indent + 1)
+      text.pair(variable.string("name"), value, indent: indent + 1)
     }
   }
 
@@ -141,8 +141,8 @@ extension ObjectDescription {
     for (label, field) in [
       ("Reason", "reason"), ("Message", "message"), ("Exit Code", "exitCode"),
       ("Signal", "signal"), ("Started", "startedAt"), ("Finished", "finishedAt"),
-    ] where !member.value.text(field).isEmpty {
-      text.pair(label, member.value.text(field), indent: indent + 1)
+    ] where !member.value.string(field).isEmpty {
+      text.pair(label, member.value.string(field), indent: indent + 1)
     }
   }
 
@@ -153,7 +153,7 @@ extension ObjectDescription {
     }
     text.line("Volumes:")
     for volume in volumes {
-      text.line("\(volume.text("name")):", indent: 1)
+      text.line("\(volume.string("name")):", indent: 1)
       for member in volume.object?.members ?? [] where member.name != "name" {
         text.pair("Type", Self.label(member.name), indent: 2)
         for field in member.value.object?.members ?? [] {
@@ -167,14 +167,14 @@ extension ObjectDescription {
     var kind = "unknown"
     if let get = probe["httpGet"] {
       kind =
-        "http-get \(get.text("scheme", or: "HTTP").lowercased())://\(get.text("host")):"
-        + "\(get.text("port"))\(get.text("path"))"
+        "http-get \(get.string("scheme", or: "HTTP").lowercased())://\(get.string("host")):"
+        + "\(get.string("port"))\(get.string("path"))"
     } else if let command = probe["exec"] {
       kind = "exec [\(command.list("command").map(GoText.text).joined(separator: " "))]"
     } else if let socket = probe["tcpSocket"] {
-      kind = "tcp-socket \(socket.text("host")):\(socket.text("port"))"
+      kind = "tcp-socket \(socket.string("host")):\(socket.string("port"))"
     } else if let call = probe["grpc"] {
-      kind = "grpc <pod>:\(call.text("port")) \(call.text("service"))"
+      kind = "grpc <pod>:\(call.string("port")) \(call.string("service"))"
     }
     return "\(kind) delay=\(probe.number("initialDelaySeconds"))s "
       + "timeout=\(probe.number("timeoutSeconds", or: 1))s "
@@ -184,12 +184,12 @@ extension ObjectDescription {
   }
 
   private static func toleration(_ toleration: Value) -> String {
-    let value = toleration.text("value")
-    let effect = toleration.text("effect")
+    let value = toleration.string("value")
+    let effect = toleration.string("effect")
     var text =
-      toleration.text("key") + (value.isEmpty ? "" : "=\(value)")
+      toleration.string("key") + (value.isEmpty ? "" : "=\(value)")
       + (effect.isEmpty ? "" : ":\(effect)")
-    if toleration.text("operator") == "Exists", value.isEmpty { text += " op=Exists" }
+    if toleration.string("operator") == "Exists", value.isEmpty { text += " op=Exists" }
     if let seconds = toleration["tolerationSeconds"]?.integerValue { text += " for \(seconds)s" }
     return text
   }

@@ -36,8 +36,8 @@ public struct ObjectDescription {
   mutating func describeIdentity(
     _ value: Value, _ between: (inout DescriptionText) -> Void = { _ in }
   ) {
-    text.pair("Name", value.text("metadata", "name"))
-    let namespace = value.text("metadata", "namespace")
+    text.pair("Name", value.string("metadata", "name"))
+    let namespace = value.string("metadata", "namespace")
     if !namespace.isEmpty { text.pair("Namespace", namespace) }
     between(&text)
     text.pairs("Labels", Self.entries(value[path: "metadata", "labels"], "="))
@@ -56,8 +56,8 @@ public struct ObjectDescription {
 
   private mutating func describeAny(_ value: Value) {
     describeIdentity(value)
-    text.pair("API Version", value.text("apiVersion"))
-    text.pair("Kind", value.text("kind"))
+    text.pair("API Version", value.string("apiVersion"))
+    text.pair("Kind", value.string("kind"))
     for member in value.object?.members ?? [] {
       if ["apiVersion", "kind"].contains(member.name) { continue }
       if member.name == "metadata", case .object(var metadata) = member.value {
@@ -123,7 +123,7 @@ public struct ObjectDescription {
 
   private mutating func describeData(_ value: Value, showsText: Bool) {
     describeIdentity(value)
-    let type = value.text("type")
+    let type = value.string("type")
     if !showsText { text.pair("Type", type.isEmpty ? "Opaque" : type) }
     text.line("")
     text.line("Data")
@@ -137,13 +137,13 @@ public struct ObjectDescription {
         { text.line(String(line)) }
         text.line("")
       } else {
-        text.pair(member.name, Self.byteCount(member.value.text ?? ""))
+        text.pair(member.name, Self.byteCount(member.value.string ?? ""))
       }
     }
     let binary = value["binaryData"]?.object?.members ?? []
     if !binary.isEmpty { text.line("BinaryData") }
     if !binary.isEmpty { text.line("====") }
-    for member in binary { text.pair(member.name, Self.byteCount(member.value.text ?? "")) }
+    for member in binary { text.pair(member.name, Self.byteCount(member.value.string ?? "")) }
   }
 
   /// Formats the decoded length of a base64 string.
@@ -161,11 +161,12 @@ public struct ObjectDescription {
         ? ["Type", "Status", "LastTransitionTime", "Reason", "Message"]
         : ["Type", "Status", "Reason"],
       conditions.map { condition in
-        let head = [condition.text("type"), condition.text("status")]
-        let reason = condition.text("reason")
+        let head = [condition.string("type"), condition.string("status")]
+        let reason = condition.string("reason")
         return head
           + (details
-            ? [condition.text("lastTransitionTime"), reason, condition.text("message")] : [reason])
+            ? [condition.string("lastTransitionTime"), reason, condition.string("message")]
+            : [reason])
       }, indent: 1)
   }
 
@@ -175,7 +176,7 @@ public struct ObjectDescription {
       return
     }
     func last(_ event: Value) -> Int64 {
-      EventTimes(event).lastTime?.text.flatMap(Timestamp.seconds) ?? .min
+      EventTimes(event).lastTime?.string.flatMap(Timestamp.seconds) ?? .min
     }
     text.line("Events:")
     text.table(
@@ -187,7 +188,7 @@ public struct ObjectDescription {
           ? "\(times.last(context)) (x\(times.count) over \(times.first(context)))"
           : times.last(context)
         return [
-          event.text("type"), event.text("reason"), age, Cells.source(ofEvent: event),
+          event.string("type"), event.string("reason"), age, Cells.source(ofEvent: event),
           Cells.message(ofEvent: event),
         ]
       }, indent: 1)

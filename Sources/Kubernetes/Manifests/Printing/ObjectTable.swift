@@ -62,7 +62,7 @@ public struct ObjectTable: Sendable {
       row.append(column.isName && style.showsKinds ? type.title(of: text) : text)
     }
     let labels = value?[path: "metadata", "labels"]
-    row += style.labelColumns.map { labels?.text($0, or: Cells.none) ?? Cells.none }
+    row += style.labelColumns.map { labels?.string($0, or: Cells.none) ?? Cells.none }
     if style.showsLabels { row.append(Cells.labels(labels)) }
     return row.map(Self.fitted)
   }

@@ -102,8 +102,8 @@ public struct FieldReader {
         let value = (resource[name] ?? .null).causeText
         failure = failure ?? "\(path.text).\(name): Invalid value: \(value): \(message)"
       }
-      for name in ["apiVersion", "kind"] where resource[name] != nil && resource[name]?.text == nil
-      {
+      for name in ["apiVersion", "kind"]
+      where resource[name] != nil && resource[name]?.string == nil {
         fail(name, "must be a string")
       }
       do throws(Failure) {

@@ -84,7 +84,7 @@ public struct WriteOptions: Sendable {
       errors.append(.unsupported(field, fields[field], supported))
     }
     orphansDependents = fields["orphanDependents"]?.boolValue
-    if let text = fields["propagationPolicy"]?.text {
+    if let text = fields["propagationPolicy"]?.string {
       propagationPolicy = PropagationPolicy(rawValue: text)
       if orphansDependents != nil {
         errors.append(
@@ -99,13 +99,13 @@ public struct WriteOptions: Sendable {
     let runs = fields["dryRun"]?.elements ?? []
     isDryRun = !runs.isEmpty
     if runs.contains(where: { $0 != "All" }) { reject("dryRun", ["All"]) }
-    fieldManager = fields["fieldManager"]?.text ?? ""
+    fieldManager = fields["fieldManager"]?.string ?? ""
     if fieldManager.utf8.count > Self.managerBytesMax {
       errors.append(
         FieldError(
           .tooLong, "fieldManager", "Too long: may not be more than \(Self.managerBytesMax) bytes"))
     }
-    let validation = fields["fieldValidation"]?.text ?? ""
+    let validation = fields["fieldValidation"]?.string ?? ""
     if let mode = Self.validationModes[validation] {
       fieldValidation = mode
       rawFieldValidation = validation
@@ -114,8 +114,8 @@ public struct WriteOptions: Sendable {
     }
     isForced = fields["force"]?.boolValue
     gracePeriodSeconds = fields["gracePeriodSeconds"]?.integerValue
-    uid = fields[path: "preconditions", "uid"]?.text
-    resourceVersion = fields[path: "preconditions", "resourceVersion"]?.text
+    uid = fields[path: "preconditions", "uid"]?.string
+    resourceVersion = fields[path: "preconditions", "resourceVersion"]?.string
     if kind == "DeleteOptions", fields[Self.ignoreReadError] == true {
       ignoresReadError = true
       for name in [

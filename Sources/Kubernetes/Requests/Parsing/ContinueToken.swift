@@ -29,15 +29,15 @@ public struct ContinueToken: Hashable, Sendable {
     guard let value = try? Value(json: json) else {
       throw Self.invalid(": \(JSONErrorMessage.text(json) ?? "the document is too deep")")
     }
-    guard value["v"]?.text == Self.version else {
+    guard value["v"]?.string == Self.version else {
       throw Self.invalid(
-        ": server does not recognize this encoded version \(value["v"]?.text ?? "")")
+        ": server does not recognize this encoded version \(value["v"]?.string ?? "")")
     }
     let suffix = "(version \(Self.version))"
     guard let revision = value["rv"]?.integerValue, revision != 0 else {
       throw Self.invalid(": incorrect encoded start resourceVersion \(suffix)")
     }
-    guard let start = value["start"]?.text, !start.isEmpty else {
+    guard let start = value["start"]?.string, !start.isEmpty else {
       throw Self.invalid(": encoded start key empty \(suffix)")
     }
     self.revision = revision > 0 ? Revision(revision) : nil

@@ -40,7 +40,7 @@ public struct ConversionReply: Sendable {
       objects = .success(try Self.objects(in: reply, to: call))
       failure = nil
     } catch {
-      let kind = "\(call.objects[0].text("apiVersion")), Kind=\(call.objects[0].text("kind"))"
+      let kind = "\(call.objects[0].string("apiVersion")), Kind=\(call.objects[0].string("kind"))"
       objects = .failure(.unknown("conversion webhook for \(kind) \(error.message)"))
       failure = error.failure
     }
@@ -75,21 +75,21 @@ public struct ConversionReply: Sendable {
   private static func errorMessage(about review: Value, to call: ConversionCall) -> String? {
     // For compatibility, the kind and UID of v1beta1 responses are not checked.
     let isChecked = call.reviewVersion == "v1"
-    let version = review.text("apiVersion")
+    let version = review.string("apiVersion")
     if isChecked, version != "apiextensions.k8s.io/v1" || review["kind"] != "ConversionReview" {
       return "expected webhook response of apiextensions.k8s.io/v1, Kind=ConversionReview, got "
-        + "\(version.contains("/") ? "" : "/")\(version), Kind=\(review.text("kind"))"
+        + "\(version.contains("/") ? "" : "/")\(version), Kind=\(review.string("kind"))"
     }
     guard let response = review["response"], response != .null else {
       return "no response provided"
     }
-    let uid = response.text("uid")
+    let uid = response.string("uid")
     if isChecked, uid != call.uid {
       return "expected response.uid=\"\(call.uid)\", got \(GoText.quoted(uid))"
     }
-    let status = response.text("result", "status")
+    let status = response.string("result", "status")
     if status == "Success" { return nil }
-    let message = response.text("result", "message")
+    let message = response.string("result", "message")
     return message.isEmpty ? "response.result.status was '\(status)', not 'Success'" : message
   }
 
@@ -109,15 +109,17 @@ public struct ConversionReply: Sendable {
           : "returned invalid converted object at index \(index): \(errorMessage)")
     }
     for (field, title, wanted) in [
-      ("apiVersion", "groupVersion", call.apiVersion), ("kind", "kind", original.text("kind")),
-    ] where converted.text(field) != wanted {
+      ("apiVersion", "groupVersion", call.apiVersion), ("kind", "kind", original.string("kind")),
+    ] where converted.string(field) != wanted {
       throw Problem(
         .object,
         "returned invalid \(isOnly ? "" : "converted ")object at index \(index): invalid \(title) "
-          + "(expected \(wanted), received \(converted.text(field)))")
+          + "(expected \(wanted), received \(converted.string(field)))")
     }
     for (field, title) in [("name", "name"), ("namespace", "namespace"), ("uid", "UID")] {
-      let (sent, received) = (original.text("metadata", field), converted.text("metadata", field))
+      let (sent, received) = (
+        original.string("metadata", field), converted.string("metadata", field)
+      )
       if sent != received { throw invalid("must have the same \(title): \(sent) != \(received)") }
     }
     let metadata: Value
@@ -161,7 +163,7 @@ public struct ConversionReply: Sendable {
           message: "invalid metadata.\(field) of type \(GoText.type(of: value)) in converted object"
         )
       }
-      for member in value?.object?.members ?? [] where member.value.text == nil {
+      for member in value?.object?.members ?? [] where member.value.string == nil {
         throw MetadataProblem(
           message: "metadata.\(field)[\(member.name)] must be a string, but is "
             + "\(GoText.type(of: member.value)) in converted object")

@@ -62,7 +62,7 @@ extension ResourceType {
     _ objects: [Value], to apiVersion: String, by conversions: PlannedConversions?,
     isNeeded: Bool = true
   ) throws(APIError) -> [Value] {
-    guard let conversions, conversion != nil, objects[0]["apiVersion"]?.text != apiVersion else {
+    guard let conversions, conversion != nil, objects[0]["apiVersion"]?.string != apiVersion else {
       return objects.map { converted($0, to: apiVersion) }
     }
     return try conversions.converted(objects, self, to: apiVersion, isNeeded: isNeeded)
@@ -77,7 +77,7 @@ extension StoredRecord {
   ) throws(APIError) -> Value {
     if type.conversion == nil { return try object(type, in: apiVersion, readAs: stored) }
     let stored = stored ?? StoredValue(value)
-    let own = stored.object?["apiVersion"]?.text ?? apiVersion
+    let own = stored.object?["apiVersion"]?.string ?? apiVersion
     let object = type.normalized(stored: try object(type, in: own, readAs: stored))
     return try type.converted(object, to: apiVersion, by: conversions)
   }

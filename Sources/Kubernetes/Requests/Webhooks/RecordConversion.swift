@@ -61,7 +61,7 @@ public struct RecordConversion: Sendable {
     for (index, value) in values.enumerated() where changes(value) {
       // An undecodable value is left for the response encoder to report.
       guard let object = StoredValue(value).object.map(type.normalized(stored:)) else { continue }
-      if object["apiVersion"]?.text == apiVersion {
+      if object["apiVersion"]?.string == apiVersion {
         batch.replacements[index] = object.json
       } else {
         objects.append(object)

@@ -24,19 +24,19 @@ public struct WebhookAddress: Hashable, Sendable {
   private static let slices = ResourceType.builtIn("endpointslices")
 
   public init(_ client: Value) {
-    caBundle = Base64.decoded(client.text("caBundle")) ?? []
+    caBundle = Base64.decoded(client.string("caBundle")) ?? []
     if let reference = client["service"] {
       let service = Service(
-        namespace: reference.text("namespace"), name: reference.text("name"))
+        namespace: reference.string("namespace"), name: reference.string("name"))
       self.service = service
       host = "\(service.name).\(service.namespace).svc"
       port = HTTPSAddress.port(reference["port"]?.integerValue ?? 443)
       authority = "\(host):\(port)"
-      path = HTTPSAddress.escaped(reference.text("path"))
+      path = HTTPSAddress.escaped(reference.string("path"))
       return
     }
     service = nil
-    let address = HTTPSAddress(client.text("url"))
+    let address = HTTPSAddress(client.string("url"))
     (authority, host, port, path) = (address.authority, address.host, address.port, address.path)
   }
 
@@ -71,18 +71,18 @@ public struct WebhookAddress: Hashable, Sendable {
     guard let spec = records.first(where: { $0.key == key })?.read?["spec"] else {
       throw WebhookFailure("service \(title) not found")
     }
-    if spec["type"] == "ExternalName" { return (spec.text("externalName"), port) }
+    if spec["type"] == "ExternalName" { return (spec.string("externalName"), port) }
     let number = Int64(port)
     guard let entry = spec.list("ports").first(where: { $0["port"]?.integerValue == number }) else {
       throw WebhookFailure("no service port \(port) found for service \(title)")
     }
     var endpoints: [(host: String, port: Int)] = []
     for slice in records.lazy.filter({ $0.key != key }).compactMap(\.read)
-    where slice[path: "metadata", "labels", "kubernetes.io/service-name"]?.text == service.name {
-      let ports = slice.list("ports").filter { $0.text("name") == entry.text("name") }
+    where slice[path: "metadata", "labels", "kubernetes.io/service-name"]?.string == service.name {
+      let ports = slice.list("ports").filter { $0.string("name") == entry.string("name") }
       guard let port = ports.first?["port"]?.integerValue else { continue }
       for endpoint in slice.list("endpoints") where endpoint["conditions"]?["ready"] != false {
-        endpoints += endpoint.list("addresses").prefix(1).compactMap(\.text)
+        endpoints += endpoint.list("addresses").prefix(1).compactMap(\.string)
           .map { ($0, HTTPSAddress.port(port)) }
       }
     }

@@ -89,7 +89,7 @@ public struct WriteTarget: Sendable {
   /// Returns a target in the record's stored version, so that a write of only metadata needs no conversion webhook.
   public func keepingVersion(of record: StoredRecord?) -> WriteTarget {
     guard type.conversion != nil, let record,
-      let apiVersion = StoredValue(record.value).object?["apiVersion"]?.text,
+      let apiVersion = StoredValue(record.value).object?["apiVersion"]?.string,
       apiVersion.hasPrefix("\(type.group)/")
     else { return self }
     var target = WriteTarget(
@@ -110,7 +110,7 @@ public struct WriteTarget: Sendable {
     _ record: StoredRecord, readAs stored: StoredValue? = nil
   ) throws(APIError) -> Value {
     let object = try record.object(type, in: apiVersion, by: conversions, readAs: stored)
-    guard object["apiVersion"]?.text == apiVersion else {
+    guard object["apiVersion"]?.string == apiVersion else {
       throw .internalError("the stored object has no form in the version \(apiVersion)")
     }
     return completed(object)
@@ -204,6 +204,6 @@ public struct WriteTarget: Sendable {
 
     .invalid(
       group: type.strategy.errorGroup ?? type.group, kind: type.kind,
-      name: object?.text("metadata", "name") ?? name, errors)
+      name: object?.string("metadata", "name") ?? name, errors)
   }
 }

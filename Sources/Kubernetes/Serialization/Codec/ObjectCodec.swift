@@ -81,7 +81,7 @@ public enum ObjectCodec {
     _ object: Value, as form: Form, rawExtensions: RawExtensions = RawExtensions()
   ) throws(CodecError) -> Encoded {
     if form == .json { return Encoded(bytes: object.json, form: .json, issues: []) }
-    guard let apiVersion = object["apiVersion"]?.text, let kind = object["kind"]?.text else {
+    guard let apiVersion = object["apiVersion"]?.string, let kind = object["kind"]?.string else {
       throw CodecError("the object has no apiVersion and kind")
     }
     let identity = GroupVersionKind(apiVersion: apiVersion, kind: kind)
@@ -101,7 +101,7 @@ public enum ObjectCodec {
   ) throws(CodecError) -> Encoded {
     let stored = StorageVersion.converted(object, to: type.storageVersion)
     guard type.isStoredAsProtobuf else { return try encode(stored, as: .json) }
-    let kind = GroupVersionKind(apiVersion: stored["apiVersion"]?.text ?? "", kind: type.kind)
+    let kind = GroupVersionKind(apiVersion: stored["apiVersion"]?.string ?? "", kind: type.kind)
     if let schema = Schema.kubernetes.type(kind) {
       return schema.hasMessage
         ? try encode(

@@ -109,13 +109,13 @@ public struct ObjectMetadata: Hashable, Sendable {
   }
 
   private mutating func read(_ metadata: Value) {
-    uid = metadata.text("uid")
+    uid = metadata.string("uid")
     isDeleted = !Value.isMissing(metadata["deletionTimestamp"])
-    finalizers = metadata.list("finalizers").compactMap(\.text)
+    finalizers = metadata.list("finalizers").compactMap(\.string)
     owners = metadata.list("ownerReferences").map { reference in
       Owner(
-        apiVersion: reference.text("apiVersion"), kind: reference.text("kind"),
-        name: reference.text("name"), uid: reference.text("uid"),
+        apiVersion: reference.string("apiVersion"), kind: reference.string("kind"),
+        name: reference.string("name"), uid: reference.string("uid"),
         blocksOwnerDeletion: reference["blockOwnerDeletion"] == true)
     }
   }

@@ -22,7 +22,7 @@ extension StoredCRDs {
 
   /// Returns the key by which CRDs sort oldest first.
   public static func rank(of crd: Value) -> String {
-    crd.text("metadata", "creationTimestamp") + " " + crd.text("metadata", "name")
+    crd.string("metadata", "creationTimestamp") + " " + crd.string("metadata", "name")
   }
 
   /// Returns the CRD with `spec.names` replaced by its accepted names, or nil if its kind or plural was rejected.

@@ -235,7 +235,9 @@ extension SimulatedCluster {
     guard let cluster = leader?.replica?.cluster, isHealthy(cluster),
       cluster.member(victim.id) != nil, members.count < Self.maxMachines
     else { return false }
-    return cluster.members.allSatisfy { $0.isParticipating && $0.instance == member($0.id).instance }
+    return cluster.members.allSatisfy {
+      $0.isParticipating && $0.instance == member($0.id).instance
+    }
       && DamageRepair.repair(for: victim.id, in: cluster) == .recoverFromPeers
   }
 

@@ -212,8 +212,8 @@ struct ManifestIdentity {
           if node.isNull { continue }
           for object in node["items"]?.elements ?? [node] {
             let place = "\(file.name):\(object.position)"
-            guard let apiVersion = object["apiVersion"]?.text, let kind = object["kind"]?.text,
-              let name = object["metadata"]?["name"]?.text
+            guard let apiVersion = object["apiVersion"]?.string, let kind = object["kind"]?.string,
+              let name = object["metadata"]?["name"]?.string
             else {
               throw Failure(
                 .error, "\(place): an object is named by apiVersion, kind and metadata.name")
@@ -221,7 +221,7 @@ struct ManifestIdentity {
             identities.append(
               ManifestIdentity(
                 apiVersion: apiVersion, kind: kind,
-                namespace: object["metadata"]?["namespace"]?.text, name: name, place: place))
+                namespace: object["metadata"]?["namespace"]?.string, name: name, place: place))
           }
         }
       } catch let failure as Failure {

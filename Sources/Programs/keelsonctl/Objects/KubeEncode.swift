@@ -73,10 +73,10 @@ struct KubeEncode: AsyncParsableCommand {
     if let form = ObjectCodec.Form(rawValue: output) {
       return try ObjectCodec.encode(object, as: form)
     }
-    let apiVersion = object["apiVersion"]?.text ?? ""
+    let apiVersion = object["apiVersion"]?.string ?? ""
     guard
       let type = ResourceTable.kubernetes.type(
-        apiVersion: apiVersion, kind: object["kind"]?.text ?? "")
+        apiVersion: apiVersion, kind: object["kind"]?.string ?? "")
     else { return try ObjectCodec.encode(object, as: .json) }
     return try ObjectCodec.encodeForStorage(object, type)
   }
@@ -100,7 +100,7 @@ struct KubeEncode: AsyncParsableCommand {
     guard objects.count == 1, let object = objects.first else {
       throw Failure(.invalidInput, "\(filename): holds \(objects.count) objects, not one")
     }
-    guard object["kind"]?.text != nil, object["apiVersion"]?.text != nil else {
+    guard object["kind"]?.string != nil, object["apiVersion"]?.string != nil else {
       throw Failure(.invalidInput, "\(filename): the object has no apiVersion and kind")
     }
     return object

@@ -261,7 +261,8 @@ public final class ServerCall: @unchecked Sendable {
     if source.count <= ProtocolLimits.responseBytes { return false }
     let text = "grpc: trying to send message larger than max"
     finish(
-      CallStatus(.resourceExhausted, "\(text) (\(source.count) vs. \(ProtocolLimits.responseBytes))"))
+      CallStatus(
+        .resourceExhausted, "\(text) (\(source.count) vs. \(ProtocolLimits.responseBytes))"))
     return true
   }
 

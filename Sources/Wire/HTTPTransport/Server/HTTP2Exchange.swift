@@ -63,7 +63,8 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   private func reserveBudget(_ session: HTTP2ServerSession) {
     let mailbox = session.mailbox
     let length = request.lengthToExpect(session.configuration.bodyLimit)
-    allowance = session.requests.reserve(for: length, from: ObjectIdentifier(session)) { [weak self] in
+    allowance = session.requests.reserve(for: length, from: ObjectIdentifier(session)) {
+      [weak self] in
       guard let self else { return }
       mailbox.execute { self.budgetGranted() }
     }

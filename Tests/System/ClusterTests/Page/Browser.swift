@@ -56,7 +56,9 @@ final class Browser: Sendable {
     driver.kill()
   }
 
-  private func sendRequest(_ method: String, _ path: String, _ body: [String: Any]?) async throws -> Any? {
+  private func sendRequest(_ method: String, _ path: String, _ body: [String: Any]?) async throws
+    -> Any?
+  {
     try await Self.sendRequest(method, "/session/\(session)\(path)", body, port)
   }
 
@@ -97,7 +99,8 @@ final class Browser: Sendable {
 
   /// Runs a function body in the page, and returns its result.
   func value<Value>(_ script: String, as: Value.Type = Value.self) async throws -> Value {
-    let result = try await sendRequest("POST", "/execute/sync", ["script": script, "args": [Any]()])
+    let result = try await sendRequest(
+      "POST", "/execute/sync", ["script": script, "args": [Any]()])
     guard let value = result as? Value else {
       throw HarnessError("\(script) is \(String(describing: result))")
     }

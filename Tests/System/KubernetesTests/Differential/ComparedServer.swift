@@ -70,7 +70,7 @@ struct ComparedServer: Sendable {
       .PATCH, Self.crds + "/samples.example.com", .array([replacement]),
       type: "application/json-patch+json")
     if response.status == 404 { response = try await api.send(.POST, Self.crds, crd) }
-    return response.status < 300 ? nil : response.object.text("message")
+    return response.status < 300 ? nil : response.object.string("message")
   }
 
   /// Waits until requests are validated by the schema whose field `probe` allows only `mark`.
@@ -81,7 +81,7 @@ struct ComparedServer: Sendable {
     ])
     let path = Self.path("v1") + "/probe?dryRun=All&fieldManager=probe"
     try await waitUntil("the schema \(mark) to be in effect", seconds: 120) {
-      try await api.send(.PATCH, path, probe, type: Self.applyType).object.text("message")
+      try await api.send(.PATCH, path, probe, type: Self.applyType).object.string("message")
         .contains("\"\(mark)\"")
     }
   }
@@ -103,7 +103,7 @@ struct ComparedServer: Sendable {
       status: response.status,
       causes: object.list("details", "causes").compactMap(Self.comparable(cause:)).sorted(),
       warnings: warnings.sorted(), response: .array(shown.map(Self.comparable(object:))),
-      stored: stored.map(Self.comparable(object:)) ?? .null, message: object.text("message"))
+      stored: stored.map(Self.comparable(object:)) ?? .null, message: object.string("message"))
   }
 
   private func record(_ name: String) async throws -> Mvccpb_KeyValue? {
@@ -125,7 +125,7 @@ struct ComparedServer: Sendable {
 
   /// Returns a cause as text; nil for the one that Kubernetes 1.34 lacks.
   private static func comparable(cause: Value) -> String? {
-    var message = cause.text("message")
+    var message = cause.string("message")
     if message.contains("Checked value must be of type integer") { return nil }
     // For a CEL rule, Kubernetes 1.34 shows the value's type, and later releases show the value.
     if message.hasSuffix(ruleMessage) { message = ruleMessage }
@@ -134,6 +134,6 @@ struct ComparedServer: Sendable {
       message =
         message.firstRange(of: "strict decoding").map { String(message[$0.lowerBound...]) } ?? ""
     }
-    return "\(cause.text("field")) \(cause.text("reason")) \(message)"
+    return "\(cause.string("field")) \(cause.string("reason")) \(message)"
   }
 }

@@ -49,9 +49,9 @@ extension SchemaGenerator {
     if schema["x-kubernetes-int-or-string"] == true {
       return pick(SampleValues.strings + SampleValues.integers)
     }
-    switch schema["type"]?.text {
+    switch schema["type"]?.string {
     case "string":
-      let format = SampleValues.formats.first { $0.name == schema["format"]?.text }
+      let format = SampleValues.formats.first { $0.name == schema["format"]?.string }
       return pick(format?.samples ?? SampleValues.strings)
     case "integer":
       // Kubernetes 1.34 does not check the range of `int32`, while later releases do.

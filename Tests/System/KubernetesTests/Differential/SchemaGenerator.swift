@@ -176,7 +176,7 @@ struct SchemaGenerator {
   /// Returns keywords that suit a schema's type. Each has a chance of `percent`.
   private mutating func constraints(for schema: Value, percent: Int) -> Value.Object {
     let (low, high) = (Value.integer(Int64(number(0...2))), Value.integer(Int64(number(1...4))))
-    let type = schema.text("type", or: pick(["string", "integer"]))
+    let type = schema.string("type", or: pick(["string", "integer"]))
     let bounds = SampleValues.parsed(type == "number" ? "[0, 1, 0.5, 2.5]" : "[1, 2, 3]")
     let names = (schema["properties"]?.object?.members ?? []).map { Value.string($0.name) }
     let candidates: Value.Object =

@@ -80,7 +80,7 @@ extension RecordedExchange {
     func look(_ value: Value) {
       switch value {
       case .object(let object):
-        if let uid = object["metadata"]?["uid"]?.text { found.insert(uid) }
+        if let uid = object["metadata"]?["uid"]?.string { found.insert(uid) }
         for member in object.members { look(member.value) }
       case .array(let elements): for element in elements { look(element) }
       default: break
@@ -104,7 +104,7 @@ extension RecordedExchange {
     guard let place = RecordedPath(path), place.leads(to: object) else { return false }
     if status == 404 { return place.name == object.name && place.part == nil }
     if method == "POST", status == 201, place.name == nil {
-      return response?.text("metadata", "name") == object.name
+      return response?.string("metadata", "name") == object.name
     }
     if parameter("sendInitialEvents") == "true" {
       return parameter("fieldSelector") == "metadata.name=" + object.name
@@ -115,11 +115,11 @@ extension RecordedExchange {
     else { return false }
     guard let selector = parameter("labelSelector") else { return true }
     let parts = selector.split(separator: "=").map(String.init)
-    return parts.count == 2 && object.labels?[parts[0]]?.text == parts[1]
+    return parts.count == 2 && object.labels?[parts[0]]?.string == parts[1]
   }
 }
 
 extension Value {
   /// The revision of an object or a list.
-  var revision: Int64? { self[path: "metadata", "resourceVersion"]?.text.flatMap { Int64($0) } }
+  var revision: Int64? { self[path: "metadata", "resourceVersion"]?.string.flatMap { Int64($0) } }
 }

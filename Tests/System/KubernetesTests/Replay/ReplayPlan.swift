@@ -92,7 +92,7 @@ struct ReplayPlan {
   ) throws {
     guard exchange.mayWrite, ["PATCH", "PUT", "DELETE"].contains(exchange.method),
       RecordedPath(exchange.path)?.part == nil, let response = exchange.response,
-      let known = residents[response.text("metadata", "uid")]?.object,
+      let known = residents[response.string("metadata", "uid")]?.object,
       let status = response["status"], known["status"] != nil, known["status"] != status,
       !own.contains(revision)
     else { return }
@@ -147,9 +147,9 @@ struct ReplayPlan {
     init?(_ object: Value, _ kinds: ResourceTable) {
       guard let type = kinds.type(of: object) else { return nil }
       self.type = type
-      uid = object.text("metadata", "uid")
-      namespace = type.isNamespaced ? object.text("metadata", "namespace") : nil
-      name = object.text("metadata", "name")
+      uid = object.string("metadata", "uid")
+      namespace = type.isNamespaced ? object.string("metadata", "namespace") : nil
+      name = object.string("metadata", "name")
       self.object = object
     }
 
@@ -192,7 +192,7 @@ struct ReplayPlan {
 extension ResourceTable {
   /// Returns an object's resource type; nil if such objects are not stored.
   fileprivate func type(of object: Value) -> ResourceType? {
-    type(apiVersion: object.text("apiVersion"), kind: object.text("kind"))
+    type(apiVersion: object.string("apiVersion"), kind: object.string("kind"))
   }
 }
 

@@ -79,7 +79,7 @@ struct ReplayTests {
     let recordings = try Recordings.lines("updates.jsonl").map(\.value)
     #expect(!recordings.isEmpty)
     for recording in recordings {
-      let title = recording.text("name")
+      let title = recording.string("name")
       let found = try await UpdateReplay(member: member).differences(recording)
       let unknown = judge.unknown(found, in: [title])
       #expect(unknown.isEmpty, "\(title): \(unknown)")

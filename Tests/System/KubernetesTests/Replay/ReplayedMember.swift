@@ -73,9 +73,9 @@ struct ReplayedMember: Sendable {
       let path = "/apis/rbac.authorization.k8s.io/v1/clusterroles"
       let roles = try await response(to: "GET", path).object.list("items")
       return ["view", "edit", "admin"].allSatisfy { name in
-        let own = roles.first { $0.text("metadata", "name") == name }?.list("rules") ?? []
+        let own = roles.first { $0.string("metadata", "name") == name }?.list("rules") ?? []
         let label = "rbac.authorization.k8s.io/aggregate-to-" + name
-        let selected = roles.filter { $0.text("metadata", "labels", label) == "true" }
+        let selected = roles.filter { $0.string("metadata", "labels", label) == "true" }
         return !own.isEmpty && selected.flatMap { $0.list("rules") }.allSatisfy { own.contains($0) }
       }
     }

@@ -31,7 +31,7 @@ struct UpdateReplay {
 
   /// The differences of one recorded change.
   func differences(_ recording: Value) async throws -> [ResponseDifference] {
-    let name = recording.text("name")
+    let name = recording.string("name")
     let before = recording["before"].flatMap { $0 == .null ? nil : $0.unmasked(version: nil) }
     var revision = try await member.store.revision()
     if let before, let change = try Self.change(before) {
@@ -43,15 +43,16 @@ struct UpdateReplay {
     var found: [ResponseDifference] = []
     for request in requests.map({ $0.unmasked(version: version) }) {
       let response = try await member.response(
-        to: request.text("method"), request.text("path"), request["body"],
-        contentType: request.text("type", or: "application/json"))
+        to: request.string("method"), request.string("path"), request["body"],
+        contentType: request.string("type", or: "application/json"))
       found += Self.differences(recording, request, response)
     }
     return try await found + state(recording, since: revision)
   }
 
   private static func change(_ object: Value) throws -> ReplayPlan.Change? {
-    try kinds.type(apiVersion: object.text("apiVersion"), kind: object.text("kind")).map { type in
+    try kinds.type(apiVersion: object.string("apiVersion"), kind: object.string("kind")).map {
+      type in
       let record = try StoredRecord(responded: object, type)
       return ReplayPlan.Change(key: record.key, value: record.value)
     }
@@ -91,10 +92,10 @@ struct UpdateReplay {
       return [
         .init(
           path: "status", recorded: status.jsonText,
-          found: "\(response.status) \(response.object.text("message"))")
+          found: "\(response.status) \(response.object.string("message"))")
       ]
     }
-    let warnings = recording.list("warnings").compactMap(\.text).map {
+    let warnings = recording.list("warnings").compactMap(\.string).map {
       "299 - " + OrderedValue.scalar(.string($0)).jsonText
     }
     var found: [ResponseDifference] = []
@@ -114,7 +115,7 @@ struct UpdateReplay {
     var all: [ResponseDifference] = []
     func causes(_ value: Value) -> [String] {
       (value.list("causes") + value.list("details", "causes")).map {
-        Recordings.masked("\($0.text("reason")) \($0.text("field")) \($0.text("message"))")
+        Recordings.masked("\($0.string("reason")) \($0.string("field")) \($0.string("message"))")
       }.sorted()
     }
     func compare(_ path: String, _ left: String, _ right: String) {
@@ -122,10 +123,10 @@ struct UpdateReplay {
     }
     let wanted = refused.withoutStructures
     if wanted["message"] != refused["message"] { all.append(.init(path: "structures")) }
-    compare("code", wanted.text("code"), found.text("code"))
-    compare("reason", wanted.text("reason"), found.text("reason"))
+    compare("code", wanted.string("code"), found.string("code"))
+    compare("reason", wanted.string("reason"), found.string("reason"))
     compare("causes", "\(causes(wanted))", "\(causes(found))")
-    let messages = [wanted, found].map { Recordings.masked($0.text("message")) }
+    let messages = [wanted, found].map { Recordings.masked($0.string("message")) }
     // Go iterates over maps in random order, so multiple causes come in any order.
     if causes(wanted).count < 2 || messages[0].utf8.count != messages[1].utf8.count {
       compare("message", messages[0], messages[1])
@@ -137,14 +138,15 @@ struct UpdateReplay {
   private func state(_ recording: Value, since revision: Int64) async throws -> [ResponseDifference]
   {
     let after = recording["after"] ?? recording["before"] ?? .null
-    guard let type = Self.kinds.type(apiVersion: after.text("apiVersion"), kind: after.text("kind"))
+    guard
+      let type = Self.kinds.type(apiVersion: after.string("apiVersion"), kind: after.string("kind"))
     else { return [] }
-    let space = type.isNamespaced ? "namespaces/\(after.text("metadata", "namespace"))/" : ""
-    let version = after.text("apiVersion")
+    let space = type.isNamespaced ? "namespaces/\(after.string("metadata", "namespace"))/" : ""
+    let version = after.string("apiVersion")
     let response = try await member.response(
       to: "GET",
       "/\(type.group.isEmpty ? "api" : "apis")/\(version)/\(space)\(type.plural)/"
-        + after.text("metadata", "name"))
+        + after.string("metadata", "name"))
     if recording["gone"] == true {
       return response.status == 404 ? [] : [.init(path: "gone", found: "it is still there")]
     }

@@ -278,7 +278,8 @@ final class AuthorizationServer {
 
   /// Calls a method as the given caller.
   func call<Response: Message>(
-    _ method: String, _ request: any Message, as caller: Caller, giving: Response.Type = Response.self
+    _ method: String, _ request: any Message, as caller: Caller,
+    giving: Response.Type = Response.self
   ) async throws -> Response {
     try await plain.call(method, request, headers: headers(of: caller))
   }

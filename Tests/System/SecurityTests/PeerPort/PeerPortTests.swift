@@ -150,7 +150,8 @@ struct PeerPortTests {
         $0.peerUrls = [host]
         $0.isLearner = true
       }
-      let response: Etcdserverpb_MemberAddResponse = try await port.call("Cluster/MemberAdd", request)
+      let response: Etcdserverpb_MemberAddResponse = try await port.call(
+        "Cluster/MemberAdd", request)
       return response.member.id
     }
     let removed = try await add("https://127.0.0.1:1")
