@@ -121,6 +121,8 @@ let package = Package(
     systemLibrary("C/CYAML", "yaml-0.1", package: "libyaml-dev"),
     systemLibrary("C/CNGHTTP2", "libnghttp2", package: "libnghttp2-dev"),
     systemLibrary("C/CZlib", "zlib", package: "zlib1g-dev"),
+    systemLibrary("C/CZstd", "libzstd", package: "libzstd-dev"),
+    systemLibrary("C/CExpat", "expat", package: "libexpat1-dev"),
 
     // Base: utilities that every layer may use.
     module("Base/Primitives", ["CChecksum"]),
@@ -146,7 +148,7 @@ let package = Package(
       "Core/ReplicaCore",
       [
         "Primitives", "Environment", "Raft", "WriteAheadLog", "MVCC", "Engine", "Access",
-        heap,
+        deque, heap,
       ]),
     module(
       "Core/Storage",

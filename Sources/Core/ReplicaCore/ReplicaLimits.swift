@@ -15,6 +15,9 @@ public enum ReplicaLimits {
   /// The maximum size of log that a follower with a lagging engine leaves unapplied, rounded to whole segments. At the
   /// limit it accepts no entries, and the leader resends them.
   public static let unappliedLogBytes = 1024 * 1024 * 1024
+  /// The size of the changes of leases, users and roles that a member with a backup target keeps: about 70,000 leases.
+  /// An archive that falls further behind gets a gap.
+  public static let journalBytes = 4 * 1024 * 1024
   /// The size of one chunk of a snapshot that is sent to another member.
   public static let stateChunkBytes = 262_144
   /// The maximum number of removed members' IDs that a cluster stores. At the limit, the oldest is dropped.

@@ -13,6 +13,13 @@ public struct RecordTransaction: Sendable {
     conditions = [(key, .changed(at: revision))]
     writes = [(key, value)]
   }
+
+  public mutating func add(_ records: [RelatedRecord]) {
+    for record in records {
+      if let state = record.state { conditions.append((record.key, state)) }
+      if record.value != nil || record.isRemoved { writes.append((record.key, record.value)) }
+    }
+  }
 }
 
 extension WritePlan {
@@ -26,12 +33,7 @@ extension WritePlan {
     }
     var transaction = RecordTransaction(
       key, changedAt: current?.modRevision ?? .zero, value: value)
-    for record in related {
-      if let state = record.state { transaction.conditions.append((record.key, state)) }
-      if record.value != nil || record.isRemoved {
-        transaction.writes.append((record.key, record.value))
-      }
-    }
+    transaction.add(related)
     return transaction
   }
 }

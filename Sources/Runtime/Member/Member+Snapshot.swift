@@ -1,6 +1,6 @@
 internal import Access
 internal import Engine
-internal import MVCC
+public import MVCC
 public import Primitives
 internal import ReplicaCore
 public import SnapshotFile
@@ -14,6 +14,26 @@ public struct PinnedSnapshot {
   public let compacted: Revision
 }
 
+/// A point-in-time view of the store. It retains the engine snapshot until it is released.
+public struct PinnedState {
+  public let revision: Revision
+  /// Everything except the records.
+  public let state: SnapshotState
+  fileprivate let view: StoreSnapshot
+
+  /// Returns a function that returns the next record in revision order at each call, and nil at the end.
+  public func records() -> () throws -> SnapshotRecord? {
+    let pages = RecordPages(view)
+    return { try pages.next().map(SnapshotRecord.init) }
+  }
+}
+
+extension SnapshotRecord {
+  public init(_ record: Record) {
+    self.init(revision: record.revision, isTombstone: record.isTombstone, stored: record.stored)
+  }
+}
+
 extension Member {
   /// Takes a snapshot of the store, and returns a writer that encodes it as an etcd snapshot file.
   ///
@@ -24,6 +44,21 @@ extension Member {
 
   /// Like `makeSnapshot`, but also returns the snapshot's revisions.
   public func pinSnapshot() throws -> PinnedSnapshot {
+    let pinned = try pinState()
+    let sizes = RecordPages(pinned.view)
+    let writer = try SnapshotWriter(
+      state: pinned.state,
+      nextSize: {
+        try sizes.next().map {
+          SnapshotRecordSize(isTombstone: $0.isTombstone, storedCount: $0.byteCount)
+        }
+      }, nextRecord: pinned.records())
+    return PinnedSnapshot(
+      writer: writer, revision: pinned.revision, compacted: pinned.state.compacted)
+  }
+
+  /// Takes a snapshot of the store. Run it on a thread that may block.
+  public func pinState() throws -> PinnedState {
     // Finish compacting first: an etcd restored from the file would keep history below the compacted revision forever.
     while store.compactSlice() {}
     let view = try store.snapshotView()
@@ -53,28 +88,12 @@ extension Member {
     state.roles = access.roleNames.compactMap(access.role).map {
       SnapshotAuthEntry(name: $0.name.bytes, encoded: AccessCodec.encode($0))
     }
-    let sizes = RecordPages(view)
-    let records = RecordPages(view)
-    let writer = try SnapshotWriter(
-      state: state,
-      nextSize: {
-        try sizes.next().map {
-          SnapshotRecordSize(isTombstone: $0.isTombstone, storedCount: $0.byteCount)
-        }
-      },
-      nextRecord: {
-        try records.next().map {
-          SnapshotRecord(
-            revision: $0.revision, isTombstone: $0.isTombstone, stored: $0.stored)
-        }
-      })
-    return PinnedSnapshot(
-      writer: writer, revision: view.revision, compacted: view.compactedRevision)
+    return PinnedState(revision: view.revision, state: state, view: view)
   }
 
   /// The cluster version in snapshot files: the oldest etcd release that reads them. A newer version would keep older
   /// releases from starting on a restored directory.
-  private static let snapshotClusterVersion = "3.5.0"
+  public static let snapshotClusterVersion = "3.5.0"
 }
 
 /// Iterates over a snapshot's records, reading one page at a time.

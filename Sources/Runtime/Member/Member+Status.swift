@@ -52,6 +52,11 @@ extension Member {
     revision <= store.currentRevision ? shared.history.time(of: revision) : nil
   }
 
+  /// Returns up to `limit` changes of leases, users and roles after a log index, or nil if they are not all known.
+  public func journal(after index: LogIndex, limit: Int) -> [JournalEntry]? {
+    shared.history.journal(after: index, limit: limit)
+  }
+
   /// The number of bytes that count towards the quota.
   public var quotaUsedBytes: Int64 {
     configuration.autoCompaction.quotaCountsHistory ? store.logicalBytes : store.liveBytes

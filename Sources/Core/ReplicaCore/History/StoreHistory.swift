@@ -8,6 +8,7 @@ public final class StoreHistory: Sendable {
   let times = Mutex(RevisionTimes())
   /// When this process applied revisions, by its monotonic clock. Revisions from before its start have the time zero.
   let appliedTimes = Mutex(RevisionTimes())
+  let journal = Mutex<StateJournal?>(nil)
 
   /// The random ID of the store's history. Nil until the cluster has reached feature level `timelines`.
   public var timeline: TimelineID? { id.withLock { $0 } }
@@ -35,6 +36,11 @@ public final class StoreHistory: Sendable {
 
   /// Returns when a revision was written. See `RevisionTimes.time(of:)`.
   public func time(of revision: Revision) -> WallTime? { times.withLock { $0.time(of: revision) } }
+
+  /// Returns up to `limit` changes of leases, users and roles after a log index, or nil if they are not all known.
+  public func journal(after index: LogIndex, limit: Int) -> [JournalEntry]? {
+    journal.withLock { $0?.entries(after: index, limit: limit) }
+  }
 }
 
 extension WallTime {

@@ -21,13 +21,18 @@ extension Replica {
   }
 
   func apply(
-    _ change: AccessChange, into effects: inout [ReplicaEffect]
+    _ change: AccessChange, at index: LogIndex, into effects: inout [ReplicaEffect]
   ) -> Result<CommandResult, ProposalError> {
     switch access.apply(change) {
     case .failure(let error): return .failure(.access(error))
     case .success(let outcome):
       if !outcome.isEmpty {
         AccessTable.put(outcome, of: access.snapshot, into: &batch)
+        if configuration.keepsJournal {
+          journal(
+            StateChange.all(in: outcome, of: access.snapshot), at: index,
+            after: store.appliedRevision)
+        }
         effects.append(.accessChanged(outcome.voidTokens))
       }
       return .success(.accessChanged)

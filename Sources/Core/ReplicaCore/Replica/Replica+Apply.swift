@@ -194,7 +194,7 @@ extension Replica {
       guard cluster.setPeerURLs(member, peerURLs) else { return .failure(.memberNotFound) }
       clusterChanged(into: &effects)
       return .success(.memberUpdated)
-    case .access(let change): return apply(change, into: &effects)
+    case .access(let change): return apply(change, at: index, into: &effects)
     case .issueToken(let token, let user, let revision):
       return issue(token, to: user, checkedAt: revision, at: index, into: &effects)
     case .membership(let change):
@@ -220,7 +220,11 @@ extension Replica {
   ) -> Result<StoreResult, StoreError> {
     // Record the lease's owner only if all members support that: earlier releases do not.
     let user = cluster.level >= .instances ? author.caller?.user.bytes ?? [] : []
+    let leaseChange = configuration.keepsJournal ? leaseChange(change) : nil
     let result = store.apply(change, at: index, for: user)
+    if let leaseChange, case .success = result {
+      journal([leaseChange.change], at: index, after: leaseChange.before)
+    }
     switch result {
     case .failure(.corrupt(let detail)), .failure(.engineFull(let detail)),
       .failure(.engineFailed(let detail)):
@@ -231,6 +235,16 @@ extension Replica {
     default: break
     }
     return result
+  }
+
+  /// Returns how a command would change the leases, with the revision before it.
+  private func leaseChange(_ command: StoreCommand) -> (change: StateChange, before: Revision)? {
+    switch command {
+    case .grantLease(let lease, let seconds):
+      (.leaseGranted(lease, seconds: seconds), store.appliedRevision)
+    case .revokeLease(let lease): (.leaseRevoked(lease), store.appliedRevision)
+    default: nil
+    }
   }
 
   /// Updates the lease timers after a store command was applied.

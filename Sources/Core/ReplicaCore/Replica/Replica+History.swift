@@ -82,6 +82,13 @@ extension Replica {
     }
   }
 
+  /// Records the changes of the entry at `index`, before which the store was at revision `before`.
+  func journal(_ changes: [StateChange], at index: LogIndex, after before: Revision) {
+    let time = store.appliedRevision > before ? nil : wallTime ?? WallTime(nanoseconds: 1)
+    let entry = JournalEntry(index: index, revision: before.next, time: time, changes: changes)
+    history.journal.withLock { $0?.append(entry, into: &batch) }
+  }
+
   func compactTimes(_ floor: Revision) {
     var (deletions, unused) = (EngineBatch(), EngineBatch())
     history.appliedTimes.withLock { $0.compact(floor, into: &unused) }

@@ -190,6 +190,12 @@ public final class Replica {
     let (timeline, times) = (try Timeline(engine), try RevisionTimes(engine))
     history.id.withLock { $0 = timeline.id }
     history.times.withLock { $0 = times }
+    var journalChanges = EngineBatch()
+    let journal = try StateJournal(
+      engine, applied: store.appliedIndex, isKept: configuration.keepsJournal, into: &journalChanges
+    )
+    history.journal.withLock { $0 = journal }
+    batch = journalChanges
     self.history = history
     self.timeline = timeline
     hasReplicatedTimes = !times.spans.isEmpty

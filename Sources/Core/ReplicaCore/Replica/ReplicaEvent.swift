@@ -163,6 +163,8 @@ public struct ReplicaConfiguration: Sendable {
   public var quotaBytes: Int64
   /// Whether old versions count towards the quota. If not, the owner must bound them by compaction.
   public var quotaCountsHistory = true
+  /// Whether the changes of leases, users and roles are recorded for a backup archive.
+  public var keepsJournal = false
   /// The number of applied entries that triggers an engine flush.
   public var snapshotCount: UInt64
   /// The size of applied log payload that triggers an engine flush.

@@ -1,14 +1,14 @@
 /// Parses and formats durations: `1h30m`, `1.5s`, `-20ms`.
 ///
 /// Source: https://pkg.go.dev/time#ParseDuration.
-enum DurationText {
+package enum DurationText {
   private static let units: [String: Int64] = [
     "ns": 1, "us": 1000, "µs": 1000, "μs": 1000, "ms": 1_000_000, "s": 1_000_000_000,
     "m": 60_000_000_000, "h": 3_600_000_000_000,
   ]
 
   /// Parses a duration. Returns nil if it is malformed or overflows 64 bits of nanoseconds.
-  static func nanoseconds(_ text: String) -> Int64? {
+  package static func nanoseconds(_ text: String) -> Int64? {
     var rest = Array(text.utf8)[...]
     let isNegative = rest.first == UInt8(ascii: "-")
     if isNegative || rest.first == UInt8(ascii: "+") { rest.removeFirst() }

@@ -7,7 +7,7 @@ public typealias TimeZoneSource = @Sendable (_ name: String) -> [UInt8]?
 /// The UTC offsets of a time zone.
 ///
 /// Source: RFC 9636, "The Time Zone Information Format (TZif)".
-struct TimeZone {
+package struct TimeZone: Sendable {
   private var transitions: [Int64] = []
   private var typeIndices: [UInt8] = []
   private var offsets: [Int64] = []
@@ -39,7 +39,7 @@ struct TimeZone {
   }
 
   /// Parses a TZif file of version 2 or later.
-  init?(_ file: [UInt8]) {
+  package init?(_ file: [UInt8]) {
     func number(_ offset: Int, _ width: Int) -> Int64? {
       guard offset >= 0, offset + width <= file.count else { return nil }
       var bits: UInt64 = 0
@@ -75,7 +75,7 @@ struct TimeZone {
     rule = ZoneRule(file.dropFirst(footer + 1).prefix { $0 != 0x0a })
   }
 
-  func offset(at seconds: Int64) -> Int64 {
+  package func offset(at seconds: Int64) -> Int64 {
     if let last = transitions.last, seconds < last {
       let next = transitions.firstIndex { $0 > seconds } ?? 0
       return next == 0 ? offsets[0] : offsets[Int(typeIndices[next - 1])]

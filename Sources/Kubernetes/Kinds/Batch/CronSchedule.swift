@@ -1,7 +1,15 @@
-/// Validates a CronJob's schedule: five cron fields, or a descriptor such as `@daily`.
-enum CronSchedule {
-  private static let words: Set<String> = [
-    "@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly",
+internal import APIMachinery
+internal import CEL
+internal import Documents
+
+/// A schedule as in a CronJob: five cron fields, or a descriptor such as `@daily`.
+public struct CronSchedule: Sendable {
+  public struct ParseError: Error, Hashable, Sendable { public let message: String }
+
+  private static let descriptors = [
+    "@yearly": "0 0 1 1 *", "@annually": "0 0 1 1 *", "@monthly": "0 0 1 * *",
+    "@weekly": "0 0 * * 0",
+    "@daily": "0 0 * * *", "@midnight": "0 0 * * *", "@hourly": "0 * * * *",
   ]
   /// Minute, hour, day of the month, month, day of the week.
   private static let fields: [(low: Int, high: Int, names: [String])] = [
@@ -10,29 +18,82 @@ enum CronSchedule {
     (0, 6, ["sun", "mon", "tue", "wed", "thu", "fri", "sat"]),
   ]
 
-  /// Returns why a schedule is invalid; nil if it is valid.
+  /// The matching values of each field, as bits.
+  private var masks: [UInt64] = []
+  /// Whether a day must match both day fields, because one is a wildcard. Otherwise either is enough.
+  private var needsBothDays = false
+  /// The seconds of an `@every` schedule.
+  private var interval: Int64?
+  private var zone: TimeZone?
+
+  /// Returns why a CronJob's schedule is invalid; nil if it is valid.
   static func errorMessage(_ text: String) -> String? {
-    if words.contains(text) { return nil }
+    if text.hasPrefix("@every "), text.count > 7 { return nil }
+    do throws(ParseError) { _ = try CronSchedule(text) } catch { return error.message }
+    return nil
+  }
+
+  /// - Parameter timeZone: an IANA name. Empty means UTC.
+  public init(_ text: String, timeZone: String = "") throws(ParseError) {
+    if !timeZone.isEmpty, timeZone != "UTC" {
+      zone = ZoneFiles.file(of: timeZone).flatMap(TimeZone.init)
+      if zone == nil { throw ParseError(message: "unknown time zone \(timeZone)") }
+    }
     if text.hasPrefix("@every ") {
-      return text.count == 7 ? "@every needs a duration, such as 1h30m" : nil
+      guard let nanoseconds = DurationText.nanoseconds(String(text.dropFirst(7))), nanoseconds > 0
+      else { throw ParseError(message: "@every needs a duration, such as 1h30m") }
+      interval = max(1, nanoseconds / 1_000_000_000)
+      return
     }
-    if text.hasPrefix("@") { return "unrecognized descriptor: \(text)" }
+    let text = Self.descriptors[text] ?? text
+    if text.hasPrefix("@") { throw ParseError(message: "unrecognized descriptor: \(text)") }
     let parts = text.split(whereSeparator: { $0 == " " || $0 == "\t" })
-    guard parts.count == fields.count else {
-      return "expected exactly 5 fields, found \(parts.count): [\(parts.joined(separator: " "))]"
+    guard parts.count == Self.fields.count else {
+      throw ParseError(
+        message:
+          "expected exactly 5 fields, found \(parts.count): [\(parts.joined(separator: " "))]")
     }
-    for (part, field) in zip(parts, fields) {
+    for (part, field) in zip(parts, Self.fields) {
+      var mask: UInt64 = 0
       for range in part.split(separator: ",") {
-        if let errorMessage = errorMessage(range, field.low, field.high, field.names) {
-          return errorMessage
+        if let message = Self.add(range, to: &mask, field.low, field.high, field.names) {
+          throw ParseError(message: message)
         }
       }
+      masks.append(mask)
+    }
+    needsBothDays = (parts[2].split(separator: ",") + parts[4].split(separator: ","))
+      .contains { ["*", "?", "*/1", "?/1"].contains($0) }
+  }
+
+  /// Returns the zone's UTC offset in seconds at a Unix time.
+  public func offset(at seconds: Int64) -> Int64 { zone?.offset(at: seconds) ?? 0 }
+
+  /// Returns the first scheduled Unix time after another, or nil if there is none within nine years.
+  ///
+  /// As in a CronJob, a local time that a daylight saving change skips does not occur, and a repeated one occurs twice.
+  public func next(after seconds: Int64) -> Int64? {
+    if let interval { return seconds + interval }
+    func matches(_ field: Int, _ value: Int) -> Bool { masks[field] >> value & 1 == 1 }
+    var time = (seconds / 60 + 1) * 60
+    while time - seconds < 9 * 366 * 86_400 {
+      let local = CivilTime(seconds: time + offset(at: time))
+      let (day, weekday) = (matches(2, local.day), matches(4, local.weekday))
+      guard matches(3, local.month), needsBothDays ? day && weekday : day || weekday,
+        matches(1, local.hour)
+      else {
+        time += Int64(60 - local.minute) * 60
+        continue
+      }
+      if matches(0, local.minute) { return time }
+      time += 60
     }
     return nil
   }
 
-  private static func errorMessage(
-    _ text: Substring, _ low: Int, _ high: Int, _ names: [String]
+  /// Adds the values of one range, such as `1-5/2`, to a mask. Returns why it is invalid, or nil.
+  private static func add(
+    _ text: Substring, to mask: inout UInt64, _ low: Int, _ high: Int, _ names: [String]
   ) -> String? {
     let steps = text.split(separator: "/", omittingEmptySubsequences: false)
     let ends = steps[0].split(separator: "-", omittingEmptySubsequences: false)
@@ -61,10 +122,11 @@ enum CronSchedule {
     if first > last {
       return "beginning of range (\(first)) beyond end of range (\(last)): \(text)"
     }
-    guard steps.count == 2 else { return nil }
-    guard let step = Int(steps[1]) else {
+    guard let step = steps.count == 2 ? Int(steps[1]) : 1 else {
       return "\"\(steps[1])\" is not a number"
     }
-    return step > 0 ? nil : "step of range should be a positive number: \(text)"
+    guard step > 0 else { return "step of range should be a positive number: \(text)" }
+    for value in first...last where (value - first) % step == 0 { mask |= 1 << value }
+    return nil
   }
 }

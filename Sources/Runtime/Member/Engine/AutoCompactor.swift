@@ -14,6 +14,7 @@ struct AutoCompactor {
   /// The earliest time for the next compaction by age or by revision count.
   private var nextScheduled = MonotonicTime(nanoseconds: 0)
   private var proposedBySize: (revision: Revision, retry: MonotonicTime)?
+  private var lastPolicy: AutoCompaction?
 
   init(_ mode: AutoCompaction, quotaBytes: Int64) {
     self.mode = mode
@@ -22,18 +23,21 @@ struct AutoCompactor {
 
   /// Returns the revision to compact now, or nil.
   ///
+  /// - Parameter policy: replaces the mode's age or revision count, but not its limit on the size of history.
   /// - Parameter revisionOlderThan: returns the newest revision that is at least the given age.
   mutating func due(
-    now: MonotonicTime, store: Store, revisionOlderThan: (Duration) -> Revision?
+    now: MonotonicTime, store: Store, policy: AutoCompaction? = nil,
+    revisionOlderThan: (Duration) -> Revision?
   ) -> Revision? {
+    if policy != lastPolicy { (lastPolicy, nextScheduled) = (policy, now) }
     let interval: Int64
     let revision: Revision?
-    switch mode {
-    case .off: return nil
+    switch policy ?? mode {
+    case .off: (interval, revision) = (0, nil)
     case .revision(let kept):
       (interval, revision) = (300, Revision(store.currentRevision.rawValue - kept))
     case .periodic(let seconds), .adaptive(let seconds):
-      interval = min(seconds, mode.quotaCountsHistory ? 3_600 : 300)
+      interval = min(seconds, (policy ?? mode).quotaCountsHistory ? 3_600 : 300)
       revision = revisionOlderThan(.seconds(seconds))
     }
     if now >= nextScheduled, let revision, revision > max(store.compactedRevision, Revision(1)) {

@@ -53,6 +53,8 @@ public struct RestoreSource {
   /// Passes the commands acknowledged after the records to `body`, in order and with their authors. Nil if there are
   /// none.
   public var replay: ((_ body: (Command, CommandAuthor) throws -> Void) throws -> Void)?
+  /// Returns the leases, users, roles and compacted revision, for a source that knows them only after its records.
+  public var finalState: (() -> SnapshotState)?
 
   public init(
     leases: [SnapshotLease], compactedRevision: Revision, access: AccessState = AccessState(),
@@ -66,11 +68,16 @@ public struct RestoreSource {
 
   /// Reads a snapshot file's metadata, leases, users and roles. Its records are read on demand.
   public init(_ reader: SnapshotReader) throws {
-    let state = try reader.state()
+    try self.init(reader.state()) { body in try reader.forEachRecord(body) }
+  }
+
+  fileprivate init(
+    _ state: SnapshotState,
+    forEachRecord: @escaping ((SnapshotRecord) throws -> Bool) throws -> Void
+  ) throws {
     self.init(
-      leases: state.leases, compactedRevision: state.compacted,
-      access: try AccessState(state),
-      forEachRecord: { body in try reader.forEachRecord(body) })
+      leases: state.leases, compactedRevision: state.compacted, access: try AccessState(state),
+      forEachRecord: forEachRecord)
     alarms = state.alarms
   }
 }
@@ -145,15 +152,16 @@ extension DataDirectory {
   }
 
   private static func restore(
-    _ source: RestoreSource, _ options: RestoreOptions, into engine: any Engine,
+    _ given: RestoreSource, _ options: RestoreOptions, into engine: any Engine,
     _ result: inout RestoreResult
   ) throws(MemberError) {
     do {
       var copy = RecordCopy(engine: engine)
-      try source.forEachRecord { record in
+      try given.forEachRecord { record in
         try copy.add(record)
         return true
       }
+      let source = try given.finalState.map { try RestoreSource($0()) { _ in } } ?? given
       for lease in source.leases {
         copy.batch.put(
           .leases, key: StoreLayout.leaseKey(lease.id),

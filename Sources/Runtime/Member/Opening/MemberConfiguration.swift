@@ -1,4 +1,5 @@
 internal import LinuxEnvironment
+public import MVCC
 public import Primitives
 public import Raft
 public import ReplicaCore
@@ -113,6 +114,10 @@ public struct MemberConfiguration: Sendable {
   /// How long a follower waits before it campaigns (`--election-timeout`). The minimum lease TTL is 1.5 times this.
   public var electionTimeoutMilliseconds = 1_000
   public var autoCompaction = AutoCompaction.off
+  /// Returns a mode that replaces the age or the revision count of `autoCompaction`. The leader calls it twice a second.
+  public var compactionPolicy: @Sendable (Store) -> AutoCompaction? = { _ in nil }
+  /// Whether the changes of leases, users and roles are recorded for a backup archive.
+  public var keepsJournal = false
   /// The total size of the engine's block cache and write buffer.
   public var engineCacheBytes = 64 * 1024 * 1024
   /// The backlog of applied bytes not yet in the engine above which writes are delayed.

@@ -69,6 +69,7 @@ struct MemberOpener {
       raft: configuration.raftSettings, seed: LinuxEntropy().next())
     settings.forwardTimeout = configuration.requestTimeout
     settings.instance = stored.instance
+    settings.keepsJournal = configuration.keepsJournal
     settings.learnersMax = configuration.maxLearners
     settings.quotaCountsHistory = configuration.autoCompaction.quotaCountsHistory
     // This limit for followers exceeds the one for client writes, so that the leader applies backpressure first.

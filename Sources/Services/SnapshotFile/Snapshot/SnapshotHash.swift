@@ -9,6 +9,11 @@ public struct SnapshotHash: Hashable, Sendable {
   public var revision: Revision
   /// The compacted revision; zero if the store was never compacted.
   public var compacted: Revision
+  /// The number of keys that exist at `revision`.
+  public var keyCount: Int
+
+  /// Passes each record to `body` in revision order, until `body` returns false.
+  public typealias Records = (_ body: (SnapshotRecord) throws -> Bool) throws -> Void
 
   /// Hashes a snapshot's history up to a revision; zero means all of it.
   ///
@@ -19,8 +24,12 @@ public struct SnapshotHash: Hashable, Sendable {
   /// per process, so ten million keys collide once in 300,000 runs.
   /// - Throws: `.corrupt` or `.noSuchRevision`.
   public init(of reader: SnapshotReader, at revision: Revision = .zero) throws {
-    let floor = try reader.state().compacted
-    var newest = try NewestVersions(reader, through: revision == .zero ? nil : revision)
+    try self.init(compacted: reader.state().compacted, at: revision, records: reader.forEachRecord)
+  }
+
+  /// Like `init(of:at:)`, for records from another source.
+  public init(compacted floor: Revision, at revision: Revision = .zero, records: Records) throws {
+    var newest = try NewestVersions(records, through: revision == .zero ? nil : revision)
     let target = revision == .zero ? newest.last : revision
     if revision > max(newest.last, floor), !newest.isCut {
       throw SnapshotError.noSuchRevision(detail: "required revision is a future revision")
@@ -29,10 +38,11 @@ public struct SnapshotHash: Hashable, Sendable {
       throw SnapshotError.noSuchRevision(detail: "required revision has been compacted")
     }
     // If no key is live, etcd hashes the versions that survived its compaction.
-    if newest.liveKeys == 0 { newest = try NewestVersions(reader, through: floor) }
+    keyCount = newest.liveKeys
+    if keyCount == 0 { newest = try NewestVersions(records, through: floor) }
     var crc = CRC32C.checksum(Bytes("key".utf8))
     var ordinal: UInt64 = 0
-    try reader.forEachRecord { record in
+    try records { record in
       if record.revision.main > target { return false }
       let isCounted =
         try record.revision.main > floor
@@ -60,9 +70,9 @@ private struct NewestVersions {
   /// Whether the snapshot has records after the end revision.
   private(set) var isCut = false
 
-  init(_ reader: SnapshotReader, through end: Revision?) throws {
+  init(_ records: SnapshotHash.Records, through end: Revision?) throws {
     var ordinal: UInt64 = 0
-    try reader.forEachRecord { record in
+    try records { record in
       if let end, record.revision.main > end {
         isCut = true
         return false

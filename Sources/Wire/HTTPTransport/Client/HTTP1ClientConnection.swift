@@ -65,9 +65,19 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     ]
     if connections == nil { headers.add(name: "connection", value: "close") }
     for field in request.headers.fields { headers.add(name: field.name, value: field.value) }
-    if !request.body.isEmpty { headers.add(name: "content-length", value: "\(request.body.count)") }
+    // Without a length, an empty body of these methods would be chunked, which many servers reject.
+    if !request.body.isEmpty || ["POST", "PUT"].contains(request.method) {
+      headers.add(name: "content-length", value: "\(request.body.count)")
+    }
+    var target = request.path
+    if let proxy = server.proxy, !server.isTunneled {
+      target = "http://\(request.host ?? server.endpoint.authority)\(target)"
+      if let credentials = proxy.authorization {
+        headers.add(name: "proxy-authorization", value: credentials)
+      }
+    }
     let head = HTTPRequestHead(
-      version: .http1_1, method: HTTPMethod(rawValue: request.method), uri: request.path,
+      version: .http1_1, method: HTTPMethod(rawValue: request.method), uri: target,
       headers: headers)
     context.write(wrapOutboundOut(.head(head)), promise: nil)
     if !request.body.isEmpty {

@@ -54,10 +54,14 @@ struct HTTP1Server: Sendable {
   var name: String?
   /// The CAs that verify the server, or nil for plain text.
   var trust: ServerTrust?
+  var proxy: HTTPProxy?
+
+  /// Whether requests go through a CONNECT tunnel. Plain ones are sent to the proxy itself.
+  var isTunneled: Bool { proxy != nil && trust != nil }
 
   /// Returns whether connections to the two servers are interchangeable.
   func isSame(as other: HTTP1Server) -> Bool {
-    guard endpoint == other.endpoint, name == other.name else { return false }
+    guard endpoint == other.endpoint, name == other.name, proxy == other.proxy else { return false }
     guard let trust, let otherTrust = other.trust else { return trust == nil && other.trust == nil }
     return trust.isSame(as: otherTrust)
   }

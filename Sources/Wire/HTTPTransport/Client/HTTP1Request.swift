@@ -13,6 +13,8 @@ public struct HTTP1Request: Sendable {
   public var host: String?
   /// The name that the server's certificate must have, or nil for the endpoint's host.
   public var serverName: String?
+  /// The proxy through which the server is reached, if any.
+  public var proxy: HTTPProxy?
   public var headers: Headers = []
   public var body: Bytes = []
   /// Called to reserve memory for each chunk of the response body. If it returns false, the request fails.
@@ -37,7 +39,8 @@ public struct HTTP1Request: Sendable {
     completion: @escaping @Sendable (Result<HTTPResponse, TransportError>) -> Void
   ) {
     let server = HTTP1Server(
-      endpoint: endpoint, name: serverName ?? TLSFiles.serverName(endpoint, nil), trust: trust)
+      endpoint: endpoint, name: serverName ?? TLSFiles.serverName(endpoint, nil), trust: trust,
+      proxy: proxy)
     let dispatch = HTTP1Dispatch(
       request: self, server: server, limit: limit, deadline: .now() + .lasting(seconds),
       connections: connections, group: group ?? MultiThreadedEventLoopGroup.singleton,
@@ -88,20 +91,31 @@ private struct HTTP1Dispatch: Sendable {
       .connectTimeout(max(.zero, deadline - .now()) + .seconds(1))
       .channelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-          let pipeline = channel.pipeline.syncOperations
-          if let trust = server.trust { try pipeline.addHandler(trust.handler(for: server.name)) }
-          try pipeline.addHTTPClientHandlers(leftOverBytesStrategy: .dropBytes)
-          try pipeline.addHandler(
-            HTTP1ClientConnection(server, channel, stayingIn: connections))
+          if !server.isTunneled { try addHandlers(to: channel) }
         }
       }
-    let channel =
-      switch server.endpoint {
+    var channel =
+      switch server.proxy?.endpoint ?? server.endpoint {
       case .tcp(let host, let port): bootstrap.connect(host: host, port: port)
       case .unix(let path): bootstrap.connect(unixDomainSocketPath: path)
       }
+    if let proxy = server.proxy, server.isTunneled {
+      channel = channel.flatMap { channel in
+        proxy.openTunnel(to: server.endpoint, on: channel, until: deadline).flatMapThrowing {
+          try addHandlers(to: channel)
+          return channel
+        }
+      }
+    }
     return channel.flatMapThrowing { channel in
       try channel.pipeline.syncOperations.handler(type: HTTP1ClientConnection.self)
     }
+  }
+
+  private func addHandlers(to channel: any Channel) throws {
+    let pipeline = channel.pipeline.syncOperations
+    if let trust = server.trust { try pipeline.addHandler(trust.handler(for: server.name)) }
+    try pipeline.addHTTPClientHandlers(leftOverBytesStrategy: .dropBytes)
+    try pipeline.addHandler(HTTP1ClientConnection(server, channel, stayingIn: connections))
   }
 }

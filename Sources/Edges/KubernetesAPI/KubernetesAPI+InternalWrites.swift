@@ -1,0 +1,57 @@
+public import APIMachinery
+internal import Dispatch
+public import Documents
+internal import FieldManager
+internal import Member
+internal import Registry
+internal import Requests
+internal import Serialization
+internal import Synchronization
+
+extension KubernetesAPI {
+  /// A write of the server's own.
+  public enum InternalWrite: Sendable {
+    case create(Value)
+    /// A JSON merge patch of the object, or of a subresource.
+    case patch(String, subresource: String?, Value)
+    case delete(String)
+  }
+
+  /// Validates and commits a write without admission policies and webhooks, and blocks until it has ended.
+  public func perform(
+    _ change: InternalWrite, group: String, plural: String, namespace: String? = nil
+  ) throws(APIError) {
+    guard let kinds = try? context.kinds.current() else { throw .unreadableStore }
+    guard let type = kinds.type(group: group, plural: plural) else { throw .unknownResource }
+    var options = WriteOptions()
+    (options.userAgent, options.requester) = ("keelson", .administrator("system:apiserver"))
+    func request(
+      _ verb: WriteRequest.Verb, _ name: String, _ subresource: String? = nil, body: Value? = nil,
+      patch: ObjectPatch? = nil
+    ) throws(APIError) -> WriteRequest {
+      try WriteRequest(
+        verb, type: type, version: type.versions[0], namespace: namespace, name: name,
+        subresource: subresource, body: body, patch: patch, options: options, kinds: kinds, at: .now
+      )
+    }
+    var write =
+      switch change {
+      case .create(let object): try request(.create, "", body: object)
+      case .patch(let name, let subresource, let patch):
+        try request(.patch, name, subresource, patch: ObjectPatch(.merge, patch))
+      case .delete(let name): try request(.delete, name)
+      }
+    write.isInternal = true
+    let threads = ObjectTransaction.Threads(
+      execute: { DispatchQueue.global().async(execute: $0) },
+      read: { [readers = context.readers] in readers.submit($0) })
+    let failure = Mutex<APIError?>(nil)
+    let done = DispatchSemaphore(value: 0)
+    ObjectTransaction(write, of: type, in: context, on: threads).run { outcome in
+      if case .failure(let error) = outcome { failure.withLock { $0 = error } }
+      done.signal()
+    }
+    done.wait()
+    if let error = failure.withLock({ $0 }) { throw error }
+  }
+}
