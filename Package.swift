@@ -237,7 +237,17 @@ let package = Package(
         "Access", "WriteAheadLog", "Storage", "Telemetry", "SnapshotFile", "CFutex", deque,
       ]),
     module(
-      "Runtime/Jobs", ["Primitives", "Descriptors", "MVCC", "Member", "SnapshotFile", "Telemetry"]),
+      "Runtime/Archive",
+      [
+        "Primitives", "Descriptors", "Environment", "LinuxEnvironment", "MVCC", "ReplicaCore",
+        "Storage", "SnapshotFile", "Documents", "Member", "COpenSSL", "CZstd",
+      ]),
+    module(
+      "Runtime/Jobs",
+      [
+        "Primitives", "Descriptors", "Environment", "LinuxEnvironment", "MVCC", "ReplicaCore",
+        "Storage", "Member", "SnapshotFile", "Telemetry", "Archive", deque,
+      ]),
     module(
       "Runtime/EtcdReplay",
       [
@@ -270,6 +280,18 @@ let package = Package(
         deque,
       ]),
     module(
+      "Edges/S3",
+      [
+        "Primitives", "Environment", "LinuxEnvironment", "Certificates", "Documents",
+        "HTTPTransport", "Archive", "COpenSSL", "CExpat",
+      ]),
+    module(
+      "Edges/JobObjects",
+      [
+        "Primitives", "Environment", "LinuxEnvironment", "MVCC", "Documents", "CEL", "APIMachinery",
+        "Kinds", "Serialization", "Controllers", "Member", "Archive", "Jobs", "KubernetesAPI",
+      ]),
+    module(
       "Edges/KeelsonClient",
       nio + [
         "Primitives", "Descriptors", "HTTPTransport", "EtcdProtocol",
@@ -290,7 +312,9 @@ let package = Package(
       "Programs/keelson",
       nio + [
         "Primitives", "MVCC", "Member", "EtcdAPI", "HTTPTransport", "PeerTransport", "Telemetry",
-        "Jobs", "Identity", "Certificates", "ServiceRecords", "KeelsonClient", "KubernetesAPI",
+        "Jobs", "JobObjects", "Archive", "S3", "Identity", "Certificates", "ServiceRecords",
+        "KeelsonClient",
+        "KubernetesAPI",
         "Access", "Descriptors", "LinuxEnvironment", "ReplicaCore", "Documents", "Authorization",
         "Controllers", .product(name: "Logging", package: "swift-log"),
       ], settings: unoptimized),
@@ -299,6 +323,7 @@ let package = Package(
       [
         "Primitives", "KeelsonClient", "EtcdProtocol", "Registry", "SnapshotFile", "Member",
         "Certificates", "EtcdReplay", "ServiceRecords", "Descriptors", "Identity", "Jobs",
+        "Archive", "S3", "Environment",
         "Documents", "APIMachinery", "Serialization", "Authorization", "Controllers", "Manifests",
         protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
@@ -347,7 +372,12 @@ let package = Package(
         "Member", "ReplicaCore", "Raft", "MVCC", "Engine", "Primitives", "SnapshotFile",
         "Environment", "Simulation",
       ], exclude: ["Released"]),
-    tests("Runtime/Jobs", ["Jobs", "Member", "MVCC", "ReplicaCore", "SnapshotFile", "Primitives"]),
+    tests(
+      "Runtime/Jobs",
+      [
+        "Jobs", "Archive", "Environment", "Access", "Member", "MVCC", "ReplicaCore", "SnapshotFile",
+        "Primitives",
+      ]),
     tests(
       "Wire/HTTPTransport",
       nio + [
@@ -502,6 +532,15 @@ let package = Package(
         "Primitives", "KeelsonClient", protobuf,
       ]),
     tests("System/Deploy", ["ProcessHarness", "TestPeers", "HTTPTransport"]),
+    tests(
+      "System/Backup", ["ProcessHarness", "KeelsonClient", "Primitives", "HTTPTransport"],
+      exclude: ["Released"]),
+    tests(
+      "Runtime/Archive",
+      ["Archive", "Primitives", "Environment", "ReplicaCore", "SnapshotFile", "ProcessHarness"]),
+    tests("Edges/S3", ["S3", "Archive", "HTTPTransport", "Primitives"]),
+    tests(
+      "Edges/JobObjects", ["JobObjects", "Jobs", "Archive", "Documents", "Member", "Primitives"]),
     tests("System/Example", ["ProcessHarness"]),
     tests(
       "System/Crash",

@@ -1,7 +1,7 @@
 # syntax=docker/dockerfile:1
 # An image of one member, from the root of a checkout:  docker build -f deploy/Dockerfile -t keelson .
-# The first stage builds both programs, with Swift's libraries inside them. The second stage has only these programs and the
-# C libraries that they need.
+# The first stage builds both programs, with Swift's libraries inside them. The second stage has only these programs, the
+# C libraries that they need, the public CAs for object storage, and the time zones for schedules.
 
 FROM swift:6.3-bookworm AS build
 WORKDIR /source
@@ -23,12 +23,16 @@ FROM debian:12-slim
 # hadolint ignore=DL3008
 RUN apt-get update \
  && apt-get install -y --no-install-recommends \
+      ca-certificates \
       libcrypt1 \
+      libexpat1 \
       libnghttp2-14 \
       librocksdb7.8 \
       libssl3 \
       libstdc++6 \
       libyaml-0-2 \
+      libzstd1 \
+      tzdata \
       zlib1g \
  && rm -rf /var/lib/apt/lists/* \
  && groupadd --gid 10001 keelson \

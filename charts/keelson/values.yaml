@@ -77,17 +77,35 @@ kube:
   certSANs: []
   # Which controllers run, as in kube-controller-manager: "*", "*,-garbagecollector", "namespace".
   controllers: "*"
-# Each member regularly saves a snapshot, and checks it.
 backup:
-  enabled: false
+  # The leader archives full backups and all changes here: s3://BUCKET/PREFIX, with options such as ?endpoint=URL&region=NAME.
+  target: ""
+  # Secret with environment variables such as AWS_ACCESS_KEY_ID. Not needed with a web identity or a role of the pod or node.
+  credentialsSecret: ""
+  # Secret with the encryption keys in its entry "keys". Keep a copy outside the cluster.
+  keySecret: ""
+  # Cron schedule for full backups to the target, instead of the interval, and its time zone.
+  schedule: ""
+  timeZone: ""
+  # Older full backups to keep in the target, such as daily=7,weekly=4.
+  thinning: ""
   interval: 6h
-  # How many snapshots to keep, or for how long, such as 336h. "0" keeps all.
+  # How many backups to keep, or for how long, such as 336h. "0" keeps all.
   retention: "28"
-  # Volume claim for the snapshots. Empty: the directory "backups" in the member's own volume. Then a lost volume also loses
+  # Each member regularly saves a snapshot file, and checks it.
+  enabled: false
+  # Volume claim for the snapshot files. Empty: the directory "backups" in the member's own volume. Then a lost volume also loses
   # the snapshots.
   existingClaim: ""
-# Members that bootstrap a new cluster (see cluster.state) restore it from this snapshot.
+# Members that bootstrap a new cluster (see cluster.state) restore it from a backup target, or from a snapshot.
 restore:
+  # It is read with backup.credentialsSecret and backup.keySecret.
+  target: ""
+  # The state to restore from the target. The default is the newest.
+  toRevision: ""
+  toTime: ""
+  # Needed if the target has several timelines.
+  timeline: ""
   # Path of the snapshot in the claim below, or an absolute path in one of extraVolumeMounts.
   file: ""
   # All members mount this claim.

@@ -26,6 +26,15 @@ tests:
       - {series: 'keelson_backup_failures_total{job="keelson", instance="a"}', values: '1x300'}
       - {series: 'keelson_backup_interval_seconds{job="keelson", instance="c"}', values: '0x300'}
       - {series: 'keelson_backup_last_success_timestamp_seconds{job="keelson", instance="c"}', values: '0x300'}
+      - {series: 'keelson_archive_enabled{job="keelson", instance="a"}', values: '1x300'}
+      - {series: 'keelson_archive_enabled{job="keelson", instance="c"}', values: '1x300'}
+      - {series: 'keelson_archive_active{job="keelson", instance="a"}', values: '1x300'}
+      - {series: 'keelson_archive_active{job="keelson", instance="c"}', values: '0x300'}
+      - {series: 'keelson_archive_restorable_age_seconds{job="keelson", instance="a"}', values: '4x300'}
+      - {series: 'keelson_archive_gaps_total{job="keelson", instance="a"}', values: '1x300'}
+      - {series: 'keelson_archive_backup_overdue_seconds{job="keelson", instance="a"}', values: '60x300'}
+      - {series: 'keelson_archive_last_drill_failed{job="keelson", instance="a"}', values: '0x300'}
+      - {series: 'keelson_archive_retention_blocked{job="keelson", instance="a"}', values: '0x300'}
       - {series: 'keelson_certificate_end_timestamp_seconds{job="keelson", instance="a", certificate="server"}', values: '3456000x300'}
       - {series: 'keelson_etcd_port_unauthenticated{job="keelson", instance="a"}', values: '0x300'}
       - {series: 'node_systemd_unit_state{instance="b", name="keelson-backup.service", state="failed"}', values: '0x300'}
@@ -58,6 +67,13 @@ tests:
       - {series: 'keelson_backup_interval_seconds{job="keelson", instance="a"}', values: '3600x300'}
       - {series: 'keelson_backup_last_success_timestamp_seconds{job="keelson", instance="a"}', values: '0x300'}
       - {series: 'keelson_backup_failures_total{job="keelson", instance="a"}', values: '0+1x300'}
+      - {series: 'keelson_archive_enabled{job="keelson", instance="a"}', values: '1x300'}
+      - {series: 'keelson_archive_active{job="keelson", instance="a"}', values: '0x300'}
+      - {series: 'keelson_archive_restorable_age_seconds{job="keelson", instance="a"}', values: '0+60x300'}
+      - {series: 'keelson_archive_gaps_total{job="keelson", instance="a"}', values: '0+1x300'}
+      - {series: 'keelson_archive_backup_overdue_seconds{job="keelson", instance="a"}', values: '0+60x300'}
+      - {series: 'keelson_archive_last_drill_failed{job="keelson", instance="a"}', values: '1x300'}
+      - {series: 'keelson_archive_retention_blocked{job="keelson", instance="a"}', values: '1x300'}
       - {series: 'keelson_certificate_end_timestamp_seconds{job="keelson", instance="a", certificate="server"}', values: '864000x300'}
       - {series: 'keelson_etcd_port_unauthenticated{job="keelson", instance="a"}', values: '1x300'}
       - {series: 'node_systemd_unit_state{instance="b", name="keelson-backup.service", state="failed"}', values: '1x300'}
@@ -78,6 +94,12 @@ tests:
           - {labels: '{alertname="KeelsonProposalsWait"}', value: 1}
           - {labels: '{alertname="KeelsonSlowWatchers"}', value: 1}
           - {labels: '{alertname="KeelsonFileDescriptorsRunOut"}', value: 1}
+          - {labels: '{alertname="KeelsonArchiveLags"}', value: 1}
+          - {labels: '{alertname="KeelsonArchiveIsOff"}', value: 1}
+          - {labels: '{alertname="KeelsonArchiveHasGap"}', value: 1}
+          - {labels: '{alertname="KeelsonFullBackupIsOverdue"}', value: 1}
+          - {labels: '{alertname="KeelsonRestoreDrillFailed"}', value: 1}
+          - {labels: '{alertname="KeelsonBackupRetentionIsBlocked"}', value: 1}
           - {labels: '{alertname="KeelsonBackupFails"}', value: 1}
           - {labels: '{alertname="KeelsonBackupIsOld"}', value: 1}
           - {labels: '{alertname="KeelsonBackupTimerFails"}', value: 1}

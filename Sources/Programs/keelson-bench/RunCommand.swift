@@ -12,8 +12,8 @@ struct RunCommand: AsyncParsableCommand {
       checks every response. Then it deletes their data. A full run takes about 45 minutes, and \
       with --quick less than two.
 
-      Groups of rows: \(Bench.workloads.map(\.id).joined(separator: ", ")). The last two take a quarter of an \
-      hour each, and are measured only if you name them: --only stress --alone, --only growth --alone. With --output \
+      Groups of rows: \(Bench.workloads.map(\.id).joined(separator: ", ")). The last three take up to a quarter of an \
+      hour each, and are measured only if you name them: --only backup, --only stress --alone, --only growth --alone. With --output \
       FILE --keep, their tables are added to a document that is already there.
 
       The command fails if the server does not survive the group stress, or leaves a small request unanswered there.

@@ -149,7 +149,7 @@ struct Keelson {
     unsafe access(dataDirectory + "/member/version", F_OK) == 0
   }
 
-  private static func environment() -> [String: String] {
+  static func environment() -> [String: String] {
     var variables: [String: String] = [:]
     var entry = unsafe environ
     while let text = unsafe entry.pointee {

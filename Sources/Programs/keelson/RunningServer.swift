@@ -2,7 +2,6 @@ internal import EtcdAPI
 internal import Glibc
 internal import HTTPTransport
 internal import Identity
-internal import Jobs
 internal import KubernetesAPI
 internal import LinuxEnvironment
 internal import Logging
@@ -17,7 +16,7 @@ struct RunningServer: Sendable {
   private let server: HTTPServer
   private let services: EtcdServices
   private let peers: PeerServer
-  private let backups: BackupJob
+  private let backups: BackgroundJobs
   private let kubernetes: KubernetesServer
   private let auditLog: AuditLog?
   private let logger: Logger
@@ -86,8 +85,8 @@ struct RunningServer: Sendable {
       requestBytes: min(TransportLimits.heldRequestBytes, memory / 16),
       wholeResponseBytes: memory * 3 / 16,
       metrics: transport)
-    let backups = BackupJob(settings.backups, of: member, log: configuration.log)
-    backups.record.register(in: metrics)
+    let backups = try BackgroundJobs(
+      settings.backups, of: member, metrics: metrics, log: configuration.log)
     let kubernetes = KubernetesServer(
       settings, keyAuthorizer: keyAuthorizer, auditLog: auditLog, logger, log: configuration.log)
     kubernetes.register(in: metrics)
@@ -102,7 +101,7 @@ struct RunningServer: Sendable {
       try await running.listen(settings, transport)
       certificates.follow(logger)
       services.followMetrics()
-      try backups.start()
+      try backups.start(kubernetes)
     } catch {
       member.stop()
       throw error

@@ -35,7 +35,8 @@ struct Keelsonctl: AsyncParsableCommand {
         name: "Members",
         subcommands: [
           Endpoint.self, CheckCommand.self, MemberCommand.self, ClusterCommand.self,
-          AlarmCommand.self, Defrag.self, Snapshot.self, HashKV.self, MoveLeader.self,
+          AlarmCommand.self, Defrag.self, Snapshot.self, BackupCommand.self, HashKV.self,
+          MoveLeader.self,
           Downgrade.self,
         ]),
       CommandGroup(

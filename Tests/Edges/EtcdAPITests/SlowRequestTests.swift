@@ -49,9 +49,9 @@ struct SlowRequestTests {
   @Test("has steps that add up, even if the timestamps of two threads are out of order")
   func steps() {
     let steps = APIContext.steps(
-      from: 1_000, [(.receive, 1_200), (.queue, 1_150), (.log, 5_000), (.reply, 5_100)])
+      from: 1_000, [(.receive, 1_200), (.queue, 1_150), (.log, 5_000), (.respond, 5_100)])
     #expect(steps.map(\.nanoseconds) == [200, 0, 3_800, 100])
-    #expect(steps.map(\.kind) == [.receive, .queue, .log, .reply])
+    #expect(steps.map(\.kind) == [.receive, .queue, .log, .respond])
     let slow = SlowRequest(
       path: "/p", remoteAddress: "", nanoseconds: 4_100, steps: steps, logSyncNanoseconds: 0)
     #expect(slow.longest == .log)

@@ -250,7 +250,7 @@ struct RecordedWriteTests {
     of exchange: RecordedExchange, in server: inout ObjectServer
   ) -> String? {
     let received = exchange.response ?? .null
-    let times = received.list("metadata", "managedFields").compactMap { $0["time"]?.text }
+    let times = received.list("metadata", "managedFields").compactMap { $0["time"]?.string }
     if let time = times.max().flatMap(Timestamp.seconds) { server.time = time - 1 }
     let before = server.get(received)
     let outcome = server.handle(

@@ -86,7 +86,7 @@ struct RequestAttributesTests {
     var count = 0
     for exchange in try RecordedExchange.all() where exchange.status == 403 {
       guard let received = exchange.response, received["status"] == "Failure",
-        let user = received.text("message").firstMatch(of: #/User "([^"]+)" cannot [a-z]+ r/#)
+        let user = received.string("message").firstMatch(of: #/User "([^"]+)" cannot [a-z]+ r/#)
       else { continue }
       let attributes = RequestAttributes(
         method: exchange.method, path: exchange.path, exchange.query)

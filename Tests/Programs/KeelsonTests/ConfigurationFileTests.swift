@@ -123,14 +123,15 @@ struct ConfigurationFileTests {
     func settings(_ arguments: [String]) throws -> ServerSettings {
       try ServerSettings(FlagValues(arguments, environment: [:]))
     }
-    #expect(try settings([]).backups == nil)
+    #expect(try settings([]).backups.snapshots == nil)
     let given = try settings(["--backup-dir", "b", "--name", "m1", "--backup-retention=336h"])
-    #expect(given.backups?.folder == "b" && given.backups?.memberName == "m1")
-    #expect(given.backups?.intervalSeconds == 21_600)
-    #expect(given.backups?.retention == .seconds(1_209_600))
-    #expect(try settings(["--backup-dir", "b"]).backups?.retention == .files(28))
+    #expect(given.backups.snapshots?.folder == "b" && given.backups.snapshots?.memberName == "m1")
+    #expect(given.backups.snapshots?.intervalSeconds == 21_600)
+    #expect(given.backups.snapshots?.retention == .seconds(1_209_600))
+    #expect(try settings(["--backup-dir", "b"]).backups.snapshots?.retention == .files(28))
     #expect(
-      try settings(["--backup-dir", "b", "--backup-retention", "0"]).backups?.retention == .all)
+      try settings(["--backup-dir", "b", "--backup-retention", "0"]).backups.snapshots?.retention
+        == .all)
     for (arguments, reason) in [
       (["--backup-interval", "1h"], "needs --backup-dir"),
       (["--backup-dir", "b", "--backup-interval", "10ms"], "at least 1s"),

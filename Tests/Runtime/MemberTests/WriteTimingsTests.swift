@@ -39,7 +39,7 @@ struct WriteTimingsTests {
       #expect(result.isSuccess)
       let times = try #require(steps)
       #expect(times.command == command)
-      #expect(times.requested <= times.taken && times.taken < times.logged)
+      #expect(times.arrived <= times.taken && times.taken < times.logged)
       // A single member is its own majority.
       #expect(times.logged == times.agreed && times.agreed <= times.applied)
     }
@@ -69,7 +69,7 @@ struct WriteTimingsTests {
       }
     }
     let times = try #require(steps)
-    #expect(times.taken - times.requested >= 100 * Self.milliseconds)
+    #expect(times.taken - times.arrived >= 100 * Self.milliseconds)
   }
 
   @Test("show that other members did not respond")
@@ -101,7 +101,7 @@ struct WriteTimingsTests {
       let (result, steps) = await Self.applyCommand(Self.put("key"), by: follower)
       guard result.isSuccess else { return nil as Bool? }
       let times = try #require(steps)
-      #expect(times.requested <= times.taken && times.taken <= times.logged)
+      #expect(times.arrived <= times.taken && times.taken <= times.logged)
       #expect(times.logged <= times.agreed && times.agreed <= times.applied)
       return true
     }

@@ -1,9 +1,10 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 @Suite(
-  "pods of the chart with restore.file", .serialized,
+  "pods of the chart that restore a backup", .serialized,
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct ChartRestoreTests {
   private static let values = #""restore": {"existingClaim": "snapshots", "file": "snapshot.db"}"#
@@ -104,6 +105,36 @@ struct ChartRestoreTests {
     let again = try pods.start(0)
     #expect(try await pods.insist([0], ["get", "kept"]) == "kept\nyes\n")
     #expect(again.errors.contains("keelson-0 joins the cluster"), "\(again.errors)")
+  }
+
+  @Test("three members are restored from a backup target, and archive to it")
+  func target() async throws {
+    let values = #"""
+      "restore": {"target": "file:///var/lib/keelson-restore/archive", "toRevision": 2},
+      "backup": {"target": "file:///var/lib/keelson-restore/archive", "keySecret": "key", "schedule": "0 3 * * *"}
+      """#
+    let pods = try ChartPods(try await ChartStartTests.render(3, values))
+    try await pods.makeSecrets()
+    let (key, control) = (pods.secret("backup-key/keys"), try Programs.ours("keelsonctl"))
+    try FileManager.default.createDirectory(
+      atPath: pods.secret("backup-key"), withIntermediateDirectories: true)
+    try Data(count: 32).base64EncodedString().write(toFile: key, atomically: true, encoding: .utf8)
+    let archive = ["--target", "file://\(pods.folder.path)/archive", "--key-file", key]
+    try await withServer(.keelson) { server in
+      for words in [
+        ["put", "greeting", "hello"], ["backup", "create"] + archive, ["put", "greeting", "later"],
+        ["backup", "create"] + archive,
+      ] {
+        let result = try await server.control(words, program: control)
+        #expect(result.code == 0, "\(result.errors)")
+      }
+    }
+    for ordinal in 0..<3 { try pods.start(ordinal) }
+    try await expectOneStore(pods, 3)
+    try await waitUntil("a backup of the new timeline") {
+      try await run(control, ["backup", "list"] + archive).output.ranges(of: "Restorable").count
+        == 3
+    }
   }
 
   @Test("an upgraded release does not replace a lost volume with the old snapshot")

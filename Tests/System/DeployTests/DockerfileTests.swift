@@ -98,7 +98,7 @@ struct DockerfileTests {
     }
     // Every Debian image has these, so they need not be listed.
     let essential: Set = ["libc6", "libgcc-s1"]
-    #expect(Set(packages) == direct.subtracting(essential))
+    #expect(Set(packages) == direct.subtracting(essential).union(["ca-certificates", "tzdata"]))
     var installed = essential.union(packages)
     let response = try await run(
       "/usr/bin/apt-cache",

@@ -110,6 +110,56 @@ groups:
         annotations:
           summary: Keelson at {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.
           description: Each connection takes one. Raise the limit (LimitNOFILE= under systemd).
+      - alert: KeelsonArchiveLags
+        expr: keelson_archive_restorable_age_seconds{job=~".*keelson.*"} > 60
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: The newest restorable moment of Keelson at {{ $labels.instance }} is {{ $value | humanizeDuration }} old.
+          description: The leader's log says why changes do not reach the backup target.
+      - alert: KeelsonArchiveIsOff
+        expr: >-
+          keelson_archive_enabled{job=~".*keelson.*"} == 1
+          unless on (job, namespace) keelson_archive_active{job=~".*keelson.*"} == 1
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: No member of the cluster of Keelson at {{ $labels.instance }} archives the store.
+          description: Only the leader does. Give --backup-target to all members.
+      - alert: KeelsonArchiveHasGap
+        expr: increase(keelson_archive_gaps_total{job=~".*keelson.*"}[1h]) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The archive of Keelson at {{ $labels.instance }} has a period that cannot be restored.
+          description: keelsonctl backup list shows it. Raise --backup-spool-bytes to outlast longer outages.
+      - alert: KeelsonFullBackupIsOverdue
+        expr: keelson_archive_backup_overdue_seconds{job=~".*keelson.*"} > 3600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A full backup of Keelson at {{ $labels.instance }} is {{ $value | humanizeDuration }} late.
+          description: The leader's log says why it fails.
+      - alert: KeelsonRestoreDrillFailed
+        expr: keelson_archive_last_drill_failed{job=~".*keelson.*"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The newest backup of Keelson at {{ $labels.instance }} did not restore.
+          description: Run keelsonctl backup verify, and take a new backup.
+      - alert: KeelsonBackupRetentionIsBlocked
+        expr: keelson_archive_retention_blocked{job=~".*keelson.*"} == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: Keelson at {{ $labels.instance }} cannot delete expired backups.
+          description: The leader's log says why. The bucket may be locked for longer than the retention, or a clock may be wrong.
       - alert: KeelsonBackupFails
         expr: increase(keelson_backup_failures_total{job=~".*keelson.*"}[1h]) > 0
         for: 5m

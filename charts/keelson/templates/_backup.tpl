@@ -1,10 +1,33 @@
-{{/* Full snapshots on a schedule: the flags, the volume and where it is mounted. */}}
+{{/* Backups and restores: the flags, the variables, the volumes and where they are mounted. */}}
 {{- define "keelson.backupArgs" -}}
 {{- with .Values.backup -}}
-{{- if .enabled -}}
+{{- if .enabled }}
 - --backup-dir=/var/lib/keelson/backups
+{{- end }}
+{{- if or .enabled .target }}
 - --backup-interval={{ .interval }}
 - --backup-retention={{ .retention }}
+{{- end }}
+{{- if .target }}
+{{- range $flag, $value := dict "schedule" .schedule "time-zone" .timeZone "thinning" .thinning }}
+{{- with $value }}
+- {{ printf "--backup-%s=%s" $flag . | quote }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+{{- end -}}
+
+{{/* As variables, they also serve `kubectl exec POD -- keelsonctl backup list`. */}}
+{{- define "keelson.backupEnv" -}}
+{{- with .Values.backup -}}
+{{- if .target -}}
+- name: KEELSON_BACKUP_TARGET
+  value: {{ .target | quote }}
+{{- if .keySecret }}
+- name: KEELSON_BACKUP_KEY_FILE
+  value: /etc/keelson/backup-key/keys
+{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -23,6 +46,11 @@
   mountPath: /var/lib/keelson-restore
   readOnly: true
 {{- end -}}
+{{- if .Values.backup.keySecret }}
+- name: backup-key
+  mountPath: /etc/keelson/backup-key
+  readOnly: true
+{{- end -}}
 {{- end -}}
 
 {{- define "keelson.backupVolumes" -}}
@@ -37,6 +65,12 @@
     claimName: {{ .Values.restore.existingClaim }}
     readOnly: true
 {{- end -}}
+{{- with .Values.backup.keySecret }}
+- name: backup-key
+  secret:
+    secretName: {{ . }}
+    defaultMode: 0440
+{{- end -}}
 {{- end -}}
 
 {{/* The volume with the snapshot to restore. The kubelet cannot mount one claim as two volumes of a pod. */}}
@@ -46,6 +80,12 @@
 
 {{- define "keelson.validateRestore" -}}
 {{- with .Values.restore -}}
+{{- if and .target .file -}}
+{{- fail "restore.target and restore.file exclude each other" -}}
+{{- end -}}
+{{- if and .toRevision .toTime -}}
+{{- fail "restore.toRevision and restore.toTime exclude each other" -}}
+{{- end -}}
 {{- if and .existingClaim (not .file) -}}
 {{- fail "restore.existingClaim needs restore.file, the path of the snapshot in that claim" -}}
 {{- end -}}

@@ -28,6 +28,11 @@ data:
     {{- if .file }}
     snapshot={{ if .existingClaim }}/var/lib/keelson-restore/{{ end }}{{ .file }}
     {{- end }}
+    {{- if .target }}
+    target={{ .target | squote }}
+    selection='{{ with .toRevision }} --to-revision={{ int64 . }}{{ end }}{{ with .toTime }} --to-time={{ . }}{{ end }}
+      {{- with .timeline }} --timeline={{ . }}{{ end }}{{ if $.Values.backup.keySecret }} --key-file=/etc/keelson/backup-key/keys{{ end }}'
+    {{- end }}
     {{- end }}
     {{- if .Values.tls.enabled }}
     export KEELSONCTL_CACERT=/etc/keelson/control/ca.crt

@@ -124,7 +124,7 @@ spec:
             {{- end }}
             {{- end }}
             {{- end }}
-            {{- with include "keelson.backupArgs" . }}
+            {{- with include "keelson.backupArgs" . | trim }}
             {{- . | nindent 12 }}
             {{- end }}
             # Without it, a kube-apiserver that uses the store reads everything again when a member restarts.
@@ -150,12 +150,21 @@ spec:
             - name: ETCD_HOST_WHITELIST
               value: {{ include "keelson.etcdHosts" . | quote }}
             {{- end }}
+            {{- with include "keelson.backupEnv" . }}
+            {{- . | nindent 12 }}
+            {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          {{- with .Values.extraEnvFrom }}
+          {{- if or .Values.backup.credentialsSecret .Values.extraEnvFrom }}
           envFrom:
+            {{- with .Values.backup.credentialsSecret }}
+            - secretRef:
+                name: {{ . }}
+            {{- end }}
+            {{- with .Values.extraEnvFrom }}
             {{- toYaml . | nindent 12 }}
+            {{- end }}
           {{- end }}
           ports:
             - name: client

@@ -27,6 +27,10 @@ final class RecentMetrics: Sendable {
   private static let current: Set = [
     "keelson_backup_interval_seconds", "keelson_backup_last_success_timestamp_seconds",
     "keelson_certificate_end_timestamp_seconds", "keelson_etcd_port_unauthenticated",
+    "keelson_archive_enabled", "keelson_archive_active", "keelson_archive_restorable_age_seconds",
+    "keelson_archive_last_backup_timestamp_seconds", "keelson_archive_backup_overdue_seconds",
+    "keelson_archive_last_drill_timestamp_seconds", "keelson_archive_last_drill_failed",
+    "etcd_debugging_mvcc_compact_revision", "etcd_debugging_mvcc_db_compaction_last",
   ]
 
   private let metrics: MetricRegistry

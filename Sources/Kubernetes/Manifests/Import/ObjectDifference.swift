@@ -17,7 +17,7 @@ enum ObjectDifference {
   }
 
   /// Removes the last-applied annotation, `managedFields` and `resourceVersion`, and masks Secret data.
-  private static func shown(_ object: Value) -> Value {
+  static func shown(_ object: Value) -> Value {
     guard case .object(var root) = object, case .object(var metadata)? = root["metadata"] else {
       return object
     }

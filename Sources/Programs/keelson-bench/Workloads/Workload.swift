@@ -18,6 +18,7 @@ extension Bench {
     TransportWorkload(), PutWorkload(), LatencyWorkload(), GetWorkload(), RangeWorkload(),
     TransactionWorkload(), MixedWorkload(), FanOutWorkload(), LeaseWorkload(), SizeWorkload(),
     SecurityWorkload(), CompactionWorkload(), NeighboursWorkload(), ImportWorkload(),
-    IdleWorkload(), KubernetesWorkload(), ClusterWorkload(), StressWorkload(), GrowthWorkload(),
+    IdleWorkload(), KubernetesWorkload(), ClusterWorkload(), BackupWorkload(), StressWorkload(),
+    GrowthWorkload(),
   ]
 }

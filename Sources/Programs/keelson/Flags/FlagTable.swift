@@ -200,13 +200,47 @@ extension FlagDefinition {
 
   private static let backups = [
     works(
-      "backup-dir", .text, "", .backups,
-      "Directory for scheduled backups. If empty, they are disabled."),
-    works("backup-interval", .duration, "6h", .backups, "Interval between backups."),
+      "backup-target", .text, "", .backups,
+      "Where the leader archives full backups and all changes: file:///PATH, or s3://BUCKET/PREFIX with the options"
+        + " ?endpoint=URL&region=NAME&addressing=path|virtual&ca-file=PATH. Give it to all members."
+    ),
+    works(
+      "backup-key-file", .text, "", .backups,
+      "File with the keys that encrypt the target's objects: one on each line, 32 bytes in base64. The first one writes."
+    ),
+    works("backup-interval", .duration, "6h", .backups, "Interval between full backups."),
+    works(
+      "backup-schedule", .text, "", .backups,
+      "Cron schedule for full backups to the target, such as \"0 3 * * *\". It replaces --backup-interval there."
+    ),
+    works(
+      "backup-time-zone", .text, "UTC", .backups,
+      "IANA time zone of --backup-schedule and --backup-thinning."),
     works(
       "backup-retention", .text, "28", .backups,
       "How many backups to keep, or for how long, such as 336h. 0 keeps all. Backups of other"
         + " timelines, and the newest one, are never deleted."),
+    works(
+      "backup-thinning", .text, "", .backups,
+      "Older full backups to keep in the target, such as hourly=24,daily=7,weekly=4."),
+    works(
+      "backup-drill", .boolean, "true", .backups,
+      "After each full backup to the target, restore it into a scratch directory, and compare it with the store."
+    ),
+    works(
+      "backup-upload-interval", .duration, "4s", .backups,
+      "How long changes are collected before they are uploaded."),
+    works(
+      "backup-spool-bytes", .number, "268435456", .backups,
+      "Disk space for changes that wait during an outage of the target. Beyond it, the archive may get a gap."
+    ),
+    works(
+      "job-objects", .boolean, "false", .backups,
+      "Serve and obey BackupSchedule, Backup, RestoreDrill and CompactionPolicy objects. It is on with --backup-target."
+    ),
+    works(
+      "backup-dir", .text, "", .backups,
+      "Directory for scheduled snapshot files of this member. If empty, they are disabled."),
   ]
 
   private static let transport = [

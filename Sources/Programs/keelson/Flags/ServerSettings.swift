@@ -2,7 +2,7 @@ internal import Controllers
 internal import EtcdAPI
 internal import HTTPTransport
 internal import Identity
-internal import Jobs
+internal import JobObjects
 internal import LinuxEnvironment
 internal import Member
 internal import Primitives
@@ -42,8 +42,7 @@ struct ServerSettings: Sendable {
   var peers: PeerSettings
   /// How long the Kubernetes API serves superseded revisions; nil: until they are compacted.
   var revisionWindow: Duration?
-  /// The backup settings; nil if scheduled backups are off.
-  var backups: BackupSettings?
+  var backups: BackupFlags
   var keepalive = KeepalivePolicy()
   /// Seconds that an HTTP/1.1 client may take to send a request.
   var httpRequestSeconds = 120.0
@@ -64,11 +63,13 @@ struct ServerSettings: Sendable {
     discovery = try DiscoveryFlags(values)
     authentication = try AuthenticationFlags.read(values)
     peers = try PeerSettings(values, dataDirectory: member.dataDirectory)
+    backups = try BackupFlags(values, member)
     let logDirectory = values.text("wal-dir")
     member.logDirectory = logDirectory.isEmpty ? nil : logDirectory
     try readCluster(values)
     try readStorage(values)
-    backups = try BackupFlags.read(values, member)
+    member.keepsJournal = backups.archive != nil
+    if backups.hasJobObjects { member.compactionPolicy = AutoCompaction.policy }
     try readTransport(values)
     readWebAccess(values)
   }

@@ -100,6 +100,9 @@ final class KubernetesServer: Sendable {
     if !isDelayed, !isStopped { completion() }
   }
 
+  /// The API once it is served.
+  var api: KubernetesAPI? { state.withLock { $0.isStopped ? nil : $0.api } }
+
   private var isStopped: Bool { state.withLock { $0.isStopped } }
 
   /// Stops controllers and watches and prevents new ones, so that shutdown only waits for short requests. Call this

@@ -40,16 +40,7 @@ struct SnapshotRestore: AsyncParsableCommand {
     help: ArgumentHelp("The file, or the data directory of an etcd.", valueName: "filename"))
   var words: [String] = []
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The directory to create (default: <name>.etcd).", valueName: "dir"))
-  var dataDir: String?
-
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The directory for the log (default: in the data directory).", valueName: "dir"))
-  var walDir: String?
+  @OptionGroup var member: RestoredMemberOptions
 
   @Option(
     parsing: .unconditional,
@@ -57,38 +48,8 @@ struct SnapshotRestore: AsyncParsableCommand {
       "The directory with etcd's log (default: in its data directory).", valueName: "dir"))
   var sourceWalDir: String?
 
-  @Option(parsing: .unconditional, help: ArgumentHelp("The member's name.", valueName: "name"))
-  var name = "default"
-
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The member's peer URLs.", valueName: "urls"))
-  var initialAdvertisePeerUrls = "http://localhost:2380"
-
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The members of the new cluster (default: only this one).", valueName: "name=url,…")
-  )
-  var initialCluster: String?
-
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("A unique token for the cluster.", valueName: "token"))
-  var initialClusterToken = "etcd-cluster"
-
   @Flag(help: "Accept a file without a hash, such as a copy from a data directory.")
   var skipHashCheck = false
-
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Raise the revision by exactly this much (default: above all earlier revisions).",
-      valueName: "count"))
-  var bumpRevision: Int64?
-
-  @Flag(inversion: .prefixedNo, help: "Mark everything up to the new revision as compacted.")
-  var markCompacted = RestoreOptions().marksCompacted
 
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
@@ -96,8 +57,8 @@ struct SnapshotRestore: AsyncParsableCommand {
     guard words.count == 1 else {
       throw Failure.badArguments("snapshot restore requires exactly one argument")
     }
-    let options = try restoreOptions()
-    let directory = dataDir ?? name + ".etcd"
+    let options = try member.restoreOptions()
+    let directory = member.directory
     let result: RestoreResult
     do {
       result = try DataDirectory.create(at: directory, from: source(), options: options)
@@ -114,21 +75,8 @@ struct SnapshotRestore: AsyncParsableCommand {
       "restored \(result.records) records\(replayed) at revision \(result.revision) to"
         + " \(directory), "
         + "member \(result.member) of cluster \(result.cluster)\n")
-    if options.jumpsAtStart {
-      Output.writeError(
-        "note: the cluster raises the revision at its first start, above all that clients have seen\n"
-      )
-    }
-    Output.writeError(Self.revocationWarning)
+    member.printNotes(options)
   }
-
-  private static let revocationWarning = """
-    warning: credentials that were revoked after this data was saved are valid again. Before clients connect, repeat:
-      - keelsonctl kube revoke, and keelsonctl kube rotate-token-key --keep 0
-      - deletions of ServiceAccounts, token Secrets and RBAC bindings, and changes of roles
-      - changes of etcd users, passwords and roles, and keelsonctl auth enable
-
-    """
 
   /// Opens the snapshot file or etcd data directory.
   private func source() throws -> RestoreSource {
@@ -152,28 +100,5 @@ struct SnapshotRestore: AsyncParsableCommand {
           + "know them to be committed; one of the other members' directories may have more\n")
     }
     return try RestoreSource(etcd)
-  }
-
-  private func restoreOptions() throws(Failure) -> RestoreOptions {
-    var options = RestoreOptions()
-    options.name = name
-    options.peerURLs = initialAdvertisePeerUrls.split(separator: ",").map(String.init)
-    do throws(MemberURLError) { _ = try MemberURL.reachable(options.peerURLs) } catch {
-      throw .badArguments("--initial-advertise-peer-urls: \(error)")
-    }
-    options.clusterToken = initialClusterToken
-    options.logDirectory = walDir
-    options.marksCompacted = markCompacted
-    guard bumpRevision ?? 0 >= 0 else {
-      throw .badArguments("--bump-revision must not be negative")
-    }
-    options.bumpRevision = bumpRevision
-    if let initialCluster {
-      do throws(InitialClusterError) {
-        options.initialMembers = try InitialMember.cluster(
-          initialCluster.split(separator: ",").map(String.init), with: name, at: options.peerURLs)
-      } catch { throw .badArguments(error.description) }
-    }
-    return options
   }
 }

@@ -1,3 +1,4 @@
+internal import Archive
 internal import ArgumentParser
 internal import Glibc
 internal import Jobs
@@ -58,7 +59,11 @@ struct SnapshotSave: AsyncParsableCommand {
     do throws(KeelsonError) {
       version = try await session.client.saveSnapshot(
         to: path, timeout: timeout(session)
-      ) { meter.show($0) }
+      ) {
+        meter.show(
+          Int64(clamping: $0.writtenBytes),
+          of: Int64(clamping: $0.writtenBytes &+ $0.remainingBytes))
+      }
     } catch {
       meter.clear()
       throw Failure(error.code == .file ? .inputOutput : .interrupted, error.message)
@@ -111,33 +116,10 @@ struct SnapshotSave: AsyncParsableCommand {
     throw Failure(.interrupted, failures.joined(separator: "\n"))
   }
 
-  private static func timeline(of client: StoreClient) async throws(KeelsonError) -> TimelineID? {
+  static func timeline(of client: StoreClient) async throws(KeelsonError) -> TimelineID? {
     do throws(KeelsonError) { return try await client.timeline() } catch {
       if error.code == .unimplemented { return nil }
       throw error
     }
-  }
-}
-
-/// Shows the progress of a snapshot download, on a terminal only.
-private final class ProgressMeter {
-  private let isOnTerminal = isatty(STDERR_FILENO) == 1
-  private var nextUpdate = ContinuousClock.now + .milliseconds(500)
-  private var isShown = false
-
-  func show(_ progress: SnapshotProgress) {
-    guard isOnTerminal, ContinuousClock.now >= nextUpdate else { return }
-    nextUpdate = .now + .milliseconds(200)
-    isShown = true
-    let written = ByteCount.text(Int64(clamping: progress.writtenBytes))
-    let total = ByteCount.text(
-      Int64(
-        clamping: progress.writtenBytes.addingReportingOverflow(progress.remainingBytes)
-          .partialValue))
-    Output.writeError("\r\u{1B}[K\(written) of about \(total)")
-  }
-
-  func clear() {
-    if isShown { Output.writeError("\r\u{1B}[K") }
   }
 }

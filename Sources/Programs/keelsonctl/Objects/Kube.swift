@@ -3,7 +3,7 @@ internal import Serialization
 
 struct Kube: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Reads and deletes Kubernetes objects in the store.",
+    abstract: "Reads, deletes and recovers Kubernetes objects in the store.",
     discussion: """
       The commands have the same flags as in kubectl. So -w after 'kube' means --watch.
 
@@ -11,7 +11,8 @@ struct Kube: AsyncParsableCommand {
         keelsonctl kube get deployments -A
       """,
     subcommands: [
-      KubeGet.self, KubeDescribe.self, KubeDelete.self, KubeHistory.self, KubeExplain.self,
+      KubeGet.self, KubeDescribe.self, KubeDelete.self, KubeHistory.self, KubeRecover.self,
+      KubeExplain.self,
       KubeResources.self, KubeDecode.self, KubeEncode.self, KubeUser.self,
       KubeRevoke.self, KubeRotateTokenKey.self, KubeCan.self,
     ])

@@ -83,7 +83,7 @@ struct KubeDelete: AsyncParsableCommand {
       }
     } else {
       let query = try await KubeQuery(words, command: "delete", in: objectReader)
-      try check(query, filter)
+      try query.check(filter, all: all, scope, command: "delete")
       for request in query.requests {
         let namespace = scope.namespace(of: request.type)
         for name in request.names {
@@ -107,20 +107,6 @@ struct KubeDelete: AsyncParsableCommand {
     }
     guard failures.isEmpty else { throw Failure(.error, failures.joined(separator: "\n")) }
     if count == 0 { Output.writeError("No resources found\n") }
-  }
-
-  private func check(_ query: KubeQuery, _ filter: ObjectFilter) throws(Failure) {
-    if query.hasNames {
-      if all || !filter.isEmpty {
-        throw .badArguments("names cannot be combined with selectors")
-      }
-      if scope.allNamespaces {
-        throw .badArguments("names cannot be combined with --all-namespaces")
-      }
-    } else if !all, filter.isEmpty {
-      throw .badArguments("kube delete command needs names, a selector, or --all")
-    }
-    for request in query.requests { try filter.check(request.type, query.table.schema) }
   }
 
   private func delete(

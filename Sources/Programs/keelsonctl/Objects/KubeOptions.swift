@@ -137,6 +137,21 @@ struct KubeQuery {
     }
   }
 
+  /// Checks that a command that changes objects has either names, or a selector or `--all`.
+  func check(_ filter: ObjectFilter, all: Bool, _ scope: NamespaceOptions, command: String)
+    throws(Failure)
+  {
+    if hasNames {
+      if all || !filter.isEmpty { throw .badArguments("names cannot be combined with selectors") }
+      if scope.allNamespaces {
+        throw .badArguments("names cannot be combined with --all-namespaces")
+      }
+    } else if !all, filter.isEmpty {
+      throw .badArguments("kube \(command) command needs names, a selector, or --all")
+    }
+    for request in requests { try filter.check(request.type, table.schema) }
+  }
+
   private static func split(
     _ words: [String], command: String
   ) throws(Failure) -> [(kind: String, names: [String])] {

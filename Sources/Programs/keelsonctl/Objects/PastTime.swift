@@ -3,26 +3,28 @@ internal import Glibc
 internal import KeelsonClient
 internal import Primitives
 
-/// The value of `--at`: a duration before now, or an RFC 3339 time.
+/// The value of `--at` or `--to-time`: a duration before now, or an RFC 3339 time.
 struct PastTime {
   private let text: String
   /// The time since the Unix epoch.
   let time: Duration
 
   /// Parses the flag's value. `now` is the current time since the Unix epoch.
-  init(_ text: String, now: Duration = PastTime.now) throws(Failure) {
+  init(_ text: String, flag: String = "--at", now: Duration = PastTime.now) throws(Failure) {
     self.text = text
     if let age = GoSyntax.duration(text), age >= .zero {
       time = now - age
     } else if let seconds = Timestamp.seconds(text) {
-      guard .seconds(seconds) <= now else { throw .badArguments("--at \(text) is in the future") }
+      guard .seconds(seconds) <= now else {
+        throw .badArguments("\(flag) \(text) is in the future")
+      }
       // A time without a fraction means the end of that second, so a time from `kube history` selects that version.
       let digits = text.dropFirst(19).prefix { $0 == "." || $0.isNumber }
       let fraction = digits.isEmpty ? nil : GoSyntax.duration("0\(digits)s")
       time = .seconds(seconds) + (fraction ?? .nanoseconds(999_999_999))
     } else {
       throw .badArguments(
-        "--at \"\(text)\" is neither a duration such as 10m nor a time such as 2026-01-31T12:00:00Z"
+        "\(flag) \"\(text)\" is neither a duration such as 10m nor a time such as 2026-01-31T12:00:00Z"
       )
     }
   }
@@ -42,7 +44,7 @@ struct PastTime {
     }
   }
 
-  private static var now: Duration {
+  static var now: Duration {
     var time = timespec()
     unsafe clock_gettime(CLOCK_REALTIME, &time)
     return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)

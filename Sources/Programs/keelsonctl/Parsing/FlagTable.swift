@@ -23,7 +23,7 @@ enum FlagTable {
     "no-headers", "show-labels", "show-kind", "show-managed-fields", "ignore-not-found", "all",
     "force", "learner", "promote-when-ready", "replace", "cut-over", "overwrite", "without-users",
     "auto-compact",
-    "auto-defrag",
+    "auto-defrag", "yes", "allow-unencrypted",
   ]
 
   /// Command-specific boolean flags that have a `--no-` form.
@@ -56,7 +56,9 @@ enum FlagTable {
     "ca", "san", "install", "participants", "instance", "source-wal-dir", "source-cacert",
     "source-cert",
     "source-key", "source-user", "source-password", "quiet", "cut-over-timeout",
-    "load", "duration", "keep", "at", "backup-dir", "backup-retention",
+    "load", "duration", "keep", "at", "backup-dir", "backup-retention", "target", "key-file",
+    "timeline",
+    "to-revision", "to-time", "backup", "retention", "thinning",
   ]
 
   /// Flags that take a value in one command and are boolean in others.
@@ -78,6 +80,6 @@ enum FlagTable {
     "w": "write-out", "d": "discovery-srv", "i": "interactive", "h": "help", "f": "filename",
     "n": "namespace",
     "o": "output", "A": "all-namespaces", "R": "recursive", "l": "selector",
-    "L": "label-columns",
+    "L": "label-columns", "y": "yes",
   ]
 }

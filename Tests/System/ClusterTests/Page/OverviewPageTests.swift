@@ -176,7 +176,8 @@ struct OverviewPageTests {
     try Data().write(to: URL(filePath: obstacle))
     let flags = [
       "--backup-dir", obstacle + "/m1", "--backup-interval=1s", "--quota-backend-bytes=200000",
-      "--cert-file", folder.path + "/server.crt", "--key-file", folder.path + "/server.key",
+      "--backup-target", "file://\(folder.path)/archive", "--cert-file",
+      folder.path + "/server.crt", "--key-file", folder.path + "/server.key",
     ]
     try await withServer(.keelson, flags: flags) { server in
       for key in ["a", "b", "c", "d"] {
@@ -188,6 +189,8 @@ struct OverviewPageTests {
         try await browser.waits(for: "The last backup failed", refreshing: true)
         try await browser.waits(for: "The server certificate expires in 3\u{a0}days")
         try await browser.waits(for: "raise --quota-backend-bytes")
+        try await browser.waits(for: "Newest restorable moment")
+        try await browser.waits(for: "passed", refreshing: true)
         #expect(try await !browser.text.contains("All is well"))
 
         // These states would take long to reach, so the page is given their metrics.
@@ -215,6 +218,8 @@ struct OverviewPageTests {
           ("backups([0, 0, 1], [1, 2, 2])", []),
           ("backups([0, 1, 1], [0, 0, 1])", ["The last backup failed"]),
           ("current.keelson_backup_last_success_timestamp_seconds -= 721", ["Backups are overdue"]),
+          ("current.keelson_archive_restorable_age_seconds = 61", ["Changes are not backed up"]),
+          ("current.keelson_archive_last_drill_failed = 1", ["The last restore drill failed"]),
           ("\(end) = now + 29 * 86400", []),
           ("\(end) = now - 1", ["The peer certificate has expired"]),
           (

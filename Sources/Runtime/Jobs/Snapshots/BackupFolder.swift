@@ -1,3 +1,4 @@
+internal import Archive
 internal import Descriptors
 internal import Glibc
 
@@ -5,8 +6,6 @@ struct BackupFolder: Sendable {
   let path: String
   /// The part of the file names that distinguishes members that share the directory.
   let memberName: String
-  /// The number of bytes that must stay free for the store if it is on the same file system.
-  static let reserveBytes: Int64 = 64 << 20
 
   /// Creates the directory if needed, and removes partial files of an earlier process.
   func prepare() throws(BackupFailure) {
@@ -14,7 +13,7 @@ struct BackupFolder: Sendable {
     for part in path.split(separator: "/") {
       made += (made.isEmpty && !path.hasPrefix("/") ? "" : "/") + part
       if unsafe mkdir(made, 0o700) != 0, errno != EEXIST, errno != EISDIR, errno != EROFS {
-        throw Self.failure("make the folder", made)
+        throw BackupFailure("make the folder", made)
       }
     }
     for file in try files() where BackupName.isUnfinished(file, of: memberName) {
@@ -37,7 +36,7 @@ struct BackupFolder: Sendable {
     let all = try backups()
     let expired = retention.expired(among: all, after: new)
     for file in expired.map(path(of:)) {
-      if unsafe unlink(file) != 0, errno != ENOENT { throw Self.failure("remove", file) }
+      if unsafe unlink(file) != 0, errno != ENOENT { throw BackupFailure("remove", file) }
     }
     return (
       expired.count, all.count { $0 != new && (new.timeline == nil || $0.timeline != new.timeline) }
@@ -46,10 +45,8 @@ struct BackupFolder: Sendable {
 
   /// Checks that there is space for `byteCount` bytes, plus `reserveBytes` if the store is on the same file system.
   func checkFreeSpace(for byteCount: Int64, dataDirectory: String) throws(BackupFailure) {
-    var system = statvfs()
-    guard unsafe statvfs(path, &system) == 0 else { throw Self.failure("look at", path) }
-    let free = Int64(clamping: UInt64(system.f_bavail) * UInt64(system.f_frsize))
-    let reserve = sharesFileSystem(with: dataDirectory) ? Self.reserveBytes : 0
+    guard let free = FileTarget.freeBytes(at: path) else { throw BackupFailure("look at", path) }
+    let reserve = sharesFileSystem(with: dataDirectory) ? FileTarget.reserveBytes : 0
     if free - reserve < byteCount {
       throw BackupFailure(
         description: "no room in \(path): the snapshot has \(byteCount) bytes, \(free) are free"
@@ -64,7 +61,7 @@ struct BackupFolder: Sendable {
   }
 
   private func files() throws(BackupFailure) -> [String] {
-    guard let directory = unsafe opendir(path) else { throw Self.failure("read", path) }
+    guard let directory = unsafe opendir(path) else { throw BackupFailure("read", path) }
     defer { unsafe _ = closedir(directory) }
     var names: [String] = []
     while let entry = unsafe readdir(directory) {
@@ -76,10 +73,5 @@ struct BackupFolder: Sendable {
       names.append(name)
     }
     return names
-  }
-
-  static func failure(_ action: String, _ path: String) -> BackupFailure {
-    let reason = unsafe String(cString: strerror(errno))
-    return BackupFailure(description: "cannot \(action) \(path): \(reason)")
   }
 }

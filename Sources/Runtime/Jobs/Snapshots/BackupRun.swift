@@ -1,9 +1,9 @@
+internal import Archive
 internal import Glibc
 internal import MVCC
 internal import Member
 internal import Primitives
 internal import SnapshotFile
-internal import Synchronization
 
 /// One backup: takes a snapshot of the store, writes it to a file, verifies the file, and renames it into place.
 struct BackupRun {
@@ -24,7 +24,7 @@ struct BackupRun {
     let started = clock.now
     let folder = settings.backupFolder
     try folder.prepare()
-    let isCurrent = catchUp()
+    let isCurrent = member.catchUp(unless: isStopping)
     guard member.hasData else {
       throw BackupFailure(description: "the member has no data yet, and waits for its cluster")
     }
@@ -66,13 +66,6 @@ struct BackupRun {
         ]))
   }
 
-  /// Waits until the member has applied all acknowledged writes. Returns false if no leader confirms that in time.
-  private func catchUp() -> Bool {
-    let outcome = PendingResult()
-    member.linearizableRead { result in outcome.fulfill((try? result.get()) != nil) }
-    return outcome.wait(for: member.configuration.requestTimeout, unless: isStopping)
-  }
-
   /// Takes a snapshot of the store, and hashes the history at the snapshot's revision.
   private func pin() throws(BackupFailure) -> (PinnedSnapshot, StoreHash) {
     do {
@@ -99,27 +92,5 @@ struct BackupRun {
       throw BackupFailure(description: "the snapshot failed: \(error)")
     }
     try file.finish()
-  }
-}
-
-/// A one-shot boolean result that another thread delivers.
-private final class PendingResult: Sendable {
-  private let value = Mutex<Bool?>(nil)
-  private let wake = FutexSignal()
-
-  func fulfill(_ outcome: Bool) {
-    value.withLock { $0 = outcome }
-    wake.signal()
-  }
-
-  /// Waits for the result. Returns false on timeout.
-  func wait(for limit: Duration, unless isStopping: () -> Bool) -> Bool {
-    let clock = ContinuousClock()
-    let deadline = clock.now + limit
-    while clock.now < deadline, !isStopping() {
-      if let outcome = value.withLock({ $0 }) { return outcome }
-      wake.wait(timeoutNanoseconds: 100_000_000)
-    }
-    return value.withLock { $0 } ?? false
   }
 }

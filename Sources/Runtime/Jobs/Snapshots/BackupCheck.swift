@@ -1,3 +1,4 @@
+internal import Archive
 internal import MVCC
 internal import Primitives
 internal import SnapshotFile

@@ -1,11 +1,11 @@
 internal import Descriptors
 internal import Glibc
-internal import Primitives
+package import Primitives
 
 /// A file that is written under a hidden name and renamed by `publish`. It is removed if it is released before that.
-final class BackupFile {
+package final class BackupFile {
   /// The hidden temporary path.
-  let partPath: String
+  package let partPath: String
   private let folder: String
   private var descriptor: Int32
   private var isPublished = false
@@ -14,10 +14,10 @@ final class BackupFile {
   private static let syncBytes = 8 << 20
 
   /// Creates the temporary file for a backup that will be published as `name`.
-  init(_ name: String, in folder: String) throws(BackupFailure) {
+  package init(_ name: String, in folder: String) throws(BackupFailure) {
     self.folder = folder
     guard let file = AtomicFile(stem: folder + "/." + name) else {
-      throw BackupFolder.failure("make a file for", folder + "/" + name)
+      throw BackupFailure("make a file for", folder + "/" + name)
     }
     (partPath, descriptor) = (file.path, file.descriptor)
   }
@@ -29,36 +29,36 @@ final class BackupFile {
 
   /// Appends bytes, and syncs every few megabytes: one large fsync at the end would stall the syncs of the write-ahead
   /// log.
-  func write(_ bytes: Bytes) throws(BackupFailure) {
+  package func write(_ bytes: Bytes) throws(BackupFailure) {
     guard Descriptor.write(bytes, to: descriptor) else {
-      throw BackupFolder.failure("write", partPath)
+      throw BackupFailure("write", partPath)
     }
     unsynced += bytes.count
     if unsynced >= Self.syncBytes { try sync() }
   }
 
   /// Syncs and closes the file, and drops it from the page cache, so that verification reads from the disk.
-  func finish() throws(BackupFailure) {
+  package func finish() throws(BackupFailure) {
     try sync()
     let closed = close(descriptor)
     descriptor = -1
-    if closed != 0 { throw BackupFolder.failure("close", partPath) }
+    if closed != 0 { throw BackupFailure("close", partPath) }
   }
 
   private func sync() throws(BackupFailure) {
-    guard fsync(descriptor) == 0 else { throw BackupFolder.failure("sync", partPath) }
+    guard fsync(descriptor) == 0 else { throw BackupFailure("sync", partPath) }
     posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED)
     unsynced = 0
   }
 
   /// Renames the finished file, and syncs the directory.
-  func publish(as name: String) throws(BackupFailure) {
+  package func publish(as name: String) throws(BackupFailure) {
     let path = folder + "/" + name
-    guard unsafe rename(partPath, path) == 0 else { throw BackupFolder.failure("rename", partPath) }
+    guard unsafe rename(partPath, path) == 0 else { throw BackupFailure("rename", partPath) }
     isPublished = true
     let directory = unsafe open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-    guard directory >= 0 else { throw BackupFolder.failure("open", folder) }
+    guard directory >= 0 else { throw BackupFailure("open", folder) }
     defer { close(directory) }
-    guard fsync(directory) == 0 else { throw BackupFolder.failure("sync", folder) }
+    guard fsync(directory) == 0 else { throw BackupFailure("sync", folder) }
   }
 }

@@ -1,3 +1,4 @@
+internal import Archive
 internal import Glibc
 internal import MVCC
 public import Member

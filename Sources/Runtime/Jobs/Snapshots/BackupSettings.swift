@@ -22,7 +22,3 @@ public struct BackupSettings: Hashable, Sendable {
     self.dataDirectory = dataDirectory
   }
 }
-
-public struct BackupFailure: Error, CustomStringConvertible {
-  public let description: String
-}

@@ -1,0 +1,131 @@
+public import Archive
+internal import CEL
+internal import Documents
+public import Jobs
+internal import Kinds
+public import MVCC
+public import Member
+internal import Primitives
+internal import Serialization
+
+/// The schedule and the retention that the flags give, and that a BackupSchedule may override.
+public struct ScheduleDefaults: Sendable {
+  /// Cron fields, or a descriptor such as `@every 6h`.
+  public var schedule: String
+  public var timeZone: String
+  public var retention: RetentionPolicy
+  public var drills: Bool
+
+  /// - Throws: if the schedule or the time zone is invalid.
+  public init(schedule: String, timeZone: String, retention: RetentionPolicy, drills: Bool)
+    throws(BackupFailure)
+  {
+    (self.schedule, self.timeZone, self.retention, self.drills) = (
+      schedule, timeZone, retention, drills
+    )
+    if let problem = resolve(StoredJob.defaultSchedule).problem {
+      throw BackupFailure(description: problem)
+    }
+  }
+
+  /// Returns the schedules in effect. The job reads them from the store at each decision, so that a new leader never
+  /// prunes by the flags what an object keeps.
+  /// - Parameter store: nil if objects do not count.
+  public func schedules(in store: Store?) -> [ArchiveSchedule] {
+    guard var objects = store.map({ try? $0.jobs("backupschedules") }) ?? [] else {
+      return [ArchiveSchedule(retention: RetentionPolicy()) { _ in nil }]
+    }
+    if !objects.contains(where: { $0.name == ArchiveSchedule.defaultName }) {
+      objects.append(StoredJob.defaultSchedule)
+    }
+    return objects.map { resolve($0).schedule }
+  }
+
+  /// Returns an object's schedule. An invalid one takes no backups, and deletes none.
+  func resolve(_ object: StoredJob) -> (schedule: ArchiveSchedule, text: String, problem: String?) {
+    let text = object.value.string("spec", "schedule", or: schedule)
+    var result = ArchiveSchedule(retention: RetentionPolicy()) { _ in nil }
+    result.name = object.name
+    guard let spec = object.value.object.map({ $0["spec"] ?? .emptyObject }) else {
+      return (result, text, "it cannot be decoded")
+    }
+    let cron: CronSchedule
+    do throws(CronSchedule.ParseError) {
+      cron = try CronSchedule(text, timeZone: spec.string("timeZone", or: timeZone))
+    } catch {
+      return (result, text, error.message)
+    }
+    let created = Timestamp.seconds(object.value.string("metadata", "creationTimestamp")) ?? 0
+    guard cron.next(after: max(0, created)) != nil else {
+      return (result, text, "the schedule \(text) never occurs")
+    }
+    var policy = retention
+    if let rules = spec["retention"] {
+      guard
+        let seconds = DurationText.nanoseconds(rules.string("maxAge", or: "0s")).map({
+          $0 / 1_000_000_000
+        })
+      else {
+        return (result, text, "maxAge is not a duration")
+      }
+      func number(_ name: String) -> Int { Int(min(max(0, rules.number(name)), 1_000_000)) }
+      (policy.count, policy.seconds) = (number("count"), seconds)
+      (policy.hourly, policy.daily, policy.weekly) = (
+        number("hourly"), number("daily"), number("weekly")
+      )
+    }
+    policy.utcOffset = { cron.offset(at: $0) }
+    (result.retention, result.drills, result.created) = (
+      policy, spec["drill"]?.boolValue ?? drills, max(0, created)
+    )
+    if spec["suspend"] != true { result.next = { cron.next(after: $0) } }
+    return (result, text, nil)
+  }
+}
+
+/// An object of the group `keelson.dev`.
+struct StoredJob {
+  var name: String
+  /// Null if the object cannot be decoded.
+  var value: Value
+  var revision = Revision.zero
+
+  static let prefix = "/registry/\(JobManifests.group)/"
+  static let defaultSchedule = StoredJob(name: ArchiveSchedule.defaultName, value: .emptyObject)
+}
+
+extension Store {
+  /// Returns the objects of a resource. May block on disk I/O.
+  func jobs(_ plural: String) throws(StoreError) -> [StoredJob] {
+    let prefix = Bytes("\(StoredJob.prefix)\(plural)/".utf8)
+    return try range(RangeOperation(.prefix(prefix))).records.map {
+      StoredJob(
+        name: String(decoding: $0.key.dropFirst(prefix.count), as: UTF8.self),
+        value: StoredValue($0.value).object ?? .null,
+        revision: $0.revision.main)
+    }
+  }
+}
+
+extension AutoCompaction {
+  /// Returns the mode of the store's CompactionPolicy, or nil if there is none. One that cannot be read compacts nothing.
+  @Sendable public static func policy(in store: Store) -> AutoCompaction? {
+    guard let objects = try? store.jobs("compactionpolicies") else { return .off }
+    return objects.first { $0.name == "default" }.flatMap {
+      $0.value.isNull ? .off : AutoCompaction($0.value["spec"])
+    }
+  }
+
+  init?(_ spec: Value?) {
+    if spec?["suspend"] == true {
+      self = .off
+    } else if let text = spec?["retention"]?.string {
+      let seconds = (DurationText.nanoseconds(text) ?? 0) / 1_000_000_000
+      self = seconds > 0 ? .adaptive(seconds: seconds) : .off
+    } else if let count = spec?["revisions"]?.integerValue, count > 0 {
+      self = .revision(count)
+    } else {
+      return nil
+    }
+  }
+}

@@ -1,0 +1,233 @@
+internal import Archive
+internal import Documents
+internal import Glibc
+internal import HTTPTransport
+internal import Primitives
+internal import Synchronization
+
+struct Credentials: Hashable, Sendable {
+  var keyID: String
+  var secret: String
+  var sessionToken: String?
+  /// The Unix time at which temporary credentials end.
+  var expiry: Int64?
+  /// Where they came from, for messages.
+  var source: String
+}
+
+/// Finds credentials where the AWS SDKs do, and caches them: environment variables, web identity, the shared files, the
+/// container endpoint and the instance metadata service. The first source that is configured decides.
+///
+/// Source: https://docs.aws.amazon.com/sdkref/latest/guide/standardized-credentials.html.
+final class CredentialChain: Sendable {
+  private let http: BlockingHTTPClient
+  private let cache = Mutex<(credentials: Credentials, renewal: Int64)?>(nil)
+  private var environment: [String: String] { http.environment }
+
+  /// How long before their end credentials are renewed, and how often at most.
+  private static let renewalSeconds: Int64 = 900
+  private static let pauseSeconds: Int64 = 60
+  /// The hosts besides loopback that may serve container credentials without TLS: those of ECS and of EKS Pod Identity.
+  private static let containerHosts = ["169.254.170.2", "169.254.170.23", "fd00:ec2::23"]
+
+  init(_ http: BlockingHTTPClient) { self.http = http }
+
+  /// Discards the cached credentials, after the storage has rejected them.
+  func invalidate() { cache.withLock { $0 = nil } }
+
+  func credentials(region: String, now: Int64 = Int64(time(nil))) throws -> Credentials {
+    try cache.withLock { cache in
+      if let cache, now < cache.renewal { return cache.credentials }
+      var found: Credentials
+      do { found = try find(region: region) } catch {
+        // Outlast an outage of the source while the old credentials are valid.
+        guard let old = cache?.credentials, old.expiry.map({ now < $0 }) ?? false else {
+          throw error
+        }
+        found = old
+      }
+      // Permanent credentials are read again too, because a mounted file may have been rotated.
+      let soonest = min(now + Self.pauseSeconds, found.expiry ?? .max)
+      cache = (found, max(soonest, (found.expiry ?? 0) - Self.renewalSeconds))
+      return found
+    }
+  }
+
+  private func find(region: String) throws -> Credentials {
+    if let keyID = environment["AWS_ACCESS_KEY_ID"] {
+      return try Self.credentials(
+        keyID, environment["AWS_SECRET_ACCESS_KEY"], environment["AWS_SESSION_TOKEN"],
+        from: "the environment")
+    }
+    if let found = try fromWebIdentity(region: region) ?? fromSharedFiles() ?? fromContainer()
+      ?? fromInstance()
+    {
+      return found
+    }
+    throw BackupFailure(
+      description:
+        "there are no S3 credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or provide a web"
+        + " identity, a shared credentials file, or a role for the container or the instance")
+  }
+
+  private static func credentials(
+    _ keyID: String?, _ secret: String?, _ token: String?, expiry: String? = nil,
+    from source: String
+  ) throws -> Credentials {
+    // A Kubernetes Secret that was made with `echo` ends in a newline.
+    guard let keyID = keyID.map(trimmed), let secret = secret.map(trimmed), !keyID.isEmpty,
+      !secret.isEmpty
+    else {
+      throw BackupFailure(
+        description: "the S3 credentials from \(source) lack the key ID or the secret")
+    }
+    return Credentials(
+      keyID: keyID, secret: secret,
+      sessionToken: token.map(trimmed).flatMap { $0.isEmpty ? nil : $0 },
+      expiry: expiry.flatMap(Timestamp.seconds), source: source)
+  }
+
+  private static func trimmed(_ text: some StringProtocol) -> String {
+    let start = text.drop { $0.isWhitespace || $0 == "\u{feff}" }
+    return String(start.dropLast(start.reversed().prefix(while: \.isWhitespace).count))
+  }
+
+  private static func text(ofFile path: String) throws(BackupFailure) -> String {
+    trimmed(String(decoding: try BlockingHTTPClient.contents(of: path), as: UTF8.self))
+  }
+
+  private func address(_ text: String, in variable: String) throws -> HTTPAddress {
+    guard let address = HTTPAddress(text) else {
+      throw BackupFailure(description: "\(variable) is not a URL")
+    }
+    return address
+  }
+
+  /// Sends a request to a source of credentials, and returns the body of a successful response.
+  private func fetch(
+    _ request: HTTP1Request, from address: HTTPAddress, _ source: String, usesProxy: Bool = false
+  ) throws -> Bytes {
+    let response = try http.send(
+      request, to: address, seconds: usesProxy ? 10 : 2, usesProxy: usesProxy)
+    guard response.status == 200 else {
+      let error = XMLElement.parse(response.body)?["Error"]
+      let reason =
+        error.map { S3Error(status: response.status, $0).description }
+        ?? "status \(response.status)"
+      throw BackupFailure(description: "\(source) refused to issue S3 credentials: \(reason)")
+    }
+    return response.body
+  }
+
+  private func fromWebIdentity(region: String) throws -> Credentials? {
+    guard let file = environment["AWS_WEB_IDENTITY_TOKEN_FILE"] else { return nil }
+    guard let role = environment["AWS_ROLE_ARN"] else {
+      throw BackupFailure(description: "AWS_WEB_IDENTITY_TOKEN_FILE needs AWS_ROLE_ARN")
+    }
+    let url =
+      environment["AWS_ENDPOINT_URL_STS"] ?? environment["AWS_ENDPOINT_URL"]
+      ?? S3Client.awsURL("sts", region)
+    let address = try address(url, in: "AWS_ENDPOINT_URL_STS")
+    let form = [
+      ("Action", "AssumeRoleWithWebIdentity"), ("Version", "2011-06-15"), ("RoleArn", role),
+      ("RoleSessionName", environment["AWS_ROLE_SESSION_NAME"] ?? "keelson"),
+      ("WebIdentityToken", try Self.text(ofFile: file)),
+    ]
+    var request = HTTP1Request("POST", address.path.isEmpty ? "/" : address.path)
+    request.headers = [("content-type", "application/x-www-form-urlencoded")]
+    request.body = Bytes(form.map { "\($0)=\(percentEncoded($1))" }.joined(separator: "&").utf8)
+    let body = try fetch(request, from: address, "STS", usesProxy: true)
+    let found = XMLElement.parse(body)?["AssumeRoleWithWebIdentityResult"]?["Credentials"]
+    return try Self.credentials(
+      found?["AccessKeyId"]?.text, found?["SecretAccessKey"]?.text, found?["SessionToken"]?.text,
+      expiry: found?["Expiration"]?.text, from: "the web identity")
+  }
+
+  /// Returns the settings of the selected profile. Those of the credentials file override those of the config file.
+  func profile() throws -> [String: String] {
+    let name = environment["AWS_PROFILE"] ?? "default"
+    var settings: [String: String] = [:]
+    for (variable, file) in [
+      ("AWS_CONFIG_FILE", "config"), ("AWS_SHARED_CREDENTIALS_FILE", "credentials"),
+    ] {
+      guard let path = environment[variable] ?? environment["HOME"].map({ "\($0)/.aws/\(file)" })
+      else { continue }
+      let text: String
+      do throws(BackupFailure) { text = try Self.text(ofFile: path) } catch {
+        // A service often cannot read its home directory.
+        if environment[variable] == nil || error.kind == .notFound { continue }
+        throw error
+      }
+      var isSelected = false
+      for line in text.split(whereSeparator: \.isNewline).map(Self.trimmed) {
+        let pair = line.split(separator: "=", maxSplits: 1).map(Self.trimmed)
+        if line.hasPrefix("[") {
+          isSelected = [name, "profile \(name)"].contains(
+            Self.trimmed(line.dropFirst().prefix { $0 != "]" }))
+        } else if isSelected, pair.count == 2 {
+          settings[pair[0].lowercased()] = pair[1]
+        }
+      }
+    }
+    return settings
+  }
+
+  private func fromSharedFiles() throws -> Credentials? {
+    let profile = try profile()
+    guard let keyID = profile["aws_access_key_id"] else {
+      guard let name = environment["AWS_PROFILE"] else { return nil }
+      throw BackupFailure(description: "the AWS profile \(name) has no aws_access_key_id")
+    }
+    return try Self.credentials(
+      keyID, profile["aws_secret_access_key"], profile["aws_session_token"],
+      from: "the shared credentials file")
+  }
+
+  private func fromContainer() throws -> Credentials? {
+    let variable = "AWS_CONTAINER_CREDENTIALS_FULL_URI"
+    let relative = environment["AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"].map {
+      "http://\(Self.containerHosts[0])\($0)"
+    }
+    guard let url = relative ?? environment[variable] else { return nil }
+    let address = try address(url, in: variable)
+    guard address.isSecure || address.isLoopback || Self.containerHosts.contains(address.host)
+    else {
+      throw BackupFailure(
+        description: "\(variable) must use https, or name this machine or the container agent")
+    }
+    var request = HTTP1Request("GET", address.path.isEmpty ? "/" : address.path)
+    let token = try environment["AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"].map(Self.text(ofFile:))
+    if let token = token ?? environment["AWS_CONTAINER_AUTHORIZATION_TOKEN"] {
+      request.headers = [("authorization", token)]
+    }
+    return try credentials(request, from: address, "the container endpoint")
+  }
+
+  /// Asks version 2 of the instance metadata service. Returns nil if it is disabled or unreachable.
+  private func fromInstance() throws -> Credentials? {
+    if environment["AWS_EC2_METADATA_DISABLED"]?.lowercased() == "true" { return nil }
+    let (variable, source) = ("AWS_EC2_METADATA_SERVICE_ENDPOINT", "the instance metadata service")
+    let address = try address(environment[variable] ?? "http://169.254.169.254", in: variable)
+    var request = HTTP1Request("PUT", "/latest/api/token")
+    request.headers = [("x-aws-ec2-metadata-token-ttl-seconds", "60")]
+    let token: Bytes
+    do { token = try fetch(request, from: address, source) } catch is TransportError { return nil }
+    request = HTTP1Request("GET", "/latest/meta-data/iam/security-credentials/")
+    request.headers = [
+      ("x-aws-ec2-metadata-token", Self.trimmed(String(decoding: token, as: UTF8.self)))
+    ]
+    let role = try fetch(request, from: address, source).prefix { $0 > 0x20 }
+    request.path += percentEncoded(String(decoding: role, as: UTF8.self))
+    return try credentials(request, from: address, source)
+  }
+
+  private func credentials(_ request: HTTP1Request, from address: HTTPAddress, _ source: String)
+    throws -> Credentials
+  {
+    let body = try fetch(request, from: address, source)
+    let json = try? Value(json: body)
+    return try Self.credentials(
+      json?["AccessKeyId"]?.string, json?["SecretAccessKey"]?.string, json?["Token"]?.string,
+      expiry: json?["Expiration"]?.string, from: source)
+  }
+}

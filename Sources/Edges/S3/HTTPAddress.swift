@@ -1,0 +1,97 @@
+internal import Documents
+internal import HTTPTransport
+internal import Primitives
+
+/// An `http` or `https` URL.
+struct HTTPAddress: Hashable, Sendable {
+  var isSecure: Bool
+  var host: String
+  var port: Int
+  var userInfo: String?
+  /// The path and query. A single slash is dropped.
+  var path: String
+
+  init?(_ text: String) {
+    isSecure = text.hasPrefix("https://")
+    guard isSecure || text.hasPrefix("http://"),
+      text.utf8.allSatisfy({ (0x21..<0x7f).contains($0) })
+    else { return nil }
+    let rest = text.dropFirst(isSecure ? 8 : 7)
+    var authority = rest.prefix { $0 != "/" }
+    path = rest.count == authority.count + 1 ? "" : String(rest.dropFirst(authority.count))
+    if let at = authority.lastIndex(of: "@") {
+      userInfo = percentDecoded(authority[..<at])
+      authority = authority[at...].dropFirst()
+    }
+    port = isSecure ? 443 : 80
+    if !authority.hasSuffix("]"), let colon = authority.lastIndex(of: ":") {
+      guard let number = UInt16(authority[colon...].dropFirst()), number > 0 else { return nil }
+      (port, authority) = (Int(number), authority[..<colon])
+    }
+    let isBracketed = authority.hasPrefix("[") && authority.hasSuffix("]")
+    host = (isBracketed ? authority.dropFirst().dropLast() : authority).lowercased()
+    guard isBracketed ? IPAddress(host) != nil : !host.isEmpty && host.utf8.allSatisfy(isUnreserved)
+    else { return nil }
+  }
+
+  var endpoint: Endpoint { .tcp(host: host, port: port) }
+
+  /// The `Host` header, which omits the default port.
+  var authority: String {
+    (host.contains(":") ? "[\(host)]" : host) + (port == (isSecure ? 443 : 80) ? "" : ":\(port)")
+  }
+
+  var isLoopback: Bool { host == "localhost" || IPAddress(host)?.isLoopback == true }
+
+  /// Returns the proxy that `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY` select, by the rules of Go programs.
+  func proxy(in environment: [String: String]) throws(TransportError) -> HTTPProxy? {
+    func variable(_ name: String) -> String? { environment[name] ?? environment[name.lowercased()] }
+    let name = isSecure ? "HTTPS_PROXY" : "HTTP_PROXY"
+    guard let text = variable(name), !isLoopback else { return nil }
+    let exceptions = (variable("NO_PROXY") ?? "").lowercased().split { $0 == "," || $0 == " " }
+    if exceptions.contains(where: isExempt) { return nil }
+    guard let proxy = HTTPAddress(text.contains("://") ? text : "http://" + text), !proxy.isSecure
+    else {
+      throw TransportError(.connect, "\(name) must be http://HOST:PORT")
+    }
+    return HTTPProxy(
+      proxy.endpoint,
+      authorization: proxy.userInfo.map { "Basic " + Base64.encoded(Bytes($0.utf8)) })
+  }
+
+  private func isExempt(by entry: Substring) -> Bool {
+    if entry == "*" || entry == host { return true }
+    if let range = IPRange(String(entry)) { return IPAddress(host).map(range.contains) ?? false }
+    let name = (entry.hasSuffix(":\(port)") ? entry.dropLast(":\(port)".count) : entry).drop {
+      $0 == "*"
+    }
+    return name == host || host.hasSuffix(name.hasPrefix(".") ? name : "." + name)
+  }
+}
+
+/// Whether a byte needs no percent-encoding (RFC 3986, section 2.3).
+func isUnreserved(_ byte: UInt8) -> Bool {
+  (byte | 0x20) &- 0x61 < 26 || byte &- 0x30 < 10 || "-._~".utf8.contains(byte)
+}
+
+func percentEncoded(_ text: String, keepingSlashes: Bool = false) -> String {
+  text.utf8.map { byte in
+    isUnreserved(byte) || keepingSlashes && byte == UInt8(ascii: "/")
+      ? String(Unicode.Scalar(byte))
+      : (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+  }.joined()
+}
+
+/// Decodes `%XX` escapes, and keeps any other percent sign.
+func percentDecoded(_ text: Substring) -> String {
+  var (bytes, rest) = (Bytes(), text.utf8)
+  while let byte = rest.popFirst() {
+    let digits = String(decoding: rest.prefix(2), as: UTF8.self)
+    let escaped =
+      byte == UInt8(ascii: "%") && digits.count(where: \.isHexDigit) == 2
+      ? UInt8(digits, radix: 16) : nil
+    bytes.append(escaped ?? byte)
+    if escaped != nil { rest = rest.dropFirst(2) }
+  }
+  return String(decoding: bytes, as: UTF8.self)
+}

@@ -1,0 +1,127 @@
+public import APIMachinery
+internal import Primitives
+internal import Registry
+public import Serialization
+
+extension RecoveryPlan {
+  /// The size of one transaction, below the defaults of `--max-txn-ops` and `--max-request-bytes`.
+  private static let batchObjects = 32
+  private static let batchBytes = 1 << 20
+  private static let attemptsMax = 16
+
+  /// Writes the stored bytes of the past objects back, as new revisions. Admission does not run.
+  ///
+  /// An object that another writer creates meanwhile becomes a conflict. After an interruption, a new plan finishes the rest.
+  public mutating func execute(in store: some WritableObjectStore, at stamp: RequestStamp)
+    async throws(StoreFailure)
+  {
+    var allocator: ServiceAllocator?
+    for (number, batch) in batches().enumerated() {
+      for attempt in 1...Self.attemptsMax {
+        if allocator == nil, batch.contains(where: { items[$0].past.type.isA(.services) }) {
+          allocator = try await store.allocator()
+        }
+        var records: [RelatedRecord] = []
+        for index in batch where items[index].isWritten {
+          if var current = allocator.take() {
+            records += items[index].reclaim(
+              from: &current, at: stamp.numbered(number * Self.attemptsMax + attempt))
+            allocator = current
+          }
+          guard items[index].isWritten else { continue }
+          let past = items[index].past.record
+          records.append(
+            RelatedRecord(
+              key: past.key, state: .changed(at: items[index].live?.modRevision ?? .zero),
+              value: past.value))
+        }
+        guard let last = records.popLast(), case .changed(let revision) = last.state else { break }
+        var transaction = RecordTransaction(last.key, changedAt: revision, value: last.value)
+        transaction.add(records)
+        // Watchers get the owners first.
+        transaction.writes.append(transaction.writes.removeFirst())
+        if case .written = try await store.commit(transaction) { break }
+        allocator = nil
+        try await reread(batch, in: store, givesUp: attempt == Self.attemptsMax)
+      }
+    }
+  }
+
+  private mutating func reread(_ batch: [Int], in store: some WritableObjectStore, givesUp: Bool)
+    async throws(StoreFailure)
+  {
+    let records = try await store.records(at: batch.map { items[$0].past.record.key })
+    for index in batch where items[index].isWritten {
+      items[index].live = records.first { $0.key == items[index].past.record.key }
+      if items[index].action == .create, items[index].live != nil {
+        items[index].action = .conflict(
+          "another object with its name was just created; --overwrite replaces it")
+      } else if givesUp {
+        items[index].action = .conflict(WriteFailure.text(tooManyConflicts: Self.attemptsMax))
+      }
+    }
+  }
+
+  /// Returns the indexes of the items to write, by transaction and in order.
+  ///
+  /// Objects that owner references connect go together, owners first, so that no controller sees one without the others.
+  /// Namespaces go last: until then, no controller can create a replacement for their contents.
+  private func batches() -> [[Int]] {
+    let written = items.indices.filter { items[$0].isWritten }
+    let byUID = Dictionary(written.map { (items[$0].past.metadata?.uid ?? "", $0) }) { first, _ in
+      first
+    }
+    func owners(of index: Int) -> [Int] {
+      (items[index].past.metadata?.owners ?? []).compactMap { byUID[$0.uid] }
+    }
+    var group = Array(items.indices)
+    func representative(_ start: Int) -> Int {
+      var index = start
+      while group[index] != index { (group[index], index) = (group[group[index]], group[index]) }
+      return index
+    }
+    // A depth-first search without recursion, which lists each object after its owners.
+    var (order, visited) = ([Int](), Set<Int>())
+    var stack = written.reversed().map { (index: $0, isExpanded: false) }
+    while let (index, isExpanded) = stack.popLast() {
+      if isExpanded {
+        order.append(index)
+      } else if visited.insert(index).inserted {
+        stack += [(index, true)] + owners(of: index).map { ($0, false) }
+        for owner in owners(of: index) { group[representative(index)] = representative(owner) }
+      }
+    }
+    func rank(_ members: [Int]) -> (Int, Int) {
+      func has(_ type: ResourceType) -> Bool { members.contains { items[$0].past.type.isA(type) } }
+      // The token controller deletes a token Secret whose ServiceAccount is missing.
+      return (
+        has(.namespaces) ? 3 : has(.customResourceDefinitions) ? 0 : has(.serviceAccounts) ? 1 : 2,
+        members[0]
+      )
+    }
+    return Dictionary(grouping: order, by: representative).values.map { (rank($0), $0) }.sorted {
+      $0.0 < $1.0
+    }
+    .flatMap { split($0.1) }
+  }
+
+  /// Splits a group into transactions. Each has at most one Service, because all Services write the same allocation records.
+  private func split(_ group: [Int]) -> [[Int]] {
+    var batches: [[Int]] = []
+    var (bytes, hasService) = (0, false)
+    for index in group {
+      let (size, isService) = (
+        items[index].past.record.value.count, items[index].past.type.isA(.services)
+      )
+      if batches.last?.count ?? .max >= Self.batchObjects || bytes + size > Self.batchBytes
+        || hasService && isService
+      {
+        batches.append([])
+        (bytes, hasService) = (0, false)
+      }
+      batches[batches.count - 1].append(index)
+      (bytes, hasService) = (bytes + size, hasService || isService)
+    }
+    return batches
+  }
+}

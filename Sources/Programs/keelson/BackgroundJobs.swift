@@ -1,0 +1,41 @@
+internal import JobObjects
+internal import Jobs
+internal import Member
+internal import Telemetry
+
+/// The backup jobs of a member, and the controller that shows them as objects.
+struct BackgroundJobs: Sendable {
+  private let snapshots: BackupJob
+  private let archive: ArchiveJob?
+  private let objects: JobObjectController?
+
+  init(
+    _ flags: BackupFlags, of member: Member, metrics: MetricRegistry,
+    log: @escaping @Sendable (MemberNotice) -> Void
+  ) throws {
+    snapshots = BackupJob(flags.snapshots, of: member, log: log)
+    archive = try flags.archive.map { try ArchiveJob($0, of: member, log: log) }
+    objects =
+      flags.hasJobObjects
+      ? JobObjectController(archive, defaults: flags.defaults, of: member, log: log) : nil
+    snapshots.record.register(in: metrics)
+    ArchiveJob.register(archive, in: metrics)
+  }
+
+  func start(_ kubernetes: KubernetesServer) throws {
+    try snapshots.start()
+    try archive?.start()
+    try objects?.start { kubernetes.api }
+  }
+
+  func noteServerReady() {
+    snapshots.noteServerReady()
+    archive?.noteServerReady()
+  }
+
+  func stop() {
+    objects?.stop()
+    snapshots.stop()
+    archive?.stop()
+  }
+}

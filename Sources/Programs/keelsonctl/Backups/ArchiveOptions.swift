@@ -1,0 +1,107 @@
+internal import Archive
+internal import ArgumentParser
+internal import Environment
+internal import KeelsonClient
+internal import Primitives
+internal import S3
+
+/// The flags that select a backup target.
+struct ArchiveOptions: ParsableArguments {
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "The backup target: file:///PATH, or s3://BUCKET/PREFIX?endpoint=URL&region=NAME.",
+      valueName: "url"))
+  var target: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The file with the backups' keys.", valueName: "file"))
+  var keyFile: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The timeline, if the target has several.", valueName: "id"))
+  var timeline: String?
+
+  @Flag(help: "Also read objects from before encryption was turned on.")
+  var allowUnencrypted = false
+
+  /// Opens the target. The server's environment variables stand in for missing flags.
+  func open() throws -> Archive {
+    let environment = Session.environment.filter { !$0.value.isEmpty }
+    guard let text = target ?? environment["KEELSON_BACKUP_TARGET"] else {
+      throw Failure.badArguments("--target is needed, or the variable KEELSON_BACKUP_TARGET")
+    }
+    let url: TargetURL
+    do throws(BackupFailure) { url = try TargetURL(text) } catch {
+      throw Failure.badArguments("--target: \(error)")
+    }
+    var keys = try ArchiveKeys(path: keyFile ?? environment["KEELSON_BACKUP_KEY_FILE"])
+    keys.allowsUnencrypted = allowUnencrypted
+    return Archive(try url.open(environment: environment), keys: keys)
+  }
+
+  func timelineID() throws(Failure) -> TimelineID? {
+    guard let timeline else { return nil }
+    guard let id = TimelineID(timeline) else {
+      throw .badArguments(
+        "--timeline must be 16 hexadecimal digits, as 'keelsonctl backup list' prints them")
+    }
+    return id
+  }
+
+  /// Returns the timeline under which a running store is archived, or nil if it has none.
+  static func timeline(of client: StoreClient) async throws -> TimelineID? {
+    guard let own = try await SnapshotSave.timeline(of: client) else { return nil }
+    return ArchiveBranch.timeline(of: own, value: try await client.get(ArchiveBranch.key)?.value)
+  }
+}
+
+/// The flags that select a state in a backup target.
+struct RestorePointOptions: ParsableArguments {
+  @OptionGroup var archive: ArchiveOptions
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The state at this revision (default: the newest).", valueName: "revision"))
+  var toRevision: Int64?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "The state at this time, such as 2026-01-31T12:00:00Z, or so long ago, such as 10m.",
+      valueName: "time"))
+  var toTime: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("Start from this full backup (default: the nearest).", valueName: "id"))
+  var backup: String?
+
+  /// Opens the target, and finds the objects that make up the state.
+  func plan() throws -> (Archive, RestorePlan) {
+    if toRevision != nil, toTime != nil {
+      throw Failure.badArguments("--to-revision and --to-time exclude each other")
+    }
+    if toRevision ?? 1 < 1 { throw Failure.badArguments("--to-revision must be positive") }
+    let point = RestorePoint(
+      toRevision.map { Revision($0) }, try toTime.map { try PastTime($0, flag: "--to-time") })
+    let opened = try archive.open()
+    defer { opened.warnOfClock() }
+    return (opened, try opened.plan(to: point, in: archive.timelineID(), from: backup))
+  }
+}
+
+extension RestorePoint {
+  init(_ revision: Revision?, _ time: PastTime?) {
+    self =
+      revision.map(Self.revision) ?? time.map {
+        .time(WallTime(nanoseconds: $0.time.saturatingNanoseconds))
+      } ?? .latest
+  }
+}
+
+extension Archive {
+  func warnOfClock() { if let clockWarning { Output.writeError("warning: \(clockWarning)\n") } }
+}

@@ -1,0 +1,70 @@
+internal import Archive
+internal import ArgumentParser
+internal import Environment
+internal import KeelsonClient
+internal import Primitives
+internal import SnapshotFile
+
+struct BackupCreate: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "create",
+    abstract: "Adds a full backup of a running store to a backup target.",
+    usage: "keelsonctl backup create --target <url> [options]",
+    discussion: """
+      The command downloads a snapshot into TMPDIR, uploads it, and reads it back. The members \
+      need no --backup-target for this. The backup never expires: delete it with 'backup prune --backup'.
+
+      Example:
+        keelsonctl backup create --target s3://backups/prod --key-file key
+      """)
+
+  @OptionGroup var archive: ArchiveOptions
+  @OptionGroup(title: "Global options") var global: GlobalOptions
+
+  func run() async throws {
+    if archive.timeline != nil {
+      throw Failure.badArguments("a new backup belongs to the store's own timeline")
+    }
+    let (opened, session) = (try archive.open(), try Session.ofLines(global))
+    guard let timeline = try await ArchiveOptions.timeline(of: session.client) else {
+      throw Failure(
+        .error,
+        "the store has no timeline, which all members of this release give it; use 'snapshot save'")
+    }
+    // Fail before the download if the target is unusable.
+    let others = try opened.catalog(of: timeline, segments: .none).backups
+    opened.warnOfClock()
+    if opened.keys.writingKeyID.isEmpty, others.last?.keyID.isEmpty == false,
+      !archive.allowUnencrypted
+    {
+      throw Failure.badArguments(
+        "the other backups are encrypted: give --key-file, or --allow-unencrypted")
+    }
+    let file = try BackupFile("keelson-backup", in: Session.environment["TMPDIR"] ?? "/tmp")
+    for try await chunk in session.client.snapshot() { try file.write(chunk.bytes) }
+    try file.finish()
+    let time = WallTime(nanoseconds: PastTime.now.saturatingNanoseconds)
+    guard try await ArchiveOptions.timeline(of: session.client) == timeline else {
+      throw Failure(.error, "the store was restored during the download; try again")
+    }
+    let reader = try SnapshotReader(FileAccess(path: file.partPath))
+    let state = try reader.state()
+    var revision = max(state.compacted, Revision(1))
+    try reader.forEachRecord {
+      revision = max(revision, $0.revision.main)
+      return true
+    }
+    let backup = try opened.writeFullBackup(
+      of: timeline, at: revision, time: time, origin: .init(), state: state
+    ) { body in
+      try reader.forEachRecord {
+        try body($0)
+        return true
+      }
+    }
+    withExtendedLifetime(file) {}
+    Output.write(
+      "backup \(backup.id) of timeline \(timeline) created: revision \(revision), \(ByteCount.text(backup.storedBytes))\n"
+    )
+  }
+}

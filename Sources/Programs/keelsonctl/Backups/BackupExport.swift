@@ -1,0 +1,43 @@
+internal import Archive
+internal import ArgumentParser
+internal import Primitives
+
+struct BackupExport: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "export",
+    abstract: "Writes a state from a backup target to a snapshot file, which etcdutl reads.",
+    usage: "keelsonctl backup export --target <url> [options] <filename>",
+    discussion: """
+      The file is neither compressed nor encrypted.
+
+      Example:
+        keelsonctl backup export --target s3://backups/prod --key-file key backup.db
+      """)
+
+  @OptionGroup var source: RestorePointOptions
+
+  @Argument(help: ArgumentHelp("The file to write.", valueName: "filename"))
+  var words: [String] = []
+
+  @OptionGroup(title: "Global options") var global: GlobalOptions
+
+  func run() async throws {
+    guard words.count == 1, let path = words.first, !path.isEmpty, !path.hasSuffix("/") else {
+      throw Failure.badArguments("backup export requires exactly one file name")
+    }
+    let (archive, plan) = try source.plan()
+    let slash = path.lastIndex(of: "/")
+    let name = slash.map { String(path[$0...].dropFirst()) } ?? path
+    let file = try BackupFile(name, in: slash.map { String(path[..<$0]) + "/." } ?? ".")
+    let meter = ProgressMeter(logsProgress: true)
+    let revision: Revision
+    do {
+      defer { meter.clear() }
+      revision = try archive.export(
+        plan, progress: { meter.show($0, of: 2 &* plan.storedBytes) }, to: file.write)
+    }
+    try file.finish()
+    try file.publish(as: name)
+    Output.write("Snapshot of revision \(revision) saved at \(path)\n")
+  }
+}

@@ -1,0 +1,85 @@
+internal import Archive
+internal import ArgumentParser
+internal import Documents
+internal import Environment
+internal import Manifests
+internal import Primitives
+
+struct BackupList: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "list",
+    abstract: "Shows the full backups in a target, and the times that can be restored.",
+    usage: "keelsonctl backup list --target <url> [options]",
+    discussion: """
+      The command needs no key. A range ends with its last change: an idle store uploads nothing.
+
+      Example:
+        keelsonctl backup list --target s3://backups/prod -w json
+      """)
+
+  @OptionGroup var archive: ArchiveOptions
+  @OptionGroup(title: "Global options") var global: GlobalOptions
+
+  func run() async throws {
+    let format = try Settings(global, environment: Session.environment).format
+    try format.require(tables: true, messages: false, fields: false)
+    let opened = try archive.open()
+    let catalogs =
+      try archive.timelineID().map { try opened.catalogs(only: $0) } ?? opened.catalogs()
+    opened.warnOfClock()
+    if format == .json {
+      return Output.write(
+        Value.object(["timelines": .array(catalogs.map(Self.json))]).json + [0x0a])
+    }
+    if catalogs.isEmpty { Output.writeError("\(opened.target) has no backups\n") }
+    Output.write(catalogs.map(Self.text).joined(separator: "\n"))
+  }
+
+  private static func text(_ catalog: TimelineCatalog) -> String {
+    var lines =
+      ["Timeline \(catalog.timeline)"] + catalog.ranges.map { "Restorable: \($0.summary)" }
+    if let drill = catalog.drills.last {
+      lines.append(
+        "Last drill: \(drill.hasPassed ? "passed" : "FAILED") at \(Timestamp.text(drill.seconds))")
+    }
+    lines += catalog.problems.map { "Problem: \($0)" }
+    var table = TableText(["BACKUP", "TIME", "REVISION", "SIZE", "SCHEDULE", "KEY"])
+    let rows = catalog.backups.map {
+      [
+        $0.id, Timestamp.text($0.time.seconds), "\($0.position.revision)",
+        ByteCount.text($0.storedBytes),
+        $0.origin.schedule.isEmpty ? "<manual>" : $0.origin.schedule,
+        $0.keyID.isEmpty ? "<none>" : $0.keyID,
+      ]
+    }
+    return lines.map { $0 + "\n" }.joined()
+      + (rows.isEmpty ? "" : table.lines(rows, withTitles: true))
+  }
+
+  private static func json(_ catalog: TimelineCatalog) -> Value {
+    let ranges = catalog.ranges.map { range in
+      Value.object([
+        "fromRevision": .integer(range.base.position.revision.rawValue),
+        "toRevision": .integer(range.end.revision.rawValue),
+        "fromTime": .string(range.base.time.text), "toTime": .string(range.endTime.text),
+      ])
+    }
+    let backups = catalog.backups.map { backup in
+      Value.object([
+        "id": .string(backup.id), "time": .string(backup.time.text),
+        "revision": .integer(backup.position.revision.rawValue),
+        "bytes": .integer(backup.storedBytes), "schedule": .string(backup.origin.schedule),
+        "key": .string(backup.keyID),
+      ])
+    }
+    let drill = catalog.drills.last.map {
+      Value.object(["time": .string(Timestamp.text($0.seconds)), "passed": .bool($0.hasPassed)])
+    }
+    return .object([
+      "timeline": .string("\(catalog.timeline)"), "ranges": .array(ranges),
+      "backups": .array(backups),
+      "segments": .integer(Int64(catalog.segments.count)), "lastDrill": drill ?? .null,
+      "problems": .array(catalog.problems.map(Value.string)),
+    ])
+  }
+}

@@ -1,0 +1,116 @@
+internal import Archive
+internal import ArgumentParser
+internal import Environment
+internal import Jobs
+internal import Primitives
+
+struct BackupPrune: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "prune",
+    abstract: "Deletes old backups, one backup, or a whole timeline.",
+    usage: """
+      keelsonctl backup prune --target <url> [--timeline <id>] --retention <count|age> [--thinning <rules>]
+             keelsonctl backup prune --target <url> --backup <id>
+             keelsonctl backup prune --target <url> --timeline <id> --all
+      """,
+    discussion: """
+      A cluster prunes its own timeline after each backup. Use this command for manual backups, \
+      which retention never deletes, and for the timelines that restores have left behind. It \
+      shows what it would delete, and asks first.
+
+      Example:
+        keelsonctl backup prune --target s3://backups/prod --timeline 5f0c3a9d1b2e4c67 --all
+      """)
+
+  @OptionGroup var archive: ArchiveOptions
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "Keep this many scheduled backups, or this much time before the newest, such as 336h.",
+      valueName: "count|age"))
+  var retention: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "Also keep older ones, as in hourly=24,daily=7,weekly=4.", valueName: "rules"))
+  var thinning: String?
+
+  @Option(parsing: .unconditional, help: ArgumentHelp("Delete this full backup.", valueName: "id"))
+  var backup: String?
+
+  @Flag(help: "Delete everything of the timeline.")
+  var all = false
+
+  @Flag(help: "Only print what would happen.")
+  var dryRun = false
+
+  @Flag(name: [.customShort("y"), .long], help: "Do not ask.")
+  var yes = false
+
+  @OptionGroup(title: "Global options") var global: GlobalOptions
+
+  func run() async throws {
+    let policy = try policy()
+    guard [policy != nil, backup != nil, all].count(where: \.self) == 1 else {
+      throw Failure.badArguments("backup prune needs one of --retention, --backup and --all")
+    }
+    if all, archive.timeline == nil { throw Failure.badArguments("--all needs --timeline") }
+    let opened = try archive.open()
+    let catalogs = try opened.catalogs(only: archive.timelineID()).filter {
+      backup == nil || $0.backups.contains { $0.id == backup }
+    }
+    guard let catalog = catalogs.first else {
+      throw Failure(.error, "there is no full backup \(backup ?? "")")
+    }
+    guard catalogs.count == 1 else {
+      throw Failure(
+        .error,
+        "there are several timelines; choose one with --timeline:" + Archive.describe(catalogs))
+    }
+    var plan = PrunePlan(everythingIn: catalog)
+    if let policy {
+      if let warning = opened.clockWarning {
+        throw Failure(.error, "nothing was deleted, because \(warning)")
+      }
+      plan = PrunePlan(catalog, policies: ["": policy], fallback: "", isGradual: false)
+    } else if let named = catalog.backups.first(where: { $0.id == backup }) {
+      guard catalog.backups.count > 1 else {
+        throw Failure(
+          .error, "\(named.id) is the timeline's only backup; --all deletes the timeline")
+      }
+      plan = PrunePlan(named)
+    }
+    for backup in plan.backups { Output.write("- \(backup.id)\n") }
+    let summary =
+      "\(plan.backups.count) full backups and \(plan.segments.count) segments, \(ByteCount.text(plan.byteCount))"
+    if dryRun { return Output.write("would delete \(summary)\n") }
+    if !yes, all || plan.byteCount > 0 { try Confirmation.ask("Delete \(summary)?") }
+    try opened.delete(plan)
+    if policy != nil {
+      try opened.deleteAbandoned(
+        in: catalog, now: WallTime(nanoseconds: PastTime.now.saturatingNanoseconds))
+    }
+    Output.write("deleted \(summary)\n")
+  }
+
+  private func policy() throws(Failure) -> RetentionPolicy? {
+    guard let retention else {
+      if thinning != nil { throw .badArguments("--thinning needs --retention") }
+      return nil
+    }
+    guard
+      let parsed = BackupRetention(
+        retention, seconds: GoSyntax.duration(retention)?.components.seconds)
+    else {
+      throw .badArguments(
+        "--retention \"\(retention)\" is neither a number of backups nor a duration such as 336h")
+    }
+    guard let policy = RetentionPolicy(parsed, thinning: thinning ?? "") else {
+      throw .badArguments(
+        "--thinning must be like hourly=24,daily=7,weekly=4, and needs a --retention other than 0")
+    }
+    return policy
+  }
+}

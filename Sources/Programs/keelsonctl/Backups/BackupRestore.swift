@@ -1,0 +1,57 @@
+internal import Archive
+internal import ArgumentParser
+internal import Environment
+internal import Member
+internal import Primitives
+
+struct BackupRestore: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "restore",
+    abstract: "Creates a data directory from a backup target, at any moment that it covers.",
+    usage: "keelsonctl backup restore --target <url> --data-dir <dir> [options]",
+    discussion: """
+      The new directory belongs to a new cluster, which starts a new timeline. So it can use the \
+      same target, and never changes the backups that it came from. To restore a cluster of \
+      several members, run this command for each of them with the same flags, and then start them \
+      together. If the original still runs, give --to-revision, so that all get the same state.
+
+      Example:
+        keelsonctl backup restore --target s3://backups/prod --key-file key --data-dir ./data
+        keelsonctl backup restore --target file:///backups --data-dir ./data --to-time 2026-01-31T12:00:00Z
+      """)
+
+  @OptionGroup var source: RestorePointOptions
+  @OptionGroup var member: RestoredMemberOptions
+  @OptionGroup(title: "Global options") var global: GlobalOptions
+
+  func run() async throws {
+    let options = try member.restoreOptions()
+    let (archive, plan) = try source.plan()
+    Output.writeError(
+      "reading the full backup \(plan.base.id) and \(plan.segments.count) segments of timeline \(plan.base.timeline),"
+        + " \(ByteCount.text(plan.storedBytes))\n")
+    let (reader, meter) = (ArchiveReader(plan, in: archive), ProgressMeter(logsProgress: true))
+    reader.progress = { meter.show($0, of: plan.storedBytes) }
+    let result: RestoreResult
+    do {
+      defer { meter.clear() }
+      result = try reader.restore(to: member.directory, options: options)
+    } catch let failure as BackupFailure where failure.kind != .other {
+      // The segment that holds the current revision may have more of it.
+      let isPastBackup = reader.revision > plan.base.position.revision.next
+      let hint =
+        isPastBackup
+        ? "use --to-revision \(reader.revision.rawValue - 1) for the state before it"
+        : "--backup selects another full backup"
+      throw Failure(.error, "\(failure); \(hint)")
+    }
+    Output.write(
+      "restored revision \(reader.revision) of \(reader.time.text) to \(member.directory), member \(result.member) of cluster \(result.cluster)\n"
+    )
+    if options.jumpsAtStart, reader.time.seconds > WallClock.seconds + Archive.clockSkewMax {
+      Output.writeError(
+        "warning: this machine's clock is behind the backup; correct it before the member starts\n")
+    }
+    member.printNotes(options)
+  }
+}

@@ -1,0 +1,58 @@
+internal import Archive
+internal import ArgumentParser
+internal import Primitives
+
+struct BackupVerify: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "verify",
+    abstract: "Reads all backups in a target, and names every object that is damaged or missing.",
+    usage: "keelsonctl backup verify --target <url> [options]",
+    discussion: """
+      The command decrypts and decodes each full backup and the changes after it, and checks that \
+      no revision is missing. It writes nothing. If there is a problem, the exit code is 1.
+
+      Example:
+        keelsonctl backup verify --target s3://backups/prod --key-file key
+      """)
+
+  @OptionGroup var archive: ArchiveOptions
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("Only this full backup, and the changes after it.", valueName: "id"))
+  var backup: String?
+
+  @OptionGroup(title: "Global options") var global: GlobalOptions
+
+  func run() async throws {
+    let opened = try archive.open()
+    var (count, problems) = (0, 0)
+    func report(_ problem: String) {
+      problems += 1
+      Output.write("FAILED \(problem)\n")
+    }
+    for catalog in try opened.catalogs(only: archive.timelineID()) {
+      if backup == nil { catalog.problems.forEach(report) }
+      for (index, base) in catalog.backups.enumerated() where backup == nil || backup == base.id {
+        count += 1
+        let next = catalog.backups[index...].dropFirst().first
+        let plan = catalog.chain(from: base).stopping(
+          at: next.map { .revision($0.position.revision) } ?? .latest)
+        let (reader, meter) = (ArchiveReader(plan, in: opened), ProgressMeter())
+        reader.progress = { meter.show($0, of: plan.storedBytes) }
+        let outcome = Result { while try reader.next() != nil {} }
+        meter.clear()
+        switch outcome {
+        case .success:
+          Output.write(
+            "ok \(catalog.timeline) \(base.id): revisions \(base.position.revision) to \(reader.revision)\n"
+          )
+        case .failure(let error): report("\(catalog.timeline) \(base.id): \(error)")
+        }
+      }
+    }
+    opened.warnOfClock()
+    if let backup, count == 0 { throw Failure(.error, "there is no full backup \(backup)") }
+    if problems > 0 { throw Failure(.error, "\(problems) problems in \(opened.target)") }
+  }
+}

@@ -1,0 +1,251 @@
+internal import APIMachinery
+internal import Archive
+internal import ArgumentParser
+internal import Documents
+internal import KeelsonClient
+internal import Manifests
+internal import Primitives
+internal import Serialization
+internal import SnapshotFile
+
+struct KubeRecover: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "recover",
+    abstract: "Brings deleted objects back, with their UIDs.",
+    usage: """
+      keelsonctl kube recover [options] <kind>/<name> ... | <kind> <name> ...
+             keelsonctl kube recover [options] <kind>[,<kind>] -l <labels> | --all
+      """,
+    discussion: """
+      Objects return as they were before their deletion started, with everything that they owned. \
+      A namespace returns with its contents, and a CRD with its custom resources. Events and \
+      Leases are left out. The command shows what it would do, and asks first.
+
+      It uses the store's history since the last compaction. For older states, give --target or \
+      --snapshot. The objects are written as they were stored, without admission. If an object \
+      cannot be recovered, the command writes the others, and the exit code is 1.
+
+      Example:
+        keelsonctl kube recover namespace/shop
+        keelsonctl kube recover deployment/web -n shop --at 20m --overwrite
+        keelsonctl kube recover secrets -l app=web -n shop --target s3://backups/prod --key-file key
+      """)
+
+  @OptionGroup var scope: NamespaceOptions
+  @OptionGroup var selectors: SelectorOptions
+
+  @Flag(help: "All deleted objects of these kinds in the namespace, or with -A in all namespaces.")
+  var all = false
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "Take the state at this time, or so long ago, such as 10m.", valueName: "time"))
+  var at: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("Take the state at this revision.", valueName: "revision"))
+  var revision: Int64?
+
+  @Option(
+    parsing: .unconditional, help: ArgumentHelp("Read this snapshot file.", valueName: "file"))
+  var snapshot: String?
+
+  @OptionGroup var archive: ArchiveOptions
+
+  @Flag(help: "Replace live objects that differ.")
+  var overwrite = false
+
+  @Flag(help: "Also show the contents of the objects that are created.")
+  var diff = false
+
+  @Flag(help: "Only print what would happen.")
+  var dryRun = false
+
+  @Flag(name: [.customShort("y"), .long], help: "Do not ask.")
+  var yes = false
+
+  @Argument(help: "Kinds and names.", completion: KubeQuery.kindCompletion)
+  var words: [String] = []
+
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
+
+  func run() async throws {
+    try scope.check()
+    if at != nil, revision != nil {
+      throw Failure.badArguments("--at and --revision exclude each other")
+    }
+    if revision ?? 1 < 1 { throw Failure.badArguments("--revision must be positive") }
+    if snapshot != nil, archive.target != nil {
+      throw Failure.badArguments("--snapshot and --target exclude each other")
+    }
+    if snapshot != nil, at != nil {
+      throw Failure.badArguments("a snapshot has no times: use --revision")
+    }
+    let client = try Session(global).client
+    let store = KeelsonStore(client: client)
+    do {
+      var search = try await newSearch(in: store)
+      let source = try await fill(&search, client)
+      if let lost = search.missing.first(where: { $0.name != nil })
+        ?? (search.objects.isEmpty ? search.missing.first : nil)
+      {
+        throw notFound(lost, in: source)
+      }
+      var plan = try await RecoveryPlan(search, in: store, overwrites: overwrite)
+      let revisions =
+        search.revisions.isEmpty
+        ? "" : " at revision " + search.revisions.map(\.description).joined(separator: ", ")
+      Output.write("From \(source)\(revisions):\n")
+      show(plan)
+      let count = plan.items.count(where: \.isWritten)
+      if count > 0, !dryRun {
+        if !yes { try Confirmation.ask("Recover \(count) objects?") }
+        let planned = plan.items.map(\.action)
+        try await plan.execute(
+          in: store, at: RequestStamp(seconds: WallClock.seconds, random: .random(in: 0 ... .max)))
+        for (item, action) in zip(plan.items, planned) where item.action != action {
+          Output.write(line(item))
+        }
+      }
+      try finish(plan)
+    } catch let failure as StoreFailure {
+      throw Failure(.error, failure.message)
+    }
+  }
+
+  private func newSearch(in store: KeelsonStore) async throws -> RecoverySearch {
+    let (filter, reader) = (try selectors.filter(), ObjectReader(store))
+    let query = try await KubeQuery(words, command: "recover", in: reader)
+    try query.check(filter, all: all, scope, command: "recover")
+    let selections = query.requests.flatMap { request in
+      let names: [String?] = request.names.isEmpty ? [nil] : request.names
+      return names.map {
+        RecoverySearch.Selection(
+          request.type, namespace: scope.namespace(of: request.type), name: $0)
+      }
+    }
+    if let name = selections.compactMap(\.name).first(where: { $0.isEmpty || $0.contains("/") }) {
+      throw Failure.badArguments("\"\(name)\" is not the name of an object")
+    }
+    var matches: ((Value) -> Bool)?
+    if !filter.isEmpty { matches = { filter.matches($0) } }
+    return RecoverySearch(selections, in: try await reader.table(), filter: matches)
+  }
+
+  /// Searches the source that the flags select, and returns its name.
+  private func fill(_ search: inout RecoverySearch, _ client: StoreClient) async throws -> String {
+    let (time, revision) = (try at.map { try PastTime($0) }, revision.map { Revision($0) })
+    if archive.target != nil {
+      return try await fill(&search, fromArchiveAt: RestorePoint(revision, time), client)
+    }
+    guard let snapshot else {
+      let history = StoreHistoryStates(client: client)
+      if let revision = try await time?.revision(in: client) ?? revision {
+        try await search.addObjects(at: revision, in: history)
+      } else {
+        try await search.addDeletedObjects(in: history)
+      }
+      return "the store's history"
+    }
+    do {
+      let reader = try SnapshotReader(FileAccess(path: snapshot))
+      let states = BackupStates(records: reader.forEachRecord)
+      if let revision {
+        let compacted = try reader.state().compacted
+        guard revision >= compacted else {
+          throw Failure(.error, "\(snapshot) has no revision before \(compacted)")
+        }
+        try await search.addObjects(at: revision, in: states)
+      } else {
+        try await search.addDeletedObjects(in: states)
+      }
+    } catch let error as SnapshotError {
+      throw Failure(.error, "\(snapshot): \(error)")
+    }
+    return snapshot
+  }
+
+  private func fill(
+    _ search: inout RecoverySearch, fromArchiveAt point: RestorePoint, _ client: StoreClient
+  ) async throws -> String {
+    let opened = try archive.open()
+    func states(_ plan: RestorePlan) -> BackupStates {
+      BackupStates { body in
+        let reader = ArchiveReader(plan, in: opened)
+        while let record = try reader.next(), try body(record) {}
+      }
+    }
+    let own = try await ArchiveOptions.timeline(of: client).map { try opened.catalog(of: $0) }
+    let catalogs =
+      try own.flatMap { $0.isEmpty || archive.timeline != nil ? nil : [$0] }
+      ?? opened.catalogs(only: archive.timelineID())
+    guard catalogs.count == 1, let catalog = catalogs.first else {
+      throw Failure(
+        .error,
+        "there are several timelines; choose one with --timeline:" + Archive.describe(catalogs))
+    }
+    if point != .latest {
+      try await search.addObjects(at: nil, in: states(catalog.plan(to: point)))
+    } else {
+      // Go back one full backup at a time until the named objects turn up.
+      var end = RestorePoint.latest
+      for backup in catalog.backups.reversed()
+      where end == .latest || search.missing.contains(where: { $0.name != nil }) {
+        try await search.addDeletedObjects(
+          in: states(catalog.chain(from: backup).stopping(at: end)))
+        end = .revision(backup.position.revision)
+      }
+    }
+    return "timeline \(catalog.timeline) of \(opened.target)"
+  }
+
+  private func notFound(_ selection: RecoverySearch.Selection, in source: String) -> Failure {
+    let title =
+      selection.name.map(selection.type.title) ?? "matching \(selection.type.qualifiedName)"
+    let place = selection.namespace.map { " in the namespace \($0)" } ?? ""
+    guard at == nil, revision == nil else {
+      return Failure(.error, "\(source) has no \(title)\(place) at that point")
+    }
+    guard snapshot == nil, archive.target == nil else {
+      return Failure(.error, "\(source) has no \(title)\(place)")
+    }
+    return Failure(
+      .error,
+      "\(source) has no deletion of \(title)\(place). For an older one, add --target or --snapshot;"
+        + " for an earlier state of a live object, add --at or --revision")
+  }
+
+  private func show(_ plan: RecoveryPlan) {
+    for item in plan.items where item.action != .unchanged {
+      Output.write(line(item))
+      if item.action == .overwrite || diff { Output.write(item.difference) }
+    }
+    for note in plan.notes { Output.write("note: \(TerminalText.printable(note))\n") }
+  }
+
+  private func line(_ item: RecoveryPlan.Item) -> String {
+    let title = item.title + (item.namespace.map { " in \($0)" } ?? "")
+    let text =
+      switch item.action {
+      case .create: "+ \(title)"
+      case .overwrite: "~ \(title)"
+      case .unchanged, .keep:
+        "= \(title): it has changed, and stays as it is; --overwrite replaces it"
+      case .conflict(let reason): "! \(title): \(reason)"
+      }
+    return TerminalText.printable(text) + "\n"
+  }
+
+  private func finish(_ plan: RecoveryPlan) throws(Failure) {
+    let written = plan.items.count(where: \.isWritten)
+    let present = plan.items.count { $0.action == .unchanged || $0.action == .keep }
+    Output.write(
+      "\(written) objects \(dryRun ? "would be " : "")recovered, \(present) still exist\n")
+    let conflicts = plan.items.count - written - present
+    if conflicts > 0 {
+      throw Failure(.error, "\(conflicts) objects cannot be recovered: see the lines with !")
+    }
+  }
+}

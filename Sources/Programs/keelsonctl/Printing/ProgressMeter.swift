@@ -1,0 +1,27 @@
+internal import Glibc
+
+/// Shows the progress of a transfer on standard error.
+final class ProgressMeter {
+  private let isOnTerminal = isatty(STDERR_FILENO) == 1
+  private let logsProgress: Bool
+  private var nextUpdate: ContinuousClock.Instant
+  private var isShown = false
+
+  /// - Parameter logsProgress: whether a line is printed every five seconds if standard error is not a terminal.
+  init(logsProgress: Bool = false) {
+    self.logsProgress = logsProgress
+    nextUpdate = .now + .milliseconds(isOnTerminal ? 500 : 5_000)
+  }
+
+  func show(_ bytes: Int64, of total: Int64) {
+    guard isOnTerminal || logsProgress, ContinuousClock.now >= nextUpdate else { return }
+    nextUpdate = .now + .milliseconds(isOnTerminal ? 200 : 5_000)
+    isShown = isOnTerminal
+    let text = "\(ByteCount.text(bytes)) of about \(ByteCount.text(total))"
+    Output.writeError(isOnTerminal ? "\r\u{1B}[K\(text)" : text + "\n")
+  }
+
+  func clear() {
+    if isShown { Output.writeError("\r\u{1B}[K") }
+  }
+}

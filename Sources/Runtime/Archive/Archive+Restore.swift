@@ -1,0 +1,96 @@
+internal import Environment
+internal import LinuxEnvironment
+internal import MVCC
+public import Member
+public import Primitives
+internal import SnapshotFile
+internal import Storage
+
+extension ArchiveReader {
+  /// Creates a data directory from the records. If that fails, it removes what it has created.
+  public func restore(to path: String, options: RestoreOptions) throws -> RestoreResult {
+    let files = LinuxFileSystem()
+    let created = try [path, options.logDirectory].compactMap(\.self).filter {
+      try !files.exists($0)
+    }
+    var failure: (any Error)?
+    var source = RestoreSource(leases: [], compactedRevision: .zero) { [self] body in
+      do {
+        var versions = NewestVersionBuffer()
+        let baseRevision = revision
+        while let record = try next() {
+          guard options.marksCompacted, record.revision.main > baseRevision else {
+            _ = try body(record)
+            continue
+          }
+          versions.add(record)
+          if versions.isFull { try versions.flush(to: body) }
+        }
+        try versions.flush(to: body)
+      } catch let error as BackupFailure {
+        // The data directory would report it as an error of the engine.
+        failure = error
+        throw error
+      }
+    }
+    source.finalState = { [self] in snapshotState }
+    do throws(MemberError) {
+      return try DataDirectory.create(at: path, from: source, options: options)
+    } catch {
+      if case .locked = error { throw error }
+      for leftover in created + [path + "/member.new"] { try? files.removeTree(leftover) }
+      throw failure ?? error
+    }
+  }
+}
+
+/// Drops the versions that later ones replace, if a restore compacts them anyway. Hours of changes to a few hot keys
+/// would otherwise fill the new directory.
+private struct NewestVersionBuffer {
+  private static let bytesMax = 256 << 20
+
+  private var records: [Bytes: SnapshotRecord] = [:]
+  private var byteCount = 0
+
+  var isFull: Bool { byteCount >= Self.bytesMax }
+
+  mutating func add(_ record: SnapshotRecord) {
+    // An undecodable record stays under the empty key, so that the restore reports it.
+    let key = (try? Record.decode(revision: record.revision, stored: record.stored))?.key
+    let old = records.updateValue(record, forKey: key ?? [])
+    byteCount += record.stored.count + (old.map { -$0.stored.count } ?? 160)
+  }
+
+  mutating func flush(to body: (SnapshotRecord) throws -> Bool) throws {
+    for record in records.values.sorted(by: { $0.revision < $1.revision }) { _ = try body(record) }
+    self = NewestVersionBuffer()
+  }
+}
+
+extension Archive {
+  /// Passes a plan's state to `sink` as a snapshot file in etcd's format. It reads the objects twice.
+  /// - Parameter progress: called with the stored bytes that have been read in both passes.
+  /// - Returns: the snapshot's revision.
+  public func export(
+    _ plan: RestorePlan, progress: @escaping (Int64) -> Void = { _ in },
+    to sink: (Bytes) throws -> Void
+  ) throws -> Revision {
+    let (first, second) = (ArchiveReader(plan, in: self), ArchiveReader(plan, in: self))
+    (first.progress, second.progress) = (progress, { progress(plan.storedBytes + $0) })
+    var sizes: [(count: UInt32, isTombstone: Bool)] = []
+    while let record = try first.next() {
+      sizes.append((UInt32(record.stored.count), record.isTombstone))
+    }
+    var rest = sizes.makeIterator()
+    let writer = try SnapshotWriter(
+      state: first.snapshotState,
+      nextSize: {
+        rest.next().map {
+          SnapshotRecordSize(isTombstone: $0.isTombstone, storedCount: Int($0.count))
+        }
+      },
+      nextRecord: second.next)
+    try writer.write(to: sink)
+    return first.revision
+  }
+}

@@ -1,0 +1,14 @@
+/// The limits of backup archives. A target is untrusted, so readers enforce them too.
+public enum ArchiveLimits {
+  /// The uncompressed size of one frame, which is the unit of compression and encryption.
+  public static let frameBytes = 1_048_576
+  /// The size of one record, or of the changes to leases, users and roles in one log entry.
+  public static let archiveEntryBytes = 256 * 1024 * 1024
+  /// The uncompressed size at which a segment ends. Its last transaction is always whole.
+  public static let segmentBytes = 8 * 1024 * 1024
+  /// The uncompressed size of a segment that a reader accepts, and of the leases, users and roles that it holds.
+  public static let segmentBytesMax = 2 * 1024 * 1024 * 1024
+  public static let manifestBytes = 65_536
+  /// The number of objects in one listing of a target.
+  public static let listedObjects = 5_000_000
+}

@@ -1,0 +1,168 @@
+public import Environment
+public import Primitives
+internal import ReplicaCore
+public import SnapshotFile
+
+/// Reads the records of a restore plan in revision order, up to its point, and checks that none is missing.
+public final class ArchiveReader {
+  /// The revision of the state so far.
+  public private(set) var revision: Revision
+  /// The time by which that revision was written.
+  public private(set) var time: WallTime
+  /// Called every few thousand records with the stored bytes that have been read. It may throw to cancel.
+  public var progress: (Int64) throws -> Void = { _ in }
+
+  private let archive: Archive
+  private let plan: RestorePlan
+  private var object: ArchiveObjectReader
+  /// The segment that `object` holds, or nil for the full backup.
+  private var segment: ArchiveSegment?
+  private var unread: ArraySlice<ArchiveSegment>
+  private var fetched: ArraySlice<Result<Bytes, any Error>> = []
+  /// The position at the start of `object`, whose content up to there is a duplicate.
+  private var position: ArchivePosition
+  private var state = ArchivedState()
+  /// Changes after the point's time, which count only if a record before that time follows.
+  private var pending: (entries: [JournalEntry], bytes: Int) = ([], 0)
+  private var compacted: Revision?
+  private var last: SnapshotRecord?
+  private var nextTime: WallTime?
+  private var (entryCount, recordCount, finishedBytes): (Int, Int64, Int64) = (0, 0, 0)
+  private var isAtEnd = false
+
+  /// The number of segments that are fetched ahead, within the size of four chunks.
+  private static let fetchedMax = 64
+
+  public init(_ plan: RestorePlan, in archive: Archive) {
+    (self.plan, self.archive, unread) = (plan, archive, plan.segments[...])
+    let base = plan.base
+    (position, revision, time) = (base.position, base.position.revision, base.time)
+    object = ArchiveObjectReader(
+      base.dataName, byteCount: base.storedBytes, contentBytesMax: base.contentBytes, in: archive)
+  }
+
+  /// The leases, users and roles so far. They are final once `next` has returned nil.
+  public var snapshotState: SnapshotState {
+    state.snapshotState(compacted: compacted ?? .zero, index: position.index)
+  }
+
+  /// Returns the next record, or nil at the end.
+  public func next() throws -> SnapshotRecord? {
+    while !isAtEnd {
+      guard let entry = try object.next() else {
+        try finishObject()
+        continue
+      }
+      entryCount += 1
+      if entryCount % 4_096 == 0 { try progress(finishedBytes + object.readBytes) }
+      guard let record = try segment == nil ? takeFromBackup(entry) : takeFromSegment(entry) else {
+        continue
+      }
+      last = record
+      return record
+    }
+    return nil
+  }
+
+  private func takeFromBackup(_ entry: ArchiveEntry) throws -> SnapshotRecord? {
+    switch entry {
+    case .begin(position.revision, position.index, let floor)
+    where compacted == nil && floor <= position.revision:
+      compacted = floor
+    case .journal(let entry) where compacted != nil: try apply(entry)
+    case .record(let record) where compacted != nil && record.revision.main <= revision:
+      guard last.map({ $0.revision < record.revision }) ?? true else {
+        throw damaged("its records are out of order")
+      }
+      recordCount += 1
+      return record
+    default: throw damaged("it does not match its manifest")
+    }
+    return nil
+  }
+
+  private func takeFromSegment(_ entry: ArchiveEntry) throws -> SnapshotRecord? {
+    switch entry {
+    case .begin: throw damaged("it holds a full backup")
+    case .time(let time): nextTime = time
+    case .journal(let entry) where entry.index > position.index:
+      switch plan.point {
+      case .revision(let last) where entry.revision > last: isAtEnd = true
+      case .time(let limit) where !pending.entries.isEmpty || entry.time.map { $0 > limit } ?? true:
+        pending.entries.append(entry)
+        pending.bytes += 64 + entry.encoded.count
+        if pending.bytes > ArchiveLimits.segmentBytesMax {
+          throw damaged("it has too many changes")
+        }
+      default: try apply(entry)
+      }
+    case .journal: break
+    case .record(let record) where record.revision.main <= position.revision:
+      if let last, last.revision == record.revision, last != record {
+        throw damaged("it belongs to another history")
+      }
+    case .record(let record):
+      if record.revision.main == revision, let last, last.revision < record.revision {
+        return record
+      }
+      guard record.revision.main == revision.next, let nextTime else {
+        throw damaged("revision \(record.revision.main) follows \(revision)")
+      }
+      switch plan.point {
+      case .revision(let last) where revision >= last: isAtEnd = true
+      case .time(let limit) where nextTime > limit: isAtEnd = true
+      default:
+        for entry in pending.entries { try apply(entry) }
+        (pending, revision, time) = (([], 0), record.revision.main, nextTime)
+        return record
+      }
+    }
+    return nil
+  }
+
+  private func apply(_ entry: JournalEntry) throws {
+    state.apply(entry)
+    if state.byteCount > ArchiveLimits.segmentBytesMax {
+      throw damaged("it has too many leases, users or roles")
+    }
+  }
+
+  private func finishObject() throws {
+    if let segment {
+      guard revision >= segment.end.revision else {
+        throw damaged("it ends at revision \(revision)")
+      }
+      position = position.advanced(by: segment) ?? position
+    } else if compacted == nil || recordCount != plan.base.recordCount {
+      throw damaged("it has \(recordCount) records, and its manifest says \(plan.base.recordCount)")
+    }
+    finishedBytes += object.readBytes
+    try progress(finishedBytes)
+    if fetched.isEmpty { fetchAhead() }
+    guard let next = unread.popFirst(), let start = fetched.popFirst() else {
+      isAtEnd = true
+      return
+    }
+    segment = next
+    object = ArchiveObjectReader(
+      next.name(in: plan.base.timeline), byteCount: next.byteCount,
+      contentBytesMax: Int64(ArchiveLimits.segmentBytesMax), start: try start.get(), in: archive)
+  }
+
+  private func fetchAhead() {
+    let chunk = ArchiveObjectReader.chunkBytes
+    var room = 4 * chunk
+    let batch = unread.prefix(Self.fetchedMax).prefix { segment in
+      room -= min(chunk, segment.byteCount)
+      return room >= 0
+    }
+    fetched =
+      Archive.concurrently(Array(batch)) {
+        [target = archive.target, timeline = plan.base.timeline] in
+        $0.byteCount == 0
+          ? [] : try target.read($0.name(in: timeline), 0..<min(chunk, $0.byteCount))
+      }[...]
+  }
+
+  private func damaged(_ reason: String) -> BackupFailure { .damaged(object.name, reason) }
+}

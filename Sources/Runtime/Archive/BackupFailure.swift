@@ -1,0 +1,32 @@
+internal import Glibc
+
+/// An error in writing or reading a backup, with a message that names the cause.
+public struct BackupFailure: Error, Hashable, Sendable, CustomStringConvertible {
+  public enum Kind: Hashable, Sendable {
+    /// An object does not exist.
+    case notFound
+    /// An object is truncated, altered or under another object's name.
+    case damaged
+    case other
+  }
+
+  public let description: String
+  public let kind: Kind
+
+  public init(description: String, kind: Kind = .other) {
+    self.description = description
+    self.kind = kind
+  }
+
+  /// Creates the error of a system call from `errno`.
+  package init(_ action: String, _ path: String) {
+    let kind = errno == ENOENT ? Kind.notFound : .other
+    self.init(
+      description: "cannot \(action) \(path): \(unsafe String(cString: strerror(errno)))",
+      kind: kind)
+  }
+
+  static func damaged(_ name: String, _ reason: String) -> BackupFailure {
+    BackupFailure(description: "\(name) is damaged: \(reason)", kind: .damaged)
+  }
+}

@@ -1,0 +1,117 @@
+public import Environment
+public import Primitives
+
+/// The state that a restore is asked for.
+public enum RestorePoint: Hashable, Sendable {
+  case latest
+  /// The state right after the write that made the revision.
+  case revision(Revision)
+  /// The newest state that has no write after the time.
+  case time(WallTime)
+}
+
+/// A full backup, and the segments to apply to it, in order.
+public struct RestorePlan: Sendable {
+  public let base: BackupManifest
+  public private(set) var segments: [ArchiveSegment] = []
+  public private(set) var end: ArchivePosition
+  public private(set) var endTime: WallTime
+  /// Where reading stops.
+  public internal(set) var point = RestorePoint.latest
+
+  public init(base: BackupManifest) { (self.base, end, endTime) = (base, base.position, base.time) }
+
+  public var storedBytes: Int64 { segments.reduce(base.storedBytes) { $0 &+ $1.byteCount } }
+
+  /// Adds a segment if it continues the plan.
+  mutating func append(_ segment: ArchiveSegment) {
+    guard let next = end.advanced(by: segment) else { return }
+    segments.append(segment)
+    (end, endTime) = (next, max(endTime, segment.time))
+  }
+
+  /// Returns the plan that stops at a point, without the segments after it.
+  public func stopping(at point: RestorePoint) -> RestorePlan {
+    var plan = RestorePlan(base: base)
+    plan.point = point
+    for segment in segments {
+      if case .revision(let revision) = point, plan.end.revision >= revision { break }
+      plan.append(segment)
+      if case .time(let time) = point, segment.time > time,
+        segment.end.revision > segment.start.revision
+      {
+        break
+      }
+    }
+    return plan
+  }
+
+  /// The restorable range, for messages.
+  public var summary: String {
+    "revisions \(base.position.revision) to \(end.revision), \(base.time.text) to \(endTime.text)"
+  }
+}
+
+extension TimelineCatalog {
+  /// How far the times of later segments may go back before a clock counts as having been reset.
+  private static let clockTolerance = Duration.seconds(2)
+
+  /// Plans a restore.
+  /// - Parameter backup: the ID of the full backup to start from, or nil for the best one.
+  /// - Throws: `notFound` if the point is outside this timeline, and another error if it cannot be reached.
+  public func plan(to point: RestorePoint, from backup: String? = nil) throws(BackupFailure)
+    -> RestorePlan
+  {
+    var catalog = self
+    if let backup { catalog.backups = backups.filter { $0.id == backup } }
+    guard let newest = catalog.newestChain else {
+      if let first = damaged.first, backup == nil { throw first.failure }
+      throw BackupFailure(
+        description: "there is no full backup\(backup.map { " \($0)" } ?? "")", kind: .notFound)
+    }
+    switch point {
+    case .latest:
+      try checkComplete(newest, to: "the newest state")
+      return newest
+    case .revision(let revision):
+      // A backup of the revision itself may have later changes of leases and users, so it is the last choice.
+      let bases =
+        catalog.backups.filter { $0.position.revision == revision }
+        + catalog.backups.filter { $0.position.revision < revision }
+      if let plan = bases.reversed().lazy.map(chain).first(where: { $0.end.revision >= revision }) {
+        return plan.stopping(at: point)
+      }
+      if let base = bases.last, revision <= furthest?.revision ?? .zero {
+        try checkComplete(chain(from: base), to: "revision \(revision)")
+      }
+      throw BackupFailure(
+        description: "revision \(revision) is not in the archive", kind: .notFound)
+    case .time(let time):
+      guard let base = catalog.backups.last(where: { $0.time <= time }) else {
+        throw BackupFailure(description: "\(time.text) is before the first backup", kind: .notFound)
+      }
+      let whole = chain(from: base)
+      if whole.endTime <= time { try checkComplete(whole, to: time.text) }
+      let plan = whole.stopping(at: point)
+      let limit = time.earlier(by: Self.clockTolerance)
+      if let later = whole.segments.dropFirst(plan.segments.count).last(where: { $0.time < limit })
+      {
+        throw BackupFailure(
+          description:
+            "a leader's clock went back, so \(time.text) is ambiguous: it is near revision \(plan.end.revision),"
+            + " and also near \(later.end.revision); use --to-revision")
+      }
+      return plan
+    }
+  }
+
+  /// Throws if the store changed after the end of a chain.
+  private func checkComplete(_ plan: RestorePlan, to goal: String) throws(BackupFailure) {
+    let later = backups.first { $0.position.revision > plan.end.revision }
+    let gap = later.map { "the archive has a gap until the full backup of \($0.time.text)" }
+    guard let reason = gap ?? obstacle(after: plan.end) else { return }
+    throw BackupFailure(
+      description: "\(goal) cannot be restored: \(reason). The last state before that is of"
+        + " \(plan.endTime.text): use --to-revision \(plan.end.revision)")
+  }
+}

@@ -1,0 +1,60 @@
+public import Environment
+public import Primitives
+public import ReplicaCore
+public import SnapshotFile
+
+/// One element of the content of an object. It is encoded as a tag byte, its length (4 bytes), and its fields.
+public enum ArchiveEntry: Hashable, Sendable {
+  /// The first entry of a full backup.
+  case begin(Revision, LogIndex, compacted: Revision)
+  case record(SnapshotRecord)
+  /// Changes of leases, users and roles. They precede the records of their revision.
+  case journal(JournalEntry)
+  /// The time by which the following records were written.
+  case time(WallTime)
+
+  static let headerBytes = 5
+
+  public func append(to writer: inout ByteWriter) {
+    func append(_ tag: UInt8, _ numbers: Int64..., rest: Bytes = []) {
+      writer.append(tag)
+      let start = writer.count
+      writer.appendLittleEndian(0 as UInt32)
+      for number in numbers { writer.appendVarint(UInt64(bitPattern: number)) }
+      writer.append(rest)
+      writer.overwriteLittleEndian(UInt32(writer.count - start - 4), at: start)
+    }
+    switch self {
+    case .begin(let revision, let index, let compacted):
+      append(1, revision.rawValue, Int64(bitPattern: index.rawValue), compacted.rawValue)
+    case .record(let record):
+      append(
+        record.isTombstone ? 3 : 2, record.revision.main.rawValue, record.revision.sub,
+        rest: record.stored)
+    case .journal(let entry): append(4, rest: entry.encoded)
+    case .time(let time): append(5, time.nanoseconds)
+    }
+  }
+
+  init(tag: UInt8, _ bytes: Bytes, in range: Range<Int>) throws(DecodingError) {
+    var reader = ByteReader(bytes, in: range)
+    func number() throws(DecodingError) -> Int64 {
+      guard let number = Int64(exactly: try reader.readVarint()), number < .max else {
+        throw .malformed
+      }
+      return number
+    }
+    switch tag {
+    case 1:
+      self = .begin(
+        Revision(try number()), LogIndex(UInt64(try number())), compacted: Revision(try number()))
+    case 2, 3:
+      let revision = SubRevision(main: Revision(try number()), sub: try number())
+      let stored = try reader.readBytes(reader.remaining)
+      self = .record(SnapshotRecord(revision: revision, isTombstone: tag == 3, stored: stored))
+    case 4: self = .journal(try JournalEntry(decoding: reader.readBytes(reader.remaining)))
+    case 5: self = .time(WallTime(nanoseconds: try number()))
+    default: throw .malformed
+    }
+  }
+}

@@ -1,0 +1,99 @@
+internal import Descriptors
+internal import Environment
+internal import Glibc
+internal import LinuxEnvironment
+public import Primitives
+
+/// A backup target in a local or mounted directory, which is created at the first write.
+public struct FileTarget: BackupTarget {
+  /// The number of bytes that backups leave free, because the store may be on the same file system.
+  package static let reserveBytes: Int64 = 64 << 20
+
+  private let root: String
+  private let files = LinuxFileSystem()
+
+  public init(path: String) { root = path }
+
+  public var description: String { "file://" + root }
+  public var clockSkew: Int64 { 0 }
+
+  /// Returns the free bytes of the file system that holds a directory, or nil with the reason in `errno`.
+  package static func freeBytes(at path: String) -> Int64? {
+    var system = statvfs()
+    guard unsafe statvfs(path, &system) == 0 else { return nil }
+    return Int64(clamping: UInt64(system.f_bavail) * UInt64(system.f_frsize))
+  }
+
+  public func upload(_ name: String) throws -> any TargetUpload {
+    let parts = name.split(separator: "/").map(String.init)
+    let directory = ([root] + parts.dropLast()).joined(separator: "/")
+    try files.createDirectory(directory)
+    return try Upload(name: parts[parts.count - 1], directory: directory)
+  }
+
+  public func read(_ name: String, _ range: Range<Int64>) throws -> Bytes {
+    do throws(FileError) {
+      return try files.open("\(root)/\(name)", .read).read(range.count, at: range.lowerBound)
+    } catch .notFound {
+      throw BackupFailure(description: "\(root)/\(name) does not exist", kind: .notFound)
+    }
+  }
+
+  public func list(_ directory: String, after start: String) throws -> [TargetObject] {
+    try names(in: directory).filter { !$0.hasPrefix(".") && $0 > start }.compactMap { name in
+      // A concurrent prune may have deleted the file.
+      (try? files.size(of: "\(root)/\(directory)/\(name)")).map {
+        TargetObject(name: name, byteCount: $0)
+      }
+    }
+  }
+
+  public func directories() throws -> [String] { try names(in: "") }
+
+  public func delete(_ name: String) throws {
+    let path = "\(root)/\(name)"
+    if unsafe unlink(path) != 0, errno != ENOENT { throw BackupFailure("remove", path) }
+  }
+
+  public func abortUploads(in directory: String, before seconds: Int64) throws {
+    for name in try names(in: directory)
+    where name.hasPrefix(".") && name.hasSuffix(AtomicFile.ending) {
+      var status = stat()
+      guard unsafe stat("\(root)/\(directory)/\(name)", &status) == 0,
+        status.st_mtim.tv_sec < seconds
+      else { continue }
+      try delete("\(directory)/\(name)")
+    }
+  }
+
+  private func names(in directory: String) throws -> [String] {
+    do throws(FileError) { return try files.list("\(root)/\(directory)") } catch .notFound {
+      return []
+    }
+  }
+
+  private struct Upload: TargetUpload {
+    let name: String
+    let directory: String
+    let file: BackupFile
+
+    init(name: String, directory: String) throws {
+      (self.name, self.directory) = (name, directory)
+      file = try BackupFile(name, in: directory)
+    }
+
+    func append(_ bytes: Bytes) throws {
+      if let free = FileTarget.freeBytes(at: directory),
+        free - Int64(bytes.count) < FileTarget.reserveBytes
+      {
+        throw BackupFailure(description: "no room in \(directory): \(free) bytes are free")
+      }
+      try file.write(bytes)
+    }
+
+    func complete() throws {
+      try file.finish()
+      try file.publish(as: name)
+    }
+  }
+}

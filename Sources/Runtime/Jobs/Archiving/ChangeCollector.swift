@@ -1,0 +1,89 @@
+internal import Archive
+internal import Environment
+internal import MVCC
+internal import Member
+internal import Primitives
+internal import ReplicaCore
+internal import SnapshotFile
+
+/// Reads a member's changes after a position, and encodes them as the content of the next segment.
+struct ChangeCollector {
+  private(set) var start: ArchivePosition
+  private(set) var end: ArchivePosition
+  private(set) var entries = ByteWriter()
+  /// When the oldest of `entries` was collected.
+  private(set) var since: ContinuousClock.Instant?
+  private var recordTime: WallTime?
+  private var journalTime: WallTime?
+
+  private static let eventsAtOnce = 256
+
+  init(after position: ArchivePosition) { (start, end) = (position, position) }
+
+  var isFull: Bool { entries.count >= ArchiveLimits.segmentBytes }
+
+  /// The segment that `entries` make, or nil if there are none.
+  var segment: ArchiveSegment? {
+    (recordTime ?? journalTime).map { ArchiveSegment(from: start, to: end, time: $0) }
+  }
+
+  /// Collects new changes until the segment is full. Returns false if the member no longer has the next ones.
+  mutating func collect(from member: Member, now: WallTime) -> Bool {
+    let store = member.store
+    // In this order, the journal has every entry up to `last`, and `applied` is not older than `index`.
+    let (index, applied, last) = (store.appliedIndex, store.appliedRevision, store.completeRevision)
+    guard var journal = member.journal(after: end.index, limit: .max)?[...] else { return false }
+    defer { if since == nil, entries.count > 0 { since = .now } }
+    while end.revision < last, !isFull {
+      guard
+        let events = store.events(
+          from: end.revision.next, through: last, maxEvents: Self.eventsAtOnce),
+        events.first?.revision.main == end.revision.next
+      else { return false }
+      for event in events {
+        let revision = event.revision.main
+        if revision != end.revision {
+          append(&journal, now: now) { $0.revision <= revision }
+          let time = member.time(of: revision) ?? now
+          if time != recordTime { ArchiveEntry.time(time).append(to: &entries) }
+          (end.revision, recordTime) = (revision, time)
+        }
+        ArchiveEntry.record(SnapshotRecord(event.record)).append(to: &entries)
+      }
+      end.digest = ArchivePosition.digest(of: events[events.count - 1].record.stored)
+    }
+    guard end.revision == last else { return true }
+    append(&journal, now: now) { $0.revision <= last.next && $0.time != nil }
+    // A recent index lets a member continue whose journal starts later than the last entry.
+    if last >= applied { end.index = max(end.index, index) }
+    return true
+  }
+
+  private mutating func append(
+    _ journal: inout ArraySlice<JournalEntry>, now: WallTime, while isDue: (JournalEntry) -> Bool
+  ) {
+    while let entry = journal.first, isDue(entry) {
+      ArchiveEntry.journal(journal.removeFirst()).append(to: &entries)
+      (end.index, journalTime) = (entry.index, entry.time ?? now)
+    }
+  }
+}
+
+extension Store {
+  /// Returns the events of whole transactions, or nil if they are gone.
+  ///
+  /// Recent events outlive a compaction in memory, so compacting the current revision leaves no gap in the archive.
+  fileprivate func events(from: Revision, through: Revision, maxEvents: Int) -> [WatchEvent]? {
+    let recent = recentEvents(from: from, through: through, maxEvents: maxEvents)
+    return (recent ?? (try? historyEvents(from: from, through: through, maxEvents: maxEvents)))?
+      .events
+  }
+
+  /// Returns the position of a revision in this store's history. Its digest is 0 if the revision is compacted.
+  func position(at revision: Revision, index: LogIndex) -> ArchivePosition {
+    let record = events(from: revision, through: revision, maxEvents: 1)?.last?.record
+    return ArchivePosition(
+      revision: revision, index: index,
+      digest: record.map { ArchivePosition.digest(of: $0.stored) } ?? 0)
+  }
+}

@@ -1,0 +1,107 @@
+internal import Archive
+internal import DequeModule
+internal import Environment
+internal import LinuxEnvironment
+internal import Primitives
+internal import Storage
+internal import Synchronization
+
+/// The sealed segments that wait for their upload, in order.
+///
+/// A single one stays in memory. If more wait, all go to disk, where they outlast compactions and a restart.
+final class SegmentSpool: Sendable {
+  struct Item {
+    var timeline: TimelineID
+    var segment: ArchiveSegment
+    var byteCount: Int64
+    /// The stored bytes, unless they are on disk.
+    var bytes: Bytes?
+
+    var name: String { segment.name(in: timeline) }
+  }
+
+  private let path: String
+  private let disk: FileTarget
+  private let bytesMax: Int64
+  private let items = Mutex(Deque<Item>())
+  /// The total size of the segments.
+  let byteCount = Atomic<Int64>(0)
+  /// The size at which the last segment did not fit.
+  private let rejectedAt = Atomic<Int64>(.max)
+
+  init(path: String, bytesMax: Int64) {
+    (self.path, disk, self.bytesMax) = (path, FileTarget(path: path), bytesMax)
+  }
+
+  var isEmpty: Bool { byteCount.load(ordering: .relaxed) == 0 }
+  var segments: [ArchiveSegment] { items.withLock { $0.map(\.segment) } }
+
+  /// Whether an earlier process may have left segments.
+  var hasFiles: Bool { (try? disk.directories().isEmpty) == false }
+
+  /// Loads the segments of a timeline from disk, and discards those of others.
+  func load(_ timeline: TimelineID) throws {
+    try items.withLock { items in
+      if items.first?.timeline == timeline { return }
+      for other in try disk.directories() where other != "\(timeline)" {
+        try LinuxFileSystem().removeTree("\(path)/\(other)")
+      }
+      let directory = ArchiveSegment.directory(of: timeline)
+      try disk.abortUploads(in: directory, before: .max)
+      items = Deque(
+        try disk.list(directory, after: "").compactMap(ArchiveSegment.init)
+          .sorted { ($0.end.revision, $0.end.index) < ($1.end.revision, $1.end.index) }
+          .map { Item(timeline: timeline, segment: $0, byteCount: $0.byteCount) })
+      byteCount.store(items.reduce(0) { $0 + $1.byteCount }, ordering: .relaxed)
+    }
+  }
+
+  /// Seals and adds a segment. Returns false if the spool or the disk is full.
+  func add(_ segment: ArchiveSegment, of timeline: TimelineID, _ seal: () throws -> Bytes) rethrows
+    -> Bool
+  {
+    // Sealing a full segment five times a second only to drop it would waste the processor.
+    if byteCount.load(ordering: .relaxed) >= rejectedAt.load(ordering: .relaxed) { return false }
+    let bytes = try seal()
+    return items.withLock { items in
+      var item = Item(
+        timeline: timeline, segment: segment, byteCount: Int64(bytes.count), bytes: bytes)
+      let used = byteCount.load(ordering: .relaxed)
+      let fits =
+        items.isEmpty || used + item.byteCount <= bytesMax && save(&items[0]) && save(&item)
+      rejectedAt.store(fits ? .max : used, ordering: .relaxed)
+      guard fits else { return false }
+      items.append(item)
+      byteCount.add(item.byteCount, ordering: .relaxed)
+      return true
+    }
+  }
+
+  /// Writes the segment that is in memory to disk, if it can.
+  func save() { items.withLock { if !$0.isEmpty { _ = save(&$0[0]) } } }
+
+  private func save(_ item: inout Item) -> Bool {
+    if let bytes = item.bytes, (try? disk.put(item.name, bytes)) == nil { return false }
+    item.bytes = nil
+    return true
+  }
+
+  /// Passes the oldest segment to `upload`, and removes it if that succeeds. Only one thread may call this.
+  func uploadFirst(_ upload: (Item, Bytes) throws -> Void) throws {
+    guard let item = items.withLock({ $0.first }) else { return }
+    try upload(item, item.bytes ?? disk.read(item.name, 0..<item.byteCount))
+    items.withLock { items in
+      // A file that stays is uploaded again after a restart, which does no harm.
+      if items.removeFirst().bytes == nil { try? disk.delete(item.name) }
+      byteCount.subtract(item.byteCount, ordering: .relaxed)
+    }
+  }
+
+  func removeAll() {
+    items.withLock { items in
+      try? LinuxFileSystem().removeTree(path)
+      items = []
+      byteCount.store(0, ordering: .relaxed)
+    }
+  }
+}

@@ -1,0 +1,99 @@
+import Environment
+import Primitives
+import ProcessHarness
+import SnapshotFile
+import TestSupport
+import Testing
+
+@testable import Archive
+
+@Suite("A restore")
+struct RestorePlanTests {
+  @Test("reaches every revision and time through segments that overlap")
+  func overlaps() throws {
+    var random = SeededGenerator.fromEnvironment()
+    let replay = Comment(rawValue: random.replay("RestorePlanTests"))
+    for _ in 0..<TestSettings.size(10, long: 500) {
+      let sample = try SampleArchive()
+      try sample.backup(at: 1)
+      var end: Int64 = 1
+      while end < 20 {
+        // A new leader may repeat what its predecessor has uploaded.
+        let first = max(2, end + 1 - .random(in: 0...3, using: &random))
+        let last = first + .random(in: 0...5, using: &random)
+        try sample.segment(first...last)
+        end = max(end, last)
+      }
+      for revision in 2...end {
+        for point in [
+          RestorePoint.revision(Revision(revision)), .time(SampleArchive.time(revision)),
+        ] {
+          let (records, leases) = try sample.restore(point)
+          #expect(
+            records == (1...revision).map { SampleArchive.record($0) }
+              && leases == Array(2...revision), replay)
+        }
+      }
+      #expect(try sample.restore().records.count == Int(end), replay)
+    }
+  }
+
+  @Test("names a missing segment, and offers the last state before it")
+  func missingSegment() throws {
+    let sample = try SampleArchive()
+    try sample.backup(at: 2)
+    try sample.segment(3...4)
+    let later = try sample.segment(7...8)
+    for point in [RestorePoint.latest, .revision(Revision(7)), .time(SampleArchive.time(5))] {
+      let failure = sample.failure(point)
+      #expect(
+        failure.contains("revisions 5 to 6 are missing before \(later)")
+          && failure.hasSuffix("use --to-revision 4"))
+    }
+    #expect(sample.failure(.revision(Revision(4))) == "")
+
+    try sample.backup(at: 8)
+    #expect(try sample.restore().records.count == 8)
+    #expect(sample.failure(.revision(Revision(6))).contains("has a gap until the full backup"))
+    #expect(
+      try sample.archive.catalogs()[0].ranges.map {
+        [$0.base.position.revision.rawValue, $0.end.revision.rawValue]
+      } == [[2, 4], [8, 8]])
+  }
+
+  @Test("rejects a segment of another history, or one that lacks a revision")
+  func foreignSegment() throws {
+    let sample = try SampleArchive()
+    try sample.backup(at: 2)
+    let foreign = try sample.segment(3...5, history: "b")
+    #expect(sample.failure().contains("\(foreign) belongs to another history"))
+    sample.target.delete(foreign)
+    let incomplete = try sample.segment(3...5, omitting: 4)
+    #expect(sample.failure() == "\(incomplete) is damaged: revision 5 follows 3")
+  }
+
+  @Test("to a point outside the archive lists what there is")
+  func outside() throws {
+    let sample = try SampleArchive()
+    #expect(sample.failure() == "memory has no backups")
+    try sample.backup(at: 5)
+    try sample.segment(6...7)
+    let range = "revisions 5 to 7, 2026-01-05T00:00:05.000Z to 2026-01-05T00:00:07.000Z"
+    for point in [
+      RestorePoint.revision(Revision(4)), .revision(Revision(8)), .time(SampleArchive.time(4)),
+    ] {
+      #expect(sample.failure(point).hasSuffix(range))
+    }
+  }
+
+  @Test("does not silently fall back to an old state when the newest manifest is damaged")
+  func damagedManifest() throws {
+    let sample = try SampleArchive()
+    try sample.backup(at: 2)
+    let newest = try sample.backup(at: 5)
+    sample.target.objects[newest.name] = []
+    #expect(sample.failure().contains(newest.name))
+    try sample.segment(3...5)
+    #expect(try sample.restore().records.count == 5)
+  }
+}

@@ -1,0 +1,71 @@
+import Primitives
+import Testing
+
+@testable import Archive
+
+@Suite("Retention")
+struct RetentionTests {
+  private let sample: SampleArchive
+
+  /// Backups every six hours for 15 days, at revisions 1 to 60, with a segment between each two.
+  init() throws {
+    sample = try SampleArchive(encrypted: false)
+    for revision in Int64(1)...60 {
+      try sample.backup(at: revision, seconds: (revision - 1) * 6 * 3_600)
+      try sample.segment(revision + 1...revision + 1)
+    }
+  }
+
+  /// Prunes, and returns the revisions of the remaining backups.
+  private func prune(isGradual: Bool = false, _ configure: (inout RetentionPolicy) -> Void) throws
+    -> [Int64]
+  {
+    var policy = RetentionPolicy()
+    configure(&policy)
+    let archive = sample.archive
+    try archive.delete(
+      PrunePlan(
+        archive.catalogs()[0], policies: ["default": policy], fallback: "default",
+        isGradual: isGradual))
+    return try archive.catalogs()[0].backups.map(\.position.revision.rawValue)
+  }
+
+  @Test("without rules keeps everything")
+  func noRules() throws {
+    let before = sample.target.objects
+    #expect(try prune { _ in }.count == 60 && sample.target.objects == before)
+  }
+
+  @Test("by count keeps the changes since the oldest backup, and manual backups")
+  func count() throws {
+    try sample.backup(at: 7, schedule: "")
+    #expect(try prune { $0.count = 2 } == [7, 59, 60])
+    #expect(sample.target.objects.count == 3 * 2 + 2)
+    for revision in [7, 59, 60, 61] as [Int64] {
+      #expect(sample.failure(.revision(Revision(revision))) == "")
+    }
+  }
+
+  @Test("by age keeps the backup before the window, and never fewer than three")
+  func age() throws {
+    #expect(try prune { $0.seconds = 25 * 3_600 } == [55, 56, 57, 58, 59, 60])
+    #expect(try prune { $0.seconds = 1 } == [58, 59, 60])
+  }
+
+  @Test(
+    "thins by local days and weeks",
+    arguments: [(0, [28, 48, 52, 56]), (7, [27, 51, 55])] as [(Int64, [Int64])])
+  func thinning(offsetHours: Int64, older: [Int64]) throws {
+    let kept = try prune {
+      ($0.daily, $0.weekly, $0.utcOffset) = (4, 3, { _ in offsetHours * 3_600 })
+    }
+    #expect(kept == older + [58, 59, 60])
+  }
+
+  @Test("deletes few backups at once after the clock has jumped ahead")
+  func clockJump() throws {
+    try sample.backup(at: 61, seconds: 3_650 * 86_400)
+    #expect(try prune(isGradual: true) { $0.seconds = 30 * 86_400 } == Array(3...61))
+    #expect(sample.failure(.revision(Revision(4))) == "")
+  }
+}
