@@ -92,7 +92,12 @@ enum JobManifests {
   ) -> Value {
     let schema = yaml("{type: object, properties: {metadata: {type: object}}}")
       .with("description", .string(description)).with("x-kubernetes-validations", rules.map(yaml))
-      .with(path: ["properties", "spec"], yaml(spec).with("type", "object"))
+      .with(
+        path: ["properties", "spec"],
+        yaml(spec).with("type", "object").with(
+          "description",
+          .string(spec == "{}" ? "There are no settings." : "The settings. All are optional."))
+      )
       .with(path: ["properties", "status"], object(of: status))
     let columns = columns.map {
       Value.object([

@@ -72,7 +72,7 @@ public struct TargetURL: Hashable, Sendable {
     environment: [String: String], isCancelled: @escaping @Sendable () -> Bool = { false }
   ) throws -> any BackupTarget {
     switch place {
-    case .directory(let path): FileTarget(path: path)
+    case .directory(let path): FileTarget(path: path, mustExist: true)
     case .bucket(let bucket):
       S3Target(
         bucket,

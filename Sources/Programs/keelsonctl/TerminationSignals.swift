@@ -3,7 +3,7 @@ internal import Synchronization
 
 /// Catches SIGINT and SIGTERM for commands that must clean up before they exit.
 ///
-/// The handler only writes to a pipe, because few functions are async-signal-safe.
+/// The handler only sets a flag and writes to a pipe, because few functions are async-signal-safe.
 struct TerminationSignals: Sendable {
   struct Signal: Sendable {
     var number: Int32
@@ -12,6 +12,7 @@ struct TerminationSignals: Sendable {
   }
 
   private static let writeEnd = Atomic<Int32>(-1)
+  private static let arrival = Atomic(false)
   /// The bit that marks a signal from the terminal. Signal numbers are smaller.
   private static let terminalMark: UInt8 = 0x80
   private let readEnd: Int32
@@ -26,6 +27,7 @@ struct TerminationSignals: Sendable {
     Self.writeEnd.store(ends[1], ordering: .sequentiallyConsistent)
     var action = sigaction()
     unsafe action.__sigaction_handler.sa_sigaction = { number, information, _ in
+      TerminationSignals.arrival.store(true, ordering: .relaxed)
       // Signals from `kill` and similar calls have a code of zero or less.
       let isFromKernel = unsafe (information?.pointee.si_code ?? 0) > 0
       var byte =
@@ -35,6 +37,12 @@ struct TerminationSignals: Sendable {
     action.sa_flags = SA_SIGINFO | SA_RESTART
     for number in [SIGINT, SIGTERM] { _ = unsafe sigaction(number, &action, nil) }
   }
+
+  /// Whether a signal has been caught, for blocking code that polls.
+  static var hasArrived: Bool { arrival.load(ordering: .relaxed) }
+  static var interruption: Failure { Failure(.error, "interrupted; nothing was written") }
+
+  static func check() throws(Failure) { if hasArrived { throw interruption } }
 
   /// Waits for the next signal. Only one task may wait at a time.
   @discardableResult

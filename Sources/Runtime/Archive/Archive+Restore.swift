@@ -72,11 +72,11 @@ extension Archive {
   /// - Parameter progress: called with the stored bytes that have been read in both passes.
   /// - Returns: the snapshot's revision.
   public func export(
-    _ plan: RestorePlan, progress: @escaping (Int64) -> Void = { _ in },
+    _ plan: RestorePlan, progress: @escaping (Int64) throws -> Void = { _ in },
     to sink: (Bytes) throws -> Void
   ) throws -> Revision {
     let (first, second) = (ArchiveReader(plan, in: self), ArchiveReader(plan, in: self))
-    (first.progress, second.progress) = (progress, { progress(plan.storedBytes + $0) })
+    (first.progress, second.progress) = (progress, { try progress(plan.storedBytes + $0) })
     var sizes: [(count: UInt32, isTombstone: Bool)] = []
     while let record = try first.next() {
       sizes.append((UInt32(record.stored.count), record.isTombstone))

@@ -104,7 +104,7 @@ public struct Archive: Sendable {
     if candidates.count == 1 { return try candidates[0].1.get() }
     var reason = "several timelines match; choose one with --timeline"
     if candidates.isEmpty, case .failure(let failure) = outcomes[outcomes.count - 1].1 {
-      reason = "\(failure); there are"
+      reason = "\(failure). The target has"
     }
     throw BackupFailure(
       description: "\(reason):" + Self.describe(candidates.isEmpty ? all : candidates.map(\.0)))

@@ -37,7 +37,8 @@ struct ImportDirectionTests {
   static let cImporters: [String: Set<String>] = [
     "CRocksDB": ["Engine"], "CRocksFlush": ["Engine"], "CNGHTTP2": ["HTTPTransport"],
     "CZlib": ["HTTPTransport"],
-    "COpenSSL": ["SnapshotFile", "Identity", "Certificates"], "CYAML": ["Documents"],
+    "COpenSSL": ["SnapshotFile", "Identity", "Certificates", "Archive", "S3"], "CZstd": ["Archive"],
+    "CExpat": ["S3"], "CYAML": ["Documents"],
     "CChecksum": ["Primitives"],
     "CPrefetch": ["KubernetesAPI"],
     "CFutex": ["Member"], "CCrypt": ["Identity"], "CResolver": ["ServiceRecords"],

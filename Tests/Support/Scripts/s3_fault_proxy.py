@@ -124,8 +124,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return self.respond(501, error("NotImplemented"))
         if (self.command == "DELETE" or is_put and not self.headers["Content-MD5"]) and strikes("locked"):
             return self.respond(403, error("AccessDenied"))
-        if query.get("partNumber") == "2" and strikes("hang"):
-            while fault == "hang":
+        is_download: bool = self.command == "GET" and path.endswith(".data")
+        if query.get("partNumber") == "2" and strikes("hang") or is_download and strikes("hang-data"):
+            while fault.startswith("hang"):
                 time.sleep(0.05)
             return self.drop()
 

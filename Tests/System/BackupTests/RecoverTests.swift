@@ -117,6 +117,42 @@ struct RecoverTests {
   }
 
   @Test(
+    "each of several objects returns as it was before its own deletion", arguments: [false, true])
+  func several(fromSnapshot: Bool) async throws {
+    let cluster = try ArchivingCluster(kubernetes: true)
+    try await cluster.start()
+    #expect(try await helm("install", cluster) == "1\n")
+    try await cluster.kubectl("create namespace early")
+    for name in ["one", "two"] {
+      try await cluster.kubectl("create deployment \(name) -n shop --image=old")
+    }
+    try await create("ConfigMap", "state", ownedBy: "deployment/two", in: cluster)
+    try await cluster.kubectl("delete namespace early")
+    try await cluster.kubectl("delete deployment one -n shop")
+    try await cluster.kubectl("label configmap state -n shop age=new")
+    try await create("Secret", "later", ownedBy: "configmap/state", in: cluster)
+    try await cluster.kubectl("delete deployment two -n shop --cascade=foreground")
+    func recoverAll(_ line: String) async throws -> String {
+      let file = cluster.folder.path + "/backup.db"
+      try await control(cluster.endpoints + ["snapshot", "save", file])
+      let result = try await recover(
+        line + " --yes", cluster, fromSnapshot ? ["--snapshot", file] : [])
+      #expect(result.code == 0, "\(result)")
+      #expect(
+        try await cluster.kubectl(
+          "get configmap/state secret/later -n shop -o jsonpath={..labels.age}") == "new")
+      return result.output
+    }
+    #expect(try await recoverAll("deployments --all -n shop").contains("4 objects recovered"))
+    try await cluster.kubectl("delete namespace shop")
+    try await cluster.kubectl("delete crd offers.shop.example")
+    #expect(
+      try await recoverAll("ns/early ns/shop").contains(
+        "their CRD is gone; name crd/offers.shop.example too"))
+    #expect(try await recoverAll("ns/shop crd/offers.shop.example").contains("/front in shop"))
+  }
+
+  @Test(
     "single objects return with their dependents, and live ones are overwritten only on request")
   func objects() async throws {
     let cluster = try ArchivingCluster(kubernetes: true)

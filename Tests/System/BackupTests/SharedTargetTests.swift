@@ -11,6 +11,8 @@ struct SharedTargetTests {
 
   init() throws {
     folder = try TemporaryDirectory()
+    try FileManager.default.createDirectory(
+      atPath: folder.path + "/archive", withIntermediateDirectories: false)
     flags = ["--target", "file://\(folder.path)/archive"]
     serverFlags = ["--backup-target", flags[1], "--backup-upload-interval=50ms"]
   }

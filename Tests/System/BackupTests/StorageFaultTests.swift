@@ -104,6 +104,9 @@ struct StorageFaultTests {
     }
     #expect(try await cluster.metric("keelson_archive_restorable_revision")[0] == Double(before))
     #expect(try await cluster.metric("keelson_archive_restorable_age_seconds")[0] ?? 0 > 0)
+    // After a kill, the replay of the log would bring the compacted changes back into memory.
+    cluster.members[0]?.signal(SIGTERM)
+    #expect(try await cluster.members[0]?.wait(seconds: 60) == 0)
     cluster.kill(0)
     try await cluster.start()
     try await cluster.waitForLog("changes cannot be archived")

@@ -39,6 +39,7 @@ struct TargetAccessTests {
       ),
       (target + key, ["AWS_ACCESS_KEY_ID": ""], "there are no S3 credentials"),
       (place("s3://backups", "s3://missing"), [:], "the bucket missing does not exist"),
+      (["--target", "file://\(storage.folder.path)/unmounted"], [:], "unmounted does not exist"),
       (place("prod", "test"), [:], "has no backups"),
       (place("\(storage.port)", "\(LoopbackPorts.next())"), [:], "cannot be reached"),
       (place("region", "regoin"), [:], "the option regoin is unknown"),

@@ -119,6 +119,8 @@ struct ChartRestoreTests {
     try FileManager.default.createDirectory(
       atPath: pods.secret("backup-key"), withIntermediateDirectories: true)
     try Data(count: 32).base64EncodedString().write(toFile: key, atomically: true, encoding: .utf8)
+    try FileManager.default.createDirectory(
+      atPath: pods.folder.path + "/archive", withIntermediateDirectories: true)
     let archive = ["--target", "file://\(pods.folder.path)/archive", "--key-file", key]
     try await withServer(.keelson) { server in
       for words in [

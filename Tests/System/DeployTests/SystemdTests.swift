@@ -160,6 +160,8 @@ struct SystemdTests {
     for name in ["CERT_FILE", "KEY_FILE", "TRUSTED_CA_FILE", "CLIENT_CERT_AUTH"] {
       environment["KEELSON_" + name] = nil
     }
+    environment["KEELSON_BACKUP_TARGET"] = "file://" + folder.path
+    environment["KEELSON_BACKUP_KEY_FILE"] = nil
     let child = try ChildProcess(
       try Programs.ours("keelson"), [], environment: environment, in: folder.path)
     defer { child.kill() }

@@ -135,7 +135,7 @@ groups:
           severity: warning
         annotations:
           summary: The archive of Keelson at {{ $labels.instance }} has a period that cannot be restored.
-          description: keelsonctl backup list shows it. Raise --backup-spool-bytes to outlast longer outages.
+          description: keelsonctl backup list shows it, and the log has the cause. Raise --backup-spool-bytes to outlast longer outages.
       - alert: KeelsonFullBackupIsOverdue
         expr: keelson_archive_backup_overdue_seconds{job=~".*keelson.*"} > 3600
         for: 5m

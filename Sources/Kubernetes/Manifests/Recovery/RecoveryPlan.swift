@@ -79,7 +79,11 @@ public struct RecoveryPlan: Sendable {
       }
     }
     checkOwners(live, search.table)
-    notes = volumeNotes(live)
+    notes =
+      volumeNotes(live)
+      + search.lostCRDs.sorted().map {
+        "the \($0) are left out, because their CRD is gone; name crd/\($0) too"
+      }
   }
 
   private static func action(for item: Item, overwrites: Bool) -> Action {
@@ -159,7 +163,7 @@ public struct RecoveryPlan: Sendable {
         return "\(volume) has been deleted, and probably its data too"
       }
       if object.string("spec", "claimRef", "uid") != item.past.metadata?.uid {
-        return "\(volume) no longer belongs to this claim"
+        return "\(volume) is not bound to this claim"
       }
       let phase = object.string("status", "phase")
       return phase == "Bound" ? nil : "\(volume) is \(phase); check that it is bound again"

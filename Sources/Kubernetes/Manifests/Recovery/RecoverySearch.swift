@@ -12,6 +12,11 @@ public protocol PastStates {
   /// Passes the versions of some keys to `body`, oldest first for each key. A deletion has an empty value.
   func forEachVersion(of keys: [Bytes], _ body: (StoredRecord) -> Void) async throws
 
+  /// Passes the changes below a prefix in a range of revisions to `body`, in order.
+  func forEachChange(
+    below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void)
+    async throws
+
   /// Returns the records of some keys at a revision, or in the last state for nil.
   func records(
     at keys: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool
@@ -56,7 +61,9 @@ public struct RecoverySearch {
   public private(set) var missing: [Selection]
   public private(set) var objects: [PastObject] = []
   /// The revisions from which objects were taken. It is empty if all come from the last state of a backup.
-  public private(set) var revisions: [Revision] = []
+  public private(set) var revisions: Set<Revision> = []
+  /// The CRDs that no longer exist, and without which some custom resources cannot be recovered.
+  private(set) var lostCRDs: Set<String> = []
   private(set) var table: ResourceTable
   private let filter: ((Value) -> Bool)?
   private var keys: Set<Bytes> = []
@@ -69,7 +76,8 @@ public struct RecoverySearch {
   public mutating func addObjects(at revision: Revision?, in source: some PastStates) async throws {
     let records = try await source.records(at: missing.map(\.key), revision: revision) { _ in true }
     let roots = records.compactMap(selected).filter { $0.metadata?.isDeleted != true }
-    try await add(roots, at: revision, in: source)
+    try await add(roots.map { ($0, revision) }, in: source)
+    updateMissing()
   }
 
   /// Adds the missing objects as they were before their last deletion started.
@@ -83,19 +91,15 @@ public struct RecoverySearch {
         deleted[version.key] = (record, Revision(version.modRevision.rawValue - 1))
       }
     }
-    var rest = deleted.values.compactMap { entry in
+    let roots = deleted.values.compactMap { entry in
       selected(entry.record).map { (object: $0, last: entry.lastRevision) }
     }
     .filter { $0.object.isNamed || alive[$0.object.record.key] == nil }.sorted { $0.last < $1.last }
     let survivors =
       source.isBackup ? alive.values.filter { deleted[$0.key] == nil }.compactMap(selected) : []
-    // Objects that were deleted together share the state before the first deletion.
-    while let revision = rest.first?.last {
-      let group = rest.filter { $0.object.record.modRevision <= revision }
-      rest.removeAll { $0.object.record.modRevision <= revision }
-      try await add(group.map(\.object), at: revision, in: source, keepsMissing: true)
-    }
-    try await add(survivors, at: nil, in: source)
+    try await add(roots.map { ($0.object, $0.last) }, in: source)
+    try await add(survivors.map { ($0, nil) }, in: source)
+    updateMissing()
   }
 
   private func selected(_ record: StoredRecord) -> PastObject? {
@@ -109,72 +113,61 @@ public struct RecoverySearch {
     return object
   }
 
-  private mutating func add(
-    _ roots: [PastObject], at revision: Revision?, in source: some PastStates,
-    keepsMissing: Bool = false
-  ) async throws {
-    if !roots.isEmpty {
-      let found = try await roots + related(to: roots, at: revision, in: source)
-      for object in found where keys.insert(object.record.key).inserted { objects.append(object) }
-      if let revision { revisions.append(revision) }
-    }
-    if keepsMissing { return }
+  private mutating func updateMissing() {
     missing.removeAll { selection in
       selection.name == nil
         ? keys.contains { $0.starts(with: selection.key) } : keys.contains(selection.key)
     }
   }
 
-  /// Returns the contents of namespaces and CRDs, and everything that the roots or those contents own.
-  ///
-  /// Events and Leases are left out, because they are only true for their time.
-  private mutating func related(
-    to roots: [PastObject], at revision: Revision?, in source: some PastStates
-  ) async throws -> [PastObject] {
-    var contents: [Bytes] = []
-    for root in roots where root.type.isA(.customResourceDefinitions) {
-      let crd = StoredCRDs.served(StoredValue(root.record.value), at: root.record.key)
-      if let type = crd.flatMap({ table.define($0) }) { contents.append(type.prefix()) }
+  /// Adds objects, each with what it contained and owned at its own revision. It reads the state at the first revision
+  /// and the changes until the last, because one read for each of thousands of roots would take too long.
+  /// - Parameter roots: in the order of their revisions.
+  private mutating func add(
+    _ roots: [(object: PastObject, revision: Revision?)], in source: some PastStates
+  ) async throws {
+    guard let first = roots.first, let last = roots.last else { return }
+    for (root, _) in roots where root.type.isA(.customResourceDefinitions) {
+      Self.define(root.record, in: &table)
     }
-    let types = table.types.filter { !$0.isEvent && !$0.isA(.leases) }
-    var scope: Set<Bytes> = []
-    for root in roots {
-      let namespace = root.type.isA(.namespaces) ? root.name : root.namespace
-      if root.type.isA(.namespaces) {
-        contents += types.filter(\.isNamespaced).map { $0.prefix(namespace: namespace) }
+    var pastTable = table
+    if roots.contains(where: { $0.object.type.isA(.namespaces) }) {
+      let (crds, served) = (
+        ResourceType.customResourceDefinitions, Set(table.types.map(\.qualifiedName))
+      )
+      let lost = try await source.records(at: [crds.prefix()], revision: first.revision) {
+        !served.contains(crds.identity(ofKey: $0.key)?.name ?? "")
       }
-      // Only a cluster-scoped object can own one.
-      scope.formUnion(
-        types.filter { $0.isNamespaced || !root.type.isNamespaced }.map {
-          $0.prefix(namespace: namespace)
-        })
+      for record in lost { Self.define(record, in: &pastTable) }
     }
-    func isContent(_ record: StoredRecord) -> Bool {
-      contents.contains { record.key.starts(with: $0) }
+    var state = RelatedObjects(to: roots.map(\.object), in: pastTable)
+    for record in try await source.records(
+      at: state.scope, revision: first.revision, where: state.isCandidate)
+    {
+      state.apply(record)
     }
-    let records = try await source.records(
-      at: scope.sorted { isOrdered($0, before: $1) }, revision: revision
-    ) {
-      isContent($0) || ObjectMetadata.mayAffectDeletion($0.value)
-    }
-    let candidates = records.compactMap { record in
-      table.type(ofKey: record.key).flatMap {
-        $0.identity(ofKey: record.key) == nil ? nil : PastObject(record, of: $0)
-      }
-    }.filter { $0.metadata?.isDeleted != true }
-    var dependents: [String: [PastObject]] = [:]
-    for object in candidates where !isContent(object.record) {
-      for owner in object.metadata?.owners ?? [] {
-        dependents[owner.uid, default: []].append(object)
+    var (found, rest) = (roots.map(\.object), roots[...])
+    if let start = first.revision, let end = last.revision, start < end {
+      try await source.forEachChange(below: Bytes("/registry/".utf8), in: start.next...end) {
+        change in
+        while let root = rest.first, root.revision ?? end < change.modRevision {
+          found += state.take(of: rest.removeFirst().object)
+        }
+        state.apply(change)
       }
     }
-    var found = candidates.filter { isContent($0.record) }
-    var owners = roots + found
-    while let owner = owners.popLast() {
-      let owned = owner.metadata.flatMap { dependents.removeValue(forKey: $0.uid) } ?? []
-      found += owned
-      owners += owned
+    for root in rest { found += state.take(of: root.object) }
+    for object in found {
+      if table.type(ofKey: object.record.key) == nil {
+        lostCRDs.insert(object.type.qualifiedName)
+      } else if keys.insert(object.record.key).inserted {
+        objects.append(object)
+      }
     }
-    return found
+    revisions.formUnion(roots.compactMap(\.revision))
+  }
+
+  private static func define(_ crd: StoredRecord, in table: inout ResourceTable) {
+    _ = StoredCRDs.served(StoredValue(crd.value), at: crd.key).flatMap { table.define($0) }
   }
 }

@@ -39,7 +39,8 @@ struct ArchiveOptions: ParsableArguments {
     }
     var keys = try ArchiveKeys(path: keyFile ?? environment["KEELSON_BACKUP_KEY_FILE"])
     keys.allowsUnencrypted = allowUnencrypted
-    return Archive(try url.open(environment: environment), keys: keys)
+    return Archive(
+      try url.open(environment: environment) { TerminationSignals.hasArrived }, keys: keys)
   }
 
   func timelineID() throws(Failure) -> TimelineID? {

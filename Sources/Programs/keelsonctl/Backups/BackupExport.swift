@@ -28,13 +28,17 @@ struct BackupExport: AsyncParsableCommand {
     let (archive, plan) = try source.plan()
     let slash = path.lastIndex(of: "/")
     let name = slash.map { String(path[$0...].dropFirst()) } ?? path
+    _ = TerminationSignals()
     let file = try BackupFile(name, in: slash.map { String(path[..<$0]) + "/." } ?? ".")
     let meter = ProgressMeter(logsProgress: true)
     let revision: Revision
     do {
       defer { meter.clear() }
-      revision = try archive.export(
-        plan, progress: { meter.show($0, of: 2 &* plan.storedBytes) }, to: file.write)
+      let progress = { (bytes: Int64) in
+        try TerminationSignals.check()
+        meter.show(bytes, of: 2 &* plan.storedBytes)
+      }
+      revision = try archive.export(plan, progress: progress, to: file.write)
     }
     try file.finish()
     try file.publish(as: name)

@@ -19,7 +19,7 @@ struct BackupPrune: AsyncParsableCommand {
       shows what it would delete, and asks first.
 
       Example:
-        keelsonctl backup prune --target s3://backups/prod --timeline 5f0c3a9d1b2e4c67 --all
+        keelsonctl backup prune --target s3://backups/prod --retention 336h
       """)
 
   @OptionGroup var archive: ArchiveOptions
@@ -76,15 +76,17 @@ struct BackupPrune: AsyncParsableCommand {
       }
       plan = PrunePlan(catalog, policies: ["": policy], fallback: "", isGradual: false)
     } else if let named = catalog.backups.first(where: { $0.id == backup }) {
-      guard catalog.backups.count > 1 else {
+      guard catalog.canSpare(named) else {
         throw Failure(
-          .error, "\(named.id) is the timeline's only backup; --all deletes the timeline")
+          .error,
+          "the newest state cannot be restored without \(named.id): create another backup first, or delete the timeline with --all"
+        )
       }
       plan = PrunePlan(named)
     }
     for backup in plan.backups { Output.write("- \(backup.id)\n") }
     let summary =
-      "\(plan.backups.count) full backups and \(plan.segments.count) segments, \(ByteCount.text(plan.byteCount))"
+      "\(counted(plan.backups.count, "full backup")) and \(counted(plan.segments.count, "segment")), \(ByteCount.text(plan.byteCount))"
     if dryRun { return Output.write("would delete \(summary)\n") }
     if !yes, all || plan.byteCount > 0 { try Confirmation.ask("Delete \(summary)?") }
     try opened.delete(plan)

@@ -16,8 +16,8 @@ struct BackupRestore: AsyncParsableCommand {
       together. If the original still runs, give --to-revision, so that all get the same state.
 
       Example:
-        keelsonctl backup restore --target s3://backups/prod --key-file key --data-dir ./data
-        keelsonctl backup restore --target file:///backups --data-dir ./data --to-time 2026-01-31T12:00:00Z
+        keelsonctl backup restore --target s3://backups/prod --data-dir data
+        keelsonctl backup restore --target file:///b --data-dir data --to-time 10m
       """)
 
   @OptionGroup var source: RestorePointOptions
@@ -28,14 +28,20 @@ struct BackupRestore: AsyncParsableCommand {
     let options = try member.restoreOptions()
     let (archive, plan) = try source.plan()
     Output.writeError(
-      "reading the full backup \(plan.base.id) and \(plan.segments.count) segments of timeline \(plan.base.timeline),"
+      "reading the full backup \(plan.base.id) and \(counted(plan.segments.count, "segment")) of timeline \(plan.base.timeline),"
         + " \(ByteCount.text(plan.storedBytes))\n")
     let (reader, meter) = (ArchiveReader(plan, in: archive), ProgressMeter(logsProgress: true))
-    reader.progress = { meter.show($0, of: plan.storedBytes) }
+    _ = TerminationSignals()
+    reader.progress = {
+      try TerminationSignals.check()
+      meter.show($0, of: plan.storedBytes)
+    }
     let result: RestoreResult
     do {
       defer { meter.clear() }
       result = try reader.restore(to: member.directory, options: options)
+    } catch  where TerminationSignals.hasArrived {
+      throw TerminationSignals.interruption
     } catch let failure as BackupFailure where failure.kind != .other {
       // The segment that holds the current revision may have more of it.
       let isPastBackup = reader.revision > plan.base.position.revision.next

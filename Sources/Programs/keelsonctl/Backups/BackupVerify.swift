@@ -47,12 +47,21 @@ struct BackupVerify: AsyncParsableCommand {
           Output.write(
             "ok \(catalog.timeline) \(base.id): revisions \(base.position.revision) to \(reader.revision)\n"
           )
-        case .failure(let error): report("\(catalog.timeline) \(base.id): \(error)")
+        case .failure(let error):
+          if (error as? BackupFailure)?.kind == .notFound, try wasPruned(base, in: opened) {
+            Output.write("skipped \(catalog.timeline) \(base.id): it has just been pruned\n")
+          } else {
+            report("\(catalog.timeline) \(base.id): \(error)")
+          }
         }
       }
     }
     opened.warnOfClock()
     if let backup, count == 0 { throw Failure(.error, "there is no full backup \(backup)") }
-    if problems > 0 { throw Failure(.error, "\(problems) problems in \(opened.target)") }
+    if problems > 0 { throw Failure(.error, "\(counted(problems, "problem")) in \(opened.target)") }
+  }
+
+  private func wasPruned(_ backup: BackupManifest, in archive: Archive) throws -> Bool {
+    try !archive.catalog(of: backup.timeline, segments: .none).backups.contains(backup)
   }
 }

@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import Archive
 internal import ArgumentParser
 internal import Documents
+internal import Environment
 internal import KeelsonClient
 internal import Manifests
 internal import Primitives
@@ -28,7 +29,7 @@ struct KubeRecover: AsyncParsableCommand {
       Example:
         keelsonctl kube recover namespace/shop
         keelsonctl kube recover deployment/web -n shop --at 20m --overwrite
-        keelsonctl kube recover secrets -l app=web -n shop --target s3://backups/prod --key-file key
+        keelsonctl kube recover secrets -l app=web --target s3://backups/prod
       """)
 
   @OptionGroup var scope: NamespaceOptions
@@ -71,6 +72,8 @@ struct KubeRecover: AsyncParsableCommand {
 
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
+  private static let olderStates = "; add --target or --snapshot"
+
   func run() async throws {
     try scope.check()
     if at != nil, revision != nil {
@@ -94,14 +97,13 @@ struct KubeRecover: AsyncParsableCommand {
         throw notFound(lost, in: source)
       }
       var plan = try await RecoveryPlan(search, in: store, overwrites: overwrite)
-      let revisions =
-        search.revisions.isEmpty
-        ? "" : " at revision " + search.revisions.map(\.description).joined(separator: ", ")
-      Output.write("From \(source)\(revisions):\n")
+      let revisions = search.revisions.sorted().map(\.description)
+      let span = revisions.count > 1 ? " at revisions \(revisions[0]) to " : " at revision "
+      Output.write("From \(source)\(revisions.last.map { span + $0 } ?? ""):\n")
       show(plan)
       let count = plan.items.count(where: \.isWritten)
       if count > 0, !dryRun {
-        if !yes { try Confirmation.ask("Recover \(count) objects?") }
+        if !yes { try Confirmation.ask("Recover \(counted(count, "object"))?") }
         let planned = plan.items.map(\.action)
         try await plan.execute(
           in: store, at: RequestStamp(seconds: WallClock.seconds, random: .random(in: 0 ... .max)))
@@ -142,7 +144,15 @@ struct KubeRecover: AsyncParsableCommand {
     }
     guard let snapshot else {
       let history = StoreHistoryStates(client: client)
-      if let revision = try await time?.revision(in: client) ?? revision {
+      if let revision = try await time?.revision(in: client, hint: Self.olderStates) ?? revision {
+        do throws(any Error) {
+          _ = try await client.get(Bytes("/registry/".utf8), revision: revision)
+        } catch let error as KeelsonError where error.code == .compacted {
+          throw Failure(
+            .error,
+            "--revision \(revision): the store's history does not reach back that far\(Self.olderStates)"
+          )
+        }
         try await search.addObjects(at: revision, in: history)
       } else {
         try await search.addDeletedObjects(in: history)
@@ -186,11 +196,25 @@ struct KubeRecover: AsyncParsableCommand {
         .error,
         "there are several timelines; choose one with --timeline:" + Archive.describe(catalogs))
     }
+    if archive.timeline == nil,
+      try opened.target.directories().count(where: { TimelineID($0) != nil }) > 1
+    {
+      Output.writeError(
+        "note: the target has other timelines, such as those from before a restore; --timeline selects one\n"
+      )
+    }
     if point != .latest {
       try await search.addObjects(at: nil, in: states(catalog.plan(to: point)))
     } else {
       // Go back one full backup at a time until the named objects turn up.
       var end = RestorePoint.latest
+      if search.missing.contains(where: { $0.name == nil }), catalog.backups.count > 1,
+        let newest = catalog.backups.last
+      {
+        Output.writeError(
+          "note: for objects that were deleted before \(newest.time.text), give their names or --at\n"
+        )
+      }
       for backup in catalog.backups.reversed()
       where end == .latest || search.missing.contains(where: { $0.name != nil }) {
         try await search.addDeletedObjects(
@@ -242,10 +266,12 @@ struct KubeRecover: AsyncParsableCommand {
     let written = plan.items.count(where: \.isWritten)
     let present = plan.items.count { $0.action == .unchanged || $0.action == .keep }
     Output.write(
-      "\(written) objects \(dryRun ? "would be " : "")recovered, \(present) still exist\n")
+      "\(counted(written, "object")) \(dryRun ? "would be " : "")recovered, \(present) already present\n"
+    )
     let conflicts = plan.items.count - written - present
     if conflicts > 0 {
-      throw Failure(.error, "\(conflicts) objects cannot be recovered: see the lines with !")
+      throw Failure(
+        .error, "\(counted(conflicts, "object")) cannot be recovered: see the lines with !")
     }
   }
 }

@@ -27,6 +27,12 @@ struct StoreHistoryStates: PastStates {
     }
   }
 
+  func forEachChange(
+    below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void
+  ) async throws {
+    try await follow(prefix, from: revisions.lowerBound, to: revisions.upperBound, body)
+  }
+
   private func follow(
     _ key: Bytes, from first: Revision, to last: Revision, _ body: (StoredRecord) -> Void
   ) async throws {
@@ -75,6 +81,14 @@ struct BackupStates: PastStates {
 
   func forEachVersion(of keys: [Bytes], _ body: (StoredRecord) -> Void) throws {
     try scan(keys, through: nil, body)
+  }
+
+  func forEachChange(
+    below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void
+  ) throws {
+    try scan([prefix], through: revisions.upperBound) {
+      if revisions.contains($0.modRevision) { body($0) }
+    }
   }
 
   func records(at keys: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool) throws

@@ -30,8 +30,9 @@ struct PastTime {
   }
 
   /// Returns the revision that was current at this time.
-  func revision(in client: StoreClient) async throws -> Revision {
-    let tooOld = Failure(.error, "--at \(text): the store's history does not reach back that far")
+  func revision(in client: StoreClient, hint: String = "") async throws -> Revision {
+    let tooOld = Failure(
+      .error, "--at \(text): the store's history does not reach back that far\(hint)")
     do {
       guard let revision = try await client.revision(at: time) else { throw tooOld }
       // Read at the revision now, so that a compaction error can name the requested time.

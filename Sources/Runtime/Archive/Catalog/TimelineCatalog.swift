@@ -31,6 +31,12 @@ public struct TimelineCatalog: Sendable {
     }
   }
 
+  /// Returns whether the newest state can be restored without a full backup.
+  public func canSpare(_ backup: BackupManifest) -> Bool {
+    guard let end = newestChain?.end else { return false }
+    return backups.contains { $0 != backup && chain(from: $0).end.covers(end) }
+  }
+
   /// The ranges in which every revision can be restored, oldest first.
   public var ranges: [RestorePlan] {
     var ranges: [RestorePlan] = []

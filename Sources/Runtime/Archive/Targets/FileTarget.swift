@@ -4,15 +4,18 @@ internal import Glibc
 internal import LinuxEnvironment
 public import Primitives
 
-/// A backup target in a local or mounted directory, which is created at the first write.
+/// A backup target in a local or mounted directory.
 public struct FileTarget: BackupTarget {
   /// The number of bytes that backups leave free, because the store may be on the same file system.
   package static let reserveBytes: Int64 = 64 << 20
 
   private let root: String
+  private let mustExist: Bool
   private let files = LinuxFileSystem()
 
-  public init(path: String) { root = path }
+  /// - Parameter mustExist: whether a missing directory is an error, as that of a share that is not mounted. Otherwise it
+  ///   is created at the first write.
+  public init(path: String, mustExist: Bool) { (root, self.mustExist) = (path, mustExist) }
 
   public var description: String { "file://" + root }
   public var clockSkew: Int64 { 0 }
@@ -27,6 +30,7 @@ public struct FileTarget: BackupTarget {
   public func upload(_ name: String) throws -> any TargetUpload {
     let parts = name.split(separator: "/").map(String.init)
     let directory = ([root] + parts.dropLast()).joined(separator: "/")
+    try checkRoot()
     try files.createDirectory(directory)
     return try Upload(name: parts[parts.count - 1], directory: directory)
   }
@@ -68,8 +72,15 @@ public struct FileTarget: BackupTarget {
 
   private func names(in directory: String) throws -> [String] {
     do throws(FileError) { return try files.list("\(root)/\(directory)") } catch .notFound {
+      try checkRoot()
       return []
     }
+  }
+
+  private func checkRoot() throws {
+    guard mustExist, try !files.exists(root) else { return }
+    throw BackupFailure(
+      description: "the directory \(root) does not exist: create it, or mount its volume")
   }
 
   private struct Upload: TargetUpload {

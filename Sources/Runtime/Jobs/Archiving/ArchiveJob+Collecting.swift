@@ -89,20 +89,19 @@ extension ArchiveJob {
 
   private func noteGap(after position: ArchivePosition) {
     let message =
-      "the changes after revision \(position.revision) were compacted before they were archived"
+      "the changes after revision \(position.revision) were not archived, and this member no longer has them"
     let isCertain = state.withLock { state in
       // A newer position has arrived, or will when the target has been listed.
       guard state.resumption == nil, state.status.timeline != nil else { return false }
       state.isCollecting = false
-      state.baseRequests.made += 1
-      state.status.counters.gaps += 1
-      state.record(
-        ArchiveTask(.backup, .init(schedule: ArchiveSchedule.defaultName)), .gap(message),
-        start: Self.now)
+      state.recordGap(message)
       return true
     }
-    guard isCertain else { return }
-    report(.error, "the archive has a gap, which the next full backup ends", ["reason": message])
+    if isCertain { reportGap(message) }
+  }
+
+  func reportGap(_ reason: String) {
+    report(.error, "the archive has a gap, which the next full backup ends", ["reason": reason])
     signals.tasks.signal()
   }
 }

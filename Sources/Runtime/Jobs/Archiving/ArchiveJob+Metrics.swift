@@ -53,7 +53,9 @@ extension ArchiveJob {
       Double($1.counters.uploadFailures)
     }
     add("backup_failures_total", "Full backups that failed.") { Double($1.counters.backupFailures) }
-    add("gaps_total", "Times that changes were compacted before they were archived.") {
+    add(
+      "gaps_total", "Times that changes were compacted before their upload, or lost in the target."
+    ) {
       Double($1.counters.gaps)
     }
   }

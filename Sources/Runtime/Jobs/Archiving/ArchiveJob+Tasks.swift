@@ -10,6 +10,8 @@ internal import Synchronization
 extension ArchiveJob {
   /// How often the leader looks for backups that `keelsonctl backup` has added or deleted.
   private static let refreshInterval = Duration.seconds(60)
+  /// How often it looks for lost segments, which takes a request for each thousand since the last full backup.
+  private static let chainCheckInterval = Duration.seconds(600)
   /// The longest pause after a failed backup. Each attempt reads the whole store.
   private static let pauseSecondsMax: Int64 = 300
 
@@ -32,6 +34,7 @@ extension ArchiveJob {
   @Sendable func runTasks() {
     RestoreDrill.removeScratch(in: settings.directory)
     var (failures, notBefore, refreshed) = (0, ContinuousClock.now, ContinuousClock.now)
+    var chainChecked = ContinuousClock.now
     while !isStopping {
       signals.tasks.wait(.seconds(1))
       let current = state.withLock { $0 }
@@ -46,6 +49,10 @@ extension ArchiveJob {
           continue
         }
         if spool.isEmpty { noteProblem(nil) }
+      }
+      if ContinuousClock.now - chainChecked >= Self.chainCheckInterval {
+        chainChecked = .now
+        do { _ = try uploadedChain(session) } catch { noteLoss(error, session) }
       }
       if let schedule {
         failures = run(schedule, session) ? 0 : failures + 1
@@ -83,6 +90,31 @@ extension ArchiveJob {
       if catalog.backups.isEmpty, !state.needsBase { state.baseRequests.made += 1 }
     }
     return catalog
+  }
+
+  /// Returns the plan for the newest state, from a new listing. Throws `notFound` if it lacks uploaded changes.
+  func uploadedChain(_ session: Session) throws -> RestorePlan {
+    let uploaded = status.restorableRevision
+    let catalog = try archive().catalog(of: session.timeline, segments: .newest)
+    if let plan = catalog.newestChain, plan.end.revision >= uploaded { return plan }
+    throw BackupFailure(
+      description: catalog.problems.last
+        ?? "the archive ends before revision \(uploaded), which has been uploaded", kind: .notFound)
+  }
+
+  /// Treats a missing or damaged object as a gap.
+  private func noteLoss(_ error: any Error, _ session: Session) {
+    guard let failure = error as? BackupFailure, failure.kind != .other,
+      !state.withLock({ $0.needsBase })
+    else { return }
+    session.update { state in
+      state.recordGap(failure.description)
+      guard let base = state.status.backups.last else { return }
+      (state.status.restorableRevision, state.status.restorableTime) = (
+        base.position.revision, base.time
+      )
+    }
+    reportGap(failure.description)
   }
 
   /// Takes a scheduled backup, and prunes unless its drill fails. Returns whether the backup succeeded.
@@ -167,6 +199,8 @@ extension ArchiveJob {
     do { result = try RestoreDrill(session: session).run() } catch {
       try session.checkCancelled()
       result = .failed("\(error)")
+      // Only once, so that a target that loses everything does not get one full backup after another.
+      if status.lastDrill?.hasPassed != false { noteLoss(error, session) }
     }
     if case .skipped = result { return result }
     let record = DrillRecord(

@@ -34,6 +34,15 @@ public final class ArchiveJob: Sendable {
       status.restorableTime = time
     }
 
+    /// Requests a full backup, because newer changes cannot be restored without one.
+    mutating func recordGap(_ reason: String) {
+      baseRequests.made += 1
+      status.counters.gaps += 1
+      record(
+        ArchiveTask(.backup, .init(schedule: ArchiveSchedule.defaultName)), .gap(reason),
+        start: ArchiveJob.now)
+    }
+
     mutating func record(_ task: ArchiveTask, _ result: ArchiveOutcome.Result, start: WallTime) {
       outcomeCount += 1
       status.outcomes =

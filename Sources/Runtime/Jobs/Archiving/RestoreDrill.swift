@@ -22,14 +22,7 @@ struct RestoreDrill {
   /// - Throws: if the archive cannot be restored, or differs from the store.
   func run() throws -> ArchiveOutcome.Result {
     let (job, store) = (session.job, session.job.member.store)
-    let (archive, uploaded) = (try job.archive(), job.status.restorableRevision)
-    let catalog = try archive.catalog(of: session.timeline, segments: .newest)
-    guard let plan = catalog.newestChain, plan.end.revision >= uploaded else {
-      // This names the missing object, if it is known.
-      _ = try catalog.plan(to: .latest)
-      throw BackupFailure(
-        description: "the archive ends before revision \(uploaded), which has been uploaded")
-    }
+    let (archive, plan) = (try job.archive(), try job.uploadedChain(session))
     let revision = plan.end.revision
     // The engine needs up to twice the data while it merges its files, and the store must keep room to grow.
     let needed =

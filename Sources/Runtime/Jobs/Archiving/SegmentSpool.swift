@@ -30,7 +30,7 @@ final class SegmentSpool: Sendable {
   private let rejectedAt = Atomic<Int64>(.max)
 
   init(path: String, bytesMax: Int64) {
-    (self.path, disk, self.bytesMax) = (path, FileTarget(path: path), bytesMax)
+    (self.path, disk, self.bytesMax) = (path, FileTarget(path: path, mustExist: false), bytesMax)
   }
 
   var isEmpty: Bool { byteCount.load(ordering: .relaxed) == 0 }

@@ -7,6 +7,7 @@ internal import Storage
 extension DataDirectory {
   /// Bootstraps a cluster. All initial members derive the same cluster state independently.
   func bootstrap(_ configuration: MemberConfiguration) throws(MemberError) -> Identity {
+    try checkNoInterruptedRestore()
     let initial = try InitialCluster(
       InitialMember(name: configuration.name, peerURLs: configuration.peerURLs),
       among: configuration.initialMembers, token: configuration.clusterToken,

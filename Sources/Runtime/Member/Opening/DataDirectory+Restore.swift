@@ -122,6 +122,7 @@ extension DataDirectory {
       cluster: identity.cluster, member: identity.member, revision: Revision(1))
     do throws(StorageError) {
       try directory.create(identity) { engine in
+        try directory.markRestore()
         try restore(source, options, into: engine, &result)
         if !initial.isAlone { identity = initial.identity(content: try digest(of: engine)) }
         var batch = EngineBatch()
@@ -134,8 +135,26 @@ extension DataDirectory {
     } catch {
       throw MemberError(error)
     }
+    try? directory.files.remove(directory.memberPath + "/" + restoreMarker)
     result.cluster = identity.cluster
     return result
+  }
+
+  /// An empty file that tells the remains of a restore from those of a bootstrap.
+  private static let restoreMarker = "restoring"
+
+  private func markRestore() throws(FileError) {
+    _ = try files.open("\(path)/member.new/\(Self.restoreMarker)", .create)
+    try files.synchronizeDirectory(path + "/member.new")
+  }
+
+  /// Throws if a restore was interrupted here, so that no empty store takes the place of the expected one.
+  func checkNoInterruptedRestore() throws(MemberError) {
+    guard (try? files.exists("\(path)/member.new/\(Self.restoreMarker)")) == true else { return }
+    throw .file(
+      reason:
+        "a restore into \(path) has not finished: repeat it, or delete \(path)/member.new to start with an empty store"
+    )
   }
 
   /// Returns the SHA-256 of the engine's contents, in hexadecimal.

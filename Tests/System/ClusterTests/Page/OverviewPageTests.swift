@@ -176,7 +176,7 @@ struct OverviewPageTests {
     try Data().write(to: URL(filePath: obstacle))
     let flags = [
       "--backup-dir", obstacle + "/m1", "--backup-interval=1s", "--quota-backend-bytes=200000",
-      "--backup-target", "file://\(folder.path)/archive", "--cert-file",
+      "--backup-target", "file://\(folder.path)", "--cert-file",
       folder.path + "/server.crt", "--key-file", folder.path + "/server.key",
     ]
     try await withServer(.keelson, flags: flags) { server in

@@ -1,0 +1,82 @@
+internal import APIMachinery
+internal import Kinds
+internal import Primitives
+internal import Serialization
+
+/// The objects at one revision that some roots may contain or own.
+///
+/// Events and Leases are left out, because they are only true for their time.
+struct RelatedObjects {
+  /// The prefixes under which they can be.
+  let scope: [Bytes]
+  private let table: ResourceTable
+  /// The namespaces and the names of the CRDs among the roots.
+  private let containers: Set<String>
+  private var objects: [Bytes: PastObject] = [:]
+  /// The keys that have been in each container, or had each owner's UID.
+  private var members: [String: Set<Bytes>] = [:]
+
+  init(to roots: [PastObject], in table: ResourceTable) {
+    let types = table.types.filter(Self.isRecovered)
+    let namespaces = Set(roots.map { $0.type.isA(.namespaces) ? $0.name : $0.namespace })
+    // A cluster-scoped object can own any object, and only it can own another cluster-scoped one.
+    let clusterScoped =
+      roots.contains { !$0.type.isNamespaced } ? types.filter { !$0.isNamespaced } : []
+    let prefixes = (namespaces.contains(nil) ? [nil] : namespaces).flatMap { namespace in
+      types.filter(\.isNamespaced).map { $0.prefix(namespace: namespace) }
+    }
+    scope = Set(prefixes + clusterScoped.map { $0.prefix() }).sorted { isOrdered($0, before: $1) }
+    (self.table, containers) = (table, Set(roots.compactMap(Self.container)))
+  }
+
+  private static func isRecovered(_ type: ResourceType) -> Bool {
+    !type.isEvent && !type.isA(.leases)
+  }
+
+  private static func container(_ root: PastObject) -> String? {
+    if root.type.isA(.namespaces) { return "namespace/" + root.name }
+    return root.type.isA(.customResourceDefinitions) ? "crd/" + root.name : nil
+  }
+
+  /// Returns a record's type, and the roots that contain it. Nil if it cannot be related.
+  private func place(of record: StoredRecord) -> (type: ResourceType, containers: [String])? {
+    guard !record.value.isEmpty, let type = table.type(ofKey: record.key), Self.isRecovered(type),
+      let identity = type.identity(ofKey: record.key)
+    else { return nil }
+    let own = ["namespace/" + (identity.namespace ?? ""), "crd/" + type.qualifiedName].filter(
+      containers.contains)
+    return own.isEmpty && !ObjectMetadata.mayAffectDeletion(record.value) ? nil : (type, own)
+  }
+
+  func isCandidate(_ record: StoredRecord) -> Bool { place(of: record) != nil }
+
+  /// Applies a version, or a deletion.
+  mutating func apply(_ record: StoredRecord) {
+    objects[record.key] = nil
+    guard let (type, containers) = place(of: record) else { return }
+    let object = PastObject(record, of: type)
+    if object.metadata?.isDeleted == true { return }
+    objects[record.key] = object
+    for group in containers + (object.metadata?.owners ?? []).map(\.uid) {
+      members[group, default: []].insert(record.key)
+    }
+  }
+
+  /// Removes and returns the contents of a root, and everything that it or those contents own.
+  mutating func take(of root: PastObject) -> [PastObject] {
+    var found = (Self.container(root).flatMap { members[$0] } ?? []).compactMap {
+      objects.removeValue(forKey: $0)
+    }
+    var owners = [root] + found
+    while let owner = owners.popLast() {
+      guard let uid = owner.metadata?.uid else { continue }
+      let owned = (members[uid] ?? []).filter {
+        objects[$0]?.metadata?.owners.contains { $0.uid == uid } == true
+      }
+      .compactMap { objects.removeValue(forKey: $0) }
+      found += owned
+      owners += owned
+    }
+    return found
+  }
+}
