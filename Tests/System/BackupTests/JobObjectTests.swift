@@ -62,8 +62,11 @@ struct JobObjectTests {
     try FileManager.default.moveItem(atPath: data, toPath: folder.path + "/away")
     try await apply("RestoreDrill", "broken", to: cluster)
     try await cluster.waitFor("\(listed[3].id).data does not exist", in: "get restoredrill broken")
-    try await cluster.waitFor("DrillFailed", in: "get backupschedule default")
+    try await cluster.waitFor("DrillFailed", in: "get events")
     try FileManager.default.moveItem(atPath: folder.path + "/away", toPath: data)
+    try await waitUntil("a new full backup") {
+      try await ListedTimeline.all(flags).first?.backups.count == listed.count + 1
+    }
     try await cluster.archive()
     cluster.killAll()
 
@@ -71,7 +74,8 @@ struct JobObjectTests {
     try await copy.restore(flags)
     try await copy.waitFor("belongs to another timeline", in: "get backup before-upgrade")
     try await copy.waitForLog("a restore drill passed")
-    #expect(try await ListedTimeline.all(flags).first?.backups.map(\.id) == listed.map(\.id))
+    #expect(
+      try await ListedTimeline.all(flags).first?.backups.dropLast().map(\.id) == listed.map(\.id))
   }
 
   @Test("a CompactionPolicy replaces the retention of the flags, also without a target")

@@ -101,10 +101,17 @@ struct SharedTargetTests {
     let store = try await ArchivingCluster.started(
       kubernetes: true, target: flags[1], flags: ["--quota-backend-bytes=1000000"])
     try await store.waitFor("DrillPassed", in: "get events")
-    try await store.archive()
-    let uploaded = try await store.metric("keelson_archive_uploaded_bytes_total")
-    try await Task.sleep(for: .seconds(3))
-    #expect(try await store.metric("keelson_archive_uploaded_bytes_total") == uploaded)
+    // The job objects get their status a little later, which is a change.
+    let isUnchanged = try await eventually("three seconds without a write", seconds: 90) {
+      () -> Bool? in
+      let revision = try await store.archive()
+      let uploaded = try await store.metric("keelson_archive_uploaded_bytes_total")
+      try await Task.sleep(for: .seconds(3))
+      let isUnchanged = try await store.metric("keelson_archive_uploaded_bytes_total") == uploaded
+      return try await store.client.range(RangeRequest(.key("marker"))).header.revision.rawValue
+        == revision ? isUnchanged : nil
+    }
+    #expect(isUnchanged)
 
     var last = 0
     while try await attempt(
