@@ -1,4 +1,5 @@
 import Foundation
+import KeelsonClient
 import ProcessHarness
 import TestSupport
 import Testing

@@ -16,8 +16,10 @@ struct BackupWorkload: Workload {
       throw BenchError("it needs etcd and keelsonctl")
     }
     let (peers, folder) = (String(etcd.dropLast("etcd".count)), try bench.nextFolder())
-    defer { SystemFile.removeFolder(folder) }
-    let minio = try startMinIO(peers + "../minio/bin/minio", in: folder, port: bench.clusterPort)
+    // Object storage is on other machines. Here it at least stays off the member's disk, and yields the processors.
+    let bucket = "/dev/shm/keelson-bench-\(getpid())"
+    defer { for path in [folder, bucket] { SystemFile.removeFolder(path) } }
+    let minio = try startMinIO(peers + "../minio/bin/minio", in: bucket, port: bench.clusterPort)
     defer {
       kill(minio, SIGKILL)
       ChildProcesses.remove(minio)
@@ -32,7 +34,7 @@ struct BackupWorkload: Workload {
     var section = Report.Section(
       title: "Continuous backups",
       text: """
-        One member archives to MinIO on the same machine, with encryption. It gets \(Self.rate) puts of 1 KiB each second, \
+        One member archives to MinIO, with encryption. MinIO has the lowest priority, and its data in memory. It gets \(Self.rate) puts of 1 KiB each second, \
         whose values compress to about a half. CPU and p99 are medians over three windows. Memory is the growth of the \
         peak. etcdutl restores a snapshot without the later changes.
         """, columns: ["", "with", "without", "ratio"])
@@ -104,11 +106,12 @@ struct BackupWorkload: Workload {
       "AWS_EC2_METADATA_DISABLED": "true",
     ]
     for (name, value) in variables { unsafe setenv(name, value, 1) }
-    for part in ["/minio", "/minio/bench"] { try SystemFile.makeFolder(folder + part) }
+    for part in ["", "/minio", "/minio/bench"] { try SystemFile.makeFolder(folder + part) }
     return try ChildProcesses.start(
-      path,
+      "/usr/bin/nice",
       [
-        "server", "--quiet", "--address", "127.0.0.1:\(port)", "--certs-dir", folder + "/certs",
+        "-n", "19", path, "server", "--quiet", "--address", "127.0.0.1:\(port)", "--certs-dir",
+        folder + "/certs",
         folder + "/minio",
       ],
       log: folder + "/minio.log")
