@@ -27,6 +27,8 @@ public struct APIConfiguration: Sendable {
   public var onAccessChange: @Sendable () -> Void = {}
   /// The audit log for calls. With nil, auditing has no cost.
   public var audit: (any CallAudit)?
+  /// Nil if the listeners take no client certificates.
+  public var revocations: (any CertificateRevocations)?
 
   public init() {}
 
@@ -60,7 +62,7 @@ final class APIContext: Sendable {
     self.configuration = configuration
     self.authenticator = authenticator
     let access = Authorizer(
-      member: member, authenticator: authenticator, streams: streams, rules: rules,
+      member: member, authenticator: authenticator, streams: streams, rules: rules, revocations: configuration.revocations,
       onChange: configuration.onAccessChange)
     self.access = access
     auditing = configuration.audit.map {

@@ -277,7 +277,7 @@ struct RequestPipeline: Sendable {
       default: return try call.review(path)
       }
     }
-    if call.isNodeProxy(path) { return call.rejectNodeProxy(path, type) }
+    if call.isNodeProxy(path) { return try call.rejectNodeProxy(path, type) }
     switch verb {
     case .list: try ListHandler(call, path, type).start()
     case .watch: try WatchHandler(call, path, type).start()

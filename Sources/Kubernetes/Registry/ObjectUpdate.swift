@@ -34,6 +34,7 @@ struct ObjectUpdate: Sendable {
     }
     var new = try owned(proposed, replacing: old)
 
+    admission.mutate(&new, replacing: old, subresource: subresource)
     if subresource != "scale" { new = try mutated(new, old) }
     if !target.type.isCustom, case .object(var members) = new {
       strategy.prepareForUpdate(&members, from: old, now: target.time)
@@ -55,11 +56,7 @@ struct ObjectUpdate: Sendable {
     if subresource == nil {
       warnings += ObjectWarnings.texts(for: new, replacing: old, target.type)
     }
-    if subresource == "ephemeralcontainers"
-      || strategy.podTemplatePath != nil && new["spec"] != old["spec"]
-    {
-      warnings += try admission.validate(new)
-    }
+    warnings += try admission.validate(new, replacing: old, subresource: subresource)
     let needsSlowAdmission = admission.needsSlowAdmission(.update, subresource: subresource)
     // Most responses are encoded from the stored bytes, so build the response form only when it is needed.
     let response = needsSlowAdmission || subresource == "scale" ? part(of: new) : new
@@ -185,6 +182,8 @@ struct ObjectUpdate: Sendable {
       }
       metadata["resourceVersion"] = before?["resourceVersion"]
       metadata["selfLink"] = nil
+      // A missing owner gets an object deleted, so no subresource may name one. kube-apiserver allows it for some kinds.
+      if subresource != nil { metadata["ownerReferences"] = before?["ownerReferences"] }
     }
     new = strategy.defaultMetadata(of: new)
     return target.completed(new)
@@ -228,7 +227,7 @@ struct ObjectUpdate: Sendable {
     if subresource == "status", !target.type.isCustom {
       // A status update must not fail because of errors in the spec.
       errors = errors.filter { $0.field.hasPrefix("metadata.") }
-      return metadata + metadata + errors + strategy.validateStatus(of: new)
+      return metadata + metadata + errors + strategy.validate("status", from: before, to: new) + strategy.validateStatus(of: new)
     }
     if let subresource { errors = strategy.validate(subresource, from: before, to: new) + errors }
     // kube-apiserver validates metadata updates twice, and reports each error twice.

@@ -21,6 +21,8 @@ public struct WriteRequest: Sendable {
     /// Client-side apply of the manifest in the body, as in `kubectl apply`.
     case configure
     case delete
+    /// Only runs policies and webhooks on the body of a token request or a CONNECT, and responds with the result.
+    case review
   }
 
   let verb: Verb
@@ -44,6 +46,8 @@ public struct WriteRequest: Sendable {
   public var authorizer: (any Authorizer)?
   /// Decodes a record. Callers may cache the result, because most writes read the same few records.
   public var read: StoredRecord.Reader = { StoredValue($0.value).object }
+  /// Reads further records while planning, and may block. Set it if `needsLookUp`.
+  public var lookUp: RecordLookUp?
   public var auditAnnotations: AuditAnnotations?
   /// Whether the object stays in its stored version, so that a metadata-only write needs no conversion webhook.
   public var keepsVersion = false
@@ -69,7 +73,8 @@ public struct WriteRequest: Sendable {
     target = WriteTarget(
       type: type, version: version, namespace: type.isNamespaced ? namespace : nil, name: name,
       kinds: kinds, options: options, stamp: stamp)
-    if let body {
+    target.isLegacyBinding = name.isEmpty && subresource == "binding"
+    if let body, verb != .review {
       try Self.check(namespace: body, target)
       if verb == .update { try Self.check(name: body, target) }
     }
@@ -100,6 +105,10 @@ public struct WriteRequest: Sendable {
       || policies.mayMatch(target, subresource, operations)
   }
 
+  public var needsLookUp: Bool {
+    (verb == .update || verb == .patch) && AdmissionChain.looksUp(forUpdateOf: target.type, subresource)
+  }
+
   /// Whether policies can refer to custom resources, so that `kinds` must be up to date.
   public var needsKinds: Bool { namesKinds || policies.haveParameters }
 
@@ -116,6 +125,7 @@ public struct WriteRequest: Sendable {
     switch verb {
     case .create: [.create]
     case .delete: [.delete]
+    case .review: [subresource == "token" ? .create : .connect]
     case .update, .patch, .configure: mayCreate ? [.create, .update] : [.update]
     }
   }
@@ -124,19 +134,16 @@ public struct WriteRequest: Sendable {
     if isService, verb == .delete || subresource != nil {
       return conflictCount < Self.conflictsMax ? [ServiceAllocator.portsKey] : []
     }
-    if verb == .delete { return [] }
-    if subresource == "ephemeralcontainers" { return AdmissionChain.namespace(of: target) }
+    if verb == .delete || verb == .review { return [] }
     if subresource == "eviction" { return PodEviction.requiredKeys(of: target) }
-    if subresource != nil { return [] }
-    if authorizer != nil, let policies = ParameterGuard.policies(of: target) {
+    if subresource == "binding" { return AdmissionChain.keys(ofNode: body?.string("target", "name") ?? "") }
+    if subresource == nil, authorizer != nil, let policies = ParameterGuard.policies(of: target) {
       return [policies.prefix()]
     }
-    // Only a request that can create the object reads more than its Namespace.
-    if verb == .create || mayCreate {
-      return AdmissionChain.requiredKeys(
-        for: body ?? patch?.body ?? .emptyObject, target, mayChange: needsSlowAdmission)
-    }
-    return target.type.strategy.podTemplatePath != nil ? AdmissionChain.namespace(of: target) : []
+    let forUpdate = verb == .create ? [] : AdmissionChain.requiredKeys(forUpdateOf: target, subresource)
+    guard verb == .create || mayCreate else { return forUpdate }
+    let forCreate = AdmissionChain.requiredKeys(for: body ?? patch?.body ?? .emptyObject, target, mayChange: needsSlowAdmission)
+    return forUpdate.isEmpty ? forCreate : forUpdate.filter { !forCreate.contains($0) } + forCreate
   }
 
   /// Generates another name after a collision. Returns false if the name was not generated.
@@ -238,6 +245,8 @@ public struct WriteRequest: Sendable {
     auditAnnotations?.removeAll()
     admission.auditAnnotations = auditAnnotations
     admission.quotas = quotas
+    admission.lookUp = lookUp
+    if subresource != nil, let authorizer { admission.authorization = (authorizer, verb == .patch ? "patch" : "update") }
     if policies.isEmpty { return try plan(current, admission, allocator) }
     admission.escalationGuard = escalationGuard
     let dispatcher = WebhookDispatcher(replies, target.stamp)
@@ -275,10 +284,14 @@ public struct WriteRequest: Sendable {
           toRemovalOf: service, admission.records, at: target.stamp)
       }
       return try admission.validateDynamically(plan, .delete, nil, replacing: current)
+    case .review:
+      let body = try admission.mutateDynamically(body ?? .emptyObject, by: operations[0], subresource: subresource)
+      return try admission.validateDynamically(WritePlan(.none, response: body), operations[0], body, subresource: subresource)
     case .create where subresource == "binding":
       try checkPodAccess(of: current)
-      let body = try admission.mutateDynamically(
-        body ?? .emptyObject, by: .create, subresource: subresource)
+      var body = body ?? .emptyObject
+      if body[path: "target", "kind"] == "Node" { admission.addTopologyLabels(to: &body, ofNode: body.string("target", "name")) }
+      body = try admission.mutateDynamically(body, by: .create, subresource: subresource)
       let plan = try PodBinding(target: target, binding: body).plan(current)
       return try admission.validateDynamically(plan, .create, body, subresource: subresource)
     case .create where subresource == "eviction":

@@ -72,6 +72,7 @@ struct RunningServer: Sendable {
     }
     AuditLog.register(auditLog, in: metrics)
     api.audit = auditLog
+    if settings.tls?.authorityFile != nil { api.revocations = RevokedCredentials(member.store) }
     let keyAuthorizer =
       settings.kubernetesAccess.authorization == .rbacWithRegistryKeys
       ? RegistryKeyAuthorizer(member) : nil

@@ -45,9 +45,9 @@ struct LargeTransactionTests {
         Bytes([condition, put].map { repeatElement($0, count: count).joined() }.joined()),
         operationsMax: 128)
     }
-    #expect(names(128).uses.count == 128)
+    #expect(names(128).events.flatMap(\.uses).count == 128)
     var count = -1
-    let seconds = cpuSeconds { count = names(120_000).uses.count }
+    let seconds = cpuSeconds { count = names(120_000).events.flatMap(\.uses).count }
     #expect(count == 0 && seconds < 10)
   }
 }

@@ -18,6 +18,7 @@ final class Authorizer: Sendable {
   private let cluster: ClusterID
   /// The Kubernetes RBAC rules, which replace etcd's permissions for some keys even with authentication disabled.
   private let rules: (any KeyAuthorizerSource)?
+  private let revocations: (any CertificateRevocations)?
   private let authenticator: Authenticator
   private let invalidatedTokens = InvalidatedTokens()
   private let wereRootKeysSeen = Atomic<Bool>(false)
@@ -25,10 +26,11 @@ final class Authorizer: Sendable {
 
   init(
     member: Member, authenticator: Authenticator, streams: OpenStreams,
-    rules: (any KeyAuthorizerSource)?, onChange: @escaping @Sendable () -> Void
+    rules: (any KeyAuthorizerSource)?, revocations: (any CertificateRevocations)?, onChange: @escaping @Sendable () -> Void
   ) {
     self.member = member
     self.rules = rules
+    self.revocations = revocations
     access = member.access
     store = member.store
     cluster = member.cluster
@@ -55,11 +57,11 @@ final class Authorizer: Sendable {
   var isEnabled: Bool { access.isEnabled }
 
   /// Whether any authorization applies.
-  var isChecking: Bool { rules != nil || access.isEnabled }
+  var isChecking: Bool { rules != nil || access.isEnabled || revocations?.isEmpty == false }
 
-  /// A counter that increases with every change of users and roles. It increases again when the resulting token
+  /// A counter that increases with every change of users, roles and revocations. It increases again when the resulting token
   /// invalidation arrives slightly later, so that authorization decisions made in between are repeated.
-  var generation: UInt64 { access.generation &+ invalidatedTokens.count }
+  var generation: UInt64 { access.generation &+ invalidatedTokens.count &+ (revocations?.generation ?? 0) }
 
   /// The highest bcrypt cost of any user's password hash, cached until users or roles change.
   var hashCostMax: Int {
@@ -143,6 +145,7 @@ final class Authorizer: Sendable {
   /// Verifies the caller's credentials. A token takes precedence over a certificate, as in etcd, but only with
   /// authentication enabled.
   private func proof(of call: ServerCall) throws(CallStatus) -> VerifiedCaller? {
+    try checkCertificate(of: call)
     if isEnabled,
       let text = call.headers.first(named: "token") ?? call.headers.first(named: "authorization")
     {
@@ -157,6 +160,11 @@ final class Authorizer: Sendable {
       call.headers.first(named: "grpcgateway-accept") == nil
     else { return nil }
     return authenticator.proof(ofCertificate: certificate)
+  }
+
+  private func checkCertificate(of call: ServerCall) throws(CallStatus) {
+    guard let revocations, let certificate = call.peer.certificates.first, revocations.contains(certificate: certificate) else { return }
+    throw CallStatus(.unauthenticated, "etcdserver: the client certificate is revoked")
   }
 
   private static let bearer = "Bearer "
@@ -257,6 +265,7 @@ final class Authorizer: Sendable {
       ongoingPermission.generation = generation
       return
     }
+    try checkCertificate(of: call)
     guard let user = ongoingPermission.user else {
       ongoingPermission = try allowOngoing(ongoingPermission.demand, for: call)
       return

@@ -16,10 +16,9 @@ struct CallAuditing: Sendable {
   func observe(_ router: inout CallRouter) {
     for path in router.paths where path != Self.watches {
       router.observe(path) { call, message in
-        let auditEvent = begin(call, CallNames(path, message, operationsMax: operationsMax))
-        if let auditEvent {
-          call.onOutcome = { auditEvent.recordResponse($0.httpStatus.code, $0.message) }
-        }
+        let events = CallNames(path, message, operationsMax: operationsMax).events.compactMap { begin(call, $0) }
+        if events.isEmpty { return }
+        call.onOutcome = { for event in events { event.recordResponse($0.httpStatus.code, $0.message) } }
       }
     }
   }
@@ -27,15 +26,14 @@ struct CallAuditing: Sendable {
   /// Starts the audit event for a new watch. Returns nil if the log does not record it.
   func begin(watching keys: KeyRange, _ call: ServerCall) -> (any AuditedResponse)? {
     var names = CallNames()
-    names.note(keys, as: "key")
-    names.uses = [(.watch, keys)]
-    return begin(call, names)
+    names.note(.watch, keys, as: "key")
+    return begin(call, names.events[0])
   }
 
-  private func begin(_ call: ServerCall, _ names: CallNames) -> (any AuditedResponse)? {
+  private func begin(_ call: ServerCall, _ event: CallNames.Event) -> (any AuditedResponse)? {
     var audited = AuditedCall(path: call.path)
-    audited.names = names.all
-    audited.uses = names.uses
+    audited.names = event.names
+    audited.uses = event.uses
     if let (user, groups) = access.identity(of: call) {
       (audited.user, audited.groups) = (user, groups)
     }
@@ -47,21 +45,30 @@ struct CallAuditing: Sendable {
 
 /// The identifiers in a request, for the audit log: keys, names and IDs, but never values or credentials.
 struct CallNames {
-  private(set) var all: [(field: String, text: Bytes)] = []
-  var uses: [(use: KeyUse, keys: KeyRange)] = []
+  struct Event {
+    var names: [(field: String, text: Bytes)] = []
+    var uses: [(use: KeyUse, keys: KeyRange)] = []
+  }
 
-  /// The maximum bytes of one logged name, and the maximum names per request. "..." marks a truncation.
+  /// One event, or several for a long transaction, so that every key is named.
+  private(set) var events = [Event()]
+
+  /// The maximum bytes of one logged name, and the maximum names per event. "..." marks a truncation.
   private static let nameBytes = 1_024
   private static let namesMax = 128
 
   /// A protobuf field that is logged.
   private indirect enum Field {
     case named(String)
+    /// The name of a lock or an election, whose keys the call reads.
+    case prefix(String)
+    case key(KeyUse)
     case message([UInt64: Field])
   }
 
   private static let identifier: [UInt64: Field] = [1: .named("ID")]
   private static let name: [UInt64: Field] = [1: .named("name")]
+  private static let queue: [UInt64: Field] = [1: .prefix("name")]
   private static let role: [UInt64: Field] = [1: .named("role")]
 
   /// The identifying fields of each method's request, by field number.
@@ -81,10 +88,9 @@ struct CallNames {
       1: .named("name"), 2: .message([2: .named("key"), 3: .named("range_end")]),
     ],
     "Auth/RoleRevokePermission": [1: .named("role"), 2: .named("key"), 3: .named("range_end")],
-    "Lock/Lock": name, "Lock/Unlock": [1: .named("key")], "Election/Campaign": name,
-    "Election/Leader": name, "Election/Observe": name,
-    "Election/Proclaim": [1: .message([2: .named("key")])],
-    "Election/Resign": [1: .message([2: .named("key")])],
+    "Lock/Lock": queue, "Lock/Unlock": [1: .key(.delete)], "Election/Campaign": queue, "Election/Leader": queue,
+    "Election/Observe": queue, "Election/Proclaim": [1: .message([2: .key(.write(isThere: true, value: nil))])],
+    "Election/Resign": [1: .message([2: .key(.delete)])],
   ]
 
   init() {}
@@ -100,11 +106,11 @@ struct CallNames {
       }
     case "KV/Put":
       if let put = try? PutOperation.decode(message, in: 0..<message.count) {
-        note(.write(isThere: nil, value: nil), KeyRange(put.key), as: "key")
+        note(.write(isThere: nil, value: nil), KeyRange(put.key), as: "key", isRead: put.returnsPrevious)
       }
     case "KV/DeleteRange":
       if let deletion = try? DeleteRangeOperation.decode(message, in: 0..<message.count) {
-        note(.delete, deletion.keys, as: "key")
+        note(.delete, deletion.keys, as: "key", isRead: deletion.returnsPrevious)
       }
     case "KV/Txn":
       if let (transaction, _) = try? TransactionOperation.decode(
@@ -113,6 +119,7 @@ struct CallNames {
       {
         note(transaction)
       }
+    case "Maintenance/Snapshot": events[0].uses = [(.read, KeyRange([0], end: [0]))]
     default:
       if let fields = Self.fields[String(method)] {
         read(fields, in: message, 0..<message.count)
@@ -120,25 +127,23 @@ struct CallNames {
     }
   }
 
-  /// Records a key, or the start and the end of a range, for the audit event.
-  mutating func note(_ keys: KeyRange, as field: String) {
+  /// Records an operation with its key, or with the start and the end of its range.
+  /// - Parameter isRead: whether a write returns the previous values, and so is a read too.
+  mutating func note(_ use: KeyUse, _ keys: KeyRange, as field: String, isRead: Bool = false) {
+    if events[events.count - 1].names.count >= Self.namesMax - 1 { events.append(Event()) }
     note(field, keys.key)
     if !keys.end.isEmpty { note("range_end", keys.end) }
-  }
-
-  private mutating func note(_ use: KeyUse, _ keys: KeyRange, as field: String) {
-    note(keys, as: field)
-    uses.append((use, keys))
+    events[events.count - 1].uses += (isRead ? [use, .read] : [use]).map { ($0, keys) }
   }
 
   private mutating func note(_ field: String, _ text: Bytes) {
-    if all.count > Self.namesMax { return }
-    let isLast = all.count == Self.namesMax
-    let isWhole = text.count <= Self.nameBytes && !isLast
-    all.append((field, isWhole ? text : Bytes(text.prefix(Self.nameBytes)) + Bytes("...".utf8)))
+    let count = events[events.count - 1].names.count
+    if count > Self.namesMax { return }
+    let isWhole = text.count <= Self.nameBytes && count < Self.namesMax
+    events[events.count - 1].names.append((field, isWhole ? text : Bytes(text.prefix(Self.nameBytes)) + Bytes("...".utf8)))
   }
 
-  /// Records a transaction's operations. Compares are omitted, because they reveal only whether they held.
+  /// Records a transaction's operations. Of the compares, only those of values can reveal them.
   private mutating func note(_ transaction: TransactionOperation) {
     let absent = transaction.comparisons.filter(\.isForAbsence).map(\.keys.key)
     for (steps, absent) in [(transaction.success, absent), (transaction.failure, [])] {
@@ -147,11 +152,14 @@ struct CallNames {
         case .range(let range): note(.read, range.keys, as: "range")
         case .put(let put):
           let isThere = absent.contains(put.key) ? false : nil
-          note(.write(isThere: isThere, value: nil), KeyRange(put.key), as: "put")
-        case .deleteRange(let deletion): note(.delete, deletion.keys, as: "delete")
+          note(.write(isThere: isThere, value: nil), KeyRange(put.key), as: "put", isRead: put.returnsPrevious)
+        case .deleteRange(let deletion): note(.delete, deletion.keys, as: "delete", isRead: deletion.returnsPrevious)
         case .transaction(let nested): note(nested)
         }
       }
+    }
+    for comparison in transaction.comparisons {
+      if case .value = comparison.target { note(.read, comparison.keys, as: "compare") }
     }
   }
 
@@ -166,6 +174,15 @@ struct CallNames {
       case (.named(let name)?, 2):
         guard let content = try? reader.readLengthDelimited() else { return }
         note(name, Bytes(bytes[content]))
+      case (.prefix(let name)?, 2):
+        guard let content = try? reader.readLengthDelimited() else { return }
+        note(name, Bytes(bytes[content]))
+        // If the field is repeated, the last one counts.
+        events[events.count - 1].uses = [(.read, .prefix(Bytes(bytes[content]) + [UInt8(ascii: "/")]))]
+      case (.key(let use)?, 2):
+        guard let content = try? reader.readLengthDelimited() else { return }
+        note("key", Bytes(bytes[content]))
+        events[events.count - 1].uses = [(use, KeyRange(Bytes(bytes[content])))]
       case (.message(let inner)?, 2):
         guard let content = try? reader.readLengthDelimited() else { return }
         read(inner, in: bytes, content)

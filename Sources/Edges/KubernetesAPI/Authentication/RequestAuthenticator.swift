@@ -15,6 +15,7 @@ final class RequestAuthenticator: Sendable {
   let keyring: TokenKeyring
   private let configuration: AuthenticationOptions
   private let certificates: ClientCertificates
+  private let revoked: RevokedCredentials
   private let accounts: ServiceAccountTokens
   private let openID: OpenIDIssuer?
   private let member: Member
@@ -36,6 +37,7 @@ final class RequestAuthenticator: Sendable {
     audiences = configuration.tokenRules.audiences
     keyring = TokenKeyring(member)
     certificates = ClientCertificates(member.store)
+    revoked = RevokedCredentials(member.store)
     accounts = ServiceAccountTokens(configuration.tokenRules, keyring, member.store, metrics)
     openID = configuration.openID.map { OpenIDIssuer($0, log: log) }
     failureLog = AuthenticationFailureLog(log)
@@ -75,7 +77,7 @@ final class RequestAuthenticator: Sendable {
       metrics.note(isSuccess: true)
       return .anonymous
     }
-    if let user = configuration.requester(withToken: token) {
+    if let user = configuration.requester(withToken: token, unless: revoked) {
       metrics.note(isSuccess: true)
       return user
     }
@@ -219,7 +221,7 @@ final class RequestAuthenticator: Sendable {
   private func review(
     _ token: String, for audiences: [String], isFinalAttempt: Bool
   ) -> TokenResult? {
-    if let requester = configuration.requester(withToken: token) {
+    if let requester = configuration.requester(withToken: token, unless: revoked) {
       return TokenResult(requester, for: audiences, rules)
     }
     if configuration.acceptsBootstrapTokens, let token = BootstrapToken(token) {

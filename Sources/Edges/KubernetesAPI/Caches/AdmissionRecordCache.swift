@@ -29,6 +29,8 @@ final class AdmissionRecordCache: Sendable {
     "serviceaccounts", "storageclasses",
   ].map { ResourceType.builtIn($0).prefix() }
 
+  private static let nodes = ResourceType.nodes.prefix()
+
   init(_ store: Store) {
     self.store = store
     cache = PrefixCache(store, prefixes: Self.prefixes, empty: [:])
@@ -38,6 +40,11 @@ final class AdmissionRecordCache: Sendable {
   /// large, or not in memory.
   func records(at needs: [Bytes]) -> [Bytes: StoredRecord]? {
     if needs.isEmpty { return [:] }
+    // Nodes change often and are many, so they are read each time. They come last.
+    if let last = needs.last, last.starts(with: Self.nodes) {
+      guard let node = read([last]), let others = records(at: Array(needs.dropLast())) else { return nil }
+      return node.isEmpty ? others : others.merging(node) { $1 }
+    }
     let generation = cache.generation
     if let cached = cache.lookup(at: generation, { $0[Needs(keys: needs)] }) { return cached }
     guard let found = read(needs) else { return nil }

@@ -9,7 +9,7 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Virtual resources, which are not stored, and subresources that only a kubelet can serve.
+/// Virtual resources, which are not stored.
 extension KubernetesCall {
   /// Serves a TokenReview, a SelfSubjectReview, or an access or rules review.
   func review(_ path: ObjectPath) throws(APIError) {
@@ -78,35 +78,5 @@ extension KubernetesCall {
       response["items"] = .array([.object(component)])
     }
     respond(200, form.responseBody(.object(response)))
-  }
-
-  // MARK: Node proxy subresources
-
-  /// The subresources that kube-apiserver proxies to a node.
-  private static let nodeProxySubresources: Set<String> = [
-    "attach", "exec", "log", "portforward", "proxy",
-  ]
-
-  func isNodeProxy(_ path: ObjectPath) -> Bool {
-    path.subresource.map(Self.nodeProxySubresources.contains) ?? false
-  }
-
-  /// Rejects a request that would be proxied to a node, with 404 if the object does not exist.
-  func rejectNodeProxy(_ path: ObjectPath, _ type: ResourceType) {
-    let name = path.name ?? ""
-    let key = type.key(namespace: path.namespace, name: name)
-    onReaderThread {
-      let found = try? self.context.member.store.range(RangeOperation(KeyRange(key)))
-      guard let found else { return self.reject(.unreadableStore) }
-      guard let record = found.records.first else { return self.reject(.notFound(type, name)) }
-      let object = StoredValue(record.value).object
-      if type.plural == "pods", object?[path: "spec", "nodeName"] == nil {
-        return self.reject(.badRequest("pod \(name) does not have a host assigned"))
-      }
-      self.reject(
-        APIError(
-          501, "NotImplemented",
-          "\(path.resource.name) is not served here: this server does not reach nodes"))
-    }
   }
 }

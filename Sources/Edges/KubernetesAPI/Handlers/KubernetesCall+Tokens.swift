@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Authorization
+internal import Documents
 internal import Encoding
 internal import HTTPTransport
 internal import Identity
@@ -19,9 +20,11 @@ extension KubernetesCall {
       path.name ?? "", in: path.namespace ?? "", options: options,
       rules: context.authenticator.rules,
       authorizer: context.authorizer, at: .now)
-    afterReadBarrier {
+    let seconds = ["spec", "expirationSeconds"]
+    let object = decoded.object.with(path: seconds[...], decoded.object.value(at: seconds) ?? .integer(TokenRequest.defaultSeconds))
+    try admit(object, path, .serviceAccounts, options: options) { object, admissionWarnings in
       self.withTokenKeys { keys throws(APIError) in
-        let (response, warnings) = try tokenRequest.response(to: decoded.object) {
+        let (response, warnings) = try tokenRequest.response(to: object) {
           key throws(APIError) in
           try self.context.member.store.readRecord(key)
         } sign: { claims throws(APIError) in
@@ -29,7 +32,7 @@ extension KubernetesCall {
             throw .internalError("failed to generate token: \(error)")
           }
         }
-        self.respond(201, self.form.responseBody(response), warnings: decoded.warnings + warnings)
+        self.respond(201, self.form.responseBody(response), warnings: decoded.warnings + admissionWarnings + warnings)
       }
     }
   }

@@ -36,8 +36,8 @@ final class ObjectTransaction: @unchecked Sendable {
   private let crd: CRDRevision?
   private var write: WriteRequest
   private var attempts = 0
-  /// Whether the request is too large to process on an event loop, regardless of the stored object's size.
-  private let isLong: Bool
+  /// Whether planning may block or take long, regardless of the stored object's size.
+  private let needsReader: Bool
   /// Whether the write may allocate a ClusterIP or NodePort.
   private let needsAllocator: Bool
   private let threads: Threads
@@ -82,7 +82,11 @@ final class ObjectTransaction: @unchecked Sendable {
   ) {
     self.write = write
     self.write.read = { [objects = context.objects] in objects.object(of: $0) }
-    self.isLong = isLong
+    let needsLookUp = write.needsLookUp
+    if needsLookUp {
+      self.write.lookUp = { [store = context.member.store] key, limit throws(APIError) in try store.readPage(at: key, limit: limit) }
+    }
+    needsReader = isLong || needsLookUp
     needsAllocator = write.needsAllocator
     self.type = type
     self.crd = crd
@@ -221,7 +225,7 @@ final class ObjectTransaction: @unchecked Sendable {
   private func inMemory(_ current: Current) -> (StoredRecord?, [Bytes: StoredRecord])? {
     // Copy once, because each access to the property would copy the whole request.
     let write = write
-    if isLong || needsAllocator || write.needsSlowAdmission { return nil }
+    if needsReader || needsAllocator || write.needsSlowAdmission { return nil }
     guard let others = context.admissionRecords.records(at: write.requiredKeys) else { return nil }
     switch current {
     case .unread:

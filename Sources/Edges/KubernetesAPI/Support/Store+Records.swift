@@ -23,6 +23,14 @@ extension Store {
     return records
   }
 
+  /// Returns the record at a key, or the first ones below a prefix. May block on disk I/O.
+  func readPage(at key: Bytes, limit: Int) throws(APIError) -> RecordPage {
+    var operation = RangeOperation(key.last == UInt8(ascii: "/") ? .prefix(key) : KeyRange(key))
+    operation.limit = Int64(limit)
+    guard let found = try? range(operation) else { throw .unreadableStore }
+    return RecordPage(records: found.records.map(StoredRecord.init), hasMore: found.more, revision: found.revision)
+  }
+
   /// Returns whether no key has the prefix, and false if the store cannot be read.
   func hasNoKeys(below prefix: Bytes) -> Bool {
     var count = RangeOperation(.prefix(prefix))

@@ -21,6 +21,9 @@ public struct FieldError: Error, Hashable, Sendable, CustomStringConvertible {
     case namespaceTerminating = "NamespaceTerminating"
     /// Not about a field: the eviction would violate a PodDisruptionBudget.
     case disruptionBudget = "DisruptionBudget"
+    /// Not about a field: a Pod's node cannot carry out a resize.
+    case nodeCapacity = "NodeCapacity"
+    case unsupportedPlatform = "UnsupportedPlatform"
     /// An internal error, which is not about a field.
     case unexpected = ""
   }

@@ -25,6 +25,7 @@ extension ResourceType {
 
   // The built-in resources that admission plugins, authorizers, controllers and clients refer to by name.
   public static let pods = builtIn("pods")
+  public static let podTemplates = builtIn("podtemplates")
   public static let nodes = builtIn("nodes")
   public static let namespaces = builtIn("namespaces")
   public static let services = builtIn("services")
@@ -45,6 +46,7 @@ extension ResourceType {
   public static let priorityClasses = builtIn("priorityclasses")
   public static let runtimeClasses = builtIn("runtimeclasses")
   public static let resourceClaims = builtIn("resourceclaims")
+  public static let resourceClaimTemplates = builtIn("resourceclaimtemplates")
   public static let resourceSlices = builtIn("resourceslices")
   public static let certificateSigningRequests = builtIn("certificatesigningrequests")
   public static let customResourceDefinitions = builtIn("customresourcedefinitions")

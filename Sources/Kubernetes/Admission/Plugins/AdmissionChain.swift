@@ -20,6 +20,10 @@ public struct AdmissionChain: Sendable {
   /// The namespace's ResourceQuotas; nil if none applies.
   public var quotas: NamespaceQuotas?
   public var auditAnnotations: AuditAnnotations?
+  /// The authorizer and the request's verb, for permissions that depend on the object; nil if the user is exempt.
+  public var authorization: (authorizer: any Authorizer, verb: String)?
+  /// Reads at most so many records at a key or below a prefix. Nil unless `looksUp` asks for it.
+  public var lookUp: RecordLookUp?
   /// The target's Namespace, decoded once because several plugins read it.
   private let namespace: (record: StoredRecord, object: Value?)?
 
@@ -45,6 +49,12 @@ public struct AdmissionChain: Sendable {
   func object(_ type: ResourceType, _ name: String) -> Value? {
     let key = type.key(namespace: type.isNamespaced ? target.namespace : nil, name: name)
     return records[key].flatMap(read)
+  }
+
+  /// Like `object`, for one whose key is not known before planning.
+  func storedObject(_ type: ResourceType, _ name: String) throws(APIError) -> Value? {
+    if name.isEmpty { return nil }
+    return try lookUp?(type.key(namespace: type.isNamespaced ? target.namespace : nil, name: name), 1).records.first.flatMap(read)
   }
 
   /// Returns the objects of a type in `records`, in key order.
@@ -101,5 +111,6 @@ public struct AdmissionChain: Sendable {
     classes.sort { $0.time == $1.time ? $0.name < $1.name : $0.time > $1.time }
     return classes.map(\.name)
   }
-
 }
+
+public typealias RecordLookUp = @Sendable (_ key: Bytes, _ limit: Int) throws(APIError) -> RecordPage

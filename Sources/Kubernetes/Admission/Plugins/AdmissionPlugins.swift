@@ -6,12 +6,12 @@ public import Requests
 /// Admission runs in this order:
 ///
 /// 1. NamespaceLifecycle (`checkNamespace`), on create.
-/// 2. The `mutate` step of each of the `plugins` below, on create.
+/// 2. The `mutate` step of each of the `plugins` below or, on update, of the `updatePlugins`.
 /// 3. MutatingAdmissionPolicy, then MutatingAdmissionWebhook (`mutateDynamically`). If they change the object, step 2
 ///    runs again, followed by the policies and webhooks that ask for reinvocation.
 /// 4. The kind's `ResourceStrategy` prepares and validates the object. That includes the work of kube-apiserver's
 ///    TaintNodesByCondition and StorageObjectInUseProtection.
-/// 5. The `validate` step of each of the `plugins`, on create and when a pod spec changes.
+/// 5. The `validate` step of the same plugins.
 /// 6. ValidatingAdmissionPolicy, then ValidatingAdmissionWebhook (`validateDynamically`).
 /// 7. ResourceQuota (`chargeQuotas`).
 extension AdmissionChain {
@@ -26,6 +26,8 @@ extension AdmissionChain {
     RuntimeClassPlugin(),
     CertificateSubjectRestrictionPlugin(),
     DefaultIngressClassPlugin(),
+    DeviceAccessPlugin(),
+    PodTopologyLabelsPlugin(),
     NodeRestrictionPlugin(),
   ]
 

@@ -14,10 +14,8 @@ public struct AdmissionPolicies: Sendable {
 
   public static let prefixes: [Bytes] = StoredAdmission.types.map { $0.prefix() }
 
-  /// Whether a type belongs to `admissionregistration.k8s.io`.
-  static func areMade(of type: ResourceType) -> Bool {
-    type.group == StoredAdmission.types[0].group
-  }
+  /// Whether a type belongs to `admissionregistration.k8s.io`. No webhook is called for it, so that a broken one can be removed.
+  private static func isConfiguration(_ type: ResourceType) -> Bool { type.group == StoredAdmission.types[0].group }
 
   public var isEmpty: Bool { stored?.isEmpty ?? true }
 
@@ -35,8 +33,8 @@ public struct AdmissionPolicies: Sendable {
   }
 
   private func stored(for target: WriteTarget) -> StoredAdmission? {
-    // Admission configuration is exempt, so that a broken policy or webhook can always be removed.
-    guard let stored, !stored.isEmpty, !Self.areMade(of: target.type) else { return nil }
+    // Policies and their bindings are exempt, so that a broken one can be removed.
+    guard let stored, !stored.isEmpty, !StoredAdmission.types.prefix(4).contains(where: target.type.isA) else { return nil }
     return stored
   }
 
@@ -48,7 +46,7 @@ public struct AdmissionPolicies: Sendable {
     let subresource = subresource ?? ""
     return stored.validating.contains { $0.mayMatch(target, subresource, operations) }
       || stored.mutating.contains { $0.mayMatch(target, subresource, operations) }
-      || stored.webhooks.contains { $0.mayMatch(target, subresource, operations) }
+      || !Self.isConfiguration(target.type) && stored.webhooks.contains { $0.mayMatch(target, subresource, operations) }
   }
 
   /// Returns the keys that policies and webhooks read for a request: its namespace and the policy parameters.
@@ -91,7 +89,7 @@ public struct AdmissionPolicies: Sendable {
   func webhooks(
     isMutating: Bool, _ request: AdmissionAttributes
   ) -> [Webhook] {
-    guard let stored = stored(for: request.target) else { return [] }
+    guard let stored = stored(for: request.target), !Self.isConfiguration(request.target.type) else { return [] }
     return stored.webhooks.filter {
       $0.isMutating == isMutating
         && $0.mayMatch(request.target, request.subresource, [request.operation])

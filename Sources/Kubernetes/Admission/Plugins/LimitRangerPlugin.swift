@@ -25,3 +25,22 @@ struct LimitRangerPlugin: AdmissionPlugin {
       messages.count == 1 ? messages[0] : "[\(messages.joined(separator: ", "))]")
   }
 }
+
+/// Of a Pod's updates, only a resize can change its resources.
+extension LimitRangerPlugin: UpdateAdmissionPlugin {
+  var subresources: [String] { ["", "resize"] }
+
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
+    subresource.isEmpty && target.type.isA(.pods) ? [] : [ResourceType.limitRanges.prefix(namespace: target.namespace)]
+  }
+
+  func mutate(_ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) {
+    guard subresource == "resize", old[path: "metadata", "deletionTimestamp"] == nil else { return }
+    object = object.with("spec", LimitRanger.defaulted(object, chain.objects(.limitRanges))["spec"])
+  }
+
+  func validate(_ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) throws(APIError) -> [String] {
+    let isExempt = subresource.isEmpty && chain.target.type.isA(.pods) || old[path: "metadata", "deletionTimestamp"] != nil
+    return isExempt ? [] : try validate(object, chain)
+  }
+}

@@ -2,24 +2,67 @@ internal import APIMachinery
 internal import Authorization
 internal import Documents
 internal import Kinds
+internal import Primitives
 internal import Requests
+internal import Serialization
 
-/// Enforces the namespace's Pod Security Standard on Pods, and warns of violations in pod templates.
-struct PodSecurityPlugin: AdmissionPlugin {
-  var resources: [ResourceType]? { nil }
+/// Enforces the namespace's Pod Security Standard on Pods, and warns of violations in pod templates and, when a
+/// namespace's standard gets stricter, in its existing Pods.
+struct PodSecurityPlugin: AdmissionPlugin, UpdateAdmissionPlugin {
+  var resources: [ResourceType]? {
+    [.pods, .namespaces, .podTemplates] + ResourceTable.kubernetes.types.filter { $0.strategy.podTemplatePath != nil }
+  }
+  var subresources: [String] { ["", "ephemeralcontainers"] }
+
+  /// The number of a namespace's Pods that are checked against a new standard.
+  private static let podsMax = 3_000
 
   func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
-    guard let labels = chain.namespaceLabels, let (pod, _) = PodTemplates.pod(in: object) else {
-      return []
+    if chain.target.type.isA(.namespaces) { return try validate(namespace: object, replacing: nil, chain) }
+    guard let labels = chain.namespaceLabels, labels.object?.members.contains(where: { $0.name.hasPrefix(PodSecurityStandard.prefix) }) == true,
+      let pod = PodTemplates.pod(in: object)?.pod ?? object["template"]
+    else { return [] }
+    if let annotations = chain.auditAnnotations, let text = PodSecurityStandard(.audit, labels: labels).violation(by: pod) {
+      annotations.add(PodSecurityStandard.prefix + "audit-violations", "would violate \(text)")
     }
-    if chain.target.type.isA(.pods), let text = PodSecurity.violation(of: pod, labels, "enforce") {
-      throw chain.forbidden("violates \(text)")
+    let (enforced, warned) = (PodSecurityStandard(.enforce, labels: labels), PodSecurityStandard(.warn, labels: labels))
+    if chain.target.type.isA(.pods) {
+      if let text = enforced.violation(by: pod) { throw chain.forbidden("violates \(text)") }
+      if warned == enforced { return [] }
     }
-    if let annotations = chain.auditAnnotations,
-      let text = PodSecurity.violation(of: pod, labels, "audit")
-    {
-      annotations.add("pod-security.kubernetes.io/audit-violations", "would violate \(text)")
+    return warned.violation(by: pod).map { ["would violate \($0)"] } ?? []
+  }
+
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] { AdmissionChain.namespace(of: target) }
+
+  func validate(_ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) throws(APIError) -> [String] {
+    if chain.target.type.isA(.namespaces) { return try validate(namespace: object, replacing: old, chain) }
+    // A Pod from before the standard can still get labels and lose finalizers, but cannot run anything new.
+    func images(_ pod: Value) -> [[Value?]] {
+      ["initContainers", "containers", "ephemeralContainers"].map { pod.list("spec", $0).map { $0["image"] } }
     }
-    return PodSecurity.violation(of: pod, labels, "warn").map { ["would violate \($0)"] } ?? []
+    return chain.target.type.isA(.pods) && images(object) == images(old) ? [] : try validate(object, chain)
+  }
+
+  private func validate(namespace: Value, replacing old: Value?, _ chain: AdmissionChain) throws(APIError) -> [String] {
+    let (labels, oldLabels) = (namespace[path: "metadata", "labels"], old?[path: "metadata", "labels"])
+    let errors = PodSecurityStandard.versionErrors(in: labels)
+    if !errors.isEmpty, errors != PodSecurityStandard.versionErrors(in: oldLabels) { throw chain.target.invalid(errors, namespace) }
+    let (standard, former) = (PodSecurityStandard(.enforce, labels: labels), PodSecurityStandard(.enforce, labels: oldLabels))
+    guard old != nil, standard.level != .privileged, standard.level.rawValue > former.level.rawValue || standard.version != former.version,
+      let page = try chain.lookUp?(ResourceType.pods.prefix(namespace: chain.target.name), Self.podsMax)
+    else { return [] }
+    var violators: [String: [String]] = [:]
+    for pod in page.records.lazy.compactMap({ StoredValue($0.value).object }) {
+      let controls = PodSecurityControls.findings(in: pod, standard).map(\.control).joined(separator: ", ")
+      if !controls.isEmpty { violators[controls, default: []].append(pod.string("metadata", "name")) }
+    }
+    var warnings = page.hasMore ? ["new PodSecurity enforce level only checked against the first \(Self.podsMax) existing pods"] : []
+    if violators.isEmpty { return warnings }
+    warnings.append("existing pods in namespace \"\(chain.target.name)\" violate the new PodSecurity enforce level \"\(standard)\"")
+    return warnings
+      + violators.map { controls, names in
+        "\(names[0])\(names.count == 1 ? "" : " (and \(names.count - 1) other pod\(names.count == 2 ? "" : "s"))"): \(controls)"
+      }.sorted { isOrdered($0, before: $1) }
   }
 }

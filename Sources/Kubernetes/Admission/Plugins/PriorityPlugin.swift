@@ -3,15 +3,16 @@ internal import Documents
 internal import Primitives
 internal import Requests
 
-/// Sets a Pod's priority and preemption policy from its PriorityClass, or from the global default.
+/// Sets a Pod's priority and preemption policy from its PriorityClass, or from the global default, of which there is at most one.
 struct PriorityPlugin: AdmissionPlugin {
-  var resources: [ResourceType]? { [.pods] }
+  var resources: [ResourceType]? { [.pods, .priorityClasses] }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
     [ResourceType.priorityClasses.prefix()]
   }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
+    guard chain.target.type.isA(.pods) else { return }
     try object.withSpec { (spec) throws(APIError) in
       let classes = chain.objects(.priorityClasses)
       let name = spec["priorityClassName"]?.string ?? ""
@@ -40,5 +41,32 @@ struct PriorityPlugin: AdmissionPlugin {
       spec["priority"] = .integer(priority)
       spec["preemptionPolicy"] = .string(policy)
     }
+  }
+
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
+    guard chain.target.type.isA(.priorityClasses), object["globalDefault"] == true else { return [] }
+    let defaults = chain.objects(.priorityClasses).filter { $0["globalDefault"] == true }
+    guard let other = defaults.min(by: { $0.number("value") < $1.number("value") })?.string("metadata", "name"), other != chain.target.name
+    else { return [] }
+    throw chain.forbidden("PriorityClass \(other) is already marked as default. Only one default can exist")
+  }
+}
+
+extension PriorityPlugin: UpdateAdmissionPlugin {
+  var subresources: [String] { [""] }
+
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
+    target.type.isA(.pods) ? [] : [ResourceType.priorityClasses.prefix()]
+  }
+
+  /// Keeps what the plugin has set, so that a client can send its original manifest again.
+  func mutate(_ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) {
+    for field in ["priority", "preemptionPolicy"] where object[path: "spec", field] == nil {
+      if let value = old[path: "spec", field] { object = object.with(path: ["spec", field], value) }
+    }
+  }
+
+  func validate(_ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) throws(APIError) -> [String] {
+    try validate(object, chain)
   }
 }

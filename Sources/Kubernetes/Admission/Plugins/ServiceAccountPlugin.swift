@@ -30,12 +30,7 @@ struct ServiceAccountPlugin: AdmissionPlugin {
     if PodReferences.isMirror(object) { return try checkMirror(object, chain) }
     let name = Self.account(of: object)
     try object.withSpec { (spec) throws(APIError) in
-      let namespace = chain.target.namespace ?? ""
-      guard let account = chain.object(.serviceAccounts, name) else {
-        throw chain.forbidden(
-          "error looking up service account \(namespace)/\(name): serviceaccount \"\(name)\" not found"
-        )
-      }
+      guard let account = chain.object(.serviceAccounts, name) else { throw Self.missingAccount(name, chain) }
       spec["serviceAccountName"] = .string(name)
       spec["serviceAccount"] = .string(name)
       if spec["imagePullSecrets"] == nil { spec["imagePullSecrets"] = account["imagePullSecrets"] }
@@ -43,6 +38,10 @@ struct ServiceAccountPlugin: AdmissionPlugin {
         spec["automountServiceAccountToken"] ?? account["automountServiceAccountToken"] ?? true
       if mounts == true { addToken(to: &spec, chain) }
     }
+  }
+
+  static func missingAccount(_ name: String, _ chain: AdmissionChain) -> APIError {
+    chain.forbidden("error looking up service account \(chain.target.namespace ?? "")/\(name): serviceaccount \"\(name)\" not found")
   }
 
   /// Checks that a mirror pod references no service account or Secret.

@@ -8,6 +8,7 @@ public struct AdmissionAttributes: Sendable {
     case create = "CREATE"
     case update = "UPDATE"
     case delete = "DELETE"
+    case connect = "CONNECT"
   }
 
   var operation: Operation
@@ -33,6 +34,7 @@ public struct AdmissionAttributes: Sendable {
       "operation": .string(operation.rawValue), "userInfo": target.options.requester.value,
       "dryRun": .bool(target.options.isDryRun), "options": options,
     ]
+    let subresource = target.isLegacyBinding ? "" : subresource
     for (field, text) in [
       ("name", target.name), ("namespace", namespace), ("subResource", subresource),
       ("requestSubResource", subresource),
@@ -64,6 +66,7 @@ public struct AdmissionAttributes: Sendable {
   }
 
   private var options: Value {
+    if operation == .connect { return .null }
     let options = target.options
     var value: Value.Object = ["apiVersion": "meta.k8s.io/v1"]
     if options.isDryRun { value["dryRun"] = .array(["All"]) }
@@ -101,7 +104,10 @@ struct MatchedResource: Hashable, Sendable {
     (group, self.version, plural) = (type.group, version, type.plural)
   }
 
-  init(_ target: WriteTarget) { self.init(target.type, version: target.version) }
+  init(_ target: WriteTarget) {
+    self.init(target.type, version: target.version)
+    if target.isLegacyBinding { plural = "bindings" }
+  }
 
   var apiVersion: String { group.isEmpty ? version : "\(group)/\(version)" }
 
@@ -113,6 +119,7 @@ struct MatchedResource: Hashable, Sendable {
 
   /// Returns the other groups and versions that serve the same objects.
   static func equivalents(of target: WriteTarget) -> [MatchedResource] {
+    if target.isLegacyBinding { return [] }
     // Event is the only built-in kind that is served in two groups.
     let types =
       target.type.isEvent

@@ -30,6 +30,8 @@ public struct StoredRevocations: Hashable, Sendable {
     return Value.object(["users": .object(users)]).json
   }
 
+  public var isEmpty: Bool { notBefore.isEmpty }
+
   /// Returns the earliest accepted `notBefore` for a user, or nil if none of the user's certificates were revoked.
   public func minNotBefore(of user: String) -> Int64? { notBefore[user] }
 

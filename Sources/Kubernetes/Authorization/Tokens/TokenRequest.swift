@@ -19,7 +19,7 @@ public struct TokenRequest: Sendable {
   private static let kind = GroupVersionKind(
     apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest")
   private static let accounts = ResourceType.builtIn("serviceaccounts")
-  private static let defaultSeconds: Int64 = 3_600
+  public static let defaultSeconds: Int64 = 3_600
   private static let secondsAllowed: ClosedRange<Int64> = 600...(1 << 32)
   /// The lifetime that injected pod tokens request. It is extended to a year for clients that never reload their token.
   private static let podSeconds: Int64 = 3_607

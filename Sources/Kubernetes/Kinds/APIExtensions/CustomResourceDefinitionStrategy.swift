@@ -4,6 +4,7 @@ internal import Documents
 
 struct CustomResourceDefinitionStrategy: ResourceStrategy {
   var kinds: [String] { ["apiextensions.k8s.io/CustomResourceDefinition"] }
+  var statusWritesMetadata: Bool { false }
   var allowsUnconditionalUpdate: Bool { false }
   var generation: GenerationPolicy { .countsChanges }
 

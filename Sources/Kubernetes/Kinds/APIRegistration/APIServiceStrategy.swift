@@ -3,6 +3,7 @@ internal import Documents
 
 struct APIServiceStrategy: ResourceStrategy {
   var kinds: [String] { ["apiregistration.k8s.io/APIService"] }
+  var statusWritesMetadata: Bool { false }
   var allowsUnconditionalUpdate: Bool { false }
   var cells: [String: Cell] { Cells.apiServiceCells }
 

@@ -2,6 +2,7 @@ internal import Documents
 
 struct ValidatingAdmissionPolicyStrategy: ResourceStrategy {
   var kinds: [String] { ["admissionregistration.k8s.io/ValidatingAdmissionPolicy"] }
+  var statusWritesMetadata: Bool { false }
   var allowsUnconditionalUpdate: Bool { false }
   var generation: GenerationPolicy { .countsChanges }
   var cells: [String: Cell] { Cells.validatingAdmissionPolicyCells }

@@ -8,6 +8,8 @@ struct PodStrategy: ResourceStrategy {
   var cells: [String: Cell] { Cells.podCells }
   var useOfNameInDNS: String? { "the Pod's hostname" }
 
+  private static let appArmorPrefix = "container.apparmor.security.beta.kubernetes.io/"
+
   func prepareForCreate(_ pod: inout Value.Object, now: Value) {
     setStatus(&pod, "qosClass", .string(qualityOfService(pod["spec"])))
     convertAppArmorAnnotations(&pod)
@@ -35,7 +37,7 @@ struct PodStrategy: ResourceStrategy {
   }
 
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    var errors = validateMirrorAnnotation(old, new)
+    var errors = validateAnnotations(old, new)
     let before = old[path: "spec", "activeDeadlineSeconds"]?.integerValue
     let after = new[path: "spec", "activeDeadlineSeconds"]?.integerValue
     if let before, after ?? .max > before {
@@ -98,7 +100,11 @@ struct PodStrategy: ResourceStrategy {
   }
 
   func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
-    subresource == "ephemeralcontainers" ? validateEphemeralContainers(from: old, to: new) : []
+    switch subresource {
+    case "ephemeralcontainers": validateEphemeralContainers(from: old, to: new)
+    case "status": validateAnnotations(old, new)
+    default: []
+    }
   }
 
   func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
@@ -202,7 +208,7 @@ struct PodStrategy: ResourceStrategy {
 
   /// Copies the legacy AppArmor annotations to `securityContext.appArmorProfile`.
   private func convertAppArmorAnnotations(_ pod: inout Value.Object) {
-    let prefix = "container.apparmor.security.beta.kubernetes.io/"
+    let prefix = Self.appArmorPrefix
     let annotations = (pod["metadata"]?["annotations"]?.object?.members ?? [])
       .filter { $0.name.hasPrefix(prefix) }
     guard !annotations.isEmpty, case .object(var spec)? = pod["spec"] else { return }
@@ -251,14 +257,16 @@ struct PodStrategy: ResourceStrategy {
     return hasResources ? (isGuaranteed ? "Guaranteed" : "Burstable") : "BestEffort"
   }
 
-  /// Rejects adding, changing or removing the mirror pod annotation.
-  private func validateMirrorAnnotation(_ old: Value, _ new: Value) -> [FieldError] {
-    let mark = PodTemplates.mirrorAnnotation
-    let path = ["metadata", "annotations", mark]
-    let before = old.value(at: path)
-    if before == new.value(at: path) { return [] }
-    return forbiddenUpdate(
-      "metadata.annotations[\(mark)]",
-      "may not \(before == nil ? "add" : "remove or update") mirror pod annotation")
+  /// Rejects adding, changing or removing the mirror pod annotation and the AppArmor annotations.
+  private func validateAnnotations(_ old: Value, _ new: Value) -> [FieldError] {
+    let (before, after) = (old[path: "metadata", "annotations"], new[path: "metadata", "annotations"])
+    if before == after { return [] }
+    let changed = (before?.object?.members ?? []).filter { after?[$0.name] != $0.value }.map { ($0.name, "remove or update") }
+    let added = (after?.object?.members ?? []).filter { before?[$0.name] == nil }.map { ($0.name, "add") }
+    return (changed + added).flatMap { name, action -> [FieldError] in
+      let isMirror = name == PodTemplates.mirrorAnnotation
+      guard isMirror || name.hasPrefix(Self.appArmorPrefix) else { return [] }
+      return forbiddenUpdate("metadata.annotations[\(name)]", "may not \(action) \(isMirror ? "mirror pod annotation" : "AppArmor annotations")")
+    }
   }
 }

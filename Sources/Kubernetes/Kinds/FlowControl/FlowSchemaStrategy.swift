@@ -2,6 +2,7 @@ internal import Documents
 
 struct FlowSchemaStrategy: ResourceStrategy {
   var kinds: [String] { ["flowcontrol.apiserver.k8s.io/FlowSchema"] }
+  var statusWritesMetadata: Bool { false }
   var generation: GenerationPolicy { .countsChanges }
   var cells: [String: Cell] { Cells.flowSchemaCells }
 

@@ -2,6 +2,7 @@ internal import Documents
 
 struct PriorityLevelConfigurationStrategy: ResourceStrategy {
   var kinds: [String] { ["flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration"] }
+  var statusWritesMetadata: Bool { false }
   var generation: GenerationPolicy { .countsChanges }
   var cells: [String: Cell] { Cells.priorityLevelConfigurationCells }
 

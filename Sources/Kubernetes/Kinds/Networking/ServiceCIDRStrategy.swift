@@ -2,6 +2,7 @@ internal import Documents
 
 struct ServiceCIDRStrategy: ResourceStrategy {
   var kinds: [String] { ["networking.k8s.io/ServiceCIDR"] }
+  var statusWritesMetadata: Bool { false }
   var cells: [String: Cell] { Cells.serviceCIDRCells }
 
   var typeRules: TypeChecks { ["networking.v1.ServiceCIDRSpec": { $0.checkServiceCIDRs($1) }] }

@@ -3,6 +3,7 @@ internal import Documents
 
 struct ResourceClaimStrategy: ResourceStrategy {
   var kinds: [String] { ["resource.k8s.io/ResourceClaim"] }
+  var statusWritesMetadata: Bool { false }
   var returnsDeletedObject: Bool { true }
   var cells: [String: Cell] { Cells.resourceClaimCells }
   var immutableFields: [ImmutableField] { [.init("spec")] }

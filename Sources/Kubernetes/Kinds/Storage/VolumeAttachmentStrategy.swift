@@ -3,6 +3,7 @@ internal import Documents
 
 struct VolumeAttachmentStrategy: ResourceStrategy {
   var kinds: [String] { ["storage.k8s.io/VolumeAttachment"] }
+  var statusWritesMetadata: Bool { false }
   var allowsUnconditionalUpdate: Bool { false }
   var returnsDeletedObject: Bool { true }
   var cells: [String: Cell] { Cells.volumeAttachmentCells }

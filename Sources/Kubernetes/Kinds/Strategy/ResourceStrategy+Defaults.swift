@@ -33,7 +33,11 @@ extension ResourceStrategy {
   public func warnings(for object: Value, replacing old: Value?) -> [String] {
     warnings(for: object, isNew: old == nil)
   }
-  public func resetFields(for subresource: String) -> [[String]]? { nil }
+  public var statusWritesMetadata: Bool { true }
+  public func resetFields(for subresource: String) -> [[String]]? {
+    guard subresource == "status", !statusWritesMetadata else { return nil }
+    return [["spec"]] + ["annotations", "finalizers", "labels", "ownerReferences"].map { ["metadata", $0] }
+  }
   public func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value)
     -> Value?
   { nil }

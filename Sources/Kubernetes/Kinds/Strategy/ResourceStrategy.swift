@@ -71,6 +71,8 @@ public protocol ResourceStrategy: Sendable {
 
   // MARK: Subresources
 
+  /// Whether a write to `status` can change labels, annotations and finalizers, as the controllers of older kinds do.
+  var statusWritesMetadata: Bool { get }
   /// Returns the fields that a write cannot change; nil for the usual ones, `status` or `spec`.
   /// - Parameter subresource: empty for the object itself.
   func resetFields(for subresource: String) -> [[String]]?

@@ -223,6 +223,11 @@ extension ObjectBody {
     case "scale": GroupVersionKind(apiVersion: "autoscaling/v1", kind: "Scale")
     case "binding": GroupVersionKind(apiVersion: "v1", kind: "Binding")
     case "eviction": GroupVersionKind(apiVersion: "policy/v1", kind: "Eviction")
+    case "token": GroupVersionKind(apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest")
+    case "attach": GroupVersionKind(apiVersion: "v1", kind: "PodAttachOptions")
+    case "exec": GroupVersionKind(apiVersion: "v1", kind: "PodExecOptions")
+    case "portforward": GroupVersionKind(apiVersion: "v1", kind: "PodPortForwardOptions")
+    case "proxy": GroupVersionKind(apiVersion: "v1", kind: type.kind + "ProxyOptions")
     default: GroupVersionKind(apiVersion: type.apiVersion(version), kind: type.kind)
     }
   }

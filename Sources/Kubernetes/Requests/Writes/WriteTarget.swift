@@ -38,6 +38,8 @@ public struct WriteTarget: Sendable {
   public var keepsVersion = false
   /// Whether `managedFields` is removed, because the object is too large with it.
   public var dropsManagedFields = false
+  /// Whether the request came to `bindings`, which admission tells apart from `pods/binding`.
+  public var isLegacyBinding = false
   /// The raw extensions of the request body and of the stored object.
   public var rawExtensions = RawExtensions()
 

@@ -36,6 +36,8 @@ struct ServerSettings: Sendable {
   var audit: AuditFlags?
   /// Extra SANs for the serving certificate of the Kubernetes API, besides the hosts of `kubernetesURLs`.
   var kubernetesNames: [String] = []
+  /// The TLS versions and cipher suites of all listeners, without any files.
+  var tlsOptions = TLSConfiguration.server(certificateFile: "", privateKeyFile: "")
   var tls: TLSConfiguration?
   /// The self-signed certificate of `--auto-tls`, used if no certificate file is set.
   var automaticTLS: AutomaticTLS?
@@ -264,13 +266,12 @@ struct ServerSettings: Sendable {
     tls = try TLSFlags.read(values, isNeeded: securesClients)
     try TLSFlags.checkUse(
       of: "client-cert-auth", on: clientURLs + httpURLs, values, at: "listen-client-urls")
+    try TLSFlags.apply(values, to: &tlsOptions)
     if tls == nil, securesClients {
-      var options = TLSConfiguration.server(certificateFile: "", privateKeyFile: "")
-      try TLSFlags.apply(values, to: &options)
       automaticTLS = AutomaticTLS(
         folder: dataDirectory + "/fixtures/client",
         years: values.number("self-signed-cert-validity"),
-        hosts: (clientURLs + httpURLs).compactMap(\.host), options: options)
+        hosts: (clientURLs + httpURLs).compactMap(\.host), options: tlsOptions)
     }
   }
 }

@@ -27,6 +27,7 @@ final class KubernetesServer: Sendable {
   private let log: @Sendable (MemberNotice) -> Void
   /// The SANs from the flags.
   private let names: [String]
+  private let tlsOptions: TLSConfiguration
   private let logger: Logger
   private let metrics = RequestMetrics()
   private let auditLog: AuditLog?
@@ -54,6 +55,7 @@ final class KubernetesServer: Sendable {
     urls = settings.kubernetesURLs
     files = KubernetesFiles(folder: settings.member.dataDirectory + "/kube")
     names = urls.compactMap(\.host) + settings.kubernetesNames
+    tlsOptions = settings.tlsOptions
     self.logger = logger
   }
 
@@ -127,6 +129,7 @@ final class KubernetesServer: Sendable {
       // Keep the existing certificate, which clients accept if only this member's clock is wrong. `follow` logs it.
     }
     var tls = files.tls
+    (tls.minimumVersion, tls.maximumVersion, tls.cipherSuites) = (tlsOptions.minimumVersion, tlsOptions.maximumVersion, tlsOptions.cipherSuites)
     tls.otherAuthorityFile = access.clientCAFile
     tls.crlFile = access.crlFile
     let address = first.reachable.split(separator: "/").last.map(String.init) ?? ""

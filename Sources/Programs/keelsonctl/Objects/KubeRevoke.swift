@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Authorization
 internal import Glibc
+internal import KeelsonClient
 internal import Manifests
 internal import Primitives
 internal import Registry
@@ -9,13 +10,16 @@ internal import Serialization
 struct KubeRevoke: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "revoke",
-    abstract: "Revokes the certificates of a user of the Kubernetes API.",
+    abstract: "Revokes the certificates of a user, at both APIs.",
     usage: "keelsonctl kube revoke <name> [options]",
     discussion: """
       All members reject these certificates at once, also on open connections, and close the \
       user's watches. Certificates that are issued later are valid. For \
       \(StoredCA.administrator) the token is revoked, too, and each member writes a new \
       admin.kubeconfig. If authentication is enabled, only root can run this command.
+
+      The command asks each member whether it has applied the revocation. If one does not confirm \
+      that, the exit code is 1. That member enforces it as soon as it has caught up.
 
       The time of the revocation comes from the clock of this machine. If this clock is more than \
       five minutes slow, certificates that were issued just before stay valid. If it is fast, new \
@@ -32,20 +36,46 @@ struct KubeRevoke: AsyncParsableCommand {
 
   func run() async throws {
     let name = try user.name(for: "revoke")
-    let store = KeelsonStore(client: try Session(global).client)
-    while true {
+    let session = try Session(global)
+    let (store, members) = (KeelsonStore(client: session.client), try await session.client.members().members)
+    var revision: Revision?
+    // Retry after a conflict with a concurrent write.
+    while revision == nil {
       let transaction = try await change(for: name, in: store)
-      let outcome = try await mappingFailure { () async throws(StoreFailure) in
-        try await store.commit(transaction)
-      }
-      // Retry after a conflict with a concurrent write.
-      if case .written = outcome { break }
+      let outcome = try await mappingFailure { () async throws(StoreFailure) in try await store.commit(transaction) }
+      if case .written(let written) = outcome { revision = written }
+    }
+    var confirmed = await Self.members(at: session.settings.endpoints, reaching: revision ?? .zero, session.settings)
+    let others = members.filter { !confirmed.contains($0.member) }.flatMap(\.clientURLs)
+    confirmed += await Self.members(at: others, reaching: revision ?? .zero, session.settings)
+    // A member without a name has never started.
+    let silent = members.filter { !confirmed.contains($0.member) && !$0.name.isEmpty }.map(\.name)
+    guard silent.isEmpty else {
+      throw Failure(
+        .error,
+        "the revocation is stored, but not confirmed by \(silent.joined(separator: ", ")). A member that runs but is cut off"
+          + " from the leader accepts the credentials until it has caught up")
     }
     Output.write(
       name == StoredCA.administrator
         ? "The certificates and the token of \(name) are revoked. The members write new files"
           + " admin.kubeconfig.\n"
         : "The certificates of \(name) are revoked.\n")
+  }
+
+  /// Returns the members behind some endpoints that apply a revision within a few seconds.
+  private static func members(at endpoints: [String], reaching revision: Revision, _ settings: Settings) async -> [MemberID] {
+    await concurrently(endpoints) { endpoint -> MemberID? in
+      guard let client = try? settings.client(of: [endpoint]) else { return nil }
+      for _ in 0..<50 {
+        do throws(KeelsonError) {
+          let header = try await client.status().header
+          if header.revision >= revision { return header.member }
+        } catch { return nil }
+        try? await Task.sleep(for: .milliseconds(100))
+      }
+      return nil
+    }.compactMap(\.self)
   }
 
   /// Builds the transaction that records the revocation.

@@ -1,0 +1,52 @@
+internal import APIMachinery
+internal import Documents
+
+/// A level of the Pod Security Standards in one Kubernetes version, as a namespace's labels select it.
+struct PodSecurityStandard: Equatable, CustomStringConvertible {
+  enum Level: Int, CaseIterable { case privileged, baseline, restricted }
+  enum Mode: String, CaseIterable { case enforce, audit, warn }
+
+  static let prefix = "pod-security.kubernetes.io/"
+  static let latest = Int.max
+
+  private(set) var level = Level.privileged
+  /// The minor version.
+  private(set) var version = Self.latest
+
+  /// An invalid level enforces `restricted`, and neither audits nor warns. Without a label of its own, `warn` follows `enforce`.
+  init(_ mode: Mode, labels: Value?) {
+    let (name, versionText) = (labels?[Self.prefix + mode.rawValue]?.string, labels?[Self.versionLabel(mode)]?.string)
+    if let name { level = Self.level(name) ?? (mode == .enforce ? .restricted : .privileged) }
+    if mode == .warn, name == nil, Self.level(labels?.string(Self.prefix + "enforce") ?? "") != nil {
+      self = PodSecurityStandard(.enforce, labels: labels)
+    }
+    if let versionText { version = Self.version(versionText) ?? Self.latest }
+  }
+
+  var description: String { "\(level):\(version == Self.latest ? "latest" : "v1.\(version)")" }
+
+  /// Returns the errors in the version labels. The Namespace's strategy validates the levels.
+  static func versionErrors(in labels: Value?) -> [FieldError] {
+    Mode.allCases.map(versionLabel).compactMap { label in
+      guard let text = labels?[label]?.string, version(text) == nil else { return nil }
+      return .invalid("metadata.labels[\(label)]", .string(text), #"must be "latest" or "v1.x""#)
+    }
+  }
+
+  private static func versionLabel(_ mode: Mode) -> String { "\(prefix)\(mode.rawValue)-version" }
+
+  private static func level(_ name: String) -> Level? {
+    ["privileged", "baseline", "restricted"].firstIndex(of: name).flatMap(Level.init)
+  }
+
+  private static func version(_ text: String) -> Int? {
+    if text == "latest" { return latest }
+    return UInt32(text.dropFirst(3)).flatMap { text == "v1.\($0)" ? Int($0) : nil }
+  }
+
+  /// Describes how a pod or a pod template violates the standard; nil if it complies.
+  func violation(by pod: Value) -> String? {
+    let findings = PodSecurityControls.findings(in: pod, self).map { "\($0.control) (\($0.detail))" }
+    return findings.isEmpty ? nil : "PodSecurity \"\(self)\": \(findings.joined(separator: ", "))"
+  }
+}
