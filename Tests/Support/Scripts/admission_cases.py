@@ -59,6 +59,9 @@ def random_pod(generator: random.Random) -> JSON:
     annotations = some({
         "container.apparmor.security.beta.kubernetes.io/a": ["unconfined", "runtime/default"],
         "seccomp.security.alpha.kubernetes.io/pod": ["unconfined", "docker/default"]})
+    if "os" in spec or "appArmorProfile" in spec["securityContext"]:
+        # Whether the annotation is then copied to the container's field is up to the Pod's strategy.
+        annotations.pop("container.apparmor.security.beta.kubernetes.io/a", None)
     return {"metadata": {"name": "p", "annotations": annotations}, "spec": spec}
 
 

@@ -132,7 +132,9 @@ def plugins(client: Client) -> Iterator[Any]:
             yield client.send("POST", path + "/pods?dryRun=All", pod("s", {"serviceAccountName": "strict"} | extra))
         client.must("POST", path + "/pods", pod(secret, {"serviceAccountName": "strict"}))
         debugger = {"name": "e", "image": "i"} | uses[0]
-        yield client.send("PATCH", f"{path}/pods/{secret}/ephemeralcontainers", {"spec": {"ephemeralContainers": [debugger]}})
+        response = client.send("PATCH", f"{path}/pods/{secret}/ephemeralcontainers", {"spec": {"ephemeralContainers": [debugger]}})
+        # kube-apiserver refuses with 500, and the member with 403.
+        yield response.message.split("forbidden: ")[-1]
 
     spec = {"devices": {"requests": [{"name": "r", "exactly": {"deviceClassName": "gpu", "adminAccess": True}}]}}
     client.namespace("devices", {"resource.kubernetes.io/admin-access": "true"})
@@ -144,8 +146,9 @@ def plugins(client: Client) -> Iterator[Any]:
 def subresources(client: Client) -> Iterator[Any]:
     """Yields which metadata a write to each subresource of each kind changes."""
     client.namespace("kinds")
+    owner = client.must("GET", client.namespace("new"))["metadata"]["uid"]
     change = {"labels": {"new": "x"}, "annotations": {"new": "x"}, "finalizers": ["x.test/new"],
-              "ownerReferences": [{"apiVersion": "v1", "kind": "Namespace", "name": "new", "uid": "1"}]}
+              "ownerReferences": [{"apiVersion": "v1", "kind": "Namespace", "name": "new", "uid": owner}]}
     groups = [f"/apis/{group['preferredVersion']['groupVersion']}" for group in client.must("GET", "/apis")["groups"]]
     for root in sorted(groups + ["/api/v1"]):
         for resource in sorted(client.must("GET", root)["resources"], key=lambda each: str(each["name"])):
@@ -165,8 +168,10 @@ def subresources(client: Client) -> Iterator[Any]:
             after = client.must("GET", path)
             changed = [field for field in change if "new" in json.dumps(after["metadata"].get(field))]
             assert client is not ours or "ownerReferences" not in changed and after.get("spec") == before.get("spec"), resource["name"]
-            # kube-apiserver lets `finalize` change metadata, and some kinds' `status` their owners.
-            yield resource["name"], response.status, [field for field in changed if field != "ownerReferences" and subresource != "finalize"]
+            # kube-apiserver lets some kinds' `status` change their owners, and these all metadata. In 1.36, CRDs cannot.
+            if client is theirs and resource["name"] in ("namespaces/finalize", "customresourcedefinitions/status"):
+                changed = []
+            yield resource["name"], response.status, [field for field in changed if field != "ownerReferences"]
             client.must("PATCH", path, {"metadata": {field: before["metadata"].get(field) for field in change} | {"labels": {"new": None}, "annotations": {"new": None}}})
 
 
@@ -176,7 +181,7 @@ def policies(client: Client) -> Iterator[Any]:
     resources = ["bindings", "serviceaccounts/token", "pods/exec", "pods/attach", "pods/portforward", "pods/proxy", "validatingwebhookconfigurations",
                  "validatingadmissionpolicies"]
     shown = ("[request.operation, request.kind.kind, request.resource.resource, request.?subResource.orValue(''), request.name,"
-             " object.?container.orValue(''), string(object.?tty.orValue(false)), string(object.?spec.?expirationSeconds.orValue(0))].join(' ')")
+             " string(object.?container.orValue('')), string(object.?tty.orValue(false)), string(object.?spec.?expirationSeconds.orValue(0))].join(' ')")
     rule = {"apiGroups": ["*"], "apiVersions": ["*"], "operations": ["*"], "resources": resources}
     validation = {"expression": "false", "messageExpression": shown}
     client.must("POST", POLICIES + "/validatingadmissionpolicies", named("no", spec={"matchConstraints": {"resourceRules": [rule]}, "validations": [validation]}))
@@ -184,7 +189,9 @@ def policies(client: Client) -> Iterator[Any]:
     yield client.eventually(422, "POST", POLICIES + "/validatingwebhookconfigurations?dryRun=All", named("w"))
     yield client.send("POST", path + "/serviceaccounts/default/token", {"spec": {}})
     for target in ("/bindings", "/pods/p/binding"):
-        yield client.send("POST", path + target + "?dryRun=All", named("p", target={"name": "n"}))
+        response = client.send("POST", path + target + "?dryRun=All", named("p", target={"name": "n"}))
+        # For both paths, the member's message starts with the pod.
+        yield response.status, response.message.split("forbidden: ")[-1]
     for target in ("exec?command=ls&container=c&tty=true", "attach?stdout=true", "portforward?ports=80", "proxy/a"):
         yield client.send("POST", f"{path}/pods/p/{target}")
     yield client.send("DELETE", POLICIES + "/validatingadmissionpolicies/no")

@@ -118,8 +118,13 @@ struct SharedTargetTests {
     while try await attempt(
       store.endpoints + ["put", "large/\(last)"], input: String(repeating: "x", count: 200_000)
     ).code == 0 { last += 1 }
+    // The alarm follows the refused write.
+    try await waitUntil("the alarm") {
+      try await control(store.endpoints + ["alarm", "list"]).contains("NOSPACE")
+    }
     store.killAll()
-    try await store.start(flags: ["--backup-interval=1s"])
+    // With free space left, the member would clear the alarm.
+    try await store.start(flags: ["--backup-interval=1s", "--quota-backend-bytes=300000"])
     try await store.waitForLog("a restore drill passed")
     #expect(try await control(store.endpoints + ["alarm", "list"]).contains("NOSPACE"))
   }

@@ -48,8 +48,7 @@ struct JSONGateway: Sendable {
     }
     let origin = InProcessCall.Origin(
       responder, headers: Self.metadata(of: request),
-      peer: PeerIdentity(
-        remoteAddress: request.peer.remoteAddress, isSecure: request.peer.isSecure),
+      peer: request.peer,
       deadline: deadline)
     let call = InProcessCall(
       route.method, origin,
@@ -59,7 +58,8 @@ struct JSONGateway: Sendable {
 
   /// Returns the gRPC metadata of a request: `authorization`, `user-agent`, and the `grpc-metadata-` headers.
   private static func metadata(of request: HTTPRequest) -> Headers {
-    var metadata: Headers = []
+    // As in etcd, a certificate identifies no user at the gateway. With this mark it is only checked for revocation.
+    var metadata: Headers = [("grpcgateway-accept", "application/json")]
     let prefix = "grpc-metadata-"
     for (name, value) in request.headers.fields {
       if name == "authorization" || name == "user-agent" {

@@ -8,30 +8,44 @@ internal import Serialization
 
 /// The subresources that kube-apiserver proxies to a node, which this server does not do.
 extension KubernetesCall {
-  private static let nodeProxySubresources: Set<String> = ["attach", "exec", "log", "portforward", "proxy"]
+  private static let nodeProxySubresources: Set<String> = [
+    "attach", "exec", "log", "portforward", "proxy",
+  ]
 
-  func isNodeProxy(_ path: ObjectPath) -> Bool { path.subresource.map(Self.nodeProxySubresources.contains) ?? false }
+  func isNodeProxy(_ path: ObjectPath) -> Bool {
+    path.subresource.map(Self.nodeProxySubresources.contains) ?? false
+  }
 
   /// Rejects the request. Admission decides first, so that a rule against CONNECT shows its own message.
   func rejectNodeProxy(_ path: ObjectPath, _ type: ResourceType) throws(APIError) {
     if path.subresource == "log" { return rejectAdmitted(path, type) }
     var options = WriteOptions()
     options.requester = requester
-    try admit(connectOptions(path), path, type, options: options) { _, _ in self.rejectAdmitted(path, type) }
+    try admit(connectOptions(path), path, type, options: options) { _, _ in
+      self.rejectAdmitted(path, type)
+    }
   }
 
   /// Returns the query as the object of a CONNECT, such as `PodExecOptions`.
   private func connectOptions(_ path: ObjectPath) -> Value {
     var options: Value.Object = ["apiVersion": "v1", "kind": .string(path.resource.kind.kind)]
-    func list(_ name: String) -> [String]? { query[name].map { _ in query.all.filter { $0.name == name }.map(\.value) } }
+    func list(_ name: String) -> [String]? {
+      query[name].map { _ in query.all.filter { $0.name == name }.map(\.value) }
+    }
     switch path.subresource {
-    case "proxy": options["path"] = path.proxiedPath.isEmpty ? nil : .string(path.proxiedPath)
+    case "proxy": options["path"] = path.proxiedPath.isEmpty ? nil : .string("/" + path.proxiedPath)
     case "portforward":
-      options["ports"] = list("ports").map { .array($0.flatMap { $0.split(separator: ",") }.compactMap { Int64($0).map(Value.integer) }) }
+      options["ports"] = list("ports").map {
+        .array($0.flatMap { $0.split(separator: ",") }.compactMap { Int64($0).map(Value.integer) })
+      }
     default:
-      for name in ["stdin", "stdout", "stderr", "tty"] where query.flag(name) == true { options[name] = true }
+      for name in ["stdin", "stdout", "stderr", "tty"] where query.flag(name) == true {
+        options[name] = true
+      }
       options["container"] = query["container"].map(Value.string)
-      if path.subresource == "exec" { options["command"] = list("command").map { .array($0.map(Value.string)) } ?? .null }
+      if path.subresource == "exec" {
+        options["command"] = list("command").map { .array($0.map(Value.string)) } ?? .null
+      }
     }
     return .object(options)
   }
@@ -40,13 +54,19 @@ extension KubernetesCall {
     let name = path.name ?? ""
     onReaderThread {
       self.rejectingErrors { () throws(APIError) in
-        guard let record = try self.context.member.store.readRecord(type.key(namespace: path.namespace, name: name)) else {
+        guard
+          let record = try self.context.member.store.readRecord(
+            type.key(namespace: path.namespace, name: name))
+        else {
           throw .notFound(type, name)
         }
-        if type.isA(.pods), StoredValue(record.value).object?[path: "spec", "nodeName"] == nil {
+        if type.plural == "pods", StoredValue(record.value).object?[path: "spec", "nodeName"] == nil
+        {
           throw .badRequest("pod \(name) does not have a host assigned")
         }
-        throw APIError(501, "NotImplemented", "\(path.resource.name) is not served here: this server does not reach nodes")
+        throw APIError(
+          501, "NotImplemented",
+          "\(path.resource.name) is not served here: this server does not reach nodes")
       }
     }
   }

@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Admission
 internal import Authorization
 internal import Documents
 internal import Encoding
@@ -21,7 +22,15 @@ extension KubernetesCall {
       rules: context.authenticator.rules,
       authorizer: context.authorizer, at: .now)
     let seconds = ["spec", "expirationSeconds"]
-    let object = decoded.object.with(path: seconds[...], decoded.object.value(at: seconds) ?? .integer(TokenRequest.defaultSeconds))
+    var object = decoded.object.with(
+      path: seconds[...], decoded.object.value(at: seconds) ?? .integer(TokenRequest.defaultSeconds)
+    )
+    if object.list("spec", "audiences").isEmpty, context.policies.current?.isEmpty != true {
+      // A rule about audiences must see those that the token gets.
+      object = object.with(
+        path: ["spec", "audiences"], .array(context.authenticator.rules.audiences.map(Value.string))
+      )
+    }
     try admit(object, path, .serviceAccounts, options: options) { object, admissionWarnings in
       self.withTokenKeys { keys throws(APIError) in
         let (response, warnings) = try tokenRequest.response(to: object) {
@@ -32,7 +41,9 @@ extension KubernetesCall {
             throw .internalError("failed to generate token: \(error)")
           }
         }
-        self.respond(201, self.form.responseBody(response), warnings: decoded.warnings + admissionWarnings + warnings)
+        self.respond(
+          201, self.form.responseBody(response),
+          warnings: decoded.warnings + admissionWarnings + warnings)
       }
     }
   }
