@@ -23,7 +23,9 @@ extension ArchiveJob {
         current = (resumption.timeline, ChangeCollector(after: resumption.position))
       }
       if var next = current.take() {
-        if advance(&next.collector, of: next.timeline, cutsNow: isLast) {
+        if advance(
+          &next.collector, of: next.timeline, cutsNow: isLast || state.withLock({ $0.isFlushing }))
+        {
           current = next
         } else {
           noteGap(after: next.collector.start)

@@ -12,6 +12,7 @@ extension ArchiveJob {
   private static let refreshInterval = Duration.seconds(60)
   /// How often it looks for lost segments, which takes a request for each thousand since the last full backup.
   private static let chainCheckInterval = Duration.seconds(600)
+  private static let flushWait = Duration.seconds(10)
   /// The longest pause after a failed backup. Each attempt reads the whole store.
   private static let pauseSecondsMax: Int64 = 300
 
@@ -176,6 +177,7 @@ extension ArchiveJob {
     let (revision, time) = unsafe (pinned.revision, Self.now)
     let position = member.store.position(at: revision, index: unsafe pinned.state.consistentIndex)
     resume(session.timeline, after: position, in: session.term)
+    flush(through: revision, session)
     let manifest = try Self.inBackground {
       try archive.writeFullBackup(
         of: session.timeline, at: revision, time: time, origin: origin, state: unsafe pinned.state,
@@ -192,6 +194,20 @@ extension ArchiveJob {
       state.noteUploaded(revision, max(time, state.status.restorableTime))
     }
     return .backedUp(manifest)
+  }
+
+  /// Waits a little until the changes up to a revision are uploaded. A new leader continues after the newest full
+  /// backup, so changes that a backup has overtaken would be lost with this member.
+  private func flush(through revision: Revision, _ session: Session) {
+    session.update { $0.isFlushing = true }
+    defer { session.update { $0.isFlushing = false } }
+    signals.collector.signal()
+    let deadline = ContinuousClock.now + Self.flushWait
+    while state.withLock({ !$0.needsBase && $0.status.restorableRevision < revision }),
+      !session.isOver, ContinuousClock.now < deadline
+    {
+      signals.tasks.wait(.milliseconds(10))
+    }
   }
 
   private func drill(_ session: Session) throws -> ArchiveOutcome.Result {

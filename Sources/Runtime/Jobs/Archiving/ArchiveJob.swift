@@ -19,6 +19,8 @@ public final class ArchiveJob: Sendable {
     /// Where the collector is to continue.
     var resumption: (timeline: TimelineID, position: ArchivePosition)?
     var isCollecting = false
+    /// Whether the collector cuts segments without waiting for the upload interval.
+    var isFlushing = false
     /// Counts the reasons for a full backup: an empty archive, or a gap. Segments are restorable only when the
     /// last backup has seen them all.
     var baseRequests = (made: 0, served: 0)
