@@ -62,7 +62,8 @@ final class APIContext: Sendable {
     self.configuration = configuration
     self.authenticator = authenticator
     let access = Authorizer(
-      member: member, authenticator: authenticator, streams: streams, rules: rules, revocations: configuration.revocations,
+      member: member, authenticator: authenticator, streams: streams, rules: rules,
+      revocations: configuration.revocations,
       onChange: configuration.onAccessChange)
     self.access = access
     auditing = configuration.audit.map {

@@ -227,7 +227,8 @@ struct ObjectUpdate: Sendable {
     if subresource == "status", !target.type.isCustom {
       // A status update must not fail because of errors in the spec.
       errors = errors.filter { $0.field.hasPrefix("metadata.") }
-      return metadata + metadata + errors + strategy.validate("status", from: before, to: new) + strategy.validateStatus(of: new)
+      return metadata + metadata + errors + strategy.validate("status", from: before, to: new)
+        + strategy.validateStatus(of: new)
     }
     if let subresource { errors = strategy.validate(subresource, from: before, to: new) + errors }
     // kube-apiserver validates metadata updates twice, and reports each error twice.

@@ -106,7 +106,8 @@ public struct WriteRequest: Sendable {
   }
 
   public var needsLookUp: Bool {
-    (verb == .update || verb == .patch) && AdmissionChain.looksUp(forUpdateOf: target.type, subresource)
+    (verb == .update || verb == .patch)
+      && AdmissionChain.looksUp(forUpdateOf: target.type, subresource)
   }
 
   /// Whether policies can refer to custom resources, so that `kinds` must be up to date.
@@ -136,13 +137,17 @@ public struct WriteRequest: Sendable {
     }
     if verb == .delete || verb == .review { return [] }
     if subresource == "eviction" { return PodEviction.requiredKeys(of: target) }
-    if subresource == "binding" { return AdmissionChain.keys(ofNode: body?.string("target", "name") ?? "") }
+    if subresource == "binding" {
+      return AdmissionChain.keys(ofNode: body?.string("target", "name") ?? "")
+    }
     if subresource == nil, authorizer != nil, let policies = ParameterGuard.policies(of: target) {
       return [policies.prefix()]
     }
-    let forUpdate = verb == .create ? [] : AdmissionChain.requiredKeys(forUpdateOf: target, subresource)
+    let forUpdate =
+      verb == .create ? [] : AdmissionChain.requiredKeys(forUpdateOf: target, subresource)
     guard verb == .create || mayCreate else { return forUpdate }
-    let forCreate = AdmissionChain.requiredKeys(for: body ?? patch?.body ?? .emptyObject, target, mayChange: needsSlowAdmission)
+    let forCreate = AdmissionChain.requiredKeys(
+      for: body ?? patch?.body ?? .emptyObject, target, mayChange: needsSlowAdmission)
     return forUpdate.isEmpty ? forCreate : forUpdate.filter { !forCreate.contains($0) } + forCreate
   }
 
@@ -246,7 +251,9 @@ public struct WriteRequest: Sendable {
     admission.auditAnnotations = auditAnnotations
     admission.quotas = quotas
     admission.lookUp = lookUp
-    if subresource != nil, let authorizer { admission.authorization = (authorizer, verb == .patch ? "patch" : "update") }
+    if subresource != nil, let authorizer {
+      admission.authorization = (authorizer, verb == .patch ? "patch" : "update")
+    }
     if policies.isEmpty { return try plan(current, admission, allocator) }
     admission.escalationGuard = escalationGuard
     let dispatcher = WebhookDispatcher(replies, target.stamp)
@@ -285,12 +292,16 @@ public struct WriteRequest: Sendable {
       }
       return try admission.validateDynamically(plan, .delete, nil, replacing: current)
     case .review:
-      let body = try admission.mutateDynamically(body ?? .emptyObject, by: operations[0], subresource: subresource)
-      return try admission.validateDynamically(WritePlan(.none, response: body), operations[0], body, subresource: subresource)
+      let body = try admission.mutateDynamically(
+        body ?? .emptyObject, by: operations[0], subresource: subresource)
+      return try admission.validateDynamically(
+        WritePlan(.none, response: body), operations[0], body, subresource: subresource)
     case .create where subresource == "binding":
       try checkPodAccess(of: current)
       var body = body ?? .emptyObject
-      if body[path: "target", "kind"] == "Node" { admission.addTopologyLabels(to: &body, ofNode: body.string("target", "name")) }
+      if body[path: "target", "kind"] == "Node" {
+        admission.addTopologyLabels(to: &body, ofNode: body.string("target", "name"))
+      }
       body = try admission.mutateDynamically(body, by: .create, subresource: subresource)
       let plan = try PodBinding(target: target, binding: body).plan(current)
       return try admission.validateDynamically(plan, .create, body, subresource: subresource)

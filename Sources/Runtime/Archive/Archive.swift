@@ -159,15 +159,19 @@ public struct Archive: Sendable {
     let state = Mutex(
       (next: 0, results: [Result<Output, any Error>?](repeating: nil, count: items.count)))
     let work: @Sendable () -> Void = {
-      while let index = state.withLock({ $0.next < items.count ? ($0.next, $0.next += 1).0 : nil })
-      {
+      while true {
+        let index = state.withLock { state in
+          defer { state.next += 1 }
+          return state.next
+        }
+        guard index < items.count else { return }
         let result = Result { try body(items[index]) }
         state.withLock { state in
           state.results[index] = result
           // After an outage or a refusal, the remaining requests would fail too.
           guard case .failure(let error) = result, (error as? BackupFailure)?.kind != .notFound
           else { return }
-          for rest in state.next..<items.count { state.results[rest] = result }
+          for rest in items.indices.dropFirst(state.next) { state.results[rest] = result }
           state.next = items.count
         }
       }

@@ -2,7 +2,9 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-@Suite("Admission on a member and on a kube-apiserver", .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
+@Suite(
+  "Admission on a member and on a kube-apiserver",
+  .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct AdmissionDifferentialTests {
   @Test("Pod Security, the default plugins, policies and every subresource give the same responses")
   func responses() async throws {
@@ -10,10 +12,15 @@ struct AdmissionDifferentialTests {
       let (member, store) = (try await KubernetesCluster(), try await KubernetesCluster())
       let server = try await APIServer(on: store, flags: ["--allow-privileged"])
       let outcome = try await member.python(
-        "admission_differential.py", [store.folder.path + "/kubeconfig", "\(seed)", "\(TestSettings.size(300, long: 3_000))"])
-      let replay = TestSettings.replay(seed: seed, filter: "KubernetesTests.AdmissionDifferentialTests")
-      try #require(outcome.code == 0, "\(outcome.output)\(outcome.errors)\(server.log.suffix(500))\n\(replay)")
-      #expect(outcome.output.contains("pod security violated") && outcome.output.contains("pod security met"), "\(outcome.output)")
+        "admission_differential.py",
+        [store.folder.path + "/kubeconfig", "\(seed)", "\(TestSettings.size(300, long: 3_000))"])
+      let replay = TestSettings.replay(
+        seed: seed, filter: "KubernetesTests.AdmissionDifferentialTests")
+      try #require(
+        outcome.code == 0, "\(outcome.output)\(outcome.errors)\(server.log.suffix(500))\n\(replay)")
+      #expect(
+        outcome.output.contains("pod security violated")
+          && outcome.output.contains("pod security met"), "\(outcome.output)")
     }
   }
 }

@@ -26,7 +26,8 @@ final class Authorizer: Sendable {
 
   init(
     member: Member, authenticator: Authenticator, streams: OpenStreams,
-    rules: (any KeyAuthorizerSource)?, revocations: (any CertificateRevocations)?, onChange: @escaping @Sendable () -> Void
+    rules: (any KeyAuthorizerSource)?, revocations: (any CertificateRevocations)?,
+    onChange: @escaping @Sendable () -> Void
   ) {
     self.member = member
     self.rules = rules
@@ -61,7 +62,9 @@ final class Authorizer: Sendable {
 
   /// A counter that increases with every change of users, roles and revocations. It increases again when the resulting token
   /// invalidation arrives slightly later, so that authorization decisions made in between are repeated.
-  var generation: UInt64 { access.generation &+ invalidatedTokens.count &+ (revocations?.generation ?? 0) }
+  var generation: UInt64 {
+    access.generation &+ invalidatedTokens.count &+ (revocations?.generation ?? 0)
+  }
 
   /// The highest bcrypt cost of any user's password hash, cached until users or roles change.
   var hashCostMax: Int {
@@ -163,7 +166,9 @@ final class Authorizer: Sendable {
   }
 
   private func checkCertificate(of call: ServerCall) throws(CallStatus) {
-    guard let revocations, let certificate = call.peer.certificates.first, revocations.contains(certificate: certificate) else { return }
+    guard let revocations, let certificate = call.peer.certificates.first,
+      revocations.contains(certificate: certificate)
+    else { return }
     throw CallStatus(.unauthenticated, "etcdserver: the client certificate is revoked")
   }
 

@@ -16,9 +16,13 @@ struct CallAuditing: Sendable {
   func observe(_ router: inout CallRouter) {
     for path in router.paths where path != Self.watches {
       router.observe(path) { call, message in
-        let events = CallNames(path, message, operationsMax: operationsMax).events.compactMap { begin(call, $0) }
+        let events = CallNames(path, message, operationsMax: operationsMax).events.compactMap {
+          begin(call, $0)
+        }
         if events.isEmpty { return }
-        call.onOutcome = { for event in events { event.recordResponse($0.httpStatus.code, $0.message) } }
+        call.onOutcome = {
+          for event in events { event.recordResponse($0.httpStatus.code, $0.message) }
+        }
       }
     }
   }
@@ -88,8 +92,10 @@ struct CallNames {
       1: .named("name"), 2: .message([2: .named("key"), 3: .named("range_end")]),
     ],
     "Auth/RoleRevokePermission": [1: .named("role"), 2: .named("key"), 3: .named("range_end")],
-    "Lock/Lock": queue, "Lock/Unlock": [1: .key(.delete)], "Election/Campaign": queue, "Election/Leader": queue,
-    "Election/Observe": queue, "Election/Proclaim": [1: .message([2: .key(.write(isThere: true, value: nil))])],
+    "Lock/Lock": queue, "Lock/Unlock": [1: .key(.delete)], "Election/Campaign": queue,
+    "Election/Leader": queue,
+    "Election/Observe": queue,
+    "Election/Proclaim": [1: .message([2: .key(.write(isThere: true, value: nil))])],
     "Election/Resign": [1: .message([2: .key(.delete)])],
   ]
 
@@ -106,7 +112,9 @@ struct CallNames {
       }
     case "KV/Put":
       if let put = try? PutOperation.decode(message, in: 0..<message.count) {
-        note(.write(isThere: nil, value: nil), KeyRange(put.key), as: "key", isRead: put.returnsPrevious)
+        note(
+          .write(isThere: nil, value: nil), KeyRange(put.key), as: "key",
+          isRead: put.returnsPrevious)
       }
     case "KV/DeleteRange":
       if let deletion = try? DeleteRangeOperation.decode(message, in: 0..<message.count) {
@@ -140,7 +148,8 @@ struct CallNames {
     let count = events[events.count - 1].names.count
     if count > Self.namesMax { return }
     let isWhole = text.count <= Self.nameBytes && count < Self.namesMax
-    events[events.count - 1].names.append((field, isWhole ? text : Bytes(text.prefix(Self.nameBytes)) + Bytes("...".utf8)))
+    events[events.count - 1].names.append(
+      (field, isWhole ? text : Bytes(text.prefix(Self.nameBytes)) + Bytes("...".utf8)))
   }
 
   /// Records a transaction's operations. Of the compares, only those of values can reveal them.
@@ -152,8 +161,11 @@ struct CallNames {
         case .range(let range): note(.read, range.keys, as: "range")
         case .put(let put):
           let isThere = absent.contains(put.key) ? false : nil
-          note(.write(isThere: isThere, value: nil), KeyRange(put.key), as: "put", isRead: put.returnsPrevious)
-        case .deleteRange(let deletion): note(.delete, deletion.keys, as: "delete", isRead: deletion.returnsPrevious)
+          note(
+            .write(isThere: isThere, value: nil), KeyRange(put.key), as: "put",
+            isRead: put.returnsPrevious)
+        case .deleteRange(let deletion):
+          note(.delete, deletion.keys, as: "delete", isRead: deletion.returnsPrevious)
         case .transaction(let nested): note(nested)
         }
       }
@@ -178,7 +190,9 @@ struct CallNames {
         guard let content = try? reader.readLengthDelimited() else { return }
         note(name, Bytes(bytes[content]))
         // If the field is repeated, the last one counts.
-        events[events.count - 1].uses = [(.read, .prefix(Bytes(bytes[content]) + [UInt8(ascii: "/")]))]
+        events[events.count - 1].uses = [
+          (.read, .prefix(Bytes(bytes[content]) + [UInt8(ascii: "/")]))
+        ]
       case (.key(let use)?, 2):
         guard let content = try? reader.readLengthDelimited() else { return }
         note("key", Bytes(bytes[content]))

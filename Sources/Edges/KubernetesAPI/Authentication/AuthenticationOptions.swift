@@ -31,7 +31,9 @@ public struct AuthenticationOptions: Sendable {
   /// Returns the user of a static token, or nil if the token is unknown. The timing does not reveal where tokens
   /// differ.
   func requester(withToken text: String, unless revoked: RevokedCredentials? = nil) -> UserInfo? {
-    if administratorToken.isSame(as: text) { return revoked?.contains(administratorToken: text) == true ? nil : administrator }
+    if administratorToken.isSame(as: text) {
+      return revoked?.contains(administratorToken: text) == true ? nil : administrator
+    }
     return tokens.user(of: text).map {
       UserInfo($0.name, uid: $0.uid, groups: $0.groups)
     }

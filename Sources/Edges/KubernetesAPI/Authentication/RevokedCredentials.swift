@@ -26,7 +26,8 @@ public final class RevokedCredentials: Sendable {
     let new = try? cache.refresh { last, records in
       func value(_ key: Bytes) -> Bytes? { records.first { $0.key == key }?.value }
       return State(
-        revocations: value(StoredRevocations.key).map { StoredRevocations($0) ?? last.revocations } ?? StoredRevocations(),
+        revocations: value(StoredRevocations.key).map { StoredRevocations($0) ?? last.revocations }
+          ?? StoredRevocations(),
         administratorToken: value(StoredCA.key).flatMap(StoredCA.init)?.token)
     }
     return new ?? cache.last
@@ -40,7 +41,9 @@ public final class RevokedCredentials: Sendable {
   /// Returns whether a client certificate in DER is revoked.
   public func contains(certificate: Bytes) -> Bool {
     let revocations = state.revocations
-    guard !revocations.isEmpty, let user = CertificateSubject.user(certificate)?.name, let begin = revocations.minNotBefore(of: user) else {
+    guard !revocations.isEmpty, let user = CertificateSubject.user(certificate)?.name,
+      let begin = revocations.minNotBefore(of: user)
+    else {
       return false
     }
     return CertificateLifetime(certificate).map { $0.begin < begin } ?? true
@@ -49,6 +52,7 @@ public final class RevokedCredentials: Sendable {
   /// Returns whether the token that this member holds for the administrator is no longer the cluster's.
   func contains(administratorToken token: String) -> Bool {
     let state = state
-    return state.revocations.minNotBefore(of: StoredCA.administrator) != nil && state.administratorToken != token
+    return state.revocations.minNotBefore(of: StoredCA.administrator) != nil
+      && state.administratorToken != token
   }
 }

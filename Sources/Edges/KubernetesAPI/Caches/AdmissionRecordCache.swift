@@ -42,7 +42,9 @@ final class AdmissionRecordCache: Sendable {
     if needs.isEmpty { return [:] }
     // Nodes change often and are many, so they are read each time. They come last.
     if let last = needs.last, last.starts(with: Self.nodes) {
-      guard let node = read([last]), let others = records(at: Array(needs.dropLast())) else { return nil }
+      guard let node = read([last]), let others = records(at: Array(needs.dropLast())) else {
+        return nil
+      }
       return node.isEmpty ? others : others.merging(node) { $1 }
     }
     let generation = cache.generation

@@ -14,7 +14,8 @@ extension KubernetesCall {
     then body: @escaping @Sendable (Value, [String]) -> Void
   ) throws(APIError) {
     var write = try WriteRequest(
-      .review, type: type, version: path.resource.version, namespace: path.namespace, name: path.name ?? "",
+      .review, type: type, version: path.resource.version, namespace: path.namespace,
+      name: path.name ?? "",
       subresource: path.subresource, body: object, options: options, kinds: kinds, at: .now)
     write.auditAnnotations = audit?.annotations
     afterReadBarrier { [self, write] in

@@ -84,7 +84,9 @@ final class ObjectTransaction: @unchecked Sendable {
     self.write.read = { [objects = context.objects] in objects.object(of: $0) }
     let needsLookUp = write.needsLookUp
     if needsLookUp {
-      self.write.lookUp = { [store = context.member.store] key, limit throws(APIError) in try store.readPage(at: key, limit: limit) }
+      self.write.lookUp = { [store = context.member.store] key, limit throws(APIError) in
+        try store.readPage(at: key, limit: limit)
+      }
     }
     needsReader = isLong || needsLookUp
     needsAllocator = write.needsAllocator

@@ -28,7 +28,8 @@ extension Store {
     var operation = RangeOperation(key.last == UInt8(ascii: "/") ? .prefix(key) : KeyRange(key))
     operation.limit = Int64(limit)
     guard let found = try? range(operation) else { throw .unreadableStore }
-    return RecordPage(records: found.records.map(StoredRecord.init), hasMore: found.more, revision: found.revision)
+    return RecordPage(
+      records: found.records.map(StoredRecord.init), hasMore: found.more, revision: found.revision)
   }
 
   /// Returns whether no key has the prefix, and false if the store cannot be read.

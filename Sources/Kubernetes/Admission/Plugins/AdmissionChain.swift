@@ -54,7 +54,9 @@ public struct AdmissionChain: Sendable {
   /// Like `object`, for one whose key is not known before planning.
   func storedObject(_ type: ResourceType, _ name: String) throws(APIError) -> Value? {
     if name.isEmpty { return nil }
-    return try lookUp?(type.key(namespace: type.isNamespaced ? target.namespace : nil, name: name), 1).records.first.flatMap(read)
+    return try lookUp?(
+      type.key(namespace: type.isNamespaced ? target.namespace : nil, name: name), 1
+    ).records.first.flatMap(read)
   }
 
   /// Returns the objects of a type in `records`, in key order.
@@ -113,4 +115,5 @@ public struct AdmissionChain: Sendable {
   }
 }
 
-public typealias RecordLookUp = @Sendable (_ key: Bytes, _ limit: Int) throws(APIError) -> RecordPage
+public typealias RecordLookUp =
+  @Sendable (_ key: Bytes, _ limit: Int) throws(APIError) -> RecordPage

@@ -15,7 +15,9 @@ public struct AdmissionPolicies: Sendable {
   public static let prefixes: [Bytes] = StoredAdmission.types.map { $0.prefix() }
 
   /// Whether a type belongs to `admissionregistration.k8s.io`. No webhook is called for it, so that a broken one can be removed.
-  private static func isConfiguration(_ type: ResourceType) -> Bool { type.group == StoredAdmission.types[0].group }
+  private static func isConfiguration(_ type: ResourceType) -> Bool {
+    type.group == StoredAdmission.types[0].group
+  }
 
   public var isEmpty: Bool { stored?.isEmpty ?? true }
 
@@ -34,7 +36,9 @@ public struct AdmissionPolicies: Sendable {
 
   private func stored(for target: WriteTarget) -> StoredAdmission? {
     // Policies and their bindings are exempt, so that a broken one can be removed.
-    guard let stored, !stored.isEmpty, !StoredAdmission.types.prefix(4).contains(where: target.type.isA) else { return nil }
+    guard let stored, !stored.isEmpty,
+      !StoredAdmission.types.prefix(4).contains(where: target.type.isA)
+    else { return nil }
     return stored
   }
 
@@ -46,7 +50,8 @@ public struct AdmissionPolicies: Sendable {
     let subresource = subresource ?? ""
     return stored.validating.contains { $0.mayMatch(target, subresource, operations) }
       || stored.mutating.contains { $0.mayMatch(target, subresource, operations) }
-      || !Self.isConfiguration(target.type) && stored.webhooks.contains { $0.mayMatch(target, subresource, operations) }
+      || !Self.isConfiguration(target.type)
+        && stored.webhooks.contains { $0.mayMatch(target, subresource, operations) }
   }
 
   /// Returns the keys that policies and webhooks read for a request: its namespace and the policy parameters.
@@ -89,7 +94,8 @@ public struct AdmissionPolicies: Sendable {
   func webhooks(
     isMutating: Bool, _ request: AdmissionAttributes
   ) -> [Webhook] {
-    guard let stored = stored(for: request.target), !Self.isConfiguration(request.target.type) else { return [] }
+    guard let stored = stored(for: request.target), !Self.isConfiguration(request.target.type)
+    else { return [] }
     return stored.webhooks.filter {
       $0.isMutating == isMutating
         && $0.mayMatch(request.target, request.subresource, [request.operation])

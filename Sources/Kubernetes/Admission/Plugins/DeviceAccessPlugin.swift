@@ -15,51 +15,89 @@ struct DeviceAccessPlugin: AdmissionPlugin, UpdateAdmissionPlugin {
   private static let label = "resource.kubernetes.io/admin-access"
 
   func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
-    let requests = (object[path: "spec", "spec"] ?? object["spec"])?.list("devices", "requests").map { $0["exactly"] ?? .null } ?? []
+    let requests =
+      (object[path: "spec", "spec"] ?? object["spec"])?.list("devices", "requests").map {
+        $0["exactly"] ?? .null
+      } ?? []
     return try finish(adminErrors(in: requests, at: "spec.devices.requests", chain), object, chain)
   }
 
-  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] { AdmissionChain.namespace(of: target) }
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
+    AdmissionChain.namespace(of: target)
+  }
 
-  func validate(_ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) throws(APIError) -> [String] {
+  func validate(
+    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+  ) throws(APIError) -> [String] {
     let (status, before) = (object["status"] ?? .emptyObject, old["status"] ?? .emptyObject)
     var errors: [FieldError] = []
-    if !before.list("allocation", "devices", "results").contains(where: { $0["adminAccess"] == true }) {
-      errors = adminErrors(in: status.list("allocation", "devices", "results"), at: "status.allocation.devices.results", chain)
+    if !before.list("allocation", "devices", "results").contains(where: {
+      $0["adminAccess"] == true
+    }) {
+      errors = adminErrors(
+        in: status.list("allocation", "devices", "results"),
+        at: "status.allocation.devices.results", chain)
     }
-    guard let (authorizer, verb) = chain.authorization else { return try finish(errors, object, chain) }
+    guard let (authorizer, verb) = chain.authorization else {
+      return try finish(errors, object, chain)
+    }
     let user = chain.target.options.requester
     /// Returns why the first verb is denied, if all are.
-    func denial(_ verbs: [String], _ subresource: String, name: String = "", namespace: String = "") -> String? {
+    func denial(_ verbs: [String], _ subresource: String, name: String = "", namespace: String = "")
+      -> String?
+    {
       let requests = verbs.map {
-        AuthorizationAttributes($0, "resourceclaims", subresource: subresource, apiGroup: chain.target.type.group, name: name, namespace: namespace)
+        AuthorizationAttributes(
+          $0, "resourceclaims", subresource: subresource, apiGroup: chain.target.type.group,
+          name: name, namespace: namespace)
       }
-      return requests.contains { authorizer.allows($0, to: user) } ? nil : requests[0].forbidden(for: user.name).message
+      return requests.contains { authorizer.allows($0, to: user) }
+        ? nil : requests[0].forbidden(for: user.name).message
     }
-    if status["allocation"] != before["allocation"] || status.list("reservedFor") != before.list("reservedFor"),
+    if status["allocation"] != before["allocation"]
+      || status.list("reservedFor") != before.list("reservedFor"),
       let reason = denial([verb], "binding")
     {
-      let rule = #"changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="\#(verb)""#
+      let rule =
+        #"changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="\#(verb)""#
       errors.append(.forbidden("status.allocation", "\(rule) permission: \(reason)"))
     }
     if let allocation = status["allocation"] {
-      let verbs = (Self.runs(user, onNodeOf: allocation) ? ["associated-node:" + verb] : []) + ["arbitrary-node:" + verb]
+      let verbs =
+        (Self.runs(user, onNodeOf: allocation) ? ["associated-node:" + verb] : []) + [
+          "arbitrary-node:" + verb
+        ]
       let changed = Set(status.list("devices")).symmetricDifference(before.list("devices"))
       for driver in Set(changed.map { $0.string("driver") }).sorted() {
-        guard let reason = denial(verbs, "driver", name: driver, namespace: chain.target.namespace ?? "") else { continue }
-        let rule = #"changing status.devices requires resource="resourceclaims/driver", verb="[\#(verbs.joined(separator: " "))]""#
+        guard
+          let reason = denial(
+            verbs, "driver", name: driver, namespace: chain.target.namespace ?? "")
+        else { continue }
+        let rule =
+          #"changing status.devices requires resource="resourceclaims/driver", verb="[\#(verbs.joined(separator: " "))]""#
         errors.append(.forbidden("status.devices", "\(rule) permission: \(reason)"))
       }
     }
     return try finish(errors, object, chain)
   }
 
-  private func adminErrors(in items: [Value], at path: String, _ chain: AdmissionChain) -> [FieldError] {
-    guard chain.namespaceLabels?[Self.label] != "true", let index = items.firstIndex(where: { $0["adminAccess"] == true }) else { return [] }
-    return [.forbidden("\(path)[\(index)].adminAccess", "admin access to devices requires the `\(Self.label): true` label on the containing namespace")]
+  private func adminErrors(in items: [Value], at path: String, _ chain: AdmissionChain)
+    -> [FieldError]
+  {
+    guard chain.namespaceLabels?[Self.label] != "true",
+      let index = items.firstIndex(where: { $0["adminAccess"] == true })
+    else { return [] }
+    return [
+      .forbidden(
+        "\(path)[\(index)].adminAccess",
+        "admin access to devices requires the `\(Self.label): true` label on the containing namespace"
+      )
+    ]
   }
 
-  private func finish(_ errors: [FieldError], _ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
+  private func finish(_ errors: [FieldError], _ object: Value, _ chain: AdmissionChain)
+    throws(APIError) -> [String]
+  {
     if errors.isEmpty { return [] }
     throw chain.target.invalid(errors, object)
   }
@@ -67,9 +105,14 @@ struct DeviceAccessPlugin: AdmissionPlugin, UpdateAdmissionPlugin {
   /// Whether the user is a service account whose token is bound to the one node that an allocation selects.
   private static func runs(_ user: UserInfo, onNodeOf allocation: Value) -> Bool {
     guard user.name.hasPrefix("system:serviceaccount:"),
-      let nodes = user.extra.first(where: { $0.name == "authentication.kubernetes.io/node-name" })?.values, nodes.count == 1
+      let nodes = user.extra.first(where: { $0.name == "authentication.kubernetes.io/node-name" })?
+        .values, nodes.count == 1
     else { return false }
-    let field: Value = .object(["key": "metadata.name", "operator": "In", "values": .array([.string(nodes[0])])])
-    return allocation.list("nodeSelector", "nodeSelectorTerms") == [.object(["matchFields": .array([field])])]
+    let field: Value = .object([
+      "key": "metadata.name", "operator": "In", "values": .array([.string(nodes[0])]),
+    ])
+    return allocation.list("nodeSelector", "nodeSelectorTerms") == [
+      .object(["matchFields": .array([field])])
+    ]
   }
 }

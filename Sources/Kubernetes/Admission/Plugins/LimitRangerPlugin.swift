@@ -31,16 +31,23 @@ extension LimitRangerPlugin: UpdateAdmissionPlugin {
   var subresources: [String] { ["", "resize"] }
 
   func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
-    subresource.isEmpty && target.type.isA(.pods) ? [] : [ResourceType.limitRanges.prefix(namespace: target.namespace)]
+    subresource.isEmpty && target.type.isA(.pods)
+      ? [] : [ResourceType.limitRanges.prefix(namespace: target.namespace)]
   }
 
-  func mutate(_ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) {
+  func mutate(
+    _ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+  ) {
     guard subresource == "resize", old[path: "metadata", "deletionTimestamp"] == nil else { return }
     object = object.with("spec", LimitRanger.defaulted(object, chain.objects(.limitRanges))["spec"])
   }
 
-  func validate(_ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) throws(APIError) -> [String] {
-    let isExempt = subresource.isEmpty && chain.target.type.isA(.pods) || old[path: "metadata", "deletionTimestamp"] != nil
+  func validate(
+    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+  ) throws(APIError) -> [String] {
+    let isExempt =
+      subresource.isEmpty && chain.target.type.isA(.pods)
+      || old[path: "metadata", "deletionTimestamp"] != nil
     return isExempt ? [] : try validate(object, chain)
   }
 }

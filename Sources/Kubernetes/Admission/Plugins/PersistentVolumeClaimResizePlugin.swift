@@ -8,16 +8,29 @@ struct PersistentVolumeClaimResizePlugin: UpdateAdmissionPlugin {
   var resources: [ResourceType]? { [.persistentVolumeClaims] }
   var subresources: [String] { [""] }
 
-  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] { [ResourceType.storageClasses.prefix()] }
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
+    [ResourceType.storageClasses.prefix()]
+  }
 
-  func validate(_ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) throws(APIError) -> [String] {
-    func size(_ claim: Value) -> Int128 { Quantity(claim.string("spec", "resources", "requests", "storage"))?.billionths ?? 0 }
+  func validate(
+    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+  ) throws(APIError) -> [String] {
+    func size(_ claim: Value) -> Int128 {
+      Quantity(claim.string("spec", "resources", "requests", "storage"))?.billionths ?? 0
+    }
     func storageClass(_ claim: Value) -> String {
-      claim[path: "metadata", "annotations", "volume.beta.kubernetes.io/storage-class"]?.string ?? claim.string("spec", "storageClassName")
+      claim[path: "metadata", "annotations", "volume.beta.kubernetes.io/storage-class"]?.string
+        ?? claim.string("spec", "storageClassName")
     }
     if size(object) <= size(old) { return [] }
     let name = storageClass(old)
-    if name == storageClass(object), chain.object(.storageClasses, name)?["allowVolumeExpansion"] == true { return [] }
-    throw chain.forbidden("only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize")
+    if name == storageClass(object),
+      chain.object(.storageClasses, name)?["allowVolumeExpansion"] == true
+    {
+      return []
+    }
+    throw chain.forbidden(
+      "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize"
+    )
   }
 }

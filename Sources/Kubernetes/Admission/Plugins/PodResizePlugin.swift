@@ -8,31 +8,54 @@ struct PodResizePlugin: UpdateAdmissionPlugin {
 
   private static let initContainerFeature = "InPlacePodVerticalScalingInitContainers"
 
-  func validate(_ pod: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) throws(APIError) -> [String] {
+  func validate(_ pod: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain)
+    throws(APIError) -> [String]
+  {
     let name = pod.string("spec", "nodeName")
     if name.isEmpty || pod["spec"] == old["spec"] { return [] }
     let quoted = GoText.quoted(name)
-    guard let node = try chain.storedObject(.nodes, name) else { throw chain.forbidden("node \(quoted) not found") }
-    let resizesInitContainer = zip(pod.list("spec", "initContainers"), old.list("spec", "initContainers"))
-      .contains { $0["restartPolicy"] != "Always" && $0["resources"] != $1["resources"] }
-    if resizesInitContainer, !node.list("status", "declaredFeatures").contains(.string(Self.initContainerFeature)) {
-      throw chain.forbidden("pod update requires features \(Self.initContainerFeature) which are not available on node \(quoted)")
+    guard let node = try chain.storedObject(.nodes, name) else {
+      throw chain.forbidden("node \(quoted) not found")
+    }
+    let resizesInitContainer = zip(
+      pod.list("spec", "initContainers"), old.list("spec", "initContainers")
+    )
+    .contains { $0["restartPolicy"] != "Always" && $0["resources"] != $1["resources"] }
+    if resizesInitContainer,
+      !node.list("status", "declaredFeatures").contains(.string(Self.initContainerFeature))
+    {
+      throw chain.forbidden(
+        "pod update requires features \(Self.initContainerFeature) which are not available on node \(quoted)"
+      )
     }
     func refusal(_ reason: FieldError.Reason, _ message: String) -> APIError {
       var error = chain.forbidden(message)
       error.details?.causes = [FieldError(reason: reason, field: "", message: "")]
       return error
     }
-    if let system = node[path: "metadata", "labels", "kubernetes.io/os"]?.string, system != "linux" {
-      throw refusal(.unsupportedPlatform, "pod resize is only supported on linux nodes, node \(quoted) is \(GoText.quoted(system))")
+    if let system = node[path: "metadata", "labels", "kubernetes.io/os"]?.string, system != "linux"
+    {
+      throw refusal(
+        .unsupportedPlatform,
+        "pod resize is only supported on linux nodes, node \(quoted) is \(GoText.quoted(system))")
     }
-    let (requested, allocatable) = (PodResources.amounts(of: pod.with("status", nil)), ResourceList(node[path: "status", "allocatable"]))
+    let (requested, allocatable) = (
+      PodResources.amounts(of: pod.with("status", nil)),
+      ResourceList(node[path: "status", "allocatable"])
+    )
     // CPU is shown in millicores, and memory in bytes.
-    let shortages = [("cpu", 1_000_000 as Int128), ("memory", 1_000_000_000)].compactMap { resource, unit -> String? in
-      let (wanted, available) = (requested[resource]?.billionths ?? 0, allocatable[resource]?.billionths ?? 0)
-      return wanted > available ? "\(resource), requested: \((wanted - 1) / unit + 1), allocatable: \(available / unit)" : nil
+    let shortages = [("cpu", 1_000_000 as Int128), ("memory", 1_000_000_000)].compactMap {
+      resource, unit -> String? in
+      let (wanted, available) = (
+        requested[resource]?.billionths ?? 0, allocatable[resource]?.billionths ?? 0
+      )
+      return wanted > available
+        ? "\(resource), requested: \((wanted - 1) / unit + 1), allocatable: \(available / unit)"
+        : nil
     }
     if shortages.isEmpty { return [] }
-    throw refusal(.nodeCapacity, "node didn't have enough allocatable resources: " + shortages.joined(separator: "; "))
+    throw refusal(
+      .nodeCapacity,
+      "node didn't have enough allocatable resources: " + shortages.joined(separator: "; "))
   }
 }

@@ -10,7 +10,8 @@ internal import Serialization
 /// namespace's standard gets stricter, in its existing Pods.
 struct PodSecurityPlugin: AdmissionPlugin, UpdateAdmissionPlugin {
   var resources: [ResourceType]? {
-    [.pods, .namespaces, .podTemplates] + ResourceTable.kubernetes.types.filter { $0.strategy.podTemplatePath != nil }
+    [.pods, .namespaces, .podTemplates]
+      + ResourceTable.kubernetes.types.filter { $0.strategy.podTemplatePath != nil }
   }
   var subresources: [String] { ["", "ephemeralcontainers"] }
 
@@ -18,14 +19,22 @@ struct PodSecurityPlugin: AdmissionPlugin, UpdateAdmissionPlugin {
   private static let podsMax = 3_000
 
   func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
-    if chain.target.type.isA(.namespaces) { return try validate(namespace: object, replacing: nil, chain) }
-    guard let labels = chain.namespaceLabels, labels.object?.members.contains(where: { $0.name.hasPrefix(PodSecurityStandard.prefix) }) == true,
+    if chain.target.type.isA(.namespaces) {
+      return try validate(namespace: object, replacing: nil, chain)
+    }
+    guard let labels = chain.namespaceLabels,
+      labels.object?.members.contains(where: { $0.name.hasPrefix(PodSecurityStandard.prefix) })
+        == true,
       let pod = PodTemplates.pod(in: object)?.pod ?? object["template"]
     else { return [] }
-    if let annotations = chain.auditAnnotations, let text = PodSecurityStandard(.audit, labels: labels).violation(by: pod) {
+    if let annotations = chain.auditAnnotations,
+      let text = PodSecurityStandard(.audit, labels: labels).violation(by: pod)
+    {
       annotations.add(PodSecurityStandard.prefix + "audit-violations", "would violate \(text)")
     }
-    let (enforced, warned) = (PodSecurityStandard(.enforce, labels: labels), PodSecurityStandard(.warn, labels: labels))
+    let (enforced, warned) = (
+      PodSecurityStandard(.enforce, labels: labels), PodSecurityStandard(.warn, labels: labels)
+    )
     if chain.target.type.isA(.pods) {
       if let text = enforced.violation(by: pod) { throw chain.forbidden("violates \(text)") }
       if warned == enforced { return [] }
@@ -33,33 +42,62 @@ struct PodSecurityPlugin: AdmissionPlugin, UpdateAdmissionPlugin {
     return warned.violation(by: pod).map { ["would violate \($0)"] } ?? []
   }
 
-  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] { AdmissionChain.namespace(of: target) }
-
-  func validate(_ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) throws(APIError) -> [String] {
-    if chain.target.type.isA(.namespaces) { return try validate(namespace: object, replacing: old, chain) }
-    // A Pod from before the standard can still get labels and lose finalizers, but cannot run anything new.
-    func images(_ pod: Value) -> [[Value?]] {
-      ["initContainers", "containers", "ephemeralContainers"].map { pod.list("spec", $0).map { $0["image"] } }
-    }
-    return chain.target.type.isA(.pods) && images(object) == images(old) ? [] : try validate(object, chain)
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
+    AdmissionChain.namespace(of: target)
   }
 
-  private func validate(namespace: Value, replacing old: Value?, _ chain: AdmissionChain) throws(APIError) -> [String] {
-    let (labels, oldLabels) = (namespace[path: "metadata", "labels"], old?[path: "metadata", "labels"])
+  func validate(
+    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+  ) throws(APIError) -> [String] {
+    if chain.target.type.isA(.namespaces) {
+      return try validate(namespace: object, replacing: old, chain)
+    }
+    // A Pod from before the standard can still get labels and lose finalizers, but cannot run anything new.
+    func images(_ pod: Value) -> [[Value?]] {
+      ["initContainers", "containers", "ephemeralContainers"].map {
+        pod.list("spec", $0).map { $0["image"] }
+      }
+    }
+    return chain.target.type.isA(.pods) && images(object) == images(old)
+      ? [] : try validate(object, chain)
+  }
+
+  private func validate(namespace: Value, replacing old: Value?, _ chain: AdmissionChain)
+    throws(APIError) -> [String]
+  {
+    let (labels, oldLabels) = (
+      namespace[path: "metadata", "labels"], old?[path: "metadata", "labels"]
+    )
     let errors = PodSecurityStandard.versionErrors(in: labels)
-    if !errors.isEmpty, errors != PodSecurityStandard.versionErrors(in: oldLabels) { throw chain.target.invalid(errors, namespace) }
-    let (standard, former) = (PodSecurityStandard(.enforce, labels: labels), PodSecurityStandard(.enforce, labels: oldLabels))
-    guard old != nil, standard.level != .privileged, standard.level.rawValue > former.level.rawValue || standard.version != former.version,
-      let page = try chain.lookUp?(ResourceType.pods.prefix(namespace: chain.target.name), Self.podsMax)
+    if !errors.isEmpty, errors != PodSecurityStandard.versionErrors(in: oldLabels) {
+      throw chain.target.invalid(errors, namespace)
+    }
+    let (standard, former) = (
+      PodSecurityStandard(.enforce, labels: labels),
+      PodSecurityStandard(.enforce, labels: oldLabels)
+    )
+    guard old != nil, standard.level != .privileged,
+      standard.level.rawValue > former.level.rawValue || standard.version != former.version,
+      let page = try chain.lookUp?(
+        ResourceType.pods.prefix(namespace: chain.target.name), Self.podsMax)
     else { return [] }
     var violators: [String: [String]] = [:]
     for pod in page.records.lazy.compactMap({ StoredValue($0.value).object }) {
-      let controls = PodSecurityControls.findings(in: pod, standard).map(\.control).joined(separator: ", ")
-      if !controls.isEmpty { violators[controls, default: []].append(pod.string("metadata", "name")) }
+      let controls = PodSecurityControls.findings(in: pod, standard).map(\.control).joined(
+        separator: ", ")
+      if !controls.isEmpty {
+        violators[controls, default: []].append(pod.string("metadata", "name"))
+      }
     }
-    var warnings = page.hasMore ? ["new PodSecurity enforce level only checked against the first \(Self.podsMax) existing pods"] : []
+    var warnings =
+      page.hasMore
+      ? [
+        "new PodSecurity enforce level only checked against the first \(Self.podsMax) existing pods"
+      ] : []
     if violators.isEmpty { return warnings }
-    warnings.append("existing pods in namespace \"\(chain.target.name)\" violate the new PodSecurity enforce level \"\(standard)\"")
+    warnings.append(
+      "existing pods in namespace \"\(chain.target.name)\" violate the new PodSecurity enforce level \"\(standard)\""
+    )
     return warnings
       + violators.map { controls, names in
         "\(names[0])\(names.count == 1 ? "" : " (and \(names.count - 1) other pod\(names.count == 2 ? "" : "s"))"): \(controls)"

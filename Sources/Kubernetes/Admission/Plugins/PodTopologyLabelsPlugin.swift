@@ -19,14 +19,19 @@ struct PodTopologyLabelsPlugin: AdmissionPlugin {
 extension AdmissionChain {
   /// Returns the key of a node, or no key for an empty name.
   public static func keys(ofNode name: String) -> [Bytes] {
-    name.isEmpty || name.utf8.last == UInt8(ascii: "/") ? [] : [ResourceType.nodes.key(namespace: nil, name: name)]
+    name.isEmpty || name.utf8.last == UInt8(ascii: "/")
+      ? [] : [ResourceType.nodes.key(namespace: nil, name: name)]
   }
 
   /// Adds a node's topology labels to a Pod or a Binding.
   public func addTopologyLabels(to object: inout Value, ofNode name: String) {
-    guard !name.isEmpty, let labels = self.object(.nodes, name)?[path: "metadata", "labels"] else { return }
+    guard !name.isEmpty, let labels = self.object(.nodes, name)?[path: "metadata", "labels"] else {
+      return
+    }
     for label in ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"] {
-      if let value = labels[label] { object = object.with(path: ["metadata", "labels", label], value) }
+      if let value = labels[label] {
+        object = object.with(path: ["metadata", "labels", label], value)
+      }
     }
   }
 }

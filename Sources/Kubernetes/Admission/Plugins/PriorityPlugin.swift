@@ -44,11 +44,16 @@ struct PriorityPlugin: AdmissionPlugin {
   }
 
   func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
-    guard chain.target.type.isA(.priorityClasses), object["globalDefault"] == true else { return [] }
+    guard chain.target.type.isA(.priorityClasses), object["globalDefault"] == true else {
+      return []
+    }
     let defaults = chain.objects(.priorityClasses).filter { $0["globalDefault"] == true }
-    guard let other = defaults.min(by: { $0.number("value") < $1.number("value") })?.string("metadata", "name"), other != chain.target.name
+    guard
+      let other = defaults.min(by: { $0.number("value") < $1.number("value") })?.string(
+        "metadata", "name"), other != chain.target.name
     else { return [] }
-    throw chain.forbidden("PriorityClass \(other) is already marked as default. Only one default can exist")
+    throw chain.forbidden(
+      "PriorityClass \(other) is already marked as default. Only one default can exist")
   }
 }
 
@@ -60,13 +65,19 @@ extension PriorityPlugin: UpdateAdmissionPlugin {
   }
 
   /// Keeps what the plugin has set, so that a client can send its original manifest again.
-  func mutate(_ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) {
+  func mutate(
+    _ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+  ) {
     for field in ["priority", "preemptionPolicy"] where object[path: "spec", field] == nil {
-      if let value = old[path: "spec", field] { object = object.with(path: ["spec", field], value) }
+      if let value = old[path: "spec", field] {
+        object = object.with(path: ["spec", field], value)
+      }
     }
   }
 
-  func validate(_ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) throws(APIError) -> [String] {
+  func validate(
+    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+  ) throws(APIError) -> [String] {
     try validate(object, chain)
   }
 }

@@ -30,7 +30,9 @@ struct ServiceAccountPlugin: AdmissionPlugin {
     if PodReferences.isMirror(object) { return try checkMirror(object, chain) }
     let name = Self.account(of: object)
     try object.withSpec { (spec) throws(APIError) in
-      guard let account = chain.object(.serviceAccounts, name) else { throw Self.missingAccount(name, chain) }
+      guard let account = chain.object(.serviceAccounts, name) else {
+        throw Self.missingAccount(name, chain)
+      }
       spec["serviceAccountName"] = .string(name)
       spec["serviceAccount"] = .string(name)
       if spec["imagePullSecrets"] == nil { spec["imagePullSecrets"] = account["imagePullSecrets"] }
@@ -41,7 +43,9 @@ struct ServiceAccountPlugin: AdmissionPlugin {
   }
 
   static func missingAccount(_ name: String, _ chain: AdmissionChain) -> APIError {
-    chain.forbidden("error looking up service account \(chain.target.namespace ?? "")/\(name): serviceaccount \"\(name)\" not found")
+    chain.forbidden(
+      "error looking up service account \(chain.target.namespace ?? "")/\(name): serviceaccount \"\(name)\" not found"
+    )
   }
 
   /// Checks that a mirror pod references no service account or Secret.

@@ -18,32 +18,44 @@ extension AdmissionChain {
   /// The plugins by `ResourceType.builtInIndex`, and then by subresource.
   private static let updatePluginsByResource = ResourceType.builtInKinds.indices.map { index in
     var table: [String: [any UpdateAdmissionPlugin]] = [:]
-    for plugin in updatePlugins where plugin.resources?.contains(where: { $0.builtInIndex == index }) ?? true {
+    for plugin in updatePlugins
+    where plugin.resources?.contains(where: { $0.builtInIndex == index }) ?? true {
       for subresource in plugin.subresources { table[subresource, default: []].append(plugin) }
     }
     return table
   }
 
-  private static func updatePlugins(for type: ResourceType, _ subresource: String?) -> [any UpdateAdmissionPlugin] {
+  private static func updatePlugins(for type: ResourceType, _ subresource: String?)
+    -> [any UpdateAdmissionPlugin]
+  {
     type.builtInIndex.flatMap { updatePluginsByResource[$0][subresource ?? ""] } ?? []
   }
 
   /// Returns the keys that admission reads for an update. A key that ends with a slash is a prefix.
-  public static func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String?) -> [Bytes] {
-    updatePlugins(for: target.type, subresource).flatMap { $0.requiredKeys(forUpdateOf: target, subresource ?? "") }
+  public static func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String?)
+    -> [Bytes]
+  {
+    updatePlugins(for: target.type, subresource).flatMap {
+      $0.requiredKeys(forUpdateOf: target, subresource ?? "")
+    }
   }
 
   /// Whether an update may call `lookUp`, for records whose keys depend on the stored object.
   public static func looksUp(forUpdateOf type: ResourceType, _ subresource: String?) -> Bool {
-    subresource == nil ? type.isA(.namespaces) : subresource == "resize" || subresource == "ephemeralcontainers"
+    subresource == nil
+      ? type.isA(.namespaces) : subresource == "resize" || subresource == "ephemeralcontainers"
   }
 
   public func mutate(_ object: inout Value, replacing old: Value, subresource: String?) {
-    for plugin in Self.updatePlugins(for: target.type, subresource) { plugin.mutate(&object, replacing: old, subresource ?? "", self) }
+    for plugin in Self.updatePlugins(for: target.type, subresource) {
+      plugin.mutate(&object, replacing: old, subresource ?? "", self)
+    }
   }
 
   /// Returns warnings, or throws to reject the update.
-  public func validate(_ object: Value, replacing old: Value, subresource: String?) throws(APIError) -> [String] {
+  public func validate(_ object: Value, replacing old: Value, subresource: String?) throws(APIError)
+    -> [String]
+  {
     var warnings: [String] = []
     for plugin in Self.updatePlugins(for: target.type, subresource) {
       warnings += try plugin.validate(object, replacing: old, subresource ?? "", self)
@@ -57,11 +69,16 @@ protocol UpdateAdmissionPlugin: Sendable {
   /// The subresources that the plugin handles. An empty string is the object itself.
   var subresources: [String] { get }
   func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes]
-  func mutate(_ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain)
-  func validate(_ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) throws(APIError) -> [String]
+  func mutate(
+    _ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain)
+  func validate(
+    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+  ) throws(APIError) -> [String]
 }
 
 extension UpdateAdmissionPlugin {
   func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] { [] }
-  func mutate(_ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain) {}
+  func mutate(
+    _ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+  ) {}
 }

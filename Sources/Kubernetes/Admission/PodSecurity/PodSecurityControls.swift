@@ -18,7 +18,9 @@ struct PodSecurityControls {
     if standard.level == .privileged { return [] }
     var controls = PodSecurityControls(
       spec: pod["spec"] ?? .emptyObject, annotations: pod[path: "metadata", "annotations"],
-      containers: ["initContainers", "containers", "ephemeralContainers"].flatMap { pod.list("spec", $0) }, version: standard.version)
+      containers: ["initContainers", "containers", "ephemeralContainers"].flatMap {
+        pod.list("spec", $0)
+      }, version: standard.version)
     // A restricted control replaces its baseline counterpart from the version that introduced it.
     let isRestricted = standard.level == .restricted
     func isReplaced(since version: Int) -> Bool { isRestricted && standard.version >= version }
@@ -51,35 +53,54 @@ struct PodSecurityControls {
   // MARK: Baseline
 
   private static let baselineCapabilities: Set = [
-    "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE", "SETFCAP", "SETGID", "SETPCAP",
+    "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE",
+    "SETFCAP", "SETGID", "SETPCAP",
     "SETUID", "SYS_CHROOT",
   ]
   /// The allowed values, each with the minor version that first allows it.
   private static let safeSysctls = [
-    "kernel.shm_rmid_forced": 0, "net.ipv4.ip_local_port_range": 0, "net.ipv4.ip_unprivileged_port_start": 0,
-    "net.ipv4.tcp_syncookies": 0, "net.ipv4.ping_group_range": 0, "net.ipv4.ip_local_reserved_ports": 27,
-    "net.ipv4.tcp_keepalive_time": 29, "net.ipv4.tcp_fin_timeout": 29, "net.ipv4.tcp_keepalive_intvl": 29,
+    "kernel.shm_rmid_forced": 0, "net.ipv4.ip_local_port_range": 0,
+    "net.ipv4.ip_unprivileged_port_start": 0,
+    "net.ipv4.tcp_syncookies": 0, "net.ipv4.ping_group_range": 0,
+    "net.ipv4.ip_local_reserved_ports": 27,
+    "net.ipv4.tcp_keepalive_time": 29, "net.ipv4.tcp_fin_timeout": 29,
+    "net.ipv4.tcp_keepalive_intvl": 29,
     "net.ipv4.tcp_keepalive_probes": 29, "net.ipv4.tcp_rmem": 32, "net.ipv4.tcp_wmem": 32,
   ]
-  private static let seLinuxTypes = ["": 0, "container_t": 0, "container_init_t": 0, "container_kvm_t": 0, "container_engine_t": 31]
+  private static let seLinuxTypes = [
+    "": 0, "container_t": 0, "container_init_t": 0, "container_kvm_t": 0, "container_engine_t": 31,
+  ]
 
-  private func isAllowed(_ value: String, by table: [String: Int]) -> Bool { table[value].map { $0 <= version } ?? false }
+  private func isAllowed(_ value: String, by table: [String: Int]) -> Bool {
+    table[value].map { $0 <= version } ?? false
+  }
 
   private mutating func checkAppArmor() {
     let fields = violators { Self.unconfined($0["appArmorProfile"]) }
-    let legacy = legacyProfiles(["", "runtime/default"]) { $0.hasPrefix("container.apparmor.security.beta.kubernetes.io/") }
+    let legacy = legacyProfiles(["", "runtime/default"]) {
+      $0.hasPrefix("container.apparmor.security.beta.kubernetes.io/")
+    }
     let values = (fields?.values ?? []) + legacy
     if values.isEmpty { return }
-    let setters = [fields?.subject, legacy.isEmpty ? nil : plural("annotation", legacy)].compactMap(\.self).joined(separator: " and ")
-    report(plural("forbidden AppArmor profile", values), "\(setters) must not set AppArmor profile type to \(quoted(values))")
+    let setters = [fields?.subject, legacy.isEmpty ? nil : plural("annotation", legacy)].compactMap(
+      \.self
+    ).joined(separator: " and ")
+    report(
+      plural("forbidden AppArmor profile", values),
+      "\(setters) must not set AppArmor profile type to \(quoted(values))")
   }
 
   private mutating func checkCapabilities() {
-    addedCapabilities(beyond: Self.baselineCapabilities).map { report("non-default capabilities", $0) }
+    addedCapabilities(beyond: Self.baselineCapabilities).map {
+      report("non-default capabilities", $0)
+    }
   }
 
   private mutating func checkHostNamespaces() {
-    report("host namespaces", ["hostNetwork", "hostPID", "hostIPC"].filter { spec[$0] == true }.map { "\($0)=true" }.joined(separator: ", "))
+    report(
+      "host namespaces",
+      ["hostNetwork", "hostPID", "hostIPC"].filter { spec[$0] == true }.map { "\($0)=true" }.joined(
+        separator: ", "))
   }
 
   private mutating func checkHostPaths() {
@@ -88,79 +109,130 @@ struct PodSecurityControls {
   }
 
   private mutating func checkHostPorts() {
-    guard let (names, ports) = offenders(in: containers, { $0.list("ports").map { "\($0.number("hostPort"))" }.filter { $0 != "0" } })
+    guard
+      let (names, ports) = offenders(
+        in: containers, { $0.list("ports").map { "\($0.number("hostPort"))" }.filter { $0 != "0" } }
+      )
     else { return }
-    report("hostPort", "\(using("container", names)) \(plural("hostPort", ports)) \(ports.joined(separator: ", "))")
+    report(
+      "hostPort",
+      "\(using("container", names)) \(plural("hostPort", ports)) \(ports.joined(separator: ", "))")
   }
 
   private mutating func checkProbeHosts() {
-    let handlers = [["livenessProbe"], ["readinessProbe"], ["startupProbe"], ["lifecycle", "postStart"], ["lifecycle", "preStop"]]
+    let handlers = [
+      ["livenessProbe"], ["readinessProbe"], ["startupProbe"], ["lifecycle", "postStart"],
+      ["lifecycle", "preStop"],
+    ]
     let found = offenders(in: containers) { container in
-      handlers.compactMap { container.value(at: $0) }.flatMap { [$0.string("httpGet", "host"), $0.string("tcpSocket", "host")] }
-        .filter { !$0.isEmpty }
+      handlers.compactMap { container.value(at: $0) }.flatMap {
+        [$0.string("httpGet", "host"), $0.string("tcpSocket", "host")]
+      }
+      .filter { !$0.isEmpty }
     }
     guard let (names, hosts) = found else { return }
-    report("probe or lifecycle host", "\(using("container", sorted(names))) \(counted("probe or lifecycle host", hosts))")
+    report(
+      "probe or lifecycle host",
+      "\(using("container", sorted(names))) \(counted("probe or lifecycle host", hosts))")
   }
 
   private mutating func checkProcMount() {
-    guard let found = violators(onPod: false, { [$0.string("procMount", or: "Default")].filter { $0 != "Default" } }) else { return }
-    report("procMount", "\(found.subject) must not set securityContext.procMount to \(quoted(found.values))")
+    guard
+      let found = violators(
+        onPod: false, { [$0.string("procMount", or: "Default")].filter { $0 != "Default" } })
+    else { return }
+    report(
+      "procMount",
+      "\(found.subject) must not set securityContext.procMount to \(quoted(found.values))")
   }
 
   private mutating func checkSELinux() {
-    func types(_ context: Value) -> [String] { [context.string("seLinuxOptions", "type")].filter { !isAllowed($0, by: Self.seLinuxTypes) } }
-    func fields(_ context: Value) -> [String] { ["user", "role"].filter { !context.string("seLinuxOptions", $0).isEmpty } }
+    func types(_ context: Value) -> [String] {
+      [context.string("seLinuxOptions", "type")].filter { !isAllowed($0, by: Self.seLinuxTypes) }
+    }
+    func fields(_ context: Value) -> [String] {
+      ["user", "role"].filter { !context.string("seLinuxOptions", $0).isEmpty }
+    }
     guard let subject = violators({ types($0) + fields($0) })?.subject else { return }
     let reasons =
-      (violators(types).map { [counted("type", $0.values)] } ?? []) + (violators(fields)?.values ?? []).reversed().map { "\($0) may not be set" }
-    report("seLinuxOptions", "\(subject) set forbidden securityContext.seLinuxOptions: \(reasons.joined(separator: "; "))")
+      (violators(types).map { [counted("type", $0.values)] } ?? [])
+      + (violators(fields)?.values ?? []).reversed().map { "\($0) may not be set" }
+    report(
+      "seLinuxOptions",
+      "\(subject) set forbidden securityContext.seLinuxOptions: \(reasons.joined(separator: "; "))")
   }
 
   private mutating func checkSeccomp(isRequired: Bool) {
     if version < 19 {
-      let keys = ["seccomp.security.alpha.kubernetes.io/pod"] + containers.map { "container.seccomp.security.alpha.kubernetes.io/" + $0.string("name") }
+      let keys =
+        ["seccomp.security.alpha.kubernetes.io/pod"]
+        + containers.map { "container.seccomp.security.alpha.kubernetes.io/" + $0.string("name") }
       let legacy = legacyProfiles(["runtime/default", "docker/default"], under: keys.contains)
-      if !legacy.isEmpty { report("seccompProfile", "forbidden \(plural("annotation", legacy)) \(legacy.joined(separator: ", "))") }
+      if !legacy.isEmpty {
+        report(
+          "seccompProfile",
+          "forbidden \(plural("annotation", legacy)) \(legacy.joined(separator: ", "))")
+      }
     } else if let found = violators({ Self.unconfined($0["seccompProfile"]) }) {
-      report("seccompProfile", "\(found.subject) must not set securityContext.seccompProfile.type to \(quoted(found.values))")
+      report(
+        "seccompProfile",
+        "\(found.subject) must not set securityContext.seccompProfile.type to \(quoted(found.values))"
+      )
     } else if isRequired {
-      require("seccompProfile", field: "seccompProfile", #".type to "RuntimeDefault" or "Localhost""#)
+      require(
+        "seccompProfile", field: "seccompProfile", #".type to "RuntimeDefault" or "Localhost""#)
     }
   }
 
   private mutating func checkSysctls() {
-    let names = spec.list("securityContext", "sysctls").map { $0.string("name") }.filter { !isAllowed($0, by: Self.safeSysctls) }
+    let names = spec.list("securityContext", "sysctls").map { $0.string("name") }.filter {
+      !isAllowed($0, by: Self.safeSysctls)
+    }
     report("forbidden sysctls", names.joined(separator: ", "))
   }
 
   // MARK: Restricted
 
   private static let safeVolumeTypes = [
-    "configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "image", "persistentVolumeClaim", "projected", "secret",
+    "configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "image", "persistentVolumeClaim",
+    "projected", "secret",
   ]
 
   private mutating func checkPrivilegeEscalation() {
-    guard let found = violators(onPod: false, { $0["allowPrivilegeEscalation"] == false ? [] : [""] }) else { return }
-    report("allowPrivilegeEscalation != false", "\(found.subject) must set securityContext.allowPrivilegeEscalation=false")
+    guard
+      let found = violators(onPod: false, { $0["allowPrivilegeEscalation"] == false ? [] : [""] })
+    else { return }
+    report(
+      "allowPrivilegeEscalation != false",
+      "\(found.subject) must set securityContext.allowPrivilegeEscalation=false")
   }
 
   private mutating func checkDroppedCapabilities() {
-    let kept = violators(onPod: false) { $0.list("capabilities", "drop").contains("ALL") ? [] : [""] }
-      .map { #"\#($0.subject) must set securityContext.capabilities.drop=["ALL"]"# }
-    report("unrestricted capabilities", [kept, addedCapabilities(beyond: ["NET_BIND_SERVICE"])].compactMap(\.self).joined(separator: "; "))
+    let kept = violators(onPod: false) {
+      $0.list("capabilities", "drop").contains("ALL") ? [] : [""]
+    }
+    .map { #"\#($0.subject) must set securityContext.capabilities.drop=["ALL"]"# }
+    report(
+      "unrestricted capabilities",
+      [kept, addedCapabilities(beyond: ["NET_BIND_SERVICE"])].compactMap(\.self).joined(
+        separator: "; "))
   }
 
   private mutating func checkVolumeTypes() {
     let found = offenders(in: spec.list("volumes")) { volume in
-      Self.safeVolumeTypes.contains { volume[$0] != nil } ? [] : [volume.object?.members.first { $0.name != "name" }?.name ?? "unknown"]
+      Self.safeVolumeTypes.contains { volume[$0] != nil }
+        ? [] : [volume.object?.members.first { $0.name != "name" }?.name ?? "unknown"]
     }
     guard let (names, types) = found else { return }
-    report("restricted volume types", "\(using("volume", names)) \(counted("restricted volume type", types))")
+    report(
+      "restricted volume types",
+      "\(using("volume", names)) \(counted("restricted volume type", types))")
   }
 
   private mutating func checkUser() {
-    if !forbid("runAsNonRoot != true", path: "runAsNonRoot", false) { require("runAsNonRoot != true", field: "runAsNonRoot", "=true") }
+    if !forbid("runAsNonRoot != true", path: "runAsNonRoot", false) {
+      require("runAsNonRoot != true", field: "runAsNonRoot", "=true")
+    }
     if version >= 23, let found = violators({ $0["runAsUser"] == 0 ? [""] : [] }) {
       report("runAsUser=0", "\(found.subject) must not set runAsUser=0")
     }
@@ -168,60 +240,94 @@ struct PodSecurityControls {
 
   // MARK: Shared rules
 
-  private mutating func report(_ control: String, _ detail: String) { if !detail.isEmpty { findings.append((control, detail)) } }
+  private mutating func report(_ control: String, _ detail: String) {
+    if !detail.isEmpty { findings.append((control, detail)) }
+  }
 
   /// Returns the names of the containers or volumes that have forbidden values, and those values.
-  private func offenders(in items: [Value], _ forbidden: (Value) -> [String]) -> (names: [String], values: [String])? {
-    let found = items.map { (name: $0.string("name"), values: forbidden($0)) }.filter { !$0.values.isEmpty }
+  private func offenders(in items: [Value], _ forbidden: (Value) -> [String]) -> (
+    names: [String], values: [String]
+  )? {
+    let found = items.map { (name: $0.string("name"), values: forbidden($0)) }.filter {
+      !$0.values.isEmpty
+    }
     return found.isEmpty ? nil : (found.map(\.name), sorted(found.flatMap(\.values)))
   }
 
   /// Returns who has forbidden values in their `securityContext`, as in `pod and container "a"`, and those values.
-  private func violators(onPod: Bool = true, _ forbidden: (Value) -> [String]) -> (subject: String, values: [String])? {
+  private func violators(onPod: Bool = true, _ forbidden: (Value) -> [String]) -> (
+    subject: String, values: [String]
+  )? {
     let own = onPod ? forbidden(spec["securityContext"] ?? .emptyObject) : []
     let others = offenders(in: containers) { forbidden($0["securityContext"] ?? .emptyObject) }
-    let subjects = (own.isEmpty ? [] : ["pod"]) + (others.map { [counted("container", $0.names)] } ?? [])
-    return subjects.isEmpty ? nil : (subjects.joined(separator: " and "), sorted(own + (others?.values ?? [])))
+    let subjects =
+      (own.isEmpty ? [] : ["pod"]) + (others.map { [counted("container", $0.names)] } ?? [])
+    return subjects.isEmpty
+      ? nil : (subjects.joined(separator: " and "), sorted(own + (others?.values ?? [])))
   }
 
   /// Reports a flag in a `securityContext`. Returns whether it is set anywhere.
   @discardableResult
-  private mutating func forbid(_ control: String, path: String, _ value: Bool, onPod: Bool = true) -> Bool {
+  private mutating func forbid(_ control: String, path: String, _ value: Bool, onPod: Bool = true)
+    -> Bool
+  {
     let steps = path.split(separator: ".").map(String.init)
-    guard let found = violators(onPod: onPod, { $0.value(at: steps)?.boolValue == value ? [""] : [] }) else { return false }
+    guard
+      let found = violators(onPod: onPod, { $0.value(at: steps)?.boolValue == value ? [""] : [] })
+    else { return false }
     report(control, "\(found.subject) must not set securityContext.\(path)=\(value)")
     return true
   }
 
   /// Reports the containers that neither set a field of `securityContext` nor inherit it from the pod.
   private mutating func require(_ control: String, field: String, _ setting: String) {
-    guard spec[path: "securityContext", field] == nil, let found = violators(onPod: false, { $0[field] == nil ? [""] : [] }) else { return }
+    guard spec[path: "securityContext", field] == nil,
+      let found = violators(onPod: false, { $0[field] == nil ? [""] : [] })
+    else { return }
     report(control, "pod or \(found.subject) must set securityContext.\(field)\(setting)")
   }
 
   private func addedCapabilities(beyond allowed: Set<String>) -> String? {
-    violators(onPod: false) { $0.list("capabilities", "add").compactMap(\.string).filter { !allowed.contains($0) } }
-      .map { "\($0.subject) must not include \(quoted($0.values)) in securityContext.capabilities.add" }
+    violators(onPod: false) {
+      $0.list("capabilities", "add").compactMap(\.string).filter { !allowed.contains($0) }
+    }
+    .map {
+      "\($0.subject) must not include \(quoted($0.values)) in securityContext.capabilities.add"
+    }
   }
 
   /// Returns the type of an AppArmor or seccomp profile, unless it confines the container.
   private static func unconfined(_ profile: Value?) -> [String] {
-    [profile?.string("type")].compactMap(\.self).filter { $0 != "RuntimeDefault" && $0 != "Localhost" }
+    [profile?.string("type")].compactMap(\.self).filter {
+      $0 != "RuntimeDefault" && $0 != "Localhost"
+    }
   }
 
   /// Returns the profile annotations that name neither an allowed nor a local profile.
   private func legacyProfiles(_ allowed: [String], under isProfile: (String) -> Bool) -> [String] {
     sorted(
       (annotations?.object?.members ?? []).compactMap { member in
-        guard isProfile(member.name), let text = member.value.string, !allowed.contains(text), !text.hasPrefix("localhost/") else { return nil }
+        guard isProfile(member.name), let text = member.value.string, !allowed.contains(text),
+          !text.hasPrefix("localhost/")
+        else { return nil }
         return "\(member.name)=\(GoText.quoted(text))"
       })
   }
 }
 
-private func sorted(_ texts: [String]) -> [String] { Set(texts).sorted { isOrdered($0, before: $1) } }
-private func quoted(_ texts: [String]) -> String { texts.map { "\"\($0)\"" }.joined(separator: ", ") }
-private func plural(_ noun: String, _ items: [String]) -> String { items.count == 1 ? noun : noun + "s" }
+private func sorted(_ texts: [String]) -> [String] {
+  Set(texts).sorted { isOrdered($0, before: $1) }
+}
+private func quoted(_ texts: [String]) -> String {
+  texts.map { "\"\($0)\"" }.joined(separator: ", ")
+}
+private func plural(_ noun: String, _ items: [String]) -> String {
+  items.count == 1 ? noun : noun + "s"
+}
 /// Returns `container "a"` or `containers "a", "b"`.
-private func counted(_ noun: String, _ names: [String]) -> String { "\(plural(noun, names)) \(quoted(names))" }
-private func using(_ noun: String, _ names: [String]) -> String { counted(noun, names) + (names.count == 1 ? " uses" : " use") }
+private func counted(_ noun: String, _ names: [String]) -> String {
+  "\(plural(noun, names)) \(quoted(names))"
+}
+private func using(_ noun: String, _ names: [String]) -> String {
+  counted(noun, names) + (names.count == 1 ? " uses" : " use")
+}

@@ -15,9 +15,12 @@ struct PodSecurityStandard: Equatable, CustomStringConvertible {
 
   /// An invalid level enforces `restricted`, and neither audits nor warns. Without a label of its own, `warn` follows `enforce`.
   init(_ mode: Mode, labels: Value?) {
-    let (name, versionText) = (labels?[Self.prefix + mode.rawValue]?.string, labels?[Self.versionLabel(mode)]?.string)
+    let (name, versionText) = (
+      labels?[Self.prefix + mode.rawValue]?.string, labels?[Self.versionLabel(mode)]?.string
+    )
     if let name { level = Self.level(name) ?? (mode == .enforce ? .restricted : .privileged) }
-    if mode == .warn, name == nil, Self.level(labels?.string(Self.prefix + "enforce") ?? "") != nil {
+    if mode == .warn, name == nil, Self.level(labels?.string(Self.prefix + "enforce") ?? "") != nil
+    {
       self = PodSecurityStandard(.enforce, labels: labels)
     }
     if let versionText { version = Self.version(versionText) ?? Self.latest }
@@ -46,7 +49,9 @@ struct PodSecurityStandard: Equatable, CustomStringConvertible {
 
   /// Describes how a pod or a pod template violates the standard; nil if it complies.
   func violation(by pod: Value) -> String? {
-    let findings = PodSecurityControls.findings(in: pod, self).map { "\($0.control) (\($0.detail))" }
+    let findings = PodSecurityControls.findings(in: pod, self).map {
+      "\($0.control) (\($0.detail))"
+    }
     return findings.isEmpty ? nil : "PodSecurity \"\(self)\": \(findings.joined(separator: ", "))"
   }
 }

@@ -102,7 +102,9 @@ struct RequestMatcher: Sendable {
     of target: WriteTarget, _ subresource: String, in rules: [Rule]
   ) -> MatchedResource? {
     if rules.isEmpty { return nil }
-    let (isNamespaced, subresource) = (target.namespace != nil, target.isLegacyBinding ? "" : subresource)
+    let (isNamespaced, subresource) = (
+      target.namespace != nil, target.isLegacyBinding ? "" : subresource
+    )
     func isMatched(_ matched: MatchedResource) -> Bool {
       rules.contains { $0.matches(matched, subresource, isNamespaced: isNamespaced) }
     }

@@ -259,14 +259,22 @@ struct PodStrategy: ResourceStrategy {
 
   /// Rejects adding, changing or removing the mirror pod annotation and the AppArmor annotations.
   private func validateAnnotations(_ old: Value, _ new: Value) -> [FieldError] {
-    let (before, after) = (old[path: "metadata", "annotations"], new[path: "metadata", "annotations"])
+    let (before, after) = (
+      old[path: "metadata", "annotations"], new[path: "metadata", "annotations"]
+    )
     if before == after { return [] }
-    let changed = (before?.object?.members ?? []).filter { after?[$0.name] != $0.value }.map { ($0.name, "remove or update") }
-    let added = (after?.object?.members ?? []).filter { before?[$0.name] == nil }.map { ($0.name, "add") }
+    let changed = (before?.object?.members ?? []).filter { after?[$0.name] != $0.value }.map {
+      ($0.name, "remove or update")
+    }
+    let added = (after?.object?.members ?? []).filter { before?[$0.name] == nil }.map {
+      ($0.name, "add")
+    }
     return (changed + added).flatMap { name, action -> [FieldError] in
       let isMirror = name == PodTemplates.mirrorAnnotation
       guard isMirror || name.hasPrefix(Self.appArmorPrefix) else { return [] }
-      return forbiddenUpdate("metadata.annotations[\(name)]", "may not \(action) \(isMirror ? "mirror pod annotation" : "AppArmor annotations")")
+      return forbiddenUpdate(
+        "metadata.annotations[\(name)]",
+        "may not \(action) \(isMirror ? "mirror pod annotation" : "AppArmor annotations")")
     }
   }
 }

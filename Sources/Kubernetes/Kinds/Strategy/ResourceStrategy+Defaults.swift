@@ -36,7 +36,8 @@ extension ResourceStrategy {
   public var statusWritesMetadata: Bool { true }
   public func resetFields(for subresource: String) -> [[String]]? {
     guard subresource == "status", !statusWritesMetadata else { return nil }
-    return [["spec"]] + ["annotations", "finalizers", "labels", "ownerReferences"].map { ["metadata", $0] }
+    return [["spec"]]
+      + ["annotations", "finalizers", "labels", "ownerReferences"].map { ["metadata", $0] }
   }
   public func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value)
     -> Value?

@@ -129,7 +129,9 @@ final class KubernetesServer: Sendable {
       // Keep the existing certificate, which clients accept if only this member's clock is wrong. `follow` logs it.
     }
     var tls = files.tls
-    (tls.minimumVersion, tls.maximumVersion, tls.cipherSuites) = (tlsOptions.minimumVersion, tlsOptions.maximumVersion, tlsOptions.cipherSuites)
+    (tls.minimumVersion, tls.maximumVersion, tls.cipherSuites) = (
+      tlsOptions.minimumVersion, tlsOptions.maximumVersion, tlsOptions.cipherSuites
+    )
     tls.otherAuthorityFile = access.clientCAFile
     tls.crlFile = access.crlFile
     let address = first.reachable.split(separator: "/").last.map(String.init) ?? ""

@@ -37,15 +37,20 @@ struct KubeRevoke: AsyncParsableCommand {
   func run() async throws {
     let name = try user.name(for: "revoke")
     let session = try Session(global)
-    let (store, members) = (KeelsonStore(client: session.client), try await session.client.members().members)
+    let (store, members) = (
+      KeelsonStore(client: session.client), try await session.client.members().members
+    )
     var revision: Revision?
     // Retry after a conflict with a concurrent write.
     while revision == nil {
       let transaction = try await change(for: name, in: store)
-      let outcome = try await mappingFailure { () async throws(StoreFailure) in try await store.commit(transaction) }
+      let outcome = try await mappingFailure { () async throws(StoreFailure) in
+        try await store.commit(transaction)
+      }
       if case .written(let written) = outcome { revision = written }
     }
-    var confirmed = await Self.members(at: session.settings.endpoints, reaching: revision ?? .zero, session.settings)
+    var confirmed = await Self.members(
+      at: session.settings.endpoints, reaching: revision ?? .zero, session.settings)
     let others = members.filter { !confirmed.contains($0.member) }.flatMap(\.clientURLs)
     confirmed += await Self.members(at: others, reaching: revision ?? .zero, session.settings)
     // A member without a name has never started.
@@ -64,7 +69,9 @@ struct KubeRevoke: AsyncParsableCommand {
   }
 
   /// Returns the members behind some endpoints that apply a revision within a few seconds.
-  private static func members(at endpoints: [String], reaching revision: Revision, _ settings: Settings) async -> [MemberID] {
+  private static func members(
+    at endpoints: [String], reaching revision: Revision, _ settings: Settings
+  ) async -> [MemberID] {
     await concurrently(endpoints) { endpoint -> MemberID? in
       guard let client = try? settings.client(of: [endpoint]) else { return nil }
       for _ in 0..<50 {
