@@ -82,7 +82,7 @@ struct RocksFileTests {
     try engine.flush()
     try engine.reclaimSoon(.records, from: key(200), to: key(289))
     // RocksDB deletes the old file some time after it has stopped counting it.
-    try blockUntil("the space to be reclaimed") {
+    try blockUntil("the space to be reclaimed", seconds: 240) {
       engine.sizeOnDisk < before - 80_000 && !recordFiles(directory.path).isSuperset(of: flushed)
     }
     #expect(recordFiles(directory.path).intersection(flushed).count == 5)

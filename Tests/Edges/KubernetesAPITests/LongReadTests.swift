@@ -29,10 +29,12 @@ struct LongReadTests {
   func lines() async throws {
     let server = try await TestServer()
     let readers = server.member.readers
-    let held = HeldThreads()
+    // The thread that is released must be one of the Kubernetes API, which may not use all of them.
+    let (held, other) = (HeldThreads(), HeldThreads())
+    #expect(server.member.runRead { other.hold() })
+    try await other.wait(for: 1)
     for _ in 0..<3 { #expect(readers.submit { held.hold() }) }
-    #expect(server.member.runRead { held.hold() })
-    try await held.wait(for: 4)
+    try await held.wait(for: 3)
     let done = Notices()
     for (line, count) in [(ReaderPool.Lane.stream, 4), (.bulk, 2), (.short, 1)] {
       for number in 1...count {
@@ -46,7 +48,8 @@ struct LongReadTests {
     #expect(
       done.all == ["bulk 1", "stream 1", "short 1", "bulk 2", "stream 2", "stream 3", "stream 4"])
     last.release(1)
-    held.release(3)
+    other.release(1)
+    held.release(2)
     await server.stop()
   }
 
