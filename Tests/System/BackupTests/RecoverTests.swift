@@ -53,7 +53,7 @@ struct RecoverTests {
     let cluster = try await ArchivingCluster.started(
       kubernetes: true, target: storage.target(), keyFile: storage.keyFile)
     #expect(try await helm("install", cluster) == "1\n")
-    try await cluster.kubectl("create service nodeport door -n shop --tcp=80")
+    try await cluster.kubectl("create service nodeport web -n shop --tcp=80")
     try await cluster.kubectl("create serviceaccount robot -n shop")
     try await create("ConfigMap", "state", ownedBy: "offer/front", in: cluster)
     try await create("Secret", "generated", ownedBy: "configmap/state", in: cluster)
@@ -110,7 +110,7 @@ struct RecoverTests {
       try await recover("namespace/shop", cluster, flags).output.contains("0 objects recovered"))
     #expect(try await helm("upgrade", cluster) == "2\n")
     let port = try await cluster.kubectl(
-      "get service door -n shop -o jsonpath={.spec.ports[0].nodePort}")
+      "get service web -n shop -o jsonpath={.spec.ports[0].nodePort}")
     await #expect(throws: HarnessError.self) {
       try await cluster.kubectl("create service nodeport second --tcp=80 --node-port=\(port)")
     }
