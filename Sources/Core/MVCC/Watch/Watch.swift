@@ -30,7 +30,7 @@ struct Watch: Sendable {
   var id: Int64 = 0
   var request = WatchRequest(KeyRange([]))
   /// The handle of the watch's registration in `WatchHub`. Nil until it is registered.
-  var token: RangeMatcher<WatchReference>.Token?
+  var token: WatchMatcher<WatchReference>.Token?
   var phase = Phase.starting
   /// The first requested revision.
   var first = Revision(.max)

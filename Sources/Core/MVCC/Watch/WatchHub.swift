@@ -6,10 +6,10 @@ internal import Synchronization
 /// Only the store holds the events. A stream queues the positions of its unsent events, up to a limit. If a stream is
 /// pulled too slowly, its watches fall behind and later catch up from the store's recent records or its history.
 ///
-/// Lock order: the stream's, then the store's. The hub's lock is never held together with another.
+/// Lock order: the stream's, then the store's. The hub's lock is never held together with either.
 public final class WatchHub: Sendable {
   struct State: Sendable {
-    var matcher = RangeMatcher<WatchReference>()
+    var matcher = WatchMatcher<WatchReference>()
     var streams: [WatchStream?] = []
     var freeIndices: [Int] = []
     /// The streams that wait for a revision to be published before they can report progress.
@@ -114,12 +114,14 @@ public final class WatchHub: Sendable {
   // MARK: For streams
 
   /// Subscribes a watch to the events in a range.
-  func register(_ range: KeyRange, _ target: WatchReference) -> RangeMatcher<WatchReference>.Token {
-    state.withLock { $0.matcher.insert(range, target) }
+  func register(_ range: KeyRange, in partition: WatchPartition? = nil, _ target: WatchReference)
+    -> WatchMatcher<WatchReference>.Token
+  {
+    state.withLock { $0.matcher.insert(range, partition, target) }
   }
 
   /// Removes registrations in small batches, so that `publish` never waits long for the lock.
-  func unregister(_ tokens: [RangeMatcher<WatchReference>.Token]) {
+  func unregister(_ tokens: [WatchMatcher<WatchReference>.Token]) {
     var rest = tokens[...]
     while !rest.isEmpty {
       let some = rest.prefix(256)
@@ -155,7 +157,7 @@ public final class WatchHub: Sendable {
   /// Publishes the events up to `revision`. Returns false if it stopped early and must be called again. Call it from
   /// one thread at a time, after the revision is visible to readers, and without holding a store lock.
   ///
-  /// Cost: one search per event, and tens of nanoseconds per matching watch. One call does about
+  /// Cost: one search and a few classifications per event, and tens of nanoseconds per matching watch. One call does about
   /// `WatchLimits.publicationSteps` of these.
   @discardableResult
   public func publish(through revision: Revision) -> Bool {
@@ -218,7 +220,7 @@ public final class WatchHub: Sendable {
     state.withLock { state in
       defer { (state.position, state.unfinished) = (nil, []) }
       let next = state.position ?? SubRevision(main: last.next, sub: 0)
-      return (state.matcher.count > 0 ? next : nil, state.unfinished)
+      return (state.matcher.isEmpty ? nil : next, state.unfinished)
     }
   }
 
@@ -244,7 +246,7 @@ public final class WatchHub: Sendable {
               continue
             }
           #endif
-          state.matcher.forEach(interestedIn: record.key) {
+          stepsLeft -= state.matcher.forEach(interestedIn: events[index]) {
             matches.append(
               WatchMatch(target: $0, position: revision, isTombstone: isTombstone))
           }

@@ -26,7 +26,9 @@ public final class WatchStream: Sendable {
   // MARK: For the client
 
   /// Creates a watch. The response must be sent before `next` is called again. May call `onReady`.
-  public func create(_ request: WatchRequest) -> WatchCreationResult {
+  public func create(_ request: WatchRequest, in partition: WatchPartition? = nil)
+    -> WatchCreationResult
+  {
     var request = request
     if request.keys.key.isEmpty { request.keys.key = [0] }
     guard
@@ -38,7 +40,8 @@ public final class WatchStream: Sendable {
     case .success(let reserved): handle = reserved
     case .failure(let refusal): return refused(refusal)
     }
-    let token = hub.register(request.keys, WatchReference(stream: self, handle: handle))
+    let token = hub.register(
+      request.keys, in: partition, WatchReference(stream: self, handle: handle))
     let complete = hub.source.completeRevision
     let current = hub.source.currentRevision
     let compacted = hub.source.compactedRevision

@@ -51,7 +51,7 @@ struct WatchStreamState: Sendable {
   var fragments: OpenFragments?
   var longResponse = LongResponseState.none
   /// Registrations to remove from the hub once the lock is released.
-  var released: [RangeMatcher<WatchReference>.Token] = []
+  var released: [WatchMatcher<WatchReference>.Token] = []
 
   /// The revision that a requested progress notification must reach, if one was requested.
   var requestedProgress: Revision?
@@ -139,7 +139,7 @@ struct WatchStreamState: Sendable {
   /// Starts a registered watch and returns its ID, or nil if it was canceled in the meantime. `current` and `complete`
   /// are the store's revisions read after the registration, so the watch is notified of every later event.
   mutating func start(
-    _ handle: WatchHandle, token: RangeMatcher<WatchReference>.Token, current: Revision,
+    _ handle: WatchHandle, token: WatchMatcher<WatchReference>.Token, current: Revision,
     complete: Revision, compacted: Revision
   ) -> Int64? {
     guard let slot = live(handle) else { return nil }
