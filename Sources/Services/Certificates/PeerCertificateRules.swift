@@ -55,7 +55,12 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
       throw CertificateError(
         "\(rules.authorityFile) holds no CA certificates: \(LibraryError.last)")
     }
-    if let file = rules.crlFile { try loadLists(file) }
+    if let file = rules.crlFile {
+      try loadLists(file)
+    } else {
+      // As in Go, an intermediate in the bundle is a trust anchor. CRLs need the chain up to a root.
+      unsafe X509_STORE_set_flags(store, UInt(X509_V_FLAG_PARTIAL_CHAIN))
+    }
   }
 
   deinit { unsafe X509_STORE_free(store) }
@@ -95,15 +100,13 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
   /// - Throws: the reason for rejecting the peer.
   /// - Cost: two signature verifications, about 0.2 ms.
   public func verify(_ presented: [Bytes]) throws(CertificateError) -> [Bytes] {
-    do throws(CertificateError) { return try verifyAlone(presented) } catch {
-      guard let other, error.isForeign else { throw error }
-      return try other.verify(presented)
-    }
+    try verify(parsed: Self.read(presented))
   }
 
-  private func verifyAlone(_ presented: [Bytes]) throws(CertificateError) -> [Bytes] {
-    let certificates = try Self.read(presented)
-    return try unsafe inspect(certificates) { (context, code) throws(CertificateError) in
+  private func verify(parsed certificates: [Certificate]) throws(CertificateError) -> [Bytes] {
+    try unsafe inspect(certificates) { (context, code) throws(CertificateError) in
+      // Explaining a refusal reads the CA file, which costs more than the verification.
+      if let other, Self.foreign.contains(code) { return try other.verify(parsed: certificates) }
       guard code == X509_V_OK else { throw unsafe refusal(of: certificates[0], context, code) }
       try checkNames(of: certificates[0])
       let chain = unsafe X509_STORE_CTX_get1_chain(context)

@@ -20,6 +20,8 @@ final class EventLoopMailbox: @unchecked Sendable {
   private(set) lazy var writeScheduler = WriteScheduler(slicer)
   private(set) lazy var closeScheduler = CloseScheduler(slicer)
   let chunks = ChunkFraming()
+  /// The output buffer that this loop's HTTP/2 sessions take turns to use.
+  var spareOutput = ByteBuffer()
   private(set) lazy var timers = ConnectionTimers(eventLoop)
   /// The largest queue capacity that is retained between batches.
   private static let maxRetainedCapacity = 4_096

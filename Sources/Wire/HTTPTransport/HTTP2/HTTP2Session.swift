@@ -49,6 +49,7 @@ class HTTP2Session {
   private static let frameBytes = 16_384 + 9
   /// The maximum size of an output buffer that is reused.
   private static let maxRetainedOutputBytes = 65_536
+  private static let maxIdleOutputBytes = 2_048
 
   init(
     isServer: Bool, settings: [(id: nghttp2_settings_id, value: UInt32)], connectionWindow: Int,
@@ -105,6 +106,7 @@ class HTTP2Session {
       return false
     }
     let wasFull = outputLimit > 0 && gathered >= outputLimit
+    if output.capacity == 0 { swap(&output, &mailbox.spareOutput) }
     Self.empty(&output, expecting: wasFull ? limit : min(limit, bytesToSend))
     gathered = 0
     isTouched = false
@@ -125,6 +127,12 @@ class HTTP2Session {
       isBusy = false
     } while hasFollowUp && didProduce() && gathered < limit && failure == nil
     return gathered > 0
+  }
+
+  /// Passes a grown output buffer on to the next session, so that thousands of idle connections do not keep one each.
+  final func releaseOutput() {
+    guard output.capacity > Self.maxIdleOutputBytes else { return }
+    mailbox.spareOutput = exchange(&output, with: ByteBuffer())
   }
 
   private static func empty(_ output: inout ByteBuffer, expecting count: Int) {

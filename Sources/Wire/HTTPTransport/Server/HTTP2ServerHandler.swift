@@ -18,6 +18,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
   private let metrics: TransportMetrics
   private let mailbox: EventLoopMailbox
   private let socket: SocketWriter
+  private let isSecure: Bool
   private let delivery: StalledClientMonitor
   private let readScheduler: ReadScheduler
   private var context: ChannelHandlerContext?
@@ -31,6 +32,9 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
 
   /// The number of bytes passed to the session at a time, because it cannot be paused.
   private static let readBytes = 8_192
+  /// A write may exceed this size by one frame.
+  private static let smallWriteBytes = 8_192
+  private static let manyConnections = 256
   /// The delay between the two GOAWAY frames of a graceful shutdown: about one round trip.
   private static let shutdownNotice = TimeAmount.milliseconds(20)
 
@@ -42,7 +46,8 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
     registry = acceptor.registry
     metrics = acceptor.configuration.metrics
     self.mailbox = mailbox
-    socket = SocketWriter(channel, isPlain: acceptor.tls == nil)
+    isSecure = acceptor.tls != nil
+    socket = SocketWriter(channel, isPlain: !isSecure)
     session = HTTP2ServerSession(
       configuration: acceptor.configuration, peer: peer, mailbox: mailbox, budget: acceptor.budget,
       requests: acceptor.requests)
@@ -93,13 +98,14 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
     mailbox.assertInEventLoop()
     guard let context, !isClosing, !waitsForSlice else { return }
     var written = 0
-    while channel.isWritable, session.produce(limit: WriteScheduler.writeBytes) {
+    let limit = writeLimit
+    while channel.isWritable, session.produce(limit: limit) {
       let count = session.gathered
       written += count
       socket.write(session.output, context)
       // A short write means that the session has no more output. Producing again while NIO holds the buffer would
       // allocate a new one.
-      if count < WriteScheduler.writeBytes { break }
+      if count < limit { break }
       let bound = isInSlice ? WriteScheduler.sliceBytes : mailbox.writeScheduler.bytesAtOnce
       if written >= bound {
         awaitSlice()
@@ -109,11 +115,20 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
     if written > 0 { metrics.sentBytes.add(written, ordering: .relaxed) }
     delivery.note(sent: session.movedBytes, waiting: session.bufferedBytes)
     if waitsForSlice { return }
+    session.releaseOutput()
     if session.isOver || (session.closesAfterFlush && context.channel.isWritable) {
       close(context)
     } else {
       scheduleWake()
     }
+  }
+
+  /// NIOSSL keeps a buffer of the size of a connection's largest write. With many connections, more system calls cost
+  /// less than those buffers.
+  private var writeLimit: Int {
+    isSecure && session.bufferedBytes > Self.smallWriteBytes
+      && registry.count > Self.manyConnections
+      ? Self.smallWriteBytes : WriteScheduler.writeBytes
   }
 
   private func awaitSlice() {
