@@ -212,6 +212,12 @@ struct ObjectUpdate: Sendable {
   private func errors(from before: Value, to new: Value) -> [FieldError] {
     guard let schema = target.schema else { return [] }
     let metadata = MetadataRules.errors(from: before, to: new)
+    let isBuiltInStatus = subresource == "status" && !target.type.isCustom
+    func statusErrors() -> [FieldError] {
+      strategy.validate("status", from: before, to: new) + strategy.validateStatus(of: new)
+    }
+    // Most status updates change nothing else, so the other rules need not run.
+    if isBuiltInStatus, metadata.isEmpty, hasSameMetadata(new, before) { return statusErrors() }
     var old = before
     if let subresource {
       // Exempt the otherwise immutable fields that this subresource exists to change.
@@ -224,16 +230,21 @@ struct ObjectUpdate: Sendable {
       ? CustomObjectRules.errors(
         in: new, replacing: old, target.type, schema, subresource: subresource)
       : ObjectRules.errors(in: new, replacing: old, target.type, schema, isDefaulted: true)
-    if subresource == "status", !target.type.isCustom {
+    if isBuiltInStatus {
       // A status update must not fail because of errors in the spec.
       errors = errors.filter { $0.field.hasPrefix("metadata.") }
-      return metadata + metadata + errors + strategy.validate("status", from: before, to: new)
-        + strategy.validateStatus(of: new)
+      return metadata + metadata + errors + statusErrors()
     }
     if let subresource { errors = strategy.validate(subresource, from: before, to: new) + errors }
     // kube-apiserver validates metadata updates twice, and reports each error twice.
     let finalizers = errors.filter { $0.field == "metadata.finalizers" && $0.reason == .forbidden }
     return metadata + finalizers + metadata + errors
+  }
+
+  private func hasSameMetadata(_ new: Value, _ old: Value) -> Bool {
+    MemberPairs(new["metadata"]?.object, old["metadata"]?.object).allSatisfy { name, new, old in
+      name == "managedFields" || new == old
+    }
   }
 
   /// Whether the update leaves a terminating object without finalizers or a grace period, so that it can be removed.

@@ -6,7 +6,7 @@ import Testing
 @testable import FieldManager
 @testable import Kinds
 
-@Suite("Updates of fields that their manager already owns")
+@Suite("Updates that take no field from another manager")
 struct RecordedFieldsTests {
   @Test(
     "give the same managedFields as parsing all field sets, for any manager and change",

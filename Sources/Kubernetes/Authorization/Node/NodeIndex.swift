@@ -9,10 +9,10 @@ internal import Serialization
 /// references directly, it takes one per object that the node's pods reference, regardless of the cluster's size.
 public struct NodeIndex: ObjectIndex, NodeGraph {
   /// A Pod, VolumeAttachment or ResourceSlice with a `spec.nodeName`.
-  private struct BoundObject: Hashable, Sendable {
+  private struct BoundObject: Sendable {
     var node: ExactString
-    /// The keys of the objects that it references.
-    var references: Set<Bytes> = []
+    /// The keys of the objects that it references. They share their memory with the keys of `NodeIndex.references`.
+    var references: [Bytes]
   }
 
   /// A PersistentVolume with a `claimRef`.
@@ -42,36 +42,38 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
 
   public mutating func update(_ key: Bytes, _ value: Bytes?) {
     if key.starts(with: Self.podPrefix) {
-      set(
-        key,
-        value.flatMap { PodReferences(key, $0) }.map {
-          BoundObject(node: ExactString($0.node), references: $0.keys)
-        }
-      )
+      let pod = value.flatMap { PodReferences(key, $0) }
+      bind(key, to: pod?.node ?? "", referencing: pod?.keys ?? [])
     } else if key.starts(with: Self.volumePrefix) {
       setVolume(key, value.flatMap { StoredValue($0).object }.flatMap(Self.volume))
     } else if let lookup = Self.nodeNameLookups.first(where: { key.starts(with: $0.prefix) }) {
-      let node = value.map(lookup.node.of) ?? ""
-      set(key, node.isEmpty ? nil : BoundObject(node: ExactString(node)))
+      bind(key, to: value.map(lookup.node.of) ?? "", referencing: [])
     }
   }
 
-  private mutating func set(_ key: Bytes, _ new: BoundObject?) {
-    let old = boundObjects[key]
+  /// - Parameter name: the node's name; empty if the object is unbound or deleted.
+  private mutating func bind(_ key: Bytes, to name: String, referencing keys: Set<Bytes>) {
+    let (old, node) = (boundObjects[key], ExactString(name))
     // Most pod updates change only the status.
-    if old == new { return }
-    boundObjects[key] = new
-    if let new {
-      for reference in new.references {
-        references[new.node, default: [:]][reference, default: 0] += 1
-      }
+    if let old, old.node == node, old.references.count == keys.count,
+      old.references.allSatisfy(keys.contains)
+    {
+      return
     }
+    let shared = keys.map { Self.count($0, in: &references[node, default: [:]]) }
+    boundObjects[key] = name.isEmpty ? nil : BoundObject(node: node, references: shared)
     guard let old else { return }
     for reference in old.references {
       let rest = (references[old.node]?[reference] ?? 1) - 1
       references[old.node]?[reference] = rest == 0 ? nil : rest
     }
     if references[old.node]?.isEmpty ?? false { references[old.node] = nil }
+  }
+
+  /// Counts a reference, and returns the dictionary's own copy of its key.
+  private static func count(_ key: Bytes, in counts: inout [Bytes: Int]) -> Bytes {
+    counts[key, default: 0] += 1
+    return counts.index(forKey: key).map { counts.keys[$0] } ?? key
   }
 
   private mutating func setVolume(_ key: Bytes, _ new: Volume?) {

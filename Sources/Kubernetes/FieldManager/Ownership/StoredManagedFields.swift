@@ -1,7 +1,7 @@
 internal import Documents
 
-/// A fast path for updates of fields that their manager already owns, such as Lease renewals and status updates. Only a
-/// timestamp changes then, so the field sets are not decoded.
+/// A fast path for updates that take no field from another manager, such as Lease renewals and status updates. It
+/// decodes the field set of the writing manager at most, and none if only its timestamp changes.
 struct StoredManagedFields {
   private let entries: [Value]
 
@@ -13,29 +13,37 @@ struct StoredManagedFields {
     self.entries = entries
   }
 
-  /// Returns the updated list; nil if the change affects the ownership of any field.
+  /// Returns the updated list; nil if the change affects another manager's entry.
   func noting(_ changes: FieldComparison, by manager: ManagedFields.Manager, time: String) -> Value?
   {
     let fields = changes.modified.union(changes.added)
-    guard changes.removed.isEmpty, fields.intersection(ManagedFields.unowned).isEmpty else {
-      return nil
-    }
-    var entries = entries
-    var hasEntry = false
+    let changed = changes.removed.isEmpty ? fields : changes.all
+    var own: (index: Int, fields: Value.Object)?
     for index in entries.indices {
       guard let entry = ManagedFields.Manager(entries[index]),
         case .object(let owned)? = entries[index]["fieldsV1"], !owned.isEmpty,
         !entries[index].string("manager").isEmpty
       else { return nil }
-      if entry == manager, !hasEntry {
-        guard Self.has(owned, all: fields) else { return nil }
-        hasEntry = true
-        if !fields.isEmpty { entries[index] = entries[index].with("time", .string(time)) }
-      } else if entry == manager || !Self.has(owned, noneOf: fields) {
+      if entry == manager, own == nil {
+        own = (index, owned)
+      } else if entry == manager || !Self.has(owned, noneOf: changed) {
         return nil
       }
     }
-    return hasEntry ? ManagedFields.list(entries) : nil
+    var entries = entries
+    if let own, changes.removed.isEmpty, Self.has(own.fields, all: fields),
+      fields.intersection(ManagedFields.unowned).isEmpty
+    {
+      if !fields.isEmpty { entries[own.index] = entries[own.index].with("time", .string(time)) }
+      return ManagedFields.list(entries)
+    }
+    guard !manager.applies,
+      var managed = ManagedFields(own.map { .array([entries.remove(at: $0.index)]) })
+    else { return nil }
+    managed.record(changes, by: manager, apiVersion: manager.apiVersion, time: time)
+    entries += managed.entries.map(\.value)
+    return (1...ManagedFields.updatersMax).contains(entries.count)
+      ? ManagedFields.list(entries) : nil
   }
 
   /// Returns whether the encoded `fieldsV1` in `owned` contains all the fields.

@@ -107,17 +107,18 @@ struct PodStrategy: ResourceStrategy {
     }
   }
 
-  func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
-    selectable(
-      "spec.nodeName", "spec.restartPolicy", "spec.schedulerName", "spec.serviceAccountName",
-      "status.phase", "status.podIP", "status.nominatedNodeName"
-    ).merging([
-      "spec.host": SelectableField(paths: [["spec", "nodeName"]]),
-      "spec.hostNetwork": SelectableField(paths: [["spec", "hostNetwork"]], missing: "false"),
-      // kube-apiserver accepts this field selector, but always treats the field as empty.
-      "status.podIPs": SelectableField(paths: []),
-    ]) { $1 }
-  }
+  func selectableFields(in apiVersion: String) -> [String: SelectableField]? { Self.selectorFields }
+
+  /// Built once, because every kubelet selects pods.
+  private static let selectorFields = PodStrategy().selectable(
+    "spec.nodeName", "spec.restartPolicy", "spec.schedulerName", "spec.serviceAccountName",
+    "status.phase", "status.podIP", "status.nominatedNodeName"
+  ).merging([
+    "spec.host": SelectableField(paths: [["spec", "nodeName"]]),
+    "spec.hostNetwork": SelectableField(paths: [["spec", "hostNetwork"]], missing: "false"),
+    // kube-apiserver accepts this field selector, but always treats the field as empty.
+    "status.podIPs": SelectableField(paths: []),
+  ]) { $1 }
 
   var marksCompletedRows: Bool { true }
 
