@@ -35,7 +35,7 @@ help:
 	@echo "make test-long        run the tests as long campaigns, with a fresh seed or SEED; FILTER selects some"
 	@echo "make lint             check the formatting"
 	@echo "make fuzz             run the parsers under libFuzzer, FUZZ_SECONDS each (60)"
-	@echo "make bench            measure Keelson against etcd in one run, and write docs/benchmarks.md (45 minutes)"
+	@echo "make bench            measure Keelson against etcd in one run, and write docs/benchmarks.md (an hour)"
 	@echo "make bench-quick      the same with short windows, in two minutes, to $(RELEASE)/benchmarks.md"
 	@echo "make check-instructions  count the instructions for a request, and fail if scripts/instructions allows fewer"
 	@echo "make simulate         simulate clusters until you press Ctrl-C, or SEEDS of them, from SEED on (default: the time)"
@@ -101,7 +101,6 @@ bench: bench-build
 
 bench-quick: bench-build
 	@scripts/bench $(RELEASE)/release --quick --command "make bench-quick" --output $(RELEASE)/benchmarks.md $(BENCH)
-	@sed -n '/^## Targets/,/^## /p' $(RELEASE)/benchmarks.md | grep '^|'
 
 # `make test` counts as well, in the build for tests; this takes the release.
 check-instructions: bench-build

@@ -116,6 +116,7 @@ let package = Package(
     systemLibrary("C/CRocksDB", "rocksdb", package: "librocksdb-dev"),
     codeInC("C/CRocksFlush", ["CRocksDB"]),
     systemLibrary("C/COpenSSL", "libcrypto", package: "libssl-dev"),
+    systemLibrary("C/CSodium", "libsodium", package: "libsodium-dev"),
     systemLibrary("C/CCrypt", package: "libcrypt-dev"),
     systemLibrary("C/CResolver", package: "libc6-dev"),
     systemLibrary("C/CYAML", "yaml-0.1", package: "libyaml-dev"),
@@ -156,6 +157,7 @@ let package = Package(
 
     // Services: formats and rules that do not depend on a member.
     module("Services/SnapshotFile", ["Primitives", "COpenSSL"]),
+    module("Services/Ciphers", ["Primitives", "COpenSSL", "CSodium"]),
     module("Services/Certificates", ["Primitives", "Descriptors", "COpenSSL"]),
     module(
       "Services/Identity",
@@ -185,7 +187,8 @@ let package = Package(
     module(
       "Kubernetes/Authorization",
       [
-        "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
+        "Certificates", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization",
+        "Requests",
         "FieldManager",
       ]),
     module(
@@ -240,7 +243,7 @@ let package = Package(
       "Runtime/Archive",
       [
         "Primitives", "Descriptors", "Environment", "LinuxEnvironment", "MVCC", "ReplicaCore",
-        "Storage", "SnapshotFile", "Documents", "Member", "COpenSSL", "CZstd",
+        "Storage", "SnapshotFile", "Documents", "Member", "Ciphers", "CZstd",
       ]),
     module(
       "Runtime/Jobs",
@@ -271,19 +274,25 @@ let package = Package(
         protobuf,
       ]),
     module(
+      "Edges/Encryption",
+      nio + [
+        "Primitives", "Descriptors", "Ciphers", "Documents", "CEL", "APIMachinery", "Authorization",
+        "HTTPTransport",
+      ]),
+    module(
       "Edges/KubernetesAPI",
       [
         "Primitives", "Environment", "LinuxEnvironment", "Access", "MVCC", "ReplicaCore", "Member",
         "Identity", "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents",
         "APIMachinery", "Serialization", "Requests", "FieldManager", "Encoding", "Authorization",
-        "Admission", "Controllers", "Kinds",
+        "Admission", "Controllers", "Kinds", "Certificates", "Ciphers", "Encryption",
         deque,
       ]),
     module(
       "Edges/S3",
       [
         "Primitives", "Environment", "LinuxEnvironment", "Certificates", "Documents",
-        "HTTPTransport", "Archive", "COpenSSL", "CExpat",
+        "HTTPTransport", "Archive", "Ciphers", "COpenSSL", "CExpat",
       ]),
     module(
       "Edges/JobObjects",
@@ -313,8 +322,7 @@ let package = Package(
       nio + [
         "Primitives", "MVCC", "Member", "EtcdAPI", "HTTPTransport", "PeerTransport", "Telemetry",
         "Jobs", "JobObjects", "Archive", "S3", "Identity", "Certificates", "ServiceRecords",
-        "KeelsonClient",
-        "KubernetesAPI",
+        "KeelsonClient", "KubernetesAPI", "Encryption",
         "Access", "Descriptors", "LinuxEnvironment", "ReplicaCore", "Documents", "Authorization",
         "Controllers", .product(name: "Logging", package: "swift-log"),
       ], settings: unoptimized),
@@ -323,7 +331,7 @@ let package = Package(
       [
         "Primitives", "KeelsonClient", "EtcdProtocol", "Registry", "SnapshotFile", "Member",
         "Certificates", "EtcdReplay", "ServiceRecords", "Descriptors", "Identity", "Jobs",
-        "Archive", "S3", "Environment",
+        "Archive", "S3", "Environment", "Encryption", "Ciphers",
         "Documents", "APIMachinery", "Serialization", "Authorization", "Controllers", "Manifests",
         protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
@@ -350,6 +358,7 @@ let package = Package(
 
     // Tests.
     support("TestSupport"),
+    support("KMSPluginMock", ["Ciphers", "HTTPTransport", "Primitives"]),
     tests("House/House"),
     tests(
       "Programs/KeelsonSimulator",
@@ -515,6 +524,7 @@ let package = Package(
       "System/Kubernetes",
       nio + [
         "ProcessHarness", "KubernetesRecordings", "EtcdProtocol", "Primitives", "Documents",
+        "Encryption", "KMSPluginMock",
         "APIMachinery", "Serialization", .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOSSL", package: "swift-nio-ssl"),
         protobuf,
@@ -538,6 +548,12 @@ let package = Package(
     tests(
       "Runtime/Archive",
       ["Archive", "Primitives", "Environment", "ReplicaCore", "SnapshotFile", "ProcessHarness"]),
+    tests(
+      "Edges/Encryption",
+      [
+        "Encryption", "Ciphers", "KMSPluginMock", "Authorization", "Documents", "Primitives",
+        "ProcessHarness",
+      ]),
     tests("Edges/S3", ["S3", "Archive", "HTTPTransport", "Primitives"]),
     tests(
       "Edges/JobObjects", ["JobObjects", "Jobs", "Archive", "Documents", "Member", "Primitives"]),

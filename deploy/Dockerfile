@@ -28,6 +28,7 @@ RUN apt-get update \
       libexpat1 \
       libnghttp2-14 \
       librocksdb7.8 \
+      libsodium23 \
       libssl3 \
       libstdc++6 \
       libyaml-0-2 \

@@ -1,8 +1,24 @@
 internal import Glibc
 public import Primitives
 
-/// Writing to a file descriptor: a small file, a pipe or a terminal.
+/// Reading and writing a small file, a pipe or a terminal.
 public enum Descriptor {
+  /// Reads a whole file.
+  /// - Returns: nil on failure, with the reason in `errno`, which is `EFBIG` above `bytesMax`.
+  public static func contents(of path: String, bytesMax: Int = 1 << 20) -> Bytes? {
+    let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
+    if descriptor < 0 { return nil }
+    defer { close(descriptor) }
+    var (bytes, buffer) = (Bytes(), Bytes(repeating: 0, count: 16_384))
+    while bytes.count <= bytesMax {
+      let count = unsafe read(descriptor, &buffer, buffer.count)
+      if count == 0 { return bytes }
+      if count > 0 { bytes += buffer[..<count] } else if errno != EINTR { return nil }
+    }
+    errno = EFBIG
+    return nil
+  }
+
   /// Writes all bytes, retrying after short writes and interruptions.
   /// - Returns: false on failure, with the reason in `errno`. Some of the bytes may have been written.
   public static func write(_ bytes: Bytes, to descriptor: Int32) -> Bool {

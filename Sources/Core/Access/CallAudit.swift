@@ -21,13 +21,16 @@ public struct AuditedCall: Sendable {
 }
 
 public protocol CallAudit: Sendable {
-  /// Records the start of a call. Must not block.
+  /// Records the start of a call. It waits for the disk only if the log is in blocking mode.
   /// - Returns: the object that records the response, or nil if the call is not audited.
   func begin(_ call: AuditedCall) -> (any AuditedResponse)?
 }
 
 /// Records the response of an audited call. Releasing this object marks the response as complete.
 public protocol AuditedResponse: AnyObject, Sendable {
+  /// Whether the call must be rejected, because the log is in blocking mode and could not record its start.
+  var isUnlogged: Bool { get }
+
   /// Records the end of a response, or the start of a long-running one.
   /// - Parameter code: the equivalent HTTP status code.
   /// - Parameter message: why the call was rejected, or empty.

@@ -50,7 +50,7 @@ struct JobReconciler {
     let path = ["metadata", "annotations", JobManifests.digestAnnotation]
     for manifest in manifests {
       let name = manifest.string("metadata", "name")
-      let record = try member.store.range(
+      let record = try api.store.range(
         RangeOperation(KeyRange(type.key(namespace: nil, name: name)))
       ).records.first
       if record.flatMap({ StoredValue($0.value).object })?.value(at: path)
@@ -67,7 +67,7 @@ struct JobReconciler {
   // MARK: Schedules and compaction
 
   private func reconcileSchedules() throws {
-    let objects = try member.store.jobs("backupschedules")
+    let objects = try api.store.jobs("backupschedules")
     if status != nil, !objects.contains(where: { $0.name == ArchiveSchedule.defaultName }) {
       try create("BackupSchedule", "backupschedules", ArchiveSchedule.defaultName)
     }
@@ -110,7 +110,7 @@ struct JobReconciler {
   }
 
   private func reconcileCompaction() throws {
-    for object in try member.store.jobs("compactionpolicies") {
+    for object in try api.store.jobs("compactionpolicies") {
       let (spec, floor) = (object.value["spec"], member.store.compactedRevision)
       let isInvalid = AutoCompaction(spec) == .off && spec?["suspend"] != true
       let conditions = ready(
@@ -143,7 +143,7 @@ struct JobReconciler {
 
   private func reconcileBackups() throws {
     var unshown = status?.backups ?? []
-    for object in try member.store.jobs("backups") {
+    for object in try api.store.jobs("backups") {
       let (uid, isRecord) = (object.value.string("metadata", "uid"), isRecord(object))
       if let index = unshown.firstIndex(where: {
         isRecord ? $0.id == object.name : $0.origin.uid == uid && !uid.isEmpty
@@ -169,7 +169,7 @@ struct JobReconciler {
   }
 
   private func reconcileDrills() throws {
-    let objects = try member.store.jobs("restoredrills")
+    let objects = try api.store.jobs("restoredrills")
     for object in objects where !isRecord(object) { try serve(object, as: .drill, "restoredrills") }
     for object in objects.filter(isRecord).dropLast(Self.drillsKept) {
       try api.perform(.delete(object.name), group: JobManifests.group, plural: "restoredrills")
@@ -252,7 +252,7 @@ struct JobReconciler {
       case .failed(let message): (isDrill ? "DrillFailed" : "BackupFailed", message, true)
       case .gap(let message): ("ArchiveGap", message, true)
       }
-    let uid = try member.store.jobs(plural).first { $0.name == name }?.value[
+    let uid = try api.store.jobs(plural).first { $0.name == name }?.value[
       path: "metadata", "uid"]
     let event = Value.object([
       "apiVersion": "v1", "kind": "Event",

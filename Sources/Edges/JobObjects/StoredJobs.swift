@@ -1,9 +1,11 @@
+internal import APIMachinery
+public import KubernetesAPI
+internal import MVCC
 public import Archive
 internal import CEL
 internal import Documents
 public import Jobs
 internal import Kinds
-public import MVCC
 public import Member
 internal import Primitives
 internal import Serialization
@@ -31,7 +33,7 @@ public struct ScheduleDefaults: Sendable {
   /// Returns the schedules in effect. The job reads them from the store at each decision, so that a new leader never
   /// prunes by the flags what an object keeps.
   /// - Parameter store: nil if objects do not count.
-  public func schedules(in store: Store?) -> [ArchiveSchedule] {
+  public func schedules(in store: DecryptingStore?) -> [ArchiveSchedule] {
     guard var objects = store.map({ try? $0.jobs("backupschedules") }) ?? [] else {
       return [ArchiveSchedule(retention: RetentionPolicy()) { _ in nil }]
     }
@@ -94,11 +96,11 @@ struct StoredJob {
   static let defaultSchedule = StoredJob(name: ArchiveSchedule.defaultName, value: .emptyObject)
 }
 
-extension Store {
-  /// Returns the objects of a resource. May block on disk I/O.
-  func jobs(_ plural: String) throws(StoreError) -> [StoredJob] {
+extension DecryptingStore {
+  /// Returns the objects of a resource. May block on disk I/O, and with `mayBlock` on a KMS plugin.
+  func jobs(_ plural: String, mayBlock: Bool = true) throws(APIError) -> [StoredJob] {
     let prefix = Bytes("\(StoredJob.prefix)\(plural)/".utf8)
-    return try range(RangeOperation(.prefix(prefix))).records.map {
+    return try range(RangeOperation(.prefix(prefix)), mayBlock: mayBlock).records.map {
       StoredJob(
         name: String(decoding: $0.key.dropFirst(prefix.count), as: UTF8.self),
         value: StoredValue($0.value).object ?? .null,
@@ -109,8 +111,8 @@ extension Store {
 
 extension AutoCompaction {
   /// Returns the mode of the store's CompactionPolicy, or nil if there is none. One that cannot be read compacts nothing.
-  @Sendable public static func policy(in store: Store) -> AutoCompaction? {
-    guard let objects = try? store.jobs("compactionpolicies") else { return .off }
+  public static func policy(in store: DecryptingStore) -> AutoCompaction? {
+    guard let objects = try? store.jobs("compactionpolicies", mayBlock: false) else { return .off }
     return objects.first { $0.name == "default" }.flatMap {
       $0.value.isNull ? .off : AutoCompaction($0.value["spec"])
     }

@@ -1,3 +1,5 @@
+public import Certificates
+public import Encryption
 internal import APIMachinery
 public import Controllers
 internal import Encoding
@@ -23,7 +25,8 @@ public struct KubernetesAPI: HTTPHandler {
   ///   only compacted revisions do.
   /// - Parameter log: receives slow requests and authentication failures.
   public init(
-    member: Member, clients: AuthenticationOptions, authorization: AuthorizationMode = .rbac,
+    member: Member, encryption: StorageEncryption = StorageEncryption(),
+    clients: AuthenticationOptions, authorization: AuthorizationMode = .rbac,
     keyAuthorizer: RegistryKeyAuthorizer? = nil, serverAddress: String,
     metrics: RequestMetrics = RequestMetrics(), auditLog: AuditLog? = nil,
     slowRequestNanoseconds: Int64 = .max,
@@ -31,11 +34,14 @@ public struct KubernetesAPI: HTTPHandler {
     log: @escaping @Sendable (MemberNotice) -> Void = { _ in }
   ) {
     context = KubernetesContext(
-      member: member, clients: clients, authorization, keyAuthorizer, serverAddress: serverAddress,
+      member: member, encryption, clients: clients, authorization, keyAuthorizer,
+      serverAddress: serverAddress,
       metrics: metrics, auditLog,
       SlowRequestLog(nanosecondsMax: slowRequestNanoseconds, log), revisionWindow: revisionWindow,
       log: log)
   }
+
+  public var store: DecryptingStore { context.store }
 
   public func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     if !request.body.isEmpty, request.method == "GET" {
@@ -58,18 +64,15 @@ public struct KubernetesAPI: HTTPHandler {
 
   /// Starts the controllers, which run while this member is the leader. Call it once. It does nothing after
   /// `stopControllers`.
-  /// - Parameter rootCertificates: the CA certificates that verify the members' servers, in PEM.
-  /// - Parameter caKey: the first CA's private key in PEM, which signs users' certificates. May be empty.
   /// - Parameter proxyCertificates: the front proxy CA certificates to publish, in PEM. May be empty.
   /// - Parameter onReady: called once, when the default objects exist or this member is not going to create them.
   public func startControllers(
-    _ selection: ControllerSelection, rootCertificates: Bytes, caKey: Bytes = [],
+    _ selection: ControllerSelection, authorities: CABundle?,
     proxyCertificates: Bytes = [], log: @escaping @Sendable (MemberNotice) -> Void,
     onReady: @escaping @Sendable () -> Void
   ) throws(MemberError) {
     var cluster = ClusterDescription()
-    cluster.rootCertificates = String(decoding: rootCertificates, as: UTF8.self)
-    cluster.caKey = String(decoding: caKey, as: UTF8.self)
+    if let authorities { cluster.use(authorities) }
     cluster.proxyCertificates = String(decoding: proxyCertificates, as: UTF8.self)
     cluster.serviceAddress = ServiceIndex.kubernetesClusterIP
     if let server = ServerAddress(context.serverAddress) {
@@ -78,6 +81,11 @@ public struct KubernetesAPI: HTTPHandler {
     }
     let thread = ControllerThread(context, cluster, selection, log: log)
     if try !controllers.start(thread, onReady: onReady) { onReady() }
+  }
+
+  /// Lets the controllers publish and sign with other CAs from now on. Thread-safe.
+  public func replaceAuthorities(_ authorities: CABundle) {
+    controllers.thread?.replaceAuthorities(authorities)
   }
 
   /// Stops the controllers permanently. Call it before the member stops.

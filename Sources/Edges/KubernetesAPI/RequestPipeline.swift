@@ -1,3 +1,4 @@
+internal import Encryption
 internal import APIMachinery
 internal import Authorization
 internal import Encoding
@@ -135,10 +136,11 @@ struct RequestPipeline: Sendable {
     return .proceed
   }
 
-  /// Serves the public health endpoints, which need no RBAC. A member with corrupt data serves nothing else.
+  /// Serves the public health endpoints, which need no RBAC. A member with corrupt data or the wrong keys serves nothing else.
   private func serveHealthChecks() throws(APIError) -> StageOutcome {
     if HealthEndpoints.serve(call, isAuthorized: call.bypassesAuthorization) { return .finished }
     if call.context.member.isQuarantined { throw .unavailable("etcdserver: corrupt cluster") }
+    if let mismatch = call.context.store.encryption.mismatch { throw .unavailable(mismatch) }
     return .proceed
   }
 
@@ -153,11 +155,10 @@ struct RequestPipeline: Sendable {
     }
     return .suspend { call, resume in
       call.onReaderThread {
-        guard let kinds = try? call.context.kinds.refresh() else {
-          return call.reject(.unreadableStore)
+        call.rejectingErrors { () throws(APIError) in
+          call.served = try call.context.kinds.refresh()
+          call.responder.execute(resume)
         }
-        call.served = kinds
-        call.responder.execute(resume)
       }
     }
   }
@@ -295,7 +296,11 @@ struct RequestPipeline: Sendable {
     case nil: return .proceed
     case .copied(let record): return call.convert(record, path, type)
     case .resident(let record):
-      if path.subresource == nil, sendStoredBytes(of: record, path) { return .finished }
+      if path.subresource == nil, call.audit?.logsResponse != true,
+        sendStoredBytes(of: record, path)
+      {
+        return .finished
+      }
       return call.convert(StoredRecord(record), path, type)
     }
   }

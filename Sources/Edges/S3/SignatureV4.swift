@@ -1,3 +1,4 @@
+internal import Ciphers
 internal import Archive
 internal import COpenSSL
 internal import Certificates

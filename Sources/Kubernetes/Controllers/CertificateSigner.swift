@@ -1,11 +1,14 @@
+public import Primitives
 internal import APIMachinery
 internal import Authorization
 internal import Certificates
 internal import Documents
 internal import Kinds
-internal import Primitives
 internal import Requests
 internal import Serialization
+
+/// Records a new PEM certificate. Returns false if it must not be handed out, because it could not be recorded.
+public typealias CertificateAudit = @Sendable (_ certificate: Bytes) -> Bool
 
 /// Signs approved CertificateSigningRequests for users and kubelets. It never approves a request itself.
 struct CertificateSigner: ObjectController {
@@ -13,19 +16,16 @@ struct CertificateSigner: ObjectController {
 
   /// The signing CA; nil disables signing.
   private let ca: CertifiedKey?
+  private let audit: CertificateAudit
 
   /// The default and maximum validity period of a certificate.
   private static let defaultSeconds: Int64 = 365 * 86_400
   private static let secondsMin: Int64 = 600
   private static let retrySeconds: Int64 = 600
+  private static let auditRetrySeconds: Int64 = 10
 
-  init(_ cluster: ClusterDescription) {
-    ca =
-      cluster.caKey.isEmpty
-      ? nil
-      : CertifiedKey(
-        certificate: Bytes(cluster.rootCertificates.utf8),
-        privateKey: Bytes(cluster.caKey.utf8))
+  init(_ cluster: ClusterDescription, _ audit: @escaping CertificateAudit) {
+    (ca, self.audit) = (cluster.signer, audit)
   }
 
   func watches(_ type: ResourceType) -> Bool {
@@ -70,6 +70,7 @@ struct CertificateSigner: ObjectController {
         keyUsages: BuiltInSigner.keyUsages.filter { usages.contains($0.key) }.map(\.value),
         validSeconds: min(max(seconds, Self.secondsMin), Self.defaultSeconds), beginning: begin,
         at: pass.stamp.seconds, by: ca)
+      guard audit(certificate) else { return pass.requeue(after: Self.auditRetrySeconds) }
       let status = (object["status"] ?? .emptyObject)
         .with("certificate", .string(Base64.encoded(certificate)))
       pass.replace("status", type, object.with("status", status))

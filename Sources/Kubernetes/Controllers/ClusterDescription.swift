@@ -1,9 +1,13 @@
+public import Certificates
+
 /// The cluster settings that controllers need and that are not in the store.
 public struct ClusterDescription: Hashable, Sendable {
   /// The PEM CA bundle of the API servers. If empty, none is published.
   public var rootCertificates = ""
-  /// The PEM private key of the first root certificate. If empty, no CSRs are signed.
-  public var caKey = ""
+  /// The PEM CA bundle that verifies clients; nil if it is `rootCertificates`.
+  public var clientCAs: String?
+  /// The CA that signs CSRs, if any.
+  public var signer: CertifiedKey?
   /// The PEM front-proxy CA bundle (`requestheader-client-ca-file`). If empty, none is published.
   public var proxyCertificates = ""
   /// The ClusterIP of the `kubernetes` Service, by convention the first address of the Service range.

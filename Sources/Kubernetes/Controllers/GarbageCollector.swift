@@ -20,6 +20,8 @@ struct GarbageCollector: ObjectController {
   private var unresolved: [Bytes: (type: ResourceType, owners: [ObjectMetadata.Owner])] = [:]
   /// The keys of `unresolved`, by the kinds of their owners.
   private var unresolvedByKind: [Bytes: Set<Bytes>] = [:]
+  /// The keys of the objects that cannot be decrypted, by namespace. Their owners are unknown until their key is available.
+  private var encrypted: [String?: Set<Bytes>] = [:]
 
   /// Events are excluded, because they are numerous and have no owners.
   func watches(_ type: ResourceType) -> Bool { type.strategy.isGarbageCollected }
@@ -27,11 +29,16 @@ struct GarbageCollector: ObjectController {
   func isAffected(by object: ObservedObject) -> Bool {
     if let record = object.record, ObjectMetadata.mayAffectDeletion(record.value) { return true }
     return index.names(object.key) || unresolved[object.key] != nil
-      || barrier.isWaiting(object.key)
+      || barrier.isWaiting(object.key) || !encrypted.isEmpty && encrypted[object.namespace]?.contains(object.key) == true
   }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     let metadata = object.record.flatMap { ObjectMetadata($0.value) }
+    if metadata == nil, let record = object.record, case .encrypted = StoredValue(record.value) {
+      encrypted[object.namespace, default: []].insert(object.key)
+    } else if !encrypted.isEmpty, encrypted[object.namespace]?.remove(object.key) != nil, encrypted[object.namespace]?.isEmpty == true {
+      encrypted[object.namespace] = nil
+    }
     // An object that cannot be decoded still exists, so keep its previous state.
     if object.record != nil, metadata == nil { return }
     for key in setOwners(metadata?.owners ?? [], of: object.key, object.type, object.kinds) {
@@ -134,6 +141,9 @@ struct GarbageCollector: ObjectController {
     }
     // References to a contested kind are unresolved, so the index may lack dependents.
     if pass.storedKinds.isContested(type) { return pass.requeue(after: 1) }
+    // It also lacks the encrypted ones, which would be deleted instead of orphaned once they can be read.
+    let namespace = type.identity(ofKey: record.key)?.namespace
+    if namespace == nil ? !encrypted.isEmpty : encrypted[namespace] != nil { return pass.requeue(after: 1) }
     if barrier.admits(record, metadata, &pass) { pass.release(record, type, from: finalizer) }
   }
 

@@ -42,13 +42,15 @@ public struct ObjectControllers: Sendable {
   /// - Parameter signer: signs legacy service account tokens; nil disables them.
   public init(
     _ cluster: ClusterDescription, _ selection: ControllerSelection = ControllerSelection(),
-    alongside others: OtherControlPlane = OtherControlPlane(), signer: TokenSigner? = nil
+    alongside others: OtherControlPlane = OtherControlPlane(), signer: TokenSigner? = nil,
+    audit: @escaping CertificateAudit = { _ in true }
   ) {
     let all: [any ObjectController] = [
       SystemObjects(cluster), DefaultRoles(), RoleAggregation(), NamespaceController(),
       CRDController(), ServiceAccountController(), RootCertificatePublisher(cluster),
       GarbageCollector(), EventExpiry(), FinishedJobExpiry(), PVCProtection(), PVProtection(),
-      CertificateSigner(cluster), SigningRequestExpiry(), StoredTokenController(cluster, signer),
+      CertificateSigner(cluster, audit), SigningRequestExpiry(),
+      StoredTokenController(cluster, signer),
       QuotaController(),
     ]
     let active = all.filter { selection.includes(type(of: $0)) && others.allows(type(of: $0)) }

@@ -148,7 +148,9 @@ struct SystemObjects: ObjectController {
   /// settings to it.
   private static func clientCA(_ cluster: ClusterDescription) -> [Item] {
     if cluster.rootCertificates.isEmpty { return [] }
-    let enforced: Value.Object = ["client-ca-file": .string(cluster.rootCertificates)]
+    let enforced: Value.Object = [
+      "client-ca-file": .string(cluster.clientCAs ?? cluster.rootCertificates)
+    ]
     var data = enforced
     if !cluster.proxyCertificates.isEmpty {
       data["requestheader-client-ca-file"] = .string(cluster.proxyCertificates)

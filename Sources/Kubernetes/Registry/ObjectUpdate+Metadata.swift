@@ -66,7 +66,7 @@ extension WriteTarget {
   /// Returns the object exactly as it is stored.
   fileprivate func storedObject(_ stored: StoredValue) throws(APIError) -> Value {
     guard let object = stored.object else {
-      throw .undecodable(type, key: key, format: stored.name)
+      throw .undecodable(type, key: key, format: stored.problem)
     }
     return object
   }

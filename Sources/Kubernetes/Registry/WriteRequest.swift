@@ -181,6 +181,12 @@ public struct WriteRequest: Sendable {
     target.inResponseForm(try target.read(record))
   }
 
+  /// Whether the object is written even without a change, if it is not encrypted with the current key. Clients rotate keys so.
+  public var reencrypts: Bool { (verb == .update || verb == .patch) && !target.options.isDryRun }
+
+  /// Whether this deletion also removes an object that cannot be decrypted or decoded.
+  public var ignoresReadError: Bool { verb == .delete && target.options.ignoresReadError }
+
   /// Whether the write may run concurrently with other writes. For example, a RoleBinding may precede its Role.
   public var isIndependent: Bool {
     verb == .delete && !isService || quotaCounter != nil || RBACIndex.follows(target.type)

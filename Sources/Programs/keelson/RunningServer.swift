@@ -68,14 +68,14 @@ struct RunningServer: Sendable {
     exposure.register(in: metrics)
     api.onAccessChange = { exposure.update() }
     let auditLog = settings.audit.map {
-      AuditLog($0.policy, to: $0.file, log: configuration.log)
+      AuditLog($0.policy, to: $0.file, isBlocking: $0.isBlocking, log: configuration.log)
     }
     AuditLog.register(auditLog, in: metrics)
     api.audit = auditLog
     if settings.tls?.authorityFile != nil { api.revocations = RevokedCredentials(member.store) }
     let keyAuthorizer =
       settings.kubernetesAccess.authorization == .rbacWithRegistryKeys
-      ? RegistryKeyAuthorizer(member) : nil
+      ? RegistryKeyAuthorizer(member, encryption: settings.keys.encryption) : nil
     let services = EtcdServices(
       member: member, configuration: api, authenticator: authenticator, rules: keyAuthorizer,
       metrics: metrics, transport: transport)
@@ -209,9 +209,9 @@ struct RunningServer: Sendable {
 struct TLSFileTimes: Sendable {
   private let paths: [String]
 
-  init(_ tls: TLSConfiguration?) {
-    paths = tls?.files ?? []
-  }
+  init(_ paths: [String]) { self.paths = paths }
+
+  init(_ tls: TLSConfiguration?) { self.init(tls?.files ?? []) }
 
   var generation: Int {
     var hash = 0

@@ -126,7 +126,10 @@ final class Certificate {
   }
 
   func sign(by signer: PrivateKey) throws(CertificateError) {
-    guard unsafe X509_sign(pointer, signer.pointer, EVP_sha256()) > 0 else {
+    // EdDSA has its own digest.
+    let isEdDSA = [EVP_PKEY_ED25519, EVP_PKEY_ED448].contains(
+      unsafe EVP_PKEY_get_id(signer.pointer))
+    guard unsafe X509_sign(pointer, signer.pointer, isEdDSA ? nil : EVP_sha256()) > 0 else {
       throw CertificateError("the certificate can't be signed: \(LibraryError.last)")
     }
   }

@@ -4,7 +4,6 @@ internal import Primitives
 
 public struct CertificateDirectory: Sendable {
   public let path: String
-  private static let fileBytesMax = 1_048_576
 
   /// Refers to a directory, which `write` creates if it does not exist.
   public init(_ path: String) { self.path = path }
@@ -86,22 +85,8 @@ public struct CertificateDirectory: Sendable {
 
   private func read(_ file: String) throws(CertificateError) -> Bytes {
     let full = path + "/" + file
-    let descriptor = unsafe open(full, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw Self.failure("read", full) }
-    defer { close(descriptor) }
-    var all: Bytes = []
-    var buffer = Bytes(repeating: 0, count: 65_536)
-    while true {
-      let count = unsafe buffer.withUnsafeMutableBytes {
-        unsafe Glibc.read(descriptor, $0.baseAddress, $0.count)
-      }
-      if count == 0 { return all }
-      guard count > 0 else { throw Self.failure("read", full) }
-      all += buffer[..<count]
-      guard all.count <= Self.fileBytesMax else {
-        throw CertificateError("\(full) is no certificate or key: it is too long")
-      }
-    }
+    guard let bytes = Descriptor.contents(of: full) else { throw Self.failure("read", full) }
+    return bytes
   }
 
   private static func failure(_ verb: String, _ path: String) -> CertificateError {

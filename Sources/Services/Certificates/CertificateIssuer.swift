@@ -59,7 +59,7 @@ public enum CertificateIssuer {
       try certificate.add(NID_key_usage, usages, issuer: issuer)
     }
     try certificate.add(usage, issuer: issuer)
-    try certificate.add(NID_authority_key_identifier, "keyid:always", issuer: issuer)
+    try certificate.addKeyIdentifier(of: issuer)
     if usage.contains(.server) {
       try certificate.add(hosts: request.alternativeNames.hosts, issuer: issuer)
     }
@@ -82,6 +82,15 @@ public enum CertificateIssuer {
       throw CertificateError("the signing certificate is not a CA")
     }
     return (issuer, issuerKey)
+  }
+
+  /// Returns whether a CA has signed a certificate. Both are PEM.
+  public static func hasSigned(_ authority: Bytes, _ certificate: Bytes) -> Bool {
+    guard let issuer = try? Certificate(pem: authority),
+      let issued = try? Certificate(pem: certificate)
+    else { return false }
+    defer { ERR_clear_error() }
+    return unsafe X509_verify(issued.pointer, X509_get0_pubkey(issuer.pointer)) == 1
   }
 
   /// Returns the expiry of a PEM certificate in Unix time; nil if it cannot be parsed.
@@ -131,15 +140,19 @@ public enum CertificateIssuer {
     try certificate.add(NID_key_usage, "critical,digitalSignature", issuer: signer)
     try certificate.add(description.usage, issuer: signer)
     try certificate.add(NID_subject_key_identifier, "hash", issuer: signer)
-    if issuer != nil {
-      try certificate.add(NID_authority_key_identifier, "keyid:always", issuer: signer)
-    }
+    if let issuer { try certificate.addKeyIdentifier(of: issuer) }
     try certificate.add(hosts: description.alternativeNames, issuer: signer)
     return try certificate.sign(by: issuerKey ?? key, key: key)
   }
 }
 
 extension Certificate {
+  /// Names the issuer's key. Some older CAs have no identifier.
+  fileprivate func addKeyIdentifier(of issuer: Certificate) throws(CertificateError) {
+    if unsafe X509_get0_subject_key_id(issuer.pointer) == nil { return }
+    try add(NID_authority_key_identifier, "keyid:always", issuer: issuer)
+  }
+
   fileprivate func add(
     _ usage: CertificateDescription.Usage, issuer: Certificate
   ) throws(CertificateError) {

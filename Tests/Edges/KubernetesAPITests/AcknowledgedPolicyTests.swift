@@ -51,7 +51,7 @@ struct AcknowledgedPolicyTests {
     // Watches are notified after the response.
     let stream = server.member.watches.openStream {}
     for _ in 0..<50_000 { _ = stream.create(WatchRequest(KeyRange(Bytes("/hot".utf8)))) }
-    let index = AdmissionPolicyCache(server.member.store)
+    let index = AdmissionPolicyCache(server.api.store)
     #expect(index.current != nil)
     let key = Bytes("/registry/validatingadmissionpolicies/p".utf8)
     var write = TransactionOperation()

@@ -44,7 +44,7 @@ struct StoredIndexTests {
     let server = try await TestServer()
     let store = server.member.store
     let watches = WatchHub(source: store)
-    let index = StoredIndex<BusyIndex>(store, watches)
+    let index = StoredIndex<BusyIndex>(DecryptingStore(store), watches)
     let key = "/registry/configmaps/shop/a"
     try await server.put(key, "{}")
     BusyIndex.onUpdate.withLock {
@@ -73,7 +73,7 @@ struct StoredIndexTests {
     let store = server.member.store
     // No watch is notified until the test allows it.
     let watches = WatchHub(source: store)
-    let index = StoredIndex<KeyIndex>(store, watches)
+    let index = StoredIndex<KeyIndex>(DecryptingStore(store), watches)
     try await server.put("/registry/configmaps/shop/a", "{}")
     try index.refresh()
     for _ in 0..<2 {
@@ -110,7 +110,7 @@ struct StoredIndexTests {
     let server = try await TestServer()
     let (member, store) = (server.member, server.member.store)
     let watches = WatchHub(source: store)
-    let index = StoredIndex<OvertakenIndex>(store, watches)
+    let index = StoredIndex<OvertakenIndex>(DecryptingStore(store), watches)
     try await server.put("/registry/configmaps/shop/a", "{}")
     // The watch starts after this write.
     OvertakenIndex.onUpdate.withLock {
@@ -155,7 +155,7 @@ struct StoredIndexTests {
     let server = try await TestServer()
     let store = server.member.store
     let watches = WatchHub(source: store)
-    let index = StoredIndex<KeyIndex>(store, watches)
+    let index = StoredIndex<KeyIndex>(DecryptingStore(store), watches)
     try index.refresh()
     for count in 1...3 {
       try await server.put("/registry/configmaps/shop/\(count)", "{}")
@@ -183,7 +183,7 @@ struct StoredIndexTests {
   func reading() async throws {
     let server = try await TestServer()
     try await server.put("/registry/configmaps/shop/a", "{}")
-    let index = StoredIndex<SlowIndex>(server.member.store, server.member.watches)
+    let index = StoredIndex<SlowIndex>(DecryptingStore(server.member.store), server.member.watches)
     let errors = Mutex<[APIError?]>([])
     func sendRequest(_ threads: IndexThreads) {
       index.sync(through: .zero, on: threads) { error in

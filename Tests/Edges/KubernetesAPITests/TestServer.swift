@@ -149,7 +149,7 @@ final class TestServer: Sendable {
     try await withCheckedThrowingContinuation { continuation in
       do throws(MemberError) {
         try api.startControllers(
-          ControllerSelection(), rootCertificates: [], log: { [notices] in notices.append($0) }
+          ControllerSelection(), authorities: nil, log: { [notices] in notices.append($0) }
         ) { continuation.resume() }
       } catch { continuation.resume(throwing: error) }
     }

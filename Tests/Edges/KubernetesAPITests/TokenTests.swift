@@ -104,7 +104,7 @@ struct TokenTests {
   func firstKey() async throws {
     let server = try await TestServer()
     let made = Atomic<Int>(0)
-    let keyring = TokenKeyring(server.member) {
+    let keyring = TokenKeyring(server.member, server.api.store) {
       made.add(1, ordering: .relaxed)
       return try TokenKey.makePrivateKey()
     }

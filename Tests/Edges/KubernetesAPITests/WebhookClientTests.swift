@@ -76,7 +76,7 @@ struct WebhookClientTests {
     let server = try await TestServer()
     let call = try await Self.call(server)
     let metrics = WebhookMetrics()
-    let client = WebhookClient(server.member.store, metrics, server.api.context.readers)
+    let client = WebhookClient(server.api.store, metrics, server.api.context.readers)
     let tooMany = Array(repeating: call, count: KubernetesLimits.callsOfOneWebhook + 1)
     #expect(throws: APIError.tooManyRequests) {
       try client.invoke(tooMany, seconds: 30, holding: client.share()) { _ in }

@@ -37,7 +37,8 @@ struct ImportDirectionTests {
   static let cImporters: [String: Set<String>] = [
     "CRocksDB": ["Engine"], "CRocksFlush": ["Engine"], "CNGHTTP2": ["HTTPTransport"],
     "CZlib": ["HTTPTransport"],
-    "COpenSSL": ["SnapshotFile", "Identity", "Certificates", "Archive", "S3"], "CZstd": ["Archive"],
+    "COpenSSL": ["SnapshotFile", "Identity", "Certificates", "Ciphers", "S3"], "CZstd": ["Archive"],
+    "CSodium": ["Ciphers"],
     "CExpat": ["S3"], "CYAML": ["Documents"],
     "CChecksum": ["Primitives"],
     "CPrefetch": ["KubernetesAPI"],

@@ -75,7 +75,7 @@ struct AuditPolicyTests {
   @Test(
     "is rejected if it would not work as written",
     arguments: [
-      ("{level: RequestResponse}", "RequestResponse is not supported"),
+      ("{level: Response}", "one of the levels None, Metadata, Request, RequestResponse"),
       ("{level: All}", "one of the levels None, Metadata, Request"),
       ("{}", "one of the levels"),
       ("{level: None, user: [ann]}", "a rule has no field user"),

@@ -196,7 +196,7 @@ struct SigningRequestTests {
       commonName: "ca", validSeconds: 10 * 365 * 86_400)
     var description = ControlledCluster.description
     description.rootCertificates = text(authority.certificate)
-    description.caKey = text(authority.privateKey)
+    description.signer = authority
     var cluster = try ControlledCluster()
     cluster.controllers = ObjectControllers(description)
     try cluster.settle()

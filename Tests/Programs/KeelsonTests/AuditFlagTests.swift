@@ -18,14 +18,14 @@ struct AuditFlagTests {
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let (policy, log) = (folder + "/policy.yaml", folder + "/audit.log")
-    try "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: RequestResponse\n"
+    try "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Response\n"
       .write(toFile: policy, atomically: true, encoding: .utf8)
     let both = ["--audit-policy-file", policy, "--audit-log-path", log]
     for (arguments, complaint) in [
       (["--audit-policy-file", policy], "--audit-policy-file needs --audit-log-path"),
       (["--audit-log-maxage", "3"], "--audit-log-maxage needs --audit-log-path"),
       (["--audit-log-path", "-"], "needs --audit-policy-file"),
-      (both, "\(policy):4:10: the level RequestResponse is not supported"),
+      (both, "\(policy):4:10: a rule has one of the levels"),
     ] {
       let error = #expect(throws: FlagError.self) { try read(arguments) }
       #expect(error?.description.contains(complaint) ?? false, "\(error?.description ?? "")")

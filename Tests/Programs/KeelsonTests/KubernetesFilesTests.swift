@@ -11,7 +11,7 @@ struct KubernetesFilesTests {
 
   private static func authority(days: Int64 = 400) throws -> ClusterCA {
     ClusterCA(
-      pair: try CertificateIssuer.makeCA(commonName: "ca", validSeconds: days * 86_400),
+      bundle: CABundle(try CertificateIssuer.makeCA(commonName: "ca", validSeconds: days * 86_400)),
       token: "secret")
   }
 

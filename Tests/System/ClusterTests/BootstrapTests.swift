@@ -15,7 +15,7 @@ struct BootstrapTests {
       let ports = (0..<3).map { _ in "\(LoopbackPorts.next())" }
       return "m\(number)=127.0.0.1,\(ports.joined(separator: ","))"
     }
-    let words = ["cluster", "bootstrap"] + members + ["--dir", folder.path + "/new"]
+    let words = ["cluster", "bootstrap", "--encrypt"] + members + ["--dir", folder.path + "/new"]
     let written = try await run(control, words)
     #expect(written.code == 0, "\(written.errors)")
     let again = try await run(control, words)
@@ -42,6 +42,10 @@ struct BootstrapTests {
     let flags = line.split(separator: " ").dropFirst().map(String.init).prefix { $0 != "endpoint" }
     let put = try await run(control, flags + ["put", "greeting", "hello"])
     #expect(put.code == 0, "\(put.errors)")
+    let authority = try await run(control, flags + ["get", "/keelson/kubernetes/authority"])
+    #expect(
+      authority.output.contains("k8s:enc:secretbox:v1:key1:")
+        && written.output.contains("encryption.yaml outside the backups"))
     let hashes = try await run(control, flags + ["endpoint", "hashkv", "--rev", "2", "-w", "json"])
     #expect(hashes.code == 0, "\(hashes.errors)")
     let values = hashes.output.matches(of: /"hash":(\d+)/).map { String($0.1) }

@@ -51,6 +51,14 @@ final class KubernetesCluster: Sendable {
   /// Kills a member, as a machine failure would.
   func kill(member: Int) { members.withLock { $0[member] }.kill() }
 
+  /// Stops a member's process while `body` runs.
+  func freeze(member: Int, while body: () async throws -> Void) async throws {
+    let process = members.withLock { $0[member] }
+    process.signal(SIGSTOP)
+    defer { process.signal(SIGCONT) }
+    try await body()
+  }
+
   /// Returns the log of the member's latest process.
   func log(member: Int = 0) -> String { members.withLock { $0[member] }.errors }
 

@@ -8,7 +8,7 @@ import Testing
   .enabled(if: SteppedClock.library != nil, "faketime is not installed"))
 struct WrongClockTests {
   private static let year = 365 * 86_400
-  private static let remedy = "keelsonctl del /keelson/kubernetes/authority"
+  private static let remedy = "keelsonctl kube rotate-ca"
   private static let certificates = [
     "kube/server.crt", "kube/admin.kubeconfig", "fixtures/client/cert.pem",
     "fixtures/peer/cert.pem",
@@ -103,11 +103,10 @@ struct WrongClockTests {
     try await restart(yearsAhead: 0)
     #expect(try await wait { server.log.contains(Self.remedy) }, "\(server.log)")
     #expect(try await kubectl().code != 0)
-    let deletion = try await server.control(
-      Self.remedy.split(separator: " ").dropFirst().map(String.init),
-      program: try Programs.ours("keelsonctl"))
-    #expect(deletion.output == "1\n", "\(deletion.errors)")
-    try await restart(yearsAhead: 0)
+    for step in [[], ["--finish"]] {
+      let result = try await server.control(Self.remedy.words.dropFirst() + step, program: try Programs.ours("keelsonctl"))
+      #expect(result.code == 0, "\(result.errors)")
+    }
     try await expectValidCertificates()
   }
 }

@@ -12,6 +12,9 @@ struct CallAuditing: Sendable {
   /// The Watch stream is not audited as a call, because each watch on it is audited separately.
   private static let watches = "/etcdserverpb.Watch/Watch"
 
+  /// Not UNAVAILABLE, which clients would retry until their deadline, and then report without the reason.
+  static let unlogged = CallStatus(.internalError, "the audit log cannot be written")
+
   /// Adds auditing to all registered methods.
   func observe(_ router: inout CallRouter) {
     for path in router.paths where path != Self.watches {
@@ -23,6 +26,7 @@ struct CallAuditing: Sendable {
         call.onOutcome = {
           for event in events { event.recordResponse($0.httpStatus.code, $0.message) }
         }
+        if events.contains(where: \.isUnlogged) { call.finish(Self.unlogged) }
       }
     }
   }

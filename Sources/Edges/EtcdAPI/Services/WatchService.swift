@@ -123,6 +123,12 @@ private final class WatchConnection: @unchecked Sendable {
       return true
     }
     let auditEvent = context.auditing?.begin(watching: keys, call)
+    if let auditEvent, auditEvent.isUnlogged {
+      let status = CallAuditing.unlogged
+      auditEvent.recordResponse(status.httpStatus.code, status.message)
+      refuse(status.asCancelReason, context.member.store.currentRevision)
+      return true
+    }
     var watch = WatchRequest(keys)
     watch.startRevision = Revision(request.startRevision)
     watch.noPut = request.filters.contains(.noput)

@@ -19,15 +19,25 @@ extension AuditLog: CallAudit {
         userAgent: call.program, at: received, policy)
     }
     // A transaction is audited if any of its operations would be, so that one cannot hide behind the others.
-    let found =
+    var found =
       call.uses.isEmpty
       ? record(RequestAttributes(call: call.path, verb: "post"))
       : call.uses.lazy.compactMap { use, keys in
         record(RequestAttributes(use, of: keys, by: call.path))
       }.first
+    if let issued = Self.issuedCertificate(in: call) {
+      found = issued.record(by: sender, from: call.address, policy) ?? found
+    }
     guard let found else { return nil }
-    add(found, .requestReceived, at: received)
-    return AuditedCallResponse(found, in: self)
+    return AuditedCallResponse(found, in: self, isUnlogged: !addAhead(found, at: received))
+  }
+
+  /// Returns the certificate that a client reports with a read of a single key. Other calls must not hide behind a report.
+  private static func issuedCertificate(in call: AuditedCall) -> IssuedCredential? {
+    guard call.uses.count == 1, let (use, keys) = call.uses.first, use == .read, keys.isSingleKey,
+      keys.key.starts(with: StoredCA.issuedPrefix)
+    else { return nil }
+    return IssuedCredential(certificate: Bytes(keys.key.dropFirst(StoredCA.issuedPrefix.count)))
   }
 
   /// Formats the gRPC method and the names in the request as a URL.
@@ -46,6 +56,7 @@ extension AuditLog: CallAudit {
 private final class AuditedCallResponse: AuditedResponse, @unchecked Sendable {
   private let log: AuditLog
   private var record: AuditRecord
+  let isUnlogged: Bool
 
   /// The Kubernetes `Status` reasons of HTTP status codes.
   private static let reasons = [
@@ -53,7 +64,8 @@ private final class AuditedCallResponse: AuditedResponse, @unchecked Sendable {
     429: "TooManyRequests", 503: "ServiceUnavailable", 504: "Timeout",
   ]
 
-  init(_ record: AuditRecord, in log: AuditLog) {
+  init(_ record: AuditRecord, in log: AuditLog, isUnlogged: Bool) {
+    self.isUnlogged = isUnlogged
     self.record = record
     self.log = log
   }

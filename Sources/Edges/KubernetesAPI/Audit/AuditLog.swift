@@ -8,6 +8,7 @@ public import Telemetry
 /// The audit log of a member.
 ///
 /// A dedicated thread writes it. If the queue is full, events are dropped and counted, so that requests never wait.
+/// In blocking mode, a request writes its first event itself, and is rejected if that fails.
 public final class AuditLog: Sendable {
   private struct Event: Sendable {
     var record: AuditRecord
@@ -25,6 +26,7 @@ public final class AuditLog: Sendable {
 
   let policy: AuditPolicy
   private let file: LogFile
+  let isBlocking: Bool
   private let log: @Sendable (MemberNotice) -> Void
   private let state = Mutex(State())
   private let wake = FutexSignal()
@@ -44,10 +46,12 @@ public final class AuditLog: Sendable {
 
   /// Creates an audit log. `log` receives warnings about dropped events.
   public init(
-    _ policy: AuditPolicy, to file: LogFile, log: @escaping @Sendable (MemberNotice) -> Void
+    _ policy: AuditPolicy, to file: LogFile, isBlocking: Bool = false,
+    log: @escaping @Sendable (MemberNotice) -> Void
   ) {
     self.policy = policy
     self.file = file
+    self.isBlocking = isBlocking
     self.log = log
   }
 
@@ -86,6 +90,23 @@ public final class AuditLog: Sendable {
     var stamp = timespec()
     unsafe clock_gettime(CLOCK_REALTIME, &stamp)
     return Int64(stamp.tv_sec) * 1_000_000 + Int64(stamp.tv_nsec) / 1_000
+  }
+
+  /// Logs an event that must precede an effect. In blocking mode it is written before this returns, even if the policy omits its stage.
+  /// - Returns: false if the request must be rejected.
+  func addAhead(_ record: AuditRecord, _ stage: AuditStage = .requestReceived, at time: Int64 = now)
+    -> Bool
+  {
+    guard isBlocking else {
+      add(record, stage, at: time)
+      return true
+    }
+    var line: Bytes = []
+    record.append(stage, at: time, to: &line)
+    let isWritten = file.write(line)
+    (isWritten ? written : lost).add()
+    if !isWritten { wake.signal() }
+    return isWritten
   }
 
   /// Queues the event for one stage of a request, unless the policy omits that stage. Thread-safe.

@@ -1,3 +1,6 @@
+internal import Encoding
+internal import Serialization
+internal import Primitives
 internal import APIMachinery
 internal import Authorization
 internal import Documents
@@ -17,6 +20,8 @@ final class AuditedRequest: @unchecked Sendable {
   /// The audit record. Nil before the audit policy is evaluated, and if the policy skips the request.
   private var record: AuditRecord?
 
+  private static let unlogged = APIError.internalError("the audit log cannot be written")
+
   init(_ id: String, _ request: HTTPRequest, _ query: QueryParameters, in log: AuditLog) {
     self.id = id
     self.request = request
@@ -31,10 +36,11 @@ final class AuditedRequest: @unchecked Sendable {
   }
 
   /// Records the authenticated user, and emits the `RequestReceived` event.
-  func begin(from sender: UserInfo) {
+  /// - Throws: if the log is in blocking mode and cannot be written.
+  func begin(from sender: UserInfo) throws(APIError) {
     isAuthenticated = true
     record = record(of: sender)
-    if let record { log.add(record, .requestReceived, at: received) }
+    if let record, !log.addAhead(record, at: received) { throw Self.unlogged }
   }
 
   private func record(of sender: UserInfo?) -> AuditRecord? {
@@ -76,11 +82,35 @@ final class AuditedRequest: @unchecked Sendable {
 
   /// Records the `DeleteOptions`, if the audit level includes request bodies.
   func noteDeletion() {
-    guard record?.level == .request else { return }
+    guard record?.level.includesRequest == true else { return }
     let options = try? ObjectBody(
       request.body, ObjectEncoding(contentType: request.headers.first(named: "content-type") ?? ""),
       as: GroupVersionKind(apiVersion: "v1", kind: "DeleteOptions"), kinds: .kubernetes)
     if let options { record?.setRequestBody(options.object) }
+  }
+
+  /// Records the token in the response, by its claims. In blocking mode this writes the last event, before the token is sent.
+  func note(issued claims: Bytes) throws(APIError) {
+    guard let annotations else { return }
+    IssuedCredential(claims: claims).add(to: annotations)
+    guard log.isBlocking, var last = record else { return }
+    last.setStatusCode(201)
+    guard log.addAhead(last, .responseComplete) else { throw Self.unlogged }
+    record = nil
+  }
+
+  var logsResponse: Bool { record?.logsResponse ?? false }
+
+  /// Records the body of a response in any format, if the audit level includes it.
+  /// - Parameter body: nil if the response is too large to be sent at once.
+  func note(response body: Bytes?, in encoding: ObjectEncoding) {
+    guard logsResponse else { return }
+    guard let body, body.count <= ObjectLimits.auditedBodyBytes else {
+      return record?.setResponse(nil) ?? ()
+    }
+    var reader = DocumentReader(body)
+    let object = encoding == .yaml ? (try? reader.next())?.value : StoredValue(body).object
+    record?.setResponse(object)
   }
 
   func reject(_ error: APIError) {

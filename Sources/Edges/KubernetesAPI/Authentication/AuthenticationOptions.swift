@@ -24,15 +24,16 @@ public struct AuthenticationOptions: Sendable {
   }
 
   /// Replaces the administrator's token in all copies of this value. The old token stops working.
-  public func replaceAdministratorToken(_ token: String) {
-    administratorToken.bytes.withLock { $0 = Bytes(token.utf8) }
+  /// - Parameter notBefore: the time of the revocation that created the token, or zero. A later revocation ends it.
+  public func replaceAdministratorToken(_ token: String, notBefore: Int64 = 0) {
+    administratorToken.state.withLock { $0 = (Bytes(token.utf8), notBefore) }
   }
 
   /// Returns the user of a static token, or nil if the token is unknown. The timing does not reveal where tokens
   /// differ.
   func requester(withToken text: String, unless revoked: RevokedCredentials? = nil) -> UserInfo? {
-    if administratorToken.isSame(as: text) {
-      return revoked?.contains(administratorToken: text) == true ? nil : administrator
+    if let notBefore = administratorToken.notBefore(ifSameAs: text) {
+      return revoked?.administratorNotBefore ?? 0 > notBefore ? nil : administrator
     }
     return tokens.user(of: text).map {
       UserInfo($0.name, uid: $0.uid, groups: $0.groups)
@@ -41,20 +42,20 @@ public struct AuthenticationOptions: Sendable {
 }
 
 private final class SharedToken: Sendable {
-  let bytes: Mutex<Bytes?>
+  let state: Mutex<(bytes: Bytes, notBefore: Int64)?>
 
-  init(_ token: String?) { bytes = Mutex(token.map { Bytes($0.utf8) }) }
+  init(_ token: String?) { state = Mutex(token.map { (Bytes($0.utf8), 0) }) }
 
   /// Compares in constant time, which reveals at most the token's length.
-  func isSame(as text: String) -> Bool {
+  func notBefore(ifSameAs text: String) -> Int64? {
     var text = text
-    return bytes.withLock { token in
-      guard let token else { return false }
+    return state.withLock { state in
+      guard let (token, notBefore) = state else { return nil }
       return text.withUTF8 { given in
-        guard given.count == token.count else { return false }
+        guard given.count == token.count else { return nil }
         var difference: UInt8 = 0
         for index in token.indices { difference |= unsafe token[index] ^ given[index] }
-        return difference == 0
+        return difference == 0 ? notBefore : nil
       }
     }
   }

@@ -1,7 +1,6 @@
 internal import APIMachinery
 internal import Authorization
 internal import Identity
-internal import MVCC
 internal import Primitives
 
 /// Checks whether a client certificate has expired or was revoked since the TLS handshake.
@@ -10,7 +9,7 @@ internal import Primitives
 final class ClientCertificates: Sendable {
   private let revocations: RecordCache<StoredRevocations>
 
-  init(_ store: Store) {
+  init(_ store: DecryptingStore) {
     revocations = RecordCache(store, key: StoredRevocations.key, absent: StoredRevocations()) {
       StoredRevocations($0)
     }

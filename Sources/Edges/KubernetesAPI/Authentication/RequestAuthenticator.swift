@@ -16,6 +16,7 @@ final class RequestAuthenticator: Sendable {
   private let configuration: AuthenticationOptions
   private let certificates: ClientCertificates
   private let revoked: RevokedCredentials
+  private let store: DecryptingStore
   private let accounts: ServiceAccountTokens
   private let openID: OpenIDIssuer?
   private let member: Member
@@ -27,18 +28,20 @@ final class RequestAuthenticator: Sendable {
 
   /// Creates an authenticator that reports authentication failures to `log`.
   init(
-    _ configuration: AuthenticationOptions, _ member: Member, _ readers: ReaderPool,
+    _ configuration: AuthenticationOptions, _ member: Member, _ store: DecryptingStore,
+    _ readers: ReaderPool,
     _ metrics: AuthenticationMetrics, log: @escaping @Sendable (MemberNotice) -> Void
   ) {
     self.configuration = configuration
     self.member = member
+    self.store = store
     self.readers = readers
     self.metrics = metrics
     audiences = configuration.tokenRules.audiences
-    keyring = TokenKeyring(member)
-    certificates = ClientCertificates(member.store)
+    keyring = TokenKeyring(member, store)
+    certificates = ClientCertificates(store)
     revoked = RevokedCredentials(member.store)
-    accounts = ServiceAccountTokens(configuration.tokenRules, keyring, member.store, metrics)
+    accounts = ServiceAccountTokens(configuration.tokenRules, keyring, store, metrics)
     openID = configuration.openID.map { OpenIDIssuer($0, log: log) }
     failureLog = AuthenticationFailureLog(log)
     // Prefetch the keys, so that no request waits for them and an unreachable issuer is logged at startup.
@@ -241,10 +244,10 @@ final class RequestAuthenticator: Sendable {
   ) -> TokenResult? {
     let key = token.key
     let found = member.store.get(key, in: 0..<key.count).record
-    var record = found.map(StoredRecord.init)
-    if found?.lacksValue == true {
+    var record = found.flatMap(store.resident).map(StoredRecord.init)
+    if found != nil, record == nil {
       if !isFinalAttempt { return nil }
-      record = try? member.store.readRecord(key)
+      record = try? store.readRecord(key)
     }
     let requester = record.flatMap { token.requester(by: $0, at: Int64(time(nil))) }
     // Another member may just have created the Secret, so retry after a read barrier.

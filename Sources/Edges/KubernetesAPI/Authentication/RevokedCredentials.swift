@@ -1,3 +1,4 @@
+internal import Encryption
 internal import Authorization
 internal import Identity
 public import MVCC
@@ -6,29 +7,22 @@ internal import Serialization
 
 /// What `keelsonctl kube revoke` has revoked, as of the last write that this member has applied.
 ///
-/// The first call after a change reads two small records, which have just been written and so are in memory.
+/// The first call after a change reads one small record, which has just been written and so is in memory.
 public final class RevokedCredentials: Sendable {
-  private struct State {
-    var revocations = StoredRevocations()
-    var administratorToken: String?
-  }
-
-  private let cache: PrefixCache<State>
+  private let cache: PrefixCache<StoredRevocations>
 
   public init(_ store: Store) {
-    cache = PrefixCache(store, prefixes: [StoredRevocations.key, StoredCA.key], empty: State())
-    _ = state
+    cache = PrefixCache(
+      DecryptingStore(store), prefixes: [StoredRevocations.key], empty: StoredRevocations())
+    _ = revocations
   }
 
   /// A malformed or unreadable record leaves the last revocations in force, so that root can still repair it.
-  private var state: State {
+  private var revocations: StoredRevocations {
     if let current = cache.current { return current }
     let new = try? cache.refresh { last, records in
-      func value(_ key: Bytes) -> Bytes? { records.first { $0.key == key }?.value }
-      return State(
-        revocations: value(StoredRevocations.key).map { StoredRevocations($0) ?? last.revocations }
-          ?? StoredRevocations(),
-        administratorToken: value(StoredCA.key).flatMap(StoredCA.init)?.token)
+      records.first { $0.key == StoredRevocations.key }.map { StoredRevocations($0.value) ?? last }
+        ?? StoredRevocations()
     }
     return new ?? cache.last
   }
@@ -36,11 +30,11 @@ public final class RevokedCredentials: Sendable {
   /// A number that grows whenever the revocations may have changed.
   public var generation: UInt64 { UInt64(truncatingIfNeeded: cache.generation) }
 
-  public var isEmpty: Bool { state.revocations.isEmpty }
+  public var isEmpty: Bool { revocations.isEmpty }
 
   /// Returns whether a client certificate in DER is revoked.
   public func contains(certificate: Bytes) -> Bool {
-    let revocations = state.revocations
+    let revocations = revocations
     guard !revocations.isEmpty, let user = CertificateSubject.user(certificate)?.name,
       let begin = revocations.minNotBefore(of: user)
     else {
@@ -49,10 +43,6 @@ public final class RevokedCredentials: Sendable {
     return CertificateLifetime(certificate).map { $0.begin < begin } ?? true
   }
 
-  /// Returns whether the token that this member holds for the administrator is no longer the cluster's.
-  func contains(administratorToken token: String) -> Bool {
-    let state = state
-    return state.revocations.minNotBefore(of: StoredCA.administrator) != nil
-      && state.administratorToken != token
-  }
+  /// The time of the administrator's last revocation, which also replaced the token; zero if there was none.
+  var administratorNotBefore: Int64 { revocations.minNotBefore(of: StoredCA.administrator) ?? 0 }
 }

@@ -25,13 +25,14 @@ final class ServiceAccountTokens: Sendable {
 
   private let rules: TokenRules
   private let keyring: TokenKeyring
-  private let store: Store
+  private let store: DecryptingStore
   private let metrics: AuthenticationMetrics
   private let clock = LinuxClock()
   private let verified = TokenVerificationCache<Verified>()
 
   init(
-    _ rules: TokenRules, _ keyring: TokenKeyring, _ store: Store, _ metrics: AuthenticationMetrics
+    _ rules: TokenRules, _ keyring: TokenKeyring, _ store: DecryptingStore,
+    _ metrics: AuthenticationMetrics
   ) {
     self.rules = rules
     self.keyring = keyring
@@ -86,16 +87,17 @@ final class ServiceAccountTokens: Sendable {
     }
     let now = clock.wallTime().seconds
     if let errorMessage = claims.errorMessage(at: now) { return .unauthenticated(errorMessage) }
-    let records = cached.requiredKeys.map { store.get($0, in: 0..<$0.count).record }
+    let records = cached.requiredKeys.map { store.raw.get($0, in: 0..<$0.count).record }
     let revisions = records.map { $0?.revision.main ?? .zero }
     if revisions != cached.revisions || now > cached.end {
-      if !isFinalAttempt, records.contains(where: { $0?.lacksValue == true }) { return nil }
-      cached.end = .max
       var found: [StoredRecord?] = []
       for (key, record) in zip(cached.requiredKeys, records) {
-        found.append(
-          record?.lacksValue == true ? try store.readRecord(key) : record.map(StoredRecord.init))
+        let resident = record.flatMap(store.resident)
+        let needsRead = record != nil && resident == nil
+        if needsRead, !isFinalAttempt { return nil }
+        found.append(needsRead ? try store.readRecord(key) : resident.map(StoredRecord.init))
       }
+      cached.end = .max
       if let errorMessage = claims.errorMessage(of: text, about: found, at: now, end: &cached.end) {
         return isFinalAttempt ? .unauthenticated(errorMessage) : nil
       }

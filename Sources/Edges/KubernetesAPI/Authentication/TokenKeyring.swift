@@ -12,6 +12,7 @@ final class TokenKeyring: Sendable {
   typealias Completion = @Sendable (Result<[TokenKey], APIError>) -> Void
 
   private let member: Member
+  private let store: DecryptingStore
   private let makeKey: @Sendable () throws -> Bytes
   private let cache: RecordCache<[TokenKey]>
   /// The callers that wait for the first key, or nil if none is being generated. Generation takes up to seconds of CPU
@@ -19,12 +20,13 @@ final class TokenKeyring: Sendable {
   private let waiting = Mutex<[Completion]?>(nil)
 
   init(
-    _ member: Member,
+    _ member: Member, _ store: DecryptingStore,
     makeKey: @escaping @Sendable () throws -> Bytes = { try TokenKey.makePrivateKey() }
   ) {
     self.member = member
+    self.store = store
     self.makeKey = makeKey
-    cache = RecordCache(member.store, key: StoredTokenKeys.key, absent: []) { value in
+    cache = RecordCache(store, key: StoredTokenKeys.key, absent: []) { value in
       let keys = (StoredTokenKeys(value)?.privateKeys ?? []).compactMap {
         try? TokenKey(privateKey: $0)
       }
@@ -72,7 +74,11 @@ final class TokenKeyring: Sendable {
       var transaction = TransactionOperation()
       // If several members generate a key at once, the first write wins.
       transaction.comparisons = [Comparison(KeyRange(name), .equal, .modRevision(0))]
-      transaction.success = [.put(PutOperation(key: name, value: StoredTokenKeys([key]).encoded))]
+      transaction.success = [
+        .put(
+          PutOperation(
+            key: name, value: try store.encrypted(StoredTokenKeys([key]).encoded, at: name)))
+      ]
       member.propose(.store(.transaction(transaction)), by: member.administrator) { result, _ in
         if case .failure(let error) = result { return self.finish(.failure(APIError(error))) }
         let isAccepted = self.member.runRead {

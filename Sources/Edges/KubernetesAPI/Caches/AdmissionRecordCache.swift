@@ -16,7 +16,7 @@ final class AdmissionRecordCache: Sendable {
     }
   }
 
-  private let store: Store
+  private let store: DecryptingStore
   private let cache: PrefixCache<[Needs: [Bytes: StoredRecord]]>
 
   /// The maximum number of records under one prefix that are read on an event loop.
@@ -31,7 +31,7 @@ final class AdmissionRecordCache: Sendable {
 
   private static let nodes = ResourceType.nodes.prefix()
 
-  init(_ store: Store) {
+  init(_ store: DecryptingStore) {
     self.store = store
     cache = PrefixCache(store, prefixes: Self.prefixes, empty: [:])
   }
@@ -65,8 +65,9 @@ final class AdmissionRecordCache: Sendable {
       if need.last == UInt8(ascii: "/") {
         guard let records = few(behind: need) else { return nil }
         for record in records { found[record.key] = record }
-      } else if let record = store.get(need, in: need.indices).record {
-        if record.lacksValue || record.valueCount > SizeThreshold.inlineRead { return nil }
+      } else if let record = store.raw.get(need, in: need.indices).record {
+        guard record.valueCount <= SizeThreshold.inlineRead, let record = store.resident(record)
+        else { return nil }
         found[need] = StoredRecord(record)
       }
     }
@@ -76,8 +77,8 @@ final class AdmissionRecordCache: Sendable {
   /// Returns the records under a prefix, or nil if they are too many or too large for an event loop.
   private func few(behind prefix: Bytes) -> [StoredRecord]? {
     let range = RangeOperation(.prefix(prefix))
-    guard store.estimatedCost(of: range) <= Self.recordsMax,
-      let records = try? store.range(range).records,
+    guard store.raw.estimatedCost(of: range) <= Self.recordsMax,
+      let records = try? store.range(range, mayBlock: false).records,
       records.reduce(0, { $0 + $1.valueCount }) <= SizeThreshold.inlineRead
     else { return nil }
     return records.map(StoredRecord.init)

@@ -4,12 +4,14 @@ internal import Primitives
 internal import Serialization
 
 /// The view of a member's store that controllers and quota admission use. Reads may block on disk I/O.
+///
+/// A value that cannot be decrypted is passed on as it is stored, so that it does not stop the work on other objects.
 struct MemberStoreView: StoreView {
   let kinds: ResourceTable
-  let store: Store
+  let store: DecryptingStore
 
   func record(_ key: Bytes) throws(StoreFailure) -> StoredRecord? {
-    try read(RangeOperation(KeyRange(key))).records.first.map { StoredRecord($0) }
+    try read(RangeOperation(KeyRange(key))).records.first.map(readable)
   }
 
   func records(
@@ -19,7 +21,7 @@ struct MemberStoreView: StoreView {
     range.limit = Int64(limit)
     let found = try read(range)
     return RecordPage(
-      records: found.records.map { StoredRecord($0) }, hasMore: found.more,
+      records: found.records.map(readable), hasMore: found.more,
       revision: found.revision)
   }
 
@@ -37,8 +39,12 @@ struct MemberStoreView: StoreView {
     return Int(try read(range).count)
   }
 
+  private func readable(_ record: Record) -> StoredRecord {
+    StoredRecord((try? store.decrypted(record)) ?? record)
+  }
+
   private func read(_ range: RangeOperation) throws(StoreFailure) -> RangeResult {
-    do throws(StoreError) { return try store.range(range) } catch {
+    do throws(StoreError) { return try store.raw.range(range) } catch {
       throw StoreFailure("the store cannot be read: \(error)", isFinal: true)
     }
   }

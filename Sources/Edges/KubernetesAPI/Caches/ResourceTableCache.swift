@@ -47,9 +47,9 @@ final class ResourceTableCache: Sendable {
   private static let ownGroups = Set(ResourceTable.kubernetes.types.map(\.group))
 
   let cache: PrefixCache<Version>
-  private let store: Store
+  private let store: DecryptingStore
 
-  init(_ store: Store) {
+  init(_ store: DecryptingStore) {
     self.store = store
     cache = PrefixCache(store, prefixes: [Self.crdPrefix], empty: .kubernetes)
   }
@@ -61,8 +61,8 @@ final class ResourceTableCache: Sendable {
 
   /// Reads the CRDs if they have changed. May be slow, and block on disk I/O.
   /// - Throws: if the store cannot be read. A stale resource table would make callers overlook objects.
-  func refresh() throws(StoreError) -> Version {
-    try cache.rebuild { (last) throws(StoreError) in
+  func refresh() throws(APIError) -> Version {
+    try cache.rebuild { (last) throws(APIError) in
       let changes = try list(from: last.revision.next)
       var (table, crds) = (last.table, last.crds)
       var needsRebuild = false
@@ -86,7 +86,7 @@ final class ResourceTableCache: Sendable {
   }
 
   /// Lists the keys of the CRDs that have changed since a revision, and counts all CRDs.
-  private func list(from revision: Revision) throws(StoreError) -> RangeResult {
+  private func list(from revision: Revision) throws(APIError) -> RangeResult {
     var listing = RangeOperation(.prefix(Self.crdPrefix))
     listing.keysOnly = true
     listing.minModRevision = revision
@@ -107,7 +107,7 @@ final class ResourceTableCache: Sendable {
   }
 
   /// Reads a CRD, and compiles it unless the type of `old` is still valid. Returns nil if it no longer exists.
-  private func read(_ key: Bytes, replacing old: Entry?) throws(StoreError) -> Entry? {
+  private func read(_ key: Bytes, replacing old: Entry?) throws(APIError) -> Entry? {
     guard let record = try store.range(RangeOperation(KeyRange(key))).records.first else {
       return nil
     }
@@ -123,8 +123,8 @@ final class ResourceTableCache: Sendable {
 
   /// Returns the current resource table for the controllers, which restart if it throws.
   func current() throws(StoreFailure) -> ResourceTable {
-    do throws(StoreError) { return try refresh().table } catch {
-      throw StoreFailure("the store cannot be read: \(error)", isFinal: true)
+    do throws(APIError) { return try refresh().table } catch {
+      throw StoreFailure(error.message, isFinal: true)
     }
   }
 

@@ -33,24 +33,24 @@ final class ServiceIndex: Sendable {
   /// The maximum number of store events, for any key, to replay. Beyond it, all Services are scanned instead.
   private static let changesMax = 4_096
 
-  private let store: Store
+  private let store: DecryptingStore
   private let state = Mutex(State())
 
-  init(_ store: Store) { self.store = store }
+  init(_ store: DecryptingStore) { self.store = store }
 
   /// Returns an allocator with the current allocations. May block on disk I/O.
-  func allocator() throws(StoreError) -> ServiceAllocator {
-    try state.withLock { (state) throws(StoreError) in
+  func allocator() throws(APIError) -> ServiceAllocator {
+    try state.withLock { (state) throws(APIError) in
       // Read the RangeAllocation records before the Services: if they are unchanged at commit, no allocation was
       // missed.
       var states: [Bytes: RecordState] = [:]
       var newest = Revision.zero
       for key in state.allocator.rangeKeys {
-        let revision = store.get(key, in: 0..<key.count).record?.revision.main ?? .zero
+        let revision = store.raw.get(key, in: 0..<key.count).record?.revision.main ?? .zero
         states[key] = .changed(at: revision)
         newest = max(newest, revision)
       }
-      if !follow(&state, atLeast: newest) { try refresh(&state) }
+      if try !follow(&state, atLeast: newest) { try refresh(&state) }
       release(&state)
       var allocator = state.allocator
       allocator.rangeStates = states.merging(allocator.rangeStates) { $1 }
@@ -85,21 +85,23 @@ final class ServiceIndex: Sendable {
 
   /// Replays the store's recent events, at least up to `needed`.
   /// - Returns: false if those events are too many, or no longer in memory.
-  private func follow(_ state: inout State, atLeast needed: Revision) -> Bool {
-    let last = store.completeRevision
+  private func follow(_ state: inout State, atLeast needed: Revision) throws(APIError) -> Bool {
+    let last = store.raw.completeRevision
     if last <= state.revision { return needed <= state.revision }
-    let recent = store.recentEvents(
+    let recent = store.raw.recentEvents(
       from: state.revision.next, through: last, maxEvents: .max, longest: Self.changesMax)
     guard let recent, recent.through >= needed else { return false }
     for event in recent.events {
       let record = event.record
-      if Self.isRecord(record, below: Self.prefix) {
-        note(record.isTombstone ? nil : Self.claims(of: record), of: record.key, in: &state)
-      } else if Self.isRecord(record, below: ServiceAllocator.addressPrefix) {
+      if record.isBelow(Self.prefix) {
+        note(
+          record.isTombstone ? nil : Self.claims(of: try store.decrypted(record)), of: record.key,
+          in: &state)
+      } else if record.isBelow(ServiceAllocator.addressPrefix) {
         if record.isTombstone {
           state.allocator.remove(addressAt: record.key)
         } else {
-          state.allocator.update(address: StoredRecord(record))
+          state.allocator.update(address: StoredRecord(try store.decrypted(record)))
         }
       }
     }
@@ -107,16 +109,12 @@ final class ServiceIndex: Sendable {
     return true
   }
 
-  private static func isRecord(_ record: Record, below prefix: Bytes) -> Bool {
-    unsafe record.withKey { unsafe $0.starts(with: prefix) }
-  }
-
   private static func claims(of record: Record) -> ServiceAllocations {
     StoredValue(record.value).object.map(ServiceAllocations.init) ?? ServiceAllocations()
   }
 
   /// Scans all Services and IPAddress objects for changes.
-  private func refresh(_ state: inout State) throws(StoreError) {
+  private func refresh(_ state: inout State) throws(APIError) {
     let addresses = try changes(below: ServiceAllocator.addressPrefix, since: state.revision)
     for record in addresses.records { state.allocator.update(address: StoredRecord(record)) }
     if Int64(state.allocator.ipAddressCount) != addresses.count {
@@ -134,13 +132,13 @@ final class ServiceIndex: Sendable {
 
   private func changes(
     below prefix: Bytes, since revision: Revision
-  ) throws(StoreError) -> RangeResult {
+  ) throws(APIError) -> RangeResult {
     var changed = RangeOperation(.prefix(prefix))
     changed.minModRevision = revision.next
     return try store.range(changed)
   }
 
-  private func keys(below prefix: Bytes, at revision: Revision) throws(StoreError) -> Set<Bytes> {
+  private func keys(below prefix: Bytes, at revision: Revision) throws(APIError) -> Set<Bytes> {
     var present = RangeOperation(.prefix(prefix))
     present.keysOnly = true
     present.revision = revision

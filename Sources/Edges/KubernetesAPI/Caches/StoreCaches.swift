@@ -8,7 +8,7 @@ internal import Synchronization
 ///
 /// The store counts a change before readers see it, so the cache never hides an acknowledged write.
 final class PrefixCache<Value: Sendable>: Sendable {
-  private let store: Store
+  private let store: DecryptingStore
   private let prefixes: [Bytes]
   private let changes: ChangeCounter
   /// The cached value, and the `generation` at which it was read.
@@ -17,25 +17,25 @@ final class PrefixCache<Value: Sendable>: Sendable {
   private let reading = Mutex<Void>(())
 
   /// - Parameter empty: the value for a store without such keys, which then needs no `refresh`.
-  init(_ store: Store, prefixes: [Bytes], empty: Value) {
+  init(_ store: DecryptingStore, prefixes: [Bytes], empty: Value) {
     self.store = store
     self.prefixes = prefixes
-    changes = store.countChanges(below: prefixes)
+    changes = store.raw.countChanges(below: prefixes)
     let generation = changes.count
-    state = Mutex((empty, prefixes.allSatisfy(store.hasNoKeys) ? generation : nil))
+    state = Mutex((empty, prefixes.allSatisfy(store.raw.hasNoKeys) ? generation : nil))
   }
 
   /// The cached value, or nil if `refresh` is needed. Cheap enough for an event loop.
   var current: Value? { lookup(at: generation) { $0 } }
 
   /// Rebuilds a stale value from its predecessor and all records. May be slow, and block on disk I/O.
-  func refresh(_ build: (Value, [StoredRecord]) -> Value) throws(StoreError) -> Value {
-    try rebuild { (last) throws(StoreError) in build(last, try store.readRecords(at: prefixes)) }
+  func refresh(_ build: (Value, [StoredRecord]) -> Value) throws(APIError) -> Value {
+    try rebuild { (last) throws(APIError) in build(last, try store.readRecords(at: prefixes)) }
   }
 
   /// Rebuilds a stale value from its predecessor. `build` reads the records that it needs.
-  func rebuild(_ build: (Value) throws(StoreError) -> Value) throws(StoreError) -> Value {
-    try reading.withLock { (_) throws(StoreError) in
+  func rebuild(_ build: (Value) throws(APIError) -> Value) throws(APIError) -> Value {
+    try reading.withLock { (_) throws(APIError) in
       if let current { return current }
       let generation = generation
       let new = try build(last)
@@ -79,7 +79,7 @@ final class RecordCache<Value: Sendable>: Sendable {
     var validatedAt: Revision?
   }
 
-  private let store: Store
+  private let store: DecryptingStore
   private let key: Bytes
   private let absent: Value
   private let decode: @Sendable (Bytes) -> Value?
@@ -87,7 +87,10 @@ final class RecordCache<Value: Sendable>: Sendable {
 
   /// - Parameter absent: the value while the key does not exist.
   /// - Parameter decode: returns nil for a malformed record.
-  init(_ store: Store, key: Bytes, absent: Value, decode: @escaping @Sendable (Bytes) -> Value?) {
+  init(
+    _ store: DecryptingStore, key: Bytes, absent: Value,
+    decode: @escaping @Sendable (Bytes) -> Value?
+  ) {
     self.store = store
     self.key = key
     self.absent = absent
@@ -98,9 +101,9 @@ final class RecordCache<Value: Sendable>: Sendable {
   /// The cached value, or nil if `refresh` is needed. Cheap enough for an event loop.
   var current: Value? {
     // Read the revision first, so that the next call notices a concurrent write.
-    let revision = store.currentRevision
+    let revision = store.raw.currentRevision
     if let value = entry.withLock({ $0.validatedAt == revision ? $0.value : nil }) { return value }
-    let modRevision = store.get(key, in: 0..<key.count).record?.revision.main ?? .zero
+    let modRevision = store.raw.get(key, in: 0..<key.count).record?.revision.main ?? .zero
     return entry.withLock { entry in
       guard entry.modRevision == modRevision else { return nil }
       entry.validatedAt = revision

@@ -1,3 +1,4 @@
+internal import Encoding
 internal import APIMachinery
 internal import Authorization
 internal import Environment
@@ -28,7 +29,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     var counted: (changes: Int64, revision: Revision) = (-1, .zero)
   }
 
-  private let store: Store
+  private let store: DecryptingStore
   private let watches: WatchHub
   private let changes: ChangeCounter
   private let index = Mutex(Index())
@@ -60,10 +61,10 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   /// The maximum number of attempts at a full load, which a compaction can interrupt.
   private static var attemptsMax: Int { 3 }
 
-  init(_ store: Store, _ watches: WatchHub) {
+  init(_ store: DecryptingStore, _ watches: WatchHub) {
     self.store = store
     self.watches = watches
-    changes = store.countChanges(below: Index.types.map { $0.prefix() })
+    changes = store.raw.countChanges(below: Index.types.map { $0.prefix() })
   }
 
   /// Records a write through this member to one of the indexed resources.
@@ -86,7 +87,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   func requiredRevision(through revision: Revision) -> Revision {
     // Every acknowledged write counts, through any member, even if the watch has not delivered it.
     revision == .zero
-      ? store.currentRevision
+      ? store.raw.currentRevision
       : max(revision, Revision(written.load(ordering: .sequentiallyConsistent)))
   }
 
@@ -128,8 +129,12 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
         case .progress: continue
         case .events(_, _, let events, _):
           for event in events {
-            let value = event.record.isTombstone ? nil : event.record.value
-            index.withLock { $0.update(event.record.key, value) }
+            // A full load can wait for a KMS plugin, and reports the error.
+            guard let record = try? store.decrypted(event.record, mayBlock: false) else {
+              return drop(&feed)
+            }
+            let value = record.isTombstone ? nil : record.value
+            index.withLock { $0.update(record.key, value) }
           }
           hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
           return .partial
@@ -137,15 +142,17 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
           hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
           isBehind.store(true, ordering: .releasing)
           return .behind(current)
-        case .canceled:
-          // The stale index must not be used for decisions until it is reloaded.
-          hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
-          current.close()
-          feed.stream = nil
-          return .lost
+        case .canceled: return drop(&feed)
         }
       }
     }
+  }
+
+  /// Closes the watch. The stale index must not be used for decisions until it is reloaded.
+  private func drop(_ feed: inout Feed) -> Progress {
+    hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
+    feed.stream.take()?.close()
+    return .lost
   }
 
   /// Updates the number of key changes that the index is known to include, given that it now includes `revision`.
@@ -156,7 +163,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     let count = changes.count
     if feed.counted.changes == count { return }
     // A change is counted before it is visible, so this revision includes all counted changes.
-    feed.counted = (count, store.get([], in: 0..<0).revision)
+    feed.counted = (count, store.raw.get([], in: 0..<0).revision)
     if feed.counted.revision <= revision { appliedCount.max(count, ordering: .releasing) }
   }
 
@@ -179,14 +186,14 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
 
   /// The approximate number of indexed objects.
   private var costOfAll: Int {
-    Index.types.reduce(0) { $0 + store.estimatedCost(of: RangeOperation(.prefix($1.prefix()))) }
+    Index.types.reduce(0) { $0 + store.raw.estimatedCost(of: RangeOperation(.prefix($1.prefix()))) }
   }
 
   /// Whether replaying history is cheaper than a full load. A replay scans the changes to all keys, and the watch may
   /// be hours behind, because it is not polled while no indexed key changes.
   private var isHistoryShorter: Bool {
     let cost = costOfAll
-    let revisions = store.currentRevision.rawValue - reached.load(ordering: .acquiring)
+    let revisions = store.raw.currentRevision.rawValue - reached.load(ordering: .acquiring)
     return cost > SizeThreshold.longReadObjects && revisions <= Int64(cost)
   }
 
@@ -215,13 +222,13 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
           }
           isBehind.store(false, ordering: .releasing)
         case .lost:
-          do throws(StoreError) { try readAll() } catch { throw .unreadableStore }
+          try readAll()
           isComplete = true
         }
       }
       if covers(revision) { return }
       // The watch has not delivered the revision, and can lag by seconds after a very large deletion, so reload.
-      do throws(StoreError) { try readAll() } catch { throw .unreadableStore }
+      try readAll()
       if !covers(revision) {
         throw .unavailable("this member's authorization index is not up to date yet; try again")
       }
@@ -229,10 +236,10 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   }
 
   /// Loads all objects at one revision, and starts a watch from there.
-  private func readAll() throws(StoreError) {
+  private func readAll() throws(APIError) {
     var attempts = 0
     while true {
-      do throws(StoreError) {
+      do throws(APIError) {
         let startTime = RequestTimes.now
         // Read the change counter first, so that concurrent changes are not marked as applied.
         let count = changes.count
@@ -259,12 +266,12 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
         return
       } catch {
         attempts += 1
-        guard case .compacted = error, attempts < Self.attemptsMax else { throw error }
+        guard error == .expiredList, attempts < Self.attemptsMax else { throw error }
       }
     }
   }
 
-  private func read() throws(StoreError) -> (Index, Revision) {
+  private func read() throws(APIError) -> (Index, Revision) {
     var index = Index()
     var revision = Revision.zero
     for type in Index.types {

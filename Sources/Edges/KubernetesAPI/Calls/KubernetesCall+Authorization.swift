@@ -38,7 +38,7 @@ extension KubernetesCall {
   /// Records the authenticated user, and parses the impersonation headers.
   func setSender(_ sender: UserInfo) throws(APIError) {
     authorization.sender = sender
-    audit?.begin(from: sender)
+    try audit?.begin(from: sender)
     if fields.isImpersonating {
       authorization.impersonation = try Impersonation(request.headers.fields)
     }

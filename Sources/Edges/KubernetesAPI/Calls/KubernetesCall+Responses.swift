@@ -38,6 +38,7 @@ extension KubernetesCall {
   ) {
     var all = responseHeaders(contentType: contentType, warnings: warnings)
     all.append(headers)
+    audit?.note(response: body, in: form.encoding)
     if body.count >= SizeThreshold.compression, acceptsGzip {
       let plain = all
       let isAccepted = context.readers.submit(
@@ -55,6 +56,7 @@ extension KubernetesCall {
   /// Starts a streamed response.
   func begin(_ headers: Headers) {
     assertOnLoop()
+    audit?.note(response: nil, in: form.encoding)
     finish(self, EncodedResponse(status: 200, headers: headers))
   }
 

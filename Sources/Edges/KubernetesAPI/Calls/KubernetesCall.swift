@@ -151,13 +151,28 @@ final class KubernetesCall: @unchecked Sendable {
     in lane: ReaderPool.Lane? = nil, isLong: Bool = false,
     _ body: @escaping @Sendable () -> Void
   ) {
+    let isAccepted = context.readers.submit(in: lane ?? readerLane, isLong: isLong, queued(body))
+    if !isAccepted { reject(.tooManyRequests) }
+  }
+
+  /// Runs the first step of a list on a reader thread, in turn with other users. Responds with 429 if this user has too
+  /// many lists waiting.
+  func inListQueue(isLong: Bool = false, _ body: @escaping @Sendable () -> Void) {
+    if !listQueue(isLong: isLong).submit(.first, of: requester.name, queued(body)) {
+      reject(.tooManyRequests)
+    }
+  }
+
+  func listQueue(isLong: Bool) -> FairQueue { isLong ? context.longLists : context.lists }
+
+  /// Wraps work that is about to wait in a queue.
+  private func queued(_ body: @escaping @Sendable () -> Void) -> @Sendable () -> Void {
     let startTime = RequestTimes.now
-    let isAccepted = context.readers.submit(in: lane ?? readerLane, isLong: isLong) {
+    return {
       self.times.add(.queue, since: startTime)
       // Shutdown waits for the queue to drain, so queued work fails fast.
       self.context.streams.isClosed ? self.reject(.stopping) : body()
     }
-    if !isAccepted { reject(.tooManyRequests) }
   }
 
   /// The request's attributes, derived from its method, path and query without the resource table.

@@ -1,3 +1,4 @@
+internal import Encryption
 internal import APIMachinery
 internal import Authorization
 internal import HTTPTransport
@@ -20,6 +21,7 @@ public enum AuthorizationMode: String, CaseIterable, Sendable {
 /// The state that all requests share.
 final class KubernetesContext: Sendable {
   let member: Member
+  let store: DecryptingStore
   let authenticator: RequestAuthenticator
   /// The RBAC index. Nil if RBAC is disabled.
   let roles: StoredRBACIndex?
@@ -45,6 +47,11 @@ final class KubernetesContext: Sendable {
     }
   }
   let readers: ReaderPool
+  /// The queues in which lists wait for `readers`. The second is for steps that may take seconds.
+  let lists: FairQueue
+  let longLists: FairQueue
+  let selectorIndexes: SelectorIndexes
+  let journals = ChangeJournals()
   let services: ServiceIndex
   let policies: AdmissionPolicyCache
   let quotas: QuotaIndex
@@ -75,12 +82,15 @@ final class KubernetesContext: Sendable {
   }
 
   init(
-    member: Member, clients: AuthenticationOptions, _ authorization: AuthorizationMode,
+    member: Member, _ encryption: StorageEncryption, clients: AuthenticationOptions,
+    _ authorization: AuthorizationMode,
     _ keyAuthorizer: RegistryKeyAuthorizer?, serverAddress: String, metrics: RequestMetrics,
     _ auditLog: AuditLog?, _ slowRequests: SlowRequestLog, revisionWindow: Duration?,
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
     self.member = member
+    let store = DecryptingStore(member.store, encryption)
+    self.store = store
     self.log = log
     self.revisionWindow = revisionWindow
     self.auditLog = auditLog
@@ -90,32 +100,39 @@ final class KubernetesContext: Sendable {
     streams = metrics.streams
     let roles =
       authorization == .administrators
-      ? nil : keyAuthorizer?.roles ?? StoredRBACIndex(member.store, member.watches)
+      ? nil : keyAuthorizer?.roles ?? StoredRBACIndex(store, member.watches)
     self.roles = roles
-    nodes = roles.map { _ in StoredNodeIndex(member.store, member.watches) }
+    nodes = roles.map { _ in StoredNodeIndex(store, member.watches) }
     if let roles, let nodes {
       authorizer = NodeAuthorizer(roles, nodes)
     } else {
       authorizer = RBACIndex()
     }
     self.serverAddress = serverAddress
-    kinds = ResourceTableCache(member.store)
+    kinds = ResourceTableCache(store)
     let readers = member.readers
     self.readers = readers
+    // The Kubernetes API has three reader threads, and two for long reads. One stays free for single objects and index builds.
+    // The slots bound what these add to the pool's queues.
+    lists = FairQueue(slots: 2) { readers.run(in: .bulk, for: .kubernetes, queuedMax: .max, $0) }
+    longLists = FairQueue(slots: 1) {
+      readers.run(in: .long, for: .kubernetes, queuedMax: .max, $0)
+    }
     self.authenticator = RequestAuthenticator(
-      clients, member, readers, metrics.authentication, log: log)
+      clients, member, store, readers, metrics.authentication, log: log)
     discovery = DocumentCache(serverAddress: serverAddress) { [streams] in
       !streams.isClosed && readers.submit($0)
     }
     openAPI = DocumentCache(serverAddress: serverAddress) { [streams] in
       !streams.isClosed && readers.submit(isLong: true, $0)
     }
-    services = ServiceIndex(member.store)
-    policies = AdmissionPolicyCache(member.store)
+    selectorIndexes = SelectorIndexes(store, readers) { [streams] in streams.isClosed }
+    services = ServiceIndex(store)
+    policies = AdmissionPolicyCache(store)
     quotas = QuotaIndex(member.store)
-    admissionRecords = AdmissionRecordCache(member.store)
-    webhooks = WebhookClient(member.store, metrics.webhooks, readers)
-    readWebhooks = WebhookClient(member.store, metrics.webhooks, readers)
+    admissionRecords = AdmissionRecordCache(store)
+    webhooks = WebhookClient(store, metrics.webhooks, readers)
+    readWebhooks = WebhookClient(store, metrics.webhooks, readers)
     // Without a leader, a watch would get no events, and its informer would serve stale objects.
     member.observeLeader { [streams] hasLeader in
       streams.refuseWatches(with: hasLeader ? nil : .noLeader)
@@ -135,7 +152,7 @@ final class KubernetesContext: Sendable {
 
   /// Returns a view of the store with the current resource table. May block on disk I/O.
   func storeView() throws(StoreFailure) -> MemberStoreView {
-    MemberStoreView(kinds: try kinds.current(), store: member.store)
+    MemberStoreView(kinds: try kinds.current(), store: store)
   }
 
   /// Checks the store with a linearizable read through the replica thread, which also detects a stalled disk.

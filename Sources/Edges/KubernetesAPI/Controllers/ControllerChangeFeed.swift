@@ -9,6 +9,7 @@ internal import Serialization
 /// Most changes are irrelevant, and cost only a look at the key and a few bytes of the value.
 struct ControllerChangeFeed {
   private let changes: PrefixWatch
+  private let store: DecryptingStore
   /// The revision up to which `next` has returned all changes.
   private(set) var revision: Revision
 
@@ -19,11 +20,12 @@ struct ControllerChangeFeed {
 
   /// - Parameter onReady: called on any thread when events may be available, and not again until the watch is drained.
   init(
-    _ watches: WatchHub, onReady: @escaping @Sendable () -> Void
+    _ store: DecryptingStore, _ watches: WatchHub, onReady: @escaping @Sendable () -> Void
   ) throws(StoreFailure) {
     changes = try PrefixWatch(
       watches, below: [Bytes(ResourceType.root.utf8)], onReady: onReady)
     revision = changes.startRevision
+    self.store = store
   }
 
   /// Returns the next batch of distinct changed keys that concern a controller. May block on disk I/O.
@@ -39,7 +41,7 @@ struct ControllerChangeFeed {
       for event in events {
         let key = event.record.key
         if seen.contains(key) { continue }
-        if controllers.concerns(key, { Self.value(of: event.record) }) {
+        if controllers.concerns(key, { value(of: event.record) }) {
           seen.insert(key)
           keys.append(key)
         }
@@ -48,7 +50,9 @@ struct ControllerChangeFeed {
     return keys
   }
 
-  private static func value(of record: Record) -> Bytes? { record.isTombstone ? nil : record.value }
+  private func value(of record: Record) -> Bytes? {
+    record.isTombstone ? nil : ((try? store.decrypted(record)) ?? record).value
+  }
 
   func close() { changes.close() }
 }

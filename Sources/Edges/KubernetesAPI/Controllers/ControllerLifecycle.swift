@@ -25,6 +25,10 @@ final class ControllerLifecycle: Sendable {
     }
   }
 
+  var thread: ControllerThread? {
+    state.withLock { if case .running(let thread) = $0 { thread } else { nil } }
+  }
+
   func stop() {
     let thread = state.withLock { state in
       defer { state = .stopped }

@@ -1,3 +1,5 @@
+internal import Encryption
+internal import Certificates
 internal import APIMachinery
 internal import Controllers
 internal import DequeModule
@@ -16,7 +18,9 @@ internal import Synchronization
 /// stopped, and followers hold no state.
 final class ControllerThread: Sendable {
   private let context: KubernetesContext
-  private let cluster: ClusterDescription
+  private let cluster: Mutex<ClusterDescription>
+  /// The number of changes to `cluster`.
+  private let clusterChanges = Atomic<Int>(0)
   private let selection: ControllerSelection
   private let log: @Sendable (MemberNotice) -> Void
   private let wake = FutexSignal()
@@ -43,7 +47,7 @@ final class ControllerThread: Sendable {
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
     self.context = context
-    self.cluster = cluster
+    self.cluster = Mutex(cluster)
     self.selection = selection
     self.log = log
   }
@@ -64,6 +68,20 @@ final class ControllerThread: Sendable {
     wake.signal()
     thread.withLock { $0.take() }?.join()
   }
+
+  func replaceAuthorities(_ authorities: CABundle) {
+    cluster.withLock { $0.use(authorities) }
+    clusterChanges.add(1, ordering: .releasing)
+    wake.signal()
+  }
+
+  /// A number that grows when the controllers must start over: the CAs have changed, or objects have become readable.
+  private var generation: Int {
+    clusterChanges.load(ordering: .acquiring) + context.store.encryption.generation
+  }
+
+  /// Whether this member leads, and can read and write what the others do.
+  private var mayLead: Bool { context.member.isLeader && context.store.encryption.mismatch == nil }
 
   private var isRunning: Bool { !isStopping.load(ordering: .acquiring) }
 
@@ -89,7 +107,7 @@ final class ControllerThread: Sendable {
             .information,
             wasPaused ? "the controllers are paused for a migration" : "the controllers resume"))
       }
-      if context.member.isLeader, !wasPaused {
+      if mayLead, !wasPaused {
         do throws(StoreFailure) { try lead(&leases, signalReady) } catch {
           log(
             MemberNotice(
@@ -119,15 +137,21 @@ final class ControllerThread: Sendable {
   private func lead(
     _ leases: inout ControlPlaneLeases, _ signalReady: () -> Void
   ) throws(StoreFailure) {
-    var changes = try ControllerChangeFeed(context.member.watches) { [wake] in
+    let first = generation
+    var changes = try ControllerChangeFeed(context.store, context.member.watches) { [wake] in
       wake.signal()
     }
     defer { changes.close() }
     guard isUpToDate() else { return }
     let others = try observe(at: &leases)
     report(others)
-    var controllers = ObjectControllers(cluster, selection, alongside: others) { [context] in
-      context.authenticator.keyring.sign($0)
+    var controllers = ObjectControllers(cluster.withLock { $0 }, selection, alongside: others) {
+      [context] claims in
+      context.authenticator.keyring.sign(claims).flatMap {
+        context.auditLog?.record(IssuedCredential(claims: claims)) == false ? nil : $0
+      }
+    } audit: { [context] in
+      context.auditLog?.recordCertificate($0) ?? true
     }
     if controllers.isEmpty {
       changes.close()
@@ -142,7 +166,7 @@ final class ControllerThread: Sendable {
     var fastFollowEnd = fetchedAt + Self.fastFollowWindow
     var steps = 0
     var due = 0 as Int64?
-    while isRunning, context.member.isLeader, !isPaused {
+    while isRunning, mayLead, !isPaused, generation == first {
       drainQueue()
       if RequestStamp.currentSeconds != polledAt {
         polledAt = RequestStamp.currentSeconds
@@ -279,6 +303,14 @@ final class ControllerThread: Sendable {
       wake.wait(timeoutNanoseconds: left)
     }
     return false
+  }
+}
+
+extension ClusterDescription {
+  mutating func use(_ authorities: CABundle) {
+    rootCertificates = String(decoding: authorities.published, as: UTF8.self)
+    clientCAs = String(decoding: authorities.clientCAs, as: UTF8.self)
+    signer = authorities.clientSigner
   }
 }
 

@@ -47,7 +47,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
   func start() {
     call.afterReadBarrier {
       self.call.responder.onCancel = { self.isAbandoned.store(true, ordering: .relaxed) }
-      self.call.onReaderThread(in: .bulk, isLong: self.isLong) { self.read() }
+      self.call.inListQueue(isLong: self.isLong) { self.read() }
     }
   }
 
@@ -71,8 +71,11 @@ final class DeleteCollectionHandler: @unchecked Sendable {
   /// Reads the whole collection, converted to the request's API version.
   private func find(completion: @escaping RecordConverter.Completion) {
     let prefix = type.prefix(namespace: path.namespace)
-    guard let found = try? call.context.member.store.range(RangeOperation(.prefix(prefix))) else {
-      return call.reject(.unreadableStore)
+    let found: RangeResult
+    do throws(APIError) {
+      found = try call.context.store.range(RangeOperation(.prefix(prefix)))
+    } catch {
+      return call.reject(error)
     }
     revision = found.revision
     let records = found.records.filter { type.identity(ofKey: $0.key) != nil }

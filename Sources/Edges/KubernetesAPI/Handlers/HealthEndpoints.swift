@@ -1,3 +1,4 @@
+internal import Encryption
 internal import HTTPTransport
 internal import Primitives
 internal import Requests
@@ -18,6 +19,10 @@ enum HealthEndpoints {
     var checks = ["ping", "log"]
     if page != "livez" { checks.append("etcd") }
     if page == "readyz" { checks += ["etcd-readiness", "shutdown"] }
+    let encryption = call.context.store.encryption
+    if page == "readyz", encryption.path != nil || encryption.mismatch != nil {
+      checks.append("encryption")
+    }
     var excluded = Set(call.query.all.lazy.filter { $0.name == "exclude" }.map(\.value))
     let isSingle = parts.count == 2
     if isSingle {
@@ -30,6 +35,7 @@ enum HealthEndpoints {
     let report: SharedHealthCheck.Completion = { [checks, excluded] storeFailure in
       var failed = storeFailure == nil ? [] : storeChecks
       if call.context.streams.isClosed { failed.insert("shutdown") }
+      if encryption.mismatch != nil { failed.insert("encryption") }
       failed = failed.intersection(checks).subtracting(excluded)
       let lines = checks.map { name in
         if excluded.contains(name) { return "[+]\(name) excluded: ok\n" }

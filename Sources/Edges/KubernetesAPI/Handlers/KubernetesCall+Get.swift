@@ -34,15 +34,15 @@ extension KubernetesCall {
     try checkCRD()
     if let requested, requested > revision { throw .tooLargeRevision(requested, current: revision) }
     guard let record else { throw .notFound(type, name) }
-    if !record.lacksValue, record.valueCount <= SizeThreshold.inlineRead {
+    if record.valueCount <= SizeThreshold.inlineRead, let record = context.store.resident(record) {
       object = .resident(record)
       return .proceed
     }
-    // An event loop must not read from disk or encode a large object.
+    // An event loop must not read from disk, call a KMS plugin, or encode a large object.
     return .suspend { call, resume in
       call.onReaderThread {
         call.rejectingErrors { () throws(APIError) in
-          let record = try call.context.member.store.readRecord(key)
+          let record = try call.context.store.readRecord(key)
           try call.checkCRD()
           guard let record else { throw .notFound(type, name) }
           call.object = .copied(record)

@@ -55,7 +55,7 @@ extension KubernetesCall {
     onReaderThread {
       self.rejectingErrors { () throws(APIError) in
         guard
-          let record = try self.context.member.store.readRecord(
+          let record = try self.context.store.readRecord(
             type.key(namespace: path.namespace, name: name))
         else {
           throw .notFound(type, name)

@@ -35,11 +35,14 @@ extension KubernetesCall {
       self.withTokenKeys { keys throws(APIError) in
         let (response, warnings) = try tokenRequest.response(to: object) {
           key throws(APIError) in
-          try self.context.member.store.readRecord(key)
+          try self.context.store.readRecord(key)
         } sign: { claims throws(APIError) in
-          do throws(IdentityError) { return try keys[0].sign(claims) } catch {
+          let token: String
+          do throws(IdentityError) { token = try keys[0].sign(claims) } catch {
             throw .internalError("failed to generate token: \(error)")
           }
+          try self.audit?.note(issued: claims)
+          return token
         }
         self.respond(
           201, self.form.responseBody(response),

@@ -13,6 +13,7 @@ final class ListHandler: Sendable {
   private let options: ListOptions
   private let writer: ResponseEncoder
   private let prefix: Bytes
+  private let query: ListQuery
   private let converter: RecordConverter?
 
   /// The page limit above which encoding a page is scheduled as slow work, apart from short reads.
@@ -25,19 +26,30 @@ final class ListHandler: Sendable {
     try call.negotiateFormat(for: .list, isCustom: type.isCustom)
     writer = ResponseEncoder(type, version: version, form: call.form)
     prefix = type.prefix(namespace: path.namespace)
+    query = ListQuery(type, path, options)
     converter = RecordConverter(type, version: version, for: call)
     call.restart = options.start?.atLatestRevision
   }
 
   func start() {
-    let read: @Sendable () -> Void = {
-      self.call.onReaderThread(in: .bulk, isLong: self.hasLongPage || self.countsMany) {
-        self.read()
-      }
-    }
+    let read: @Sendable () -> Void = { self.begin() }
     switch options.consistency {
     case .newest: call.afterReadBarrier(read)
     case .notOlderThan(let requested), .exactly(let requested): call.afterReaching(requested, read)
+    }
+  }
+
+  /// Lists one small object on the event loop, as a get does.
+  private func begin() {
+    if case .exactly = options.consistency { return scheduleRead(mayWait: true) }
+    guard converter == nil, let (records, count) = query.singleObject(in: call.context.store) else {
+      return scheduleRead(mayWait: true)
+    }
+    call.rejectingErrors { () throws(APIError) in
+      if case .notOlderThan(let requested) = options.consistency, requested > records.revision {
+        throw .tooLargeRevision(requested, current: records.revision)
+      }
+      try send(records, count: count)
     }
   }
 
@@ -48,20 +60,21 @@ final class ListHandler: Sendable {
   /// Whether the list must first count very many keys at a past revision, which is slow.
   private var countsMany: Bool {
     guard case .exactly(let requested) = options.consistency else { return false }
-    var operation = RangeOperation(keys)
+    var operation = RangeOperation(query.keys)
     operation.revision = requested
     return call.context.member.store.estimatedCost(of: operation) > SizeThreshold.longCountKeys
   }
 
-  private var keys: KeyRange {
-    var keys = KeyRange.prefix(prefix)
-    if let start = options.start { keys.key = start.key(prefix: prefix) }
-    return keys
+  /// - Parameter mayWait: whether the list may wait for an index to be built.
+  private func scheduleRead(mayWait: Bool) {
+    call.inListQueue(isLong: hasLongPage || countsMany) {
+      self.read(mayWait: mayWait)
+    }
   }
 
-  private func read() {
+  private func read(mayWait: Bool) {
     do throws(APIError) {
-      var operation = RangeOperation(keys)
+      var revision = Revision.zero
       switch options.consistency {
       case .newest: break
       case .notOlderThan(let requested): try check(requested)
@@ -70,26 +83,29 @@ final class ListHandler: Sendable {
         if requested < call.context.oldestReadableRevision {
           throw APIError(reading: .compacted, isContinuation: options.start != nil)
         }
-        operation.revision = requested
+        revision = requested
       }
-      let cursor: RangeCursor
-      do throws(StoreError) {
-        cursor = try call.context.member.store.cursor(operation)
-      } catch {
-        throw APIError(reading: error, isContinuation: options.start != nil)
-      }
-      try call.checkCRD()
-      let source = RecordSource(.store(cursor), converter)
-      if options.limit > 0 {
-        ChunkedResponse(
-          call, PageChunks(source, count: cursor.count, options, prefix: prefix, writer),
-          isLong: hasLongPage
-        ).start()
-      } else {
-        ChunkedResponse(call, ListChunks(source, options.selector, writer)).start()
-      }
+      let retry: SelectorIndexes.Waiter = { self.scheduleRead(mayWait: false) }
+      guard
+        let (records, count) = try query.open(
+          at: revision, in: call.context, retry: mayWait ? retry : nil)
+      else { return }
+      try send(records, count: count)
     } catch {
       call.reject(error)
+    }
+  }
+
+  private func send(_ records: ListSource, count: Int) throws(APIError) {
+    try call.checkCRD()
+    let source = RecordSource(records, converter)
+    if options.limit > 0 {
+      ChunkedResponse(
+        call, PageChunks(source, count: count, options, prefix: prefix, writer),
+        isLong: hasLongPage
+      ).start()
+    } else {
+      ChunkedResponse(call, ListChunks(source, options.selector, writer)).start()
     }
   }
 

@@ -18,12 +18,14 @@ final class WatchHandler: @unchecked Sendable {
   /// The resource as it was defined when the watch started.
   private let type: ResourceType
   private let options: ListOptions
-  private let keys: KeyRange
+  private let query: ListQuery
   private var changes: WatchEventEncoder
   private let converter: RecordConverter?
   private var stream: WatchStream?
   /// The revision up to which all events have been read from the watch stream.
   private var revision = Revision.zero
+  /// The events up to `revision` that a resumed watch has missed. They are sent first.
+  private var backlog: [WatchEvent] = []
   private var isReading = false
   private var isPumping = false
   /// Whether an event batch awaits authorization, conversion or encoding. A reader thread may own `changes` meanwhile.
@@ -68,13 +70,7 @@ final class WatchHandler: @unchecked Sendable {
     changes = WatchEventEncoder(
       type, version: version, form: call.form, selector: options.selector, call.context.events)
     converter = RecordConverter(type, version: version, for: call)
-    if let name = path.name ?? options.selector.singleName,
-      path.namespace != nil || !type.isNamespaced
-    {
-      keys = KeyRange(type.key(namespace: path.namespace, name: name))
-    } else {
-      keys = .prefix(type.prefix(namespace: path.namespace))
-    }
+    query = ListQuery(type, path, options)
     let requested = Double(options.timeoutSeconds ?? 0)
     secondsLeft = requested > 0 ? requested : Self.secondsMin * (1 + .random(in: 0..<1))
   }
@@ -102,13 +98,13 @@ final class WatchHandler: @unchecked Sendable {
       }
     if options.sendsInitialEvents {
       isIncomplete = true
-      let list: @Sendable () -> Void = { self.call.onReaderThread(in: .bulk) { self.list() } }
+      let list: @Sendable () -> Void = { self.scheduleList(mayWait: true) }
       if let requested { call.afterReaching(requested, list) } else { call.afterReadBarrier(list) }
     } else if let requested, requested != .zero {
       revision = requested
       let oldest = call.context.oldestReadableRevision
       if requested < oldest { changes.expired = (requested, oldest) }
-      follow()
+      followAfterBacklog()
     } else {
       call.afterReadBarrier {
         self.revision = self.call.context.member.store.currentRevision
@@ -119,24 +115,29 @@ final class WatchHandler: @unchecked Sendable {
 
   // MARK: Initial events
 
+  /// - Parameter mayWait: whether the watch may wait for an index to be built.
+  private func scheduleList(mayWait: Bool) {
+    call.inListQueue { self.list(mayWait: mayWait) }
+  }
+
   /// Sends the existing objects, and then watches from their revision.
-  private func list() {
+  private func list(mayWait: Bool) {
     let store = call.context.member.store
     do throws(APIError) {
       if case .notOlderThan(let requested) = options.consistency, requested > store.currentRevision
       {
         throw .tooLargeRevision(requested, current: store.currentRevision)
       }
-      let cursor: RangeCursor
-      do throws(StoreError) { cursor = try store.cursor(RangeOperation(keys)) } catch {
-        throw APIError(reading: error)
-      }
+      let retry: SelectorIndexes.Waiter = { self.scheduleList(mayWait: false) }
+      guard
+        let (records, _) = try query.open(at: .zero, in: call.context, retry: mayWait ? retry : nil)
+      else { return }
       try call.checkCRD()
       let chunks = InitialEventChunks(
-        source: RecordSource(.store(cursor), converter), changes: changes,
+        source: RecordSource(records, converter), changes: changes,
         marksEnd: options.marksInitialEvents)
       ChunkedResponse(call, chunks) { chunks in
-        self.revision = cursor.revision
+        self.revision = chunks.source.revision
         self.changes = chunks.changes
         self.isIncomplete = false
         self.follow()
@@ -145,6 +146,23 @@ final class WatchHandler: @unchecked Sendable {
   }
 
   // MARK: Changes
+
+  /// Looks up the events since `revision` in a journal, if there is one for the selector, and then watches from there.
+  private func followAfterBacklog() {
+    let (context, first) = (call.context, revision)
+    guard
+      ChangeJournals.missedRevisions.contains(
+        context.member.store.currentRevision.rawValue - first.rawValue),
+      let (scope, values) = query.partition(in: context.store)
+    else { return follow() }
+    call.inListQueue {
+      let found = context.journals.backlog(of: self.query.keys, in: values, scope, after: first)
+      self.call.responder.execute {
+        if let found { (self.backlog, self.revision) = found }
+        self.follow()
+      }
+    }
+  }
 
   private func follow() {
     call.assertOnLoop()
@@ -156,13 +174,19 @@ final class WatchHandler: @unchecked Sendable {
     let group = call.context.watchGroups[responder.loop]
     let stream = call.context.member.watches.openStream(in: group) { self.pump() }
     self.stream = stream
-    var request = WatchRequest(keys)
+    var request = WatchRequest(query.keys)
     // A client may request the maximum revision, which has no successor.
     request.startRevision = revision < Revision(.max) ? revision.next : revision
     request.previous = true
     // Events are sent individually, so a large transaction may arrive in fragments.
     request.fragment = true
-    if case .refused(let reason, _) = stream.create(request) {
+    let partition =
+      query.keys.isSingleKey
+      ? nil
+      : query.partition(in: call.context.store).map {
+        WatchPartition($0.scope.classifier, $0.values)
+      }
+    if case .refused(let reason, _) = stream.create(request, in: partition) {
       return fail(.badRequest(reason))
     }
     if let crd = call.crd {
@@ -218,6 +242,10 @@ final class WatchHandler: @unchecked Sendable {
       if needsCRDCheck {
         needsCRDCheck = false
         convert([])
+        continue
+      }
+      if !backlog.isEmpty {
+        deliver(exchange(&backlog, with: []), revision)
         continue
       }
       let isDrained = lastRevision.map { call.context.member.watches.published >= $0 }
@@ -281,7 +309,7 @@ final class WatchHandler: @unchecked Sendable {
   /// - Parameter revision: the last event's revision. All revocations up to it are enforced.
   private func deliver(_ events: [WatchEvent], _ revision: Revision) {
     do throws(APIError) {
-      if try call.reauthorizeWatch(through: revision) { return convert(events) }
+      if try call.reauthorizeWatch(through: revision) { return decrypt(events) }
     } catch { return fail(error) }
     isEncoding = true
     call.reauthorizeWatch(through: revision) { error in
@@ -292,7 +320,7 @@ final class WatchHandler: @unchecked Sendable {
       // End without an error, so that the client resumes from its last event.
       if case .stopping? = error { return self.end() }
       if let error { return self.fail(error) }
-      self.convert(events)
+      self.decrypt(events)
       if self.endsAfterBatch { self.end() } else { self.pump() }
     }
   }
@@ -308,11 +336,31 @@ final class WatchHandler: @unchecked Sendable {
     }
   }
 
+  /// Decrypts events, and passes them on. Only a seed that a KMS plugin must decrypt first needs a reader thread.
+  private func decrypt(_ events: [WatchEvent]) {
+    guard let store = call.context.store.covering(query.keys.key) else { return convert(events) }
+    let visible = VisibleRecords(of: events, needsPrevious: !options.selector.selectsAll)
+    do throws(APIError) {
+      convert(visible.replaced(by: try store.decrypted(visible.records, mayBlock: false)))
+    } catch {
+      guard error == .needsKMS else { return fail(error) }
+      prepare { [records = visible.records] () throws(APIError) in
+        _ = try store.decrypted(records)
+      } then: {
+        self.decrypt(events)
+      }
+    }
+  }
+
   /// Converts events to the client's API version, and sends them. Ends the watch if its CRD has changed.
   private func convert(_ events: [WatchEvent]) {
     if !type.isCustom { return send(events) }
     guard let kinds = call.context.kinds.cache.current else {
-      return refreshCRDs { self.convert(events) }
+      return prepare { () throws(APIError) in
+        _ = try self.call.context.kinds.refresh()
+      } then: {
+        self.convert(events)
+      }
     }
     if let current = kinds.table.type(group: type.group, plural: type.plural) {
       // The client resumes from its last event, and then gets objects as the new CRD defines them.
@@ -343,13 +391,17 @@ final class WatchHandler: @unchecked Sendable {
     if !isAccepted { retryLater { self.convert(events) } }
   }
 
-  private func refreshCRDs(then body: @escaping @Sendable () -> Void) {
+  /// Fills a cache on a reader thread, and then continues with the batch.
+  private func prepare(
+    _ work: @escaping @Sendable () throws(APIError) -> Void,
+    then body: @escaping @Sendable () -> Void
+  ) {
     isEncoding = true
     let isAccepted = call.context.readers.submit {
-      let isRead = (try? self.call.context.kinds.refresh()) != nil
+      let outcome = Result(catching: work)
       self.call.responder.execute {
         self.isEncoding = false
-        if !isRead { return self.fail(.unreadableStore) }
+        if case .failure(let error) = outcome { return self.fail(error) }
         body()
         if self.endsAfterBatch { self.end() } else { self.pump() }
       }

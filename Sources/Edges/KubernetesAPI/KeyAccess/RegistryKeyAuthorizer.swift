@@ -1,3 +1,4 @@
+public import Encryption
 internal import APIMachinery
 public import Access
 public import Member
@@ -10,9 +11,10 @@ public final class RegistryKeyAuthorizer: KeyAuthorizerSource {
   private let kinds: ResourceTableCache
 
   /// Creates an authorizer that loads the roles on first use.
-  public init(_ member: Member) {
-    roles = StoredRBACIndex(member.store, member.watches)
-    kinds = ResourceTableCache(member.store)
+  public init(_ member: Member, encryption: StorageEncryption = StorageEncryption()) {
+    let store = DecryptingStore(member.store, encryption)
+    roles = StoredRBACIndex(store, member.watches)
+    kinds = ResourceTableCache(store)
   }
 
   public var keys: KeyRange { KeyRequests.keys }

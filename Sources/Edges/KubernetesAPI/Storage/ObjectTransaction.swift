@@ -1,3 +1,4 @@
+internal import Encryption
 internal import APIMachinery
 internal import Authorization
 internal import MVCC
@@ -27,6 +28,7 @@ final class ObjectTransaction: @unchecked Sendable {
 
   private enum Current {
     case unread
+    /// The record as it is stored, before decryption.
     case found(StoredRecord?)
   }
 
@@ -48,6 +50,8 @@ final class ObjectTransaction: @unchecked Sendable {
   /// The plan that has passed admission, until `commit` is called.
   private var admitted: (plan: WritePlan, current: StoredRecord?)?
   private var isCommitting = false
+  /// Whether the current record is not encrypted with the key that writes.
+  private var isStale = false
   /// The result, once `commit` has resumed.
   private(set) var outcome = Outcome.failure(.requestTimeout)
   /// Whether this is a retry that may bypass the storage quota, because the write is part of a deletion.
@@ -84,7 +88,7 @@ final class ObjectTransaction: @unchecked Sendable {
     self.write.read = { [objects = context.objects] in objects.object(of: $0) }
     let needsLookUp = write.needsLookUp
     if needsLookUp {
-      self.write.lookUp = { [store = context.member.store] key, limit throws(APIError) in
+      self.write.lookUp = { [store = context.store] key, limit throws(APIError) in
         try store.readPage(at: key, limit: limit)
       }
     }
@@ -121,11 +125,11 @@ final class ObjectTransaction: @unchecked Sendable {
       return begin()
     }
     let isAccepted = onReader {
-      do throws(StoreError) {
+      do throws(APIError) {
         self.write.policies = try self.context.policies.refresh()
         self.threads.execute { self.begin() }
       } catch {
-        self.end(.failure(.unavailable("the store cannot be read: \(error)")))
+        self.end(.failure(error))
       }
     }
     if !isAccepted { end(.failure(.tooManyRequests)) }
@@ -191,22 +195,25 @@ final class ObjectTransaction: @unchecked Sendable {
   private func attempt(_ current: Current) {
     write.quotas = nil
     // Continue on this thread if the records are small and in memory, which saves a thread hop.
-    if let (record, others) = inMemory(current), loadCachedQuotas() {
+    if case (var record, let others)? = inMemory(current),
+      (try? decrypt(&record, mayBlock: false)) != nil, loadCachedQuotas()
+    {
       return change(record, others, nil)
     }
     let isAccepted = onReader {
-      do throws(StoreError) {
-        let record =
+      do throws(APIError) {
+        var record =
           switch current {
           case .unread: try self.record(self.write.key)
           case .found(let record): record
           }
+        try self.decrypt(&record, mayBlock: true)
         if self.write.needsKinds { self.write.kinds = try self.context.kinds.refresh().table }
         let others = try self.related()
         let allocator = self.needsAllocator ? try self.context.services.allocator() : nil
         self.change(record, others, allocator)
       } catch {
-        self.end(.failure(.unavailable("the store cannot be read: \(error)")))
+        self.end(.failure(error))
       }
     }
     if !isAccepted { end(.failure(.tooManyRequests)) }
@@ -256,14 +263,32 @@ final class ObjectTransaction: @unchecked Sendable {
     return .some(StoredRecord(record))
   }
 
-  private func record(_ key: Bytes) throws(StoreError) -> StoredRecord? {
-    try context.member.store.range(RangeOperation(KeyRange(key))).records.first
-      .map(StoredRecord.init)
+  private func record(_ key: Bytes) throws(APIError) -> StoredRecord? {
+    do throws(StoreError) {
+      return try context.member.store.range(RangeOperation(KeyRange(key))).records.first.map(
+        StoredRecord.init)
+    } catch { throw APIError(reading: error) }
   }
 
-  private func related() throws(StoreError) -> [Bytes: StoredRecord] {
+  private func decrypt(_ record: inout StoredRecord?, mayBlock: Bool) throws(APIError) {
+    isStale = false
+    guard let keys = context.store.encryption.keys, let stored = record else { return }
+    do throws(EncryptionError) {
+      let decrypted = try keys.decrypt(stored.value, at: stored.key, mayBlock: mayBlock)
+      record?.value = decrypted.value
+      isStale = decrypted.isStale
+    } catch {
+      // An object is not given up because of an outage.
+      guard write.ignoresReadError, error.kind == .configuration || error.kind == .kmsRejected
+      else {
+        throw APIError(error, reading: stored.key)
+      }
+    }
+  }
+
+  private func related() throws(APIError) -> [Bytes: StoredRecord] {
     var others: [Bytes: StoredRecord] = [:]
-    for record in try context.member.store.readRecords(at: write.requiredKeys) {
+    for record in try context.store.readRecords(at: write.requiredKeys) {
       others[record.key] = record
     }
     return others
@@ -288,8 +313,11 @@ final class ObjectTransaction: @unchecked Sendable {
       }
       // Copy once, because each access to the property would copy the whole request.
       let request = write
-      let plan = try request.plan(current, others, allocator: allocator)
+      var plan = try request.plan(current, others, allocator: allocator)
       if !plan.calls.isEmpty || plan.conversion != nil { return invoke(plan) }
+      if isStale, plan.change == .none, request.reencrypts, let current {
+        plan.change = .write(current.value)
+      }
       attempts += 1
       if isCommitting { return propose(plan, current) }
       admitted = (plan, current)
@@ -351,19 +379,12 @@ final class ObjectTransaction: @unchecked Sendable {
     guard let changes = plan.transaction(key, replacing: current) else {
       return end(.success((plan, current?.modRevision ?? .zero)))
     }
-    var transaction = TransactionOperation()
-    transaction.comparisons = changes.conditions.map { key, state in
-      switch state {
-      case .changed(let revision):
-        Comparison(KeyRange(key), .equal, .modRevision(revision.rawValue))
-      case .holding(let value): Comparison(KeyRange(key), .equal, .value(value))
-      }
+    var transaction: TransactionOperation
+    do throws(APIError) { transaction = try TransactionOperation(changes, in: context.store) } catch
+    {
+      return end(.failure(error))
     }
     if let crd { transaction.comparisons.append(crd.comparison) }
-    transaction.success = changes.writes.map { key, value in
-      value.map { .put(PutOperation(key: key, value: $0)) }
-        ?? .deleteRange(DeleteRangeOperation(KeyRange(key)))
-    }
     transaction.failure = [.range(RangeOperation(KeyRange(key)))]
     let releasesLock = holdsServiceLock
     holdsServiceLock = false

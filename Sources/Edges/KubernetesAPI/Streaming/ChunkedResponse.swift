@@ -66,12 +66,12 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
     self.continuation = continuation
   }
 
-  /// Encodes the first chunk. Call it on a reader thread.
+  /// Encodes the first chunk. Call it on a reader thread, unless the records are few, small and already read.
   func start() { makeChunk() }
 
   /// Queues the encoding of the next chunk for a reader thread. Returns false if the queue is full.
   private func scheduleChunk() -> Bool {
-    call.context.readers.submit(in: .stream, isLong: isLong) { self.makeChunk() }
+    call.listQueue(isLong: isLong).submit(.later, of: call.requester.name) { self.makeChunk() }
   }
 
   private func makeChunk() {

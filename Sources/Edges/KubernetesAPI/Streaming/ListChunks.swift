@@ -6,39 +6,11 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Supplies the records of a list in batches.
-enum ListSource: Sendable {
-  /// The store at one revision.
-  case store(RangeCursor)
-  /// Records that were already read, and the revision that the list reports.
-  case records(ArraySlice<Record>, at: Revision)
-
-  var revision: Revision {
-    switch self {
-    case .store(let cursor): cursor.revision
-    case .records(_, let revision): revision
-    }
-  }
-
-  /// Returns the next batch of records. `isContinuation` is whether the request has a continue token.
-  mutating func next(isContinuation: Bool) throws(APIError) -> RecordSource.Batch {
-    switch self {
-    case .store(var cursor):
-      let batch = try cursor.next(isContinuation: isContinuation)
-      self = .store(cursor)
-      return (batch.records, batch.summary != nil)
-    case .records(let records, let revision):
-      let rest = records.dropFirst(ChunkLimits.records)
-      self = .records(rest, at: revision)
-      return (Array(records.prefix(ChunkLimits.records)), rest.isEmpty)
-    }
-  }
-}
-
 /// Encodes a list without a limit.
 struct ListChunks: ResponseChunks {
   private let writer: ResponseEncoder
-  private let selector: ObjectSelector
+  /// Nil if all records of the source are selected.
+  private var selector: ObjectSelector?
   var source: RecordSource
   private var list: ListResponse?
   /// The records whose encoded size is not summed yet. A protobuf list starts with its length, and needs no conversion
@@ -48,7 +20,7 @@ struct ListChunks: ResponseChunks {
 
   init(_ source: RecordSource, _ selector: ObjectSelector, _ writer: ResponseEncoder) {
     self.source = source
-    self.selector = selector
+    self.selector = selector.selectsAll ? nil : selector
     self.writer = writer
     if writer.form.encoding == .protobuf { unmeasured = source }
   }
@@ -80,10 +52,9 @@ struct ListChunks: ResponseChunks {
   private func append(
     _ records: [Record], to list: inout ListResponse, _ chunk: inout Bytes
   ) throws(APIError) {
-    guard selector.selectsAll, writer.form.encoding == .protobuf else {
+    guard selector == nil, writer.form.encoding == .protobuf else {
       let stored = records.map { StoredRecord($0) }
-      return try list.append(
-        selector.selectsAll ? stored : stored.filter(selector.matches), to: &chunk)
+      return try list.append(selector.map { stored.filter($0.matches) } ?? stored, to: &chunk)
     }
     for (offset, record) in records.enumerated() {
       records.prefetch(at: offset + 2, bytes: 4_096)
@@ -97,7 +68,7 @@ struct ListChunks: ResponseChunks {
 
   /// Returns an object's encoded size, or zero if the selector excludes it.
   private func itemByteCount(of record: Record) throws(APIError) -> Int {
-    if selector.selectsAll {
+    if selector == nil {
       let count = unsafe record.withValue {
         unsafe ListResponse.itemByteCount(
           of: $0.assumingMemoryBound(to: UInt8.self).span, at: record.revision.main, writer)
@@ -105,13 +76,21 @@ struct ListChunks: ResponseChunks {
       if let count { return count }
     }
     let stored = StoredRecord(record)
-    return selector.matches(stored) ? try ListResponse.itemByteCount(of: stored, writer) : 0
+    return selector?.matches(stored) ?? true
+      ? try ListResponse.itemByteCount(of: stored, writer) : 0
   }
 
   /// Adds up the encoded sizes of a bounded number of records. Returns whether the sum is complete.
   private mutating func measure() throws(APIError) -> Bool {
     for _ in 0..<ChunkLimits.batchesPerSlice {
-      guard let (records, isLast) = try unmeasured?.next() else { return true }
+      guard case (var records, let isLast)? = try unmeasured?.next() else { return true }
+      if isLast, byteCount == 0 {
+        // All selected records are in this batch, so they need not be read and matched again.
+        if let selector = selector.take() {
+          records.removeAll { !selector.matches(StoredRecord($0)) }
+        }
+        source = RecordSource(.records(records[...], at: source.revision), nil)
+      }
       for (offset, record) in records.enumerated() {
         records.prefetch(at: offset + 4, bytes: 256)
         byteCount += try itemByteCount(of: record)
@@ -202,17 +181,5 @@ struct PageChunks: ResponseChunks {
     try list.append(records, to: &body)
     list.end(to: &body)
     return body
-  }
-}
-
-extension RangeCursor {
-  /// Reads the next batch of records.
-  /// - Parameter isContinuation: whether the request has a continue token.
-  mutating func next(isContinuation: Bool = false) throws(APIError) -> Chunk {
-    do throws(StoreError) {
-      return try read(maxRecords: ChunkLimits.records, maxBytes: ChunkLimits.bytes)
-    } catch {
-      throw APIError(reading: error, isContinuation: isContinuation)
-    }
   }
 }

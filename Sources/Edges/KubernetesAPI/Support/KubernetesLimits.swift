@@ -12,6 +12,10 @@ public enum KubernetesLimits {
   public static let openObjectStreams = 100_000
   /// The maximum number of requests waiting for a reader thread. More get 429.
   public static let waitingObjectReads = 8_192
+  /// The maximum number of one user's lists that wait for a reader thread. More get 429.
+  public static let waitingListsOfOneUser = 512
+  /// The number of one user's lists that wait for a later chunk, from which the user's new lists get 429.
+  public static let largeListsOfOneUser = 32
   /// The maximum number of Service writes waiting for the ClusterIP allocator. More get 429.
   public static let waitingServiceChanges = 4_096
   /// The maximum number of writes in one namespace waiting for quota admission. More get 429.
@@ -22,6 +26,16 @@ public enum KubernetesLimits {
   public static let listPageObjects: Int64 = 10_000
   /// The maximum stored size of the objects in one page.
   public static let listPageBytes = 32 * 1024 * 1024
+  /// The maximum number of selector indexes, and of those for one resource or one of its namespaces. Further selectors
+  /// scan, except field selectors across all namespaces.
+  public static let selectorIndexes = 64
+  public static let selectorIndexesOfOnePrefix = 8
+  /// How long an unused selector index is kept.
+  public static let selectorIndexIdleSeconds = 3_600
+  /// The maximum number of journals for resumed watches. At the limit, the least recently used one is dropped.
+  public static let changeJournals = 16
+  /// The maximum size of one journal. A larger one is dropped.
+  public static let changeJournalBytes = 4 * 1024 * 1024
   /// The maximum number of webhook calls in flight. More get 429.
   public static let webhookCalls = 1_024
   /// The maximum number of calls in flight to one webhook, so that a slow one leaves room for others. More get 429.

@@ -9,4 +9,14 @@ enum SizeThreshold {
   /// The number of keys to count, and of objects to scan, that takes about 50 ms and so is a long read.
   static let longCountKeys = 100_000
   static let longReadObjects = 5_000
+  /// The number of objects from which a selector uses an index. Scanning fewer takes about two milliseconds.
+  static let indexedObjects = 1_000
+  /// The number of matches in an index beyond which a list scans, because each page would sort them all.
+  static let indexCandidates = 10_000
+  /// The maximum size of a custom resource, and of a built-in object, whose events reach only the watches that select it.
+  /// Writes wait while it is read, and JSON must be parsed whole.
+  static let classifiedJSON = 32_768
+  static let classifiedProtobuf = 262_144
+  /// The maximum number of values in `label in (…)` for which a watch is indexed.
+  static let watchedValues = 32
 }

@@ -1,4 +1,3 @@
-internal import APIMachinery
 internal import Access
 internal import MVCC
 internal import Member
@@ -7,36 +6,36 @@ internal import ReplicaCore
 internal import Serialization
 
 extension Store {
-  /// Returns the record at `key`, if there is one. May block on disk I/O.
-  func readRecord(_ key: Bytes) throws(APIError) -> StoredRecord? {
-    guard let found = try? range(RangeOperation(KeyRange(key))) else { throw .unreadableStore }
-    return found.records.first.map(StoredRecord.init)
-  }
-
-  /// Returns the records at `keys`, where a key that ends with a slash is a prefix. May block on disk I/O.
-  func readRecords(at keys: [Bytes]) throws(StoreError) -> [StoredRecord] {
-    var records: [StoredRecord] = []
-    for key in keys {
-      let span = key.last == UInt8(ascii: "/") ? KeyRange.prefix(key) : KeyRange(key)
-      records += try range(RangeOperation(span)).records.map(StoredRecord.init)
-    }
-    return records
-  }
-
-  /// Returns the record at a key, or the first ones below a prefix. May block on disk I/O.
-  func readPage(at key: Bytes, limit: Int) throws(APIError) -> RecordPage {
-    var operation = RangeOperation(key.last == UInt8(ascii: "/") ? .prefix(key) : KeyRange(key))
-    operation.limit = Int64(limit)
-    guard let found = try? range(operation) else { throw .unreadableStore }
-    return RecordPage(
-      records: found.records.map(StoredRecord.init), hasMore: found.more, revision: found.revision)
+  /// Returns the number of keys with a prefix, or nil if the store cannot be read.
+  func count(below prefix: Bytes) -> Int? {
+    var count = RangeOperation(.prefix(prefix))
+    count.countOnly = true
+    return (try? range(count)).map { Int($0.count) }
   }
 
   /// Returns whether no key has the prefix, and false if the store cannot be read.
-  func hasNoKeys(below prefix: Bytes) -> Bool {
-    var count = RangeOperation(.prefix(prefix))
-    count.countOnly = true
-    return (try? range(count))?.count == 0
+  func hasNoKeys(below prefix: Bytes) -> Bool { count(below: prefix) == 0 }
+
+  /// Returns a key's record at a revision. May block on disk I/O.
+  func record(_ key: Bytes, at revision: Revision) throws(StoreError) -> Record? {
+    if let current = get(key, in: 0..<key.count).record, current.revision.main <= revision,
+      !current.lacksValue
+    {
+      return current
+    }
+    var operation = RangeOperation(KeyRange(key))
+    operation.revision = revision
+    return try range(operation).records.first
+  }
+}
+
+extension Record {
+  func isBelow(_ prefix: Bytes) -> Bool { unsafe withKey { unsafe $0.starts(with: prefix) } }
+
+  func replacing(key: Bytes, value: Bytes) -> Record {
+    Record.make(
+      revision: revision, createRevision: createRevision, version: version, lease: lease, key: key,
+      value: value, previous: nil)
   }
 }
 

@@ -35,7 +35,9 @@ struct RecordConverter: Sendable {
     convert(records.map(\.value), while: isWanted) { outcome in
       completion(
         outcome.map { values in
-          zip(records, values).map { $1.map($0.replacing) ?? $0 }
+          zip(records, values).map { record, value in
+            value.map { record.replacing(key: record.key, value: $0) } ?? record
+          }
         })
     }
   }
@@ -75,13 +77,5 @@ struct RecordConverter: Sendable {
         }
       }
     } catch { completion(.failure(error)) }
-  }
-}
-
-extension Record {
-  fileprivate func replacing(value: Bytes) -> Record {
-    Record.make(
-      revision: revision, createRevision: createRevision, version: version, lease: lease, key: key,
-      value: value, previous: nil)
   }
 }

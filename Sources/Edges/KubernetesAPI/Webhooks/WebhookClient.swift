@@ -26,7 +26,7 @@ final class WebhookClient: Sendable {
   /// The maximum number of cached CA bundles. At the limit, the cache is cleared.
   private static let trustsMax = 64
 
-  private let store: Store
+  private let store: DecryptingStore
   private let metrics: WebhookMetrics
   private let readers: ReaderPool
   private let memory = ByteBudget(limit: KubernetesLimits.webhookBytes)
@@ -36,7 +36,7 @@ final class WebhookClient: Sendable {
   private let clock = LinuxClock()
   private let state = Mutex(State())
 
-  init(_ store: Store, _ metrics: WebhookMetrics, _ readers: ReaderPool) {
+  init(_ store: DecryptingStore, _ metrics: WebhookMetrics, _ readers: ReaderPool) {
     self.store = store
     self.metrics = metrics
     self.readers = readers
@@ -183,8 +183,8 @@ final class WebhookClient: Sendable {
 
   private func endpoint(_ address: WebhookAddress) throws(WebhookFailure) -> Endpoint {
     let records: [StoredRecord]
-    do throws(StoreError) { records = try store.readRecords(at: address.requiredKeys) } catch {
-      throw WebhookFailure("the store cannot be read: \(error)")
+    do throws(APIError) { records = try store.readRecords(at: address.requiredKeys) } catch {
+      throw WebhookFailure(error.message)
     }
     let target = try address.resolve(records, random: LinuxEntropy().next())
     return .tcp(host: target.host, port: target.port)

@@ -70,11 +70,18 @@ public struct APIError: Error, Hashable, Sendable {
 
   /// Returns the error for a stored value that cannot be decoded. `format` describes the value.
   public static func undecodable(_ type: ResourceType, key: Bytes, format: String) -> APIError {
+    undecodable(
+      key, because: "the value is \(format)",
+      Details(type, name: type.identity(ofKey: key)?.name ?? ""))
+  }
+
+  public static func undecodable(_ key: Bytes, because reason: String, _ details: Details)
+    -> APIError
+  {
     let message =
-      "\(String(decoding: key, as: UTF8.self)) cannot be decoded: the value is \(format); "
+      "\(String(decoding: key, as: UTF8.self)) cannot be decoded: \(reason); "
       + "it can be deleted with the option ignoreStoreReadErrorWithClusterBreakingPotential=true"
-    return APIError(
-      500, undecodableReason, message, Details(type, name: type.identity(ofKey: key)?.name ?? ""))
+    return APIError(500, undecodableReason, message, details)
   }
 
   public static func internalError(_ message: String) -> APIError {

@@ -4,6 +4,10 @@ public enum AuditLevel: String, CaseIterable, Hashable, Sendable {
   case metadata = "Metadata"
   /// Logs the request body as well as the metadata.
   case request = "Request"
+  /// Logs the bodies of the request and the response.
+  case requestResponse = "RequestResponse"
+
+  public var includesRequest: Bool { self == .request || self == .requestResponse }
 }
 
 /// The point in a request at which an audit event is logged, as in `audit.k8s.io/v1`.

@@ -7,7 +7,7 @@ extension AuditRecord {
   /// Appends the audit `Event` for a stage as one JSON line, with the fields in kube-apiserver's order.
   /// - Parameter time: when the stage was reached, in microseconds since 1970.
   public func append(_ stage: AuditStage, at time: Int64, to lines: inout Bytes) {
-    var line = TextBuffer(capacity: 1_024 + (body?.count ?? 0))
+    var line = TextBuffer(capacity: 1_024 + (body?.count ?? 0) + (response?.count ?? 0))
     line.append(#"{"kind":"Event","apiVersion":"audit.k8s.io/v1","#)
     line.appendMember("level", level.rawValue)
     line.appendMember("auditID", id)
@@ -26,9 +26,11 @@ extension AuditRecord {
     appendObject(to: &line)
     if stage != .requestReceived {
       appendStatus(to: &line)
-      if let body {
-        line.append(#""requestObject":"#)
-        line.append(body)
+      for (name, json) in [("requestObject", body), ("responseObject", response)] {
+        guard let json else { continue }
+        line.appendText(name)
+        line.append(":")
+        line.append(json)
         line.append(",")
       }
     }

@@ -29,7 +29,9 @@ public struct AuditRecord: Sendable {
   private(set) var object = Object()
   /// The request body as JSON.
   private(set) var body: Bytes?
-  /// Whether the body was dropped for exceeding the size limit.
+  /// The response body as JSON.
+  private(set) var response: Bytes?
+  /// Whether a body was dropped for exceeding the size limit.
   private(set) var isTruncated = false
   private(set) var decision: (isAllowed: Bool, reason: String)?
   /// The HTTP status code; nil until there is a response.
@@ -100,7 +102,8 @@ public struct AuditRecord: Sendable {
     }
     count += addresses.count * 32 + (decision?.reason.utf8.count ?? 0)
     count += annotations?.byteCount ?? 0
-    return count + (body?.count ?? 0) + 2 * (failure?.message.utf8.count ?? 0)
+    return count + (body?.count ?? 0) + (response?.count ?? 0) + 2
+      * (failure?.message.utf8.count ?? 0)
   }
 
   /// MARK: Recording
@@ -116,18 +119,40 @@ public struct AuditRecord: Sendable {
     complete(&object.namespace, "namespace")
     complete(&object.uid, "uid")
     complete(&object.resourceVersion, "resourceVersion")
-    let hasManagers = sent[path: "metadata", "managedFields"] != nil
-    setRequestBody(
-      rule.omitsManagedFields && hasManagers
-        ? sent.withMetadata { $0["managedFields"] = nil } : sent)
+    if level.includesRequest { setRequestBody(logged(sent)) }
   }
 
   /// Records a body that need not be an object, such as a patch.
   public mutating func setRequestBody(_ sent: Value) {
-    guard level == .request else { return }
-    let json = sent.goJSON
-    isTruncated = json.count > ObjectLimits.auditedBodyBytes
-    body = isTruncated ? nil : json
+    if level.includesRequest { body = bounded(sent.goJSON) }
+  }
+
+  /// Whether `setResponse` has an effect. As in kube-apiserver, documents and watch events are not logged.
+  public var logsResponse: Bool {
+    level == .requestResponse && !request.resource.isEmpty && request.verb != "watch"
+  }
+
+  /// Records the object in the response.
+  /// - Parameter object: nil if the response is too large, or cannot be decoded.
+  public mutating func setResponse(_ object: Value?) {
+    guard logsResponse else { return }
+    if let object { response = bounded(logged(object).goJSON) } else { isTruncated = true }
+  }
+
+  private mutating func bounded(_ json: Bytes) -> Bytes? {
+    if json.count <= ObjectLimits.auditedBodyBytes { return json }
+    isTruncated = true
+    return nil
+  }
+
+  /// Returns an object or a list without the fields that the policy omits.
+  private func logged(_ object: Value) -> Value {
+    guard rule.omitsManagedFields else { return object }
+    if let items = object["items"]?.elements {
+      return object.with("items", .array(items.map(logged)))
+    }
+    return object[path: "metadata", "managedFields"] == nil
+      ? object : object.withMetadata { $0["managedFields"] = nil }
   }
 
   public mutating func setError(_ error: APIError) { failure = error }

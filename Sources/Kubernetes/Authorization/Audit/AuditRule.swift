@@ -26,7 +26,7 @@ struct AuditRule: Sendable {
   init(
     _ node: Node, omitting stages: Set<AuditStage>, omitsManagedFields: Bool
   ) throws(SyntaxError) {
-    let fields = try AuditFields(
+    let fields = try StrictFields(
       node, "a rule",
       [
         "level", "namespaces", "nonResourceURLs", "omitManagedFields", "omitStages", "resources",
@@ -58,17 +58,12 @@ struct AuditRule: Sendable {
     let text = rule["level"]?.string ?? ""
     if let level = AuditLevel(rawValue: text) { return level }
     let position = rule["level"]?.position ?? rule.position
-    if text == "RequestResponse" {
-      throw SyntaxError(
-        position,
-        "the level RequestResponse is not supported, because responses are not logged; use Request")
-    }
     let known = AuditLevel.allCases.map(\.rawValue).joined(separator: ", ")
     throw SyntaxError(position, "a rule has one of the levels \(known)")
   }
 
   private static func resources(_ node: Node) throws(SyntaxError) -> Resources {
-    let fields = try AuditFields(
+    let fields = try StrictFields(
       node, "an element of resources", ["group", "resourceNames", "resources"])
     let group = node["group"]?.string ?? ""
     // Appending a version to the group is a common mistake, and the rule would never match.

@@ -1,17 +1,48 @@
 internal import Documents
 public import Primitives
 
-/// The CA of the Kubernetes API and the administrator's token, as kept in the store. Certificate and key are PEM.
+/// The CA of the Kubernetes API and the administrator's token, as kept in the store. Certificates and keys are PEM.
 public struct StoredCA: Hashable, Sendable {
-  /// The CA's key in the store. A client that can read it can authenticate as any user.
-  public static let key = Bytes("/keelson/kubernetes/authority".utf8)
+  /// The steps from one CA to the next. Members trust both CAs throughout.
+  public enum RotationStage: String, Hashable, Sendable {
+    /// The old CA still signs everything, because some members may not trust the new one yet.
+    case trusted
+    /// The new CA signs client certificates. Clients replace their credentials during this stage.
+    case signsClients
+    /// The new CA also signs serving certificates.
+    case signsAll
+  }
 
+  /// The CA that is going to replace the current one.
+  public struct Successor: Hashable, Sendable {
+    public var certificate: Bytes
+    public var privateKey: Bytes
+    public var stage: RotationStage
+
+    public init(certificate: Bytes, privateKey: Bytes, stage: RotationStage) {
+      (self.certificate, self.privateKey, self.stage) = (certificate, privateKey, stage)
+    }
+  }
+
+  /// The CA's key in the store. A client that can read it in clear text can authenticate as any user.
+  public static let key = Bytes("/keelson/kubernetes/authority".utf8)
+  /// A client that has issued a certificate reads the key of this prefix and the certificate, so that a member audits it.
+  public static let issuedPrefix = Bytes("/keelson/kubernetes/issued/".utf8)
   /// The user of `admin.kubeconfig` and of `token`.
   public static let administrator = "kubernetes-admin"
+  /// The validity period of a new CA: ten years.
+  public static let validSeconds: Int64 = 10 * 365 * 86_400
 
+  /// The certificate and its key are empty in a cluster that was created with a CA from files.
   public var certificate: Bytes
   public var privateKey: Bytes
   public var token: String
+  public var successor: Successor?
+  /// Whether the member that started last has its CA in files, so that commands must not rely on this one.
+  public var isReplacedByFiles = false
+
+  /// Whether the members take their CA from this record.
+  public var isInUse: Bool { !certificate.isEmpty && !isReplacedByFiles }
 
   public init(certificate: Bytes, privateKey: Bytes, token: String) {
     self.certificate = certificate
@@ -21,10 +52,7 @@ public struct StoredCA: Hashable, Sendable {
 
   /// Returns a 256-bit bearer token in hexadecimal. `random` must be unpredictable.
   public static func makeToken(_ random: () -> UInt64) -> String {
-    (0..<4).map { _ in
-      let digits = String(random(), radix: 16)
-      return String(repeating: "0", count: 16 - digits.count) + digits
-    }.joined()
+    (0..<4).map { _ in hexadecimal(random()) }.joined()
   }
 
   /// Decodes the stored value; nil if it is malformed.
@@ -33,12 +61,26 @@ public struct StoredCA: Hashable, Sendable {
       let key = value["key"]?.string, let token = value["token"]?.string, !token.isEmpty
     else { return nil }
     self.init(certificate: Bytes(certificate.utf8), privateKey: Bytes(key.utf8), token: token)
+    isReplacedByFiles = value["replacedByFiles"] == true
+    guard let next = value["successor"] else { return }
+    guard let stage = RotationStage(rawValue: next.string("stage")) else { return nil }
+    successor = Successor(
+      certificate: Bytes(next.string("certificate").utf8),
+      privateKey: Bytes(next.string("key").utf8), stage: stage)
   }
 
   public var encoded: Bytes {
-    Value.object([
-      "certificate": .string(String(decoding: certificate, as: UTF8.self)),
-      "key": .string(String(decoding: privateKey, as: UTF8.self)), "token": .string(token),
-    ]).json
+    func text(_ pem: Bytes) -> Value { .string(String(decoding: pem, as: UTF8.self)) }
+    var fields: Value.Object = [
+      "certificate": text(certificate), "key": text(privateKey), "token": .string(token),
+    ]
+    fields["successor"] = successor.map {
+      .object([
+        "certificate": text($0.certificate), "key": text($0.privateKey),
+        "stage": .string($0.stage.rawValue),
+      ])
+    }
+    if isReplacedByFiles { fields["replacedByFiles"] = true }
+    return Value.object(fields).json
   }
 }

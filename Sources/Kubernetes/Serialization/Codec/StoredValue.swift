@@ -70,6 +70,15 @@ public enum StoredValue: Hashable, Sendable {
     }
   }
 
+  /// `name`, with the remedy if there is one.
+  public var problem: String {
+    if case .encrypted = self {
+      name + ", and needs its key in --encryption-provider-config"
+    } else {
+      name
+    }
+  }
+
   /// Returns a stored value of the same format with another object.
   public func replacing(_ value: Value) -> StoredValue {
     switch self {

@@ -12,7 +12,7 @@ extension StoredRecord {
   ) throws(APIError) -> Value {
     let stored = stored ?? StoredValue(value)
     guard let object = stored.object else {
-      throw .undecodable(type, key: key, format: stored.name)
+      throw .undecodable(type, key: key, format: stored.problem)
     }
     // With a conversion webhook, the caller normalizes the object before it is converted.
     let current =

@@ -7,6 +7,8 @@ internal import Telemetry
 struct AuditFlags: Sendable {
   let policy: AuditPolicy
   let file: LogFile
+  /// Whether a request is rejected if it cannot be logged.
+  let isBlocking: Bool
 
   /// Parses the audit flags; nil if audit logging is off.
   static func read(_ values: FlagValues) throws(FlagError) -> AuditFlags? {
@@ -14,6 +16,7 @@ struct AuditFlags: Sendable {
     if path.isEmpty {
       for flag in [
         "audit-policy-file", "audit-log-maxsize", "audit-log-maxbackup", "audit-log-maxage",
+        "audit-log-mode",
       ] where values.isGiven(flag) {
         throw FlagError(description: "--\(flag) needs --audit-log-path, the file of the audit log")
       }
@@ -23,6 +26,12 @@ struct AuditFlags: Sendable {
       throw FlagError(
         description: "--audit-log-path needs --audit-policy-file, which selects the requests to log"
       )
+    }
+    let mode = values.text("audit-log-mode")
+    guard ["batch", "blocking", "blocking-strict"].contains(mode) else {
+      throw FlagError(
+        description:
+          "--audit-log-mode is \"\(mode)\"; batch, blocking or blocking-strict is expected")
     }
     let text = try ConfigurationFile.bytes(of: policyPath, flag: "audit-policy-file")
     let policy: AuditPolicy
@@ -39,7 +48,7 @@ struct AuditFlags: Sendable {
         description:
           "--audit-log-path: \(path) can't be opened: \(unsafe String(cString: strerror(errno)))")
     }
-    return AuditFlags(policy: policy, file: file)
+    return AuditFlags(policy: policy, file: file, isBlocking: mode != "batch")
   }
 
   private static func rotation(_ values: FlagValues) -> LogRotation {

@@ -1,3 +1,5 @@
+internal import KubernetesAPI
+internal import Encryption
 internal import Archive
 internal import JobObjects
 internal import Jobs
@@ -19,7 +21,9 @@ struct BackupFlags {
     "backup-upload-interval", "backup-spool-bytes",
   ]
 
-  init(_ values: FlagValues, _ member: MemberConfiguration) throws(FlagError) {
+  init(_ values: FlagValues, _ member: MemberConfiguration, _ encryption: StorageEncryption)
+    throws(FlagError)
+  {
     let (folder, target) = (values.text("backup-dir"), values.text("backup-target"))
     for flag in ["backup-interval", "backup-retention"]
     where values.isGiven(flag) && folder.isEmpty && target.isEmpty {
@@ -62,10 +66,12 @@ struct BackupFlags {
         memberName: member.name,
         dataDirectory: member.dataDirectory)
     }
-    if !target.isEmpty { archive = try archiveSettings(values, member) }
+    if !target.isEmpty { archive = try archiveSettings(values, member, encryption) }
   }
 
-  private func archiveSettings(_ values: FlagValues, _ member: MemberConfiguration)
+  private func archiveSettings(
+    _ values: FlagValues, _ member: MemberConfiguration, _ encryption: StorageEncryption
+  )
     throws(FlagError) -> ArchiveSettings
   {
     let url: TargetURL
@@ -74,7 +80,7 @@ struct BackupFlags {
     }
     var settings = ArchiveSettings(directory: member.dataDirectory + "/archive") {
       [defaults, hasJobObjects] in
-      defaults.schedules(in: hasJobObjects ? $0 : nil)
+      defaults.schedules(in: hasJobObjects ? DecryptingStore($0, encryption) : nil)
     } openTarget: {
       try url.open(environment: Keelson.environment(), isCancelled: $0)
     }

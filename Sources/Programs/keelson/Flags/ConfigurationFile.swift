@@ -1,3 +1,4 @@
+internal import Descriptors
 internal import Documents
 internal import Glibc
 internal import Primitives
@@ -144,26 +145,10 @@ struct ConfigurationFile: Sendable {
 
   /// Reads the file that a flag refers to.
   static func bytes(of path: String, flag: String) throws(FlagError) -> Bytes {
-    func failure() -> FlagError {
-      let reason = unsafe String(cString: strerror(errno))
-      return FlagError(description: "--\(flag) \(path): \(reason)")
-    }
-    let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
-    if descriptor < 0 { throw failure() }
-    defer { close(descriptor) }
-    var bytes: Bytes = []
-    var buffer = Bytes(repeating: 0, count: 65_536)
-    while true {
-      let count = unsafe buffer.withUnsafeMutableBytes {
-        unsafe Glibc.read(descriptor, $0.baseAddress, $0.count)
-      }
-      if count < 0, errno == EINTR { continue }
-      if count < 0 { throw failure() }
-      if count == 0 { return bytes }
-      bytes += buffer[..<count]
-      if bytes.count > bytesMax {
-        throw FlagError(description: "--\(flag) \(path): it has more than \(bytesMax) bytes")
-      }
-    }
+    if let bytes = Descriptor.contents(of: path, bytesMax: bytesMax) { return bytes }
+    let reason =
+      errno == EFBIG
+      ? "it has more than \(bytesMax) bytes" : unsafe String(cString: strerror(errno))
+    throw FlagError(description: "--\(flag) \(path): \(reason)")
   }
 }

@@ -288,6 +288,20 @@ extension FlagDefinition {
         + " registry: RBAC also applies to the objects' keys in the etcd API. AlwaysDeny:"
         + " administrators only."),
     works(
+      "encryption-provider-config", .text, "", .security,
+      "EncryptionConfiguration file of a kube-apiserver. It encrypts objects at rest, and the cluster's own keys."
+    ),
+    works(
+      "encryption-provider-config-automatic-reload", .boolean, "true", .security,
+      "Apply changes of --encryption-provider-config without a restart."),
+    works(
+      "kube-ca-file", .text, "", .security,
+      "Your own CA for the Kubernetes API, with its chain, PEM. By default the cluster creates a CA, and keeps it in the store."
+    ),
+    works(
+      "kube-ca-key-file", .text, "", .security,
+      "Private key for --kube-ca-file, PEM. It never enters the store."),
+    works(
       "client-ca-file", .text, "", .security,
       "Additional CA bundle for verifying client certificates of the Kubernetes API, PEM."),
     works(
@@ -436,6 +450,10 @@ extension FlagDefinition {
     works(
       "audit-log-maxbackup", .number, "0", .logging,
       "Maximum number of rotated audit log files to retain. 0 retains all."),
+    works(
+      "audit-log-mode", .text, "batch", .logging,
+      "batch drops audit events that cannot be written. blocking and blocking-strict reject their requests instead."
+    ),
     works(
       "audit-log-maxage", .number, "0", .logging,
       "Maximum number of days to retain rotated audit log files. 0 means no limit."),

@@ -1,3 +1,4 @@
+internal import KubernetesAPI
 internal import Controllers
 internal import EtcdAPI
 internal import HTTPTransport
@@ -32,6 +33,7 @@ struct ServerSettings: Sendable {
   var kubernetesURLs: [ListenURL] = []
   var kubernetesControllers = ControllerSelection()
   var kubernetesAccess = KubernetesAccessFlags()
+  var keys = KeyFlags()
   /// The audit settings; nil if audit logging is off.
   var audit: AuditFlags?
   /// Extra SANs for the serving certificate of the Kubernetes API, besides the hosts of `kubernetesURLs`.
@@ -65,13 +67,17 @@ struct ServerSettings: Sendable {
     discovery = try DiscoveryFlags(values)
     authentication = try AuthenticationFlags.read(values)
     peers = try PeerSettings(values, dataDirectory: member.dataDirectory)
-    backups = try BackupFlags(values, member)
+    let keys = try KeyFlags(values)
+    self.keys = keys
+    backups = try BackupFlags(values, member, keys.encryption)
     let logDirectory = values.text("wal-dir")
     member.logDirectory = logDirectory.isEmpty ? nil : logDirectory
     try readCluster(values)
     try readStorage(values)
     member.keepsJournal = backups.archive != nil
-    if backups.hasJobObjects { member.compactionPolicy = AutoCompaction.policy }
+    if backups.hasJobObjects {
+      member.compactionPolicy = { AutoCompaction.policy(in: DecryptingStore($0, keys.encryption)) }
+    }
     try readTransport(values)
     readWebAccess(values)
   }

@@ -1,6 +1,7 @@
 internal import Access
 internal import Authorization
 internal import Certificates
+internal import Encryption
 internal import Environment
 internal import LinuxEnvironment
 internal import MVCC
@@ -8,114 +9,112 @@ internal import Member
 internal import Primitives
 internal import ReplicaCore
 
-/// The cluster-wide CA of the Kubernetes API, which signs the serving and administrator certificates.
-///
-/// The first member that serves the API creates the CA and stores it under a key. With etcd authentication on, only
-/// root can read that key. With authentication off, any client can.
+/// The CAs of the Kubernetes API, which sign the serving and administrator certificates, and the administrator's token.
 struct ClusterCA: Sendable {
-  var pair: CertifiedKey
+  var bundle: CABundle
   /// The administrator's bearer token.
   var token: String
   /// Administrator certificates with a notBefore earlier than this Unix time are revoked.
   var administratorNotBefore: Int64 = 0
+}
 
-  private static let key = StoredCA.key
-  /// The validity period of a new CA: ten years.
-  static let usualSeconds: Int64 = 10 * 365 * 86_400
+/// Reads the cluster's CA from the store or from files.
+///
+/// The first member that serves the API creates the record. With etcd authentication on, only root can read it.
+struct ClusterCASource: Sendable {
+  let member: Member
+  let keys: KeyFlags
 
-  /// The cluster's CA, which is created if the store has none.
+  private static let name = String(decoding: StoredCA.key, as: UTF8.self)
+
+  /// A value that changes whenever `read` may return something else, or tokens may have been revoked.
+  var version: [Int64] {
+    let files = keys.ownCA.map { [$0.certificateFile, $0.keyFile] } ?? []
+    return [StoredCA.key, StoredRevocations.key, StoredTokenKeys.key].map {
+      member.store.get($0, in: $0.indices).record?.revision.main.rawValue ?? 0
+    } + [Int64(TLSFileTimes(files).generation)]
+  }
+
+  /// Reads the CA from the member's local store; nil if there is no record.
+  /// - Throws: `EncryptionError`, `MissingCAError`, or `KubernetesError` if the record is malformed.
+  func read() throws -> ClusterCA? {
+    // The revocations come first, so that a revoked token is never paired with the time of its revocation.
+    let revocations = try record(at: StoredRevocations.key).flatMap { StoredRevocations($0.value) }
+    guard let stored = try stored()?.value else { return nil }
+    let own = try keys.ownCA?.read()
+    guard var bundle = own ?? CABundle(stored) else { throw MissingCAError() }
+    if own != nil, let former = CABundle(stored) { bundle.overlap(with: former.serverSigner) }
+    return ClusterCA(
+      bundle: bundle, token: stored.token,
+      administratorNotBefore: revocations?.minNotBefore(of: StoredCA.administrator) ?? 0)
+  }
+
+  /// Reads the CA, and creates it if the store has none. Call it after a read barrier.
   ///
   /// A stored CA is never replaced, even if it seems expired: the clock may be wrong, and a new CA invalidates every kubeconfig.
-  /// - Throws: `ProposalError` if the store is unavailable or rejects the write; `KubernetesError` if the stored CA is
-  ///   malformed.
-  static func of(_ member: Member) async throws -> ClusterCA {
-    var authority = try await find(in: member)
-    try authority.readRevocations(in: member)
-    return authority
-  }
-
-  /// Reads the CA from the member's local store; nil if there is none.
-  static func stored(in member: Member) throws -> ClusterCA? {
-    let found = try member.store.range(RangeOperation(KeyRange(key)))
-    guard let record = found.records.first else { return nil }
-    var authority = try read(record)
-    try authority.readRevocations(in: member)
-    return authority
-  }
-
-  private mutating func readRevocations(in member: Member) throws {
-    let found = try member.store.range(RangeOperation(KeyRange(StoredRevocations.key)))
-    let revocations = found.records.first.flatMap { StoredRevocations($0.value) }
-    administratorNotBefore = revocations?.minNotBefore(of: StoredCA.administrator) ?? 0
-  }
-
-  /// Returns the mod revisions of the keys that `stored` reads, for detecting changes.
-  static func revisions(in member: Member) -> [Revision] {
-    [key, StoredRevocations.key].map {
-      member.store.get($0, in: 0..<$0.count).record?.revision.main ?? .zero
-    }
-  }
-
-  private static func find(in member: Member) async throws -> ClusterCA {
+  /// - Throws: as `read` does, or `ProposalError`.
+  func readOrCreate() async throws -> ClusterCA {
     // Read first, because a store that is over its quota rejects writes but still serves reads.
-    let isUpToDate = await withCheckedContinuation { continuation in
-      member.linearizableRead { continuation.resume(returning: $0) }
+    if case (var stored, let revision)? = try stored() {
+      let hasFiles = keys.ownCA != nil
+      if !stored.certificate.isEmpty, stored.isReplacedByFiles != hasFiles {
+        stored.isReplacedByFiles = hasFiles
+        // A full store must not keep the API from starting.
+        try? await write(stored, replacing: revision)
+      }
+      if let found = try read() { return found }
     }
-    try isUpToDate.get()
-    if let stored = try member.store.range(RangeOperation(KeyRange(key))).records.first {
-      return try read(stored)
+    let entropy = LinuxEntropy()
+    var new = StoredCA(
+      certificate: [], privateKey: [], token: StoredCA.makeToken { entropy.next() })
+    if keys.ownCA == nil {
+      let pair = try CertificateIssuer.makeCA(
+        commonName: "keelson-kubernetes", validSeconds: StoredCA.validSeconds)
+      (new.certificate, new.privateKey) = (pair.certificate, pair.privateKey)
     }
-    let new = try make()
+    try await write(new, replacing: .zero)
+    return try await readOrCreate()
+  }
+
+  /// Writes the record, unless another member was faster.
+  private func write(_ new: StoredCA, replacing revision: Revision) async throws {
     var transaction = TransactionOperation()
-    transaction.comparisons = [Comparison(KeyRange(key), .equal, .modRevision(0))]
-    transaction.success = [.put(PutOperation(key: key, value: new.encoded))]
-    transaction.failure = [.range(RangeOperation(KeyRange(key)))]
+    transaction.comparisons = [Comparison(KeyRange(StoredCA.key), .equal, .modRevision(revision.rawValue))]
+    transaction.success = [.put(PutOperation(key: StoredCA.key, value: try encryption.encrypt(new.encoded, at: StoredCA.key)))]
     let author: CommandAuthor =
       member.access.isEnabled
       ? .user(Caller(user: "root", revision: member.access.revision)) : .unknown
-    let result = await withCheckedContinuation { continuation in
+    _ = try await withCheckedContinuation { continuation in
       member.propose(.store(.transaction(transaction)), by: author) { result, _ in
         continuation.resume(returning: result)
       }
+    }.get()
+  }
+
+  private func stored() throws -> (value: StoredCA, revision: Revision)? {
+    guard let record = try record(at: StoredCA.key) else { return nil }
+    guard let stored = StoredCA(try encryption.decrypt(record.value, at: StoredCA.key).value) else {
+      throw KubernetesError("the value of \(Self.name) cannot be read")
     }
-    guard case .store(.transaction(let done)) = try result.get() else {
-      throw KubernetesError("unexpected response from the store")
-    }
-    if done.succeeded { return new }
-    guard case .range(let found)? = done.steps.first, let record = found.records.first else {
-      throw KubernetesError("unexpected response from the store")
-    }
-    return try read(record)
+    return (stored, record.revision.main)
   }
 
-  private static func read(_ record: Record) throws(KubernetesError) -> ClusterCA {
-    if let stored = ClusterCA(record.value) { return stored }
-    throw KubernetesError("the value of \(String(decoding: key, as: UTF8.self)) cannot be read")
-  }
+  private var encryption: EncryptionKeys { keys.encryption.keys ?? .none }
 
-  private static func make() throws -> ClusterCA {
-    let entropy = LinuxEntropy()
-    return ClusterCA(
-      pair: try CertificateIssuer.makeCA(
-        commonName: "keelson-kubernetes", validSeconds: usualSeconds),
-      token: StoredCA.makeToken { entropy.next() })
+  private func record(at key: Bytes) throws -> Record? {
+    try member.store.range(RangeOperation(KeyRange(key))).records.first
   }
+}
 
-  init(pair: CertifiedKey, token: String) {
-    self.pair = pair
-    self.token = token
-  }
+/// The cluster was created with a CA from files, which this member lacks.
+struct MissingCAError: Error, CustomStringConvertible {
+  let description =
+    "this cluster's CA is not in the store: set --kube-ca-file and --kube-ca-key-file, as on the other members"
+}
 
-  private init?(_ stored: Bytes) {
-    guard let stored = StoredCA(stored) else { return nil }
-    pair = CertifiedKey(certificate: stored.certificate, privateKey: stored.privateKey)
-    token = stored.token
-  }
-
-  private var encoded: Bytes {
-    StoredCA(certificate: pair.certificate, privateKey: pair.privateKey, token: token)
-      .encoded
-  }
+/// The audit log is in blocking mode, and could not record the administrator's new certificate.
+struct UnloggedCertificateError: Error, CustomStringConvertible {
+  let description = "admin.kubeconfig needs a new certificate, and the audit log cannot be written"
 }
 
 /// The CA is expired or not yet valid according to this member's clock, so the member issues no certificates.
@@ -127,7 +126,7 @@ struct InvalidAuthorityError: Error, CustomStringConvertible {
     "the CA is valid from \(CertificateDetails.formatted(validity.lowerBound)) to"
       + " \(CertificateDetails.formatted(validity.upperBound)), and this machine's clock is outside that period."
       + " Correct the clock. If the clock is right, replace the CA, which invalidates every kubeconfig: run"
-      + " 'keelsonctl del \(String(decoding: StoredCA.key, as: UTF8.self))' and restart each member"
+      + " 'keelsonctl kube rotate-ca' and then again with --finish, or renew --kube-ca-file"
   }
 }
 

@@ -10,6 +10,10 @@ internal import Primitives
 struct KubernetesFiles: Sendable {
   /// The directory of the files: `DATA/kube`.
   let folder: String
+  /// Whether the CA comes from files, so that clients are verified with fewer CAs than the server is.
+  var hasOwnCA = false
+  /// Receives each new certificate, in PEM. Returns false if it must not be handed out, because it could not be audited.
+  var onIssue: @Sendable (Bytes) -> Bool = { _ in true }
 
   private static let usualSeconds: Int64 = 365 * 86_400
   /// The remaining validity below which a certificate is reissued, unless the CA's expiry prevents a longer one.
@@ -28,13 +32,18 @@ struct KubernetesFiles: Sendable {
   var tls: TLSConfiguration {
     .server(
       certificateFile: folder + "/server.crt", privateKeyFile: folder + "/server.key",
-      clientCAFile: folder + "/ca.crt", clientCertificates: .report)
+      clientCAFile: folder + (hasOwnCA ? "/client-ca.crt" : "/ca.crt"), clientCertificates: .report)
   }
 
   /// Whether the folder has a serving certificate from this CA, valid or not.
   func hasServingCertificate(from authority: ClusterCA) -> Bool {
-    stored("ca.crt") == authority.pair.certificate && stored("server.crt") != nil
+    hasTrustFiles(of: authority.bundle) && stored("server.crt") != nil
       && stored("server.key") != nil
+  }
+
+  private func hasTrustFiles(of bundle: CABundle) -> Bool {
+    stored("ca.crt") == bundle.published
+      && (!hasOwnCA || stored("client-ca.crt") == bundle.clientCAs)
   }
 
   /// Writes the files that are missing, from another CA, for other names, revoked, not yet valid, or about to expire.
@@ -47,35 +56,54 @@ struct KubernetesFiles: Sendable {
     _ authority: ClusterCA, hosts: [String], url: String,
     onShortLife: (_ days: Int64) -> Void = { _ in }
   ) throws {
-    guard let validity = CertificateIssuer.validity(of: authority.pair.certificate) else {
-      throw KubernetesError("the certificate of the CA cannot be read")
-    }
-    let now = Int64(time(nil))
-    let seconds = min(Self.usualSeconds, validity.upperBound - now - Self.marginSeconds)
-    guard validity.contains(now), seconds > 0 else {
-      throw InvalidAuthorityError(validity: validity)
-    }
+    let bundle = authority.bundle
+    let seconds = min(
+      try Self.validSeconds(under: bundle.serverSigner),
+      try Self.validSeconds(under: bundle.clientSigner))
     // Use at most half of a new certificate's lifetime, to avoid reissuing constantly in the CA's last month.
     let least = min(Self.renewBeforeSeconds, seconds / 2)
     var isAnyMade = false
-    let isNew = stored("ca.crt") != authority.pair.certificate
     var names: [String] = []
     for name in hosts + Self.defaultNames where !names.contains(name) { names.append(name) }
-    if isNew || !isGood(stored("server.crt"), least, for: names) || stored("server.key") == nil {
-      let serving = try CertificateIssuer.issue(
+    let current = stored("server.crt")
+    if !isGood(current, by: bundle.serverSigner, least, for: names) || stored("server.key") == nil
+      || current?.suffix(bundle.chain.count).elementsEqual(bundle.chain) != true
+    {
+      var serving = try CertificateIssuer.issue(
         CertificateDescription(
           commonName: "keelson", alternativeNames: names, usage: [.server],
-          validSeconds: seconds), by: authority.pair)
-      try CertificateDirectory(folder).replace(serving, "server.crt", "server.key")
+          validSeconds: seconds), by: bundle.serverSigner)
+      // It authenticates no client, and must not expire because of a full disk.
+      _ = onIssue(serving.certificate)
+      serving.certificate += bundle.chain
+      // A listener may load the files at any time.
+      let directory = CertificateDirectory(folder)
+      try (current == nil ? directory.replace : directory.exchange)(
+        serving, "server.crt", "server.key")
       isAnyMade = true
     }
-    if isNew || !isAdministratorGood(authority, least, url: url) {
+    if !hasTrustFiles(of: bundle) {
+      if hasOwnCA { try write(bundle.clientCAs, "client-ca.crt", mode: 0o644) }
+      try write(bundle.published, "ca.crt", mode: 0o644)
+    }
+    if !isAdministratorGood(authority, least, url: url) {
       try writeAdministrator(authority, seconds, url: url)
       isAnyMade = true
     }
     if isAnyMade, seconds < Self.usualSeconds { onShortLife(seconds / 86_400) }
-    // Write the CA last: after an earlier failure, the next start regenerates all files.
-    if isNew { try write(authority.pair.certificate, "ca.crt", mode: 0o644) }
+  }
+
+  /// Returns the lifetime of a new certificate from a CA.
+  private static func validSeconds(under signer: CertifiedKey) throws -> Int64 {
+    guard let validity = CertificateIssuer.validity(of: signer.certificate) else {
+      throw KubernetesError("the certificate of the CA cannot be read")
+    }
+    let now = Int64(time(nil))
+    let seconds = min(usualSeconds, validity.upperBound - now - marginSeconds)
+    guard validity.contains(now), seconds > 0 else {
+      throw InvalidAuthorityError(validity: validity)
+    }
+    return seconds
   }
 
   /// Reads a file in the directory; nil if it cannot be read.
@@ -83,12 +111,14 @@ struct KubernetesFiles: Sendable {
     try? CertificateDirectory(folder).read(name, name).certificate
   }
 
-  /// Whether a certificate covers `names` and stays valid for at least `least` seconds.
+  /// Whether a certificate is from a CA, covers `names`, and stays valid for at least `least` seconds.
   /// - Parameter earliest: certificates that start before this time are revoked. It may be in the future.
   private func isGood(
-    _ certificate: Bytes?, _ least: Int64, for names: [String] = [], earliest: Int64 = 0
+    _ certificate: Bytes?, by signer: CertifiedKey, _ least: Int64, for names: [String] = [],
+    earliest: Int64 = 0
   ) -> Bool {
-    guard let certificate, let validity = CertificateIssuer.validity(of: certificate),
+    guard let certificate, CertificateIssuer.hasSigned(signer.certificate, certificate),
+      let validity = CertificateIssuer.validity(of: certificate),
       let isForAll = try? CertificateIssuer.isCertificate(certificate, for: names)
     else { return false }
     let now = Int64(time(nil))
@@ -96,7 +126,7 @@ struct KubernetesFiles: Sendable {
       && validity.upperBound - now >= least && isForAll
   }
 
-  /// Returns whether the administrator's kubeconfig has the right server URL, certificate and token. Users may add to
+  /// Returns whether the administrator's kubeconfig has the right server URL, CAs, certificate and token. Users may add to
   /// the file with `kubectl config`, so other content is ignored.
   private func isAdministratorGood(
     _ authority: ClusterCA, _ least: Int64, url: String
@@ -105,10 +135,13 @@ struct KubernetesFiles: Sendable {
       .split(separator: "\n").map { $0.drop { $0 == " " } }
     let label = "client-certificate-data: "
     guard lines.contains("server: \(url)"), lines.contains("token: \(authority.token)"),
+      lines.contains("certificate-authority-data: \(Base64.encoded(authority.bundle.published))"),
       let text = lines.first(where: { $0.hasPrefix(label) })?.dropFirst(label.count),
       let certificate = Base64.decoded(String(text))
     else { return false }
-    return isGood(certificate, least, earliest: authority.administratorNotBefore)
+    return isGood(
+      certificate, by: authority.bundle.clientSigner, least,
+      earliest: authority.administratorNotBefore)
   }
 
   private func writeAdministrator(
@@ -118,9 +151,10 @@ struct KubernetesFiles: Sendable {
       commonName: StoredCA.administrator, organization: "system:masters", usage: [.client],
       validSeconds: seconds)
     description.minNotBefore = authority.administratorNotBefore
-    let client = try CertificateIssuer.issue(description, by: authority.pair)
+    let client = try CertificateIssuer.issue(description, by: authority.bundle.clientSigner)
+    guard onIssue(client.certificate) else { throw UnloggedCertificateError() }
     let file = Kubeconfig(
-      server: url, caCertificate: authority.pair.certificate, user: StoredCA.administrator,
+      server: url, caCertificate: authority.bundle.published, user: StoredCA.administrator,
       certificate: client.certificate, privateKey: client.privateKey, token: authority.token)
     try write(Bytes(file.text.utf8), "admin.kubeconfig", mode: 0o600)
   }

@@ -1,3 +1,4 @@
+internal import Encryption
 internal import Authorization
 internal import Certificates
 internal import Controllers
@@ -23,6 +24,7 @@ final class KubernetesServer: Sendable {
   private let files: KubernetesFiles
   private let controllers: ControllerSelection
   private let access: KubernetesAccessFlags
+  private let keys: KeyFlags
   private let keyAuthorizer: RegistryKeyAuthorizer?
   private let log: @Sendable (MemberNotice) -> Void
   /// The SANs from the flags.
@@ -34,7 +36,7 @@ final class KubernetesServer: Sendable {
   private let slowRequestNanoseconds: Int64
   private let revisionWindow: Duration?
   private let state = Mutex(State())
-  /// The interval between reads of the cluster's CA.
+  /// The interval between reads of the cluster's CA, and between polls of the encryption keys.
   private static let pause = Duration.seconds(1)
 
   /// Creates the server without opening its listeners.
@@ -48,12 +50,15 @@ final class KubernetesServer: Sendable {
     self.keyAuthorizer = keyAuthorizer
     controllers = settings.kubernetesControllers
     access = settings.kubernetesAccess
+    keys = settings.keys
     self.auditLog = auditLog
     revisionWindow = settings.revisionWindow
     slowRequestNanoseconds = settings.api.slowRequestNanoseconds
     self.log = log
     urls = settings.kubernetesURLs
-    files = KubernetesFiles(folder: settings.member.dataDirectory + "/kube")
+    files = KubernetesFiles(
+      folder: settings.member.dataDirectory + "/kube", hasOwnCA: keys.ownCA != nil
+    ) { auditLog?.recordCertificate($0) ?? true }
     names = urls.compactMap(\.host) + settings.kubernetesNames
     tlsOptions = settings.tlsOptions
     self.logger = logger
@@ -64,12 +69,15 @@ final class KubernetesServer: Sendable {
   /// Opens the listeners, if any, and calls `completion` once, unless the server stops first. Exits the process if a
   /// listener cannot be opened.
   ///
-  /// A store that is full or has no leader is not fatal, nor is a CA that is not valid now. In those cases `completion`
-  /// is called, the etcd API is served, and the Kubernetes API starts as soon as it can.
+  /// A store that is full or has no leader is not fatal, nor is a CA that is not valid now or cannot be decrypted.
+  /// In those cases `completion` is called, the etcd API is served, and the Kubernetes API starts as soon as it can.
   func open(
     _ member: Member, on server: HTTPServer, completion: @escaping @Sendable () -> Void
   ) async {
     if urls.isEmpty { return completion() }
+    let source = ClusterCASource(member: member, keys: keys)
+    let monitor = EncryptionMonitor(
+      keys.encryption, of: member, reloads: keys.reloadsEncryption, log: log)
     var isDelayed = false
     var reported: Set<String> = []
     func wait(for cause: String, _ level: Logger.Level, _ error: any Error) async {
@@ -84,9 +92,24 @@ final class KubernetesServer: Sendable {
     }
     while !isStopped {
       do {
-        let authority = try await ClusterCA.of(member)
-        try await listen(member, authority, on: server)
+        try await withCheckedContinuation { continuation in
+          member.linearizableRead { continuation.resume(returning: $0) }
+        }.get()
+        await monitor.poll()
+        if let mismatch = keys.encryption.mismatch {
+          throw EncryptionError(.configuration, mismatch)
+        }
+        try await listen(source, try await source.readOrCreate(), on: server)
+        Task {
+          while (try? await Task.sleep(for: Self.pause)) != nil, !isStopped { await monitor.poll() }
+        }
         break
+      } catch let error as EncryptionError {
+        await wait(for: "its encryption keys", .error, error)
+      } catch let error as UnloggedCertificateError {
+        await wait(for: "the audit log", .error, error)
+      } catch let error as MissingCAError {
+        await wait(for: "its CA", .error, error)
       } catch let error as ProposalError {
         if error == .stopped { return }
         await wait(for: "the store", .warning, error)
@@ -119,7 +142,7 @@ final class KubernetesServer: Sendable {
   }
 
   private func listen(
-    _ member: Member, _ authority: ClusterCA, on server: HTTPServer
+    _ source: ClusterCASource, _ authority: ClusterCA, on server: HTTPServer
   ) async throws {
     guard let first = urls.first else { return }
     let hosts = names + (Self.machine.map { [$0] } ?? [])
@@ -137,11 +160,13 @@ final class KubernetesServer: Sendable {
     let address = first.reachable.split(separator: "/").last.map(String.init) ?? ""
     var clients = AuthenticationOptions(
       administrator: StoredCA.administrator, token: authority.token, others: access.tokens)
+    clients.replaceAdministratorToken(authority.token, notBefore: authority.administratorNotBefore)
     clients.tokenRules = access.tokenRules
     clients.openID = access.openID
     clients.acceptsBootstrapTokens = access.acceptsBootstrapTokens
     let new = KubernetesAPI(
-      member: member, clients: clients, authorization: access.authorization,
+      member: source.member, encryption: keys.encryption, clients: clients,
+      authorization: access.authorization,
       keyAuthorizer: keyAuthorizer,
       serverAddress: address, metrics: metrics, auditLog: auditLog,
       slowRequestNanoseconds: slowRequestNanoseconds, revisionWindow: revisionWindow, log: log)
@@ -178,42 +203,44 @@ final class KubernetesServer: Sendable {
     // Members never proxy user requests, so the key of this front-proxy CA is discarded. The CA only exists because
     // components with their own secure port complain without one.
     let proxyAuthority = try CertificateIssuer.makeCA(
-      commonName: "keelson-no-proxy", validSeconds: ClusterCA.usualSeconds)
+      commonName: "keelson-no-proxy", validSeconds: StoredCA.validSeconds)
     try await withCheckedThrowingContinuation { continuation in
       do throws(MemberError) {
         try new.startControllers(
-          controllers, rootCertificates: authority.pair.certificate,
-          caKey: authority.pair.privateKey, proxyCertificates: proxyAuthority.certificate,
+          controllers, authorities: authority.bundle, proxyCertificates: proxyAuthority.certificate,
           log: log
         ) { continuation.resume() }
       } catch { continuation.resume(throwing: error) }
     }
     Task { [clients] in
       try await follow(
-        authority, of: member, for: clients, of: new, hosts: hosts, url: first.reachable)
+        authority, from: source, for: clients, of: new, hosts: hosts, url: first.reachable)
     }
   }
 
-  /// Reissues the member's certificates after a revocation, and when they are not valid now or expire soon. The listeners reload
+  /// Reissues the member's certificates after a revocation or a change of the CA, and when they are not valid now or expire soon. The listeners reload
   /// them. A failure is retried each second, and logged once.
   private func follow(
-    _ first: ClusterCA, of member: Member, for clients: AuthenticationOptions,
+    _ first: ClusterCA, from source: ClusterCASource, for clients: AuthenticationOptions,
     of api: KubernetesAPI, hosts: [String], url: String
   ) async throws {
     var authority = first
     // Starting with no revisions makes the first iteration pick up revocations since the CA was read.
-    var (seen, done): ([Revision], [Revision]) = ([], [])
+    var (seen, done): ([Int64], [Int64]) = ([], [])
     var schedule = RenewalSchedule()
     var problem = ""
     while !isStopped {
       let now = Int64(time(nil))
-      let present = ClusterCA.revisions(in: member)
+      let present = source.version
       if present != done || schedule.isDue(at: now) {
         do {
-          // A replaced CA only takes effect at the next start.
-          if let new = try ClusterCA.stored(in: member), new.pair == authority.pair {
+          if let new = try source.read() {
+            if new.bundle != authority.bundle {
+              api.replaceAuthorities(new.bundle)
+              logger.info("the CAs of the Kubernetes API have changed")
+            }
             authority = new
-            clients.replaceAdministratorToken(new.token)
+            clients.replaceAdministratorToken(new.token, notBefore: new.administratorNotBefore)
           }
           try prepareFiles(authority, hosts: hosts, url: url)
           (done, problem) = (present, "")

@@ -66,6 +66,9 @@ struct ClusterBootstrap: AsyncParsableCommand {
     help: ArgumentHelp("How many days the certificates are valid.", valueName: "days"))
   var days = 365
 
+  @Flag(help: "Encrypt Secrets and the cluster's own keys at rest, with a new key.")
+  var encrypt = false
+
   @Argument(help: ArgumentHelp("The members.", valueName: "name=host"))
   var words: [String] = []
 

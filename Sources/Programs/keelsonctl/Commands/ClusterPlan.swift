@@ -1,3 +1,4 @@
+internal import Ciphers
 internal import Certificates
 internal import Descriptors
 internal import Glibc
@@ -27,6 +28,7 @@ struct ClusterPlan {
   private let dataDirectory: String?
   private let token: String
   private let validSeconds: Int64
+  private let encrypts: Bool
 
   private static let membersMax = 9
   private static let days = 1...36_500
@@ -62,6 +64,7 @@ struct ClusterPlan {
     self.members = members
     folder = try Self.absolute(options.dir)
     install = options.install
+    encrypts = options.encrypt
     dataDirectory = options.dataDir
     token = options.initialClusterToken ?? Self.randomToken()
     validSeconds = Int64(options.days) * 86_400
@@ -131,7 +134,30 @@ struct ClusterPlan {
     try CertificateDirectory("\(folder)/client").write(
       try issue("root", [], [.client], clients), "root.crt", "root.key")
     try write(clients.certificate, to: "client/ca.crt", 0o644)
+    if encrypts {
+      let configuration = Bytes(Self.encryptionConfiguration().utf8)
+      for name in members.map(\.name) + ["pki"] {
+        try write(configuration, to: "\(name)/encryption.yaml", 0o600)
+      }
+    }
     return advice
+  }
+
+  private static func encryptionConfiguration() -> String {
+    """
+    apiVersion: apiserver.config.k8s.io/v1
+    kind: EncryptionConfiguration
+    resources:
+    - resources: [secrets]
+      providers:
+      - secretbox:
+          keys:
+          - name: key1
+            secret: \(Base64.encoded(Bytes.random(count: 32)))
+      # Reads Secrets that were migrated or restored in clear text.
+      - identity: {}
+
+    """
   }
 
   private func authority(_ name: String) throws(CertificateError) -> CertifiedKey {
@@ -167,7 +193,7 @@ struct ClusterPlan {
 
   private func settings(of member: Member) -> String {
     let place = place(of: member)
-    let pairs = [
+    var pairs = [
       ("NAME", member.name), ("DATA_DIR", data(of: member)),
       ("LISTEN_CLIENT_URLS", member.clientURL), ("ADVERTISE_CLIENT_URLS", member.clientURL),
       ("LISTEN_KUBE_URLS", member.kubeURL), ("LISTEN_PEER_URLS", member.peerURL),
@@ -181,6 +207,7 @@ struct ClusterPlan {
       // A kube-apiserver that uses this store needs frequent progress notifications.
       ("WATCH_PROGRESS_NOTIFY_INTERVAL", "5s"),
     ]
+    if encrypts { pairs.append(("ENCRYPTION_PROVIDER_CONFIG", "\(place)/encryption.yaml")) }
     return pairs.map { "KEELSON_\($0)=\"\($1)\"\n" }.joined()
   }
 
@@ -234,6 +261,11 @@ struct ClusterPlan {
       "",
       "Keep \(folder)/pki in a safe place, and not on a member's machine: its keys can sign certificates.",
     ]
+    if encrypts {
+      lines.append(
+        "Keep \(folder)/pki/encryption.yaml outside the backups of the store: with both, anyone can read the Secrets."
+          + " Without it, no backup can be restored completely.")
+    }
     return lines.joined(separator: "\n") + "\n"
   }
 }

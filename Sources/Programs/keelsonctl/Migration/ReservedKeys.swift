@@ -1,3 +1,4 @@
+internal import Encryption
 internal import Authorization
 internal import KeelsonClient
 internal import Primitives
@@ -8,7 +9,7 @@ internal import Primitives
 struct ReservedKeys: Sendable {
   static let prefix = Bytes("/keelson/".utf8)
   private static let credentials = [
-    StoredCA.key, StoredTokenKeys.key, StoredRevocations.key,
+    StoredCA.key, StoredTokenKeys.key, StoredRevocations.key, EncryptionRecord.key,
   ]
 
   /// Whether the source's credentials are copied nevertheless.
@@ -56,7 +57,7 @@ struct ReservedKeys: Sendable {
 
 /// The CA, revocations and token signing keys of a store.
 private struct Credentials {
-  let certificate: Bytes?
+  let certificate: Bytes
   private let revocations: StoredRevocations
   /// The token signing keys, newest first.
   private let tokenKeys: [Bytes]
@@ -66,9 +67,11 @@ private struct Credentials {
     guard let authority = try await store.get(StoredCA.key) else { return nil }
     let revoked = try await store.get(StoredRevocations.key)
     let keys = try await store.get(StoredTokenKeys.key)
-    certificate = StoredCA(authority.value)?.certificate
+    // An encrypted record, or one without a CA, equals only its own copy.
+    let known = StoredCA(authority.value)?.certificate ?? []
+    certificate = known.isEmpty ? authority.value : known
     revocations = revoked.flatMap { StoredRevocations($0.value) } ?? StoredRevocations()
-    tokenKeys = keys.flatMap { StoredTokenKeys($0.value) }?.privateKeys ?? []
+    tokenKeys = keys.map { StoredTokenKeys($0.value)?.privateKeys ?? [$0.value] } ?? []
   }
 
   /// Returns whether these credentials have every revocation of `other`, and its current signing key.

@@ -83,6 +83,8 @@ struct Apply: AsyncParsableCommand {
   @Argument(help: .hidden)
   var words: [String] = []
 
+  @OptionGroup var encryption: EncryptionOptions
+
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
@@ -92,7 +94,8 @@ struct Apply: AsyncParsableCommand {
     let session = try Session(global)
     let files = try ManifestFiles.find(names, isRecursive: recursive)
     var manifests = ManifestImport(
-      into: KeelsonStore(client: session.client), options: options, now: { WallClock.seconds },
+      into: KeelsonStore(session.client, try encryption.keys()), options: options,
+      now: { WallClock.seconds },
       random: { SystemRandomNumberGenerator.number })
     let report = ApplyReport(suffix: dryRun ? " (dry run)" : "", files: files)
     do throws(StoreFailure) {

@@ -1,16 +1,25 @@
+internal import Encryption
 internal import KeelsonClient
 internal import Manifests
 internal import Primitives
 internal import Registry
 internal import Serialization
 
-/// Adapts a `StoreClient` to the object store protocols.
+/// Adapts a `StoreClient` to the object store protocols. It decrypts what it reads, and encrypts what it writes.
 struct KeelsonStore: WritableObjectStore {
   let client: StoreClient
+  let keys: EncryptionKeys
+  let writing: WriteEncryption
+
+  init(_ client: StoreClient, _ keys: EncryptionKeys) {
+    (self.client, self.keys, writing) = (client, keys, WriteEncryption(client, keys))
+  }
+
+  func readable(_ record: KeyValue) -> StoredRecord { keys.readable(StoredRecord(record)) }
 
   func record(_ key: Bytes, revision: Revision) async throws(StoreFailure) -> StoredRecord? {
     do throws(KeelsonError) {
-      return try await client.get(key, revision: revision).map(StoredRecord.init)
+      return try await client.get(key, revision: revision).map(readable)
     } catch {
       throw StoreFailure(error)
     }
@@ -26,7 +35,7 @@ struct KeelsonStore: WritableObjectStore {
     do throws(KeelsonError) {
       let response = try await client.range(request)
       return RecordPage(
-        records: response.records.map(StoredRecord.init), hasMore: response.hasMore,
+        records: response.records.map(readable), hasMore: response.hasMore,
         // The header of a later page has the newest revision, but paging must stay at the first page's.
         revision: revision == .zero ? response.header.revision : revision)
     } catch {
@@ -53,7 +62,7 @@ struct KeelsonStore: WritableObjectStore {
         throw failure
       }
       for case .range(let found) in response.results {
-        records += found.records.map(StoredRecord.init)
+        records += found.records.map(readable)
       }
     }
     return records
@@ -70,8 +79,13 @@ struct KeelsonStore: WritableObjectStore {
       case .holding(let value): .value(key, .equal, value)
       }
     }
-    transaction.success = changes.writes.map { key, value in
-      value.map { .put(PutRequest(key, $0)) } ?? .delete(DeleteRequest(.key(key)))
+    for (key, value) in changes.writes {
+      if let value {
+        transaction.success.append(
+          .put(PutRequest(key, try await writing.encrypted(value, at: key))))
+      } else {
+        transaction.success.append(.delete(DeleteRequest(.key(key))))
+      }
     }
     transaction.failure = changes.conditions.prefix(1).map {
       .range(RangeRequest(.key($0.key)))
@@ -84,7 +98,7 @@ struct KeelsonStore: WritableObjectStore {
     guard case .range(let found)? = response.results.first else {
       throw StoreFailure("the server's transaction response is incomplete", isFinal: true)
     }
-    return .conflict(found.records.first.map(StoredRecord.init))
+    return .conflict(found.records.first.map(readable))
   }
 }
 
@@ -97,6 +111,9 @@ extension KeelsonStore {
       try await record(key, revision: .zero)
     }
     guard let found else { return nil }
+    do throws(EncryptionError) {
+      if EncryptionKeys.isEncrypted(found.value.span) { _ = try keys.decrypt(found.value, at: key) }
+    } catch { throw Failure(.error, "\(String(decoding: key, as: UTF8.self)): \(error)") }
     guard let value = read(found.value) else {
       throw Failure(
         .error,

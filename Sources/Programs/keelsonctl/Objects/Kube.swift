@@ -14,7 +14,7 @@ struct Kube: AsyncParsableCommand {
       KubeGet.self, KubeDescribe.self, KubeDelete.self, KubeHistory.self, KubeRecover.self,
       KubeExplain.self,
       KubeResources.self, KubeDecode.self, KubeEncode.self, KubeUser.self,
-      KubeRevoke.self, KubeRotateTokenKey.self, KubeCan.self,
+      KubeRevoke.self, KubeRotateTokenKey.self, KubeRotateCA.self, KubeReencrypt.self, KubeCan.self,
     ])
 }
 

@@ -38,6 +38,8 @@ struct KubeCan: AsyncParsableCommand {
   @Argument(help: "A user, a verb, and a resource or a path.")
   var words: [String] = []
 
+  @OptionGroup var encryption: EncryptionOptions
+
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
@@ -47,7 +49,7 @@ struct KubeCan: AsyncParsableCommand {
     }
     try scope.check()
     let session = try Session(global)
-    let store = KeelsonStore(client: session.client)
+    let store = KeelsonStore(session.client, try encryption.keys())
     let request = try await request(words[1], words[2], store)
     let requester = requester(words[0])
     let (roles, nodes) = try await mappingFailure { () async throws(StoreFailure) in

@@ -56,6 +56,8 @@ struct KubeDecode: AsyncParsableCommand {
   @Argument(help: ArgumentHelp("The key.", valueName: "key"))
   var words: [String] = []
 
+  @OptionGroup var encryption: EncryptionOptions
+
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
@@ -66,20 +68,22 @@ struct KubeDecode: AsyncParsableCommand {
       throw Failure.badArguments("kube decode command takes one key")
     }
     guard rev >= 0 else { throw Failure.badArguments("--rev must not be negative") }
+    let keys = try encryption.keys()
     guard let key = words.first.map(ArgumentText.bytes) else {
       guard snapshot == nil, !prefix, rev == 0 else {
         throw Failure.badArguments("--snapshot, --prefix and --rev need a key")
       }
-      return try show([StoredPair(input: try Input.readAll())], format, isOne: true)
+      return try show([StoredPair(input: try Input.readAll(), keys)], format, isOne: true)
     }
     guard !key.isEmpty || prefix else { throw Failure.badArguments("the key is empty") }
     let pairs: [StoredPair]
     if let snapshot {
       pairs = try StoredPair.find(
         key, isPrefix: prefix, revision: Revision(rev), inSnapshot: snapshot,
-        skipsHashCheck: skipHashCheck)
+        skipsHashCheck: skipHashCheck
+      ).map { StoredPair(key: $0.key, value: keys.readable($0.value, at: $0.key)) }
     } else {
-      let store = KeelsonStore(client: try Session(global).client)
+      let store = KeelsonStore(try Session(global).client, keys)
       pairs = try await StoredPair.find(
         key, isPrefix: prefix, revision: Revision(rev), in: store)
     }

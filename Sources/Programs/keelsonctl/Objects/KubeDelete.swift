@@ -54,6 +54,8 @@ struct KubeDelete: AsyncParsableCommand {
   @Argument(help: "Kinds and names.", completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
+  @OptionGroup var encryption: EncryptionOptions
+
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   private struct Target {
@@ -66,7 +68,7 @@ struct KubeDelete: AsyncParsableCommand {
     let filter = try selectors.filter()
     try scope.check()
     let session = try Session(global)
-    let store = KeelsonStore(client: session.client)
+    let store = KeelsonStore(session.client, try encryption.keys())
     let objectReader = ObjectReader(store)
     var deletion = ObjectDeletion(in: store, now: { WallClock.seconds })
     deletion.isDryRun = dryRun

@@ -27,13 +27,15 @@ struct KubeDescribe: AsyncParsableCommand {
   @Argument(help: "Kinds and names.", completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
+  @OptionGroup var encryption: EncryptionOptions
+
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
     let filter = try selectors.filter()
     try scope.check()
     let session = try Session(global)
-    let objectReader = ObjectReader(KeelsonStore(client: session.client))
+    let objectReader = ObjectReader(KeelsonStore(session.client, try encryption.keys()))
     let query = try await KubeQuery(words, command: "describe", in: objectReader)
     if !filter.isEmpty, query.hasNames {
       throw Failure.badArguments("names cannot be combined with selectors")

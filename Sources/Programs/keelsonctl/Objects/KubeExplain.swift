@@ -30,6 +30,8 @@ struct KubeExplain: AsyncParsableCommand {
   @Argument(help: "A kind, and names of fields.", completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
+  @OptionGroup var encryption: EncryptionOptions
+
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
@@ -39,9 +41,9 @@ struct KubeExplain: AsyncParsableCommand {
     var table = ResourceTable.kubernetes
     var found = Self.split(words[0], table)
     if found == nil {
-      let session = try Session(global)
+      let store = KeelsonStore(try Session(global).client, try encryption.keys())
       table = try await mappingFailure { () async throws(StoreFailure) in
-        try await ObjectReader(KeelsonStore(client: session.client)).table()
+        try await ObjectReader(store).table()
       }
       found = Self.split(words[0], table)
     }

@@ -89,6 +89,8 @@ struct KubeGet: AsyncParsableCommand {
   @Argument(help: "Kinds and names.", completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
+  @OptionGroup var encryption: EncryptionOptions
+
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   private var isWatch: Bool { watch || watchOnly }
@@ -105,7 +107,8 @@ struct KubeGet: AsyncParsableCommand {
     let time = try at.map { try PastTime($0) }
     let session = try Session(global)
     let revision = try await time?.revision(in: session.client) ?? Revision(revision ?? 0)
-    let objectReader = ObjectReader(KeelsonStore(client: session.client))
+    let store = KeelsonStore(session.client, try encryption.keys())
+    let objectReader = ObjectReader(store)
     let query = try await KubeQuery(words, command: "get", in: objectReader)
     try check(query, filter)
     var options = ObjectPrinter.Options(style: style, table: tableStyle(query, style))
@@ -116,7 +119,7 @@ struct KubeGet: AsyncParsableCommand {
     options.showsEvents = outputWatchEvents && isWatch
     if isWatch {
       var watch = ObjectWatch(
-        client: session.client, objectReader: objectReader, request: query.requests[0],
+        store: store, request: query.requests[0],
         filter: filter,
         namespace: scope.namespace(of: query.requests[0].type), printer: ObjectPrinter(options))
       try await watch.run(from: revision, listsFirst: !watchOnly)

@@ -41,6 +41,8 @@ struct KubeHistory: AsyncParsableCommand {
   @Argument(help: "A kind and a name.", completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
+  @OptionGroup var encryption: EncryptionOptions
+
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
@@ -53,7 +55,8 @@ struct KubeHistory: AsyncParsableCommand {
       throw Failure.badArguments("names cannot be combined with --all-namespaces")
     }
     let session = try Session(global)
-    let objectReader = ObjectReader(KeelsonStore(client: session.client))
+    let store = KeelsonStore(session.client, try encryption.keys())
+    let objectReader = ObjectReader(store)
     let query = try await KubeQuery(words, command: "history", in: objectReader)
     guard query.isOne, let request = query.requests.first, let name = request.names.first else {
       throw Failure.badArguments("kube history command needs the kind and the name of one object")
@@ -64,6 +67,8 @@ struct KubeHistory: AsyncParsableCommand {
       style: style, type: type, keepsManagedFields: showManagedFields, now: WallClock.seconds)
     let history = ObjectHistory(client: session.client, key: key)
     let compacted = try await history.each { version in
+      var version = version
+      version.record = store.keys.readable(version.record)
       printer.print(version, writtenAt: try await history.seconds(of: version.revision))
     }
     printer.finish()

@@ -70,6 +70,8 @@ struct KubeRecover: AsyncParsableCommand {
   @Argument(help: "Kinds and names.", completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
+  @OptionGroup var encryption: EncryptionOptions
+
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   private static let olderStates = "; add --target or --snapshot"
@@ -87,10 +89,10 @@ struct KubeRecover: AsyncParsableCommand {
       throw Failure.badArguments("a snapshot has no times: use --revision")
     }
     let client = try Session(global).client
-    let store = KeelsonStore(client: client)
+    let store = KeelsonStore(client, try encryption.keys())
     do {
       var search = try await newSearch(in: store)
-      let source = try await fill(&search, client)
+      let source = try await fill(&search, store)
       if let lost = search.missing.first(where: { $0.name != nil })
         ?? (search.objects.isEmpty ? search.missing.first : nil)
       {
@@ -137,13 +139,14 @@ struct KubeRecover: AsyncParsableCommand {
   }
 
   /// Searches the source that the flags select, and returns its name.
-  private func fill(_ search: inout RecoverySearch, _ client: StoreClient) async throws -> String {
+  private func fill(_ search: inout RecoverySearch, _ store: KeelsonStore) async throws -> String {
+    let client = store.client
     let (time, revision) = (try at.map { try PastTime($0) }, revision.map { Revision($0) })
     if archive.target != nil {
-      return try await fill(&search, fromArchiveAt: RestorePoint(revision, time), client)
+      return try await fill(&search, fromArchiveAt: RestorePoint(revision, time), store)
     }
     guard let snapshot else {
-      let history = StoreHistoryStates(client: client)
+      let history = DecryptedStates(StoreHistoryStates(client: client), store.keys)
       if let revision = try await time?.revision(in: client, hint: Self.olderStates) ?? revision {
         do throws(any Error) {
           _ = try await client.get(Bytes("/registry/".utf8), revision: revision)
@@ -161,7 +164,7 @@ struct KubeRecover: AsyncParsableCommand {
     }
     do {
       let reader = try SnapshotReader(FileAccess(path: snapshot))
-      let states = BackupStates(records: reader.forEachRecord)
+      let states = DecryptedStates(BackupStates(records: reader.forEachRecord), store.keys)
       if let revision {
         let compacted = try reader.state().compacted
         guard revision >= compacted else {
@@ -178,16 +181,13 @@ struct KubeRecover: AsyncParsableCommand {
   }
 
   private func fill(
-    _ search: inout RecoverySearch, fromArchiveAt point: RestorePoint, _ client: StoreClient
+    _ search: inout RecoverySearch, fromArchiveAt point: RestorePoint, _ store: KeelsonStore
   ) async throws -> String {
     let opened = try archive.open()
-    func states(_ plan: RestorePlan) -> BackupStates {
-      BackupStates { body in
-        let reader = ArchiveReader(plan, in: opened)
-        while let record = try reader.next(), try body(record) {}
-      }
+    func states(_ plan: RestorePlan) -> some PastStates {
+      DecryptedStates(BackupStates(plan, in: opened), store.keys)
     }
-    let own = try await ArchiveOptions.timeline(of: client).map { try opened.catalog(of: $0) }
+    let own = try await ArchiveOptions.timeline(of: store.client).map { try opened.catalog(of: $0) }
     let catalogs =
       try own.flatMap { $0.isEmpty || archive.timeline != nil ? nil : [$0] }
       ?? opened.catalogs(only: archive.timelineID())

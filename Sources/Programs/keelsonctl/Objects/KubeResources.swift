@@ -54,6 +54,8 @@ struct KubeResources: AsyncParsableCommand {
   @Argument(help: .hidden)
   var words: [String] = []
 
+  @OptionGroup var encryption: EncryptionOptions
+
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
@@ -67,9 +69,9 @@ struct KubeResources: AsyncParsableCommand {
     guard sortBy.map({ ["name", "kind"].contains($0) }) ?? true else {
       throw Failure.badArguments("--sort-by takes name or kind")
     }
-    let session = try Session(global)
+    let store = KeelsonStore(try Session(global).client, try encryption.keys())
     let table = try await mappingFailure { () async throws(StoreFailure) in
-      try await ObjectReader(KeelsonStore(client: session.client)).table()
+      try await ObjectReader(store).table()
     }
     let types = ordered(table.types.filter(matches))
     if output == "name" {

@@ -32,13 +32,16 @@ struct KubeRevoke: AsyncParsableCommand {
 
   @OptionGroup var user: KubeUserArgument
 
+  @OptionGroup var encryption: EncryptionOptions
+
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
     let name = try user.name(for: "revoke")
     let session = try Session(global)
     let (store, members) = (
-      KeelsonStore(client: session.client), try await session.client.members().members
+      KeelsonStore(session.client, try encryption.keys()),
+      try await session.client.members().members
     )
     var revision: Revision?
     // Retry after a conflict with a concurrent write.
@@ -49,12 +52,7 @@ struct KubeRevoke: AsyncParsableCommand {
       }
       if case .written(let written) = outcome { revision = written }
     }
-    var confirmed = await Self.members(
-      at: session.settings.endpoints, reaching: revision ?? .zero, session.settings)
-    let others = members.filter { !confirmed.contains($0.member) }.flatMap(\.clientURLs)
-    confirmed += await Self.members(at: others, reaching: revision ?? .zero, session.settings)
-    // A member without a name has never started.
-    let silent = members.filter { !confirmed.contains($0.member) && !$0.name.isEmpty }.map(\.name)
+    let silent = await session.members(members, notReaching: revision ?? .zero)
     guard silent.isEmpty else {
       throw Failure(
         .error,
@@ -66,23 +64,6 @@ struct KubeRevoke: AsyncParsableCommand {
         ? "The certificates and the token of \(name) are revoked. The members write new files"
           + " admin.kubeconfig.\n"
         : "The certificates of \(name) are revoked.\n")
-  }
-
-  /// Returns the members behind some endpoints that apply a revision within a few seconds.
-  private static func members(
-    at endpoints: [String], reaching revision: Revision, _ settings: Settings
-  ) async -> [MemberID] {
-    await concurrently(endpoints) { endpoint -> MemberID? in
-      guard let client = try? settings.client(of: [endpoint]) else { return nil }
-      for _ in 0..<50 {
-        do throws(KeelsonError) {
-          let header = try await client.status().header
-          if header.revision >= revision { return header.member }
-        } catch { return nil }
-        try? await Task.sleep(for: .milliseconds(100))
-      }
-      return nil
-    }.compactMap(\.self)
   }
 
   /// Builds the transaction that records the revocation.

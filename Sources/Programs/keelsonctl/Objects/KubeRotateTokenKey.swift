@@ -29,6 +29,8 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
   @Argument(help: .hidden)
   var words: [String] = []
 
+  @OptionGroup var encryption: EncryptionOptions
+
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
@@ -36,7 +38,7 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
       throw Failure.badArguments("kube rotate-token-key command takes no arguments")
     }
     if let keep, keep < 0 { throw Failure.badArguments("--keep is \(keep); a count is expected") }
-    let store = KeelsonStore(client: try Session(global).client)
+    let store = KeelsonStore(try Session(global).client, try encryption.keys())
     let new: Bytes
     do throws(IdentityError) { new = try TokenKey.makePrivateKey() } catch {
       throw Failure(.error, "\(error)")

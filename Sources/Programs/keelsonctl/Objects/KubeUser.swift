@@ -1,3 +1,4 @@
+internal import KeelsonClient
 internal import ArgumentParser
 internal import Authorization
 internal import Certificates
@@ -43,7 +44,19 @@ struct KubeUser: AsyncParsableCommand {
       "The file to write. It must not exist (default: <name>.kubeconfig).", valueName: "file"))
   var out: String?
 
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The members' own CA, if they have this flag.", valueName: "file"))
+  var kubeCaFile: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The private key for --kube-ca-file.", valueName: "file"))
+  var kubeCaKeyFile: String?
+
   @OptionGroup var user: KubeUserArgument
+
+  @OptionGroup var encryption: EncryptionOptions
 
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
@@ -55,27 +68,43 @@ struct KubeUser: AsyncParsableCommand {
       throw Failure.badArguments("\"\(name)\" is not a valid file name: give one with --out")
     }
     let session = try Session(global)
-    let store = KeelsonStore(client: session.client)
-    guard
-      let authority = try await store.content(at: StoredCA.key, StoredCA.init)?.value
-    else {
-      throw Failure(
-        .error, "the cluster has no CA for users: no member serves the Kubernetes API yet")
-    }
+    let store = KeelsonStore(session.client, try encryption.keys())
+    let authorities = try await authorities(in: store)
     let revocations = try await store.content(at: StoredRevocations.key, StoredRevocations.init)
     let pair = try issue(
-      name, by: authority, requested, beginning: revocations?.value.minNotBefore(of: name) ?? 0)
+      name, by: authorities.clientSigner, requested,
+      beginning: revocations?.value.minNotBefore(of: name) ?? 0)
     let file = Kubeconfig(
       server: server ?? Self.address(of: session.settings.endpoints.first ?? ""),
-      caCertificate: authority.certificate, user: name, certificate: pair.certificate,
+      caCertificate: authorities.published, user: name, certificate: pair.certificate,
       privateKey: pair.privateKey)
+    // The member's audit log records this read, and a blocking log that cannot do so stops the command.
+    _ = try await session.client.get(StoredCA.issuedPrefix + pair.certificate)
     try Self.write(file.text, to: path)
     Output.write(path + "\n")
   }
 
+  private func authorities(in store: KeelsonStore) async throws -> CABundle {
+    guard (kubeCaFile == nil) == (kubeCaKeyFile == nil) else {
+      throw Failure.badArguments("--kube-ca-file and --kube-ca-key-file must be given together")
+    }
+    if let kubeCaFile, let kubeCaKeyFile {
+      return try CABundle(certificateFile: kubeCaFile, keyFile: kubeCaKeyFile)
+    }
+    guard let stored = try await store.content(at: StoredCA.key, StoredCA.init)?.value else {
+      throw Failure(
+        .error, "the cluster has no CA for users: no member serves the Kubernetes API yet")
+    }
+    guard stored.isInUse, let bundle = CABundle(stored) else {
+      throw Failure.badArguments(
+        "this cluster's CA is not in the store: give --kube-ca-file and --kube-ca-key-file")
+    }
+    return bundle
+  }
+
   /// Issues a user's client certificate, valid for `seconds`, or for the default period if nil.
   private func issue(
-    _ name: String, by authority: StoredCA, _ seconds: Int64?, beginning earliest: Int64
+    _ name: String, by authority: CertifiedKey, _ seconds: Int64?, beginning earliest: Int64
   ) throws(Failure) -> CertifiedKey {
     do throws(CertificateError) {
       let usual = try CertificateDays.usualSeconds(by: authority.certificate)
@@ -85,7 +114,7 @@ struct KubeUser: AsyncParsableCommand {
       description.minNotBefore = earliest
       return try CertificateIssuer.issue(
         description,
-        by: CertifiedKey(certificate: authority.certificate, privateKey: authority.privateKey))
+        by: authority)
     } catch { throw Failure(.badArguments, "\(error)") }
   }
 

@@ -6,8 +6,7 @@ internal import Serialization
 
 /// Prints the objects of a kind and then their changes, until the program is interrupted.
 struct ObjectWatch {
-  let client: StoreClient
-  let objectReader: ObjectReader<KeelsonStore>
+  let store: KeelsonStore
   let request: KubeQuery.Request
   let filter: ObjectFilter
   let namespace: String?
@@ -37,7 +36,7 @@ struct ObjectWatch {
 
   /// Prints the existing objects, and returns the revision of the list.
   private mutating func list(at revision: Revision) async throws -> Revision {
-    var pages = objectReader.pages(request.type, namespace: namespace, revision: revision)
+    var pages = ObjectReader(store).pages(request.type, namespace: namespace, revision: revision)
     while let page = try await mappingFailure({ () async throws(StoreFailure) in
       try await pages.next()
     }) {
@@ -60,7 +59,7 @@ struct ObjectWatch {
     }
     var watch = WatchRequest(keys, startRevision: revision)
     watch.returnsPrevious = true
-    for try await response in client.watch(watch) {
+    for try await response in store.client.watch(watch) {
       for event in response.events { try show(event) }
       printer.flush()
     }
@@ -69,9 +68,10 @@ struct ObjectWatch {
 
   /// Prints an event. An object that stops matching the selectors is DELETED, and one that starts matching is ADDED.
   private mutating func show(_ event: WatchEvent) throws(Failure) {
-    let before = event.previous.flatMap { StoredObject(StoredRecord($0), type: request.type) }
+    let before = event.previous.flatMap { StoredObject(store.readable($0), type: request.type) }
     let wasThere = before.map { !filter.matching([$0]).isEmpty } ?? false
-    if event.kind == .put, let object = StoredObject(StoredRecord(event.record), type: request.type)
+    if event.kind == .put,
+      let object = StoredObject(store.readable(event.record), type: request.type)
     {
       if !filter.matching([object]).isEmpty {
         try printer.add(object, event: wasThere ? "MODIFIED" : "ADDED")

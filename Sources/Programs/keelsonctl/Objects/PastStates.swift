@@ -1,3 +1,5 @@
+internal import Archive
+internal import Encryption
 internal import EtcdProtocol
 internal import KeelsonClient
 internal import Manifests
@@ -19,9 +21,10 @@ struct StoreHistoryStates: PastStates {
       do { try await follow(key, from: Revision(1), to: last, body) } catch let error
         as KeelsonError where error.code == .compacted
       {
-        for record in try await records(
-          at: [key], revision: error.compactRevision, where: { _ in true })
-        { body(record) }
+        _ = try await records(at: [key], revision: error.compactRevision) {
+          body($0)
+          return false
+        }
         try await follow(key, from: error.compactRevision.next, to: last, body)
       }
     }
@@ -54,7 +57,7 @@ struct StoreHistoryStates: PastStates {
   func records(at keys: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool)
     async throws -> [StoredRecord]
   {
-    let (store, revision) = (KeelsonStore(client: client), revision ?? .zero)
+    let (store, revision) = (KeelsonStore(client, .none), revision ?? .zero)
     var records: [StoredRecord] = []
     for key in keys {
       guard key.last == slash else {
@@ -118,6 +121,42 @@ struct BackupStates: PastStates {
         body(StoredRecord(key: key, value: Bytes(pair.value), modRevision: record.revision.main))
       }
       return true
+    }
+  }
+}
+
+/// Earlier states with their values decrypted.
+struct DecryptedStates<Base: PastStates>: PastStates {
+  private let base: Base
+  private let keys: EncryptionKeys
+
+  init(_ base: Base, _ keys: EncryptionKeys) { (self.base, self.keys) = (base, keys) }
+
+  var isBackup: Bool { base.isBackup }
+
+  func forEachVersion(of wanted: [Bytes], _ body: (StoredRecord) -> Void) async throws {
+    try await base.forEachVersion(of: wanted) { body(keys.readable($0)) }
+  }
+
+  func forEachChange(
+    below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void
+  ) async throws {
+    try await base.forEachChange(below: prefix, in: revisions) { body(keys.readable($0)) }
+  }
+
+  func records(at wanted: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool)
+    async throws -> [StoredRecord]
+  {
+    try await base.records(at: wanted, revision: revision) { isWanted(keys.readable($0)) }.map(
+      keys.readable)
+  }
+}
+
+extension BackupStates {
+  init(_ plan: RestorePlan, in archive: Archive) {
+    self.init { body in
+      let reader = ArchiveReader(plan, in: archive)
+      while let record = try reader.next(), try body(record) {}
     }
   }
 }

@@ -1,3 +1,4 @@
+internal import Encryption
 internal import Documents
 internal import EtcdProtocol
 internal import Manifests
@@ -25,14 +26,15 @@ struct StoredPair {
   }
 
   /// Parses a value as etcdctl prints it, with an optional key line before it and a newline after it.
-  init(input: Bytes) {
-    var value = input[...]
+  /// An encrypted value needs the key line.
+  init(input: Bytes, _ keys: EncryptionKeys = .none) {
+    var (key, value) = (Bytes(), input[...])
     if value.first == UInt8(ascii: "/"), let end = value.firstIndex(of: 0x0a) {
-      value = value[(end + 1)...]
+      (key, value) = (Bytes(value[..<end]), value[(end + 1)...])
     }
     // A value that kube-apiserver wrote never ends with 0x0a, which in protobuf would start another field.
     if value.last == 0x0a { value = value.dropLast() }
-    self.init(key: [], value: Bytes(value))
+    self.init(key: [], value: keys.readable(Bytes(value), at: key))
   }
 
   /// Returns the matching records of a store at one revision, in key order.

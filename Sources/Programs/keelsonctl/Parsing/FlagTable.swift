@@ -23,7 +23,7 @@ enum FlagTable {
     "no-headers", "show-labels", "show-kind", "show-managed-fields", "ignore-not-found", "all",
     "force", "learner", "promote-when-ready", "replace", "cut-over", "overwrite", "without-users",
     "auto-compact",
-    "auto-defrag", "yes", "allow-unencrypted",
+    "auto-defrag", "yes", "allow-unencrypted", "finish", "restart", "encrypt",
   ]
 
   /// Command-specific boolean flags that have a `--no-` form.
@@ -58,7 +58,8 @@ enum FlagTable {
     "source-key", "source-user", "source-password", "quiet", "cut-over-timeout",
     "load", "duration", "keep", "at", "backup-dir", "backup-retention", "target", "key-file",
     "timeline",
-    "to-revision", "to-time", "backup", "retention", "thinning",
+    "to-revision", "to-time", "backup", "retention", "thinning", "encryption-provider-config",
+    "kube-ca-file", "kube-ca-key-file",
   ]
 
   /// Flags that take a value in one command and are boolean in others.

@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// Shows the progress of a transfer on standard error.
+/// Shows the progress of a long command on standard error.
 final class ProgressMeter {
   private let isOnTerminal = isatty(STDERR_FILENO) == 1
   private let logsProgress: Bool
@@ -14,10 +14,14 @@ final class ProgressMeter {
   }
 
   func show(_ bytes: Int64, of total: Int64) {
+    show("\(ByteCount.text(bytes)) of about \(ByteCount.text(total))")
+  }
+
+  func show(_ progress: @autoclosure () -> String) {
     guard isOnTerminal || logsProgress, ContinuousClock.now >= nextUpdate else { return }
     nextUpdate = .now + .milliseconds(isOnTerminal ? 200 : 5_000)
     isShown = isOnTerminal
-    let text = "\(ByteCount.text(bytes)) of about \(ByteCount.text(total))"
+    let text = progress()
     Output.writeError(isOnTerminal ? "\r\u{1B}[K\(text)" : text + "\n")
   }
 

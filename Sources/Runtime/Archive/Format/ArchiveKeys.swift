@@ -1,3 +1,4 @@
+internal import Ciphers
 internal import Environment
 internal import LinuxEnvironment
 internal import Primitives

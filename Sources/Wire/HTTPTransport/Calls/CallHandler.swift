@@ -79,7 +79,7 @@ public struct CallRouter: Sendable {
   }
 
   /// Calls `observer` before each call of a registered method is handled, with the request message if the method is
-  /// unary. It runs on the connection's event loop and must not block.
+  /// unary. It runs on the connection's event loop. If it finishes the call, the method does not run.
   public mutating func observe(
     _ path: String, observer: @escaping @Sendable (_ call: ServerCall, _ message: Bytes) -> Void
   ) {
@@ -88,12 +88,12 @@ public struct CallRouter: Sendable {
     case .streaming(let handler):
       register(path) { call in
         observer(call, [])
-        handler.handle(call)
+        if !call.isFinished { handler.handle(call) }
       }
     case .unary(let body):
       registerUnary(path) { call, message in
         observer(call, message)
-        body(call, message)
+        if !call.isFinished { body(call, message) }
       }
     }
   }

@@ -12,6 +12,8 @@ final class ClientCall {
   /// Called with the number of bytes moved from `output` to the connection's buffer.
   let onSent: ((Int) -> Void)?
 
+  /// Set for a plain HTTP request. Its body has no gRPC framing, and `onMessage` gets the response's in pieces.
+  var plain: (method: String, onStatus: (Int) -> Void)?
   var streamID: Int32 = 0
   var output = SendQueue()
   var assembler: MessageAssembler
@@ -76,7 +78,7 @@ final class ClientCall {
 
 /// The response header block that is being received.
 struct ResponseHead {
-  private var httpStatus: Int?
+  private(set) var httpStatus: Int?
   private var isGRPC = false
   private var grpcStatus: Int?
   private var grpcMessage = ""

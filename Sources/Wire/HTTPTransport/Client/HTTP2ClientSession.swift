@@ -67,7 +67,9 @@ final class HTTP2ClientSession: HTTP2Session {
       let check = call.begin(at: instant, deadline, probes: configuration.probesSilentServers)
       if earliestCheck.map({ check < $0 }) ?? true { earliestCheck = check }
     }
-    guard let stream = submitHeaders(stream: nil, .fields(requestFields(call)), hasBody: true)
+    guard
+      let stream = submitHeaders(
+        stream: nil, .fields(requestFields(call)), hasBody: !call.isHalfClosed)
     else {
       call.end(CallStatus(.unavailable, "the connection accepts no more calls"))
       return
@@ -78,7 +80,7 @@ final class HTTP2ClientSession: HTTP2Session {
 
   /// Returns a call's request headers, reusing the cached list if possible.
   private func requestFields(_ call: ClientCall) -> Headers {
-    let isUsual = call.headers.isEmpty && call.deadline == nil
+    let isUsual = call.headers.isEmpty && call.deadline == nil && call.plain == nil
     if isUsual, call.path == usual.path { return usual.fields }
     let fields = newRequestFields(call)
     if isUsual { usual = (call.path, fields) }
@@ -88,10 +90,14 @@ final class HTTP2ClientSession: HTTP2Session {
   private func newRequestFields(_ call: ClientCall) -> Headers {
     var fields = Headers()
     fields.reserve(320)
-    fields.append(":method", "POST")
+    fields.append(":method", call.plain?.method ?? "POST")
     fields.append(":scheme", scheme)
     fields.append(":path", call.path)
     fields.append(":authority", authority)
+    if call.plain != nil {
+      fields.append(call.headers)
+      return fields
+    }
     fields.append("content-type", "application/grpc")
     fields.append("user-agent", configuration.userAgent)
     fields.append("te", "trailers")
@@ -108,7 +114,9 @@ final class HTTP2ClientSession: HTTP2Session {
 
   func send(_ message: Bytes, on call: ClientCall) {
     guard !call.isEnded, !call.isHalfClosed else { return }
-    if configuration.compressesMessages {
+    if call.plain != nil {
+      call.output.append(message, .none)
+    } else if configuration.compressesMessages {
       call.output.append(Gzip.compress(message), .gzip)
     } else {
       call.output.append(message, .identity)
@@ -178,6 +186,10 @@ final class HTTP2ClientSession: HTTP2Session {
   override func didReceiveHeaders(stream: Int32, isRequest: Bool, isLast: Bool) {
     keepalive.didReceiveResponse()
     guard let call = call(stream) else { return }
+    if let plain = call.plain {
+      if response.isFinal, let status = response.httpStatus { plain.onStatus(status) }
+      return
+    }
     let status = response.status(isFirst: !call.hasResponse)
     if response.isFinal || call.hasResponse { call.hasResponse = true }
     if response.isCompressed { call.acceptsCompressed = true }
@@ -189,6 +201,10 @@ final class HTTP2ClientSession: HTTP2Session {
     guard let call = call(stream), !call.isEnded, call.status == nil else {
       consumeStream(stream, bytes.count)
       return
+    }
+    if call.plain != nil {
+      call.onMessage(unsafe Bytes(bytes))
+      return consumeStream(stream, bytes.count)
     }
     var position = 0
     do throws(CallStatus) {
@@ -217,6 +233,7 @@ final class HTTP2ClientSession: HTTP2Session {
 
   override func didReceiveEnd(stream: Int32) {
     guard let call = call(stream) else { return }
+    if call.plain != nil { call.status = CallStatus(.ok, "") }
     if !call.assembler.isBetweenMessages, call.status == nil || call.status?.code == .ok {
       call.status = CallStatus(.internalError, "unexpected EOF: the last message is cut short")
     }

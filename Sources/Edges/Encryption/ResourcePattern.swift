@@ -1,0 +1,62 @@
+internal import APIMachinery
+internal import Authorization
+public import Primitives
+
+/// A resource as an EncryptionConfiguration names it: `secrets`, `widgets.example.com`, `*.apps`, `*.` or `*.*`.
+public struct ResourcePattern: Hashable, Sendable, CustomStringConvertible {
+  public let plural: String
+  public let group: String
+
+  /// Stands for `credentialKeys`. No configuration can name it, because it has capital letters.
+  static let credentials = ResourcePattern("Credentials")
+  /// The keys of Keelson's own credentials.
+  public static let credentialKeys = [StoredCA.key, StoredTokenKeys.key]
+
+  init(_ text: String) {
+    plural = String(text.prefix { $0 != "." })
+    group = String(text.dropFirst(plural.count + 1))
+  }
+
+  /// Returns the resource of a key in the store. Nil if it has none, as the keys of the allocators, which are never encrypted.
+  public init?(key: Bytes) {
+    if Self.credentialKeys.contains(key) {
+      self = .credentials
+    } else if let type = ResourceTable.kubernetes.type(ofKey: key) {
+      self.init(type)
+    } else {
+      self.init(customKey: key)
+    }
+  }
+
+  init(_ type: ResourceType) {
+    plural = type.plural
+    // Both groups of Events share their keys, and the core group decides.
+    group = type.group == "events.k8s.io" ? "" : type.group
+  }
+
+  /// Parses `/registry/GROUP/PLURAL/…`, where the group has a dot.
+  init?(customKey key: Bytes) {
+    guard key.starts(with: ResourceType.root.utf8) else { return nil }
+    let path = key.dropFirst(ResourceType.root.utf8.count)
+    guard path.prefix(while: { $0 != UInt8(ascii: "/") }).contains(UInt8(ascii: ".")) else {
+      return nil
+    }
+    let parts = path.split(
+      separator: UInt8(ascii: "/"), maxSplits: 2, omittingEmptySubsequences: false)
+    guard parts.count == 3 else { return nil }
+    (group, plural) = (
+      String(decoding: parts[0], as: UTF8.self), String(decoding: parts[1], as: UTF8.self)
+    )
+  }
+
+  /// Returns whether this pattern matches every resource that `other` matches.
+  func includes(_ other: ResourcePattern) -> Bool {
+    self == other
+      || other != .credentials && plural == "*" && (group == "*" || group == other.group)
+  }
+
+  public var description: String { group.isEmpty && plural != "*" ? plural : "\(plural).\(group)" }
+
+  /// The name in messages.
+  public var title: String { self == .credentials ? "Keelson's own keys" : description }
+}

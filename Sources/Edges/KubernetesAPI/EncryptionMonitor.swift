@@ -1,0 +1,202 @@
+internal import Dispatch
+public import Encryption
+internal import MVCC
+public import Member
+internal import Primitives
+internal import ReplicaCore
+internal import Synchronization
+
+/// Keeps a member's encryption in step with its configuration file, its KMS plugins, and the other members.
+///
+/// `@unchecked Sendable`: its state is confined to `queue`.
+public final class EncryptionMonitor: @unchecked Sendable {
+  private struct Inputs: Equatable {
+    var generation: Int
+    var writers: [EncryptionRecord.Writer]
+    var members: Set<String>
+    var revisions: [Revision]
+  }
+
+  private let encryption: StorageEncryption
+  private let member: Member
+  private let reloads: Bool
+  private let log: @Sendable (MemberNotice) -> Void
+  private let queue = DispatchQueue(label: "keelson-keys")
+  /// The file's contents that are in effect, and those of the last poll.
+  private var text: (loaded: Bytes, polled: Bytes)
+  /// The inputs with which `reconcile` last had nothing left to do.
+  private var settled: Inputs?
+  /// The keys that have passed the check before. If their KMS plugin rejects a value now, it has a problem of its own.
+  private var verified: EncryptionKeys?
+  /// The last message about each topic, so that a lasting problem is logged once.
+  private var reported: [String: String] = [:]
+
+  /// - Parameter reloads: whether changes of the configuration file take effect.
+  public init(
+    _ encryption: StorageEncryption, of member: Member, reloads: Bool,
+    log: @escaping @Sendable (MemberNotice) -> Void
+  ) {
+    (self.encryption, self.member, self.reloads, self.log) = (encryption, member, reloads, log)
+    text = (encryption.initialText, encryption.initialText)
+  }
+
+  /// Runs all checks once. Call it before the Kubernetes API is served, and then every second.
+  public func poll() async {
+    await withCheckedContinuation { continuation in
+      queue.async {
+        if self.reloads, let path = self.encryption.path { self.reload(path) }
+        self.encryption.refresh()
+        let outages = self.encryption.keys?.outages.map(\.description).joined(separator: "; ")
+        self.report(
+          outages, as: "a KMS plugin is down", ending: "the KMS plugins are healthy again")
+        self.reconcile(self.encryption.keys ?? .none)
+        continuation.resume()
+      }
+    }
+  }
+
+  /// Logs a problem when it appears or changes, and its end. An empty or nil one means that there is none.
+  private func report(_ problem: String?, as message: String, ending: String? = nil) {
+    let (problem, last) = (problem ?? "", reported[message] ?? "")
+    reported[message] = problem
+    if !problem.isEmpty, problem != last {
+      log(MemberNotice(.error, message, [.init("error", problem)]))
+    }
+    if problem.isEmpty, !last.isEmpty, let ending { log(MemberNotice(.information, ending)) }
+  }
+
+  private func read(_ key: Bytes) throws(EncryptionError) -> Record? {
+    do throws(StoreError) {
+      return try member.store.range(RangeOperation(KeyRange(key))).records.first
+    } catch {
+      throw EncryptionError(.wouldBlock, "the store cannot be read: \(error)")
+    }
+  }
+
+  // MARK: Reloading
+
+  private func reload(_ path: String) {
+    let message =
+      "the encryption configuration cannot be reloaded, and the previous one stays in use"
+    do throws(EncryptionError) {
+      let new = try EncryptionKeys.text(of: path)
+      // A file that is still being written differs between two polls.
+      defer { text.polled = new }
+      if new == text.loaded { return report(nil, as: message) }
+      guard new == text.polled else { return }
+      let current = encryption.keys ?? .none
+      let keys = try EncryptionKeys(new, path: path, replacing: current)
+      keys.refresh()
+      if let outage = keys.outages.first(where: { !current.outages.contains($0) }) { throw outage }
+      // Keys that work are not replaced by keys that do not.
+      if encryption.mismatch == nil { try check(keys) }
+      encryption.replace(with: keys)
+      text.loaded = new
+      log(
+        MemberNotice(
+          .information, "the encryption configuration is reloaded", [.init("file", path), .init("writing", keys.writers.text)]))
+    } catch { report(error.description, as: message) }
+  }
+
+  /// Throws unless `keys` read what the cluster writes, and its credentials.
+  private func check(_ keys: EncryptionKeys) throws(EncryptionError) {
+    if let record = try read(EncryptionRecord.key) {
+      try EncryptionRecord(record.value).checkReading(with: keys)
+    }
+    for key in ResourcePattern.credentialKeys {
+      guard let record = try read(key) else { continue }
+      do throws(EncryptionError) { _ = try keys.decrypt(record.value, at: key) } catch {
+        throw EncryptionError(error.kind, "\(String(decoding: key, as: UTF8.self)): \(error)")
+      }
+    }
+  }
+
+  // MARK: The cluster's record
+
+  private func reconcile(_ keys: EncryptionKeys) {
+    let revisions = ([EncryptionRecord.key] + ResourcePattern.credentialKeys).map {
+      member.store.get($0, in: $0.indices).record?.revision.main ?? .zero
+    }
+    let inputs = Inputs(
+      generation: encryption.generation, writers: keys.writers, members: Set(member.members.map(\.id.description)), revisions: revisions)
+    if inputs == settled { return }
+    let message =
+      "this member's encryption configuration does not fit the cluster's, so its Kubernetes API is not ready"
+    do throws(EncryptionError) { try check(keys) } catch {
+      // An outage says nothing about the configuration.
+      guard error.kind == .configuration || error.kind == .kmsRejected && verified !== keys else { return }
+      encryption.setMismatch(
+        "this member's encryption configuration does not fit the cluster's: \(error)")
+      return report(error.description, as: message)
+    }
+    verified = keys
+    encryption.setMismatch(nil)
+    report(nil, as: message, ending: "the encryption configuration fits the cluster's again")
+    do {
+      if encryption.path != nil {
+        try publish(keys, among: inputs.members)
+        for key in ResourcePattern.credentialKeys where keys.encrypts(key) {
+          try encryptCredential(at: key, keys)
+        }
+      }
+      settled = inputs
+    } catch {
+      report(
+        "\(error)", as: "the encryption settings cannot be stored; it is tried again each second")
+    }
+  }
+
+  /// Records this member's write keys if they have changed, or a member has left. Members that differ during a rotation do not
+  /// overwrite each other.
+  private func publish(_ keys: EncryptionKeys, among current: Set<String>) throws {
+    let (stored, id) = (try read(EncryptionRecord.key), member.id.description)
+    let old = try stored.map { try EncryptionRecord($0.value) }
+    var record = EncryptionRecord(keys)
+    record.members = old?.members.filter { current.contains($0.key) } ?? [:]
+    record.members[id] = record.writers
+    if old?.members == record.members { return }
+    // The record may have changed since it was checked.
+    try old?.checkReading(with: keys)
+    try write(record.encoded, at: EncryptionRecord.key, replacing: stored)
+  }
+
+  /// Encrypts a credential that is in clear text. Only `kube reencrypt` changes its key or decrypts it.
+  private func encryptCredential(at key: Bytes, _ keys: EncryptionKeys) throws {
+    guard let stored = try read(key) else { return }
+    let value = stored.value
+    guard !EncryptionKeys.isEncrypted(value.span),
+      try write(keys.encrypt(value, at: key), at: key, replacing: stored)
+    else { return }
+    log(
+      MemberNotice(
+        .warning,
+        "a credential is encrypted now, but history and earlier backups have it in clear text",
+        [
+          .init("key", String(decoding: key, as: UTF8.self)),
+          .init("advice", "rotate it (docs/leaks.md)"),
+        ]))
+  }
+
+  /// Writes a key unless it has changed, and returns whether it did. After a conflict, the next poll sees a new revision.
+  @discardableResult
+  private func write(_ value: Bytes, at key: Bytes, replacing old: Record?) throws(ProposalError)
+    -> Bool
+  {
+    var transaction = TransactionOperation()
+    transaction.comparisons = [
+      Comparison(KeyRange(key), .equal, .modRevision(old?.revision.main.rawValue ?? 0))
+    ]
+    transaction.success = [.put(PutOperation(key: key, value: value))]
+    let outcome = Mutex<Result<CommandResult, ProposalError>>(.failure(.stopped))
+    let done = DispatchSemaphore(value: 0)
+    member.propose(.store(.transaction(transaction)), by: member.administrator) { result, _ in
+      outcome.withLock { $0 = result }
+      done.signal()
+    }
+    done.wait()
+    guard case .store(.transaction(let result)) = try outcome.withLock({ $0 }).get() else {
+      return false
+    }
+    return result.succeeded
+  }
+}

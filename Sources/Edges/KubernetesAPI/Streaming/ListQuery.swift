@@ -1,0 +1,102 @@
+internal import APIMachinery
+internal import MVCC
+internal import Member
+internal import Primitives
+internal import Requests
+
+/// Decides which keys a list must read, and which events a watch must get.
+struct ListQuery: Sendable {
+  /// The keys of all objects that the request may select, from its continue token on.
+  let keys: KeyRange
+  /// The prefix of `keys`.
+  private let prefix: Bytes
+  private let type: ResourceType
+  private let isClusterWide: Bool
+  private let selector: ObjectSelector
+  /// Whether the request names no single object, and selects objects as they are stored: a webhook may change any field.
+  private let mayUseIndex: Bool
+  private let isContinuation: Bool
+
+  init(_ type: ResourceType, _ path: ObjectPath, _ options: ListOptions) {
+    self.type = type
+    selector = options.selector
+    let namespace = type.isNamespaced ? path.namespace ?? selector.singleNamespace : nil
+    let name = namespace != nil || !type.isNamespaced ? selector.singleName : nil
+    prefix = type.prefix(namespace: namespace)
+    isClusterWide = namespace == nil
+    mayUseIndex = name == nil && type.conversion == nil && !selector.selectsAll
+    isContinuation = options.start != nil
+    var keys = name.map { KeyRange(type.key(namespace: namespace, name: $0)) } ?? .prefix(prefix)
+    if let start = options.start?.key(prefix: type.prefix(namespace: path.namespace)),
+      isOrdered(keys.key, before: start), let end = keys.upperBound
+    {
+      keys = KeyRange(isOrdered(start, before: end) ? start : end, end: end)
+    }
+    self.keys = keys
+  }
+
+  /// Opens the records at a revision, which is zero for the current one. They must still be matched with the selector.
+  /// - Parameter retry: called, on any thread, after an index was built for the request. If nil, the request does not wait.
+  /// - Returns: the records and their number, or nil if `retry` will be called.
+  func open(
+    at revision: Revision, in context: KubernetesContext, retry: SelectorIndexes.Waiter?
+  ) throws(APIError) -> (records: ListSource, count: Int)? {
+    let store = context.store
+    let indexed = revision == .zero ? store.raw.currentRevision : revision
+    switch lookUp(at: indexed, in: context, retry: retry) {
+    case .waiting: return nil
+    case .candidates(let found):
+      let sorted = found.filter(keys.contains).sorted { isOrdered($0, before: $1) }
+      return (.keys(sorted[...], at: indexed, store), sorted.count)
+    case .unavailable:
+      var operation = RangeOperation(keys)
+      operation.revision = revision
+      do throws(StoreError) {
+        let cursor = try store.raw.cursor(operation)
+        return (.store(cursor, store.covering(prefix)), cursor.count)
+      } catch { throw APIError(reading: error, isContinuation: isContinuation) }
+    }
+  }
+
+  /// Returns the current record, or none, if the request names one object. Returns nil if that needs a reader thread.
+  func singleObject(in store: DecryptingStore) -> (records: ListSource, count: Int)? {
+    guard keys.isSingleKey else { return nil }
+    let (record, revision) = store.raw.get(keys.key, in: 0..<keys.key.count)
+    guard let record else { return (.records([], at: revision), 0) }
+    guard record.valueCount <= SizeThreshold.inlineRead, let record = store.resident(record) else {
+      return nil
+    }
+    return (.records([record], at: revision), 1)
+  }
+
+  /// Returns the partitions that contain all objects which a watch selects, or nil if its selector has no equality.
+  func partition(in store: DecryptingStore) -> (scope: ChangeJournals.Scope, values: Set<Bytes>)? {
+    func scope(_ field: SelectorField?) -> ChangeJournals.Scope {
+      let maxBytes = type.isCustom ? SizeThreshold.classifiedJSON : SizeThreshold.classifiedProtobuf
+      return ChangeJournals.Scope(
+        prefix: type.prefix(namespace: nil),
+        classifier: ObjectClassifier(field: field, maxBytes: maxBytes, store: store))
+    }
+    if keys.isSingleKey { return (scope(nil), [keys.key]) }
+    guard mayUseIndex,
+      let (field, values) = selector.equalities.first(where: {
+        $0.values.count <= SizeThreshold.watchedValues
+      })
+    else { return nil }
+    return (scope(field), Set(values))
+  }
+
+  private func lookUp(
+    at revision: Revision, in context: KubernetesContext, retry: SelectorIndexes.Waiter?
+  ) -> SelectorIndexes.Lookup {
+    let store = context.store.raw
+    guard mayUseIndex, revision >= store.compactedRevision,
+      let count = store.count(below: prefix), count >= SizeThreshold.indexedObjects
+    else { return .unavailable }
+    // Reading a key by itself, and sorting it, costs several times as much as reading the next one in a scan.
+    let maximum = min(count / 4, SizeThreshold.indexCandidates)
+    return context.selectorIndexes.lookUp(
+      selector, below: prefix, isClusterWide: isClusterWide, at: revision, maximum: maximum,
+      waiter: retry)
+  }
+}

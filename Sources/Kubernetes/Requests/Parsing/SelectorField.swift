@@ -1,0 +1,71 @@
+internal import Kinds
+internal import APIMachinery
+internal import Documents
+public import Primitives
+public import Serialization
+
+/// A label or a field that a selector tests, independent of the value that it requires.
+public struct SelectorField: Hashable, Sendable {
+  enum Location: Hashable, Sendable {
+    case label(String)
+    case field(ObjectSelector.Field)
+  }
+
+  /// What a stored object has for the label or field.
+  public enum Content: Hashable, Sendable {
+    case value(Bytes)
+    /// The object lacks the label. An absent field has its default value instead.
+    case absent
+    case undecodable
+  }
+
+  let location: Location
+  let decoder: ObjectSelector.Decoder
+
+  /// Hashing the decoder, with its schema, would cost more than the lookup that it serves.
+  public func hash(into hasher: inout Hasher) {
+    switch location {
+    case .label(let key): hasher.combine(key)
+    case .field(let field): hasher.combine(field.definition.paths)
+    }
+  }
+
+  public var isLabel: Bool { if case .label = location { true } else { false } }
+
+  /// Reads the label or field as `ObjectSelector.matches` does.
+  public func content(of record: StoredRecord) -> Content {
+    switch location {
+    case .label(let key):
+      let labels: Value?
+      if let message = decoder.message(record) {
+        do { labels = try message.labels() } catch { return .undecodable }
+      } else {
+        guard let object = decoder.object(record) else { return .undecodable }
+        labels = object[path: "metadata", "labels"]
+      }
+      return labels?[key]?.string.map { .value(Bytes($0.utf8)) } ?? .absent
+    case .field(let field):
+      let text =
+        field.lookups != nil ? decoder.message(record).map(field.text(in:)) : nil
+      return (text ?? decoder.object(record).map(field.text(in:))).map { .value(Bytes($0.utf8)) }
+        ?? .undecodable
+    }
+  }
+}
+
+extension ObjectSelector {
+  /// The requirements that an index can serve: each is a label or field, with the values of which it must have one.
+  /// The namespace is left out, because it is part of the key.
+  public var equalities: [(field: SelectorField, values: [Bytes])] {
+    var found = fields.filter {
+      $0.term.isEqual && $0.field.definition.paths != [["metadata", "namespace"]]
+    }.map {
+      (SelectorField(location: .field($0.field), decoder: decoder), [Bytes($0.term.value.utf8)])
+    }
+    for case .isOneOf(let key, let values) in labels.requirements {
+      found.append(
+        (SelectorField(location: .label(key), decoder: decoder), values.map { Bytes($0.utf8) }))
+    }
+    return found
+  }
+}

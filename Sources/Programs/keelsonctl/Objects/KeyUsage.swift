@@ -1,0 +1,106 @@
+internal import APIMachinery
+internal import Archive
+internal import Encryption
+internal import KeelsonClient
+internal import Manifests
+internal import Primitives
+internal import Serialization
+internal import SnapshotFile
+
+/// Finds where values still have another key than the current one: in the store, its history, and backups.
+struct KeyUsage {
+  private struct Uses {
+    var live = 0
+    /// The revision that replaced or deleted the last of the older versions.
+    var historyEnd: Revision?
+    var backups: [String] = []
+  }
+
+  /// The key prefixes that have encrypted values.
+  static let prefixes = [Bytes(ResourceType.root.utf8), Bytes("/keelson/kubernetes/".utf8)]
+
+  private let keys: EncryptionKeys
+  private var uses: [String: Uses]
+  private var hasBackups = false
+
+  init(_ keys: EncryptionKeys) {
+    self.keys = keys
+    uses = Dictionary(uniqueKeysWithValues: keys.oldKeyNames.map { ($0, Uses()) })
+  }
+
+  /// Returns the name of a value's key, unless that is the current one or the value is a deletion.
+  private func oldKey(of record: StoredRecord) -> String? {
+    record.value.isEmpty ? nil : keys.oldKeyName(of: record.value, at: record.key)
+  }
+
+  mutating func addStore(_ client: StoreClient) async throws {
+    var newest: [Bytes: String] = [:]
+    try await StoreHistoryStates(client: client).forEachVersion(of: Self.prefixes) { record in
+      if let name = newest[record.key] {
+        let end = max(uses[name]?.historyEnd ?? .zero, record.modRevision)
+        uses[name, default: Uses()].historyEnd = end
+      }
+      newest[record.key] = oldKey(of: record)
+    }
+    for name in newest.values { uses[name, default: Uses()].live += 1 }
+  }
+
+  /// Reads each full backup, and the changes up to the next one.
+  mutating func add(_ archive: Archive, only timeline: TimelineID?) throws {
+    for catalog in try archive.catalogs(only: timeline) {
+      let ends =
+        catalog.backups.dropFirst().map { RestorePoint.revision($0.position.revision) } + [.latest]
+      for (backup, end) in zip(catalog.backups, ends) {
+        let states = BackupStates(catalog.chain(from: backup).stopping(at: end), in: archive)
+        try add(states, as: "\(backup.time.text) in timeline \(catalog.timeline)")
+      }
+    }
+  }
+
+  mutating func add(snapshot path: String) throws(Failure) {
+    do {
+      try add(
+        BackupStates(records: try SnapshotReader(FileAccess(path: path)).forEachRecord), as: path)
+    } catch {
+      throw Failure(.error, "\(path): \(error)")
+    }
+  }
+
+  private mutating func add(_ states: BackupStates, as title: String) throws {
+    var names: Set<String> = []
+    try states.forEachVersion(of: Self.prefixes) { record in
+      if let name = oldKey(of: record) { names.insert(name) }
+      // A restored member needs the keys that wrote then, even those of resources without objects.
+      if record.key == EncryptionRecord.key, let then = try? EncryptionRecord(record.value) { names.formUnion(then.oldKeyNames(in: keys)) }
+    }
+    for name in names { uses[name, default: Uses()].backups.append(title) }
+    hasBackups = true
+  }
+
+  var report: String {
+    var lines: [String] = []
+    for (name, found) in uses.sorted(by: { $0.key < $1.key }) {
+      var places: [String] = []
+      if found.live > 0 { places.append("\(counted(found.live, "value")) in the store") }
+      if let end = found.historyEnd {
+        places.append("history, until it is compacted to revision \(end)")
+      }
+      if let last = found.backups.last {
+        places.append("\(counted(found.backups.count, "backup")), the last: \(last)")
+      }
+      let isClear = name == EncryptionKeys.clearText
+      let verdict =
+        places.isEmpty
+        ? (hasBackups ? "no longer needed" : "no longer needed by the store")
+        : isClear ? "remains in" : "still needed by"
+      lines += ["\(name): \(verdict)"] + places.map { "  " + $0 }
+    }
+    if lines.isEmpty { lines.append("Every value has its current key.") }
+    if !hasBackups {
+      lines.append(
+        "No backup was checked. Earlier ones need the old keys; --target and --snapshot check them."
+      )
+    }
+    return lines.map { TerminalText.printable($0) + "\n" }.joined()
+  }
+}
