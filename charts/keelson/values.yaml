@@ -77,6 +77,12 @@ kube:
   certSANs: []
   # Which controllers run, as in kube-controller-manager: "*", "*,-garbagecollector", "namespace".
   controllers: "*"
+  # Encryption at rest of Secrets and of the cluster's own keys. Keep a copy of the key, outside the backups of the store.
+  encryption:
+    # Generates a key, in the Secret RELEASE-encryption.
+    enabled: false
+    # Your own Secret instead, with an EncryptionConfiguration in its entry "config.yaml". It needs no "enabled".
+    existingSecret: ""
 backup:
   # The leader archives full backups and all changes here: s3://BUCKET/PREFIX, with options such as ?endpoint=URL&region=NAME.
   target: ""

@@ -95,6 +95,16 @@ class Upgrades(unittest.TestCase):
         self.assertEqual(renewed["keelson-etcd-client"]["ca.crt"], renewed["keelson-etcd-server"]["ca.crt"])
         self.assertNotEqual(renewed["keelson-etcd-client"]["ca.crt"], renewed["keelson-etcd-peer"]["ca.crt"])
 
+    def test_release_keeps_its_encryption_key(self) -> None:
+        values = {"kube": {"encryption": {"enabled": True}}}
+        self.install("encrypted", chart, values)
+        key = self.certificates()["keelson-encryption"]
+        for reuse in (False, True):
+            self.upgrade(values, reuse)
+            self.assertEqual(self.certificates()["keelson-encryption"], key)
+        self.helm.uninstall("keelson")
+        self.assertEqual(self.certificates(), {"keelson-encryption": key})
+
     def test_release_with_own_certificates_scales_without_a_restart(self) -> None:
         tls = {"enabled": True, "serverSecretName": "server"}
         self.install("own", chart, {"tls": tls, "cluster": {"clientSecretName": "control"}})

@@ -56,6 +56,16 @@ struct ChartServesTests {
         $0.replacingOccurrences(of: "/etc/keelson/start", with: folder.path)
       }
       var environment = chart.environment(of: 0)
+      if let path = environment["KEELSON_ENCRYPTION_PROVIDER_CONFIG"] {
+        let mount = chart.member["volumeMounts"].named("encryption")["mountPath"].text ?? ""
+        let secret = chart["encryption.yaml"]
+        #expect(
+          chart.pod["volumes"].named("encryption")["secret"]["secretName"]
+            == secret["metadata"]["name"])
+        let text = try #require(secret["data"][String(path.dropFirst(mount.count + 1))].text)
+        try Data(base64Encoded: text)?.write(to: URL(filePath: folder.path + "/keys"))
+        environment["KEELSON_ENCRYPTION_PROVIDER_CONFIG"] = folder.path + "/keys"
+      }
       let programs = URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent().path
       environment["PATH"] = "\(programs):/usr/bin:/bin"
       return try ChildProcess(
@@ -65,7 +75,9 @@ struct ChartServesTests {
 
   @Test(
     "starts, responds to the probes and keeps its data in the volume",
-    arguments: ["default", "plain", "tls", "server-tls", "metrics", "everything", "etcd"])
+    arguments: [
+      "default", "plain", "tls", "server-tls", "metrics", "everything", "etcd", "encryption",
+    ])
   func serves(_ name: String) async throws {
     let chart = try await Chart.rendering(name)
     let pod = try Pod()
@@ -122,6 +134,15 @@ struct ChartServesTests {
     let health = try await run(try Programs.ours("keelsonctl"), words)
     #expect(health.code == 0, "\(health.errors)")
     #expect(health.output.contains("is healthy"))
+    if name == "encryption" {
+      let stored = try await run(
+        try Programs.ours("keelsonctl"),
+        words.filter { $0 != "endpoint" && $0 != "health" } + [
+          "get", "/keelson/kubernetes/authority",
+        ])
+      #expect(
+        stored.output.contains("k8s:enc:secretbox:") && chart.notes.contains("outside the backups"))
+    }
     child.signal(SIGTERM)
     #expect(try await child.wait(seconds: 30) == 0)
   }

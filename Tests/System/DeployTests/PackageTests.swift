@@ -104,6 +104,7 @@ struct PackageTests {
     let names = parts.compactMap { $0["name"].text }
     for name in [
       "swift", "swift-nio", "swift-protobuf", "librocksdb", "libnghttp2", "libssl", "libyaml",
+      "libsodium",
     ] { #expect(names.contains { $0.hasPrefix(name) }, "\(name) is not in \(names)") }
   }
 

@@ -47,6 +47,9 @@
 {{/* Rejects conflicting ports. */}}
 {{- define "keelson.validateKube" -}}
 {{- with .Values.kube -}}
+{{- if and .encryption.existingSecret (not .enabled) -}}
+{{- fail "kube.encryption needs kube.enabled; a kube-apiserver that uses the store encrypts by itself" -}}
+{{- end -}}
 {{- if .enabled -}}
 {{- if eq (int $.Values.metrics.port) 6443 -}}
 {{- fail "metrics.port is 6443, where the member serves the Kubernetes API; choose another" -}}

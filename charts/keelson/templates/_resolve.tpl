@@ -3,7 +3,7 @@ Completes .Values; every template that reads the values below includes this firs
 
 - The three values whose default differs between a new release and one from chart 0.3 become booleans. The headless Service records them
   for the next upgrade. A Service without the record is from an older chart. Only that case opens a port, so a failed lookup never does.
-- Generated certificates are filled in as if the user had named their Secrets. .Generated says which ones these are.
+- Generated certificates and keys are filled in as if the user had named their Secrets. .Generated says which ones these are.
 - Sections that `helm upgrade --reuse-values` leaves out get their defaults.
 */}}
 {{- define "keelson.resolve" -}}
@@ -12,6 +12,10 @@ Completes .Values; every template that reads the values below includes this firs
 {{- $name := include "keelson.fullname" . -}}
 {{- $_ := set $values "restore" (merge ($values.restore | default dict) (dict "file" "" "existingClaim" "")) -}}
 {{- $_ = set $values.kube "service" (merge ($values.kube.service | default dict) (dict "type" "ClusterIP")) -}}
+{{- $encryption := $values.kube.encryption | default dict -}}
+{{- $generatesKey := and $encryption.enabled (not $encryption.existingSecret) -}}
+{{- if $generatesKey }}{{ $_ = set $encryption "existingSecret" (printf "%s-encryption" $name) }}{{ end -}}
+{{- $_ = set $values.kube "encryption" $encryption -}}
 
 {{- $defaults := dict "tls.generate" true "peer.tls.generate" true "service.includeKube" false -}}
 {{- $headless := lookup "v1" "Service" .Release.Namespace (printf "%s-headless" $name) -}}
@@ -53,6 +57,6 @@ Completes .Values; every template that reads the values below includes this firs
 {{- end -}}
 {{- $_ = set . "Values" $values -}}
 {{- $_ = set . "Choices" $choices -}}
-{{- $_ = set . "Generated" (dict "etcd" $etcd "peer" $peer) -}}
+{{- $_ = set . "Generated" (dict "etcd" $etcd "peer" $peer "encryption" $generatesKey) -}}
 {{- end -}}
 {{- end -}}

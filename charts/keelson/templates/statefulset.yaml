@@ -150,6 +150,11 @@ spec:
             - name: ETCD_HOST_WHITELIST
               value: {{ include "keelson.etcdHosts" . | quote }}
             {{- end }}
+            {{- if .Values.kube.encryption.existingSecret }}
+            # As a variable, it also serves `kubectl exec POD -- keelsonctl kube`.
+            - name: KEELSON_ENCRYPTION_PROVIDER_CONFIG
+              value: /etc/keelson/encryption/config.yaml
+            {{- end }}
             {{- with include "keelson.backupEnv" . }}
             {{- . | nindent 12 }}
             {{- end }}
@@ -218,6 +223,11 @@ spec:
               readOnly: true
             {{- end }}
             {{- end }}
+            {{- if .Values.kube.encryption.existingSecret }}
+            - name: encryption
+              mountPath: /etc/keelson/encryption
+              readOnly: true
+            {{- end }}
             {{- with include "keelson.backupMounts" . | trim }}
             {{- . | nindent 12 }}
             {{- end }}
@@ -271,6 +281,12 @@ spec:
                 path: {{ .clientCA.key }}
         {{- end }}
         {{- end }}
+        {{- end }}
+        {{- with .Values.kube.encryption.existingSecret }}
+        - name: encryption
+          secret:
+            secretName: {{ . }}
+            defaultMode: 0440
         {{- end }}
         {{- with include "keelson.backupVolumes" . | trim }}
         {{- . | nindent 8 }}
