@@ -9,7 +9,7 @@ struct RunCommand: AsyncParsableCommand {
     abstract: "Compares the speed of Keelson and etcd, and writes the results as Markdown.",
     discussion: """
       The command starts both servers with empty folders, sends requests to them in turn, and \
-      checks every response. Then it deletes their data. A full run takes about 45 minutes, and \
+      checks every response. Then it deletes their data. A full run takes about an hour, and \
       with --quick less than two.
 
       Groups of rows: \(Bench.workloads.map(\.id).joined(separator: ", ")). The last three take up to a quarter of an \
@@ -31,7 +31,7 @@ struct RunCommand: AsyncParsableCommand {
   @Option(
     name: .customLong("kube-apiserver"),
     help:
-      "The kube-apiserver program, for the group kubernetes. Without it, this group compares with older figures."
+      "The kube-apiserver program, for the groups kubernetes and cluster. Without it, the first compares with older figures."
   )
   var apiServer: String?
 
@@ -62,7 +62,7 @@ struct RunCommand: AsyncParsableCommand {
   var port = 27_200
 
   @Option(help: "Minutes after which no further row is begun.")
-  var minutes = 55.0
+  var minutes = 75.0
 
   @Option(help: "The command that repeats this run, for the document.")
   var command = "make bench"
@@ -110,38 +110,39 @@ struct RunCommand: AsyncParsableCommand {
         bench.report.addMissing(because: "\(error)")
       }
     }
+    bench.log(bench.report.bars)
     try write(bench, machine)
     try await bench.group.shutdownGracefully()
     if let failure = bench.failure { throw BenchError(failure) }
   }
 
   private func write(_ bench: Bench, _ machine: Machine) throws {
-    let preamble =
+    let method =
       "This page was written by `\(command)`, which you can run again. All figures are from one run, unless a part says otherwise."
       + (quick ? " It was a quick run, so the figures are not exact." : "")
       + "\n\n\(machine.description)\n\n"
       + Self.method
     guard let output else {
-      print(bench.report.markdown(preamble: preamble, plots: "."), terminator: "")
+      print(bench.report.markdown(method: method, plots: "."), terminator: "")
       return
     }
     let name = output.split(separator: "/").last.map { String($0) } ?? output
     let stem = name.hasSuffix(".md") ? String(name.dropLast(3)) : name + "-plots"
     let folder = String(output.dropLast(name.count)) + stem
     try SystemFile.makeFolder(folder)
-    for plot in bench.report.sections.flatMap(\.plots) {
+    let old = keep ? SystemFile.read(output) : ""
+    for plot in ([bench.report.summary(keeping: old)] + bench.report.sections).flatMap(\.plots) {
       guard SystemFile.write(plot.svg, to: "\(folder)/\(plot.name).svg") else {
         throw BenchError("cannot write to \(folder)")
       }
     }
-    let old = keep ? SystemFile.read(output) : ""
     let text =
       old.isEmpty
-      ? bench.report.markdown(preamble: preamble, plots: stem)
+      ? bench.report.markdown(method: method, plots: stem)
       : bench.report.markdown(
         replacingPartsOf: old, origin: machine.origin(command: ownCommand), plots: stem)
     guard SystemFile.write(text, to: output) else { throw BenchError("cannot write \(output)") }
-    bench.log("wrote \(output); targets not met: \(bench.report.missed.map(\.id))")
+    bench.log("wrote \(output)")
   }
 
   /// The command that repeats this run's rows.

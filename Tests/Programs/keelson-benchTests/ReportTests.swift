@@ -32,15 +32,13 @@ struct ReportTests {
   @Test("each target reports whether it was reached, by its own measure")
   func bars() throws {
     var report = Report()
-    #expect(report.bars.contains("| not measured |"))
     report.note("cpu-put-10x10", ours: 10, theirs: 50, unit: "µs")
     report.note("rate-put", ours: 29, theirs: 10, unit: "/s")
     report.note("compaction-ratio", ours: 1.3, theirs: 4, unit: "×")
-    #expect(report.missed.map(\.id) == ["rate-put", "compaction-ratio"])
     let lines = report.bars.split(separator: "\n")
     #expect(lines.contains { $0.hasPrefix("| server CPU per put") && $0.contains("1/5.00 | met") })
     #expect(lines.contains { $0.contains("2.90×") && $0.contains("not met") })
-    #expect(lines.count == PerformanceTarget.all.count + 2)
+    #expect(lines.count == 5 && lines.count { $0.hasSuffix("| not met |") } == 2)
     #expect(Set(PerformanceTarget.all.map(\.id)).count == PerformanceTarget.all.count)
   }
 
@@ -53,7 +51,7 @@ struct ReportTests {
     report.add(
       .init(
         title: "First", text: "Words.", columns: ["a", "b"], rows: [["1", "2"]], plots: [plot]))
-    let text = report.markdown(preamble: "Before.", plots: "benchmarks")
+    let text = report.markdown(method: "Before.", plots: "benchmarks")
     #expect(text.contains("## First\n\nWords.\n\n| a | b |\n| --- | ---: |\n| 1 | 2 |\n"))
     #expect(text.hasSuffix("![a < b & c](benchmarks/p.svg)\n"))
     #expect(plot.svg.contains("a &lt; b &amp; c") && plot.svg.hasSuffix("</svg>\n"))
@@ -63,18 +61,17 @@ struct ReportTests {
   @Test("a run that measures a part replaces this part of an earlier document, and nothing else")
   func replacement() {
     var first = Report()
-    first.note("rate-put", ours: 30, theirs: 10, unit: "/s")
-    first.note("cpu-get-100x1", ours: 1, theirs: 5, unit: "µs")
+    first.note("cpu-get-10x10", ours: 1, theirs: 5, unit: "µs")
+    first.note("cpu-put-10x10", ours: 2, theirs: 6, unit: "µs")
     first.add(.init(title: "Puts", text: "Old puts."))
     first.workload = "neighbours"
     first.addMissing(because: "requests get no response")
     first.workload = "idle"
     first.add(.init(title: "Idle", text: "Old words.", columns: ["a"], rows: [["1"]]))
-    let old = first.markdown(preamble: "Before.", plots: "p")
+    let old = first.markdown(method: "Before.", plots: "p")
 
     var second = Report()
-    second.note("cpu-put-100x1", ours: 2, theirs: 8, unit: "µs")
-    second.note("neighbours-behind", ours: 0, theirs: .nan, unit: "of 7")
+    second.note("cpu-put-10x10", ours: 2, theirs: 8, unit: "µs")
     second.workload = "neighbours"
     second.add(.init(title: "Large requests", text: "New.", columns: ["a"], rows: [["2"]]))
     second.add(.init(title: "More of them", text: "New."))
@@ -87,24 +84,18 @@ struct ReportTests {
     func titles(_ text: String) -> [String] {
       text.split(separator: "\n").filter { $0.hasPrefix("## ") }.map { String($0.dropFirst(3)) }
     }
-    #expect(titles(old) == ["Targets", "Puts", "Not measured: neighbours", "Idle"])
+    #expect(titles(old) == ["Summary", "Method", "Puts", "Not measured: neighbours", "Idle"])
     #expect(
-      titles(new) == ["Targets", "Puts", "Large requests", "More of them", "Growth", "Idle"])
-    #expect(new.hasPrefix("# Benchmarks\n\nBefore.\n\n## Targets\n\n| what "))
+      titles(new) == [
+        "Summary", "Method", "Puts", "Large requests", "More of them", "Growth", "Idle",
+      ])
+    #expect(
+      new.hasPrefix("# Benchmarks\n\n## Summary\n") && new.contains("\n## Method\n\nBefore.\n"))
     #expect(new.contains("\n## Large requests\n\nLater.\n\nNew.\n\n| a |\n| --- |\n| 2 |\n\n## M"))
     #expect(new.hasSuffix("\n## Idle\n\nOld words.\n\n| a |\n| --- |\n| 1 |\n"))
-    // "The same, 100 × 1" labels rows of both puts and gets.
-    let rows = new.split(separator: "\n").filter { $0.hasPrefix("| the same, 100 × 1 |") }
-    #expect(rows.map { $0.contains("1/4.00") } == [true, false])
-    #expect(rows.map { $0.contains("1/5.00") } == [false, true])
-    #expect(new.contains("| 30.0 /s |") && new.contains("| 0 of 7 |"))
+    #expect(EarlierDocument(new).rows(of: "Summary").map(\.last) == ["5.0", "4.0"])
+    #expect(second.summary(keeping: old).plots.first?.series.first?.values == [5, 4])
     #expect(second.markdown(replacingPartsOf: new, origin: "Later.", plots: "p") == new)
-  }
-
-  @Test("the targets have distinct names, although many are labelled as the same")
-  func names() {
-    let names = Report.names(of: PerformanceTarget.all.map(\.what))
-    #expect(Set(names).count == names.count)
   }
 
   @Test("numbers are written with their significant digits")

@@ -1,7 +1,5 @@
 /// The report of an earlier run, whose sections a new run replaces individually.
 struct EarlierDocument {
-  /// The title of the section with the targets.
-  static let targets = "Targets"
   /// Returns the title of the placeholder section for a workload that could not be measured.
   static func missing(_ workload: String) -> String { "Not measured: \(workload)" }
 
@@ -23,10 +21,10 @@ struct EarlierDocument {
     preamble + parts.map { Self.heading + $0.title + $0.text }.joined()
   }
 
-  /// The rows of the targets table.
-  var bars: [[String]] {
-    let table = parts.first { $0.title == Self.targets }?.text ?? ""
-    return table.split(separator: "\n").dropFirst(2).map { line in
+  /// Returns the rows of a section's table.
+  func rows(of title: String) -> [[String]] {
+    let text = parts.first { $0.title == title }?.text ?? ""
+    return text.split(separator: "\n").filter { $0.hasPrefix("| ") }.dropFirst(2).map { line in
       line.dropFirst(2).dropLast(2).split(separator: " | ", omittingEmptySubsequences: false)
         .map { String($0) }
     }

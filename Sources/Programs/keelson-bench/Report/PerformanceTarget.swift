@@ -130,6 +130,22 @@ struct PerformanceTarget: Sendable {
       id: "cluster-join",
       what: "p99 of puts while a member joins a cluster with 1 GB, divided by the usual p99",
       demand: "at most 2", limit: .atMost(2)),
+    most("kube-nodes-pods", "1,000 nodes: CPU to list the pods of one node", 8),
+    most("kube-nodes-name", "the same: to list one Node by name", 10),
+    most("kube-nodes-label", "the same: to list 30 pods by label", 100),
+    most("kube-nodes-pod-status", "the same: to patch a pod's status", 12),
+    most("kube-nodes-node-status", "the same: to patch a Node's status", 10),
+    most("kube-nodes-lease", "the same: to renew a Lease", 15),
+    most("kube-nodes-create", "the same: to create a pod", 12),
+    most("kube-nodes-connect", "the same: to connect a node", 4),
+    most("kube-nodes-memory", "the same: resident memory", 10),
+    bound(
+      "nodes-growth", "from 500 to 5,000 nodes: the largest growth of a request's CPU", 1.5, "×"),
+    bound("nodes-cpu", "5,000 nodes: CPU", 0.5, "cores"),
+    bound("nodes-memory", "the same: resident memory", 1_024, "MiB"),
+    bound("nodes-writes", "the same: p99 of writes", 50, "ms"),
+    bound("nodes-reads", "the same: p99 of gets", 50, "ms"),
+    bound("nodes-restart", "the same: all list and watch after a restart", 60, "s"),
   ]
 
   private static func most(_ id: String, _ what: String, _ part: Double) -> PerformanceTarget {
@@ -137,6 +153,13 @@ struct PerformanceTarget: Sendable {
     let peer = id.hasPrefix("kube-") ? "kube-apiserver's" : "etcd's"
     return PerformanceTarget(
       id: id, what: what, demand: "at most 1/\(text) of \(peer)", limit: .ratioAtMost(1 / part))
+  }
+
+  private static func bound(_ id: String, _ what: String, _ limit: Double, _ unit: String)
+    -> PerformanceTarget
+  {
+    PerformanceTarget(
+      id: id, what: what, demand: "at most \(limit.brief) \(unit)", limit: .atMost(limit))
   }
 
   private static func below(_ id: String, _ what: String) -> PerformanceTarget {

@@ -20,7 +20,7 @@ struct Report: Sendable {
     var unit: String
 
     /// Formats a result with its unit. A unit such as "of 7" marks a count, which has no decimals.
-    fileprivate func text(_ figure: Double) -> String {
+    func text(_ figure: Double) -> String {
       "\(unit.hasPrefix("of ") ? figure.rounded(to: 0) : figure.brief) \(unit)"
     }
   }
@@ -49,26 +49,10 @@ struct Report: Sendable {
     findings[bar] = Finding(ours: ours, theirs: theirs, unit: unit)
   }
 
-  /// The targets that were measured and missed.
-  var missed: [PerformanceTarget] {
-    PerformanceTarget.all.filter { bar in
-      findings[bar.id].map { !bar.isMet(ours: $0.ours, theirs: $0.theirs) } ?? false
-    }
-  }
-
-  /// The table of all targets, including unmeasured ones.
-  var bars: String { bars(keeping: []) }
-
-  /// Renders the targets table, keeping an earlier table's rows for unmeasured targets.
-  private func bars(keeping old: [[String]]) -> String {
-    let oldRows = Dictionary(
-      zip(Self.names(of: old.map { $0.first ?? "" }), old), uniquingKeysWith: { first, _ in first })
-    let rows = zip(PerformanceTarget.all, Self.names(of: PerformanceTarget.all.map(\.what))).map {
-      bar, name -> [String] in
-      guard let found = findings[bar.id] else {
-        let figures = oldRows[name]?.dropFirst(2) ?? ["–", "–", "–", "not measured"]
-        return [bar.what, bar.demand] + figures
-      }
+  /// The table of the measured targets. It is for developers, and not part of the document.
+  var bars: String {
+    let rows = PerformanceTarget.all.compactMap { bar -> [String]? in
+      guard let found = findings[bar.id] else { return nil }
       let ratio =
         switch bar.limit {
         // A result near zero is too imprecise for a ratio.
@@ -80,29 +64,25 @@ struct Report: Sendable {
       return [
         bar.what, bar.demand, found.text(found.ours),
         found.theirs.isFinite ? found.text(found.theirs) : "–", ratio,
-        bar.isMet(ours: found.ours, theirs: found.theirs) ? "met" : "**not met**",
+        bar.isMet(ours: found.ours, theirs: found.theirs) ? "met" : "not met",
       ]
     }
     return Self.table(
       ["what", "target", "keelson", "compared with", "ratio", ""], rows, textColumns: 2)
   }
 
-  /// Returns unique names for the target rows, many of which start with "the same" and refer to an earlier row.
-  static func names(of texts: [String]) -> [String] {
-    var first = ""
-    return texts.map { text in
-      if text.hasPrefix("the same") { return "\(first); \(text)" }
-      first = text
-      return text
-    }
+  /// Returns the summary, with the rows of an earlier document for the figures that were not measured.
+  func summary(keeping text: String = "") -> Section {
+    Summary(findings, keeping: EarlierDocument(text).rows(of: Summary.title)).section
   }
 
   /// Renders the document.
-  /// - Parameter preamble: the text before the targets.
+  /// - Parameter method: the text between the summary and the details.
   /// - Parameter folder: the plot directory, relative to the document.
-  func markdown(preamble: String, plots folder: String) -> String {
-    "# Benchmarks\n\n\(preamble)\n\n## \(EarlierDocument.targets)\n\n\(bars)"
-      + sections.map { "\n## \($0.title)" + Self.body($0, $0.text, folder) }.joined()
+  func markdown(method: String, plots folder: String) -> String {
+    let all = [summary(), Section(title: "Method", text: method)] + sections
+    return "# Benchmarks\n"
+      + all.map { "\n## \($0.title)" + Self.body($0, $0.text, folder) }.joined()
   }
 
   /// Renders an earlier document with the newly measured sections replaced.
@@ -111,8 +91,8 @@ struct Report: Sendable {
   func markdown(replacingPartsOf text: String, origin: String, plots folder: String) -> String {
     var document = EarlierDocument(text)
     var place: Int?
-    let bars = self.bars(keeping: document.bars)
-    document.put(EarlierDocument.targets, "\n\n\(bars)", of: "", behind: &place)
+    let summary = summary(keeping: text)
+    document.put(summary.title, Self.body(summary, summary.text, folder), of: "", behind: &place)
     place = nil
     for section in sections where !section.isMissing {
       let body = Self.body(section, "\(origin)\n\n\(section.text)", folder)

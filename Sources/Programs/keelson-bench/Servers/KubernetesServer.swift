@@ -7,9 +7,10 @@ struct KubernetesServer: Sendable {
   let name: String
   /// The server's processes. Each depends on the previous one.
   let processes: [RunningServer]
-  private let authority: String
+  /// The file of the CA that verifies the server.
+  let authority: String
   private let client: (certificate: String, key: String)
-  private let port: Int
+  let port: Int
 
   /// Describes a Keelson member that serves the Kubernetes API itself.
   /// - Parameter folder: contains the certificates of a `ServerSecurity`, and `tokens` for `--token-auth-file`.
@@ -17,7 +18,7 @@ struct KubernetesServer: Sendable {
   init(
     member program: ServerProgram, folder: String, port: Int, group: any EventLoopGroup
   ) throws {
-    let own = folder + "/keelson"
+    let own = folder + "/keelson-\(port)"
     try SystemFile.makeFolder(own)
     name = program.name
     client = (folder + "/root.crt", folder + "/root.key")

@@ -1,7 +1,8 @@
 internal import HTTPTransport
 internal import Primitives
 
-/// Measures throughput, failover and adding a member, with a three-member cluster on one machine.
+/// Measures throughput, failover and adding a member, with a three-member cluster on one machine, and then the load of a
+/// large Kubernetes cluster.
 struct ClusterWorkload: Workload {
   let id = "cluster"
 
@@ -9,6 +10,7 @@ struct ClusterWorkload: Workload {
     try await loads(bench)
     if bench.wants("cluster-failover") { try await FailoverWorkload().run(bench) }
     if bench.wants("cluster-join") { try await JoinWorkload().run(bench) }
+    if bench.wants("cluster-nodes") { try await NodesWorkload().run(bench) }
   }
 
   // MARK: Loads

@@ -47,7 +47,8 @@ struct KubernetesWorkload: Workload {
     for server in servers { try await server.stop(SIGKILL) }
   }
 
-  private func servers(_ bench: Bench, _ folder: String) async throws -> [KubernetesServer] {
+  /// Describes a member and, if the program is given, a kube-apiserver. Neither is started.
+  func servers(_ bench: Bench, _ folder: String) async throws -> [KubernetesServer] {
     let port = bench.clusterPort + 60
     let security = try ServerSecurity(.certificate, folder: folder)
     SystemFile.write(Self.tokens, to: folder + "/tokens")

@@ -18,7 +18,8 @@ extension Bench {
     TransportWorkload(), PutWorkload(), LatencyWorkload(), GetWorkload(), RangeWorkload(),
     TransactionWorkload(), MixedWorkload(), FanOutWorkload(), LeaseWorkload(), SizeWorkload(),
     SecurityWorkload(), CompactionWorkload(), NeighboursWorkload(), ImportWorkload(),
-    IdleWorkload(), KubernetesWorkload(), ClusterWorkload(), BackupWorkload(), StressWorkload(),
+    IdleWorkload(), KubernetesWorkload(), EncryptionWorkload(), ClusterWorkload(), BackupWorkload(),
+    StressWorkload(),
     GrowthWorkload(),
   ]
 }
