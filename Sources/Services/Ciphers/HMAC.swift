@@ -1,12 +1,15 @@
+internal import CSodium
 internal import COpenSSL
 package import Primitives
 
-/// Returns the HMAC-SHA256 of a message (RFC 2104).
+/// Returns the HMAC-SHA256 of a message (RFC 2104). libcrypto's `HMAC` would look up its algorithms in each call, which
+/// costs more than hashing a short message.
 package func hmacSHA256(key: Bytes, _ message: Bytes) -> Bytes {
   var digest = Bytes(repeating: 0, count: 32)
-  let isMade =
-    unsafe HMAC(EVP_sha256(), key, Int32(key.count), message, message.count, &digest, nil) != nil
-  invariant(isMade, "libcrypto failed to compute an HMAC")
+  var state = crypto_auth_hmacsha256_state()
+  unsafe crypto_auth_hmacsha256_init(&state, key, key.count)
+  unsafe crypto_auth_hmacsha256_update(&state, message, UInt64(message.count))
+  unsafe crypto_auth_hmacsha256_final(&state, &digest)
   return digest
 }
 
