@@ -26,7 +26,8 @@ struct EncryptionKey: Sendable {
   init(_ key: EncryptionConfiguration.Key, kms: (KMSPlugin.Settings) -> KMSProvider) {
     switch key {
     case .identity: (cipher, name, fingerprint) = (.identity, Self.identityName, "")
-    case .kms(let settings): (cipher, name, fingerprint) = (.kms(kms(settings)), "kms:v2:" + settings.name, "")
+    case .kms(let settings):
+      (cipher, name, fingerprint) = (.kms(kms(settings)), "kms:v2:" + settings.name, "")
     case .local(let provider, let keyName, let secret):
       name = "\(provider.rawValue):v1:\(keyName)"
       fingerprint = Bytes(hmacSHA256(key: secret, Bytes("fingerprint".utf8)).prefix(4)).hexadecimal
@@ -63,8 +64,11 @@ struct EncryptionKey: Sendable {
     guard value.starts(with: marker) else { return identityName }
     let parts = value.dropFirst(marker.count).prefix(256)
       .split(separator: UInt8(ascii: ":"), maxSplits: 3, omittingEmptySubsequences: false)
-    let name = parts.prefix(min(3, parts.count - 1)).map { String(decoding: $0, as: UTF8.self) }.joined(separator: ":")
-    guard name.hasPrefix("kms:v2:"), let wrapped = WrappedSeed.decode(value, from: parts[3].startIndex) else { return name }
+    let name = parts.prefix(min(3, parts.count - 1)).map { String(decoding: $0, as: UTF8.self) }
+      .joined(separator: ":")
+    guard name.hasPrefix("kms:v2:"),
+      let wrapped = WrappedSeed.decode(value, from: parts[3].startIndex)
+    else { return name }
     return name + suffix(keyID: String(decoding: wrapped.seed.keyID, as: UTF8.self))
   }
 

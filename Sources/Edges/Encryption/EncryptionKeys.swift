@@ -160,7 +160,9 @@ public final class EncryptionKeys: Sendable {
   func keyName(of value: Bytes, at key: Bytes) -> String {
     let named = Self.keyName(of: value)
     if named == Self.clearText || named.hasPrefix("kms:v2:") { return named }
-    let found = keys(for: .credentials)?.first { (try? $0.opened(value, at: key, mayBlock: false)) != nil }
+    let found = keys(for: .credentials)?.first {
+      (try? $0.opened(value, at: key, mayBlock: false)) != nil
+    }
     return found.map(label) ?? named + " (not in the configuration)"
   }
 

@@ -35,23 +35,35 @@ public struct EncryptionRecord: Sendable {
   /// Decodes the stored value.
   public init(_ stored: Bytes) throws(EncryptionError) {
     guard let value = try? Value(json: stored), value["format"] == .integer(Self.format) else {
-      throw EncryptionError(.configuration, "the value of \(String(decoding: Self.key, as: UTF8.self)) is damaged, or from a newer release")
+      throw EncryptionError(
+        .configuration,
+        "the value of \(String(decoding: Self.key, as: UTF8.self)) is damaged, or from a newer release"
+      )
     }
     func writer(_ entry: Value) -> Writer {
-      Writer(resource: ResourcePattern(entry.string("resource")), name: entry.string("key"), id: entry.string("id"))
+      Writer(
+        resource: ResourcePattern(entry.string("resource")), name: entry.string("key"),
+        id: entry.string("id"))
     }
     probes = value.list("probes").map { (writer($0), Base64.decoded($0.string("value")) ?? []) }
-    for member in value["members"]?.object?.members ?? [] { members[member.name] = member.value.elements?.map(writer) }
+    for member in value["members"]?.object?.members ?? [] {
+      members[member.name] = member.value.elements?.map(writer)
+    }
   }
 
   public var encoded: Bytes {
     func entry(_ writer: Writer) -> Value {
-      .object(["resource": .string(writer.resource.description), "key": .string(writer.name), "id": .string(writer.id)])
+      .object([
+        "resource": .string(writer.resource.description), "key": .string(writer.name),
+        "id": .string(writer.id),
+      ])
     }
     var all = Value.Object()
     for (id, writers) in members { all[id] = .array(writers.map(entry)) }
     let probes = probes.map { entry($0.writer).with("value", .string(Base64.encoded($0.value))) }
-    return Value.object(["format": .integer(Self.format), "members": .object(all), "probes": .array(probes)]).json
+    return Value.object([
+      "format": .integer(Self.format), "members": .object(all), "probes": .array(probes),
+    ]).json
   }
 
   /// The keys of the probes.
@@ -59,7 +71,8 @@ public struct EncryptionRecord: Sendable {
 
   /// Returns the keys that a member needs to accept this record, and with which `keys` no longer write.
   public func oldKeyNames(in keys: EncryptionKeys) -> Set<String> {
-    Set(probes.map { keys.keyName(of: $0.value, at: Self.key) }).subtracting(keys.writingKeyNames).subtracting([EncryptionKeys.clearText])
+    Set(probes.map { keys.keyName(of: $0.value, at: Self.key) }).subtracting(keys.writingKeyNames)
+      .subtracting([EncryptionKeys.clearText])
   }
 
   /// Throws unless `keys` can read all that the cluster writes. May call a KMS plugin, and block.
@@ -76,35 +89,59 @@ public struct EncryptionRecord: Sendable {
   }
 
   /// Throws unless `keys` write a resource with the same key as the cluster. May call a KMS plugin, and block.
-  public func checkWriting(_ resource: ResourcePattern, with keys: EncryptionKeys) throws(EncryptionError) {
+  public func checkWriting(_ resource: ResourcePattern, with keys: EncryptionKeys)
+    throws(EncryptionError)
+  {
     guard try isWritten(resource, byFirstOf: keys) else {
       throw mismatch(resource, "--encryption-provider-config writes with another key")
     }
     // One member with an outdated file does not make clear text right.
     if keys.keys(for: resource)?[0].isIdentity != false, let name = keyNames(for: resource).first {
-      throw EncryptionError(.configuration, "a member writes \(resource.title) with the key \(name), and this command would write clear text")
+      throw EncryptionError(
+        .configuration,
+        "a member writes \(resource.title) with the key \(name), and this command would write clear text"
+      )
     }
   }
 
   /// Throws unless a value that is encrypted already has a key with which a member writes.
-  public func checkWriting(_ resource: ResourcePattern, encrypted value: Bytes) throws(EncryptionError) {
-    if members.isEmpty || keyNames(for: resource).contains(where: { value.starts(with: EncryptionKey.prefix(of: $0)) }) { return }
-    throw mismatch(resource, "this value has the key \(EncryptionKeys.keyName(of: value)): give an --encryption-provider-config with both")
+  public func checkWriting(_ resource: ResourcePattern, encrypted value: Bytes)
+    throws(EncryptionError)
+  {
+    if members.isEmpty
+      || keyNames(for: resource).contains(where: {
+        value.starts(with: EncryptionKey.prefix(of: $0))
+      })
+    {
+      return
+    }
+    throw mismatch(
+      resource,
+      "this value has the key \(EncryptionKeys.keyName(of: value)): give an --encryption-provider-config with both"
+    )
   }
 
   /// The keys with which members encrypt a resource.
   private func keyNames(for resource: ResourcePattern) -> [String] {
-    members.values.compactMap { $0.first { $0.resource.includes(resource) }?.name }.filter { $0 != EncryptionKeys.clearText }.sorted()
+    members.values.compactMap { $0.first { $0.resource.includes(resource) }?.name }.filter {
+      $0 != EncryptionKeys.clearText
+    }.sorted()
   }
 
   private func probe(of resource: ResourcePattern) -> (name: String, value: Bytes) {
-    probes.first { $0.writer.resource.includes(resource) }.map { ($0.writer.name, $0.value) } ?? (EncryptionKeys.clearText, Self.probeText)
+    probes.first { $0.writer.resource.includes(resource) }.map { ($0.writer.name, $0.value) } ?? (
+      EncryptionKeys.clearText, Self.probeText
+    )
   }
 
   /// Reads the probe of a resource, and returns whether the key that did is the one that writes.
-  private func isWritten(_ resource: ResourcePattern, byFirstOf keys: EncryptionKeys) throws(EncryptionError) -> Bool {
+  private func isWritten(_ resource: ResourcePattern, byFirstOf keys: EncryptionKeys)
+    throws(EncryptionError) -> Bool
+  {
     let (probe, candidates) = (probe(of: resource).value, keys.keys(for: resource))
-    if let index = candidates?.firstIndex(where: { $0.isKMS && $0.prefix == probe }) { return index == 0 }
+    if let index = candidates?.firstIndex(where: { $0.isKMS && $0.prefix == probe }) {
+      return index == 0
+    }
     do throws(EncryptionError) {
       let result = try EncryptionKeys.decrypt(probe, at: Self.key, with: candidates, mayBlock: true)
       if result.value == Self.probeText { return result.isOfFirstKey }
@@ -112,11 +149,16 @@ public struct EncryptionRecord: Sendable {
       if error.kind != .configuration { throw mismatch(resource, error.description, error.kind) }
     }
     if keys.rules.isEmpty { throw mismatch(resource, "--encryption-provider-config is not set") }
-    let lack = probe == Self.probeText ? "has no identity provider for them" : "lacks this key for them, or has another secret under its name"
+    let lack =
+      probe == Self.probeText
+      ? "has no identity provider for them"
+      : "lacks this key for them, or has another secret under its name"
     throw mismatch(resource, "--encryption-provider-config \(lack)")
   }
 
-  private func mismatch(_ resource: ResourcePattern, _ reason: String, _ kind: EncryptionError.Kind = .configuration) -> EncryptionError {
+  private func mismatch(
+    _ resource: ResourcePattern, _ reason: String, _ kind: EncryptionError.Kind = .configuration
+  ) -> EncryptionError {
     let name = probe(of: resource).name
     let form = name == EncryptionKeys.clearText ? "in \(name)" : "with the key \(name)"
     return EncryptionError(kind, "the cluster writes \(resource.title) \(form), and \(reason)")
@@ -125,7 +167,9 @@ public struct EncryptionRecord: Sendable {
 
 extension EncryptionKeys {
   /// The key that writes each resource.
-  public var writers: [EncryptionRecord.Writer] { rules.map { .init(resource: $0.resource, name: $0.keys[0].name, id: $0.keys[0].id) } }
+  public var writers: [EncryptionRecord.Writer] {
+    rules.map { .init(resource: $0.resource, name: $0.keys[0].name, id: $0.keys[0].id) }
+  }
 }
 
 extension [EncryptionRecord.Writer] {

@@ -94,7 +94,8 @@ public final class EncryptionMonitor: @unchecked Sendable {
       text.loaded = new
       log(
         MemberNotice(
-          .information, "the encryption configuration is reloaded", [.init("file", path), .init("writing", keys.writers.text)]))
+          .information, "the encryption configuration is reloaded",
+          [.init("file", path), .init("writing", keys.writers.text)]))
     } catch { report(error.description, as: message) }
   }
 
@@ -118,13 +119,16 @@ public final class EncryptionMonitor: @unchecked Sendable {
       member.store.get($0, in: $0.indices).record?.revision.main ?? .zero
     }
     let inputs = Inputs(
-      generation: encryption.generation, writers: keys.writers, members: Set(member.members.map(\.id.description)), revisions: revisions)
+      generation: encryption.generation, writers: keys.writers,
+      members: Set(member.members.map(\.id.description)), revisions: revisions)
     if inputs == settled { return }
     let message =
       "this member's encryption configuration does not fit the cluster's, so its Kubernetes API is not ready"
     do throws(EncryptionError) { try check(keys) } catch {
       // An outage says nothing about the configuration.
-      guard error.kind == .configuration || error.kind == .kmsRejected && verified !== keys else { return }
+      guard error.kind == .configuration || error.kind == .kmsRejected && verified !== keys else {
+        return
+      }
       encryption.setMismatch(
         "this member's encryption configuration does not fit the cluster's: \(error)")
       return report(error.description, as: message)

@@ -29,14 +29,17 @@ struct GarbageCollector: ObjectController {
   func isAffected(by object: ObservedObject) -> Bool {
     if let record = object.record, ObjectMetadata.mayAffectDeletion(record.value) { return true }
     return index.names(object.key) || unresolved[object.key] != nil
-      || barrier.isWaiting(object.key) || !encrypted.isEmpty && encrypted[object.namespace]?.contains(object.key) == true
+      || barrier.isWaiting(object.key)
+      || !encrypted.isEmpty && encrypted[object.namespace]?.contains(object.key) == true
   }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     let metadata = object.record.flatMap { ObjectMetadata($0.value) }
     if metadata == nil, let record = object.record, case .encrypted = StoredValue(record.value) {
       encrypted[object.namespace, default: []].insert(object.key)
-    } else if !encrypted.isEmpty, encrypted[object.namespace]?.remove(object.key) != nil, encrypted[object.namespace]?.isEmpty == true {
+    } else if !encrypted.isEmpty, encrypted[object.namespace]?.remove(object.key) != nil,
+      encrypted[object.namespace]?.isEmpty == true
+    {
       encrypted[object.namespace] = nil
     }
     // An object that cannot be decoded still exists, so keep its previous state.
@@ -143,7 +146,9 @@ struct GarbageCollector: ObjectController {
     if pass.storedKinds.isContested(type) { return pass.requeue(after: 1) }
     // It also lacks the encrypted ones, which would be deleted instead of orphaned once they can be read.
     let namespace = type.identity(ofKey: record.key)?.namespace
-    if namespace == nil ? !encrypted.isEmpty : encrypted[namespace] != nil { return pass.requeue(after: 1) }
+    if namespace == nil ? !encrypted.isEmpty : encrypted[namespace] != nil {
+      return pass.requeue(after: 1)
+    }
     if barrier.admits(record, metadata, &pass) { pass.release(record, type, from: finalizer) }
   }
 

@@ -37,7 +37,8 @@ public struct CABundle: Hashable, Sendable {
       }
       let usages = UInt32(XKU_SSL_SERVER | XKU_SSL_CLIENT)
       guard unsafe X509_get_extended_key_usage(signer.pointer) & usages == usages else {
-        throw CertificateError("the CA in \(certificateFile) must allow both serverAuth and clientAuth")
+        throw CertificateError(
+          "the CA in \(certificateFile) must allow both serverAuth and clientAuth")
       }
       return signer
     }
@@ -53,7 +54,9 @@ public struct CABundle: Hashable, Sendable {
 
   /// Lets a former root CA go on signing serving certificates and verifying clients, for as long as it is published.
   public mutating func overlap(with former: CertifiedKey) {
-    guard published.contains(former.certificate), !clientCAs.contains(former.certificate) else { return }
+    guard published.contains(former.certificate), !clientCAs.contains(former.certificate) else {
+      return
+    }
     (serverSigner, chain) = (former, [])
     clientCAs += former.certificate
   }
@@ -63,11 +66,14 @@ public struct CABundle: Hashable, Sendable {
     _ type: String, in path: String, _ parse: (Bytes) throws(CertificateError) -> Item
   ) throws(CertificateError) -> [Item] {
     let begin = Bytes("-----BEGIN ".utf8)
-    let blocks = try BinaryFile.contents(of: path).split(separator: begin).filter { $0.prefix(40).contains(Bytes("\(type)-".utf8)) }
+    let blocks = try BinaryFile.contents(of: path).split(separator: begin).filter {
+      $0.prefix(40).contains(Bytes("\(type)-".utf8))
+    }
     if blocks.isEmpty { throw CertificateError("\(path) has no \(type.lowercased()) in PEM") }
     return try blocks.map { block throws(CertificateError) in
       do throws(CertificateError) { return try parse(begin + block) } catch {
-        throw CertificateError("\(path) has a \(type.lowercased()) that is incomplete, damaged or encrypted")
+        throw CertificateError(
+          "\(path) has a \(type.lowercased()) that is incomplete, damaged or encrypted")
       }
     }
   }

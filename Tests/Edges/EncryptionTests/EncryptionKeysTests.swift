@@ -181,14 +181,26 @@ struct EncryptionKeysTests {
     let (first, second) = ("key-2026-12-27T13:05:01", "key-2026-12-27T13:40:02")
     for (old, new, name) in [
       (File.provider("aescbc", first), File.provider("aescbc", second), "aescbc:v1:" + first),
-      (File.provider("aesgcm", "k1"), File.provider("aesgcm", "k1", salt: 1), "aesgcm:v1:k1 (fingerprint "),
+      (
+        File.provider("aesgcm", "k1"), File.provider("aesgcm", "k1", salt: 1),
+        "aesgcm:v1:k1 (fingerprint "
+      ),
     ] {
-      let (before, after) = (try EncryptionKeys.of(["secrets": [old, new]]), try EncryptionKeys.of(["secrets": [new, old]]))
-      let found = try #require(after.oldKeyName(of: try before.encrypt(object, at: secretKey), at: secretKey))
-      #expect(found.hasPrefix(name) && after.oldKeyNames == [found] && before.writers != after.writers)
-      #expect(EncryptionRecord(before).oldKeyNames(in: after) == [found] && EncryptionRecord(after).oldKeyNames(in: after).isEmpty)
+      let (before, after) = (
+        try EncryptionKeys.of(["secrets": [old, new]]),
+        try EncryptionKeys.of(["secrets": [new, old]])
+      )
+      let found = try #require(
+        after.oldKeyName(of: try before.encrypt(object, at: secretKey), at: secretKey))
+      #expect(
+        found.hasPrefix(name) && after.oldKeyNames == [found] && before.writers != after.writers)
+      #expect(
+        EncryptionRecord(before).oldKeyNames(in: after) == [found]
+          && EncryptionRecord(after).oldKeyNames(in: after).isEmpty)
       #expect(try after.oldKeyName(of: after.encrypt(object, at: secretKey), at: secretKey) == nil)
-      #expect(try EncryptionKeys.of(["secrets": [new]]).oldKeyName(of: before.encrypt(object, at: secretKey), at: secretKey) != nil)
+      #expect(
+        try EncryptionKeys.of(["secrets": [new]]).oldKeyName(
+          of: before.encrypt(object, at: secretKey), at: secretKey) != nil)
     }
   }
 

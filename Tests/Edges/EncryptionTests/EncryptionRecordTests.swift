@@ -56,17 +56,28 @@ struct EncryptionRecordTests {
     #expect(failure { try partial.checkReading(with: .none) }?.kind == .configuration)
   }
 
-  @Test("a client writes no clear text while one member encrypts, and no value that no member reads")
+  @Test(
+    "a client writes no clear text while one member encrypts, and no value that no member reads")
   func writing() throws {
     let secrets = try #require(ResourcePattern(key: secretKey))
-    let (stale, right) = (try EncryptionKeys.of(["secrets": [File.identity, key1]]), try EncryptionKeys.of(["secrets": [key1]]))
+    let (stale, right) = (
+      try EncryptionKeys.of(["secrets": [File.identity, key1]]),
+      try EncryptionKeys.of(["secrets": [key1]])
+    )
     var record = EncryptionRecord(stale)
     record.members = ["a": stale.writers]
     #expect(failure { try record.checkWriting(secrets, with: .none) } == nil)
     record.members["b"] = right.writers
-    #expect(failure { try record.checkWriting(secrets, with: .none) }?.description.contains("would write clear text") == true)
-    #expect(failure { try record.checkWriting(secrets, encrypted: right.encrypt(object, at: secretKey)) } == nil)
-    #expect(failure { try record.checkWriting(secrets, encrypted: Bytes("k8s:enc:secretbox:v1:k10:x".utf8)) } != nil)
+    #expect(
+      failure { try record.checkWriting(secrets, with: .none) }?.description.contains(
+        "would write clear text") == true)
+    #expect(
+      failure { try record.checkWriting(secrets, encrypted: right.encrypt(object, at: secretKey)) }
+        == nil)
+    #expect(
+      failure {
+        try record.checkWriting(secrets, encrypted: Bytes("k8s:enc:secretbox:v1:k10:x".utf8))
+      } != nil)
   }
 
   @Test("format 1 opens, and so does a CA in rotation")

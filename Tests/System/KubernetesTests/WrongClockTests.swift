@@ -104,7 +104,8 @@ struct WrongClockTests {
     #expect(try await wait { server.log.contains(Self.remedy) }, "\(server.log)")
     #expect(try await kubectl().code != 0)
     for step in [[], ["--finish"]] {
-      let result = try await server.control(Self.remedy.words.dropFirst() + step, program: try Programs.ours("keelsonctl"))
+      let result = try await server.control(
+        Self.remedy.words.dropFirst() + step, program: try Programs.ours("keelsonctl"))
       #expect(result.code == 0, "\(result.errors)")
     }
     try await expectValidCertificates()

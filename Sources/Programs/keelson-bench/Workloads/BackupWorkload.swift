@@ -63,7 +63,9 @@ struct BackupWorkload: Workload {
       var (p99, growth): ([Bool: [Double]], [Bool: [Double]]) = ([:], [:])
       var controls: [Double] = []
       for backsUp in [false, true, false, true, false, true] {
-        if backsUp { controls.append(try await p99BesideBusyProcess(bench, server, keys, in: folder)) }
+        if backsUp {
+          controls.append(try await p99BesideBusyProcess(bench, server, keys, in: folder))
+        }
         let (window, mebibytes) = try await window(
           bench, server, keys, keyFile: backsUp ? keyFile : nil)
         p99[backsUp, default: []].append(window.quantile(0.99))
@@ -72,9 +74,12 @@ struct BackupWorkload: Workload {
       add(
         "during a full backup of \(keys.count) keys: p99 µs", p99[true]?.median ?? 0,
         p99[false]?.median ?? 0)
-      add("control: p99 µs beside an unrelated busy process of the lowest priority", controls.median, p99[false]?.median ?? 0)
+      add(
+        "control: p99 µs beside an unrelated busy process of the lowest priority", controls.median,
+        p99[false]?.median ?? 0)
       section.rows.append(
-        ["during the full backup: MiB of memory"] + [true, false].map { (growth[$0]?.max() ?? 0).rounded(to: 0) }
+        ["during the full backup: MiB of memory"]
+          + [true, false].map { (growth[$0]?.max() ?? 0).rounded(to: 0) }
           + ["–"])
 
       _ = try await server.call(Methods.compact, Requests.compact(try await server.revision()))
@@ -184,8 +189,11 @@ struct BackupWorkload: Workload {
   }
 
   /// Measures how much of the backup's effect comes from merely sharing the machine.
-  private func p99BesideBusyProcess(_ bench: Bench, _ server: RunningServer, _ keys: KeySpace, in folder: String) async throws -> Double {
-    let process = try ChildProcesses.start("/usr/bin/nice", ["-n", "19", "sha256sum", "/dev/zero"], log: folder + "/log")
+  private func p99BesideBusyProcess(
+    _ bench: Bench, _ server: RunningServer, _ keys: KeySpace, in folder: String
+  ) async throws -> Double {
+    let process = try ChildProcesses.start(
+      "/usr/bin/nice", ["-n", "19", "sha256sum", "/dev/zero"], log: folder + "/log")
     defer {
       kill(process, SIGKILL)
       ChildProcesses.remove(process)

@@ -79,8 +79,14 @@ struct ClusterCASource: Sendable {
   /// Writes the record, unless another member was faster.
   private func write(_ new: StoredCA, replacing revision: Revision) async throws {
     var transaction = TransactionOperation()
-    transaction.comparisons = [Comparison(KeyRange(StoredCA.key), .equal, .modRevision(revision.rawValue))]
-    transaction.success = [.put(PutOperation(key: StoredCA.key, value: try encryption.encrypt(new.encoded, at: StoredCA.key)))]
+    transaction.comparisons = [
+      Comparison(KeyRange(StoredCA.key), .equal, .modRevision(revision.rawValue))
+    ]
+    transaction.success = [
+      .put(
+        PutOperation(
+          key: StoredCA.key, value: try encryption.encrypt(new.encoded, at: StoredCA.key)))
+    ]
     let author: CommandAuthor =
       member.access.isEnabled
       ? .user(Caller(user: "root", revision: member.access.revision)) : .unknown

@@ -71,7 +71,9 @@ struct KeyUsage {
     try states.forEachVersion(of: Self.prefixes) { record in
       if let name = oldKey(of: record) { names.insert(name) }
       // A restored member needs the keys that wrote then, even those of resources without objects.
-      if record.key == EncryptionRecord.key, let then = try? EncryptionRecord(record.value) { names.formUnion(then.oldKeyNames(in: keys)) }
+      if record.key == EncryptionRecord.key, let then = try? EncryptionRecord(record.value) {
+        names.formUnion(then.oldKeyNames(in: keys))
+      }
     }
     for name in names { uses[name, default: Uses()].backups.append(title) }
     hasBackups = true

@@ -64,7 +64,9 @@ struct KubeRotateCA: AsyncParsableCommand {
       if stored.successor != nil || finish { try await confirm(revision, in: session) }
       if hasRetired { break }
       guard let next = try step(from: stored, discards: restart && !hasWritten) else {
-        return Output.write((hasWritten ? "" : "A rotation is in progress already; --restart discards its CA.\n") + Self.overlapText)
+        return Output.write(
+          (hasWritten ? "" : "A rotation is in progress already; --restart discards its CA.\n")
+            + Self.overlapText)
       }
       let outcome = try await mappingFailure { () async throws(StoreFailure) in
         try await store.commit(
@@ -93,7 +95,8 @@ struct KubeRotateCA: AsyncParsableCommand {
     var next = stored
     guard let successor = stored.successor, !discards else {
       if finish {
-        throw Failure(.error, "no rotation is in progress: the last one is finished, or none was started")
+        throw Failure(
+          .error, "no rotation is in progress: the last one is finished, or none was started")
       }
       // Some clients select a CA by its name alone.
       let pair = try CertificateIssuer.makeCA(

@@ -55,7 +55,9 @@ actor WriteEncryption {
       // Members without a configuration leave no record, and read only clear text.
       guard let authority = try await client.get(StoredCA.key) else { return .success(.unknown) }
       if EncryptionKeys.isEncrypted(authority.value.span) {
-        return .failure(StoreFailure("the members encrypt, but have not recorded their keys: see their logs", isFinal: true))
+        return .failure(
+          StoreFailure(
+            "the members encrypt, but have not recorded their keys: see their logs", isFinal: true))
       }
       return .success(.record(EncryptionRecord(.none)))
     } catch let error as KeelsonError {

@@ -123,7 +123,10 @@ struct AuditedCredentialTests {
     try await cluster.createSecret("db").succeeded()
     try await cluster.kubectl("create token default").succeeded()
     cluster.kill(member: 0)
-    #expect(events.count { $0.string("annotations", "keelson.dev/issued-to") == "system:serviceaccount:default:default" } == 1)
+    #expect(
+      events.count {
+        $0.string("annotations", "keelson.dev/issued-to") == "system:serviceaccount:default:default"
+      } == 1)
     #expect(
       events.contains {
         $0["stage"] == "RequestReceived" && $0.string("objectRef", "resource") == "secrets"

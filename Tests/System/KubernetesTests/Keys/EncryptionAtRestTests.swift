@@ -79,7 +79,8 @@ struct EncryptionAtRestTests {
     let cluster = try await KubernetesCluster(flags: file.flags)
     for name in ["a", "b", "c"] { try await cluster.createSecret(name).succeeded() }
     let lease = try await cluster.keelsonctl("lease grant 3600").succeeded().words[1]
-    try await cluster.keelsonctl("put /registry/secrets/default/b --ignore-value --lease \(lease)").succeeded()
+    try await cluster.keelsonctl("put /registry/secrets/default/b --ignore-value --lease \(lease)")
+      .succeeded()
     let snapshot = cluster.folder.path + "/before.db"
     try await cluster.keelsonctl("snapshot save \(snapshot)").succeeded()
 
@@ -112,7 +113,9 @@ struct EncryptionAtRestTests {
       report.firstMatch(of: /history, until it is compacted to revision (\d+)/), "\(report)"
     ).1
     #expect(!report.contains("in the store"))
-    #expect(try await cluster.keelsonctl("lease timetolive --keys \(lease)").succeeded().contains("default/b"))
+    #expect(
+      try await cluster.keelsonctl("lease timetolive --keys \(lease)").succeeded().contains(
+        "default/b"))
     try await cluster.keelsonctl("compaction \(revision)").succeeded()
     #expect(
       try await cluster.keelsonctl("kube reencrypt", file).succeeded().contains(
@@ -133,7 +136,9 @@ struct EncryptionAtRestTests {
     try await cluster.restart(by: SIGKILL)
     #expect(try await cluster.secret("c") == "swordfish")
     try await cluster.kubectl("delete secret c").succeeded()
-    #expect(try await cluster.keelsonctl("kube recover secret/c --yes --snapshot \(snapshot)", file).failed(with: "this value has the key aescbc:v1:k1"))
+    #expect(
+      try await cluster.keelsonctl("kube recover secret/c --yes --snapshot \(snapshot)", file)
+        .failed(with: "this value has the key aescbc:v1:k1"))
   }
 
   @Test("keelsonctl reads with the configuration, and without it writes nothing in clear text")
@@ -214,12 +219,22 @@ struct EncryptionAtRestTests {
     // A member goes back to clear text, and is removed. The others then decide again.
     try await cluster.restart(by: SIGTERM, member: 2, flags: file.flags)
     try wrong.write(["secrets": [File.identity, new]])
-    try await waitUntil("the record", seconds: 60) { try await cluster.stored("/keelson/kubernetes/encryption").contains(Array("clear text".utf8)) }
+    try await waitUntil("the record", seconds: 60) {
+      try await cluster.stored("/keelson/kubernetes/encryption").contains(Array("clear text".utf8))
+    }
     let manifest = "{apiVersion: v1, kind: Secret, metadata: {name: applied}}"
-    #expect(try await cluster.keelsonctl("apply -f -", input: manifest).failed(with: "would write clear text"))
-    let id = try #require(try await cluster.keelsonctl("member list").succeeded().firstMatch(of: /(\w+), started, m1,/)).1
-    try await waitUntil("the removal", seconds: 60) { try await !cluster.keelsonctl("member remove \(id)").failed(with: "unhealthy") }
-    try await waitUntil("the repaired record", seconds: 60) { try await cluster.keelsonctl("apply -f -", file, input: manifest).code == 0 }
+    #expect(
+      try await cluster.keelsonctl("apply -f -", input: manifest).failed(
+        with: "would write clear text"))
+    let id = try #require(
+      try await cluster.keelsonctl("member list").succeeded().firstMatch(of: /(\w+), started, m1,/)
+    ).1
+    try await waitUntil("the removal", seconds: 60) {
+      try await !cluster.keelsonctl("member remove \(id)").failed(with: "unhealthy")
+    }
+    try await waitUntil("the repaired record", seconds: 60) {
+      try await cluster.keelsonctl("apply -f -", file, input: manifest).code == 0
+    }
   }
 
   @Test("a value without its key fails its own requests, and can be deleted")
@@ -251,8 +266,10 @@ struct EncryptionAtRestTests {
     let plugin = try await KMSPluginMock(path: folder.path + "/kms")
     let file = try KeyFile(["secrets": [new], "configmaps": [plugin.provider]])
     let cluster = try await KubernetesCluster(flags: file.flags)
-    let uid = try await cluster.kubectl("create serviceaccount owner -o jsonpath={.metadata.uid}").succeeded()
-    let owned = "{apiVersion: v1, kind: ConfigMap, metadata: {name: early, ownerReferences: [{apiVersion: v1, kind: ServiceAccount, name: owner, uid: \(uid)}]}}"
+    let uid = try await cluster.kubectl("create serviceaccount owner -o jsonpath={.metadata.uid}")
+      .succeeded()
+    let owned =
+      "{apiVersion: v1, kind: ConfigMap, metadata: {name: early, ownerReferences: [{apiVersion: v1, kind: ServiceAccount, name: owner, uid: \(uid)}]}}"
     try await cluster.kubectl("create -f -".words, input: owned).succeeded()
     plugin.state.health = .down
     try await cluster.restart(by: SIGKILL, flags: [])
@@ -263,7 +280,8 @@ struct EncryptionAtRestTests {
     }
     #expect(try await cluster.kubectl("get --raw /readyz").succeeded() == "ok")
     try await cluster.createSecret("db").succeeded()
-    try await cluster.kubectl("delete serviceaccount owner --cascade=orphan --wait=false").succeeded()
+    try await cluster.kubectl("delete serviceaccount owner --cascade=orphan --wait=false")
+      .succeeded()
     try await cluster.kubectl("create namespace shop").succeeded()
     try await waitUntil("the controllers", seconds: 60) {
       try await cluster.kubectl("get serviceaccount default -n shop").code == 0
@@ -275,7 +293,9 @@ struct EncryptionAtRestTests {
       try await cluster.kubectl("get configmap kube-root-ca.crt -n shop").code == 0
     }
     try await cluster.kubectl("wait --for=delete serviceaccount/owner").succeeded()
-    #expect(try await cluster.kubectl("get configmap early -o jsonpath={.metadata.ownerReferences}").succeeded() == "")
+    #expect(
+      try await cluster.kubectl("get configmap early -o jsonpath={.metadata.ownerReferences}")
+        .succeeded() == "")
   }
 
   @Test("RBAC, tokens, quotas, policies and the garbage collector work on encrypted objects")
