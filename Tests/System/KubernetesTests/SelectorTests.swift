@@ -58,6 +58,19 @@ struct SelectorTests {
     }
   }
 
+  /// Writes more than the 256 MiB of log that a leader keeps for a lagging follower.
+  private func outrunRetainedLog(of cluster: KubernetesCluster, member: Int) async throws {
+    let api = try await APIConnection(port: cluster.kubePorts[member])
+    let data = Value.string(String(repeating: "x", count: 1_000_000))
+    for _ in 0..<400 {
+      let object = Value.object([
+        "metadata": .object(["generateName": "large-"]), "data": .object(["k": data]),
+      ])
+      let response = try await api.send(.POST, "/api/v1/namespaces/kube-public/configmaps", object)
+      try #require(response.status == 201, "\(response)")
+    }
+  }
+
   private func events(in output: String) -> [String] {
     output.split(separator: "\n").compactMap { try? Value(json: Array($0.utf8)) }.map {
       "\($0["type"]?.string ?? "") \($0[path: "object", "metadata", "name"]?.string ?? "")"
@@ -127,7 +140,10 @@ struct SelectorTests {
         try await cluster.restart(by: SIGKILL, member: follower) { try await change(100) }
       case "snapshot":
         let logged = cluster.log(member: follower).count
-        try await cluster.freeze(member: follower) { try await change(1_000) }
+        try await cluster.freeze(member: follower) {
+          try await outrunRetainedLog(of: cluster, member: leader)
+          try await change(1_000)
+        }
         try await waitUntil("a snapshot install", seconds: 60) {
           cluster.log(member: follower).dropFirst(logged).contains(
             "the snapshot that the leader sent is in place")
