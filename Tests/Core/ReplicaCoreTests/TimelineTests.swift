@@ -40,6 +40,28 @@ struct TimelineTests {
     }
   }
 
+  @Test("date a lease in the journal by its proposal, also on a member that replays it later")
+  func journal() throws {
+    let group = try ReplicaGroup(3)
+    group.configure = { $0.keepsJournal = true }
+    func restart(at seconds: Int64) throws {
+      for machine in group.machines { group.crash(machine) }
+      group.wallTime = Self.time(seconds)
+      for machine in group.machines { try group.start(machine) }
+      try group.settle()
+    }
+    try restart(at: 0)
+    let before = try #require(group.leader?.replica?.appliedIndex)
+    group.wallTime = Self.time(10)
+    group.propose(.store(.grantLease(LeaseID(1), seconds: 600)), at: try #require(group.leader))
+    try restart(at: 20)
+    for machine in group.machines {
+      let entry = machine.replica?.history.journal(after: before, limit: 1)?.first
+      let time = try #require(entry?.time)
+      #expect(Self.time(10) <= time && time < Self.time(11))
+    }
+  }
+
   @Test("do not make a revision old that a member has just applied", arguments: [-7_200, 7_200])
   func wrongClock(skew: Int64) throws {
     let group = try ReplicaGroup(3)

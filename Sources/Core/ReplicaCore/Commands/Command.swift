@@ -113,6 +113,14 @@ extension Command {
     }
   }
 
+  /// Whether applying the command can add to the `StateJournal` without raising the revision.
+  var isJournaled: Bool {
+    switch self {
+    case .store(.grantLease), .access: true
+    default: false
+    }
+  }
+
   /// The member and the peer URLs that the command assigns to it, if any.
   var newPeerURLs: (member: MemberID, urls: [String])? {
     switch self {

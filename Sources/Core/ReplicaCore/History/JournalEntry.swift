@@ -31,7 +31,8 @@ public struct JournalEntry: Hashable, Sendable {
   public var index: LogIndex
   /// The first revision whose state includes the changes.
   public var revision: Revision
-  /// When the entry was applied. Nil if it created `revision`, and so must not be separated from that revision's records.
+  /// When the leader had proposed the entry, as in `RevisionTimes`. Nil if it created `revision`, and so must not be
+  /// separated from that revision's records.
   public var time: WallTime?
   public var changes: [StateChange]
 

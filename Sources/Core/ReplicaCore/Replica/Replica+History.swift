@@ -49,7 +49,10 @@ extension Replica {
   /// Returns the timestamp entry that the leader must log before a batch of commands, if one is due.
   func takeTimeMark(before commands: some Sequence<Command>) -> Command? {
     guard let wallTime, RevisionTimes.needsMark(at: wallTime, last: lastTimeMark),
-      cluster.level >= .timelines, commands.contains(where: \.mayMakeRevision)
+      cluster.level >= .timelines,
+      commands.contains(where: {
+        $0.mayMakeRevision || configuration.keepsJournal && $0.isJournaled
+      })
     else { return nil }
     lastTimeMark = wallTime
     return .timeMark(wallTime)
@@ -84,7 +87,9 @@ extension Replica {
 
   /// Records the changes of the entry at `index`, before which the store was at revision `before`.
   func journal(_ changes: [StateChange], at index: LogIndex, after before: Revision) {
-    let time = store.appliedRevision > before ? nil : wallTime ?? WallTime(nanoseconds: 1)
+    // This member's own clock would be too late if it lags, or replays its log after a restart.
+    let logged = history.times.withLock { $0.spans.last?.end }
+    let time = store.appliedRevision > before ? nil : logged ?? WallTime(nanoseconds: 1)
     let entry = JournalEntry(index: index, revision: before.next, time: time, changes: changes)
     history.journal.withLock { $0?.append(entry, into: &batch) }
   }
