@@ -40,7 +40,9 @@ struct NodesWorkload {
         Each node has 30 small pods, its own client certificate, and one HTTP/2 connection with three watches: its pods, its \
         Node and a ConfigMap. The Node authorizer and NodeRestriction apply. Requests are JSON, and responses are protobuf, \
         except those for Leases. The servers run one after the other, with the flags of the part "The Kubernetes API". Eight \
-        requests are in flight. The figures are the server's CPU time for one, after a first request that builds any index.
+        requests are in flight. The figures are the server's CPU time for one, after a first request that builds any index. \
+        The lists by label are consistent reads, which kube-apiserver cannot serve from its cache on an etcd before 3.5.13. \
+        That raises its CPU in that row, and its memory at the end.
         """,
       columns: [""] + sizes.map { "keelson, \($0) nodes" } + [
         "kube-apiserver and etcd, \(sizes[1]) nodes", "ratio",
