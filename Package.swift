@@ -174,7 +174,8 @@ let package = Package(
     module("Kubernetes/Kinds", ["Certificates", "Primitives", "Documents", "APIMachinery", "CEL"]),
     module("Kubernetes/Serialization", ["Primitives", "Documents", "APIMachinery", "Kinds"]),
     module(
-      "Kubernetes/Requests", ["Primitives", "Documents", "APIMachinery", "Kinds", "Serialization"]),
+      "Kubernetes/Requests",
+      ["Primitives", "Documents", "APIMachinery", "CEL", "Kinds", "Serialization"]),
     module(
       "Kubernetes/FieldManager",
       ["Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests"]),

@@ -183,6 +183,7 @@ struct RequestPipeline: Sendable {
       let isWatch = call.query.flag("watch") ?? false
       let verb = try path.verb(method: call.request.method, isWatch: isWatch)
       call.subject = RequestSubject(verb, path)
+      if verb != .watch { try call.query.checkTimeout() }
       route = .resource(verb, path)
       if let type = path.resource.type, type.isCustom {
         call.crd = call.served.crd(of: type)

@@ -34,7 +34,7 @@ public struct ControllerSelection: Hashable, Sendable {
     let types: [any ObjectController.Type] = [
       NamespaceController.self, GarbageCollector.self, ServiceAccountController.self,
       RootCertificatePublisher.self, FinishedJobExpiry.self, PVCProtection.self,
-      PVProtection.self, RoleAggregation.self, CertificateSigner.self,
+      PVProtection.self, VACProtection.self, RoleAggregation.self, CertificateSigner.self,
       SigningRequestExpiry.self, StoredTokenController.self, QuotaController.self,
     ]
     return types.map { $0.names }

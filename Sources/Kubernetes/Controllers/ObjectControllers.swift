@@ -49,6 +49,7 @@ public struct ObjectControllers: Sendable {
       SystemObjects(cluster), DefaultRoles(), RoleAggregation(), NamespaceController(),
       CRDController(), ServiceAccountController(), RootCertificatePublisher(cluster),
       GarbageCollector(), EventExpiry(), FinishedJobExpiry(), PVCProtection(), PVProtection(),
+      VACProtection(),
       CertificateSigner(cluster, audit), SigningRequestExpiry(),
       StoredTokenController(cluster, signer),
       QuotaController(),

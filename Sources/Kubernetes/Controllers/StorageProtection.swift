@@ -3,6 +3,28 @@ internal import Documents
 internal import Primitives
 internal import Serialization
 
+/// Tracks which objects use which others, by their keys.
+private struct Usage {
+  private var used: [Bytes: [Bytes]] = [:]
+  private var userCounts: [Bytes: Int] = [:]
+
+  func isUser(_ key: Bytes) -> Bool { used[key] != nil }
+  func isUsed(_ key: Bytes) -> Bool { userCounts[key] != nil }
+
+  /// Replaces what an object uses, and enqueues the objects that have lost their last user.
+  mutating func set(_ user: Bytes, using new: [Bytes], _ queue: inout WorkQueue) {
+    let old = used[user] ?? []
+    if new == old { return }
+    used[user] = new.isEmpty ? nil : new
+    for key in new { userCounts[key, default: 0] += 1 }
+    for key in old {
+      let rest = userCounts[key, default: 1] - 1
+      userCounts[key] = rest == 0 ? nil : rest
+      if rest == 0 { queue.add(key) }
+    }
+  }
+}
+
 /// Removes the protection finalizer from a terminating PVC once no scheduled pod uses it.
 ///
 /// Source: https://kubernetes.io/docs/concepts/storage/persistent-volumes, "Storage Object in Use Protection".
@@ -13,17 +35,14 @@ struct PVCProtection: ObjectController {
   private static let pods = ResourceType.builtIn("pods")
   private static let claims = ResourceType.builtIn("persistentvolumeclaims")
 
-  /// The PVC keys, by pod key.
-  private var used: [Bytes: [Bytes]] = [:]
-  /// The number of pods that use each PVC.
-  private var users: [Bytes: Int] = [:]
+  private var usage = Usage()
 
   func watches(_ type: ResourceType) -> Bool {
     [Self.pods, Self.claims].contains { $0.storagePath == type.storagePath }
   }
 
   func isAffected(by object: ObservedObject) -> Bool {
-    object.type.storagePath == Self.claims.storagePath || used[object.key] != nil
+    object.type.storagePath == Self.claims.storagePath || usage.isUser(object.key)
       || object.record.map(Self.mayHaveClaims) ?? false
   }
 
@@ -34,16 +53,7 @@ struct PVCProtection: ObjectController {
       }
       return
     }
-    let new = object.record.map(Self.claims(of:)) ?? []
-    let old = used[object.key] ?? []
-    if new == old { return }
-    used[object.key] = new.isEmpty ? nil : new
-    for claim in new { users[claim, default: 0] += 1 }
-    for claim in old {
-      let rest = users[claim, default: 1] - 1
-      users[claim] = rest == 0 ? nil : rest
-      if rest == 0 { queue.add(claim) }
-    }
+    usage.set(object.key, using: object.record.map(Self.claims(of:)) ?? [], &queue)
   }
 
   private static let storedPod = StoredForm(pods)
@@ -88,7 +98,7 @@ struct PVCProtection: ObjectController {
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
-    guard users[key] == nil, let record = try view.record(key) else { return }
+    guard !usage.isUsed(key), let record = try view.record(key) else { return }
     guard pass.scan.hasSeen(Self.pods) else { return pass.requeue(after: 1) }
     pass.release(record, Self.claims, from: Self.finalizer)
   }
@@ -115,5 +125,46 @@ struct PVProtection: ObjectController {
       volume.string("status", "phase") != "Bound"
     else { return }
     pass.release(record, Self.type, from: Self.finalizer)
+  }
+}
+
+/// Removes the protection finalizer from a terminating VolumeAttributesClass once no PV or PVC refers to it.
+struct VACProtection: ObjectController {
+  static let names = ["volumeattributesclass-protection-controller"]
+
+  private static let finalizer = "kubernetes.io/vac-protection"
+  private static let classes = ResourceType.builtIn("volumeattributesclasses")
+  private static let users = ["persistentvolumes", "persistentvolumeclaims"].map {
+    ResourceType.builtIn($0)
+  }
+  private static let references = [
+    ["spec", "volumeAttributesClassName"], ["status", "currentVolumeAttributesClassName"],
+    ["status", "modifyVolumeStatus", "targetVolumeAttributesClassName"],
+  ]
+
+  private var usage = Usage()
+
+  func watches(_ type: ResourceType) -> Bool {
+    (Self.users + [Self.classes]).contains { $0.storagePath == type.storagePath }
+  }
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    if object.type.storagePath == Self.classes.storagePath {
+      if object.record.flatMap({ ObjectMetadata($0.value) })?.isDeleted == true {
+        queue.add(object.key)
+      }
+      return
+    }
+    let user = object.record.flatMap { StoredValue($0.value).object }
+    let names = Self.references.compactMap { user?.value(at: $0)?.string }.filter { !$0.isEmpty }
+    usage.set(object.key, using: names.map { Self.classes.key(namespace: nil, name: $0) }, &queue)
+  }
+
+  mutating func reconcile(
+    _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
+  ) throws(StoreFailure) {
+    guard !usage.isUsed(key), let record = try view.record(key) else { return }
+    guard Self.users.allSatisfy(pass.scan.hasSeen) else { return pass.requeue(after: 1) }
+    pass.release(record, Self.classes, from: Self.finalizer)
   }
 }

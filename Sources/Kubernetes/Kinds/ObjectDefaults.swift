@@ -10,6 +10,7 @@ public struct ObjectDefaults {
   private var skipsDefaults = false
   /// Whether Quantities are rewritten as integer billionths.
   private var isForComparison = false
+  private var roundsResources = true
   private let types = KubernetesSchema.shared.types
   private let flatTypes = FlatFieldTypes.kubernetes
 
@@ -46,6 +47,10 @@ public struct ObjectDefaults {
   }
 
   private static let podType = KubernetesSchema.typeIndex(of: "core.v1.Pod")
+  /// For each type, whether kube-apiserver leaves the Quantities in its maps unrounded.
+  private static let keepsPrecision = KubernetesSchema.shared.types.map {
+    $0.name.hasPrefix("io.k8s.api.node.") || $0.name.hasPrefix("io.k8s.api.resource.")
+  }
   private static let jobType = KubernetesSchema.typeIndex(of: "batch.v1.Job")
 
   // MARK: Built-in types
@@ -76,6 +81,9 @@ public struct ObjectDefaults {
     case (.time, .string(let text)):
       if Timestamp.isPlain(text, hasMicroseconds: false) { return nil }
       return Timestamp(clamping: text).map { .string($0.text) }
+    case (.microTime, .string(let text)):
+      if Timestamp.isPlain(text, hasMicroseconds: true) { return nil }
+      return Timestamp(clamping: text).map { .string($0.microText) }
     case (.bytes, .string(let text)):
       let bytes = Base64.unbroken(text)
       return isSame(bytes, text) ? nil : .string(bytes)
@@ -99,7 +107,7 @@ public struct ObjectDefaults {
       let old = object.members[index].value
       // kube-apiserver decodes null in a map as the element type's zero value.
       var value = old.isNull ? element.kind.zero : changed(old, element)
-      if element.kind == .quantity {
+      if element.kind == .quantity, roundsResources {
         // Quantities in a ResourceList are rounded to thousandths.
         let quantity = Quantity.roundedUpToMilli(value ?? old)
         value = quantity == old ? nil : quantity
@@ -201,7 +209,11 @@ public struct ObjectDefaults {
   /// Of a custom resource, this changes only the metadata. Other strings stay as they are, whatever their format.
   private func defaulted(_ value: Value, as type: SchemaType) -> Value {
     guard case .object(let object) = value else { return value }
-    if let index = type.builtInIndex { return .object(defaulted(object, index)) }
+    if let index = type.builtInIndex {
+      var defaults = self
+      defaults.roundsResources = !Self.keepsPrecision[index]
+      return .object(defaults.defaulted(object, index))
+    }
     guard let metadata = object["metadata"] else { return value }
     return value.with(
       "metadata", metadata.isNull ? nil : defaulted(metadata, as: EmbeddedResources.metadataType))

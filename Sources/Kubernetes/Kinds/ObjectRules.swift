@@ -11,27 +11,37 @@ public enum ObjectRules {
     in object: Value, replacing existing: Value?, _ type: ResourceType, _ schema: SchemaType,
     isDefaulted: Bool = false
   ) -> [FieldError] {
-    var errors = RuleChecker.errors(in: object, of: type, schema, isNew: existing == nil)
-    if type.isCustom {
-      return errors + (existing.map { updateErrors(from: $0, to: object, type) } ?? [])
+    guard let existing else {
+      return RuleChecker.errors(in: object, of: type, schema, replacing: nil)
     }
-    guard let existing,
-      let version = existing["apiVersion"]?.string,
+    func errors(in object: Value, replacing old: Value) -> [FieldError] {
+      RuleChecker.errors(in: object, of: type, schema, replacing: old)
+    }
+    if type.isCustom {
+      return errors(in: object, replacing: existing).ratcheted {
+        errors(in: existing, replacing: existing)
+      }
+        + updateErrors(from: existing, to: object, type)
+    }
+    guard let version = existing["apiVersion"]?.string,
       let schema = StorageVersion.schema(of: type, version, in: .kubernetes)
-    else { return errors }
+    else { return errors(in: object, replacing: existing) }
     // kube-apiserver also defaults the stored object when it reads it.
     let defaulted = isDefaulted ? existing : ObjectDefaults.defaulted(existing, schema)
-    if !errors.isEmpty, let prefix = type.strategy.ratchetedFieldPrefix {
-      let known = Set(RuleChecker.errors(in: defaulted, of: type, schema, isNew: false))
-      errors.removeAll { $0.field.hasPrefix(prefix) && known.contains($0) }
+    let found = errors(in: object, replacing: defaulted).ratcheted {
+      errors(in: defaulted, replacing: defaulted)
     }
     let changes = updateErrors(from: defaulted, to: object, type)
-    if changes.isEmpty { return errors }
+    if changes.isEmpty { return found }
     // A Quantity that is only written differently has not changed.
     let (before, after) = (
       ObjectDefaults.comparable(defaulted, schema), ObjectDefaults.comparable(object, schema)
     )
-    return updateErrors(from: before, to: after, type).isEmpty ? errors : errors + changes
+    let real = Set(updateErrors(from: before, to: after, type).map(\.field))
+    return found
+      + changes.filter { real.contains($0.field) }.ratcheted {
+        updateErrors(from: defaulted, to: defaulted, type)
+      }
   }
 
   /// Returns whether a `LabelSelector` object matches the labels. A nil selector matches nothing.

@@ -4,12 +4,24 @@ internal import Documents
 extension RuleChecker {
   /// Validates an object's metadata and, for a built-in kind, its fields.
   static func errors(
-    in object: Value, of type: ResourceType, _ schema: SchemaType, isNew: Bool
+    in object: Value, of type: ResourceType, _ schema: SchemaType, replacing old: Value?
   ) -> [FieldError] {
-    var checker = RuleChecker(root: object, kind: type.groupedKind, isNew: isNew)
-    checker.checkMetadata(type.strategy.nameRule)
+    var checker = RuleChecker(root: object, kind: type.groupedKind, replacing: old)
+    let strategy = type.strategy
+    let isMetadataLast =
+      old == nil && strategy.validatesMetadataLast(in: object.string("apiVersion"))
+    if !isMetadataLast { checker.checkMetadata(strategy) }
     if !type.isCustom { checker.check(object, .structure(schema)) }
+    if isMetadataLast, checker.errors.isEmpty { checker.checkMetadata(strategy) }
     return checker.errors
+  }
+
+  /// Applies the tables' rules for a schema type, such as `core.v1.Container`, to a value that the traversal skips.
+  mutating func check(_ value: Value?, as name: Substring) {
+    guard let type = Schema.type(named: KubernetesSchema.fullName(name)) else {
+      fatalError("the schema has no type \(name)")
+    }
+    if let value { check(value, .structure(type)) }
   }
 
   mutating func check(_ value: Value, _ type: FieldType) {
@@ -41,7 +53,11 @@ extension RuleChecker {
     let present = type.contents.bits(of: object)
     if !rules.reportsChildrenFirst { checkFields(object, rules, present) }
     rules.crossField?.body(&self, value)
-    for index in rules.children.indices where present & rules.children[index].bit != 0 {
+    var skipped: UInt64 = 0
+    while let name = skippedFields.popLast() {
+      skipped |= rules.children.first { $0.name == name }?.bit ?? 0
+    }
+    for index in rules.children.indices where present & ~skipped & rules.children[index].bit != 0 {
       let name = rules.children[index].name
       guard let member = object.value(of: name, rules.children[index].bit, among: present) else {
         continue

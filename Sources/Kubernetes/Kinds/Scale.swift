@@ -31,6 +31,11 @@ public enum Scale {
     return text.hasPrefix("<") ? "" : text
   }
 
+  /// Removes a replica count of 0. A `Scale` omits it, so a manager that scales to 0 does not own it.
+  public static func withoutZeroReplicas(_ object: Value, _ paths: ScalePaths) -> Value {
+    object.value(at: paths.replicas) == 0 ? object.with(path: paths.replicas[...], nil) : object
+  }
+
   /// Returns the object with the replica count of a `Scale`.
   public static func applied(
     _ scale: Value, to object: Value, _ paths: ScalePaths, name: String

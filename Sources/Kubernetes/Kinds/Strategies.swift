@@ -81,4 +81,5 @@ private struct CustomResourceStrategy: ResourceStrategy {
   var kinds: [String] { [] }
   var generation: GenerationPolicy { .countsChanges }
   var allowsUnconditionalUpdate: Bool { false }
+  var finalizerDomains: FinalizerDomains { .optional }
 }

@@ -3,14 +3,6 @@ internal import Documents
 
 /// The validation rules of one schema type. It is a class so that traversing an object copies no rules.
 final class TypeRules: Sendable {
-  /// Validates several fields of a type together.
-  typealias Validator = @Sendable (inout RuleChecker, Value) -> Void
-
-  /// Wraps the closure, which would otherwise be reabstracted each time it passes through a generic container.
-  struct Check: Sendable {
-    let body: Validator
-  }
-
   struct Field: Sendable {
     let name: String
     let rule: FieldRule
@@ -20,14 +12,14 @@ final class TypeRules: Sendable {
   }
 
   let fields: [Field]
-  let crossField: Check?
+  let crossField: TypeCheck?
   /// The fields whose types have rules at any depth.
   let children: [(name: String, type: FieldType, bit: UInt64)]
   /// Whether errors in nested types are reported before those of the type's own fields.
   let reportsChildrenFirst: Bool
 
   private init(
-    _ fields: [Field], _ crossField: Check?,
+    _ fields: [Field], _ crossField: TypeCheck?,
     children: [(name: String, type: FieldType, bit: UInt64)], reportsChildrenFirst: Bool
   ) {
     self.fields = fields
@@ -40,9 +32,9 @@ final class TypeRules: Sendable {
   static let byTypeIndex: [TypeRules?] = {
     let types = KubernetesSchema.shared.types
     let tables = FieldRuleTable.byType
-    var crossField: [String: Check] = [:]
+    var crossField: [String: TypeCheck] = [:]
     for (names, rule) in crossFieldTable {
-      let check = Check(body: rule)
+      let check = TypeCheck(body: rule)
       for name in names.split(separator: " ") {
         crossField[KubernetesSchema.fullName(name)] = check
       }
@@ -87,6 +79,10 @@ final class TypeRules: Sendable {
     for field in type.writtenFields {
       let special = table[field.name]
       if case .custom? = special { continue }
+      if table["*"] != nil {
+        if let special { rules.append((field.name, special)) }
+        continue
+      }
       if field.isRequired, field.type == .string, special?.checksEmptyString != true {
         rules.append((field.name, .present))
       }

@@ -30,11 +30,9 @@ struct ObjectCreation: Sendable {
     try admission.checkNamespace()
     var (object, fields) = try completed(proposed)
     let unavailable = try allocator?.complete(&object, replacing: nil, target) ?? []
-    var errors = errors(in: object)
+    var errors = errors(in: object) + strategy.validateEmptyLists(in: proposed.object)
     if errors.isEmpty { errors = unavailable }
-    if errors.isEmpty {
-      errors = AdmissionObjectRules.errors(in: object, replacing: nil, target.type)
-    }
+    errors += AdmissionObjectRules.errors(in: object, replacing: nil, target.type)
     if errors.isEmpty {
       errors = strategy.validateContent(of: object, replacing: nil, subresource: nil)
     }
@@ -71,7 +69,7 @@ struct ObjectCreation: Sendable {
     _ proposed: ProposedObject
   ) throws(APIError) -> (object: Value, fields: Bytes?) {
     let type = target.type
-    var object = strategy.normalize(proposed.decoded(for: target))
+    var object = strategy.normalize(try proposed.decoded(for: target))
     if dropsStatus { object = object.with("status", nil) }
     object = object.withMetadata { metadata in
       metadata.set(

@@ -9,6 +9,8 @@ struct ObjectRemoval: Sendable {
   var target: WriteTarget
   /// Whether a terminating object keeps its stored version and content.
   var isMetadataOnly = false
+  /// Whether the object is a pod that is being evicted, which its status must record.
+  var isEviction = false
 
   func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
     let strategy = target.type.strategy
@@ -16,16 +18,25 @@ struct ObjectRemoval: Sendable {
       throw .forbidden(target.type, target.name, denial)
     }
     guard let current else { throw .notFound(target.type, target.name) }
-    let object = try target.read(current)
-    try checkPreconditions(object)
+    let stored = try target.read(current)
+    try checkPreconditions(stored)
+    let object = isEviction ? disrupted(stored) : stored
     let context = DeletionContext(
       key: current.key, now: target.stamp.seconds,
       gracePeriodSeconds: target.options.gracePeriodSeconds, finalizers: finalizers(of: object))
     return switch strategy.deletion(of: object, context) {
     case .immediate(let last): removed(last, .delete)
-    case .pending(let terminating): try terminatingPlan(terminating, from: object, current)
+    case .pending(let terminating): try terminatingPlan(terminating, from: stored, current)
+    case .unchanged where isEviction: try terminatingPlan(object, from: stored, current)
     case .unchanged: removed(object, .none)
     }
+  }
+
+  /// A Job's `podFailurePolicy` tells a disruption from a failure by this condition.
+  private func disrupted(_ pod: Value) -> Value {
+    var conditions = StatusConditions(of: pod, time: target.time)
+    conditions.set("DisruptionTarget", true, "EvictionByEvictionAPI", "Eviction API: evicting")
+    return conditions.applied(to: pod)
   }
 
   private func checkPreconditions(_ object: Value) throws(APIError) {

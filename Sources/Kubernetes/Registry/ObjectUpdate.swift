@@ -36,23 +36,24 @@ struct ObjectUpdate: Sendable {
 
     admission.mutate(&new, replacing: old, subresource: subresource)
     if subresource != "scale" { new = try mutated(new, old) }
+    var warnings = proposed.warnings
+    new = ProposedObject.withDistinctOwners(
+      new, after: " after mutating admission happens", warnings: &warnings)
     if !target.type.isCustom, case .object(var members) = new {
       strategy.prepareForUpdate(&members, from: old, now: target.time)
       new = .object(members)
     }
     let unavailable = try allocator?.complete(&new, replacing: old, target) ?? []
-    new = withGeneration(new, old)
+    new = withGeneration(new, old, requested: proposed.object)
     var errors = errors(from: old, to: new)
+    if subresource == nil { errors += strategy.validateEmptyLists(in: proposed.object) }
     if errors.isEmpty { errors = unavailable }
-    if errors.isEmpty {
-      errors = AdmissionObjectRules.errors(in: new, replacing: old, target.type)
-    }
+    errors += AdmissionObjectRules.errors(in: new, replacing: old, target.type)
     if errors.isEmpty {
       errors = strategy.validateContent(of: new, replacing: old, subresource: subresource)
     }
     if !errors.isEmpty { throw target.invalid(errors, new) }
     new = FieldOwnership.keepingTimes(new, of: old)
-    var warnings = proposed.warnings
     if subresource == nil {
       warnings += ObjectWarnings.texts(for: new, replacing: old, target.type)
     }
@@ -90,14 +91,28 @@ struct ObjectUpdate: Sendable {
 
   /// Returns the stored object with the proposed changes, and with the field ownership that results from them.
   private func owned(_ proposed: ProposedObject, replacing old: Value) throws(APIError) -> Value {
-    let object = subresource == "scale" ? proposed.object : proposed.decoded(for: target)
-    let new = completed(try merged(object, into: old), old)
-    guard target.type.isCustom, subresource == "status" else {
+    let object = subresource == "scale" ? proposed.object : try proposed.decoded(for: target)
+    let special = strategy.merge(subresource ?? "", of: object, into: old, now: target.time)
+    let new =
+      if let special { completed(special, old) } else {
+        completed(try merged(object, into: old), old)
+      }
+    let (before, after): (Value, Value)
+    if subresource == "scale", let paths = target.type.scalePaths(in: target.version) {
+      // A `Scale` without managers is not tracked.
+      if proposed.applied == nil, !FieldOwnership.isOwned(paths.replicas, in: old) { return new }
+      (before, after) = (
+        Scale.withoutZeroReplicas(old, paths), Scale.withoutZeroReplicas(new, paths)
+      )
+    } else if special != nil || target.type.isCustom && subresource == "status" {
+      // As in kube-apiserver, the manager also takes fields whose changes are discarded, unless they are reset fields.
+      (before, after) = (
+        old, ResetFields.kept(completed(object, old), from: old, target.schema, subresource ?? "")
+      )
+    } else {
       return try target.owned(new, proposed, replacing: old, subresource)
     }
-    // As in kube-apiserver, the manager also takes the fields besides `spec` whose changes are discarded.
-    let whole = completed(ResetFields.kept(object, from: old, target.schema, "status"), old)
-    let owned = try target.owned(whole, proposed, replacing: old, subresource)
+    let owned = try target.owned(after, proposed, replacing: before, subresource)
     return new.withMetadata { $0["managedFields"] = owned[path: "metadata", "managedFields"] }
   }
 
@@ -115,13 +130,11 @@ struct ObjectUpdate: Sendable {
 
   /// Returns the stored object with the changes that a write to the subresource, or to the object itself, may make.
   private func merged(_ proposed: Value, into old: Value) throws(APIError) -> Value {
-    guard let subresource else {
-      return ResetFields.kept(proposed, from: old, target.schema, "")
-    }
-    if let merged = strategy.merge(subresource, of: proposed, into: old, now: target.time) {
+    if let merged = strategy.merge(subresource ?? "", of: proposed, into: old, now: target.time) {
       return merged
     }
     switch subresource {
+    case nil: return ResetFields.kept(proposed, from: old, target.schema, "")
     case "status" where target.type.isCustom: return old.with("status", proposed["status"])
     case "status": return ResetFields.kept(proposed, from: old, target.schema, "status")
     case "scale":
@@ -190,12 +203,28 @@ struct ObjectUpdate: Sendable {
   }
 
   /// Increments `metadata.generation` if the desired state has changed.
-  private func withGeneration(_ new: Value, _ old: Value) -> Value {
+  private func withGeneration(_ new: Value, _ old: Value, requested: Value) -> Value {
     guard strategy.generation != .unset, strategy.generation != .constant, subresource != "status",
       !hasSameDesiredState(new, old)
+        || strategy.generation == .countsChangesAndEmptyValues && hasDroppedValue(requested, new)
     else { return new }
     let generation = old.number("metadata", "generation")
     return new.withMetadata { $0["generation"] = .integer(generation &+ 1) }
+  }
+
+  /// Whether defaulting has dropped an empty list or map from the desired state.
+  private func hasDroppedValue(_ requested: Value, _ new: Value) -> Bool {
+    func isDropped(_ requested: Value?, _ new: Value?) -> Bool {
+      switch (requested, new) {
+      case (.object?, nil), (.array?, nil): true
+      case (.object(let object)?, let new?):
+        object.members.contains { isDropped($0.value, new[$0.name]) }
+      case (.array(let elements)?, .array(let kept)?):
+        zip(elements, kept).contains(where: isDropped)
+      default: false
+      }
+    }
+    return isDropped(requested.with("metadata", nil).with("status", nil), new)
   }
 
   private func hasSameDesiredState(_ new: Value, _ old: Value) -> Bool {
@@ -214,7 +243,10 @@ struct ObjectUpdate: Sendable {
     let metadata = MetadataRules.errors(from: before, to: new)
     let isBuiltInStatus = subresource == "status" && !target.type.isCustom
     func statusErrors() -> [FieldError] {
-      strategy.validate("status", from: before, to: new) + strategy.validateStatus(of: new)
+      func errors(in object: Value) -> [FieldError] {
+        strategy.validate("status", from: before, to: object) + strategy.validateStatus(of: object)
+      }
+      return errors(in: new).ratcheted { errors(in: before) }
     }
     // Most status updates change nothing else, so the other rules need not run.
     if isBuiltInStatus, metadata.isEmpty, hasSameMetadata(new, before) { return statusErrors() }
@@ -232,7 +264,9 @@ struct ObjectUpdate: Sendable {
       : ObjectRules.errors(in: new, replacing: old, target.type, schema, isDefaulted: true)
     if isBuiltInStatus {
       // A status update must not fail because of errors in the spec.
-      errors = errors.filter { $0.field.hasPrefix("metadata.") }
+      errors = errors.filter {
+        $0.field.hasPrefix("metadata.") && !$0.field.hasPrefix("metadata.finalizers[")
+      }
       return metadata + metadata + errors + statusErrors()
     }
     if let subresource { errors = strategy.validate(subresource, from: before, to: new) + errors }

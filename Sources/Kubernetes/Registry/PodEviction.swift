@@ -42,7 +42,7 @@ struct PodEviction: Sendable {
     }
     let pod = try target.read(current)
     let budget = Self.isGuarded(pod) ? try budget(of: pod) : nil
-    let removal = try ObjectRemoval(target: target).plan(current)
+    let removal = try ObjectRemoval(target: target, isEviction: true).plan(current)
     var plan = WritePlan(removal.change, done: nil, status: 201)
     if let budget, !target.options.isDryRun { plan.related = [budget] }
     return plan

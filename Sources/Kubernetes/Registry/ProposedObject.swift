@@ -14,29 +14,39 @@ struct ProposedObject: Sendable {
   var warnings: [String] = []
 
   init(_ body: Value) {
-    object = body
-    deduplicateOwners()
+    var warnings: [String] = []
+    object = Self.withDistinctOwners(body, warnings: &warnings)
+    self.warnings = warnings
   }
 
   /// Returns the object, pruned and defaulted if it is a custom resource. Server-side apply has defaulted it already.
-  func decoded(for target: WriteTarget) -> Value {
-    applied == nil ? target.decoded(object) : object
+  func decoded(for target: WriteTarget) throws(APIError) -> Value {
+    if let message = target.type.strategy.conversionError(in: object) {
+      let kind = target.type.kind
+      throw applied != nil
+        ? .unknown(message)
+        : .badRequest(
+          "\(kind) in version \"\(target.version)\" cannot be handled as a \(kind): \(message)")
+    }
+    return applied == nil ? target.decoded(object) : object
   }
 
-  /// Keeps the first owner reference for each UID, and warns about the others.
-  private mutating func deduplicateOwners(after event: String = "") {
+  /// Removes owner references that equal an earlier one, and warns about them.
+  static func withDistinctOwners(
+    _ object: Value, after event: String = "", warnings: inout [String]
+  ) -> Value {
     let owners = object.list("metadata", "ownerReferences")
-    if owners.count < 2 { return }
-    var seen: Set<Value?> = []
-    let kept = owners.filter { seen.insert($0["uid"]).inserted }
-    if kept.count == owners.count { return }
+    if owners.count < 2 { return object }
+    var seen: Set<Value> = []
+    let kept = owners.filter { seen.insert($0).inserted }
+    if kept.count == owners.count { return object }
     seen = []
-    let repeated = owners.map { $0["uid"] }.filter { !seen.insert($0).inserted }
-    object = object.withMetadata { $0["ownerReferences"] = .array(kept) }
+    let repeated = owners.filter { !seen.insert($0).inserted }.map { $0.string("uid") }
     warnings.append(
       ".metadata.ownerReferences contains duplicate entries\(event); API server dedups owner references "
         + "in 1.20+, and may reject such requests as early as 1.24; please fix your requests; "
-        + "duplicate UID(s) observed: \(repeated.map { $0?.string ?? "" }.joined(separator: ", "))")
+        + "duplicate UID(s) observed: \(repeated.joined(separator: ", "))")
+    return object.withMetadata { $0["ownerReferences"] = .array(kept) }
   }
 
   /// Applies a patch to `old`, which is the object or subresource in its response form and has the given `kind`.
@@ -44,7 +54,12 @@ struct ProposedObject: Sendable {
     _ patch: ObjectPatch, of old: Value, _ kind: GroupVersionKind, _ target: WriteTarget
   ) throws(APIError) {
     let schema = target.kinds.schema.type(kind) ?? target.schema
-    let patched = try patch.applied(to: old, schema: schema)
+    var patched = try patch.applied(to: old, schema: schema)
+    // A strategic merge patch cannot change the kind. Ansible names the parent's kind in a patch of `scale`.
+    if patch.kind == .strategic, patch.body["kind"] != nil || patch.body["apiVersion"] != nil {
+      patched = patched.with("kind", .string(kind.kind)).with(
+        "apiVersion", .string(kind.apiVersion))
+    }
     guard let schema else {
       object = patched
       return
@@ -79,6 +94,9 @@ struct ProposedObject: Sendable {
       }
       errorMessages += reader.strictMessages
     }
+    if let message = target.type.strategy.conversionError(in: object) {
+      throw patch.kind == .strategic ? .unknown(message) : invalidPatch(message)
+    }
     if object["apiVersion"]?.string != kind.apiVersion {
       object = object.with("apiVersion", .string(kind.apiVersion))
     }
@@ -88,7 +106,6 @@ struct ProposedObject: Sendable {
     case .warn: warnings = errorMessages
     case .strict, .ignore: break
     }
-    deduplicateOwners(after: " after mutating admission happens")
   }
 
   /// Returns the value that kube-apiserver quotes in a decoding error: a strategic merge patch itself, or else the

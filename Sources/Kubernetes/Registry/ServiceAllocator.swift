@@ -68,23 +68,28 @@ public struct ServiceAllocator: Sendable {
   private static let addressesMin = 1 << 12
 
   /// Assigns the ClusterIPs and NodePorts that a Service does not specify. `old` is nil on create.
-  /// - Returns: errors for requested values that are unavailable.
-  /// - Throws: if a range is full, or the requested health check NodePort is unavailable.
+  /// - Returns: errors for unavailable values that count only if validation finds none.
+  /// - Throws: if a range is full, or a requested value is unavailable.
   func complete(
     _ object: inout Value, replacing old: Value?, _ target: WriteTarget
   ) throws(APIError) -> [FieldError] {
-    guard case .object(var spec)? = object["spec"],
-      spec["type"] != "ExternalName"
-    else { return [] }
-    var errors: [FieldError] = []
-    if spec["clusterIP"] != "None" {
-      errors = try addAddresses(to: &spec, old?["spec"], target)
+    guard case .object(var spec)? = object["spec"], spec["type"] != "ExternalName" else {
+      return []
     }
+    var errors = try addAddresses(to: &spec, old?["spec"], target)
     if errors.isEmpty, spec["type"] == "NodePort" || spec["type"] == "LoadBalancer" {
       errors = try addPorts(to: &spec, old?["spec"], target.stamp)
     }
-    object = object.with("spec", .object(spec))
-    return errors
+    guard !errors.isEmpty, let schema = target.schema else {
+      object = object.with("spec", .object(spec))
+      return errors
+    }
+    // kube-apiserver allocates after it has validated the addresses and families, but before it validates the rest.
+    let isMalformed = ObjectRules.errors(in: object, replacing: old, target.type, schema).contains {
+      $0.field.hasPrefix("spec.clusterIPs") || $0.field.hasPrefix("spec.ipFamil")
+    }
+    if isMalformed { return errors }
+    throw target.invalid(errors, object)
   }
 
   private func addAddresses(
@@ -92,53 +97,80 @@ public struct ServiceAllocator: Sendable {
   ) throws(APIError) -> [FieldError] {
     let known = ranges.map(\.range)
     var families = (spec["ipFamilies"]?.elements ?? []).compactMap(\.string)
-    var addresses = (spec["clusterIPs"]?.elements ?? []).filter { $0 != "" }
+    var addresses = spec["clusterIPs"]?.elements ?? []
+    let isHeadless = spec["clusterIP"] == "None"
+    if isHeadless, spec["selector"] == nil { return [] }
     // Validation rejects such a Service. Return early, because a long list would delay other allocations.
-    if families.count > 2 || addresses.count > 2 { return [] }
-    let policy = spec["ipFamilyPolicy"]
-    // An unchanged IP family configuration stays valid.
-    let isSettled = old?["ipFamilies"] == spec["ipFamilies"] && old?["ipFamilyPolicy"] == policy
-    if known.count == 1, policy == "RequireDualStack", !isSettled {
-      return [
-        .invalid(
-          "spec.ipFamilyPolicy", policy, "this cluster is not configured for dual-stack services")
-      ]
+    if families.count > 2 || addresses.count > 2 || Set(families).count < families.count
+      || spec["clusterIP"] != addresses.first
+    {
+      return []
     }
-    if known.count > 1, policy == "PreferDualStack" || policy == "RequireDualStack" {
-      families += known.map(Self.family).filter { !families.contains($0) }
-    } else if spec["clusterIP"] == nil, old == nil, families == ["IPv4"], let first = known.first {
+    // The strategy defaults to IPv4, because it does not know the ranges.
+    if families == ["IPv4"], addresses.isEmpty || isHeadless, let first = known.first,
+      old?["ipFamilies"] == nil || known.count == 1
+    {
       families = [Self.family(first)]
     }
-    var errors: [FieldError] = []
+    let errors = unconfigured(families, of: spec, old)
+    if !errors.isEmpty { return errors }
+    if spec["ipFamilyPolicy"] != "SingleStack", addresses.count < 2 {
+      families += known.map(Self.family).filter { !families.contains($0) }
+    }
+    spec["ipFamilies"] = .array(families.map(Value.string))
+    if isHeadless { return [] }
     for address in addresses where !(old?.list("clusterIPs").contains(address) ?? false) {
       let text = address.string ?? ""
-      guard let number = IPAddress(text) else { continue }
+      guard let number = IPAddress(text) else { return [] }
       let isInside = known.contains { Self.isAllocatable(number, in: $0) }
       if isInside, !isTaken(number.text, for: target) { continue }
-      errors.append(
-        .invalid(
-          "spec.clusterIPs", .array(addresses),
-          "failed to allocate IP \(text): "
-            + (isInside
-              ? "provided IP is already allocated"
-              : "the provided network does not match the current range")))
+      let reason =
+        isInside
+        ? "provided IP is already allocated"
+        : "the provided network does not match the current range"
+      return [
+        .invalid("spec.clusterIPs", .array(addresses), "failed to allocate IP \(text): \(reason)")
+      ]
     }
-    if !errors.isEmpty { return errors }
-    for (index, family) in families.enumerated().dropFirst(addresses.count) {
-      guard let range = known.first(where: { Self.family($0) == family }) else {
-        if isSettled { continue }
-        let field = "spec.ipFamilies[\(index)]"
-        errors.append(.invalid(field, .string(family), "not configured on this cluster"))
-        continue
-      }
+    for family in families.dropFirst(addresses.count) {
+      guard let range = known.first(where: { Self.family($0) == family }) else { continue }
       guard let address = freeAddress(in: range, target) else {
         throw .internalError("failed to allocate a serviceIP: range is full")
       }
       addresses.append(.string(address))
     }
-    spec["ipFamilies"] = .array(families.map(Value.string))
     spec["clusterIPs"] = addresses.isEmpty ? nil : .array(addresses)
     spec["clusterIP"] = addresses.first
+    return []
+  }
+
+  /// Returns errors for the IP families that have no range. A configuration that an update leaves alone stays valid.
+  private func unconfigured(_ families: [String], of spec: Value.Object, _ old: Value?)
+    -> [FieldError]
+  {
+    let policy = spec["ipFamilyPolicy"]
+    // A headless Service needs no ranges until it has a selector.
+    if let old, old["ipFamilies"] == spec["ipFamilies"], old["ipFamilyPolicy"] == policy,
+      old["clusterIP"] != "None" || old["selector"] != nil
+    {
+      return []
+    }
+    var errors: [FieldError] = []
+    if ranges.count == 1, policy == "RequireDualStack" {
+      errors.append(
+        .invalid(
+          "spec.ipFamilyPolicy", policy, "this cluster is not configured for dual-stack services"))
+    }
+    let addresses = spec["clusterIP"] == "None" ? [] : spec["clusterIPs"]?.elements ?? []
+    for (index, family) in families.enumerated()
+    where !ranges.contains(where: { Self.family($0.range) == family }) {
+      if index < addresses.count {
+        let detail = "\(family) is not configured on this cluster"
+        return [.invalid("spec.clusterIPs[\(index)]", .array(addresses), detail)]
+      }
+      errors.append(
+        .invalid("spec.ipFamilies[\(index)]", .string(family), "not configured on this cluster"))
+    }
     return errors
   }
 
@@ -164,7 +196,7 @@ public struct ServiceAllocator: Sendable {
       return isTaken ? "provided port is already allocated" : nil
     }
 
-    var errors: [FieldError] = []
+    var uses: Set<[Value?]> = []
     var completed: [Value] = []
     for (index, port) in wanted.enumerated() {
       let own = named(port["nodePort"])
@@ -177,16 +209,20 @@ public struct ServiceAllocator: Sendable {
         throw .internalError("failed to allocate a nodePort: range is full")
       }
       completed.append(port.with("nodePort", .integer(number)))
-      if given != nil, present.contains(number) || taken[number] == port.port { continue }
+      if old != nil, !uses.insert([port["protocol"], .integer(number)]).inserted {
+        throw .unknown("duplicate nodePort: {\(port.string("protocol")) \(number)}")
+      }
+      let isShared = old == nil ? taken[number] == port.port : taken[number] != nil
+      if given != nil, present.contains(number) || isShared { continue }
       if given != nil, let errorMessage = errorMessage(about: number) {
-        errors.append(.invalid("spec.ports[\(index)].nodePort", .integer(number), errorMessage))
+        return [.invalid("spec.ports[\(index)].nodePort", .integer(number), errorMessage)]
       }
       taken[number] = port.port
       reserved.insert(number)
       if old == nil, shared[port.port] == nil { shared[port.port] = number }
     }
     if !completed.isEmpty { spec["ports"] = .array(completed) }
-    if !errors.isEmpty || !Value.object(spec).hasHealthCheckPort { return errors }
+    if !Value.object(spec).hasHealthCheckPort { return [] }
     if let port = named(spec["healthCheckNodePort"]) {
       if old?.hasHealthCheckPort != true, let errorMessage = errorMessage(about: port) {
         throw .internalError(

@@ -35,6 +35,7 @@ public struct WriteRequest: Sendable {
   /// The `generateName` prefix; nil unless the name was generated.
   private let generateName: String?
   public var policies = AdmissionPolicies()
+  public var policyAuthorizer: PolicyAuthorizer?
   /// The namespace's quotas; nil if none applies. The caller must read them again for each plan.
   public var quotas: NamespaceQuotas?
   /// Computes the usage if this write is a quota recount; otherwise nil.
@@ -262,6 +263,7 @@ public struct WriteRequest: Sendable {
     }
     if policies.isEmpty { return try plan(current, admission, allocator) }
     admission.escalationGuard = escalationGuard
+    admission.policyAuthorizer = policyAuthorizer
     let dispatcher = WebhookDispatcher(replies, target.stamp)
     admission.dispatcher = dispatcher
     do throws(APIError) {

@@ -1,3 +1,4 @@
+internal import Serialization
 internal import APIMachinery
 internal import Documents
 internal import FieldManager
@@ -23,10 +24,12 @@ extension WriteTarget {
       elsewhere = try versions.changes(
         from: old, to: object, for: managers.map { $0.string("apiVersion") })
     }
-    return FieldOwnership.recorded(
-      object, replacing: old, manager: options.manager, subresource: subresource ?? "",
+    let shown = schema.flatMap { ResponseForm.withEmptyLists(object, of: proposed.object, $0) }
+    let owned = FieldOwnership.recorded(
+      shown ?? object, replacing: old, manager: options.manager, subresource: subresource ?? "",
       apiVersion: apiVersion, time: Timestamp.text(stamp.seconds), schema: schema,
       areDefaulted: true, otherVersions: elsewhere)
+    return shown == nil ? owned : object.with("metadata", owned["metadata"])
   }
 
   /// The fast path for computing the `managedFields` of a new object, if nothing reads them before it is stored.
@@ -38,6 +41,7 @@ extension WriteTarget {
       type.isStoredAsProtobuf, apiVersion == type.storageVersion,
       object["apiVersion"]?.string == apiVersion, let schema, schema.kind?.apiVersion == apiVersion,
       schema.hasMessage, let index = schema.builtInIndex, ResetFields.areUsual(schema),
+      ResponseForm.withEmptyLists(object, of: proposed.object, schema) == nil,
       let fields = CreatorFields.text(
         of: object, index, besides: FieldOwnership.emptyObject(schema))
     else { return nil }

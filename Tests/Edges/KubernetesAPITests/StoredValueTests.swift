@@ -235,7 +235,7 @@ struct StoredValueTests {
     #expect(node.contains(#""allocatable":{"cpu":"4"}"#), "\(node)")
     for (spec, status) in [
       (#""providerID":"a""#, 200), (#""providerID":"b""#, 422), (#""providerID":null"#, 422),
-      (#""podCIDRs":["10.0.0.0/24"]"#, 200), (#""podCIDRs":["10.0.1.0/24"]"#, 422),
+      (#""podCIDRs":["10.0.0.0/24"]"#, 200), (#""podCIDR":"10.0.1.0/24""#, 422),
     ] {
       let patched = try await server.sendRequest(
         "PATCH", "/api/v1/nodes/n", #"{"spec":{\#(spec)}}"#, type: Safes.merge)

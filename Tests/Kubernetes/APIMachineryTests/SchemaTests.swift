@@ -44,7 +44,7 @@ struct SchemaTests {
   func descriptions() throws {
     let descriptions = FieldDescriptions.kubernetes
     var count = 0
-    for (name, fields) in descriptions.names where name != "*" {
+    for (name, fields) in descriptions.names where name.first != "*" {
       let found = ["io.k8s.api.", "io.k8s.apimachinery.pkg.apis."].lazy
         .compactMap { Schema.type(named: $0 + name) }.first
       let type = try #require(found, "there is no \(name)")
@@ -57,8 +57,34 @@ struct SchemaTests {
       count += fields.count
     }
     #expect(count > 200)
-    let job = try #require(schema.type(apiVersion: "batch/v1", kind: "Job"))
-    #expect(descriptions.text(of: job) == nil && descriptions.text(of: "spec", in: job) != nil)
+    let lease = try #require(schema.type(apiVersion: "coordination.k8s.io/v1", kind: "Lease"))
+    #expect(descriptions.text(of: lease) == nil && descriptions.text(of: "spec", in: lease) != nil)
+  }
+
+  @Test(
+    "every field of the twenty most used kinds has a description",
+    arguments: [
+      ("v1", "Pod Service ConfigMap Secret Namespace ServiceAccount Node PersistentVolumeClaim"),
+      ("apps/v1", "Deployment StatefulSet DaemonSet ReplicaSet"), ("batch/v1", "Job CronJob"),
+      ("networking.k8s.io/v1", "Ingress NetworkPolicy"),
+      ("rbac.authorization.k8s.io/v1", "Role RoleBinding ClusterRole ClusterRoleBinding"),
+    ])
+  func completeDescriptions(apiVersion: String, kinds: String) throws {
+    var pending = try kinds.split(separator: " ").map {
+      try #require(schema.type(apiVersion: apiVersion, kind: String($0)))
+    }
+    for kind in pending {
+      #expect(FieldDescriptions.kubernetes.text(of: kind) != nil, "\(kind.name)")
+    }
+    var seen: Set<String> = []
+    while let type = pending.popLast() {
+      for field in seen.insert(type.name).inserted ? type.fields : [] {
+        #expect(
+          FieldDescriptions.kubernetes.text(of: field.name, in: type) != nil,
+          "\(type.name).\(field.name)")
+        if let inner = field.type.innermostStructure { pending.append(inner) }
+      }
+    }
   }
 
   @Test("special types are distinguished")

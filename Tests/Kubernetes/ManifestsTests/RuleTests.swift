@@ -94,8 +94,16 @@ struct RuleTests {
       "invalid spec.containers[0].securityContext"),
     .pod(
       "volumes: [{name: v, emptyDir: {}, hostPath: {path: /x}}, {name: v, secret: {defaultMode: 644}}]",
-      "duplicate spec.volumes[1].name", "forbidden spec.volumes[0].hostPath",
+      "forbidden spec.volumes[0].hostPath",
       "invalid spec.volumes[1].secret.defaultMode", "required spec.volumes[1].secret.secretName"),
+    .pod(
+      "volumes: [{name: v, nfs: {path: /x}}]",
+      container: "image: i, volumeMounts: [{name: v, mountPath: /a}]",
+      "notFound spec.containers[0].volumeMounts[0].name", "required spec.volumes[0].nfs.server"),
+    .pod(
+      "securityContext: {sysctls: [{name: a-, value: b}, {name: a, value: b}, {name: a, value: b}]}",
+      "duplicate spec.securityContext.sysctls[2].name",
+      "invalid spec.securityContext.sysctls[0].name"),
     .pod("dnsPolicy: None", "required spec.dnsConfig"),
     .pod(
       "hostNetwork: true", container: "image: i, ports: [{containerPort: 80, hostPort: 81}]",
@@ -160,13 +168,18 @@ struct RuleTests {
       "v1, kind: Service",
       "spec: {clusterIP: None, clusterIPs: [None, 10.0.0.1], ipFamilies: [IPv4, IPv4, IPv5], "
         + "healthCheckNodePort: 30001}",
-      "duplicate spec.ipFamilies[1]", "invalid spec.clusterIPs", "invalid spec.healthCheckNodePort",
+      "duplicate spec.ipFamilies[1]", "invalid spec.clusterIPs",
       "notSupported spec.ipFamilies[2]"),
     .of(
       "v1, kind: Service",
-      "spec: {type: NodePort, clusterIPs: [10.0.0.1, 10.0.0.2, 10.0.0.3], "
+      "spec: {clusterIP: 10.0.0.1, clusterIPs: [10.0.0.1, 10.0.0.2, 10.0.0.3], ports: [{port: 1}]}",
+      "invalid spec.clusterIPs", "invalid spec.clusterIPs"),
+    .of(
+      "v1, kind: Service",
+      "spec: {type: NodePort, healthCheckNodePort: 30002, externalIPs: [192.0.02.1], "
         + "ports: [{name: a, port: 1, nodePort: 30001}, {name: b, port: 2, nodePort: 30001}]}",
-      "duplicate spec.ports[1].nodePort", "invalid spec.clusterIPs", "invalid spec.clusterIPs"),
+      "duplicate spec.ports[1].nodePort", "invalid spec.externalIPs[0]",
+      "invalid spec.healthCheckNodePort"),
     .of("v1, kind: ConfigMap", "data: {a/b: c}", "invalid data[a/b]"),
     .of(
       "v1, kind: Secret",

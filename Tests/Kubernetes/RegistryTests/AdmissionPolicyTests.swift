@@ -272,10 +272,11 @@ struct AdmissionPolicyTests {
     #expect(
       errorMessage(#""validations": [{"expression": "1 + 1"}],"#).hasSuffix(
         "must evaluate to bool but got int"))
-    let request = "authorizer.group('').resource('pods').check('get').allowed()"
+    let request = "authorizer.group('').resource('pods').check('get').reason()"
     #expect(
-      errorMessage("\"validations\": [{\"expression\": \"\(request)\"}],").hasSuffix(
-        "this server does not evaluate expressions that use authorizer"))
+      errorMessage(#""validations": [{"expression": "true", "messageExpression": "\#(request)"}],"#)
+        .contains(
+          "undeclared reference to 'authorizer'"))
     #expect(
       errorMessage(#""validations": [{"expression": "params.a == 1"}],"#).contains(
         "undeclared reference to 'params'"))

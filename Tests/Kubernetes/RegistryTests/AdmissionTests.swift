@@ -298,7 +298,7 @@ struct AdmissionTests {
     #expect(claims.isEmpty)
     #expect(
       refusal("four", #""ipFamilies": ["IPv4", "IPv6"], "ipFamilyPolicy": "RequireDualStack""#)
-        .hasSuffix("this cluster is not configured for dual-stack services"))
+        .contains("this cluster is not configured for dual-stack services"))
   }
 
   @Test("a service with a finalizer releases all its allocations when it is finally deleted")

@@ -15,7 +15,7 @@ struct CreatorFieldsTests {
       guard let kind = type.kind, let place = type.builtInIndex, ResetFields.areUsual(type)
       else { continue }
       var maker = ObjectMaker(state: seed << 32 | UInt64(place))
-      let object = ObjectDefaults.defaulted(maker.object(type), type)
+      let object = ObjectDefaults.defaulted(maker.object(type).with("status", nil), type)
       let recorded = FieldOwnership.recorded(
         object, replacing: nil, manager: "m", subresource: "", apiVersion: kind.apiVersion,
         time: "2030-01-01T00:00:00Z", schema: type, areDefaulted: true)

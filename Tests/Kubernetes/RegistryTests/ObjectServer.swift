@@ -208,6 +208,8 @@ struct ObjectServer {
     var write = request
     write.policies = policies
     if isGuarded { write.authorizer = roles }
+    write.policyAuthorizer = { [roles] in (roles.allows($0, to: $1), roles.reason(for: $0, of: $1))
+    }
     write.auditAnnotations = auditAnnotations
     var others: [Bytes: StoredRecord] = [:]
     for need in write.requiredKeys {

@@ -173,7 +173,10 @@ struct ObjectWriteTests {
   @Test("a pod's spec changes only through the dedicated subresources")
   func podParts() throws {
     var store = ObjectServer()
-    let pod = store.post(Self.pod()).received
+    let requesting =
+      #""initContainers": [{"name": "s", "image": "i:1", "resources": {"requests": {"cpu": "1"}}}], "#
+    // The request makes the pod Burstable, because a resize must not change the QoS class.
+    let pod = store.post(Self.pod(requesting)).received
     let debug = Value.object(["name": "d", "image": "i:2"])
     let looked = pod.with("spec", pod["spec"]?.with("ephemeralContainers", .array([debug])))
     func put(_ part: String, _ body: Value) -> ObjectServer.Outcome {

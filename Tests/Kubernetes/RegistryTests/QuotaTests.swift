@@ -274,7 +274,8 @@ struct QuotaTests {
     for name in ["a", "b", "c"] { pods.append(try cluster.create(Self.pod(name))) }
     let quota = try cluster.create(
       Self.quota(
-        "hard: {pods: '3', count/pods: '9', count/gadgets.shop.example: '1', storage: '1'}"))
+        "hard: {pods: '3', count/pods: '9', count/gadgets.shop.example: '1', example.com/other: '1'}"
+      ))
     try cluster.settle()
     let all = "count/gadgets.shop.example=0,count/pods=3,pods=3"
     #expect(try Self.used(cluster) == all)

@@ -193,7 +193,7 @@ struct ResponseEncoderTests {
     #expect(older["spec"]?["targetCPUUtilizationPercentage"] == 50)
     #expect(
       older[path: "metadata", "annotations", "autoscaling.alpha.kubernetes.io/metrics"]
-        == #"[{"pods":{"metricName":"m","targetAverageValue":"5"},"type":"Pods"}]"#)
+        == #"[{"type":"Pods","pods":{"metricName":"m","targetAverageValue":"5"}}]"#)
     let newer = StorageVersion.converted(older, to: "autoscaling/v2")
     #expect(newer["metadata"]?["annotations"] == nil)
     #expect(

@@ -46,6 +46,29 @@ struct StorageProtectionTests {
     #expect(cluster.refusals == [])
   }
 
+  @Test("a VolumeAttributesClass is deleted once no claim refers to it")
+  func attributesClass() throws {
+    var cluster = try ControlledCluster()
+    let classes = try ["gold", "unused"].map {
+      try cluster.create(
+        "{apiVersion: storage.k8s.io/v1, kind: VolumeAttributesClass, metadata: {name: \($0)}, driverName: d, parameters: {a: b}}"
+      )
+    }
+    let claim = try cluster.create(
+      """
+      apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: data, namespace: default}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, volumeAttributesClassName: gold}
+      """)
+    for object in classes { try cluster.delete(object) }
+    try cluster.settle()
+    #expect(cluster.names(in: "volumeattributesclasses") == ["gold"])
+    try cluster.delete(claim)
+    try cluster.settle()
+    #expect(cluster.names(in: "volumeattributesclasses") == [])
+  }
+
   @Test("unused claims and volumes are released at once, and keep their other finalizers")
   func unused() throws {
     var cluster = try ControlledCluster()

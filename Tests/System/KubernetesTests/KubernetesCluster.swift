@@ -113,10 +113,12 @@ final class KubernetesCluster: Sendable {
   }
 
   /// Runs a Python Kubernetes client to completion.
-  func python(_ script: String, _ words: [String] = []) async throws -> Finished {
+  func python(_ script: String, _ words: [String] = [], seconds: Double = 120) async throws
+    -> Finished
+  {
     try await run(
       try Programs.peer("python/bin/python3"), [Self.scripts + script] + words,
-      environment: environment(0), seconds: 120)
+      environment: environment(0), seconds: seconds)
   }
 
   private static let scripts = Programs.packageRoot + "/Tests/Support/Scripts/"

@@ -25,6 +25,12 @@ extension KubernetesCall {
       for: target, isCustom: isCustom)
   }
 
+  /// Negotiates the format of a review or a token, which has no table form.
+  func negotiateFormatWithoutTable() throws(APIError) {
+    form = try ResponseFormat(
+      accept: fields.accept, query, userAgent: fields.userAgent, for: .object, hasTable: false)
+  }
+
   var acceptsGzip: Bool {
     header("accept-encoding").split(separator: ",").contains { part in
       part.utf8.filter { $0 != UInt8(ascii: " ") }.elementsEqual("gzip".utf8)

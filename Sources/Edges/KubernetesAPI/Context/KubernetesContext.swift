@@ -1,3 +1,4 @@
+internal import Admission
 internal import Encryption
 internal import APIMachinery
 internal import Authorization
@@ -28,6 +29,7 @@ final class KubernetesContext: Sendable {
   /// The node graph. Nil if RBAC is disabled.
   let nodes: StoredNodeIndex?
   let authorizer: any Authorizer
+  let policyAuthorizer: PolicyAuthorizer
   let kinds: ResourceTableCache
   let discovery: DocumentCache
   /// The OpenAPI documents, cached separately so that discovery requests do not wait for their slower builds.
@@ -107,6 +109,11 @@ final class KubernetesContext: Sendable {
       authorizer = NodeAuthorizer(roles, nodes)
     } else {
       authorizer = RBACIndex()
+    }
+    policyAuthorizer = { [authorizer] request, user throws(APIError) in
+      // A policy can ask about another user than the requester, for whom the roles may not be loaded.
+      if let roles, !roles.isUpToDate() { try roles.refresh() }
+      return (authorizer.allows(request, to: user), authorizer.reason(for: request, of: user))
     }
     self.serverAddress = serverAddress
     kinds = ResourceTableCache(store)

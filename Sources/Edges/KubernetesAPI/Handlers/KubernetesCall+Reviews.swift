@@ -13,7 +13,7 @@ internal import Serialization
 extension KubernetesCall {
   /// Serves a TokenReview, a SelfSubjectReview, or an access or rules review.
   func review(_ path: ObjectPath) throws(APIError) {
-    try negotiateFormat(for: .object)
+    try negotiateFormatWithoutTable()
     let options = try writeOptions(.create)
     let legacy = LegacyReview(request.body, for: path.resource)
     let decoded = try ObjectBody(

@@ -12,7 +12,7 @@ internal import Requests
 /// Service account tokens, and the OIDC discovery documents that other services verify them with.
 extension KubernetesCall {
   func issueToken(_ path: ObjectPath) throws(APIError) {
-    try negotiateFormat(for: .object)
+    try negotiateFormatWithoutTable()
     let options = try writeOptions(.create)
     let decoded = try ObjectBody(
       request.body, ObjectEncoding(contentType: header("content-type")), as: path.resource.kind,

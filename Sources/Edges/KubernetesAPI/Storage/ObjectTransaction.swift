@@ -120,6 +120,7 @@ final class ObjectTransaction: @unchecked Sendable {
   func admit(then resume: @escaping @Sendable () -> Void) {
     self.resume = resume
     if write.isInternal { return begin() }
+    write.policyAuthorizer = context.policyAuthorizer
     if let policies = context.policies.current {
       write.policies = policies
       return begin()

@@ -394,7 +394,7 @@ extension KubernetesSchema {
     ForNode name=1:s!#""
     ForZone name=1:s!#""
     package io.k8s.api.events.v1 events.k8s.io/v1
-    Event! metadata=1:21.ObjectMeta#{} eventTime=2:u! series=3:EventSeries reportingController=4:s reportingInstance=5:s action=6:s reason=7:s regarding=8:9.ObjectReference#{} related=9:9.ObjectReference note=10:s type=11:s deprecatedSource=12:9.EventSource#{} deprecatedFirstTimestamp=13:t deprecatedLastTimestamp=14:t deprecatedCount=15:i*
+    Event! metadata=1:21.ObjectMeta#{} eventTime=2:u! series=3:EventSeries reportingController=4:s reportingInstance=5:s action=6:s reason=7:s regarding=8:9.ObjectReference#{} related=9:9.ObjectReference note=10:s type=11:s deprecatedSource=12:9.EventSource#{} deprecatedFirstTimestamp=13:t deprecatedLastTimestamp=14:t deprecatedCount=15:i
     EventList! metadata=1:21.ListMeta#{} items=2:[Event!
     EventSeries count=1:i!#0 lastObservedTime=2:u!
     package io.k8s.api.flowcontrol.v1 flowcontrol.apiserver.k8s.io/v1

@@ -14,7 +14,7 @@ extension AdmissionChain {
       of: target.type, version: target.version, subresource: subresource)
     return AdmissionAttributes(
       operation: operation, target: target, subresource: subresource ?? "", kind: kind,
-      object: object, old: old)
+      object: object, old: old, authorizer: policyAuthorizer)
   }
 
   private var namespaceObject: Value? {

@@ -15,6 +15,7 @@ public struct AdmissionChain: Sendable {
   var policies = AdmissionPolicies()
   /// Dispatches the webhook calls; nil if no policy or webhook is configured.
   public var dispatcher: WebhookDispatcher?
+  public var policyAuthorizer: PolicyAuthorizer?
   /// The RBAC privilege escalation check; nil if the user is exempt.
   public var escalationGuard: EscalationGuard?
   /// The namespace's ResourceQuotas; nil if none applies.

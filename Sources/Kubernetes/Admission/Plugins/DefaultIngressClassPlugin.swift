@@ -3,7 +3,7 @@ internal import Documents
 internal import Primitives
 internal import Requests
 
-/// Assigns the default IngressClass to an Ingress that has no class.
+/// Assigns the newest default IngressClass to an Ingress that has no class.
 struct DefaultIngressClassPlugin: AdmissionPlugin {
   var resources: [ResourceType]? { [.ingresses] }
 
@@ -17,9 +17,6 @@ struct DefaultIngressClassPlugin: AdmissionPlugin {
     else { return }
     let names = chain.defaults(.ingressClasses, "ingressclass.kubernetes.io/is-default-class")
     guard let name = names.first else { return }
-    if names.count > 1 {
-      throw chain.forbidden("\(names.count) default IngressClasses were found, only 1 allowed")
-    }
     object = object.with(
       "spec", (object["spec"] ?? .emptyObject).with("ingressClassName", .string(name)))
   }

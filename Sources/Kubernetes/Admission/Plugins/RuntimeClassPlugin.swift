@@ -46,4 +46,12 @@ struct RuntimeClassPlugin: AdmissionPlugin {
       if !added.isEmpty { spec["tolerations"] = .array(tolerations + added) }
     }
   }
+
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
+    guard let spec = object["spec"], spec["overhead"] != nil else { return [] }
+    let runtime = spec["runtimeClassName"]?.string.flatMap { chain.object(.runtimeClasses, $0) }
+    if runtime?["overhead"] != nil { return [] }
+    throw chain.forbidden(
+      "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead")
+  }
 }

@@ -20,6 +20,7 @@ public struct AdmissionAttributes: Sendable {
   var object: Value?
   /// The stored object; nil on create.
   var old: Value?
+  var authorizer: PolicyAuthorizer?
 
   var isNamespace: Bool { target.type.isA(.namespaces) }
 

@@ -9,7 +9,7 @@ struct AdmissionExpression: Sendable {
   /// The declarations available to an expression, in addition to the objects and the request.
   struct Names: Sendable {
     var hasParameters = false
-    /// Whether Kubernetes declares `authorizer` here. It is not supported, so expressions that use it are rejected.
+    /// Whether `authorizer` is declared, which it is not for messages.
     var hasAuthorizer = true
     var variables: [ObjectType.Field] = []
     /// Whether the `Object` and `JSONPatch` types are available.
@@ -28,24 +28,14 @@ struct AdmissionExpression: Sendable {
     do throws(ExpressionIssues) {
       let code = try Expression(
         source, variables: variables, allowsPatchTypes: names.allowsPatchTypes)
-      if code.uses("authorizer") {
-        self.code = nil
-        problem = Self.authorizer
-        return
-      }
       problem = Self.errorMessage(about: code.type, results)
       // Another API server may have stored a `dyn` expression that evaluates to the right type.
       self.code = problem == nil || code.type == .dyn ? code : nil
     } catch {
       code = nil
-      let loose = try? Expression(source, variables: variables, checking: .none)
-      let usesAuthorizer = names.hasAuthorizer && loose?.uses("authorizer") == true
-      problem = usesAuthorizer ? Self.authorizer : "compilation failed: \(error.text)"
+      problem = "compilation failed: \(error.text)"
     }
   }
-
-  private static let authorizer =
-    "this server does not evaluate expressions that use authorizer"
 
   private static func errorMessage(
     about type: ExpressionType, _ results: [ExpressionType]
@@ -58,7 +48,9 @@ struct AdmissionExpression: Sendable {
   }
 
   func errors(at field: String) -> [FieldError] {
-    problem.map { [.invalid(field, .string(source), $0)] } ?? []
+    // The kind's own rules report a missing expression.
+    guard let problem, !source.allSatisfy(\.isWhitespace) else { return [] }
+    return [.invalid(field, .string(source), problem)]
   }
 
   /// Returns the variable declarations, in the order of `AdmissionScope`'s inputs.
@@ -70,8 +62,13 @@ struct AdmissionExpression: Sendable {
       ExpressionVariable(
         "variables", .object(ObjectType(name: "kubernetes.variables", fields: names.variables))),
     ]
-    if names.hasParameters { variables.append(ExpressionVariable("params")) }
-    if names.hasAuthorizer { variables.append(ExpressionVariable("authorizer")) }
+    // No expression can refer to the empty name, which keeps the positions of the later variables.
+    variables.append(ExpressionVariable(names.hasParameters ? "params" : ""))
+    if names.hasAuthorizer {
+      variables.append(ExpressionVariable("authorizer", AccessCheck.authorizerType))
+      variables.append(
+        ExpressionVariable("authorizer.requestResource", AccessCheck.resourceCheckType))
+    }
     return variables
   }
 

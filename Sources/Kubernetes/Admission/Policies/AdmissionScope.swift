@@ -25,13 +25,14 @@ final class AdmissionScope: @unchecked Sendable {
       // Only strings can fail to convert, and these values are not strings.
       value.flatMap { try? ExpressionValue(ExpressionNode($0), as: type) } ?? .null
     }
-    inputs = [
-      value(request.object.map { request.converted($0, to: matched) }),
-      value(request.old.map { request.converted($0, to: matched) }),
-      value(request.request(as: matched), .object(AdmissionExpression.request)),
-      value(request.isNamespace ? nil : namespace, .object(AdmissionExpression.namespace)),
-      .map(MapValue(ScopeVariables(self), names: variables.keys.sorted())), value(parameters),
-    ]
+    inputs =
+      [
+        value(request.object.map { request.converted($0, to: matched) }),
+        value(request.old.map { request.converted($0, to: matched) }),
+        value(request.request(as: matched), .object(AdmissionExpression.request)),
+        value(request.isNamespace ? nil : namespace, .object(AdmissionExpression.namespace)),
+        .map(MapValue(ScopeVariables(self), names: variables.keys.sorted())), value(parameters),
+      ] + request.accessChecks.map { .extended(.access($0)) }
   }
 
   /// Runs `body` with a separate cost budget.

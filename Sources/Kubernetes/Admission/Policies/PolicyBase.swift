@@ -44,13 +44,14 @@ struct PolicyBase: Sendable {
       let field = "spec.variables[\(index)]"
       let expression = AdmissionExpression(variable.string("expression"), names, results: [])
       errors += expression.errors(at: "\(field).expression")
+      // The kind's own rules report a missing name or expression.
+      if name.allSatisfy(\.isWhitespace) { continue }
       if !Self.isName(name) {
         errors.append(
           .invalid("\(field).name", .string(name), "name is not a valid CEL identifier"))
       }
-      if variables.updateValue(expression, forKey: name) != nil {
-        errors.append(FieldError(.duplicate, "\(field).name", "Duplicate value: \"\(name)\""))
-      }
+      if expression.source.allSatisfy(\.isWhitespace) { continue }
+      variables[name] = expression
       names.variables.append(
         ObjectType.Field(name: name, type: expression.code?.type ?? .dyn))
     }

@@ -38,6 +38,13 @@ public struct AuthorizationAttributes: Hashable, Sendable {
     self.path = path
   }
 
+  /// Adds a field selector. An invalid one selects everything.
+  public func selecting(_ fieldSelector: String) -> AuthorizationAttributes {
+    var attributes = self
+    attributes.selectedFields = (try? FieldTerm.terms(fieldSelector)) ?? []
+    return attributes
+  }
+
   var baseResource: String {
     subresource.isEmpty
       ? resource

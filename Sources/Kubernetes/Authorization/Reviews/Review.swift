@@ -1,3 +1,4 @@
+internal import Kinds
 public import APIMachinery
 public import Documents
 internal import FieldManager
@@ -87,6 +88,15 @@ public struct Review: Sendable {
     let spec = review["spec"] ?? .emptyObject
     let isAboutSelf = resource.name == "selfsubjectaccessreviews"
     var errors = Self.errors(spec, isAboutSelf: isAboutSelf)
+    let metadata = ObjectDefaults.normalized(
+      review["metadata"] ?? .emptyObject, EmbeddedResources.metadataType)
+    let allowed = namespace == nil ? ["managedFields"] : ["managedFields", "namespace"]
+    if metadata.object?.members.contains(where: { !allowed.contains($0.name) }) == true {
+      errors.append(
+        .invalid(
+          "metadata", metadata,
+          namespace == nil ? "must be empty" : "must be empty except for namespace"))
+    }
     if let namespace {
       if spec["nonResourceAttributes"] != nil {
         errors.append(
@@ -138,6 +148,10 @@ public struct Review: Sendable {
         .invalid(
           "spec.resourceAttributes", .null,
           "exactly one of nonResourceAttributes or resourceAttributes must be specified"))
+    }
+    for name in ["fieldSelector", "labelSelector"] {
+      guard let selector = spec[path: "resourceAttributes", name] else { continue }
+      errors += ReviewSelector.errors(in: selector, named: name)
     }
     if !isAboutSelf, spec.string("user").isEmpty, spec.list("groups").isEmpty {
       errors.append(

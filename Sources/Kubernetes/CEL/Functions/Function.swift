@@ -36,7 +36,7 @@ struct Function: Sendable {
       ConversionFunctions.all, StringFunctions.all, TimeFunctions.all, OptionalFunctions.all,
       ListFunctions.all, SetFunctions.all, MathFunctions.all, PatternFunctions.all,
       AddressFunctions.all, URLFunctions.all, QuantityFunctions.all, VersionFunctions.all,
-      FormatFunctions.all, PatchFunctions.all,
+      FormatFunctions.all, PatchFunctions.all, AuthorizerFunctions.all,
     ]
     return Dictionary(grouping: libraries.flatMap { $0 }, by: \.name)
   }()

@@ -79,6 +79,7 @@ public enum ExtendedValue: Sendable {
   case quantity(Quantity)
   case version(SemanticVersion)
   case format(NamedFormat)
+  case access(AccessCheck)
 
   var typeName: String {
     switch self {
@@ -88,6 +89,7 @@ public enum ExtendedValue: Sendable {
     case .quantity: "kubernetes.Quantity"
     case .version: "kubernetes.Semver"
     case .format: "kubernetes.NamedFormat"
+    case .access(let check): check.stage.rawValue
     }
   }
 }

@@ -16,6 +16,7 @@ public struct DocumentReader {
   private let limits: DocumentLimits
   private let splitsLists: Bool
   private let words: [StaticString]
+  private var keepsDuplicates = false
   public private(set) var bytesRead = 0
 
   /// Creates a reader, which reads nothing until the first document is requested.
@@ -25,6 +26,13 @@ public struct DocumentReader {
 
   public init(_ bytes: Bytes, limits: DocumentLimits = DocumentLimits()) {
     self.init(MemorySource(bytes), limits: limits)
+  }
+
+  /// Creates a reader that takes braces for YAML too, and keeps duplicate keys.
+  init(lenientYAML bytes: Bytes, limits: DocumentLimits) {
+    self.init(bytes, limits: limits)
+    state = .yaml(DocumentSplitter(UnicodeSource(MemorySource(bytes))), nil)
+    keepsDuplicates = true
   }
 
   /// Creates a reader that returns the items of a `List` one at a time if `splitsLists` is set.
@@ -69,6 +77,7 @@ public struct DocumentReader {
           state = .finished
           guard try beginDocument(of: text) else { return nil }
           reader = YAMLReader(text, limits: limits, splitsLists: splitsLists)
+          reader?.keepsDuplicates = keepsDuplicates
         }
         guard var reader else { return nil }
         state = .yaml(text, nil)
@@ -111,6 +120,9 @@ public struct DocumentReader {
           throw SyntaxError(.start, "the document is longer than \(limits.bytes) bytes")
         }
         continue
+      }
+      if splitsLists, ahead.starts(with: "//".utf8) || ahead.starts(with: "/*".utf8) {
+        throw SyntaxError(.start, "JSON has no comments, and those of YAML begin with #")
       }
       let rest = ResumedSource(ahead, then: source)
       return marks.elementsEqual(Bytes("{\"".utf8)) || marks.elementsEqual(Bytes("{}".utf8))

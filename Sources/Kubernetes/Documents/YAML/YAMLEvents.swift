@@ -113,6 +113,9 @@ final class YAMLEventReader {
           : "the text is not UTF-8: \(problem), byte \(unsafe state.problem_offset)")
     case YAML_SCANNER_ERROR, YAML_PARSER_ERROR:
       let context = unsafe state.context.map { unsafe String(cString: $0) + ": " } ?? ""
+      if mark.column == 1, unsafe state.buffer.pointer?.pointee == UInt8(ascii: "`") {
+        return SyntaxError(mark, "a Markdown code fence is not YAML: remove the lines with ```")
+      }
       let hint =
         problem == "found character that cannot start any token"
         ? " (a tab cannot indent; text that begins with '@', '`' or '%' needs quotes)"

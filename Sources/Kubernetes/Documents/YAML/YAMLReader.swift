@@ -28,6 +28,8 @@ struct YAMLReader {
 
   /// Whether the items of a `List` are returned one at a time.
   private let splitsLists: Bool
+  /// Whether a map may have a key twice.
+  var keepsDuplicates = false
   /// The list whose items are being streamed.
   private var list: ObjectList?
 
@@ -116,7 +118,7 @@ struct YAMLReader {
       )
     }
     depth -= 1
-    let node = try Self.mapping(root.members, merged: root.merged, at: root.position)
+    let node = try mapping(root.members, merged: root.merged, at: root.position)
     try readEnd()
     if root.isSplit {
       if let errorMessage = root.errorMessage { throw errorMessage }
@@ -264,7 +266,7 @@ struct YAMLReader {
       members.append(Node.Member(name: name, position: location, node: value))
     }
     depth -= 1
-    return try Self.mapping(members, merged: merged, at: position)
+    return try mapping(members, merged: merged, at: position)
   }
 
   private mutating func readMerged(into merged: inout [Node.Member]) throws(SyntaxError) {
@@ -274,10 +276,10 @@ struct YAMLReader {
   }
 
   /// Builds a map. Explicit members override merged ones, and earlier merged members override later ones.
-  private static func mapping(
+  private func mapping(
     _ members: [Node.Member], merged: [Node.Member], at position: Position
   ) throws(SyntaxError) -> Node {
-    if let second = repeatedMember(members) {
+    if !keepsDuplicates, let second = repeatedMember(members) {
       throw SyntaxError(
         members[second].position, "the name \"\(members[second].name)\" occurs twice in this map")
     }

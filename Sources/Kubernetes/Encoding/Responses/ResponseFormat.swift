@@ -52,10 +52,11 @@ public struct ResponseFormat: Hashable, Sendable {
   /// Negotiates the format.
   /// - Parameter accept: the `Accept` header, or an empty string.
   /// - Parameter isCustom: whether the kind is a custom resource, which has no protobuf encoding.
+  /// - Parameter hasTable: whether the kind has a table form.
   /// - Throws: 406 Not Acceptable if no format matches.
   public init(
     accept: String, _ query: QueryParameters, userAgent: String = "", for target: Target,
-    isCustom: Bool = false
+    isCustom: Bool = false, hasTable: Bool = true
   ) throws(APIError) {
     let encodings = ObjectEncoding.all(isCustom: isCustom)
     var chosen: ResponseFormat?
@@ -71,7 +72,9 @@ public struct ResponseFormat: Hashable, Sendable {
     if chosen == nil {
       search: for range in MediaRange.ranges(accept) {
         for encoding in encodings where range.accepts(encoding) {
-          guard let form = ResponseFormat(encoding, range.parameters) else { continue }
+          guard let form = ResponseFormat(encoding, range.parameters),
+            hasTable || !form.shape.isTable
+          else { continue }
           chosen = form
           break search
         }

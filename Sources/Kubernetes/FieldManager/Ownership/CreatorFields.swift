@@ -11,6 +11,7 @@ public struct CreatorFields: ~Copyable {
   private let forms = OwnedForms.kubernetes
   /// A stack with the field index of each member of the objects that are being traversed.
   private var fieldIndices: [Int32] = []
+  private var hasUnkeyedElement = false
 
   private init() { fieldIndices.reserveCapacity(64) }
 
@@ -23,7 +24,7 @@ public struct CreatorFields: ~Copyable {
     var fields = CreatorFields()
     fields.text.append(UInt8(ascii: "{"))
     fields.addFields(of: members, position, besides: empty.object, .object)
-    if fields.text.count == 1 { return nil }
+    if fields.text.count == 1 || fields.hasUnkeyedElement { return nil }
     fields.text.append(UInt8(ascii: "}"))
     return fields.text.bytes
   }
@@ -211,6 +212,7 @@ public struct CreatorFields: ~Copyable {
     if !appendPlainStep(to: element, forms.lists[list].labels) {
       let (schema, keys) = (forms.lists[list].schema, forms.lists[list].keys)
       guard let step = schema.step(to: element, keys: keys) else {
+        hasUnkeyedElement = true
         return text.truncate(to: start)
       }
       text.appendText(step.text)
@@ -254,6 +256,7 @@ public struct CreatorFields: ~Copyable {
     var steps = elements.compactMap { element in
       list.schema.step(to: element, keys: list.keys).map { (text: $0.text, element: element) }
     }
+    if steps.count < elements.count { hasUnkeyedElement = true }
     steps.sort { isOrdered($0.text, before: $1.text) }
     var position = 0
     while position < steps.count {

@@ -5,10 +5,14 @@ public struct FieldComparison {
   private(set) var removed = FieldSet()
   private(set) var modified = FieldSet()
   private(set) var added = FieldSet()
+  /// Whether a changed associative list has an element without a key, which no field set can name.
+  private(set) var hasUnkeyedElement = false
 
   /// The change to a field itself, as opposed to its children.
   private enum Change {
     case removed, modified, added
+    /// Both removed and added: one list element has replaced several with its key.
+    case replaced
   }
 
   /// Compares two states of an object. Cost: O(size of both values).
@@ -36,13 +40,15 @@ public struct FieldComparison {
     var removed: [FieldSet.Branch] = []
     var modified: [FieldSet.Branch] = []
     var added: [FieldSet.Branch] = []
+    var hasUnkeyedElement = false
 
     mutating func add(_ element: PathElement, _ result: Result) {
       func append(_ change: Change, _ inside: FieldSet, _ branches: inout [FieldSet.Branch]) {
-        let isMember = result.own == change
+        let isMember = result.own == change || result.own == .replaced && change != .modified
         guard isMember || !inside.isEmpty else { return }
         branches.append(.init(element: element, isMember: isMember, inside: inside))
       }
+      if result.inside.hasUnkeyedElement { hasUnkeyedElement = true }
       append(.removed, result.inside.removed, &removed)
       append(.modified, result.inside.modified, &modified)
       append(.added, result.inside.added, &added)
@@ -57,6 +63,7 @@ public struct FieldComparison {
     removed = fields(parts.removed)
     modified = fields(parts.modified)
     added = fields(parts.added)
+    hasUnkeyedElement = parts.hasUnkeyedElement
   }
 
   /// Compares two values, at least one of which must be present.
@@ -65,11 +72,11 @@ public struct FieldComparison {
   ) -> Result {
     var inside = FieldComparison()
     guard let before else {
-      inside.added = fields(in: after ?? .null, schema)
+      inside.added = fields(in: after ?? .null, schema, &inside.hasUnkeyedElement)
       return (.added, inside)
     }
     guard let after else {
-      inside.removed = fields(in: before, schema)
+      inside.removed = fields(in: before, schema, &inside.hasUnkeyedElement)
       return (.removed, inside)
     }
     // Most of an object is unchanged, and needs no schema lookup.
@@ -77,8 +84,8 @@ public struct FieldComparison {
     let parts = schema.parts(of: after.isNull ? before : after)
     if before != .null, after != .null, schema.parts(of: before) != parts {
       // The value changed its type, so all of its old children are removed.
-      inside.removed = fields(in: before, schema)
-      inside.added = fields(in: after, schema)
+      inside.removed = fields(in: before, schema, &inside.hasUnkeyedElement)
+      inside.added = fields(in: after, schema, &inside.hasUnkeyedElement)
       return (.modified, inside)
     }
     if parts == .none || isEmptyOrNull(before) && isEmptyOrNull(after) {
@@ -102,7 +109,9 @@ public struct FieldComparison {
   }
 
   /// Returns all fields inside a value that was added or removed.
-  private static func fields(in value: Value, _ schema: ValueSchema) -> FieldSet {
+  private static func fields(
+    in value: Value, _ schema: ValueSchema, _ hasUnkeyedElement: inout Bool
+  ) -> FieldSet {
     if isEmptyOrNull(value) { return FieldSet() }
     switch schema.parts(of: value) {
     case .none: return FieldSet()
@@ -111,15 +120,19 @@ public struct FieldComparison {
         inOrder: (value.object?.members ?? []).map { member in
           FieldSet.Branch(
             element: .field(member.name), isMember: true,
-            inside: fields(in: member.value, schema.member(member.name)?.schema ?? .opaque))
+            inside: fields(
+              in: member.value, schema.member(member.name)?.schema ?? .opaque, &hasUnkeyedElement))
         })
     case .elements(let keys):
       let inner = schema.element
+      let elements = KeyedElements(value.elements ?? [], schema, keys)
+      if elements.hasUnkeyedElement { hasUnkeyedElement = true }
       return FieldSet(
-        KeyedElements(value.elements ?? [], schema, keys).groups.map { group in
+        elements.groups.map { group in
           FieldSet.Branch(
             element: group.element, isMember: true,
-            inside: group.values.count > 1 ? FieldSet() : fields(in: group.values[0], inner))
+            inside: group.values.count > 1
+              ? FieldSet() : fields(in: group.values[0], inner, &hasUnkeyedElement))
         })
     }
   }
@@ -139,7 +152,7 @@ public struct FieldComparison {
   ) -> Parts {
     let steps =
       before.groups.map(\.element) + after.groups.map(\.element).filter { before[$0] == nil }
-    var parts = Parts()
+    var parts = Parts(hasUnkeyedElement: after.hasUnkeyedElement)
     for step in steps {
       let (old, new) = (before[step] ?? [], after[step] ?? [])
       var result: Result
@@ -149,7 +162,7 @@ public struct FieldComparison {
         result = (old == new ? nil : .modified, FieldComparison())
       case (true, false):
         result = new.isEmpty ? (nil, FieldComparison()) : compared(nil, new[0], schema)
-        result.own = .removed
+        result.own = new.isEmpty ? .removed : .replaced
       case (false, true):
         result = old.isEmpty ? (nil, FieldComparison()) : compared(old[0], nil, schema)
         result.own = .added

@@ -31,6 +31,8 @@ public enum FieldOwnership {
     let changes = FieldComparison(
       before.map(normalize) ?? emptyObject(schema), normalize(after), ValueSchema(schema)
     ).excluding(ResetFields.of(schema, subresource))
+    // As in kube-apiserver, a list element without its key ends the tracking.
+    if changes.hasUnkeyedElement { return after.withManagedFields(nil) }
     let manager = ManagedFields.Manager(
       manager, applies: false, apiVersion: apiVersion, subresource: subresource)
     // kube-apiserver records writes to `scale` without a timestamp.
@@ -65,6 +67,11 @@ public enum FieldOwnership {
       // The existing fields of an untracked object are attributed to a placeholder manager.
       let changes = FieldComparison(
         owned(.emptyObject, schema), owned(live, schema), ValueSchema(schema))
+      if changes.hasUnkeyedElement {
+        throw .unknown(
+          "failed to create manager for existing fields: \(ConfigurationChecker.errorMessage(about: live, ValueSchema(schema)) ?? "")"
+        )
+      }
       managed.record(
         changes.excluding(ResetFields.of(schema, subresource)),
         by: .init(
@@ -80,6 +87,12 @@ public enum FieldOwnership {
     // Keep the last-applied annotation current, so that the user can return to client-side apply.
     return (manager == "kubectl" ? merged.withLastApplied(configuration) : merged)
       .withManagedFields(managed.value)
+  }
+
+  /// Returns whether any manager owns a field.
+  public static func isOwned(_ path: [String], in object: Value) -> Bool {
+    let steps = ["fieldsV1"] + path.map { "f:" + $0 }
+    return object.list("metadata", "managedFields").contains { $0.value(at: steps) != nil }
   }
 
   /// Restores the old `managedFields` if only their timestamps differ, so that the write is detected as a no-op.

@@ -132,6 +132,7 @@ public enum TypedValue {
 struct KeyedElements {
   /// The groups, in order of first occurrence.
   private(set) var groups: [(element: PathElement, values: [Value])] = []
+  private(set) var hasUnkeyedElement = false
   /// The index of each group; nil while there are so few groups that a linear search is faster than hashing.
   private var indexByKey: [PathElement: Int]?
 
@@ -141,7 +142,10 @@ struct KeyedElements {
   init(_ elements: [Value], _ schema: ValueSchema, _ keys: [String]) {
     groups.reserveCapacity(elements.count)
     for value in elements {
-      guard let element = schema.step(to: value, keys: keys) else { continue }
+      guard let element = schema.step(to: value, keys: keys) else {
+        hasUnkeyedElement = true
+        continue
+      }
       if let position = position(of: element) {
         groups[position].values.append(value)
         continue

@@ -102,7 +102,8 @@ public enum ValueSchema: Sendable {
           field ?? Self(type.fields[position], keepsUnknownFields: type.keepsUnknownFields), true
         )
       }
-      return type.keepsUnknownFields ? (.free, false) : nil
+      // OpenAPI describes a structure without fields as any object.
+      return type.keepsUnknownFields || !type.isCustom && type.fields.isEmpty ? (.free, false) : nil
     case .typed(.map(let value), _, _): return (.typed(value, nil, isAtomic: nil), false)
     case .typed: return (.opaque, false)
     case .openAPI(let schema, let keepsUnknownFields):
@@ -143,6 +144,8 @@ public enum ValueSchema: Sendable {
 
   private func defaultValue(of name: String) -> Value? {
     switch self {
+    // The schema omits the default of this name, because responses do.
+    case .typed(.structure(let type), _, _) where type.name.hasSuffix(".LocalObjectReference"): ""
     case .typed(.structure(let type), _, _): type.field(named: name)?.defaultValue
     case .openAPI(let schema, _): schema["properties"]?[name]?["default"]
     default: nil

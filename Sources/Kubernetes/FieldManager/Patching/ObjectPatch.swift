@@ -44,15 +44,18 @@ public struct ObjectPatch: Sendable {
     guard bytes.count <= ObjectBody.bytesMax else {
       throw .tooLarge(bytesMax: ObjectBody.bytesMax)
     }
-    let written = try Self.document(bytes, kind)
+    var duplicates: [String] = []
+    let written = try Self.document(bytes, kind, &duplicates)
     try self.init(kind, written.value)
-    errorMessages = FieldReader.repeatedFields(in: written)
+    errorMessages = duplicates + FieldReader.repeatedFields(in: written)
     if kind == .json {
       errorMessages = (errorMessages + steps.unknownMembers).map { "json patch \($0)" }
     }
   }
 
-  private static func document(_ bytes: Bytes, _ kind: Kind) throws(APIError) -> OrderedValue {
+  private static func document(_ bytes: Bytes, _ kind: Kind, _ duplicates: inout [String])
+    throws(APIError) -> OrderedValue
+  {
     do throws(SyntaxError) {
       return try OrderedValue(json: bytes, limits: ObjectBody.limits)
     } catch {
@@ -61,7 +64,7 @@ public struct ObjectPatch: Sendable {
       }
     }
     do throws(SyntaxError) {
-      return try OrderedValue(yaml: bytes, limits: ObjectBody.limits)
+      return try OrderedValue(yaml: bytes, limits: ObjectBody.limits, duplicates: &duplicates)
     } catch {
       throw unreadable(kind, "yaml: line \(error.position.line): \(error.message)")
     }

@@ -9,7 +9,7 @@ struct StrategicListMerge {
   let merges: Bool
   let type: FieldType
 
-  /// Returns the patch's elements in their order, interleaved with the remaining stored elements. Cost: O(elements).
+  /// Returns the patch's elements in their order, interleaved with the remaining stored elements. Cost: O(n log n).
   /// - Parameter order: the `$setElementOrder` list; nil for the order of the patch.
   func merged(
     _ patch: [Value], into stored: [Value], order: [Value]?
@@ -30,14 +30,23 @@ struct StrategicListMerge {
     }
     let (elements, rest) = try withoutDirectives(patch, stored, key)
     if let order { try check(elements, order, key) }
-    return try ListMerge(keys: [key], type: type).merged(
-      original: [], modified: try arranged(elements, order, among: rest, key), current: rest
-    ) { _, own, stored throws(APIError) in
-      guard case .object(let own) = own, case .object(let stored) = stored,
-        case .list(let element) = type
-      else { return own }
-      return .object(try StrategicMergePatch.merged(own, into: stored, element))
+    var merged = rest
+    var positions = try Self.firstPositions(in: rest, key)
+    let storedPositions = positions
+    for element in elements {
+      let identity = try Self.identity(of: element, key)
+      // As in kube-apiserver, all elements with the same key are merged into the first one.
+      if let position = positions[identity], case .object(let own) = element,
+        case .object(let stored) = merged[position], case .list(let type) = type
+      {
+        merged[position] = .object(try StrategicMergePatch.merged(own, into: stored, type))
+      } else if let new = StrategicMergePatch.withoutDirectives(element.withoutNullMembers) {
+        positions[identity] = merged.count
+        merged.append(new)
+      }
     }
+    return Self.arranged(
+      merged, key, by: try Self.firstPositions(in: order ?? elements, key), storedPositions)
   }
 
   /// Returns whether the elements are maps. Throws unless all elements have the same type.
@@ -77,7 +86,11 @@ struct StrategicListMerge {
         throw StrategicMergePatch.unknown(directive, in: element.object ?? Value.Object())
       }
     }
-    if isReplaced { return (elements, []) }
+    if isReplaced {
+      return (
+        [], elements.compactMap(StrategicMergePatch.withoutDirectives)
+      )
+    }
     if deleted.isEmpty { return (elements, stored) }
     return (elements, stored.filter { element in element[key].map(deleted.contains) != true })
   }
@@ -107,30 +120,36 @@ struct StrategicListMerge {
         + "doesn't match $setElementOrder list:\n\(GoText.text(.array(order)))\n")
   }
 
-  /// Arranges the patch's elements in the requested order. A stored element that only the order names is represented by
-  /// a stub with just its merge key.
-  private func arranged(
-    _ elements: [Value], _ order: [Value]?, among stored: [Value], _ key: String
-  ) throws(APIError) -> [Value] {
-    var storedCounts: [Value: Int] = [:]
-    for element in stored { storedCounts[try Self.identity(of: element, key), default: 0] += 1 }
-    var own: [Value: [Value]] = [:]
-    for element in elements.reversed() {
-      own[try Self.identity(of: element, key), default: []].append(element)
+  private static func firstPositions(in elements: [Value], _ key: String) throws(APIError)
+    -> [Value: Int]
+  {
+    var positions: [Value: Int] = [:]
+    for (position, element) in elements.enumerated().reversed() {
+      positions[try identity(of: element, key)] = position
     }
+    return positions
+  }
+
+  /// Sorts the elements that the patch names into its order. Each other element stays before the first of those that it
+  /// preceded in the stored list.
+  private static func arranged(
+    _ elements: [Value], _ key: String, by requested: [Value: Int], _ stored: [Value: Int]
+  ) -> [Value] {
+    func position(_ element: Value, in positions: [Value: Int]) -> Int? {
+      element[key].flatMap { positions[$0] }
+    }
+    func sorted(_ elements: [Value], by positions: [Value: Int]) -> [Value] {
+      elements.map { (position($0, in: positions) ?? .max, $0) }.sorted { $0.0 < $1.0 }.map(\.1)
+    }
+    var others = sorted(elements.filter { position($0, in: requested) == nil }, by: stored)[...]
     var result: [Value] = []
-    for entry in order ?? elements {
-      let identity = try Self.identity(of: entry, key)
-      let isStored = storedCounts[identity, default: 0] > 0
-      storedCounts[identity, default: 0] -= 1
-      let element = own[identity]?.popLast()
-      if isStored {
-        result.append(element ?? .object([key: identity]))
-      } else if let element {
-        result +=
-          StrategicMergePatch.withoutDirectives(element.withoutNullMembers).map { [$0] } ?? []
+    for element in sorted(elements.filter { position($0, in: requested) != nil }, by: requested) {
+      let limit = position(element, in: stored) ?? 0
+      while let other = others.first, position(other, in: stored) ?? .max < limit {
+        result.append(others.removeFirst())
       }
+      result.append(element)
     }
-    return result
+    return result + others
   }
 }

@@ -31,6 +31,14 @@ enum StrategicMergePatch {
     members.reserveCapacity(object.count + parts.values.count)
     for (name, stored, own) in MemberPairs(object, Value.Object(ordered: parts.values)) {
       let field = Field(name, of: type)
+      if type == .any,
+        stored?.object != nil && own?.object != nil
+          || stored?.elements != nil && own?.elements != nil
+      {
+        throw .unknown(
+          "unable to find api field in struct RawExtension for the json field \(GoText.quoted(name))"
+        )
+      }
       let value = try merged(own, into: stored, order: parts.orders[name], field)
       guard let value else { continue }
       if let deleted = parts.deletions[name], let elements = value.elements {

@@ -3,6 +3,7 @@ internal import CEL
 internal import Documents
 
 struct CustomResourceDefinitionStrategy: ResourceStrategy {
+  var finalizerDomains: FinalizerDomains { .optional }
   var kinds: [String] { ["apiextensions.k8s.io/CustomResourceDefinition"] }
   var statusWritesMetadata: Bool { false }
   var allowsUnconditionalUpdate: Bool { false }
@@ -25,7 +26,7 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
   func validateContent(of new: Value, replacing old: Value?, subresource: String?) -> [FieldError] {
     guard subresource == "status" else { return [] }
     func errors(_ names: Value?) -> [FieldError] {
-      var checker = RuleChecker(root: new, kind: "", isNew: false)
+      var checker = RuleChecker(root: new, kind: "", replacing: old)
       checker.checkCRDNames(names ?? .emptyObject, at: "status.acceptedNames")
       return checker.errors
     }

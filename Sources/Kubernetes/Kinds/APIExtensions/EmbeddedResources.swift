@@ -22,7 +22,7 @@ public enum EmbeddedResources {
 
   /// Validates the `apiVersion`, `kind` and `metadata` of each embedded resource in a value.
   public static func errors(in value: Value, _ schema: StructuralSchema) -> [FieldError] {
-    var checker = RuleChecker(root: value, kind: "", isNew: true)
+    var checker = RuleChecker(root: value, kind: "")
     _ = schema.mapEmbeddedResources(in: value) { resource, path in
       checker.path = path
       checker.checkEmbedded(resource)

@@ -19,7 +19,7 @@ extension RuleChecker {
   /// Validates the update of a CRD. The errors that the stored CRD has too are ignored.
   static func errors(inCRD new: Value, replacing old: Value) -> [FieldError] {
     func errors(_ check: (inout RuleChecker) -> Void) -> [FieldError] {
-      var checker = RuleChecker(root: new, kind: "", isNew: false)
+      var checker = RuleChecker(root: new, kind: "", replacing: old)
       check(&checker)
       return checker.errors
     }

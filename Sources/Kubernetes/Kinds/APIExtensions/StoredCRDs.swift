@@ -34,7 +34,7 @@ public enum StoredCRDs {
   /// Validates the names from which storage keys and URL paths are built. These rules are weaker than those for a new
   /// CRD, so that what earlier releases accepted is still served.
   private static func nameErrors(in crd: Value) -> [FieldError] {
-    var checker = RuleChecker(root: crd, kind: "", isNew: false)
+    var checker = RuleChecker(root: crd, kind: "", replacing: crd)
     checker.checkCRDName(crd)
     if !crd.string("spec", "group").isEmpty { checker.checkGroup(crd.string("spec", "group")) }
     for field in ["plural", "singular", "kind", "listKind"] {

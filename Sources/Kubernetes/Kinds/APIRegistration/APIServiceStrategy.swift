@@ -1,11 +1,33 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct APIServiceStrategy: ResourceStrategy {
   var kinds: [String] { ["apiregistration.k8s.io/APIService"] }
+  var nameRule: NameRules.Rule { .pathSegment }
+  var finalizerDomains: FinalizerDomains { .optional }
   var statusWritesMetadata: Bool { false }
   var allowsUnconditionalUpdate: Bool { false }
   var cells: [String: Cell] { Cells.apiServiceCells }
+
+  func prepareForCreate(_ object: inout Value.Object, now: Value) {
+    guard object["spec"]?["service"] == nil else { return }
+    let condition: Value.Object = [
+      "type": "Available", "status": "True", "lastTransitionTime": now, "reason": "Local",
+      "message": "Local APIServices are always available",
+    ]
+    setStatus(&object, "conditions", .array([.object(condition)]))
+  }
+
+  func validateStatus(of object: Value) -> [FieldError] {
+    RuleChecker.collect(object) { checker in
+      checker.ifSet("status", of: object) { checker, status in
+        checker.each("conditions", of: status) {
+          $0.check($2["status"], .alwaysOneOf(["True", "False", "Unknown"]), at: "status")
+        }
+      }
+    }
+  }
 
   var typeRules: TypeChecks { ["apiregistration.v1.APIServiceSpec": { $0.checkAPIService($1) }] }
 }
@@ -21,6 +43,11 @@ extension RuleChecker {
           "must be `spec.version+\".\"+spec.group`: \"\(version).\(group)\"")
       }
     }
+    if group.isEmpty, version != "v1" {
+      required("group", "only v1 may have an empty group and it better be legacy kube")
+    }
+    check(spec["group"], .subdomain, at: "group")
+    invalid("version", version, NameRules.errorMessages(label1035: version))
     let bounds: [(field: String, most: Int64)] = [
       ("groupPriorityMinimum", 20_000), ("versionPriority", 1_000),
     ]
@@ -30,13 +57,21 @@ extension RuleChecker {
         invalid(bound.field, .integer(priority), "must be positive and less than \(bound.most)")
       }
     }
-    if let service = spec["service"] {
-      for field in ["namespace", "name"] where Value.isMissing(service[field]) {
-        required("service.\(field)")
-      }
+    ifSet("service", of: spec) { checker, service in
+      checker.checkMembers(of: service, ["namespace": .present, "name": .present])
+      checker.checkBackendPort(of: service)
     }
-    if spec["insecureSkipTLSVerify"] == .bool(true), spec["caBundle"] != nil {
-      invalid("insecureSkipTLSVerify", true, "may not be true if caBundle is present")
+    let isLocal = spec["service"] == nil
+    if isLocal, let bundle = spec["caBundle"]?.string {
+      let size = "\(Base64.decoded(bundle)?.count ?? 0) bytes"
+      invalid("caBundle", size, ["local APIServices may not have a caBundle"])
+    }
+    if spec["insecureSkipTLSVerify"] == true, isLocal || spec["caBundle"] != nil {
+      invalid(
+        "insecureSkipTLSVerify", true,
+        isLocal
+          ? "local APIServices may not have insecureSkipTLSVerify"
+          : "may not be true if caBundle is present")
     }
   }
 }

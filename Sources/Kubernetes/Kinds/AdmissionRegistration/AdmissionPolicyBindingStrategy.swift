@@ -1,3 +1,4 @@
+internal import APIMachinery
 internal import Documents
 
 struct AdmissionPolicyBindingStrategy: ResourceStrategy {
@@ -8,25 +9,52 @@ struct AdmissionPolicyBindingStrategy: ResourceStrategy {
     ]
   }
   var allowsUnconditionalUpdate: Bool { false }
+  var finalizerDomains: FinalizerDomains { .optional }
   var generation: GenerationPolicy { .countsChanges }
   var cells: [String: Cell] { Cells.admissionPolicyBindingCells }
 
+  var fieldRules: FieldRules {
+    [
+      """
+      admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec \
+      admissionregistration.v1.MutatingAdmissionPolicyBindingSpec admissionregistration.v1.ParamRef
+      """: ["*": .custom]
+    ]
+  }
+
   var typeRules: TypeChecks {
     [
-      "admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec": {
-        $0.checkPolicyBinding($1)
-      }
+      "admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec": { checker, spec in
+        checker.requireName("policyName", of: spec, .subdomain)
+        checker.checkValidationActions(spec)
+      },
+      "admissionregistration.v1.MutatingAdmissionPolicyBindingSpec": { checker, spec in
+        checker.requireName("policyName", of: spec, .subdomain)
+        checker.ifSet("matchResources", of: spec) { $0.checkMutatedOperations($1) }
+      },
+      "admissionregistration.v1.ParamRef": { $0.checkParameterReference($1) },
     ]
   }
 }
 
 extension RuleChecker {
-  mutating func checkPolicyBinding(_ spec: Value) {
+  fileprivate mutating func checkParameterReference(_ reference: Value) {
+    if reference["name"] != nil { requireName("name", of: reference, .pathSegment) }
+    let present = ["name", "selector"].filter { reference[$0] != nil }
+    if present.isEmpty { required("", "one of name or selector must be specified") }
+    for field in present where present.count > 1 {
+      forbidden(field, "name and selector are mutually exclusive")
+    }
+    requireChoice("parameterNotFoundAction", of: reference, ["Deny", "Allow"])
+  }
+
+  fileprivate mutating func checkValidationActions(_ spec: Value) {
     let actions = spec["validationActions"]?.elements ?? []
     if actions.isEmpty {
       required("validationActions", "at least one validation action is required")
     }
     check(spec["validationActions"], .eachOf(["Audit", "Deny", "Warn"]), at: "validationActions")
+    rejectRepeats(actions, in: "validationActions")
     if actions.contains("Deny"), actions.contains("Warn") {
       invalid(
         "validationActions", .array(actions),

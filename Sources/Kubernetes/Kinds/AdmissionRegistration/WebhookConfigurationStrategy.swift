@@ -9,7 +9,8 @@ struct WebhookConfigurationStrategy: ResourceStrategy {
     ]
   }
   var allowsUnconditionalUpdate: Bool { false }
-  var generation: GenerationPolicy { .countsChanges }
+  var finalizerDomains: FinalizerDomains { .optional }
+  var generation: GenerationPolicy { .countsChangesAndEmptyValues }
   var cells: [String: Cell] { Cells.webhookConfigurationCells }
 
   var defaults: DefaultValues {
@@ -25,16 +26,27 @@ struct WebhookConfigurationStrategy: ResourceStrategy {
 
   var fieldRules: FieldRules {
     [
-      "admissionregistration.v1.ValidatingWebhook admissionregistration.v1.MutatingWebhook": [
-        "name": .custom, "sideEffects": .custom, "timeoutSeconds": .custom,
-      ]
+      """
+      admissionregistration.v1.ValidatingWebhook admissionregistration.v1.MutatingWebhook \
+      admissionregistration.v1.ServiceReference
+      """: ["*": .custom],
+      "admissionregistration.v1.RuleWithOperations admissionregistration.v1.NamedRuleWithOperations":
+        [
+          "operations": .eachOf(["*", "CONNECT", "CREATE", "DELETE", "UPDATE"]),
+          "scope": .alwaysOneOf(["*", "Cluster", "Namespaced"]),
+        ],
     ]
   }
 
   var typeRules: TypeChecks {
     [
       "admissionregistration.v1.ValidatingWebhookConfiguration admissionregistration.v1.MutatingWebhookConfiguration":
-        { $0.checkWebhooks($1) }
+        { $0.rejectRepeatedNames("webhooks", of: $1) },
+      "admissionregistration.v1.ValidatingWebhook admissionregistration.v1.MutatingWebhook": {
+        $0.checkWebhook($1)
+      },
+      "admissionregistration.v1.RuleWithOperations admissionregistration.v1.NamedRuleWithOperations":
+        { $0.checkAdmissionRule($1) },
     ]
   }
 
@@ -51,43 +63,64 @@ struct WebhookConfigurationStrategy: ResourceStrategy {
 }
 
 extension RuleChecker {
-  mutating func checkWebhooks(_ configuration: Value) {
-    var names: Set<String> = []
-    each("webhooks", of: configuration) { checker, _, webhook in
-      let name = webhook["name"]?.string ?? ""
-      if name.isEmpty {
-        checker.required("name")
-      } else if !NameRules.isSubdomain(name) || name.split(separator: ".").count < 3 {
-        checker.invalid(
-          "name", .string(name), "should be a domain with at least three segments separated by dots"
-        )
-      }
-      if !name.isEmpty, !names.insert(name).inserted { checker.duplicate("name", .string(name)) }
-      checker.checkWebhook(webhook)
+  fileprivate mutating func checkWebhook(_ webhook: Value) {
+    let name = webhook.string("name")
+    requireName("name", of: webhook, .subdomain)
+    if NameRules.isSubdomain(name), name.parts(separatedBy: ".").count < 3 {
+      invalid("name", name, ["should be a domain with at least three segments separated by dots"])
     }
-  }
-
-  private mutating func checkWebhook(_ webhook: Value) {
-    let effects = ["None", "NoneOnDryRun"]
-    if Value.isMissing(webhook["sideEffects"]) {
+    if webhook["sideEffects"] == nil {
       required("sideEffects", "must specify one of None, NoneOnDryRun")
-    } else if !effects.contains(webhook["sideEffects"]?.string ?? "") {
-      unsupported("sideEffects", webhook["sideEffects"], effects)
     }
-    let versions = webhook["admissionReviewVersions"]?.elements ?? []
-    if versions.isEmpty {
-      required("admissionReviewVersions", "must specify one of v1, v1beta1")
-    } else if !versions.contains("v1"), !versions.contains("v1beta1") {
-      invalid(
-        "admissionReviewVersions", .array(versions), "must include at least one of v1, v1beta1")
-    }
+    allowChoice("sideEffects", of: webhook, ["None", "NoneOnDryRun"])
+    allowChoice("failurePolicy", of: webhook, ["Fail", "Ignore"])
+    allowChoice("matchPolicy", of: webhook, ["Equivalent", "Exact"])
+    allowChoice("reinvocationPolicy", of: webhook, ["IfNeeded", "Never"])
+    checkReviewVersions(of: webhook)
     if let seconds = webhook["timeoutSeconds"]?.integerValue, !(1...30).contains(seconds) {
       invalid(
         "timeoutSeconds", .integer(seconds), "the timeout value must be between 1 and 30 seconds")
     }
-    checkClientConfig(webhook["clientConfig"] ?? .emptyObject, at: "clientConfig")
-    for (index, rule) in (webhook["rules"]?.elements ?? []).enumerated() {
-      checkAdmissionRule(rule, at: "rules[\(index)]")
+    let client = webhook["clientConfig"] ?? .emptyObject
+    checkClientConfig(client, at: "clientConfig")
+    if client["url"] == nil, let service = client["service"] {
+      inside(.field("clientConfig"), .field("service")) { $0.checkWebhookService(service) }
+    }
+    checkMatchConditions(of: webhook)
+  }
+
+  private mutating func checkReviewVersions(of webhook: Value) {
+    let field = "admissionReviewVersions"
+    let versions = webhook.list(field)
+    if versions.isEmpty { return required(field, "must specify one of v1, v1beta1") }
+    var seen: Set<String> = []
+    each(field, of: webhook) { checker, _, version in
+      let text = version.string ?? ""
+      checker.invalid(
+        "", text,
+        seen.insert(text).inserted
+          ? NameRules.errorMessages(label1035: text) : ["duplicate version"])
+    }
+    if seen.isDisjoint(with: ["v1", "v1beta1"]) {
+      invalid(field, .array(versions), "must include at least one of v1, v1beta1")
+    }
+  }
+
+  private mutating func checkWebhookService(_ service: Value) {
+    // kube-apiserver reports a missing name as a missing namespace, and the reverse.
+    check(service["namespace"], .present, at: "name")
+    check(service["name"], .present, at: "namespace")
+    checkBackendPort(of: service)
+    let path = service.string("path")
+    if path.isEmpty || path == "/" { return }
+    if path.utf8.first != UInt8(ascii: "/") { invalid("path", path, ["must start with a '/'"]) }
+    var segments = String(decoding: path.utf8.dropFirst(), as: UTF8.self).parts(separatedBy: "/")
+    if segments.count > 1, segments.last == "" { segments.removeLast() }
+    for (index, segment) in segments.prefix(FieldError.countMax).enumerated() {
+      let messages =
+        segment.isEmpty
+        ? [" may not be empty"] : NameRules.errorMessages(subdomain: segment).map { ": " + $0 }
+      invalid("path", path, messages.map { "segment[\(index)]\($0)" })
     }
   }
 }

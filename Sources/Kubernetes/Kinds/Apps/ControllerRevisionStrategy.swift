@@ -11,7 +11,10 @@ struct ControllerRevisionStrategy: ResourceStrategy {
   var typeRules: TypeChecks {
     [
       "apps.v1.ControllerRevision": { checker, revision in
-        if revision["data"] == nil { checker.required("data", "data is mandatory") }
+        guard checker.isNew, revision["data"]?.object == nil else { return }
+        checker.required(
+          "data", revision["data"] == nil ? "data is mandatory" : "data must be a valid JSON object"
+        )
       }
     ]
   }

@@ -8,14 +8,42 @@ struct DaemonSetStrategy: ResourceStrategy {
   var cells: [String: Cell] { Cells.daemonSetCells }
   var immutableFields: [ImmutableField] { [.init("spec.selector")] }
 
+  func conversionError(in request: Value) -> String? {
+    guard let text = request.annotation(named: Self.templateCount)?.string, Int64(text) == nil
+    else { return nil }
+    return GoText.errorMessage(number: text, "ParseInt")
+  }
+
+  /// kube-apiserver's conversion always writes the annotation, so the manager of a request without it owns it.
+  func defaultMetadata(of object: Value) -> Value {
+    guard object[path: "metadata", "annotations", Self.templateCount] == nil,
+      var members = object.object
+    else { return object }
+    setTemplateGeneration(&members, 0)
+    return .object(members)
+  }
+
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    setTemplateGeneration(&object, 1)
+    setTemplateGeneration(&object, templateGeneration(of: .object(object)))
   }
 
   func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    let count = Int64(old[path: "metadata", "annotations", Self.templateCount]?.string ?? "") ?? 1
+    let count = templateGeneration(of: old)
     let isSame = object["spec"]?["template"] == old[path: "spec", "template"]
     setTemplateGeneration(&object, isSame ? count : count &+ 1)
+  }
+
+  func validateStatus(of object: Value) -> [FieldError] {
+    validateCounters(
+      of: object,
+      [
+        "currentNumberScheduled", "numberMisscheduled", "desiredNumberScheduled", "numberReady",
+        "observedGeneration", "updatedNumberScheduled", "numberAvailable", "numberUnavailable",
+      ])
+  }
+
+  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+    subresource == "status" ? validateCollisionCount(from: old, to: new) : []
   }
 
   var defaults: DefaultValues {
@@ -29,24 +57,29 @@ struct DaemonSetStrategy: ResourceStrategy {
     [
       "apps.v1.DaemonSetUpdateStrategy": { strategy, _ in
         defaultRollingUpdate(&strategy, ["maxSurge": 0, "maxUnavailable": 1])
+        // Even an unused `rollingUpdate` is stored with both fields.
+        guard var update = strategy["rollingUpdate"]?.object else { return }
+        for field in ["maxSurge", "maxUnavailable"] where update[field] == nil { update[field] = 0 }
+        strategy["rollingUpdate"] = .object(update)
       }
     ]
   }
 
   var fieldRules: FieldRules {
     [
-      "apps.v1.RollingUpdateDaemonSet": [
-        "maxSurge": .intOrCappedPercent, "maxUnavailable": .intOrCappedPercent,
-      ],
       "apps.v1.DaemonSetSpec": [
         "minReadySeconds": .nonNegative, "revisionHistoryLimit": .nonNegative,
-      ],
+      ]
     ]
   }
 
   var typeRules: TypeChecks { ["apps.v1.DaemonSetSpec": { $0.checkDaemonSet($1) }] }
 
   private static let templateCount = "deprecated.daemonset.template.generation"
+
+  private func templateGeneration(of object: Value) -> Int64 {
+    max(1, Int64(object.string("metadata", "annotations", Self.templateCount)) ?? 1)
+  }
 
   private func setTemplateGeneration(_ object: inout Value.Object, _ count: Int64) {
     var metadata = object["metadata"]?.object ?? Value.Object()
@@ -59,27 +92,25 @@ struct DaemonSetStrategy: ResourceStrategy {
 
 extension RuleChecker {
   mutating func checkDaemonSet(_ spec: Value) {
-    checkWorkload(spec, isStrict: false)
-    if let selector = spec["selector"], Self.isEmptySelector(selector) {
-      invalid("selector", selector, "empty selector is invalid for daemonset")
-    }
-    let strategy = spec["updateStrategy"] ?? .emptyObject
-    switch strategy["type"]?.string {
-    case "OnDelete": break
-    case "RollingUpdate":
-      let update = strategy["rollingUpdate"]
-      let surge = !Self.isZeroOrUnset(update?["maxSurge"])
-      let field = "updateStrategy.rollingUpdate"
-      switch (surge, !Self.isZeroOrUnset(update?["maxUnavailable"])) {
-      case (true, true):
-        invalid(
-          "\(field).maxSurge", update?["maxSurge"], "may not be set when maxUnavailable is non-zero"
-        )
-      case (false, false):
-        required("\(field).maxUnavailable", "cannot be 0 when maxSurge is 0")
-      default: break
+    _ = checkWorkloadSelector(spec, of: "daemonset")
+    checkPodsKeepRunning(spec, of: "DaemonSet")
+    ifSet("updateStrategy", of: spec) { checker, strategy in
+      if strategy["type"] == "RollingUpdate" {
+        checker.ifSet("rollingUpdate", of: strategy) { $0.checkDaemonSetRollout($1) }
+      } else if strategy["type"] != "OnDelete" {
+        checker.unsupported("", strategy["type"], ["RollingUpdate", "OnDelete"])
       }
-    default: unsupported("updateStrategy", strategy["type"], ["RollingUpdate", "OnDelete"])
+    }
+  }
+
+  private mutating func checkDaemonSetRollout(_ update: Value) {
+    checkMembers(
+      of: update, ["maxUnavailable": .intOrCappedPercent, "maxSurge": .intOrCappedPercent])
+    switch (Self.countsAsZero(update["maxSurge"]), Self.countsAsZero(update["maxUnavailable"])) {
+    case (false, false):
+      invalid("maxSurge", update["maxSurge"], "may not be set when maxUnavailable is non-zero")
+    case (true, true): required("maxUnavailable", "cannot be 0 when maxSurge is 0")
+    default: break
     }
   }
 }

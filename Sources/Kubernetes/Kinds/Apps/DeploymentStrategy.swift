@@ -18,6 +18,11 @@ struct DeploymentStrategy: ResourceStrategy {
   func validateStatus(of object: Value) -> [FieldError] {
     validateReplicaCounts(
       of: object, ["replicas", "updatedReplicas", "readyReplicas", "availableReplicas"])
+      + validateCounters(of: object, ["terminatingReplicas"])
+  }
+
+  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+    subresource == "status" ? validateCollisionCount(from: old, to: new) : []
   }
 
   var defaults: DefaultValues {
@@ -45,9 +50,6 @@ struct DeploymentStrategy: ResourceStrategy {
       ],
       "apps.v1.DeploymentStrategy apps.v1.StatefulSetUpdateStrategy apps.v1.DaemonSetUpdateStrategy":
         ["type": .custom],
-      "apps.v1.RollingUpdateDeployment": [
-        "maxSurge": .intOrPercent, "maxUnavailable": .intOrCappedPercent,
-      ],
     ]
   }
 
@@ -56,8 +58,8 @@ struct DeploymentStrategy: ResourceStrategy {
 
 extension RuleChecker {
   mutating func checkDeployment(_ spec: Value) {
-    checkWorkload(spec, isStrict: true)
-    if let deadline = spec["progressDeadlineSeconds"]?.integerValue, deadline >= 0,
+    checkReplicaSet(spec)
+    if let deadline = spec["progressDeadlineSeconds"]?.integerValue,
       deadline <= spec["minReadySeconds"]?.integerValue ?? 0
     {
       invalid("progressDeadlineSeconds", .integer(deadline), "must be greater than minReadySeconds")
@@ -71,7 +73,10 @@ extension RuleChecker {
           "strategy.rollingUpdate", "may not be specified when strategy `type` is 'Recreate'")
       }
     case "RollingUpdate":
-      if Self.isZeroOrUnset(update?["maxSurge"]), Self.isZeroOrUnset(update?["maxUnavailable"]) {
+      check(update?["maxSurge"], .intOrPercent, at: "strategy.rollingUpdate.maxSurge")
+      check(
+        update?["maxUnavailable"], .intOrCappedPercent, at: "strategy.rollingUpdate.maxUnavailable")
+      if Self.countsAsZero(update?["maxSurge"]), Self.countsAsZero(update?["maxUnavailable"]) {
         invalid(
           "strategy.rollingUpdate.maxUnavailable", update?["maxUnavailable"],
           "may not be 0 when `maxSurge` is 0")

@@ -12,6 +12,7 @@ struct ReplicaSetStrategy: ResourceStrategy {
   func validateStatus(of object: Value) -> [FieldError] {
     validateReplicaCounts(
       of: object, ["replicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas"])
+      + validateCounters(of: object, ["terminatingReplicas"])
   }
 
   var defaults: DefaultValues { ["apps.v1.ReplicaSetSpec": ["replicas": 1]] }
@@ -24,7 +25,7 @@ struct ReplicaSetStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks { ["apps.v1.ReplicaSetSpec": { $0.checkWorkload($1, isStrict: true) }] }
+  var typeRules: TypeChecks { ["apps.v1.ReplicaSetSpec": { $0.checkReplicaSet($1) }] }
 }
 
 extension Cells {

@@ -4,25 +4,27 @@ internal import Documents
 struct StatefulSetStrategy: ResourceStrategy {
   var kinds: [String] { ["apps/StatefulSet"] }
   var generation: GenerationPolicy { .countsChanges }
-  var useOfNameInDNS: String? { "Pod names and hostnames" }
+  var nameRule: NameRules.Rule { .label }
   var podTemplatePath: [String]? { ["spec", "template"] }
   var cells: [String: Cell] { Cells.statefulSetCells }
+
+  /// Drops `maxUnavailable`, whose feature gate is off. This happens after defaulting, so its manager still owns it.
+  func prepareForCreate(_ object: inout Value.Object, now: Value) {
+    let path = ["updateStrategy", "rollingUpdate", "maxUnavailable"]
+    guard let spec = object["spec"], spec.value(at: path) != nil else { return }
+    object["spec"] = spec.with(path: path[...], nil)
+  }
+
+  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
+    prepareForCreate(&object, now: now)
+  }
 
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
     let changeable: Set = [
       "replicas", "ordinals", "template", "updateStrategy", "revisionHistoryLimit",
-      "persistentVolumeClaimRetentionPolicy", "minReadySeconds", "volumeClaimTemplates",
+      "persistentVolumeClaimRetentionPolicy", "minReadySeconds",
     ]
-    var changed = changedFields(old["spec"], new["spec"], except: changeable)
-    // The status of claim templates is ignored, because the server defaults it.
-    let claims = { (set: Value) in
-      set.list("spec", "volumeClaimTemplates").map { claim -> Value in
-        guard case .object(var object) = claim else { return claim }
-        object["status"] = nil
-        return .object(object)
-      }
-    }
-    if claims(old) != claims(new) { changed.append("volumeClaimTemplates") }
+    let changed = changedFields(old["spec"], new["spec"], except: changeable)
     if changed.isEmpty { return [] }
     return forbiddenUpdate(
       "spec",
@@ -32,8 +34,27 @@ struct StatefulSetStrategy: ResourceStrategy {
   }
 
   func validateStatus(of object: Value) -> [FieldError] {
-    validateReplicaCounts(
-      of: object, ["replicas", "readyReplicas", "currentReplicas", "updatedReplicas"])
+    let errors =
+      validateReplicaCounts(
+        of: object, ["replicas", "readyReplicas", "currentReplicas", "updatedReplicas"])
+      + validateCounters(of: object, ["availableReplicas"])
+    let available = object.number("status", "availableReplicas")
+    return errors
+      + ["replicas", "readyReplicas"].filter { available > object.number("status", $0) }.map {
+        .invalid(
+          "status.availableReplicas", .integer(available), "cannot be greater than status.\($0)")
+      }
+  }
+
+  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+    subresource == "status" ? validateCollisionCount(from: old, to: new) : []
+  }
+
+  func warnings(for object: Value, isNew: Bool) -> [String] {
+    if object.number("spec", "revisionHistoryLimit") >= 0 { return [] }
+    return [
+      "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended"
+    ]
   }
 
   var defaults: DefaultValues {
@@ -42,7 +63,6 @@ struct StatefulSetStrategy: ResourceStrategy {
         "replicas": 1, "revisionHistoryLimit": 10, "podManagementPolicy": "OrderedReady",
         "persistentVolumeClaimRetentionPolicy": .emptyObject,
       ],
-      "apps.v1.StatefulSetUpdateStrategy": ["type": "RollingUpdate"],
       "apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicy": [
         "whenDeleted": "Retain", "whenScaled": "Retain",
       ],
@@ -51,8 +71,10 @@ struct StatefulSetStrategy: ResourceStrategy {
 
   var computedDefaults: DefaultFunctions {
     [
-      "apps.v1.RollingUpdateStatefulSetStrategy": { update, _ in update["maxUnavailable"] = nil },
       "apps.v1.StatefulSetUpdateStrategy": { strategy, _ in
+        // An explicit type without `rollingUpdate` stays as it is.
+        if strategy["type"] != nil, strategy["rollingUpdate"] == nil { return }
+        if strategy["type"] == nil { strategy["type"] = "RollingUpdate" }
         defaultRollingUpdate(&strategy, ["partition": 0])
       },
       "apps.v1.StatefulSetSpec": { set, _ in setClaimTemplateKinds(&set) },
@@ -61,10 +83,10 @@ struct StatefulSetStrategy: ResourceStrategy {
 
   var fieldRules: FieldRules {
     [
-      "apps.v1.RollingUpdateStatefulSetStrategy": ["partition": .nonNegative],
+      "apps.v1.StatefulSetOrdinals": ["start": .nonNegative],
       "apps.v1.StatefulSetSpec": [
         "replicas": .nonNegative, "minReadySeconds": .nonNegative,
-        "revisionHistoryLimit": .nonNegative, "podManagementPolicy": .custom, "serviceName": .label,
+        "podManagementPolicy": .custom, "serviceName": .custom,
       ],
       "apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicy": [
         "whenDeleted": .oneOf(["Retain", "Delete"]), "whenScaled": .oneOf(["Retain", "Delete"]),
@@ -89,14 +111,27 @@ struct StatefulSetStrategy: ResourceStrategy {
 
 extension RuleChecker {
   mutating func checkStatefulSet(_ spec: Value) {
-    checkWorkload(spec, isStrict: true)
+    if !checkWorkloadSelector(spec, of: "statefulset") {
+      invalid("selector", spec["selector"], "invalid label selector")
+      skippedFields.append("template")
+    }
+    if spec["selector"] == nil { required("selector") }
+    checkPodsKeepRunning(spec, of: "StatefulSet")
+    if isNew {
+      check(spec["serviceName"], .label, at: "serviceName")
+    } else {
+      skippedFields.append("volumeClaimTemplates")
+    }
     let management = spec["podManagementPolicy"]
     if management != "OrderedReady", management != "Parallel" {
       invalid("podManagementPolicy", management, "must be 'OrderedReady' or 'Parallel'")
     }
     let strategy = spec["updateStrategy"] ?? .emptyObject
     switch strategy["type"]?.string {
-    case "RollingUpdate": break
+    case "RollingUpdate":
+      check(
+        strategy[path: "rollingUpdate", "partition"], .nonNegative,
+        at: "updateStrategy.rollingUpdate.partition")
     case "OnDelete":
       if let update = strategy["rollingUpdate"] {
         invalid(

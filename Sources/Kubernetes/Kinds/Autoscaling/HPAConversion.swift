@@ -22,6 +22,14 @@ enum HPAConversion {
     hpa["spec"] = .object(spec)
   }
 
+  /// Removes the annotations from which the conversion would restore a status.
+  static func dropStatusAnnotations(_ hpa: inout Value.Object) {
+    guard var annotations = hpa["metadata"]?["annotations"]?.object else { return }
+    for name in ["conditions", "current-metrics"] { annotations[prefix + name] = nil }
+    hpa["metadata"] = hpa["metadata"]?.with(
+      "annotations", annotations.isEmpty ? nil : .object(annotations))
+  }
+
   /// Converts from v1 to v2.
   static func newer(_ hpa: Value) -> Value {
     guard case .object(var object) = hpa else { return hpa }
@@ -37,7 +45,9 @@ enum HPAConversion {
     }
     spec["targetCPUUtilizationPercentage"] = nil
     if !metrics.isEmpty { spec["metrics"] = .array(metrics) }
-    if let behavior = roundTripValue("behavior") { spec["behavior"] = behavior }
+    if let behavior = roundTripValue("behavior") {
+      spec["behavior"] = HPAAnnotation.behavior(behavior)
+    }
     object["spec"] = .object(spec)
     if case .object(var status)? = object["status"] {
       if let current = roundTripValue("current-metrics")?.elements {
@@ -63,7 +73,8 @@ enum HPAConversion {
     var others: [Value] = []
     for metric in spec["metrics"]?.elements ?? [] {
       if let percentage = percentage(metric, "target") {
-        spec["targetCPUUtilizationPercentage"] = percentage
+        spec["targetCPUUtilizationPercentage"] =
+          spec["targetCPUUtilizationPercentage"] ?? percentage
       } else {
         others.append(renamed(metric, "target", toNewer: false))
       }
@@ -75,7 +86,7 @@ enum HPAConversion {
     object["spec"] = .object(spec)
     if case .object(var status)? = object["status"] {
       let current = status["currentMetrics"]?.elements ?? []
-      if let percentage = current.lazy.compactMap({ percentage($0, "current") }).first {
+      if let percentage = current.compactMap({ percentage($0, "current") }).last {
         status["currentCPUUtilizationPercentage"] = percentage
       }
       if !current.isEmpty {
@@ -104,7 +115,8 @@ enum HPAConversion {
     }
     var annotations = Value.Object(unordered: kept) ?? Value.Object()
     for (name, value) in roundTrip {
-      annotations[prefix + name] = .string(value.jsonText)
+      annotations[prefix + name] = .string(
+        name == "behavior" ? HPAAnnotation.text(behavior: value) : HPAAnnotation.text(value))
     }
     metadata["annotations"] = annotations.isEmpty ? nil : .object(annotations)
     object["metadata"] = .object(metadata)
@@ -148,9 +160,21 @@ enum HPAConversion {
         result[older] = newer.count == 2 ? source[newer[0]]?[newer[1]] : source[newer[0]]
       }
     }
+    if !toNewer, let field = requiredQuantity(type, key), result[field] == nil {
+      result[field] = "0"
+    }
     return .object([
       "type": .string(type), first.lowercased() + type.dropFirst(): .object(result),
     ])
+  }
+
+  /// Returns the Quantity that a v1 metric always has, even if it is zero.
+  private static func requiredQuantity(_ type: String, _ key: String) -> String? {
+    switch (type, key) {
+    case ("Object", _), ("External", "current"): key + "Value"
+    case ("Pods", _), (_, "current"): key + "AverageValue"
+    default: nil
+    }
   }
 
   /// Returns the v1 name and the v2 path of each field of a metric.

@@ -20,20 +20,54 @@ struct HorizontalPodAutoscalerStrategy: ResourceStrategy {
     ]
   }
 
+  /// Makes a v1 status agree with the annotation that holds the current metrics, as a conversion to v2 and back does.
+  func normalize(_ object: Value) -> Value {
+    guard object["apiVersion"] == "autoscaling/v1" else { return object }
+    return object.resetting(
+      [["metadata", "annotations"], ["status", "currentCPUUtilizationPercentage"]],
+      to: HPAConversion.older(HPAConversion.newer(object)))
+  }
+
+  /// The request's manager owns the annotation that follows from a v1 status, although that status is discarded.
+  func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value) -> Value? {
+    subresource.isEmpty && proposed["apiVersion"] == "autoscaling/v1"
+      ? proposed.resetting([["status"]], to: old) : nil
+  }
+
+  func validateEmptyLists(in request: Value) -> [FieldError] {
+    ["scaleUp", "scaleDown"].filter {
+      request[path: "spec", "behavior", $0, "policies"] == .array([])
+    }.map {
+      .required("spec.behavior.\($0).policies", "must specify at least one Policy")
+    }
+  }
+
+  func prepareForCreate(_ object: inout Value.Object, now: Value) {
+    HPAConversion.dropStatusAnnotations(&object)
+  }
+
+  func validateStatus(of object: Value) -> [FieldError] {
+    validateCounters(of: object, ["currentReplicas", "desiredReplicas"])
+  }
+
   var fieldRules: FieldRules {
     [
-      "autoscaling.v2.HPAScalingRules": ["stabilizationWindowSeconds": .custom],
-      "autoscaling.v2.HPAScalingPolicy": ["value": .positive, "periodSeconds": .within(1, 1800)],
+      """
+      autoscaling.v1.CrossVersionObjectReference autoscaling.v2.CrossVersionObjectReference \
+      autoscaling.v2.ContainerResourceMetricSource autoscaling.v2.HPAScalingPolicy \
+      autoscaling.v2.HPAScalingRules autoscaling.v2.MetricIdentifier autoscaling.v2.MetricSpec \
+      autoscaling.v2.MetricTarget autoscaling.v2.ResourceMetricSource
+      """: ["*": .custom]
     ]
   }
 
   var typeRules: TypeChecks {
     [
-      "autoscaling.v1.HorizontalPodAutoscalerSpec autoscaling.v2.HorizontalPodAutoscalerSpec": {
-        $0.checkHPA($1)
+      // Errors name the fields of v2, whatever the version of the request.
+      "autoscaling.v1.HorizontalPodAutoscaler": { checker, hpa in
+        checker.ifSet("spec", of: HPAConversion.newer(hpa)) { $0.checkHPA($1) }
       },
-      "autoscaling.v2.HPAScalingRules": { $0.checkScalingRules($1) },
-      "autoscaling.v2.MetricSpec": { $0.checkMetric($1) },
+      "autoscaling.v2.HorizontalPodAutoscalerSpec": { $0.checkHPA($1) },
     ]
   }
 
@@ -70,65 +104,6 @@ struct HorizontalPodAutoscalerStrategy: ResourceStrategy {
   ]
 
   private static let down: Value.Object = ["selectPolicy": "Max", "policies": .array([doubling])]
-}
-
-extension RuleChecker {
-  mutating func checkHPA(_ spec: Value) {
-    let low = spec["minReplicas"]?.integerValue ?? 1
-    let high = spec["maxReplicas"]?.integerValue ?? 0
-    if low < 1 {
-      invalid("minReplicas", .integer(low), "must be greater than or equal to 1")
-      let metrics = spec["metrics"]?.elements ?? []
-      if !metrics.contains(where: { $0["type"] == "Object" || $0["type"] == "External" }) {
-        forbidden(
-          "metrics",
-
-          "must specify at least one Object or External metric to support scaling to zero replicas")
-      }
-    }
-    if high < 1 { required("maxReplicas", "must be set and greater than 0") }
-    if high < low {
-      invalid("maxReplicas", .integer(high), "must be greater than or equal to `minReplicas`")
-    }
-    let target = spec["scaleTargetRef"]
-    let version = target?["apiVersion"]?.string ?? ""
-    if ResourceTable.groupAndVersion(version).group.isEmpty,
-      target?["kind"] != "ReplicationController"
-    {
-      invalid("scaleTargetRef.apiVersion", version, ["apiVersion must specify API group"])
-    }
-  }
-
-  /// The field that holds the source of each metric type.
-  private static let metricSources = [
-    "Object": "object", "Pods": "pods", "Resource": "resource", "External": "external",
-    "ContainerResource": "containerResource",
-  ]
-
-  mutating func checkMetric(_ metric: Value) {
-    guard let type = metric["type"]?.string, !type.isEmpty else { return }
-    guard let source = Self.metricSources[type] else {
-      return unsupported("type", .string(type), Self.metricSources.keys.sorted())
-    }
-    guard let contents = metric[source] else {
-      return required(source, "must populate information for the given metric source")
-    }
-    let target = contents["target"] ?? .emptyObject
-    let quantities = ["averageUtilization", "averageValue", "value"].filter { target[$0] != nil }
-    if quantities.isEmpty {
-      required("\(source).target", "must set an amount")
-    }
-    if let share = target["averageUtilization"]?.integerValue, share < 1 {
-      invalid("\(source).target.averageUtilization", .integer(share), "must be greater than 0")
-    }
-  }
-
-  mutating func checkScalingRules(_ rules: Value) {
-    guard let seconds = rules["stabilizationWindowSeconds"]?.integerValue else { return }
-    let field = "stabilizationWindowSeconds"
-    if seconds < 0 { invalid(field, .integer(seconds), "must be greater than or equal to zero") }
-    if seconds > 3600 { invalid(field, .integer(seconds), "must be less than or equal to 3600") }
-  }
 }
 
 extension Cells {

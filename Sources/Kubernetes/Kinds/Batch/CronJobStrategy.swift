@@ -8,6 +8,11 @@ struct CronJobStrategy: ResourceStrategy {
   var cells: [String: Cell] { Cells.cronJobCells }
   var podTemplatePath: [String]? { ["spec", "jobTemplate"] }
 
+  func warnings(for object: Value, isNew: Bool) -> [String] {
+    JobStrategy.warnings(
+      forSpec: object[path: "spec", "jobTemplate", "spec"], at: "spec.jobTemplate.spec")
+  }
+
   var defaults: DefaultValues {
     [
       "batch.v1.CronJobSpec": [

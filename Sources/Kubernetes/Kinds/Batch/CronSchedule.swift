@@ -28,7 +28,10 @@ public struct CronSchedule: Sendable {
 
   /// Returns why a CronJob's schedule is invalid; nil if it is valid.
   static func errorMessage(_ text: String) -> String? {
-    if text.hasPrefix("@every "), text.count > 7 { return nil }
+    // Kubernetes accepts a duration that is not positive, and treats it as one second.
+    if text.hasPrefix("@every "), DurationText.nanoseconds(String(text.dropFirst(7))) != nil {
+      return nil
+    }
     do throws(ParseError) { _ = try CronSchedule(text) } catch { return error.message }
     return nil
   }

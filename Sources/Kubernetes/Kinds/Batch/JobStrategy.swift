@@ -16,7 +16,19 @@ struct JobStrategy: ResourceStrategy {
     ]
   }
 
+  func defaultMetadata(of object: Value) -> Value {
+    guard var job = object.object else { return object }
+    JobSelector.shareLabels(&job)
+    return .object(job)
+  }
+
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
+    // Labels that were defaulted from the template also get the generated ones.
+    if let labels = object["metadata"]?["labels"]?.object,
+      object["spec"]?[path: "template", "metadata", "labels"]?.object?.isCopy(of: labels) == true
+    {
+      object["metadata"] = object["metadata"]?.with("labels", nil)
+    }
     JobSelector.generate(&object)
     JobSelector.shareLabels(&object)
   }
@@ -28,20 +40,64 @@ struct JobStrategy: ResourceStrategy {
   }
 
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    var errors: [FieldError] = []
-    let before = old["spec"]
-    let after = new["spec"]
-    // An elastic Indexed Job may change `completions` together with `parallelism`.
-    let isElastic =
-      after?["completionMode"] == "Indexed" && after?["completions"] == after?["parallelism"]
-    if before?["completions"] != after?["completions"], !isElastic {
-      errors.append(ImmutableField("spec.completions").error(after?["completions"]))
+    guard let before = old["spec"], let after = new["spec"] else { return [] }
+    return RuleChecker.collect(new, replacing: old) { checker in
+      let completions = after["completions"]
+      if after["completionMode"] != "Indexed" {
+        checker.immutable("spec.completions", from: before["completions"], to: completions)
+      } else if completions != nil, completions != before["completions"], !Self.isElastic(after) {
+        checker.invalid(
+          "spec.completions", completions, "can only be modified in tandem with spec.parallelism")
+      }
+      let isIdle =
+        before["suspend"] == true && old.number("status", "active") == 0
+        && (old[path: "status", "startTime"] == nil || old.hasJobCondition("Suspended"))
+      let pod = after[path: "template", "spec"]
+      if !isIdle {
+        checker.immutable("spec.template", from: before["template"], to: after["template"])
+      } else if fixedPart(of: before[path: "template", "spec"]) != fixedPart(of: pod) {
+        checker.invalid("spec.template.spec", pod, "field is immutable")
+      }
     }
-    let wasSuspended = before?["suspend"] == true
-    if before?["template"] != after?["template"], !wasSuspended {
-      errors.append(ImmutableField("spec.template").error(after?["template"]))
+  }
+
+  /// Whether a Job is Indexed and runs all its indexes at once, so that it can be scaled.
+  static func isElastic(_ spec: Value) -> Bool {
+    spec["completionMode"] == "Indexed" && spec["completions"] == spec["parallelism"]
+  }
+
+  /// Returns a pod spec without the scheduling constraints and resources, which a suspended Job may change.
+  private func fixedPart(of pod: Value?) -> Value.Object {
+    var pod = pod?.object ?? Value.Object()
+    for field in ["nodeSelector", "tolerations", "schedulingGates"] { pod[field] = nil }
+    pod["affinity"] = (pod["affinity"] ?? .emptyObject).with("nodeAffinity", nil)
+    for list in ["containers", "initContainers"] {
+      pod[list] = .array((pod[list]?.elements ?? []).map { $0.with("resources", nil) })
     }
-    return errors
+    return pod
+  }
+
+  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+    RuleChecker.collect(new, replacing: old) { checker in
+      checker.inside(.field("status")) {
+        $0.checkJobStatus(of: new)
+        $0.checkJobProgress(from: old, to: new)
+      }
+    }
+  }
+
+  func warnings(for object: Value, isNew: Bool) -> [String] {
+    Self.warnings(forSpec: object["spec"], at: "spec")
+  }
+
+  static func warnings(forSpec spec: Value?, at path: String) -> [String] {
+    guard let spec, spec["completionMode"] == "Indexed", spec.number("completions") > 100_000,
+      spec.number("parallelism") > 10_000
+    else { return [] }
+    return [
+      "\(path): In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than "
+        + "10^4, Kubernetes might not be able to track completedIndexes when a big number of indexes fail"
+    ]
   }
 
   func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
@@ -66,7 +122,12 @@ struct JobStrategy: ResourceStrategy {
         "parallelism": .nonNegative, "completions": .nonNegative, "backoffLimit": .nonNegative,
         "activeDeadlineSeconds": .nonNegative, "ttlSecondsAfterFinished": .nonNegative,
         "backoffLimitPerIndex": .nonNegative, "maxFailedIndexes": .nonNegative,
-      ]
+        "*": .custom,
+      ],
+      """
+      batch.v1.PodFailurePolicyRule batch.v1.PodFailurePolicyOnExitCodesRequirement \
+      batch.v1.PodFailurePolicyOnPodConditionsPattern
+      """: ["*": .custom],
     ]
   }
 
@@ -83,120 +144,36 @@ struct JobStrategy: ResourceStrategy {
   }
 }
 
-extension RuleChecker {
-  mutating func checkJob(_ spec: Value) {
-    let isTemplate = kind != "batch/Job"
-    checkJobPods(spec)
-    checkIndexes(spec)
-    checkFailurePolicy(spec)
-    if isTemplate {
-      if spec["manualSelector"] == .bool(true) {
-        unsupported("manualSelector", true, ["false"])
-      }
-      if let selector = spec["selector"] {
-        invalid("selector", selector, "`selector` will be auto-generated")
-      }
-    } else {
-      checkGeneratedSelector(spec)
-    }
-  }
-
-  private mutating func checkJobPods(_ spec: Value) {
-    let policy = spec[path: "template", "spec", "restartPolicy"]
-    if policy == "Always" {
-      required("template.spec.restartPolicy", "valid values: \"OnFailure\", \"Never\"")
-    } else if spec["podFailurePolicy"] != nil, policy != "Never" {
-      invalid(
-        "template.spec.restartPolicy", policy,
-        "only \"Never\" is supported when podFailurePolicy is specified")
-    }
-  }
-
-  private mutating func checkIndexes(_ spec: Value) {
-    let isIndexed = spec["completionMode"] == "Indexed"
-    if isIndexed, spec["completions"] == nil {
-      required("completions", "when completion mode is Indexed")
-    }
-    if isIndexed { return }
-    for field in ["backoffLimitPerIndex", "maxFailedIndexes"] {
-      if let limit = spec[field] { invalid(field, limit, "requires indexed completion mode") }
-    }
-    if let policy = spec["successPolicy"] {
-      invalid("successPolicy", policy, "requires indexed completion mode")
-    }
-  }
-
-  private mutating func checkFailurePolicy(_ spec: Value) {
-    for (index, rule) in (spec[path: "podFailurePolicy", "rules"]?.elements ?? []).enumerated() {
-      let base = "podFailurePolicy.rules[\(index)]"
-      let codes = rule["onExitCodes"]
-      let conditions = rule["onPodConditions"]
-      switch (codes, conditions) {
-      case (nil, nil):
-        invalid(base, rule, "specifying one of onExitCodes and onPodConditions is required")
-      case (_?, _?): invalid(base, rule, "onExitCodes and onPodConditions exclude one another")
-      default: break
-      }
-      if rule["action"] == "FailIndex", spec["backoffLimitPerIndex"] == nil {
-        invalid("\(base).action", rule["action"], "requires the backoffLimitPerIndex to be set")
-      }
-      let values = codes?["values"]?.elements ?? []
-      if codes != nil, values.isEmpty {
-        invalid("\(base).onExitCodes.values", .array([]), "at least one value is required")
-      }
-      for (number, value) in values.enumerated() where value == 0 && codes?["operator"] == "In" {
-        invalid("\(base).onExitCodes.values[\(number)]", 0, "must not be 0 for the In operator")
-      }
-    }
-  }
-
-  /// Checks that the selector is derived from the Job's UID, unless it is manual, so that no two Jobs share pods.
-  private mutating func checkGeneratedSelector(_ spec: Value) {
-    let labels = spec[path: "template", "metadata", "labels"]
-    let selector = spec["selector"]
-    if selector == nil { required("selector") }
-    if spec["manualSelector"] != .bool(true), let identity = root[path: "metadata", "uid"] {
-      for label in JobSelector.identityLabels where labels?[label] != identity {
-        invalid(
-          "template.metadata.labels[\(label)]", labels, "must be '\(identity.string ?? "")'")
-      }
-      let own = selector?["matchLabels"]?.object?.members ?? []
-      if own.count != 1 || !JobSelector.identityLabels.contains(own[0].name)
-        || selector?["matchExpressions"] != nil
-      {
-        invalid("selector", selector, "`selector` not auto-generated")
-      }
-    }
-    if selector != nil, !Self.matches(selector, labels) {
-      invalid("template.metadata.labels", labels, "`selector` does not match template `labels`")
-    }
-  }
-}
-
 /// The labels by which a Job selects its pods. The unprefixed names are legacy labels.
 enum JobSelector {
-  static let identityLabels = ["controller-uid", "batch.kubernetes.io/controller-uid"]
-  static let nameLabels = ["job-name", "batch.kubernetes.io/job-name"]
+  private static let uidLabel = "batch.kubernetes.io/controller-uid"
+
+  /// Returns the labels that identify the pods of a Job with this metadata.
+  static func labels(of metadata: Value?) -> Value.Object? {
+    guard let uid = metadata?["uid"], let name = metadata?["name"] else { return nil }
+    return [
+      uidLabel: uid, "batch.kubernetes.io/job-name": name, "controller-uid": uid, "job-name": name,
+    ]
+  }
 
   /// Generates the selector and the template's labels from the Job's UID, unless `manualSelector` is set.
   static func generate(_ job: inout Value.Object) {
     guard case .object(var spec)? = job["spec"], spec["manualSelector"] != .bool(true),
-      let identity = job["metadata"]?["uid"], let name = job["metadata"]?["name"]
+      let generated = labels(of: job["metadata"])
     else { return }
     var template = spec["template"]?.object ?? Value.Object()
     var metadata = template["metadata"]?.object ?? Value.Object()
     var labels = metadata["labels"]?.object ?? Value.Object()
-    for label in nameLabels { labels[label] = name }
     // A label that the user set is kept, so that validation can reject it.
-    for label in identityLabels where labels[label] == nil { labels[label] = identity }
+    for label in generated.members where labels[label.name] == nil {
+      labels[label.name] = label.value
+    }
     metadata["labels"] = .object(labels)
     template["metadata"] = .object(metadata)
     spec["template"] = .object(template)
     var selector = spec["selector"]?.object ?? Value.Object()
     var wanted = selector["matchLabels"]?.object ?? Value.Object()
-    if !identityLabels.contains(where: { wanted[$0] != nil }) {
-      wanted[identityLabels[1]] = identity
-    }
+    if wanted[uidLabel] == nil { wanted[uidLabel] = generated[uidLabel] }
     selector["matchLabels"] = .object(wanted)
     spec["selector"] = .object(selector)
     job["spec"] = .object(spec)
@@ -209,6 +186,7 @@ enum JobSelector {
     job["metadata"] = .object(metadata)
   }
 }
+
 extension Cells {
   fileprivate static let jobCells: [String: Cell] = joined(
     [

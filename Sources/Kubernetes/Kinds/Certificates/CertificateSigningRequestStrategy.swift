@@ -4,6 +4,7 @@ internal import Primitives
 
 struct CertificateSigningRequestStrategy: ResourceStrategy {
   var kinds: [String] { ["certificates.k8s.io/CertificateSigningRequest"] }
+  var nameRule: NameRules.Rule { .pathSegment }
   var cells: [String: Cell] { Cells.certificateSigningRequestCells }
 
   func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
@@ -53,16 +54,10 @@ extension RuleChecker {
   ]
 
   mutating func checkSigningRequest(_ spec: Value) {
-    let signer = spec["signerName"]?.string ?? ""
-    let parts = signer.split(separator: "/", omittingEmptySubsequences: false)
-    if !signer.isEmpty,
-      parts.count != 2 || !parts[0].contains(".") || !NameRules.isSubdomain(String(parts[0]))
-        || !NameRules.isSubdomain(String(parts[1]))
-    {
-      invalid(
-        "signerName", .string(signer),
-        "must be a fully qualified domain and path of the form 'example.com/signer-name'")
-    }
+    // An update keeps the stored spec.
+    guard isNew else { return }
+    checkRequestedSigner(spec.string("signerName"))
+    rejectRepeats(spec.list("usages"), in: "usages")
     if spec["usages"] == nil { required("usages") }
     check(spec["usages"], .eachOf(Self.usages), at: "usages")
     if let seconds = spec["expirationSeconds"]?.integerValue, seconds < 600 {
@@ -74,6 +69,33 @@ extension RuleChecker {
       decoding: Base64.decoded(spec["request"]?.string ?? "") ?? [], as: UTF8.self)
     if !request.contains("-----BEGIN CERTIFICATE REQUEST-----") {
       invalid("request", "", ["PEM block type must be CERTIFICATE REQUEST"])
+    }
+  }
+
+  private mutating func checkRequestedSigner(_ name: String) {
+    let (field, parts) = ("signerName", name.parts(separatedBy: "/"))
+    if name.isEmpty { return }
+    if name == "kubernetes.io/legacy-unknown" {
+      return invalid(field, name, ["the legacy signerName is not allowed via this API version"])
+    }
+    guard parts.count == 2 else {
+      return invalid(
+        field, name,
+        ["must be a fully qualified domain and path of the form 'example.com/signer-name'"])
+    }
+    for (text, bytesMax) in [(parts[0], 253), (name, 571)] where text.utf8.count > bytesMax {
+      tooLong(field, bytesMax: bytesMax)
+    }
+    for (part, rule) in zip(parts, [NameRules.Rule.label, .subdomain]) {
+      let messages = part.parts(separatedBy: ".").lazy.map { label in
+        NameRules.errorMessages(name: label, rule: rule).map {
+          "validating label \(GoText.quoted(label)): \($0)"
+        }
+      }
+      invalid(field, part, messages.first { !$0.isEmpty } ?? [])
+    }
+    if !parts[0].contains(".") {
+      invalid(field, parts[0], ["should be a domain with at least two segments separated by dots"])
     }
   }
 }

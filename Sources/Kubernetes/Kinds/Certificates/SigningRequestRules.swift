@@ -81,7 +81,8 @@ enum SigningRequestRules {
     if !before.certificate.isEmpty, before.certificate != after.certificate {
       errors.append(
         .forbidden("status.certificate", "updates may not modify existing certificate content"))
-    } else if before.certificate != after.certificate,
+    }
+    if before.certificate != after.certificate, !after.certificate.isEmpty,
       let errorMessage = errorMessage(aboutCertificates: after.certificate)
     {
       errors.append(.invalid("status.certificate", "<certificate data>", errorMessage))

@@ -5,11 +5,27 @@ struct LeaseStrategy: ResourceStrategy {
   var allowsCreateOnUpdate: Bool { true }
   var allowsUnconditionalUpdate: Bool { false }
   var cells: [String: Cell] { Cells.leaseCells }
+  var finalizerDomains: FinalizerDomains { .optional }
 
-  var computedDefaults: DefaultFunctions {
+  func prepareForCreate(_ object: inout Value.Object, now: Value) {
+    prepareForUpdate(&object, from: .emptyObject, now: now)
+  }
+
+  /// Drops the fields behind the gate CoordinatedLeaderElection.
+  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
+    drop(disabled: "strategy", in: "spec", of: &object, old)
+    drop(disabled: "preferredHolder", in: "spec", of: &object, old)
+  }
+
+  var typeRules: TypeChecks {
     [
-      "coordination.v1.LeaseSpec": { lease, _ in
-        for field in ["strategy", "preferredHolder"] { lease[field] = nil }
+      "coordination.v1.LeaseSpec": { checker, spec in
+        if let seconds = spec["leaseDurationSeconds"]?.integerValue, seconds <= 0 {
+          checker.invalid("leaseDurationSeconds", .integer(seconds), "must be greater than 0")
+        }
+        if let count = spec["leaseTransitions"]?.integerValue, count < 0 {
+          checker.check(.integer(count), .nonNegative, at: "leaseTransitions")
+        }
       }
     ]
   }

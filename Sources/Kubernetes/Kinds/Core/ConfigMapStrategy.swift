@@ -23,7 +23,8 @@ extension RuleChecker {
     if !binaries.isEmpty {
       let names = Set(binaries.map(\.name))
       for member in texts where names.contains(member.name) {
-        invalid("data[\(member.name)]", .string(member.name), "is a key of binaryData too")
+        invalid(
+          "data[\(member.name)]", .string(member.name), "duplicate of key present in binaryData")
       }
     }
     let bytes =

@@ -12,43 +12,38 @@ struct EndpointsStrategy: ResourceStrategy {
 
   var defaults: DefaultValues { ["core.v1.EndpointPort": ["protocol": "TCP"]] }
 
-  var fieldRules: FieldRules {
-    [
-      "core.v1.EndpointPort": ["port": .port],
-      "core.v1.EndpointAddress": ["ip": .custom],
-    ]
-  }
-
+  var fieldRules: FieldRules { ["core.v1.EndpointPort core.v1.EndpointAddress": ["*": .custom]] }
   var typeRules: TypeChecks { ["core.v1.EndpointSubset": { $0.checkSubset($1) }] }
 }
 
 extension RuleChecker {
-  mutating func checkSubset(_ subset: Value) {
+  fileprivate mutating func checkSubset(_ subset: Value) {
     let lists = ["addresses", "notReadyAddresses"]
     if lists.allSatisfy({ subset[$0] == nil }) {
       required("", "must specify `addresses` or `notReadyAddresses`")
     }
-    for list in lists {
-      for (index, endpoint) in (subset[list]?.elements ?? []).enumerated() {
-        checkEndpointAddress(endpoint["ip"]?.string ?? "", at: "\(list)[\(index)].ip")
-      }
-    }
-    let ports = subset["ports"]?.elements ?? []
-    for (index, port) in ports.enumerated()
-    where ports.count > 1 && port["name"]?.string ?? "" == "" {
-      required("ports[\(index)].name")
-    }
+    for list in lists { each(list, in: subset.list(list)) { $0.checkEndpointAddress($1) } }
+    let ports = subset.list("ports")
+    each("ports", in: ports) { $0.checkEndpointPort($1, isOneOfMany: ports.count > 1) }
   }
 
-  private mutating func checkEndpointAddress(_ text: String, at field: String) {
-    guard let address = IPAddress(text) else {
-      // kube-apiserver reports two errors: one from the syntax check and one from the range check.
-      invalid(field, .string(text), IPAddressText.rule)
-      return invalid(field, .string(text), "must be a valid IP address")
-    }
-    if let errorMessage = IPAddressText.endpointMessage(address) {
-      invalid(field, .string(text), errorMessage)
-    }
+  private mutating func checkEndpointAddress(_ endpoint: Value) {
+    let text = endpoint.string("ip")
+    let address = checkStrictAddress(text, at: "ip") ?? IPAddress(legacy: text)
+    check(endpoint["hostname"], .label, at: "hostname")
+    check(ifSet: "nodeName", of: endpoint, .alwaysSubdomain)
+    // kube-apiserver reports two errors: one from the syntax check and one from the range check.
+    if address == nil { invalid("ip", .string(text), "must be a valid IP address") }
+    checkRoutable(address, text, at: "ip")
+  }
+
+  /// Validates what the ports of Endpoints and of a Service have in common.
+  mutating func checkEndpointPort(_ port: Value, isOneOfMany: Bool) {
+    if isOneOfMany { require(strings: "name", of: port) }
+    check(port["name"], .label, at: "name")
+    check(port["port"], .port, at: "port")
+    check(port["protocol"], .portProtocol, at: "protocol")
+    check(ifSet: "appProtocol", of: port, .qualifiedName)
   }
 }
 

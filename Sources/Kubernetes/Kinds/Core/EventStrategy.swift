@@ -8,6 +8,30 @@ struct EventStrategy: ResourceStrategy {
   var cells: [String: Cell] { Cells.eventCells }
   var isGarbageCollected: Bool { false }
   var errorGroup: String? { "" }
+  /// Only `events.k8s.io` has the usual rules for names and finalizers.
+  var nameRule: NameRules.Rule { .pathSegment }
+  var finalizerDomains: FinalizerDomains { .optional }
+  func validatesMetadataLast(in apiVersion: String) -> Bool { apiVersion == "v1" }
+
+  /// Through `events.k8s.io`, an update can change only the series. Errors use the field names of the core group.
+  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+    guard new["apiVersion"] == "events.k8s.io/v1" else { return [] }
+    let renamed: KeyValuePairs = [
+      "involvedObject": "regarding", "message": "note", "source": "deprecatedSource",
+      "count": "deprecatedCount",
+      "firstTimestamp": "deprecatedFirstTimestamp", "lastTimestamp": "deprecatedLastTimestamp",
+    ]
+    let unchanged = [
+      "reason", "type", "eventTime", "action", "related", "reportingController",
+      "reportingInstance",
+    ]
+    return RuleChecker.collect(new) { checker in
+      for (name, field) in Array(renamed) + unchanged.map({ (key: $0, value: $0) })
+      where !Value.isMissing(old[field]) || !Value.isMissing(new[field]) {
+        checker.immutable(name, from: old[field], to: new[field])
+      }
+    }
+  }
 
   func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
     apiVersion == "v1"
@@ -17,7 +41,9 @@ struct EventStrategy: ResourceStrategy {
 
   var typeRules: TypeChecks {
     [
-      "core.v1.Event": { $0.checkCoreEvent($1) },
+      "core.v1.Event": {
+        $0.checkEventOrigin($1, "involvedObject", "reportingComponent", "message")
+      },
       "events.v1.Event": { $0.checkEvent($1) },
     ]
   }
@@ -37,34 +63,55 @@ struct EventStrategy: ResourceStrategy {
 }
 
 extension RuleChecker {
-  mutating func checkCoreEvent(_ event: Value) {
-    checkSubject(event, "involvedObject")
-  }
-
-  mutating func checkEvent(_ event: Value) {
-    if event["eventTime"] == nil { required("eventTime") }
-    let controller = event["reportingController"]?.string ?? ""
-    if controller.isEmpty { required("reportingController") }
-    invalid("reportingController", controller, NameRules.errorMessages(qualifiedName: controller))
-    for field in ["reportingInstance", "action", "reason"] where Value.isMissing(event[field]) {
-      required(field)
+  fileprivate mutating func checkEvent(_ event: Value) {
+    checkEventOrigin(event, "regarding", "reportingController", "note")
+    if isNew { check(event[path: "metadata", "name"], .subdomain, at: "metadata.name") }
+    each("metadata.finalizers", in: event.list("metadata", "finalizers")) {
+      $0.checkQualifiedFinalizer($1.string ?? "", at: "")
     }
+    if let series = event["series"] {
+      if series.number("count") < 2 { invalid("series.count", "", ["should be at least 2"]) }
+      check(series["lastObservedTime"], .present, at: "series.lastObservedTime")
+    }
+    guard isNew else { return }
+    require(strings: "eventTime", of: event)
     if event["type"] != "Normal", event["type"] != "Warning" {
-      invalid("type", "", ["has invalid value: \(event["type"]?.string ?? "")"])
+      invalid("type", "", ["has invalid value: \(event.string("type"))"])
     }
-    checkSubject(event, "regarding")
+    let deprecated: KeyValuePairs = [
+      "firstTimestamp": event["deprecatedFirstTimestamp"] != nil,
+      "lastTimestamp": event["deprecatedLastTimestamp"] != nil,
+      "count": event.number("deprecatedCount") != 0,
+      "source": event["deprecatedSource"]?.object?.isEmpty == false,
+    ]
+    for (field, isSet) in deprecated where isSet { invalid(field, "", ["needs to be unset"]) }
   }
 
-  /// Checks that an event is in its object's namespace, or in `default` or `kube-system` if the object has none.
-  private mutating func checkSubject(_ event: Value, _ field: String) {
-    let own = event[path: "metadata", "namespace"]?.string ?? ""
-    let namespace = event[path: field, "namespace"]
-    if Value.isMissing(namespace) {
-      if own != "default", own != "kube-system" {
-        invalid("\(field).namespace", "", ["does not match event.namespace"])
+  /// Validates who reports an event and about what. The arguments are the field names of the event's API group.
+  fileprivate mutating func checkEventOrigin(
+    _ event: Value, _ subject: String, _ controller: String, _ message: String
+  ) {
+    let own = event.string("metadata", "namespace")
+    let namespace = event.string(subject, "namespace")
+    // Clients that set `eventTime` follow newer conventions.
+    let isModern = event["eventTime"] != nil
+    let isMatching =
+      namespace.isEmpty
+      ? own == "default" || isModern && own == "kube-system" : isModern || namespace == own
+    if !isMatching {
+      invalid("involvedObject.namespace", .string(namespace), "does not match event.namespace")
+    }
+    guard isModern else { return }
+    check(event[controller], .present, at: controller)
+    check(event[controller], .qualifiedName, at: controller)
+    for field in ["reportingInstance", "action", "reason"] {
+      check(event[field], .present, at: field)
+      if event.string(field).utf8.count > 128 {
+        invalid(field, "", ["can have at most 128 characters"])
       }
-    } else if namespace?.string != own {
-      invalid("\(field).namespace", namespace, "does not match event.namespace")
+    }
+    if event.string(message).utf8.count > 1_024 {
+      invalid("message", "", ["can have at most 1024 characters"])
     }
   }
 }

@@ -34,7 +34,9 @@ extension RuleChecker {
     var seen: Set<String> = []
     each("limits", of: spec) { checker, _, item in
       let type = item["type"]?.string ?? ""
-      if !["Pod", "Container", "PersistentVolumeClaim"].contains(type), !type.contains("/") {
+      if !NameRules.isQualifiedName(type) {
+        checker.check(item["type"], .qualifiedName, at: "type")
+      } else if !["Pod", "Container", "PersistentVolumeClaim"].contains(type), !type.contains("/") {
         checker.invalid("type", .string(type), "must be a standard limit type or fully qualified")
       }
       if !seen.insert(type).inserted { checker.duplicate("type", .string(type)) }
@@ -53,12 +55,11 @@ extension RuleChecker {
           break
         }
         names.insert(member.name)
-        quantities[list, default: [:]][member.name] = Quantity(member.value.string ?? "")
-        if type != "PersistentVolumeClaim" {
-          // Third-party limit types, such as `openshift.io/Image`, limit more than container resources.
-          let use: ResourceUse = type == "Pod" || type == "Container" ? .container : .quota
-          checkResourceName(member.name, use, at: "\(list)[\(member.name)]")
-        }
+        let text = member.value.string ?? ""
+        quantities[list, default: [:]][member.name] = Quantity(text) ?? Quantity(saturating: text)
+        // Third-party limit types, such as `openshift.io/Image`, limit more than container resources.
+        let use: ResourceUse = type == "Pod" || type == "Container" ? .container : .any
+        checkResourceName(member.name, use, at: "\(list)[\(member.name)]")
       }
     }
     if type == "PersistentVolumeClaim", quantities["min"]?["storage"] == nil,
@@ -68,9 +69,11 @@ extension RuleChecker {
         "limits",
         "either minimum or maximum storage value is required, but neither was provided")
     }
-    let titles = [
-      "min": "min", "max": "max", "defaultRequest": "default request", "default": "default",
-    ]
+    for name in names.sorted() { checkBounds(quantities.compactMapValues { $0[name] }, of: name) }
+  }
+
+  /// Checks that the values for one resource are consistent. `bounds` has them by field name.
+  private mutating func checkBounds(_ bounds: [String: Quantity], of name: String) {
     // Each tuple has the lower bound, the upper bound, the field that an error names, and the value that it shows.
     let order = [
       ("min", "max", "min", "min"),
@@ -79,16 +82,43 @@ extension RuleChecker {
       ("defaultRequest", "default", "defaultRequest", "defaultRequest"),
       ("min", "default", "default", "min"), ("default", "max", "default", "max"),
     ]
-    for name in names.sorted() {
-      for (low, high, blamed, shown) in order {
-        guard let less = quantities[low]?[name], let more = quantities[high]?[name],
-          less.billionths > more.billionths
-        else { continue }
+    func title(_ field: String) -> String { field == "defaultRequest" ? "default request" : field }
+    for (low, high, blamed, shown) in order {
+      guard let less = bounds[low], let more = bounds[high], less.billionths > more.billionths
+      else { continue }
+      let upper = low == "defaultRequest" && high == "default" ? "default limit" : title(high)
+      invalid(
+        "\(blamed)[\(name)]", .string((shown == low ? less : more).canonical),
+        "\(title(low)) value \(less.canonical) is greater than \(upper) value \(more.canonical)")
+    }
+    if let ratio = bounds["maxLimitRequestRatio"] {
+      let (field, text) = ("maxLimitRequestRatio[\(name)]", ratio.canonical)
+      if ratio.billionths < 1_000_000_000 {
+        invalid(field, .string(text), "ratio \(text) is less than 1")
+      }
+      if let least = bounds["min"], let most = bounds["max"],
+        case let spread = Double(most.billionths) / Double(least.billionths),
+        Double(ratio.billionths) / 1e9 > spread
+      {
         invalid(
-          "\(blamed)[\(name)]", .string((shown == low ? less : more).canonical),
-          "\(titles[low] ?? low) value \(less.canonical) is greater than \(titles[high] ?? high) "
-            + "value \(more.canonical)")
+          field, .string(text), "ratio \(text) is greater than max/min = \(Self.fixed(spread))")
       }
     }
+    if Self.isHugePages(name) || name.contains("/") && !name.contains("kubernetes.io/"),
+      let limit = bounds["default"], let request = bounds["defaultRequest"],
+      limit.billionths != request.billionths
+    {
+      invalid(
+        "defaultRequest[\(name)]", .string(request.canonical),
+        "default value \(limit.canonical) must equal to defaultRequest value \(request.canonical) in \(name)"
+      )
+    }
+  }
+
+  /// Formats a number with six decimals, like `%f`.
+  private static func fixed(_ number: Double) -> String {
+    guard let millionths = Int128(exactly: (abs(number) * 1e6).rounded()) else { return "-Inf" }
+    let fraction = String(millionths % 1_000_000 + 1_000_000).dropFirst()
+    return "\(number < 0 ? "-" : "")\(millionths / 1_000_000).\(fraction)"
   }
 }

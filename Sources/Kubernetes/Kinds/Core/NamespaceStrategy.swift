@@ -30,13 +30,46 @@ struct NamespaceStrategy: ResourceStrategy {
   }
 
   func resetFields(for subresource: String) -> [[String]]? {
-    subresource.isEmpty ? [["spec", "finalizers"], ["status"]] : nil
+    subresource == "finalize" ? [["status"]] : nil
   }
 
+  /// Only the subresource `finalize` changes `spec.finalizers`.
   func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value) -> Value? {
-    guard subresource == "finalize" else { return nil }
-    return old.with(
-      "spec", (old["spec"] ?? .emptyObject).with("finalizers", proposed["spec"]?["finalizers"]))
+    switch subresource {
+    case "": proposed.resetting([["spec"], ["status"]], to: old)
+    case "finalize": old.resetting([["spec"]], to: proposed)
+    default: nil
+    }
+  }
+
+  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+    guard subresource == "finalize" else { return [] }
+    return RuleChecker.collect(new) { checker in
+      checker.each("spec.finalizers", in: new.list("spec", "finalizers")) {
+        $0.checkNamespaceFinalizer($1, at: "")
+      }
+    }
+  }
+
+  func validateStatus(of object: Value) -> [FieldError] {
+    let isDeleted = object[path: "metadata", "deletionTimestamp"] != nil
+    let (phase, state) = isDeleted ? ("Terminating", "not empty") : ("Active", "empty")
+    if object.string("status", "phase") == phase { return [] }
+    // kube-apiserver capitalizes the field in this error.
+    return [
+      .invalid(
+        "status.Phase", object[path: "status", "phase"],
+        "may only be '\(phase)' if `deletionTimestamp` is \(state)")
+    ]
+  }
+
+  func validateContent(of new: Value, replacing old: Value?, subresource: String?) -> [FieldError] {
+    func errors(in namespace: Value) -> [FieldError] {
+      RuleChecker.collect(namespace) {
+        $0.checkSecurityLevels(namespace[path: "metadata", "labels"])
+      }
+    }
+    return errors(in: new).ratcheted { old.map(errors) ?? [] }
   }
 
   func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
@@ -63,6 +96,23 @@ struct NamespaceStrategy: ResourceStrategy {
   }
 
   var defaults: DefaultValues { ["core.v1.NamespaceStatus": ["phase": "Active"]] }
+
+  var typeRules: TypeChecks {
+    [
+      "core.v1.NamespaceSpec": { checker, spec in
+        for name in spec.list("finalizers") where checker.isNew {
+          checker.checkNamespaceFinalizer(name, at: "finalizers")
+        }
+      }
+    ]
+  }
+}
+
+extension RuleChecker {
+  fileprivate mutating func checkNamespaceFinalizer(_ name: Value, at field: String) {
+    check(name, .qualifiedName, at: field)
+    checkQualifiedFinalizer(name.string ?? "", at: field)
+  }
 }
 
 extension Cells {

@@ -4,12 +4,29 @@ internal import Documents
 struct NodeStrategy: ResourceStrategy {
   var kinds: [String] { ["/Node"] }
   var cells: [String: Cell] { Cells.nodeCells }
+  var warnsOnEveryUpdate: Bool { true }
   var keepsStatusOnCreate: Bool { true }
 
   /// Adds the `not-ready` taint to a new Node, like kube-apiserver's admission plugin `TaintNodesByCondition`.
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    addSpecElement(
-      ["key": "node.kubernetes.io/not-ready", "effect": "NoSchedule"], to: &object, "taints")
+    dropDynamicConfiguration(&object, nil)
+    let taint = Value.object(["key": "node.kubernetes.io/not-ready", "effect": "NoSchedule"])
+    let spec = object["spec"] ?? .emptyObject
+    let taints = spec.list("taints")
+    if taints.contains(where: { $0["key"] == taint["key"] && $0["effect"] == taint["effect"] }) {
+      return
+    }
+    object["spec"] = spec.with("taints", .array(taints + [taint]))
+  }
+
+  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
+    dropDynamicConfiguration(&object, old)
+  }
+
+  /// Drops the fields of dynamic kubelet configuration, which Kubernetes has removed.
+  private func dropDynamicConfiguration(_ object: inout Value.Object, _ old: Value?) {
+    drop(disabled: "configSource", in: "spec", of: &object, old)
+    drop(disabled: "config", in: "status", of: &object, old)
   }
 
   func keepUnlistedElements(in object: inout Value.Object, of old: Value) {
@@ -20,14 +37,23 @@ struct NodeStrategy: ResourceStrategy {
   }
 
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    [("podCIDRs", "podCIDR"), ("providerID", "providerID")].compactMap { field, name in
+    var errors: [FieldError] = []
+    for (field, name) in [("podCIDRs", "podCIDR"), ("providerID", "providerID")] {
       guard let before = old[path: "spec", field], before != new[path: "spec", field] else {
-        return nil
+        continue
       }
-      return FieldError(
-        reason: .forbidden, field: "spec." + field,
-        message: "Forbidden: node updates may not change \(name) except from \"\" to valid")
+      errors += forbiddenUpdate(
+        "spec." + field, "node updates may not change \(name) except from \"\" to valid")
     }
+    if old[path: "spec", "externalID"] != new[path: "spec", "externalID"] {
+      errors += forbiddenUpdate("spec.externalID", "may not be updated")
+    }
+    return errors
+  }
+
+  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+    guard subresource == "status", let status = new["status"] else { return [] }
+    return RuleChecker.collect(new) { $0.checkNodeStatus(status, replacing: old["status"]) }
   }
 
   func warnings(for object: Value, isNew: Bool) -> [String] {
@@ -42,8 +68,12 @@ struct NodeStrategy: ResourceStrategy {
   var computedDefaults: DefaultFunctions {
     [
       "core.v1.NodeSpec": { node, _ in
-        if let range = node["podCIDR"], node["podCIDRs"] == nil {
-          node["podCIDRs"] = .array([range])
+        // `podCIDR` is the first element of `podCIDRs`, and wins if they disagree.
+        let first = node["podCIDRs"]?.elements?.first
+        if let range = node["podCIDR"] {
+          if range != first { node["podCIDRs"] = .array([range]) }
+        } else if let first, first != "" {
+          node["podCIDR"] = first
         }
       },
       "core.v1.NodeStatus": { status, _ in
@@ -52,33 +82,95 @@ struct NodeStrategy: ResourceStrategy {
     ]
   }
 
-  var fieldRules: FieldRules {
-    ["core.v1.Taint": ["key": .qualifiedName, "effect": .taintEffects]]
-  }
-  var typeRules: TypeChecks { ["core.v1.NodeSpec": { $0.checkNode($1) }] }
-
-  private func addSpecElement(
-    _ element: Value.Object, to object: inout Value.Object, _ field: String
-  ) {
-    var spec = object["spec"]?.object ?? Value.Object()
-    let elements = spec[field]?.elements ?? []
-    if elements.contains(.object(element)) { return }
-    spec[field] = .array(elements + [.object(element)])
-    object["spec"] = .object(spec)
-  }
+  var fieldRules: FieldRules { ["core.v1.Taint core.v1.ConfigMapNodeConfigSource": ["*": .custom]] }
+  var typeRules: TypeChecks { ["core.v1.Node": { $0.checkNode($1) }] }
 }
 
 extension RuleChecker {
-  mutating func checkNode(_ node: Value) {
+  fileprivate mutating func checkNode(_ node: Value) {
     var seen: Set<[Value?]> = []
-    for (index, taint) in (node["taints"]?.elements ?? []).enumerated()
-    where !seen.insert([taint["key"], taint["effect"]]).inserted {
-      duplicate("taints[\(index)]", taint)
+    // kube-apiserver reports taints and the swap capacity below `metadata`.
+    each("metadata.taints", in: node.list("spec", "taints")) { checker, taint in
+      checker.check(taint["key"], .qualifiedName, at: "key")
+      let messages = NameRules.errorMessages(labelValue: taint.string("value"))
+      if !messages.isEmpty {
+        checker.invalid("value", taint["value"], messages.joined(separator: ";"))
+      }
+      checker.require(strings: "effect", of: taint)
+      checker.check(
+        taint["effect"], .oneOf(["NoSchedule", "PreferNoSchedule", "NoExecute"]), at: "effect")
+      if !seen.insert([taint["key"], taint["effect"]]).inserted {
+        checker.report(
+          .duplicate, "",
+          "Duplicate value: \(FieldError.text(taint)): taints must be unique by key and effect pair"
+        )
+      }
     }
-    for (index, range) in (node["podCIDRs"]?.elements ?? []).enumerated()
-    where IPRange(range.string ?? "") == nil {
-      invalid("podCIDRs[\(index)]", range, IPAddressText.rangeRule)
+    if isNew, let status = node["status"] {
+      checkNodeStatus(status, replacing: nil)
+      if let capacity = status[path: "nodeInfo", "swap", "capacity"] {
+        check(capacity, .positive, at: "metadata.nodeSwapStatus.capacity")
+      }
     }
+    checkPodCIDRs(node.list("spec", "podCIDRs"))
+  }
+
+  private mutating func checkPodCIDRs(_ texts: [Value]) {
+    var families: [Value?] = []
+    each("spec.podCIDRs", in: texts) {
+      families.append($0.checkStrictRange($1.string ?? "", at: "")?.address.family)
+    }
+    if texts.count < 2 { return }
+    if let index = families.firstIndex(of: nil) {
+      report(
+        .internalError, "spec.podCIDRs",
+        "Internal error: invalid PodCIDRs. failed to check with dual stack with error:"
+          + "invalid CIDR[\(index)]: <nil> (invalid CIDR address: \(texts[index].string ?? ""))")
+    }
+    if families != ["IPv4", "IPv6"], families != ["IPv6", "IPv4"] {
+      invalid(
+        "spec.podCIDRs", .array(texts), "may specify no more than one CIDR for each IP family")
+    }
+  }
+
+  /// Validates the fields that differ from the stored status, because kubelets rarely change any of them.
+  fileprivate mutating func checkNodeStatus(_ status: Value, replacing old: Value?) {
+    func changed(_ field: String) -> Value? { status[field] == old?[field] ? nil : status[field] }
+    for member in changed("capacity")?.object?.members ?? [] {
+      checkQuantity(member.value, of: member.name, at: "status.capacity.\(member.name)")
+    }
+    for member in changed("allocatable")?.object?.members ?? [] {
+      checkQuantity(member.value, of: member.name, at: "status.allocatable.\(member.name)")
+    }
+    var previous: String?
+    each("status.declaredFeatures", in: changed("declaredFeatures")?.elements ?? []) {
+      $0.checkDeclaredFeature($1.string ?? "", after: previous)
+      previous = $1.string
+    }
+    guard old != nil, let addresses = changed("addresses")?.elements else { return }
+    var seen: Set<Value> = []
+    each("status.addresses", in: addresses) {
+      if !seen.insert($1).inserted { $0.duplicate("", $1) }
+    }
+  }
+
+  private mutating func checkDeclaredFeature(_ name: String, after previous: String?) {
+    if let previous, name.utf8.elementsEqual(previous.utf8) {
+      duplicate("", .string(name))
+    } else if let previous, name.utf8.lexicographicallyPrecedes(previous.utf8) {
+      invalid("", .string(name), "list must be sorted alphabetically")
+    }
+    let isWellFormed = name.split(separator: "/", omittingEmptySubsequences: false).allSatisfy {
+      $0.first?.isLetter == true && $0.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) }
+    }
+    let isTooLong = name.utf8.count > 253
+    if isWellFormed, name.first?.isUppercase == true, !isTooLong { return }
+    let rule =
+      isTooLong
+      ? "must be no more than 253 characters"
+      : "must start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., "
+        + "MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes"
+    invalid("", .string(name), "invalid feature name \(FieldError.text(.string(name))): \(rule)")
   }
 }
 

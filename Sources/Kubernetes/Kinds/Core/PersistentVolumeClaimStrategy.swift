@@ -5,81 +5,237 @@ struct PersistentVolumeClaimStrategy: ResourceStrategy {
   var kinds: [String] { ["/PersistentVolumeClaim"] }
   var returnsDeletedObject: Bool { true }
   var cells: [String: Cell] { Cells.persistentVolumeClaimCells }
+  var warnsOnEveryUpdate: Bool { true }
 
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
     addFinalizer(&object, "kubernetes.io/pvc-protection")
-    syncDataSource(&object)
+    prepareDataSource(&object, replacing: nil)
   }
 
   func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    syncDataSource(&object)
+    prepareDataSource(&object, replacing: old["spec"])
   }
 
+  static let classAnnotation = "volume.beta.kubernetes.io/storage-class"
+
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    var changeable: Set = ["volumeAttributesClassName"]
-    if old[path: "spec", "volumeName"] == nil { changeable.insert("volumeName") }
-    if old[path: "spec", "storageClassName"] == nil { changeable.insert("storageClassName") }
-    let size = { (claim: Value) in
-      Quantity(claim[path: "spec", "resources", "requests", "storage"]?.string ?? "")?.billionths
-        ?? 0
+    guard let before = old["spec"].map(withBothDataSources), var spec = new["spec"] else {
+      return []
     }
-    let isBound = old[path: "status", "phase"] == "Bound"
-    if isBound { changeable.insert("resources") }
-    if isBound, size(new) < size(old) {
-      return forbiddenUpdate(
+    var errors: [FieldError] = []
+    var changeable: Set<String> = before["volumeName"] == nil ? ["volumeName"] : []
+    // A claim without a class can get one. If the legacy annotation names a class, the field can replace it.
+    let (legacy, annotation) = (
+      old.annotation(named: Self.classAnnotation), new.annotation(named: Self.classAnnotation)
+    )
+    let getsClass =
+      before["storageClassName"] == nil && (legacy == nil || legacy == spec["storageClassName"])
+    if getsClass { changeable.insert("storageClassName") }
+    // A write to the status may change any annotation.
+    if legacy ?? "" != annotation ?? "", !(getsClass && annotation == nil),
+      old["status"] == new["status"]
+    {
+      errors.append(
+        .invalid(
+          "metadata.annotations.\(Self.classAnnotation)", annotation ?? "", "field is immutable"))
+    }
+    let path = ["resources", "requests", "storage"]
+    let (oldSize, size) = (before.value(at: path), spec.value(at: path))
+    if old[path: "status", "phase"] == "Bound" {
+      changeable.insert("volumeAttributesClassName")
+      if spec[path: "resources", "requests"] != nil { spec = spec.with(path: path[...], oldSize) }
+    }
+    let changed = changedFields(before, spec, except: changeable)
+    if !changed.isEmpty {
+      errors += forbiddenUpdate(
+        "spec",
+        "spec is immutable after creation except resources.requests and volumeAttributesClassName for "
+          + "bound claims", changed: changed)
+    }
+    if isLess(size, than: oldSize), !isLess(old[path: "status", "capacity", "storage"], than: size)
+    {
+      errors += forbiddenUpdate(
         "spec.resources.requests.storage", "field can not be less than status.capacity")
     }
-    let changed = changedFields(old["spec"], new["spec"], except: changeable)
-    if changed.isEmpty { return [] }
-    return forbiddenUpdate(
-      "spec",
-      "spec is immutable after creation except resources.requests and volumeAttributesClassName for "
-        + "bound claims", changed: changed)
+    if before["volumeMode"] != spec["volumeMode"] {
+      errors.append(.invalid("volumeMode", spec["volumeMode"], "field is immutable"))
+    }
+    let attributes = spec["volumeAttributesClassName"]
+    if Value.isMissing(attributes), attributes != before["volumeAttributesClassName"],
+      old[path: "status", "currentVolumeAttributesClassName"] != nil
+    {
+      errors += forbiddenUpdate(
+        "spec.volumeAttributesClassName",
+        "update to \(attributes == nil ? "nil" : "empty string") is forbidden when "
+          + "status.currentVolumeAttributesClassName is not nil")
+    }
+    return errors
+  }
+
+  /// Compares two sizes. Update rules also see them as integer billionths, which can exceed the range of a Quantity.
+  private func isLess(_ size: Value?, than other: Value?) -> Bool {
+    if let size = Int128(size?.string ?? "0"), let other = Int128(other?.string ?? "0") {
+      return size < other
+    }
+    return size?.quantityValue ?? 0 < other?.quantityValue ?? 0
+  }
+
+  func validateStatus(of object: Value) -> [FieldError] {
+    RuleChecker.collect(object) { checker in
+      checker.inside(.field("status")) { $0.checkClaimStatus(object["status"] ?? .emptyObject) }
+    }
+  }
+
+  func warnings(for object: Value, isNew: Bool) -> [String] {
+    let fractions = ["requests", "limits"].compactMap { list -> String? in
+      guard let size = object.value(at: ["spec", "resources", list, "storage"]),
+        size.quantityValue % 1_000_000_000 != 0
+      else { return nil }
+      return "spec.resources.\(list)[storage]: fractional byte value \(FieldError.text(size)) is "
+        + "invalid, must be an integer"
+    }
+    return Self.classWarnings(for: object) + fractions
+  }
+
+  static func classWarnings(for object: Value) -> [String] {
+    guard object.annotation(named: classAnnotation) != nil else { return [] }
+    return [
+      "metadata.annotations[\(classAnnotation)]: deprecated since v1.8; use \"storageClassName\" "
+        + "attribute instead"
+    ]
   }
 
   var defaults: DefaultValues {
     [
       "core.v1.PersistentVolumeClaimSpec": ["volumeMode": "Filesystem"],
-      "core.v1.PersistentVolumeClaimStatus core.v1.PersistentVolumeStatus core.v1.PodStatus": [
+      "core.v1.PersistentVolumeClaimStatus core.v1.PersistentVolumeStatus": [
         "phase": "Pending"
       ],
     ]
   }
 
+  var fieldRules: FieldRules {
+    [
+      "core.v1.PersistentVolumeClaimSpec": [
+        "storageClassName": .subdomain, "volumeAttributesClassName": .subdomain,
+        "volumeMode": .alwaysOneOf(["Block", "Filesystem"]),
+      ],
+      "core.v1.TypedLocalObjectReference core.v1.TypedObjectReference": ["*": .custom],
+    ]
+  }
+
   var typeRules: TypeChecks { ["core.v1.PersistentVolumeClaimSpec": { $0.checkClaim($1) }] }
 
-  /// Keeps `dataSource` and `dataSourceRef` in sync. The older `dataSource` allows only claims and snapshots.
-  private func syncDataSource(_ object: inout Value.Object) {
-    guard case .object(var spec)? = object["spec"] else { return }
-    func isKnown(_ source: Value?) -> Bool {
-      switch (source?["apiGroup"]?.string ?? "", source?["kind"]?.string) {
-      case ("", "PersistentVolumeClaim"), ("snapshot.storage.k8s.io", "VolumeSnapshot"): true
-      default: false
-      }
+  /// Drops the data sources that cannot be used, unless the stored claim has one.
+  private func prepareDataSource(_ object: inout Value.Object, replacing old: Value?) {
+    guard var spec = object["spec"] else { return }
+    // References to other namespaces are behind the gate CrossNamespaceVolumeDataSource.
+    if old?["dataSourceRef"] == nil, !spec.string("dataSourceRef", "namespace").isEmpty {
+      spec = spec.with("dataSourceRef", nil)
     }
-    if spec["dataSource"] != nil, !isKnown(spec["dataSource"]) { spec["dataSource"] = nil }
-    if spec["dataSourceRef"] == nil, let source = spec["dataSource"] {
-      spec["dataSourceRef"] = source
-    } else if spec["dataSource"] == nil, let source = spec["dataSourceRef"],
-      source["namespace"] == nil, isKnown(source)
+    let source = [spec.string("dataSource", "apiGroup"), spec.string("dataSource", "kind")]
+    if (old?["dataSource"] ?? old?["dataSourceRef"] ?? spec["dataSourceRef"]) == nil,
+      source != ["", "PersistentVolumeClaim"],
+      source != ["snapshot.storage.k8s.io", "VolumeSnapshot"]
     {
-      spec["dataSource"] = source
+      spec = spec.with("dataSource", nil)
     }
-    object["spec"] = .object(spec)
+    object["spec"] = withBothDataSources(spec)
+  }
+
+  /// Copies `dataSource` or `dataSourceRef` to the other field, if that is unset.
+  private func withBothDataSources(_ spec: Value) -> Value {
+    guard let reference = spec["dataSourceRef"] else {
+      return spec.with("dataSourceRef", spec["dataSource"])
+    }
+    guard spec["dataSource"] == nil, Value.isMissing(reference["namespace"]) else { return spec }
+    return spec.with("dataSource", reference.with("namespace", nil))
   }
 }
 
 extension RuleChecker {
-  mutating func checkClaim(_ spec: Value) {
-    checkAccessModes(spec, "at least 1 access mode is required")
-    let size = spec[path: "resources", "requests", "storage"]
-    if size == nil {
-      // kube-apiserver's error omits `requests` from the path.
+  fileprivate mutating func checkClaim(_ spec: Value) {
+    checkVolumeAccess(spec, "at least 1 access mode is required")
+    // kube-apiserver's errors omit `requests` from the path.
+    if let size = spec[path: "resources", "requests", "storage"] {
+      if size.quantityValue <= 0 {
+        invalid("resources[storage]", size, "must be greater than zero")
+      }
+    } else {
       required("resources[storage]")
-    } else if let size, let quantity = Quantity(size.string ?? ""), quantity.billionths <= 0 {
-      invalid("resources[storage]", size, "must be greater than zero")
     }
-    check(spec["storageClassName"], .subdomain, at: "storageClassName")
+    for field in ["dataSource", "dataSourceRef"] {
+      guard let source = spec[field] else { continue }
+      inside(.field(field)) { checker in
+        checker.require(strings: "name", "kind", of: source)
+        if Value.isMissing(source["apiGroup"]), source["kind"] != "PersistentVolumeClaim" {
+          checker.invalid(
+            "", source["kind"],
+            "must be 'PersistentVolumeClaim' when referencing the default apiGroup")
+        }
+        if checker.old?[path: "spec", field, "apiGroup"] == nil {
+          checker.check(source["apiGroup"], .subdomain, at: "apiGroup")
+        }
+        checker.check(source["namespace"], .label, at: "namespace")
+      }
+    }
+    guard let source = spec["dataSource"], let reference = spec["dataSourceRef"] else { return }
+    if !Value.isMissing(reference["namespace"]) {
+      invalid("", shown: "{}", "may not be specified when dataSourceRef.namespace is specified")
+    } else if source != reference.with("namespace", nil) {
+      invalid("", shown: "{}", "must match dataSourceRef")
+    }
+  }
+
+  /// Validates the access modes of a claim or a volume. `detail` explains that one is required.
+  mutating func checkVolumeAccess(_ spec: Value, _ detail: String = "") {
+    let shared = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce"]
+    let modes = spec.list("accessModes")
+    if modes.isEmpty { required("accessModes", detail) }
+    check(spec["accessModes"], .listOf(shared + ["ReadWriteOncePod"]), at: "accessModes")
+    if modes.contains("ReadWriteOncePod"), shared.contains(where: { modes.contains(.string($0)) }) {
+      forbidden("accessModes", "may not use ReadWriteOncePod with other access modes")
+    }
+  }
+
+  private static let resizeStatuses = [
+    "ControllerResizeInProgress", "ControllerResizeInfeasible", "NodeResizeInProgress",
+    "NodeResizeInfeasible", "NodeResizePending",
+  ]
+
+  fileprivate mutating func checkClaimStatus(_ status: Value) {
+    for member in status["capacity"]?.object?.members ?? [] {
+      checkVolumeSize(member.value, at: "capacity[\(member.name)]")
+    }
+    for member in status["allocatedResourceStatuses"]?.object?.members ?? [] {
+      _ = checkClaimResource(member.name, at: "allocatedResourceStatuses")
+      if !Self.resizeStatuses.contains(member.value.string ?? "") {
+        unsupported("allocatedResourceStatuses", .string(member.name), Self.resizeStatuses)
+      }
+    }
+    for member in status["allocatedResources"]?.object?.members ?? []
+    where checkClaimResource(member.name, at: "allocatedResources") {
+      checkVolumeSize(member.value, at: "allocatedResources[\(member.name)]")
+    }
+  }
+
+  mutating func checkVolumeSize(_ size: Value, at field: String) {
+    guard size.quantityValue < 0 else { return }
+    invalid(
+      field, shown: "\((size.quantityValue - 999_999_999) / 1_000_000_000)",
+      "must be a valid resource quantity")
+  }
+
+  /// Checks that a resource is `storage` or one of a third party. Returns whether it is.
+  private mutating func checkClaimResource(_ name: String, at field: String) -> Bool {
+    if !NameRules.isQualifiedName(name) {
+      check(.string(name), .qualifiedName, at: field)
+    } else if name == "storage" || name.contains("/") && !name.contains("kubernetes.io/") {
+      return true
+    } else {
+      unsupported(field, .string(name), ["storage"])
+    }
+    return false
   }
 }
 

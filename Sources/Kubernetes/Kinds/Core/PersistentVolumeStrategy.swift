@@ -5,32 +5,89 @@ struct PersistentVolumeStrategy: ResourceStrategy {
   var kinds: [String] { ["/PersistentVolume"] }
   var returnsDeletedObject: Bool { true }
   var cells: [String: Cell] { Cells.persistentVolumeCells }
+  var warnsOnEveryUpdate: Bool { true }
 
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
     addFinalizer(&object, "kubernetes.io/pv-protection")
     setStatus(&object, "lastPhaseTransitionTime", now)
   }
 
-  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    let settings: Set = [
-      "accessModes", "capacity", "claimRef", "mountOptions", "nodeAffinity",
-      "persistentVolumeReclaimPolicy", "storageClassName", "volumeAttributesClassName",
-      "volumeMode",
-    ]
-    var errors: [FieldError] = []
-    if !changedFields(old["spec"], new["spec"], except: settings).isEmpty {
-      errors += forbiddenUpdate(
-        "spec.persistentvolumesource", "spec.persistentvolumesource is immutable after creation")
+  /// Records when the phase changes, unless the client does.
+  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
+    let field = "lastPhaseTransitionTime"
+    let (before, time) = (old[path: "status", field], object["status"]?[field])
+    if object["status"]?["phase"] != old[path: "status", "phase"] {
+      if time == nil || time == before { setStatus(&object, field, now) }
+    } else if time == nil, let before {
+      setStatus(&object, field, before)
     }
-    errors += [
-      ImmutableField("spec.volumeMode"), ImmutableField("spec.nodeAffinity", canBeSet: true),
-    ].compactMap { $0.validate(from: old, to: new) }
-    return errors
+  }
+
+  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+    guard let before = old["spec"], var spec = new["spec"] else { return [] }
+    // The secret for expansion can be added to an existing volume.
+    if before[path: "csi", "controllerExpandSecretRef"] == nil {
+      spec = spec.with("csi", spec["csi"]?.with("controllerExpandSecretRef", nil))
+    }
+    return RuleChecker.collect(new) { checker in
+      if RuleChecker.persistentSources.contains(where: { before[$0] != spec[$0] }) {
+        checker.forbidden(
+          "spec.persistentvolumesource", "spec.persistentvolumesource is immutable after creation")
+      }
+      checker.immutable("volumeMode", from: before["volumeMode"], to: spec["volumeMode"])
+      if let affinity = before["nodeAffinity"], !isSameAffinity(affinity, spec["nodeAffinity"]) {
+        checker.invalid(
+          "nodeAffinity", spec["nodeAffinity"],
+          "field is immutable, except for updating from beta label to GA")
+      }
+      if before["volumeAttributesClassName"] != nil, spec["volumeAttributesClassName"] == nil {
+        checker.forbidden(
+          "spec.volumeAttributesClassName", "update from non-nil value to nil is forbidden")
+      }
+    }
+  }
+
+  private static let stableLabels: [Value: Value] = [
+    "failure-domain.beta.kubernetes.io/zone": "topology.kubernetes.io/zone",
+    "failure-domain.beta.kubernetes.io/region": "topology.kubernetes.io/region",
+    "beta.kubernetes.io/os": "kubernetes.io/os", "beta.kubernetes.io/arch": "kubernetes.io/arch",
+    "beta.kubernetes.io/instance-type": "node.kubernetes.io/instance-type",
+  ]
+
+  /// Compares node affinities or their parts. A beta label in a `key` may be replaced by its successor.
+  private func isSameAffinity(_ old: Value, _ new: Value?) -> Bool {
+    switch (old, new) {
+    case (.array(let old), .array(let new)?):
+      old.count == new.count && zip(old, new).allSatisfy(isSameAffinity)
+    case (.object(let old), .object(let new)?):
+      old.count == new.count
+        && old.members.allSatisfy {
+          isSameAffinity($0.value, new[$0.name])
+            || $0.name == "key" && Self.stableLabels[$0.value] ?? .null == new["key"]
+        }
+    default: old == new
+    }
   }
 
   func warnings(for object: Value, isNew: Bool) -> [String] {
-    PodTemplates.warnings(forVolume: object["spec"] ?? .emptyObject, "spec")
+    var warnings = PersistentVolumeClaimStrategy.classWarnings(for: object)
+    if object.annotation(named: Self.optionsAnnotation) != nil {
+      warnings.append(
+        "metadata.annotations[\(Self.optionsAnnotation)]: deprecated since v1.31; use \"mountOptions\" "
+          + "attribute instead")
+    }
+    let spec = object["spec"] ?? .emptyObject
+    if spec["persistentVolumeReclaimPolicy"] == "Recycle" {
+      warnings.append(
+        "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the "
+          + "recommended approach is to use dynamic provisioning.")
+    }
+    // kube-apiserver warns about these two plugins only in Pods.
+    let sources = spec.with("flocker", nil).with("quobyte", nil)
+    return warnings + PodTemplates.warnings(forVolume: sources, "spec")
   }
+
+  private static let optionsAnnotation = "volume.beta.kubernetes.io/mount-options"
 
   var defaults: DefaultValues {
     [
@@ -38,67 +95,37 @@ struct PersistentVolumeStrategy: ResourceStrategy {
       "core.v1.AzureDiskVolumeSource": [
         "cachingMode": "ReadWrite", "fsType": "ext4", "kind": "Shared", "readOnly": false,
       ],
-      "core.v1.PersistentVolumeSpec": [
-        "volumeMode": "Filesystem", "persistentVolumeReclaimPolicy": "Retain",
-      ],
+    ]
+  }
+
+  var computedDefaults: DefaultFunctions {
+    [
+      // These defaults do not apply to the same `spec` inside a VolumeAttachment.
+      "core.v1.PersistentVolume": { volume, _ in
+        guard case .object(var spec)? = volume["spec"] else { return }
+        spec["volumeMode"] = spec["volumeMode"] ?? "Filesystem"
+        spec["persistentVolumeReclaimPolicy"] = spec["persistentVolumeReclaimPolicy"] ?? "Retain"
+        volume["spec"] = .object(spec)
+      }
     ]
   }
 
   var fieldRules: FieldRules {
     [
-      "core.v1.HostPathVolumeSource": ["path": .noBacksteps],
-      "core.v1.LocalVolumeSource": ["path": .noBacksteps],
-      "core.v1.NFSVolumeSource": ["path": .absolutePath],
-      "core.v1.AzureDiskVolumeSource": ["diskURI": .custom],
+      "core.v1.PersistentVolumeSpec core.v1.LocalVolumeSource": ["*": .custom],
+      "core.v1.AzureFilePersistentVolumeSource core.v1.CSIPersistentVolumeSource": ["*": .custom],
+      "core.v1.CinderPersistentVolumeSource core.v1.FlexPersistentVolumeSource": ["*": .custom],
+      "core.v1.GlusterfsPersistentVolumeSource core.v1.ISCSIPersistentVolumeSource": ["*": .custom],
+      "core.v1.RBDPersistentVolumeSource core.v1.ScaleIOPersistentVolumeSource": ["*": .custom],
     ]
   }
 
   var typeRules: TypeChecks {
     [
-      "core.v1.AzureDiskVolumeSource": { $0.checkAzureDisk($1) },
-      "core.v1.PersistentVolumeSpec": { $0.checkVolume($1) },
-    ]
-  }
-}
-
-extension RuleChecker {
-  mutating func checkAzureDisk(_ disk: Value) {
-    guard let address = disk["diskURI"]?.string, !address.isEmpty else {
-      return required("diskURI")
-    }
-    let isManaged = disk["kind"] == "Managed"
-    if address.hasPrefix(isManaged ? "/subscriptions/" : "https://") { return }
-    let form =
-      isManaged
-      ? "/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}"
-      : "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd"
-    unsupported("diskURI", .string(address), [form])
-  }
-
-  mutating func checkVolume(_ spec: Value) {
-    checkAccessModes(spec, "")
-    checkVolumeSource(spec)
-    let capacity = spec["capacity"]?.object ?? Value.Object()
-    if capacity.isEmpty { required("capacity") }
-    if !capacity.isEmpty, capacity.members.map(\.name) != ["storage"] {
-      unsupported("capacity", spec["capacity"], ["storage"])
-    }
-    for member in capacity.members {
-      if let quantity = Quantity(member.value.string ?? ""), quantity.billionths <= 0 {
-        invalid("capacity[\(member.name)]", member.value, "must be greater than zero")
+      "core.v1.PersistentVolume": { checker, volume in
+        checker.inside(.field("spec")) { $0.checkPersistentVolume(volume["spec"] ?? .emptyObject) }
       }
-    }
-    if spec["local"] != nil, spec["nodeAffinity"] == nil {
-      required("nodeAffinity", "Local volume requires node affinity")
-    }
-    if spec["nodeAffinity"] != nil, spec[path: "nodeAffinity", "required"] == nil {
-      required("nodeAffinity.required", "must specify required node constraints")
-    }
-    if spec[path: "hostPath", "path"] == "/", spec["persistentVolumeReclaimPolicy"] == "Recycle" {
-      forbidden(
-        "persistentVolumeReclaimPolicy", "may not be 'recycle' for a hostPath mount of '/'")
-    }
-    check(spec["storageClassName"], .subdomain, at: "storageClassName")
+    ]
   }
 }
 

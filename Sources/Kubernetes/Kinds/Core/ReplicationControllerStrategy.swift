@@ -45,12 +45,12 @@ extension RuleChecker {
     let labels = spec[path: "template", "metadata", "labels"]
     let selector = spec["selector"]?.object?.members ?? []
     if selector.isEmpty { required("selector") }
-    guard let template = spec["template"] else { return required("template") }
+    if spec["template"] == nil { return required("template") }
     if !selector.allSatisfy({ labels?[$0.name] == $0.value }) {
       invalid(
         "template.metadata.labels", labels, "`selector` does not match template `labels`")
     }
-    checkLongRunningPods(template)
+    checkPodsKeepRunning(spec, of: "ReplicationController")
   }
 }
 

@@ -6,26 +6,54 @@ struct ResourceQuotaStrategy: ResourceStrategy {
   var returnsDeletedObject: Bool { true }
   var cells: [String: Cell] { Cells.resourceQuotaCells }
 
-  /// Ratchets scope errors, so that a quota that an earlier release stored with an invalid scope can be updated.
-  var ratchetedFieldPrefix: String? { "spec.scope" }
-
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
     if Set(old.list("spec", "scopes")) == Set(new.list("spec", "scopes")) { return [] }
     return [ImmutableField("spec.scopes").error(new[path: "spec", "scopes"])]
   }
 
-  var typeRules: TypeChecks { ["core.v1.ResourceQuotaSpec": { $0.checkQuota($1) }] }
+  func validateStatus(of object: Value) -> [FieldError] {
+    RuleChecker.collect(object) { checker in
+      for list in ["hard", "used"] {
+        checker.checkQuotaAmounts(object[path: "status", list], at: "status.\(list)")
+      }
+    }
+  }
+
+  func warnings(for object: Value, isNew: Bool) -> [String] {
+    guard isNew, let hard = object[path: "spec", "hard"] else { return [] }
+    return ["cpu", "memory", "ephemeral-storage"].compactMap { name in
+      let isBare = hard["requests.\(name)"] == nil && name != "ephemeral-storage"
+      let requested = isBare ? name : "requests.\(name)"
+      guard let request = hard[requested], let limit = hard["limits.\(name)"],
+        request.quantityValue > limit.quantityValue
+      else { return nil }
+      return "ResourceQuota \(requested) (\(request.string ?? "")) should be less than "
+        + "limits.\(name) (\(limit.string ?? ""))"
+    }
+  }
+
+  var fieldRules: FieldRules { ["core.v1.ScopedResourceSelectorRequirement": ["*": .custom]] }
+
+  var typeRules: TypeChecks {
+    [
+      "core.v1.ResourceQuotaSpec": { checker, spec in
+        checker.checkQuotaAmounts(spec["hard"], at: "hard")
+        checker.checkScopes(ofQuota: spec)
+      }
+    ]
+  }
 }
 
 extension RuleChecker {
-  mutating func checkQuota(_ spec: Value) {
-    let hard = spec["hard"]?.object?.members ?? []
-    for member in hard {
-      let field = "hard[\(member.name)]"
-      checkResourceName(member.name, .quota, at: field)
-      checkQuantity(member.value, of: member.name, at: field)
+  fileprivate mutating func checkQuotaAmounts(_ amounts: Value?, at list: String) {
+    for member in amounts?.object?.members ?? [] {
+      let (name, field) = (member.name, "\(list)[\(member.name)]")
+      checkResourceName(name, .any, at: field)
+      if !name.contains("/"), !Self.isStandardQuotaResource(name) {
+        invalid(field, .string(name), "must be a standard resource for quota")
+      }
+      checkQuantity(member.value, of: name, at: field)
     }
-    checkScopes(ofQuota: spec)
   }
 
   /// The scopes that take no values, and so allow only the operator `Exists`.
@@ -50,6 +78,9 @@ extension RuleChecker {
       "{\"MatchExpressions\":[\(texts.joined(separator: ","))]}".utf8)
     for expression in expressions {
       let scope = expression["scopeName"]?.string ?? ""
+      if Self.limitable[scope] == nil {
+        invalid("\(field).scopeName", .string(scope), "unsupported scope")
+      }
       checkResources(in: scope, of: spec, field, shown: selector)
       checkClasses(expression, scope, field)
     }
@@ -60,7 +91,7 @@ extension RuleChecker {
   private mutating func checkClasses(_ expression: Value, _ scope: String, _ field: String) {
     let comparison = expression["operator"]
     let classes = expression["values"]?.elements ?? []
-    if Self.classless.contains(scope), comparison != nil, comparison != "Exists" {
+    if Self.classless.contains(scope), comparison != "Exists" {
       invalid(
         "\(field).operator", comparison,
         "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, "
@@ -80,7 +111,7 @@ extension RuleChecker {
           "\(field).values", .array(classes),
           "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector")
       }
-    default: break
+    default: invalid("\(field).operator", comparison, "not a valid selector operator")
     }
   }
 

@@ -18,14 +18,18 @@ extension RuleChecker {
     "persistentvolumeclaims", "services.nodeports", "services.loadbalancers",
   ]
 
-  enum ResourceUse: String {
-    case container, quota
+  enum ResourceUse {
+    case container, quota, any
   }
 
-  /// Returns whether a name is that of an extended resource, such as `example.com/gpu`.
+  /// Returns whether Kubernetes defines a resource.
+  static func isNative(_ name: String) -> Bool {
+    !name.utf8.contains(UInt8(ascii: "/")) || name.contains("kubernetes.io/")
+  }
+
+  /// Returns whether a name is that of an extended resource, such as `example.com/gpu`. Quotas add a prefix to it.
   static func isExtended(_ name: String) -> Bool {
-    name.utf8.contains(UInt8(ascii: "/")) && !name.contains("kubernetes.io/")
-      && !name.hasPrefix("requests.")
+    !isNative(name) && !name.hasPrefix("requests.") && NameRules.isQualifiedName("requests." + name)
   }
 
   static func isHugePages(_ name: String) -> Bool { name.hasPrefix("hugepages-") }
@@ -35,20 +39,24 @@ extension RuleChecker {
   ) {
     if use == .container, Self.containerResources.contains(name) { return }
     let field = field()
-    invalid(field, name, NameRules.errorMessages(qualifiedName: name))
-    if name.contains("/") { return }
-    let isStandard = Self.standardResources.contains(name) || Self.isHugePages(name)
-    let isUsable =
-      switch use {
-      case .container: Self.containerResources.contains(name) || Self.isHugePages(name)
-      case .quota: isStandard || name.hasPrefix("requests.hugepages-") || name.hasPrefix("count/")
+    let messages = NameRules.errorMessages(qualifiedName: name)
+    invalid(field, name, messages)
+    if name.contains("/") {
+      if use == .container, !Self.isNative(name), !Self.isExtended(name) {
+        invalid(field, .string(name), "doesn't follow extended resource name standard")
       }
-    if !isStandard, !isUsable {
+      return
+    }
+    let isStandard =
+      Self.standardResources.contains(name) || Self.isHugePages(name)
+      || name.hasPrefix("requests.hugepages-")
+    if messages.isEmpty, !isStandard {
       invalid(field, .string(name), "must be a standard resource type or fully qualified")
     }
-    if !isUsable {
-      let usage = use == .container ? "containers" : "quota"
-      invalid(field, .string(name), "must be a standard resource for \(usage)")
+    if use == .container, !Self.isHugePages(name) {
+      invalid(field, .string(name), "must be a standard resource for containers")
+    } else if use == .quota, !isStandard {
+      invalid(field, .string(name), "must be a standard resource for quota")
     }
   }
 
@@ -63,44 +71,6 @@ extension RuleChecker {
       Self.isExtended(name) || Self.counted.contains(name)
     {
       invalid(field(), value, "must be an integer")
-    }
-  }
-
-  mutating func checkResources(_ resources: Value) {
-    let limits = resources["limits"]?.object ?? Value.Object()
-    let requests = resources["requests"]?.object ?? Value.Object()
-    for (list, quantities) in [("limits", limits), ("requests", requests)] {
-      for member in quantities.members {
-        checkResourceName(member.name, .container, at: "\(list)[\(member.name)]")
-        checkQuantity(member.value, of: member.name, at: "\(list)[\(member.name)]")
-      }
-    }
-    for request in requests.members {
-      var cannotExceed: Bool { Self.isExtended(request.name) || Self.isHugePages(request.name) }
-      guard let limit = limits[request.name] else {
-        if cannotExceed {
-          required("limits", "Limit must be set for non overcommitable resources")
-        }
-        continue
-      }
-      guard let most = Quantity(limit.string ?? ""),
-        let quantity = Quantity(request.value.string ?? "")
-      else { continue }
-      if quantity.billionths != most.billionths, cannotExceed {
-        invalid(
-          "requests", request.value, "must be equal to \(request.name) limit of \(most.canonical)")
-      } else if quantity.billionths > most.billionths {
-        invalid(
-          "requests", request.value,
-          "must be less than or equal to \(request.name) limit of \(most.canonical)")
-      }
-    }
-    func isNamed(_ name: String) -> Bool { limits[name] != nil || requests[name] != nil }
-    let hasHugePages =
-      limits.members.contains { Self.isHugePages($0.name) }
-      || requests.members.contains { Self.isHugePages($0.name) }
-    if hasHugePages, !isNamed("cpu"), !isNamed("memory") {
-      forbidden("", "HugePages require cpu or memory")
     }
   }
 }

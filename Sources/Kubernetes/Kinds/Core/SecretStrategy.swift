@@ -6,6 +6,7 @@ internal import Primitives
 struct SecretStrategy: ResourceStrategy {
   var kinds: [String] { ["/Secret"] }
   var cells: [String: Cell] { Cells.secretCells }
+  var warnsOnEveryUpdate: Bool { true }
   var immutableFields: [ImmutableField] { [.init("type")] }
 
   /// Merges the write-only `stringData` into `data`, overwriting keys that both have.
@@ -58,7 +59,7 @@ extension RuleChecker {
     }
     let type = secret["type"]?.string ?? ""
     for key in Self.secretKeys[type] ?? [] {
-      guard let text = data[key]?.string else {
+      guard let text = data[key]?.string, !text.isEmpty || key != "ssh-privatekey" else {
         required("data[\(key)]")
         continue
       }
@@ -78,7 +79,19 @@ extension RuleChecker {
   }
 
   private mutating func checkCredentials(_ text: String, at field: String) {
-    guard let errorMessage = JSONErrorMessage.text(Base64.decoded(text) ?? []) else { return }
+    let bytes = Base64.decoded(text) ?? []
+    let type: String? =
+      switch try? Value(json: bytes) {
+      case .array?: "array"
+      case .string?: "string"
+      case .bool?: "bool"
+      case .integer?, .number?: "number"
+      default: nil
+      }
+    let mismatch = type.map {
+      "json: cannot unmarshal \($0) into Go value of type map[string]interface {}"
+    }
+    guard let errorMessage = mismatch ?? JSONErrorMessage.text(bytes) else { return }
     report(.invalid, field, "Invalid value: \"<secret contents redacted>\": \(errorMessage)")
   }
 }

@@ -8,50 +8,91 @@ struct ServiceStrategy: ResourceStrategy {
   var allowsCreateOnUpdate: Bool { true }
   var returnsDeletedObject: Bool { true }
   var cells: [String: Cell] { Cells.serviceCells }
+  var warnsOnEveryUpdate: Bool { true }
   var allocatesAddresses: Bool { true }
 
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    defaultIPFamilies(&object)
+    guard case .object(var spec)? = object["spec"] else { return }
+    if let address = spec["clusterIP"], spec["clusterIPs"] == nil {
+      spec["clusterIPs"] = .array([address])
+    }
+    defaultRouting(&spec, from: .emptyObject)
+    object["spec"] = .object(spec)
   }
 
   func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    keepAllocatedFields(&object, from: old)
-    defaultIPFamilies(&object)
+    guard case .object(var spec)? = object["spec"], let before = old["spec"] else { return }
+    keepClusterIPs(&spec, from: before)
+    keepNodePorts(&spec, from: before)
+    defaultRouting(&spec, from: before)
+    dropFieldsOfFormerType(&spec, from: before)
+    object["spec"] = .object(spec)
+    // A status that differs comes from a write to the subresource, and is validated instead.
+    if spec["type"] != "LoadBalancer", object["status"] == old["status"] {
+      setStatus(&object, "loadBalancer", .emptyObject)
+    }
   }
 
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    var errors: [FieldError] = []
-    if old["spec"]?.hasHealthCheckPort == true, new["spec"]?.hasHealthCheckPort == true,
-      let before = old[path: "spec", "healthCheckNodePort"],
-      before != new[path: "spec", "healthCheckNodePort"]
-    {
-      errors.append(.forbidden("spec.healthCheckNodePort", "field is immutable"))
+    guard let before = old["spec"], let spec = new["spec"],
+      RuleChecker.collect(new, replacing: old, { _ = $0.checkIPFamilies(spec) }).isEmpty
+    else { return [] }
+    return RuleChecker.collect(new) { checker in
+      checker.inside(.field("spec")) { $0.checkServiceUpdate(from: before, to: spec) }
     }
-    guard new[path: "spec", "type"] != "ExternalName",
-      let before = old[path: "spec", "clusterIP"], before != "",
-      let after = new[path: "spec", "clusterIP"], after != before
-    else { return errors }
-    errors.append(
-      FieldError(
-        reason: .invalid, field: "spec.clusterIPs[0]",
-        message: "Invalid value: [\(FieldError.text(after))]: may not change once set"))
-    return errors
   }
 
   func validateStatus(of object: Value) -> [FieldError] {
-    guard object[path: "spec", "type"] != "LoadBalancer",
-      !object.list("status", "loadBalancer", "ingress").isEmpty
-    else { return [] }
-    return [
-      .forbidden(
+    guard let status = object[path: "status", "loadBalancer"], status["ingress"] != nil else {
+      return []
+    }
+    if object[path: "spec", "type"] != "LoadBalancer" {
+      return forbiddenUpdate(
         "status.loadBalancer.ingress", "may only be used when `spec.type` is 'LoadBalancer'")
-    ]
+    }
+    return RuleChecker.collect(object) { checker in
+      checker.each("status.loadBalancer.ingress", in: status.list("ingress")) { checker, ingress in
+        checker.checkLoadBalancerIngress(ingress)
+        if ingress["ip"] != nil {
+          checker.check(ingress["ipMode"], .alwaysOneOf(["Proxy", "VIP"]), at: "ipMode")
+        } else if ingress["ipMode"] != nil {
+          checker.forbidden("ipMode", "may not be specified when `ip` is not set")
+        }
+      }
+    }
   }
 
   func warnings(for object: Value, isNew: Bool) -> [String] {
-    guard object[path: "spec", "trafficDistribution"] == "PreferClose" else { return [] }
-    return ["spec.trafficDistribution: \"PreferClose\" is deprecated; use \"PreferSameZone\""]
+    let spec = object["spec"] ?? .emptyObject
+    let isHeadless = spec["type"] == "ClusterIP" && spec["clusterIP"] == "None"
+    let (isAlias, hasIPs) = (spec["type"] == "ExternalName", spec["externalIPs"] != nil)
+    let ignored = " is ignored for headless services"
+    let rules: KeyValuePairs<Bool, String> = [
+      object.annotation(named: Self.topologyHints) != nil:
+        "annotation \(Self.topologyHints) is deprecated, please use \(Self.topologyMode) instead",
+      isHeadless && spec["loadBalancerIP"] != nil: "spec.loadBalancerIP" + ignored,
+      isHeadless && hasIPs: "spec.externalIPs" + ignored,
+      isHeadless && spec["sessionAffinity"] != "None": "spec.SessionAffinity" + ignored,
+      hasIPs && !isHeadless && !isAlias:
+        "spec.externalIPs is deprecated and may no longer be implemented in some clusters",
+      hasIPs && isAlias: "spec.externalIPs is ignored when spec.type is \"ExternalName\"",
+      !isAlias && spec["externalName"] != nil:
+        "spec.externalName is ignored when spec.type is not \"ExternalName\"",
+      spec["trafficDistribution"] == "PreferClose":
+        "spec.trafficDistribution: \"PreferClose\" is deprecated; use \"PreferSameZone\"",
+    ]
+    var warnings = ["clusterIPs", "externalIPs", "loadBalancerSourceRanges"].flatMap { field in
+      spec.list(field).enumerated().map { index, address in
+        IPAddress.warning(for: address.string ?? "", at: "spec.\(field)[\(index)]")
+      }
+    }
+    warnings.append(
+      IPAddress.warning(for: spec.string("loadBalancerIP"), at: "spec.loadBalancerIP"))
+    return rules.filter(\.key).map(\.value) + warnings.compactMap(\.self)
   }
+
+  static let topologyHints = "service.kubernetes.io/topology-aware-hints"
+  static let topologyMode = "service.kubernetes.io/topology-mode"
 
   func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
     selectable("spec.clusterIP", "spec.type")
@@ -59,11 +100,8 @@ struct ServiceStrategy: ResourceStrategy {
 
   var defaults: DefaultValues {
     [
-      "core.v1.ServiceSpec": [
-        "type": "ClusterIP", "sessionAffinity": "None", "internalTrafficPolicy": "Cluster",
-      ],
+      "core.v1.ServiceSpec": ["type": "ClusterIP", "sessionAffinity": "None"],
       "core.v1.ServicePort": ["protocol": "TCP"],
-      "core.v1.ClientIPConfig": ["timeoutSeconds": 10_800],
     ]
   }
 
@@ -76,123 +114,28 @@ struct ServiceStrategy: ResourceStrategy {
     ]
   }
 
-  var fieldRules: FieldRules {
-    [
-      "core.v1.ServicePort": [
-        "port": .port, "targetPort": .portOrName, "name": .label,
-      ],
-      "core.v1.ServiceSpec": [
-        "trafficDistribution": .oneOf(["PreferClose", "PreferSameZone", "PreferSameNode"])
-      ],
-    ]
-  }
-
+  var fieldRules: FieldRules { ["core.v1.ServicePort core.v1.ServiceSpec": ["*": .custom]] }
   var typeRules: TypeChecks { ["core.v1.ServiceSpec": { $0.checkService($1) }] }
 
-  /// Defaults `clusterIPs`, `ipFamilies` and `ipFamilyPolicy` from the requested ClusterIPs. A Service that requests
-  /// none defaults as in a single-stack IPv4 cluster. No address is allocated here.
-  private func defaultIPFamilies(_ service: inout Value.Object) {
-    guard case .object(var spec)? = service["spec"], spec["type"] != "ExternalName" else { return }
-    let address = spec["clusterIP"] ?? spec["clusterIPs"]?.elements?.first
-    if let address, address != "" {
-      spec["clusterIP"] = address
-      if spec["clusterIPs"] == nil { spec["clusterIPs"] = .array([address]) }
-    }
-    let isHeadless = address == "None"
-    let isOpen = isHeadless && spec["selector"] == nil
-    if spec["ipFamilyPolicy"] == nil {
-      spec["ipFamilyPolicy"] = isOpen ? "RequireDualStack" : "SingleStack"
-    }
-    if spec["ipFamilies"] == nil {
-      var named: [Value] = []
-      for address in (spec["clusterIPs"]?.elements ?? []).compactMap({ IPAddress($0.string ?? "") })
-      {
-        let family: Value = address.isVersion6 ? "IPv6" : "IPv4"
-        if !named.contains(family) { named.append(family) }
-      }
-      let hasBoth = spec["ipFamilyPolicy"] == "RequireDualStack"
-      spec["ipFamilies"] = .array(!named.isEmpty ? named : hasBoth ? ["IPv4", "IPv6"] : ["IPv4"])
-    }
-    service["spec"] = .object(spec)
-  }
-
-  /// Clears the NodePort and load balancer fields that the new type does not use, unless the update changes them.
-  private func dropExternalAccessFields(_ spec: inout Value.Object, from old: Value) {
-    let isReachable = spec["type"] == "NodePort" || spec["type"] == "LoadBalancer"
-    if !isReachable {
-      let given = Set((old["ports"]?.elements ?? []).compactMap { $0["nodePort"] })
-      if let ports = spec["ports"]?.elements {
-        spec["ports"] = .array(
-          ports.map { port in
-            guard case .object(var object) = port, let number = object["nodePort"],
-              given.contains(number)
-            else { return port }
-            object["nodePort"] = nil
-            return .object(object)
-          })
-      }
-    }
-    var fields: [String] = []
-    if !isReachable, (spec["externalIPs"]?.elements ?? []).isEmpty {
-      fields = ["externalTrafficPolicy"]
-    }
-    if spec["type"] != "LoadBalancer" {
-      fields += ["allocateLoadBalancerNodePorts", "loadBalancerClass", "healthCheckNodePort"]
-    } else if spec["externalTrafficPolicy"] != "Local" {
-      fields += ["healthCheckNodePort"]
-    }
-    for field in fields where spec[field] == old[field] { spec[field] = nil }
-  }
-
-  /// Restores the allocated ClusterIPs and NodePorts that an update omits.
-  private func keepAllocatedFields(_ service: inout Value.Object, from old: Value) {
-    guard case .object(var spec)? = service["spec"], let before = old["spec"] else { return }
-    // `clusterIP` is the first element of `clusterIPs`, so an update of only `clusterIP` changes both.
-    if let address = spec["clusterIP"], address != before["clusterIP"],
-      let list = spec["clusterIPs"]?.elements, spec["clusterIPs"] == before["clusterIPs"]
-    {
-      spec["clusterIPs"] = .array([address] + list.dropFirst())
-    }
-    if spec["type"] == "ExternalName" {
-      for field in ["clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"] { spec[field] = nil }
-    } else if spec["clusterIP"] == nil {
-      for field in ["clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"] {
-        spec[field] = before[field]
-      }
-    }
-    dropExternalAccessFields(&spec, from: before)
-    if spec["type"] == "NodePort" || spec["type"] == "LoadBalancer" {
-      let given = Dictionary(
-        (before["ports"]?.elements ?? []).map { ([$0["port"], $0["protocol"]], $0["nodePort"]) }
-      ) { first, _ in first }
-      spec["ports"] = .array(
-        (spec["ports"]?.elements ?? []).map { port in
-          guard case .object(var object) = port, object["nodePort"] == nil else { return port }
-          object["nodePort"] = given[[object["port"], object["protocol"]]] ?? nil
-          return .object(object)
-        })
-    }
-    if spec["healthCheckNodePort"] == nil, Value.object(spec).hasHealthCheckPort {
-      spec["healthCheckNodePort"] = before["healthCheckNodePort"]
-    }
-    service["spec"] = .object(spec)
-  }
-
   private func defaultService(_ service: inout Value.Object) {
-    let kind = service["type"]
-    if kind == "ExternalName" {
-      service["internalTrafficPolicy"] = nil
-    } else if kind == "NodePort" || kind == "LoadBalancer", service["externalTrafficPolicy"] == nil
+    let type = service["type"]
+    if type == "ClusterIP" || Value.object(service).usesNodePorts,
+      service["internalTrafficPolicy"] == nil
     {
+      service["internalTrafficPolicy"] = "Cluster"
+    }
+    if Value.object(service).isExternallyAccessible, service["externalTrafficPolicy"] == nil {
       service["externalTrafficPolicy"] = "Cluster"
     }
-    if kind == "LoadBalancer", service["allocateLoadBalancerNodePorts"] == nil {
+    if type == "LoadBalancer", service["allocateLoadBalancerNodePorts"] == nil {
       service["allocateLoadBalancerNodePorts"] = .bool(true)
     }
-    if service["sessionAffinity"] == "ClientIP", service["sessionAffinityConfig"] == nil {
-      service["sessionAffinityConfig"] = .object([
-        "clientIP": .object(["timeoutSeconds": 10_800])
-      ])
+    if service["sessionAffinity"] == "None" {
+      service["sessionAffinityConfig"] = nil
+    } else if service["sessionAffinity"] == "ClientIP",
+      service["sessionAffinityConfig"]?["clientIP"]?["timeoutSeconds"] == nil
+    {
+      service["sessionAffinityConfig"] = .object(["clientIP": .object(["timeoutSeconds": 10_800])])
     }
     guard let ports = service["ports"]?.elements else { return }
     service["ports"] = .array(

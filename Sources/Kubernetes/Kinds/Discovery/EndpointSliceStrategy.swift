@@ -3,57 +3,109 @@ internal import Documents
 
 struct EndpointSliceStrategy: ResourceStrategy {
   var kinds: [String] { ["discovery.k8s.io/EndpointSlice"] }
-  var allowsCreateOnUpdate: Bool { true }
   var generation: GenerationPolicy { .countsChanges }
   var cells: [String: Cell] { Cells.endpointSliceCells }
   var immutableFields: [ImmutableField] { [.init("addressType")] }
 
+  /// Drops `deprecatedTopology`, which only the removed version v1beta1 could write.
+  func prepareForCreate(_ object: inout Value.Object, now: Value) {
+    guard let endpoints = object["endpoints"]?.elements,
+      endpoints.contains(where: { $0["deprecatedTopology"] != nil })
+    else { return }
+    object["endpoints"] = .array(endpoints.map { $0.with("deprecatedTopology", nil) })
+  }
+
+  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
+    let hasNewEndpoints = object["endpoints"] != old["endpoints"]
+    if hasNewEndpoints { prepareForCreate(&object, now: now) }
+    // Labels count too, because they tie the slice to its Service.
+    if hasNewEndpoints || object["metadata"]?["labels"] != old[path: "metadata", "labels"] {
+      incrementGeneration(of: &object, from: old)
+    }
+  }
+
   func warnings(for object: Value, isNew: Bool) -> [String] {
-    guard object["addressType"] == "FQDN" else { return [] }
+    guard isNew, object["addressType"] == "FQDN" else { return [] }
     return ["spec.addressType: FQDN endpoints are deprecated"]
   }
 
   var defaults: DefaultValues { ["discovery.v1.EndpointPort": ["protocol": "TCP", "name": ""]] }
 
   var fieldRules: FieldRules {
-    ["discovery.v1.EndpointPort": ["port": .within(1, 65_535), "name": .custom]]
+    ["discovery.v1.EndpointPort discovery.v1.ForZone discovery.v1.ForNode": ["*": .custom]]
   }
 
   var typeRules: TypeChecks { ["discovery.v1.EndpointSlice": { $0.checkEndpointSlice($1) }] }
 }
 
 extension RuleChecker {
-  mutating func checkEndpointSlice(_ slice: Value) {
-    let type = slice["addressType"]?.string ?? ""
-    each("endpoints", of: slice) { checker, _, endpoint in
-      let addresses = endpoint["addresses"]?.elements ?? []
-      if addresses.isEmpty { checker.required("addresses", "must contain at least 1 address") }
-      if addresses.count > 100 {
-        checker.invalid("addresses", .integer(Int64(addresses.count)), "must have at most 100")
-      }
-      for address in addresses { checker.checkSliceAddress(address.string ?? "", type) }
+  fileprivate mutating func checkEndpointSlice(_ slice: Value) {
+    var names: Set<Value?> = []
+    each("ports", of: slice, atMost: 20_000) { checker, port in
+      checker.check(port["name"], .label, at: "name")
+      if !names.insert(port["name"]).inserted { checker.duplicate("name", port["name"]) }
+      checker.check(port["protocol"], .portProtocol, at: "protocol")
+      checker.check(ifSet: "appProtocol", of: port, .qualifiedName)
     }
-    var names: Set<String> = []
-    for (index, port) in (slice["ports"]?.elements ?? []).enumerated() {
-      let name = port["name"]?.string ?? ""
-      if !name.isEmpty {
-        invalid("ports[\(index)].name", name, NameRules.errorMessages(label: name))
+    if slice["endpoints"] == old?["endpoints"] { return }
+    each("endpoints", of: slice, atMost: 1_000) { checker, endpoint in
+      let addresses = endpoint.list("addresses")
+      if addresses.isEmpty { checker.required("addresses", "must contain at least 1 address") }
+      if addresses.count > 100 { checker.tooMany("addresses", addresses.count, max: 100) }
+      for (index, address) in addresses.enumerated() {
+        checker.checkSliceAddress(
+          address.string ?? "", slice["addressType"], at: "addresses[\(index)]")
       }
-      if !names.insert(name).inserted { duplicate("ports[\(index)].name", .string(name)) }
+      checker.check(ifSet: "nodeName", of: endpoint, .alwaysSubdomain)
+      checker.check(ifSet: "hostname", of: endpoint, .label)
+      guard let hints = endpoint["hints"] else { return }
+      checker.inside(.field("hints")) { checker in
+        checker.checkHints("forZones", of: hints, NameRules.errorMessages(labelValue:))
+        checker.checkHints("forNodes", of: hints, NameRules.errorMessages(subdomain:))
+      }
     }
   }
 
-  private mutating func checkSliceAddress(_ text: String, _ type: String) {
-    let address = IPAddress(text)
-    switch type {
-    case "IPv4", "IPv6":
-      if address?.isVersion6 != (type == "IPv6") {
-        invalid("addresses", .string(text), "must be an \(type) address")
-      } else if let errorMessage = address.flatMap(IPAddressText.endpointMessage) {
-        invalid("addresses", .string(text), errorMessage)
-      }
-    case "FQDN": invalid("addresses", text, NameRules.errorMessages(subdomain: text))
-    default: break
+  /// Runs `body` for each element of a list, unless the list is too long.
+  private mutating func each(
+    _ field: String, of owner: Value, atMost most: Int, _ body: (inout RuleChecker, Value) -> Void
+  ) {
+    let elements = owner.list(field)
+    if elements.count > most { return tooMany(field, elements.count, max: most) }
+    each(field, in: elements, body)
+  }
+
+  private mutating func checkHints(_ field: String, of hints: Value, _ rule: (String) -> [String]) {
+    var names: Set<String> = []
+    each(field, of: hints, atMost: 8) { checker, hint in
+      let name = hint.string("name")
+      if !names.insert(name).inserted { checker.duplicate("name", .string(name)) }
+      checker.invalid("name", name, rule(name))
+    }
+  }
+
+  private mutating func checkSliceAddress(_ text: String, _ type: Value?, at field: String) {
+    if type == "FQDN" { return checkDomainName(text, at: field) }
+    guard type == "IPv4" || type == "IPv6",
+      let address = checkStrictAddress(text, at: field, isCanonical: type == "IPv6")
+    else { return }
+    if address.family != type {
+      invalid("addresses", .string(text), "must be an \(type?.string ?? "") address")
+    }
+    checkRoutable(address, text, at: field)
+  }
+
+  private mutating func checkDomainName(_ text: String, at field: String) {
+    if text.isEmpty { return required(field) }
+    let name = text.hasSuffix(".") ? String(text.dropLast()) : text
+    let labels = name.split(separator: ".").map(String.init)
+    if !NameRules.isSubdomain(name) {
+      invalid(field, .string(name), NameRules.errorMessages(subdomain: name).joined(separator: ","))
+    } else if labels.count < 2 {
+      invalid(
+        field, .string(name), "should be a domain with at least two segments separated by dots")
+    } else if let label = labels.first(where: { $0.utf8.count > 63 }) {
+      check(.string(label), .label, at: field)
     }
   }
 }

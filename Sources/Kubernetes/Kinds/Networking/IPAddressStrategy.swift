@@ -7,11 +7,19 @@ struct IPAddressStrategy: ResourceStrategy {
   var cells: [String: Cell] { Cells.ipAddressCells }
   var immutableFields: [ImmutableField] { [.init("spec.parentRef")] }
 
+  var fieldRules: FieldRules { ["networking.v1.ParentReference": ["group": .subdomain]] }
+
   var typeRules: TypeChecks {
     [
-      "networking.v1.IPAddressSpec": { checker, address in
-        if address["parentRef"] == nil { checker.required("parentRef") }
-      }
+      "networking.v1.IPAddress": { checker, address in
+        if let name = address[path: "metadata", "name"]?.string {
+          checker.checkStrictAddress(name, at: "metadata.name", isCanonical: true)
+        }
+        checker.check(address[path: "spec", "parentRef"], .present, at: "spec.parentRef")
+      },
+      "networking.v1.ParentReference": {
+        $0.check(pathSegments: "resource", "name", "namespace", of: $1)
+      },
     ]
   }
 }

@@ -11,25 +11,46 @@ struct IngressClassStrategy: ResourceStrategy {
     ["networking.v1.IngressClassParametersReference": ["scope": "Cluster"]]
   }
 
-  var fieldRules: FieldRules {
-    [
-      "networking.v1.IngressClassSpec": ["controller": .present],
-      "networking.v1.IngressClassParametersReference": ["scope": .oneOf(["Cluster", "Namespace"])],
-    ]
-  }
+  var fieldRules: FieldRules { ["networking.v1.IngressClassParametersReference": ["*": .custom]] }
 
   var typeRules: TypeChecks {
-    ["networking.v1.IngressClassParametersReference": { $0.checkClassParameters($1) }]
+    [
+      "networking.v1.IngressClassSpec": { $0.checkIngressController($1.string("controller")) },
+      "networking.v1.IngressClassParametersReference": { $0.checkClassParameters($1) },
+    ]
   }
 }
 
 extension RuleChecker {
-  mutating func checkClassParameters(_ parameters: Value) {
-    let namespace = parameters["namespace"]
-    if parameters["scope"] == "Namespace", Value.isMissing(namespace) {
-      required("namespace", "`parameters.scope` is set to 'Namespace'")
-    } else if parameters["scope"] == "Cluster", namespace != nil {
-      forbidden("namespace", "`parameters.scope` is set to 'Cluster'")
+  private static let pathCharacters = "/-._~%!$&'()*+,;=:"
+
+  fileprivate mutating func checkIngressController(_ name: String) {
+    let field = "controller"
+    if name.isEmpty { return required(field) }
+    if name.utf8.count > 250 { tooLong(field, bytesMax: 250) }
+    let parts = name.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
+    guard parts.count == 2, !parts.contains("") else {
+      return invalid(
+        field, .string(name), "must be a domain-prefixed path (such as \"acme.io/foo\")")
+    }
+    check(.string(String(parts[0])), .subdomain, at: field)
+    let isPath = parts[1].allSatisfy {
+      $0.isASCII && ($0.isLetter || $0.isNumber || Self.pathCharacters.contains($0))
+    }
+    if isPath { return }
+    invalid(
+      field, .string(String(parts[1])),
+      #"Invalid path (regex used for validation is '[A-Za-z0-9/\-._~%!$&'()*+,;=:]+')"#)
+  }
+
+  fileprivate mutating func checkClassParameters(_ parameters: Value) {
+    checkIngressReference(parameters)
+    check(parameters["scope"], .alwaysOneOf(["Cluster", "Namespace"]), at: "scope")
+    switch (parameters["scope"], parameters["namespace"]) {
+    case ("Namespace", nil): required("namespace", "`parameters.scope` is set to 'Namespace'")
+    case ("Namespace", _): check(ifSet: "namespace", of: parameters, .label)
+    case ("Cluster", _?): forbidden("namespace", "`parameters.scope` is set to 'Cluster'")
+    default: break
     }
   }
 }

@@ -7,7 +7,8 @@ struct IngressStrategy: ResourceStrategy {
   var cells: [String: Cell] { Cells.ingressCells }
 
   func warnings(for object: Value, isNew: Bool) -> [String] {
-    guard isNew, object[path: "metadata", "annotations", "kubernetes.io/ingress.class"] != nil
+    guard isNew, object[path: "metadata", "annotations", "kubernetes.io/ingress.class"] != nil,
+      object[path: "spec", "ingressClassName"] == nil
     else { return [] }
     return [
       "annotation \"kubernetes.io/ingress.class\" is deprecated, please use "
@@ -15,17 +16,25 @@ struct IngressStrategy: ResourceStrategy {
     ]
   }
 
+  func validateStatus(of object: Value) -> [FieldError] {
+    RuleChecker.collect(object) { checker in
+      checker.each(
+        "status.loadBalancer.ingress", in: object.list("status", "loadBalancer", "ingress")
+      ) { $0.checkLoadBalancerIngress($1) }
+    }
+  }
+
   var fieldRules: FieldRules {
     [
       "networking.v1.HTTPIngressRuleValue": ["paths": .nonEmptyList],
-      "networking.v1.IngressServiceBackend": ["name": .label],
+      "networking.v1.IngressServiceBackend networking.v1.HTTPIngressPath": ["*": .custom],
+      "networking.v1.IngressTLS": ["secretName": .subdomain],
     ]
   }
 
   var typeRules: TypeChecks {
     [
       "networking.v1.IngressSpec": { $0.checkIngress($1) },
-      "networking.v1.IngressBackend": { $0.checkBackend($1) },
       "networking.v1.HTTPIngressPath": { $0.checkIngressPath($1) },
     ]
   }
@@ -34,15 +43,16 @@ struct IngressStrategy: ResourceStrategy {
 extension RuleChecker {
   mutating func checkIngress(_ spec: Value) {
     if spec["rules"] == nil, spec["defaultBackend"] == nil {
-      invalid("", spec, "either `defaultBackend` or `rules` must be specified")
+      invalid("", nil, "either `defaultBackend` or `rules` must be specified")
     }
-    for (index, rule) in (spec["rules"]?.elements ?? []).enumerated() {
-      checkHost(rule["host"]?.string ?? "", at: "rules[\(index)].host")
+    checkBackend("defaultBackend", of: spec)
+    each("rules", of: spec) { checker, _, rule in
+      guard let host = rule["host"]?.string else { return }
+      checker.checkIsNoAddress(host, at: "host")
+      checker.checkHost(host, at: "host")
     }
-    for (index, security) in (spec["tls"]?.elements ?? []).enumerated() {
-      for (number, host) in (security["hosts"]?.elements ?? []).enumerated() {
-        checkHost(host.string ?? "", at: "tls[\(index)].hosts[\(number)]", isRoute: false)
-      }
+    each("tls", of: spec) { checker, _, security in
+      checker.each("hosts", in: security.list("hosts")) { $0.checkHost($1.string ?? "", at: "") }
     }
     let annotation = "kubernetes.io/ingress.class"
     if isNew, let written = root[path: "metadata", "annotations", annotation],
@@ -54,14 +64,10 @@ extension RuleChecker {
           "must match `ingressClassName` when both are specified")
       }
     }
-    check(spec["ingressClassName"], .subdomain, at: "ingressClassName")
+    check(ifSet: "ingressClassName", of: spec, .alwaysSubdomain)
   }
 
-  private mutating func checkHost(_ host: String, at field: String, isRoute: Bool = true) {
-    if host.isEmpty { return }
-    if isRoute, IPAddressText.isValid(host) {
-      return invalid(field, .string(host), "must be a DNS name, not an IP address")
-    }
+  private mutating func checkHost(_ host: String, at field: String) {
     invalid(
       field, host,
       host.contains("*")
@@ -69,40 +75,53 @@ extension RuleChecker {
   }
 
   mutating func checkIngressPath(_ path: Value) {
-    let text = path["path"]?.string ?? ""
-    let type = path["pathType"]
-    let isExact = type == "Exact" || type == "Prefix"
-    if text.utf8.first != UInt8(ascii: "/"), isExact || !text.isEmpty {
-      return invalid("path", .string(text), "must be an absolute path")
+    guard let type = path["pathType"] else {
+      return required("pathType", "pathType must be specified")
     }
-    guard isExact else { return }
-    for part in ["//", "/./", "/../", "%2f", "%2F"] where text.utf8.firstRange(of: part.utf8) != nil
-    {
-      invalid("path", .string(text), "must not contain '\(part)'")
+    check(type, .alwaysOneOf(["Exact", "ImplementationSpecific", "Prefix"]), at: "pathType")
+    let text = path.string("path")
+    if type == "Exact" || type == "Prefix" {
+      if text.utf8.first != UInt8(ascii: "/") {
+        invalid("path", .string(text), "must be an absolute path")
+      }
+      for part in ["//", "/./", "/../", "%2f", "%2F"]
+      where text.utf8.firstRange(of: part.utf8) != nil {
+        invalid("path", .string(text), "must not contain '\(part)'")
+      }
+      for end in ["/..", "/."] where text.hasSuffix(end) {
+        invalid("path", .string(text), "cannot end with '\(end)'")
+      }
+    } else if type == "ImplementationSpecific" {
+      check(path["path"], .absolutePath, at: "path")
     }
-    for end in ["/..", "/."] where text.hasSuffix(end) {
-      invalid("path", .string(text), "cannot end with '\(end)'")
+    checkBackend("backend", of: path)
+  }
+
+  private mutating func checkBackend(_ field: String, of owner: Value) {
+    guard let backend = owner[field] else { return }
+    switch (backend["service"], backend["resource"]) {
+    case (nil, nil): invalid(field, "", "resource or service backend is required")
+    case (_?, _?): invalid(field, "", "cannot set both resource and service backends")
+    case (nil, let resource?):
+      inside(.field(field), .field("resource")) { $0.checkIngressReference(resource) }
+    case (let service?, nil):
+      check(
+        service["name"], Value.isMissing(service["name"]) ? .present : .label,
+        at: "\(field).service.name")
+      switch (service[path: "port", "name"], service[path: "port", "number"]) {
+      case (nil, nil): required(field, "port name or number is required")
+      case (_?, _?): invalid(field, "", "cannot set both port name & port number")
+      case (let name?, nil): check(name, .portName, at: "\(field).service.port.name")
+      case (nil, let number?): check(number, .port, at: "\(field).service.port.number")
+      }
     }
   }
 
-  mutating func checkBackend(_ backend: Value) {
-    switch (backend["service"], backend["resource"]) {
-    case (nil, nil): invalid("", "", "resource or service backend is required")
-    case (_?, _?): invalid("", "", "cannot set both resource and service backends")
-    case (let service?, nil):
-      let name = service[path: "port", "name"]?.string ?? ""
-      let number = service[path: "port", "number"]?.integerValue ?? 0
-      if !name.isEmpty, number != 0 {
-        invalid("", "", "cannot set both port name & port number")
-      } else if name.isEmpty, number == 0 {
-        invalid("", "", "port name or number is required")
-      } else if number != 0 {
-        check(.integer(number), .port, at: "service.port.number")
-      } else {
-        invalid("service.port.name", name, NameRules.errorMessages(portName: name))
-      }
-    default: break
-    }
+  /// Validates a reference to an object of any kind, from an Ingress or an IngressClass.
+  mutating func checkIngressReference(_ reference: Value) {
+    check(ifSet: "apiGroup", of: reference, .alwaysSubdomain)
+    require(strings: "kind", "name", of: reference)
+    check(pathSegments: "kind", "name", of: reference)
   }
 }
 

@@ -2,7 +2,7 @@ internal import Documents
 
 struct NetworkPolicyStrategy: ResourceStrategy {
   var kinds: [String] { ["networking.k8s.io/NetworkPolicy"] }
-  var generation: GenerationPolicy { .countsChanges }
+  var generation: GenerationPolicy { .countsChangesAndEmptyValues }
   var cells: [String: Cell] { Cells.networkPolicyCells }
 
   var defaults: DefaultValues { ["networking.v1.NetworkPolicyPort": ["protocol": "TCP"]] }
@@ -18,11 +18,19 @@ struct NetworkPolicyStrategy: ResourceStrategy {
   }
 
   var fieldRules: FieldRules {
-    ["networking.v1.NetworkPolicySpec": ["policyTypes": .eachOf(["Ingress", "Egress"])]]
+    ["networking.v1.NetworkPolicyPort": ["protocol": .alwaysOneOf(["TCP", "UDP", "SCTP"])]]
   }
 
   var typeRules: TypeChecks {
     [
+      "networking.v1.NetworkPolicySpec": { checker, spec in
+        if spec.list("policyTypes").count > 2 {
+          checker.invalid(
+            "policyTypes", spec["policyTypes"], "may not specify more than two policyTypes")
+        } else {
+          checker.check(spec["policyTypes"], .eachOf(["Ingress", "Egress"]), at: "policyTypes")
+        }
+      },
       "networking.v1.NetworkPolicyPeer": { $0.checkPeer($1) },
       "networking.v1.NetworkPolicyPort": { $0.checkPolicyPort($1) },
       "networking.v1.IPBlock": { $0.checkBlock($1) },
@@ -40,20 +48,14 @@ extension RuleChecker {
   }
 
   mutating func checkBlock(_ block: Value) {
-    guard let text = block["cidr"]?.string, !text.isEmpty else { return }
-    guard let range = IPRange(text) else {
-      return invalid(
-        "cidr", .string(text), IPAddressText.rangeRule)
-    }
-    for (index, exception) in (block["except"]?.elements ?? []).enumerated() {
-      let field = "except[\(index)]"
-      guard let inner = IPRange(exception.string ?? "") else {
-        invalid(field, exception, IPAddressText.rangeRule)
-        continue
-      }
-      if !range.isLarger(than: inner) {
-        invalid(field, exception, "must be a strict subset of `cidr`")
-      }
+    guard let text = block["cidr"]?.string, !text.isEmpty,
+      let range = checkStrictRange(text, at: "cidr")
+    else { return }
+    each("except", of: block) { checker, _, exception in
+      guard let inner = checker.checkStrictRange(exception.string ?? "", at: ""),
+        !range.isLarger(than: inner)
+      else { return }
+      checker.invalid("", exception, "must be a strict subset of `cidr`")
     }
   }
 
@@ -67,7 +69,7 @@ extension RuleChecker {
       return invalid("endPort", end, "may not be specified when `port` is non-numeric")
     }
     if let last = end.integerValue, last < first {
-      invalid("endPort", end, "must be greater than or equal to `port`")
+      invalid("endPort", start, "must be greater than or equal to `port`")
     }
     check(end, .port, at: "endPort")
   }

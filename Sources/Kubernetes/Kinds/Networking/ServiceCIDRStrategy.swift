@@ -1,3 +1,4 @@
+internal import APIMachinery
 internal import Documents
 
 struct ServiceCIDRStrategy: ResourceStrategy {
@@ -5,27 +6,45 @@ struct ServiceCIDRStrategy: ResourceStrategy {
   var statusWritesMetadata: Bool { false }
   var cells: [String: Cell] { Cells.serviceCIDRCells }
 
-  var typeRules: TypeChecks { ["networking.v1.ServiceCIDRSpec": { $0.checkServiceCIDRs($1) }] }
+  /// An update can only add a range of the second IP family.
+  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+    let (before, after) = (old.list("spec", "cidrs"), new.list("spec", "cidrs"))
+    return RuleChecker.collect(new) { checker in
+      let isExtended = before.count == 1 && after.count == 2
+      guard before.count == after.count || isExtended else {
+        return checker.immutable(
+          "spec.cidrs", from: old[path: "spec", "cidrs"], to: new[path: "spec", "cidrs"])
+      }
+      for index in before.indices {
+        checker.immutable("spec.cidrs[\(index)]", from: before[index], to: after[index])
+      }
+      if isExtended { checker.checkServiceCIDRs(after, at: "spec.cidrs") }
+    }
+  }
+
+  var typeRules: TypeChecks {
+    [
+      "networking.v1.ServiceCIDRSpec": { checker, spec in
+        if checker.isNew { checker.checkServiceCIDRs(spec.list("cidrs"), at: "cidrs") }
+      }
+    ]
+  }
 }
 
 extension RuleChecker {
-  mutating func checkServiceCIDRs(_ spec: Value) {
-    let texts = spec["cidrs"]?.elements ?? []
-    if texts.isEmpty { return required("cidrs", "at least one CIDR required") }
-    var versions: [Bool] = []
-    for (index, text) in texts.enumerated() {
-      guard let range = IPRange(text.string ?? "") else {
-        invalid("cidrs[\(index)]", text, IPAddressText.rangeRule)
-        continue
-      }
-      versions.append(range.address.isVersion6)
-      if range.hasHostBits {
-        invalid("cidrs[\(index)]", text, "must not have bits set beyond the prefix length")
-      }
+  fileprivate mutating func checkServiceCIDRs(_ texts: [Value], at field: String) {
+    if texts.isEmpty { return required(field, "at least one CIDR required") }
+    if texts.count > 2 {
+      return invalid(field, .object(["CIDRs": .array(texts)]), "may only hold up to 2 values")
     }
-    if versions.count > Set(versions).count {
+    var families: [Value?] = []
+    each(field, in: texts) {
+      families.append(
+        $0.checkStrictRange($1.string ?? "", at: "", isCanonical: true)?.address.family)
+    }
+    if families.count == 2, families[0] != nil, families[0] == families[1] {
       invalid(
-        "cidrs", .array(texts),
+        field, .array(texts),
         "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64")
     }
   }

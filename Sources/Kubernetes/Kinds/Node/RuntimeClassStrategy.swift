@@ -7,8 +7,24 @@ struct RuntimeClassStrategy: ResourceStrategy {
   var allowsUnconditionalUpdate: Bool { false }
   var cells: [String: Cell] { Cells.runtimeClassCells }
   var immutableFields: [ImmutableField] { [.init("handler")] }
+  var finalizerDomains: FinalizerDomains { .optional }
 
-  var fieldRules: FieldRules { ["node.v1.RuntimeClass": ["handler": .label]] }
+  var fieldRules: FieldRules {
+    ["node.v1.RuntimeClass": ["handler": .label], "node.v1.Scheduling": ["nodeSelector": .labels]]
+  }
+
+  var typeRules: TypeChecks {
+    [
+      // The overhead follows the rules for a container's limits, and errors name it so.
+      "node.v1.Overhead": { $0.checkResources(Value.emptyObject.with("limits", $1["podFixed"])) },
+      "node.v1.Scheduling": { checker, scheduling in
+        var seen: Set<Value> = []
+        checker.each("tolerations", in: scheduling.list("tolerations")) {
+          if !seen.insert($1.with("tolerationSeconds", nil)).inserted { $0.duplicate("", $1) }
+        }
+      },
+    ]
+  }
 }
 
 extension Cells {

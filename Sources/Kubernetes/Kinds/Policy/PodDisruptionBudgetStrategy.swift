@@ -6,11 +6,27 @@ struct PodDisruptionBudgetStrategy: ResourceStrategy {
   var allowsUnconditionalUpdate: Bool { false }
   var generation: GenerationPolicy { .countsChanges }
   var cells: [String: Cell] { Cells.podDisruptionBudgetCells }
+  var nameRule: NameRules.Rule { .pathSegment }
+  var finalizerDomains: FinalizerDomains { .optional }
+  func validatesMetadataLast(in apiVersion: String) -> Bool { true }
+
+  func validateStatus(of object: Value) -> [FieldError] {
+    let status = object["status"] ?? .emptyObject
+    return RuleChecker.collect(object) { checker in
+      checker.inside(.field("status")) { checker in
+        checker.checkConditions(of: status)
+        for field in ["disruptionsAllowed", "currentHealthy", "desiredHealthy", "expectedPods"] {
+          checker.check(status[field], .nonNegative, at: field)
+        }
+      }
+    }
+  }
 
   var fieldRules: FieldRules {
     [
       "policy.v1.PodDisruptionBudgetSpec": [
         "minAvailable": .intOrCappedPercent, "maxUnavailable": .intOrCappedPercent,
+        "unhealthyPodEvictionPolicy": .custom,
       ]
     ]
   }
@@ -25,6 +41,9 @@ extension RuleChecker {
         "", shown: GoStruct.text(spec, as: .disruptionBudget),
         "minAvailable and maxUnavailable cannot be both set")
     }
+    check(
+      ifSet: "unhealthyPodEvictionPolicy", of: spec,
+      .alwaysOneOf(["AlwaysAllow", "IfHealthyBudget"]))
   }
 }
 

@@ -56,10 +56,13 @@ extension RuleChecker {
     if !kinds.contains(role["kind"]?.string ?? "") {
       unsupported("roleRef.kind", role["kind"] ?? "", kinds)
     }
+    let name = role.string("name")
+    invalid("roleRef.name", name, NameRules.errorMessages(name: name, rule: .pathSegment))
     each("subjects", of: binding) { checker, _, subject in
       let group = subject["apiGroup"]?.string ?? ""
       switch subject["kind"]?.string ?? "" {
       case "ServiceAccount":
+        checker.check(subject["name"], .subdomain, at: "name")
         if !group.isEmpty { checker.unsupported("apiGroup", .string(group), [""]) }
         // In a RoleBinding, the namespace defaults to that of the binding.
         if !isNamespaced, Value.isMissing(subject["namespace"]) { checker.required("namespace") }

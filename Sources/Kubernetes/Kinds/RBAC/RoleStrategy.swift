@@ -20,7 +20,8 @@ extension RuleChecker {
         if isNamespaced {
           checker.invalid(
             "nonResourceURLs", paths, "namespaced rules cannot apply to non-resource URLs")
-        } else if rule["apiGroups"] != nil || rule["resources"] != nil {
+        }
+        if ["apiGroups", "resources", "resourceNames"].contains(where: { rule[$0] != nil }) {
           checker.invalid(
             "nonResourceURLs", paths,
             "rules cannot apply to both regular resources and non-resource URLs")
@@ -30,6 +31,16 @@ extension RuleChecker {
       for (field, title) in [("apiGroups", "api group"), ("resources", "resource")]
       where rule[field] == nil {
         checker.required(field, "resource rules must supply at least one \(title)")
+      }
+    }
+    ifSet("aggregationRule", of: role) { checker, rule in
+      let field = "clusterRoleSelectors"
+      if rule[field] == nil {
+        checker.required(
+          field, "at least one clusterRoleSelector required if aggregationRule is non-nil")
+      }
+      checker.each(field, of: rule) { checker, _, selector in
+        if !Self.isValidSelector(selector) { checker.invalid("", nil, "invalid label selector.") }
       }
     }
   }

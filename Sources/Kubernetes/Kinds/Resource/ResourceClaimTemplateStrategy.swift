@@ -1,7 +1,39 @@
 internal import APIMachinery
+internal import Documents
 
 struct ResourceClaimTemplateStrategy: ResourceStrategy {
   var kinds: [String] { ["resource.k8s.io/ResourceClaimTemplate"] }
   var returnsDeletedObject: Bool { true }
   var immutableFields: [ImmutableField] { [.init("spec")] }
+
+  func validateEmptyLists(in request: Value) -> [FieldError] {
+    ["finalizers", "managedFields", "ownerReferences"].filter {
+      request[path: "spec", "metadata", $0] == .array([])
+    }.map {
+      .forbidden("spec.metadata.\($0)", "cannot be set")
+    }
+  }
+
+  var typeRules: TypeChecks {
+    [
+      "resource.v1.ResourceClaimTemplateSpec": { checker, template in
+        checker.ifSet("metadata", of: template) { $0.checkClaimTemplateMetadata($1) }
+        checker.ifSet("spec", of: template) { $0.checkResourceClaim($1) }
+      }
+    ]
+  }
+}
+
+extension RuleChecker {
+  fileprivate mutating func checkClaimTemplateMetadata(_ metadata: Value) {
+    for member in metadata.object?.members ?? [] {
+      switch member.name {
+      case "labels": checkLabels(member.value, at: "labels")
+      case "annotations": checkAnnotations(member.value, at: "annotations")
+      // kube-apiserver derives the path from the name of the Go field.
+      case "uid": forbidden("uID", "cannot be set")
+      default: if !member.value.isNull { forbidden(member.name, "cannot be set") }
+      }
+    }
+  }
 }

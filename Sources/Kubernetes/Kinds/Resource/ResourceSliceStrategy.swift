@@ -10,6 +10,29 @@ struct ResourceSliceStrategy: ResourceStrategy {
     [.init("spec.pool.name"), .init("spec.driver"), .init("spec.nodeName")]
   }
 
+  /// Sets the time of the taints that have none.
+  func prepareForCreate(_ object: inout Value.Object, now: Value) {
+    guard let spec = object["spec"], let devices = spec["devices"]?.elements else { return }
+    let stamped = devices.map { device in
+      guard let taints = device["taints"]?.elements else { return device }
+      return device.with(
+        "taints", .array(taints.map { $0.with("timeAdded", $0["timeAdded"] ?? now) }))
+    }
+    object["spec"] = spec.with("devices", .array(stamped))
+  }
+
+  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
+    prepareForCreate(&object, now: now)
+  }
+
+  func warnings(for object: Value, isNew: Bool) -> [String] {
+    let driver = object.string("spec", "driver")
+    if driver == driver.lowercased() { return [] }
+    return [
+      "spec.driver: driver names should be lowercase; \(GoText.quoted(driver)) contains uppercase characters"
+    ]
+  }
+
   func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
     apiVersion == "resource.k8s.io/v1" ? selectable("spec.driver", "spec.nodeName") : nil
   }
@@ -18,24 +41,18 @@ struct ResourceSliceStrategy: ResourceStrategy {
     "field label not supported for resource.k8s.io/v1, Kind=ResourceSlice: \(name)"
   }
 
-  var fieldRules: FieldRules {
-    ["resource.v1.ResourcePool": ["resourceSliceCount": .positive, "generation": .nonNegative]]
+  var defaults: DefaultValues { ["resource.v1.Counter resource.v1.DeviceCapacity": ["value": "0"]] }
+
+  var computedDefaults: DefaultFunctions {
+    [
+      "resource.v1.Device": { device, _ in device["nodeAllocatableResourceMappings"] = nil },
+      "resource.v1.DeviceAttribute": { attribute, _ in
+        for list in ["bools", "ints", "strings", "versions"] { attribute[list] = nil }
+      },
+    ]
   }
 
   var typeRules: TypeChecks { ["resource.v1.ResourceSliceSpec": { $0.checkResourceSlice($1) }] }
-}
-
-extension RuleChecker {
-  mutating func checkResourceSlice(_ spec: Value) {
-    let fields = ["nodeName", "nodeSelector", "allNodes", "perDeviceNodeSelection"]
-    let found = fields.filter { spec[$0] != nil && spec[$0] != .bool(false) }
-    func list(_ names: [String]) -> String { names.map { "`\($0)`" }.joined(separator: ", ") }
-    let rule = "exactly one of \(list(fields)) is required"
-    if found.isEmpty { required("", rule) }
-    if found.count > 1 {
-      invalid("", shown: "\"{\(list(found))}\"", "\(rule), but multiple fields are set")
-    }
-  }
 }
 
 extension Cells {

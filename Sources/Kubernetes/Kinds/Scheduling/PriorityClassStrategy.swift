@@ -6,35 +6,36 @@ struct PriorityClassStrategy: ResourceStrategy {
   var cells: [String: Cell] { Cells.priorityClassCells }
   var generation: GenerationPolicy { .constant }
   var immutableFields: [ImmutableField] {
-    [.init("value", .forbidden), .init("preemptionPolicy", .forbidden)]
+    [.init("value", .forbidden), .init("preemptionPolicy")]
   }
 
   var defaults: DefaultValues {
     ["scheduling.v1.PriorityClass": ["preemptionPolicy": "PreemptLowerPriority"]]
   }
 
-  var fieldRules: FieldRules {
-    [
-      "scheduling.v1.PriorityClass": [
-        "preemptionPolicy": .oneOf(["PreemptLowerPriority", "Never"])
-      ]
-    ]
-  }
-
+  var fieldRules: FieldRules { ["scheduling.v1.PriorityClass": ["preemptionPolicy": .custom]] }
   var typeRules: TypeChecks { ["scheduling.v1.PriorityClass": { $0.checkPriority($1) }] }
 }
 
 extension RuleChecker {
   mutating func checkPriority(_ priority: Value) {
+    // Updates are checked only for changes of the value and the policy.
+    guard isNew else { return }
+    check(ifSet: "preemptionPolicy", of: priority, .present)
+    check(
+      priority["preemptionPolicy"], .oneOf(["PreemptLowerPriority", "Never"]),
+      at: "preemptionPolicy")
     let name = priority[path: "metadata", "name"]?.string ?? ""
     let value = priority["value"]?.integerValue ?? 0
     let known = ["system-cluster-critical": 2_000_000_000, "system-node-critical": 2_000_001_000]
     if name.hasPrefix("system-") {
-      if known[name] != Int(value) {
+      if known[name] != Int(value) || priority["globalDefault"] == true {
         let reason =
-          known[name] == nil
-          ? "\(name) is not a known system priority class"
-          : "value of \(name) PriorityClass must be \(known[name] ?? 0)"
+          switch known[name] {
+          case nil: "\(name) is not a known system priority class"
+          case Int(value): "globalDefault of \(name) PriorityClass must be false"
+          case let wanted?: "value of \(name) PriorityClass must be \(wanted)"
+          }
         forbidden(
           "metadata.name",
           "priority class names with 'system-' prefix are reserved for system use only. error: "

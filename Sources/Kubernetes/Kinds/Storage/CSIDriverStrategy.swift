@@ -7,8 +7,32 @@ struct CSIDriverStrategy: ResourceStrategy {
   var returnsDeletedObject: Bool { true }
   var cells: [String: Cell] { Cells.csiDriverCells }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
-    guard object[path: "spec", "tokenRequests"] != nil,
+  /// Drops the field behind the gate VolumeLimitScaling.
+  func prepareForCreate(_ object: inout Value.Object, now: Value) {
+    drop(disabled: "preventPodSchedulingIfMissing", in: "spec", of: &object, nil)
+  }
+
+  /// A new CSIDriver has no generation, but updates are counted.
+  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
+    drop(disabled: "preventPodSchedulingIfMissing", in: "spec", of: &object, old)
+    if object["spec"] != old["spec"] { incrementGeneration(of: &object, from: old) }
+  }
+
+  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+    RuleChecker.collect(new) { checker in
+      // kube-apiserver misspells the first field in its error.
+      for (field, shown) in [
+        ("attachRequired", "attachedRequired"), ("volumeLifecycleModes", "volumeLifecycleModes"),
+      ] {
+        checker.immutable(
+          "spec.\(shown)", from: old[path: "spec", field], to: new[path: "spec", field])
+      }
+    }
+  }
+
+  func warnings(for object: Value, replacing old: Value?) -> [String] {
+    guard let requests = object[path: "spec", "tokenRequests"],
+      requests != old?[path: "spec", "tokenRequests"],
       object[path: "spec", "serviceAccountTokenInSecrets"] == nil
     else { return [] }
     return [
@@ -27,17 +51,40 @@ struct CSIDriverStrategy: ResourceStrategy {
     ]
   }
 
-  var fieldRules: FieldRules { ["storage.v1.TokenRequest": ["audience": .custom]] }
-
-  var typeRules: TypeChecks {
+  var fieldRules: FieldRules {
     [
-      "storage.v1.CSIDriverSpec": { checker, driver in
-        for mode in driver["volumeLifecycleModes"]?.elements ?? []
-        where mode != "Persistent" && mode != "Ephemeral" {
-          checker.unsupported("volumeLifecycleModes", mode, ["Persistent", "Ephemeral"])
-        }
-      }
+      "storage.v1.TokenRequest": ["audience": .custom],
+      "storage.v1.CSIDriverSpec": [
+        "fsGroupPolicy": .alwaysOneOf(["File", "None", "ReadWriteOnceWithFSType"]),
+        "volumeLifecycleModes": .listOf(["Persistent", "Ephemeral"]),
+      ],
     ]
+  }
+
+  var typeRules: TypeChecks { ["storage.v1.CSIDriverSpec": { $0.checkCSIDriver($1) }] }
+}
+
+extension RuleChecker {
+  fileprivate mutating func checkCSIDriver(_ spec: Value) {
+    var audiences: Set<Value?> = []
+    each("tokenRequests", of: spec) { checker, _, request in
+      guard audiences.insert(request["audience"]).inserted else {
+        return checker.duplicate("audience", request["audience"])
+      }
+      guard let seconds = request["expirationSeconds"]?.integerValue,
+        !(600...1 << 32).contains(seconds)
+      else { return }
+      let bound = seconds < 600 ? "less than 10 minutes" : "larger than 2^32 seconds"
+      checker.invalid("expirationSeconds", .integer(seconds), "may not specify a duration \(bound)")
+    }
+    let period = "nodeAllocatableUpdatePeriodSeconds"
+    if spec.number(period, or: 10) < 10 {
+      invalid(period, spec[period], "must be greater than or equal to 10 seconds")
+    }
+    let secrets = "serviceAccountTokenInSecrets"
+    if spec[secrets] != nil, spec["tokenRequests"] == nil {
+      invalid(secrets, spec[secrets], "\(secrets) is set but no tokenRequests are specified")
+    }
   }
 }
 

@@ -1,8 +1,20 @@
+internal import Documents
+
 struct CSIStorageCapacityStrategy: ResourceStrategy {
   var kinds: [String] { ["storage.k8s.io/CSIStorageCapacity"] }
   var allowsUnconditionalUpdate: Bool { false }
+  var immutableFields: [ImmutableField] { [.init("nodeTopology"), .init("storageClassName")] }
 
   var fieldRules: FieldRules {
     ["storage.v1.CSIStorageCapacity": ["storageClassName": .alwaysSubdomain]]
+  }
+
+  var typeRules: TypeChecks {
+    [
+      "storage.v1.CSIStorageCapacity": { checker, object in
+        guard let capacity = object["capacity"], capacity.quantityValue < 0 else { return }
+        checker.invalid("capacity", capacity, "must be greater than or equal to 0")
+      }
+    ]
   }
 }

@@ -5,13 +5,21 @@ struct VolumeAttributesClassStrategy: ResourceStrategy {
   var kinds: [String] { ["storage.k8s.io/VolumeAttributesClass"] }
   var returnsDeletedObject: Bool { true }
   var cells: [String: Cell] { Cells.volumeAttributesClassCells }
-  var immutableFields: [ImmutableField] {
-    [.init("driverName", .forbidden), .init("parameters", .forbidden)]
+
+  func prepareForCreate(_ object: inout Value.Object, now: Value) {
+    addFinalizer(&object, "kubernetes.io/vac-protection")
+  }
+
+  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+    ["driverName", "parameters"].filter { old[$0] != new[$0] }.map {
+      .forbidden($0, "updates to \($0) are forbidden.")
+    }
   }
 
   var typeRules: TypeChecks {
     [
       "storage.v1.VolumeAttributesClass": { checker, type in
+        checker.checkProvisioning(by: "driverName", of: type)
         if type["parameters"] == nil {
           checker.required("parameters", "must contain at least one key/value pair")
         }

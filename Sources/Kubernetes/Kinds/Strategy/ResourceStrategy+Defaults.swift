@@ -10,6 +10,7 @@ extension ResourceStrategy {
   public var allocatesAddresses: Bool { false }
   public var podTemplatePath: [String]? { nil }
   public var hasMutableTemplate: Bool { true }
+  public func conversionError(in request: Value) -> String? { nil }
   public func normalize(_ object: Value) -> Value { object }
   public func defaultMetadata(of object: Value) -> Value { object }
   public func prepareForCreate(_ object: inout Value.Object, now: Value) {}
@@ -20,9 +21,11 @@ extension ResourceStrategy {
   public var fieldRules: FieldRules { [:] }
   public var typeRules: TypeChecks { [:] }
   public var immutableFields: [ImmutableField] { [] }
-  public var ratchetedFieldPrefix: String? { nil }
+  public func validatesMetadataLast(in apiVersion: String) -> Bool { false }
+  public var finalizerDomains: FinalizerDomains { .required }
   public var errorGroup: String? { nil }
   public func validateUpdate(from old: Value, to new: Value) -> [FieldError] { [] }
+  public func validateEmptyLists(in request: Value) -> [FieldError] { [] }
   public func validateStatus(of object: Value) -> [FieldError] { [] }
   public func validateContent(of new: Value, replacing old: Value?, subresource: String?)
     -> [FieldError]

@@ -26,6 +26,8 @@ public protocol ResourceStrategy: Sendable {
   var podTemplatePath: [String]? { get }
   /// Whether updates may generally change the template at `podTemplatePath`.
   var hasMutableTemplate: Bool { get }
+  /// Returns why kube-apiserver could not convert a request to its internal version.
+  func conversionError(in request: Value) -> String?
   /// Converts write-only input fields to their stored form.
   func normalize(_ object: Value) -> Value
   /// Sets the metadata that follows from the name, before admission.
@@ -49,13 +51,16 @@ public protocol ResourceStrategy: Sendable {
   // MARK: Validation of whole objects
 
   var immutableFields: [ImmutableField] { get }
-  /// The prefix of the fields whose validation errors are ignored on update if the stored object has them too.
-  var ratchetedFieldPrefix: String? { get }
+  var finalizerDomains: FinalizerDomains { get }
+  /// Whether a create request reports errors in the metadata only if the other fields have none.
+  func validatesMetadataLast(in apiVersion: String) -> Bool
   /// The group that `Invalid` errors name; nil for the group of the request.
   var errorGroup: String? { get }
   /// Returns the forbidden changes that `immutableFields` cannot express. Both objects have their defaults.
   func validateUpdate(from old: Value, to new: Value) -> [FieldError]
   func validateStatus(of object: Value) -> [FieldError]
+  /// Rejects empty lists in a request, where an absent list is valid. Defaulting removes them before other rules run.
+  func validateEmptyLists(in request: Value) -> [FieldError]
   /// Validates embedded data, such as PEM blocks. It runs only for an object without other errors.
   func validateContent(of new: Value, replacing old: Value?, subresource: String?) -> [FieldError]
 
@@ -76,7 +81,7 @@ public protocol ResourceStrategy: Sendable {
   /// Returns the fields that a write cannot change; nil for the usual ones, `status` or `spec`.
   /// - Parameter subresource: empty for the object itself.
   func resetFields(for subresource: String) -> [[String]]?
-  /// Applies a write to a subresource; nil for the generic handling of `status` and `scale`.
+  /// Applies a write that changes less than its `resetFields` allow; nil for the generic handling.
   func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value) -> Value?
   /// Returns the fields of `spec` that are immutable except through this subresource.
   func specFields(writtenBy subresource: String) -> [String]
@@ -113,7 +118,8 @@ public typealias DefaultValues = KeyValuePairs<String, Value.Object>
 public typealias DefaultFunctions = KeyValuePairs<
   String, @Sendable (inout Value.Object, DefaultingRoot) -> Void
 >
-/// Validation of single fields. Required strings and enumerations need no entry: the schema has them.
+/// Validation of single fields. Required strings and enumerations need no entry: the schema has them. The entry
+/// `"*": .custom` disables those for all of a type's fields.
 public typealias FieldRules = KeyValuePairs<String, [String: FieldRule]>
 /// Validation that involves several fields of a type.
 public typealias TypeChecks = KeyValuePairs<String, @Sendable (inout RuleChecker, Value) -> Void>
@@ -121,6 +127,11 @@ public typealias TypeChecks = KeyValuePairs<String, @Sendable (inout RuleChecker
 /// The object that is being defaulted. Some defaults apply to a Pod or a Job, but not to a template of one.
 public enum DefaultingRoot: Sendable {
   case pod, job, other
+}
+
+/// When the name of a finalizer needs a domain, unless Kubernetes defines it.
+public enum FinalizerDomains: Sendable {
+  case optional, requiredOnCreate, required
 }
 
 /// How the server maintains `metadata.generation`.
@@ -131,4 +142,6 @@ public enum GenerationPolicy: Sendable {
   /// The generation is incremented by every change outside `metadata` and `status`.
   case countsChanges
   case countsChangesAndAnnotations
+  /// An empty list or map in a request also counts, because kube-apiserver compares it with the stored nil.
+  case countsChangesAndEmptyValues
 }

@@ -4,6 +4,24 @@ internal import Documents
 extension RuleChecker {
   static let annotationBytesMax = LastApplied.annotationBytesMax
 
+  mutating func checkMetadata(_ strategy: any ResourceStrategy) {
+    checkMetadata(strategy.nameRule)
+    let domains = strategy.finalizerDomains
+    guard domains == .required || domains == .requiredOnCreate && isNew else { return }
+    for (index, finalizer) in root.list("metadata", "finalizers").enumerated() {
+      checkQualifiedFinalizer(finalizer.string ?? "", at: "metadata.finalizers[\(index)]")
+    }
+  }
+
+  /// Requires a domain in a finalizer's name, unless Kubernetes defines it.
+  mutating func checkQualifiedFinalizer(_ name: String, at field: String) {
+    if name.contains("/") || ["kubernetes", "orphan", "foregroundDeletion"].contains(name) {
+      return
+    }
+    invalid(
+      field, .string(name), "name is neither a standard finalizer name nor is it fully qualified")
+  }
+
   mutating func checkMetadata(_ nameRule: NameRules.Rule) {
     let metadata = root["metadata"] ?? .emptyObject
     let name = metadata["name"]?.string ?? ""
@@ -16,29 +34,50 @@ extension RuleChecker {
     if kind == "batch/CronJob", name.utf8.count > 52 {
       invalid("metadata.name", .string(name), "must be no more than 52 characters")
     }
-    // A Job's labels default to those of its pod template, and are then validated there.
+    // A Job without labels gets the four generated ones of its template, which are validated there.
     let labels = metadata["labels"]
-    if labels != root[path: "spec", "template", "metadata", "labels"] || kind != "batch/Job" {
+    if kind != "batch/Job" || labels?.object?.count != 4
+      || labels != root[path: "spec", "template", "metadata", "labels"]
+    {
       checkLabels(labels, at: "metadata.labels")
     }
     checkAnnotations(metadata["annotations"], at: "metadata.annotations")
-    for (index, finalizer) in (metadata["finalizers"]?.elements ?? []).enumerated() {
-      let text = finalizer.string ?? ""
-      invalid("metadata.finalizers[\(index)]", text, NameRules.errorMessages(qualifiedName: text))
+    let finalizers = metadata["finalizers"]?.elements ?? []
+    for text in finalizers.map({ $0.string ?? "" }) {
+      invalid("metadata.finalizers", text, NameRules.errorMessages(qualifiedName: text))
+    }
+    if finalizers.contains("orphan"), finalizers.contains("foregroundDeletion") {
+      invalid(
+        "metadata.finalizers", .array(finalizers),
+        "finalizer orphan and foregroundDeletion cannot be both set")
     }
     checkOwners(metadata["ownerReferences"]?.elements ?? [])
-    if kind == "/Namespace" { checkSecurityLevels(metadata["labels"]) }
   }
 
   mutating func checkOwners(_ owners: [Value]) {
     for owner in owners {
-      for field in ["apiVersion", "kind", "name", "uid"] where Value.isMissing(owner[field]) {
+      let parts = owner.string("apiVersion").split(separator: "/", omittingEmptySubsequences: false)
+      if parts.count > 2 || parts.last?.isEmpty ?? true {
+        invalid(
+          "metadata.ownerReferences.apiVersion", owner.string("apiVersion"),
+          ["version must not be empty"])
+      }
+      for field in ["kind", "name", "uid"] where Value.isMissing(owner[field]) {
         invalid("metadata.ownerReferences.\(field)", "", ["must not be empty"])
       }
+      if owner["apiVersion"] == "v1", owner["kind"] == "Event" {
+        invalid(
+          "metadata.ownerReferences", owner, "/v1, Kind=Event is disallowed from being an owner")
+      }
     }
-    let controllers = owners.filter { $0["controller"] == .bool(true) }
-    if controllers.count > 1 {
-      invalid("metadata.ownerReferences", controllers[1], "only one owner can be the controller")
+    let controllers = owners.filter { $0["controller"] == true }.map {
+      "\($0.string("kind"))/\($0.string("name"))"
+    }
+    for other in controllers.dropFirst() {
+      invalid(
+        "metadata.ownerReferences", .array(owners),
+        "Only one reference can have Controller set to true. Found \"true\" in references for \(controllers[0]) and \(other)"
+      )
     }
   }
 
@@ -69,22 +108,32 @@ extension RuleChecker {
   mutating func checkLabelSelector(_ selector: Value) {
     checkLabels(selector["matchLabels"], at: "matchLabels")
     each("matchExpressions", of: selector) { checker, _, requirement in
-      let values = requirement["values"]?.elements ?? []
-      switch requirement["operator"]?.string ?? "" {
-      case "In", "NotIn":
-        if values.isEmpty {
-          checker.required("values", "must be specified when `operator` is 'In' or 'NotIn'")
-        }
-      case "Exists", "DoesNotExist": checker.forbidValues(values)
-      default:
+      if !checker.checkOperands(of: requirement) {
         checker.invalid("operator", requirement["operator"] ?? "", "not a valid selector operator")
       }
-      let key = requirement["key"]?.string ?? ""
-      checker.invalid("key", key, NameRules.errorMessages(qualifiedName: key))
-      for (index, value) in values.enumerated() {
-        let text = value.string ?? ""
-        checker.invalid("values[\(index)]", text, NameRules.errorMessages(labelValue: text))
+      checker.checkLabelSyntax(of: requirement)
+    }
+  }
+
+  /// Checks that a selector requirement has values only if its operator needs them. Returns whether the operator is known.
+  mutating func checkOperands(of requirement: Value) -> Bool {
+    switch requirement.string("operator") {
+    case "In", "NotIn":
+      if requirement.list("values").isEmpty {
+        required("values", "must be specified when `operator` is 'In' or 'NotIn'")
       }
+    case "Exists", "DoesNotExist": forbidValues(requirement.list("values"))
+    default: return false
+    }
+    return true
+  }
+
+  mutating func checkLabelSyntax(of requirement: Value) {
+    let key = requirement.string("key")
+    invalid("key", key, NameRules.errorMessages(qualifiedName: key))
+    for (index, value) in requirement.list("values").enumerated() {
+      let text = value.string ?? ""
+      invalid("values[\(index)]", text, NameRules.errorMessages(labelValue: text))
     }
   }
 

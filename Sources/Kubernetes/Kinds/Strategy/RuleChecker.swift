@@ -10,14 +10,29 @@ public struct RuleChecker {
   let root: Value
   /// The object's kind with its group: `apps/Deployment`, `/Pod`.
   let kind: String
-  /// Whether the object is being created. Some rules apply only then.
-  let isNew: Bool
+  /// The stored object, with its defaults; nil on create.
+  let old: Value?
   var pod = PodScope()
+  /// The fields whose contents the traversal does not validate. A type rule may add fields of its own type.
+  var skippedFields: [String] = []
 
-  init(root: Value, kind: String, isNew: Bool) {
+  init(root: Value, kind: String, replacing old: Value? = nil) {
     self.root = root
     self.kind = kind
-    self.isNew = isNew
+    self.old = old
+  }
+
+  /// Whether the object is being created. Some rules apply only then.
+  var isNew: Bool { old == nil }
+
+  /// Returns the errors that `body` reports, for rules that run outside the traversal of an object.
+  static func collect(
+    _ root: Value, replacing old: Value? = nil, kind: String = "",
+    _ body: (inout RuleChecker) -> Void
+  ) -> [FieldError] {
+    var checker = RuleChecker(root: root, kind: kind, replacing: old)
+    body(&checker)
+    return checker.errors
   }
 
   /// Runs `body` with the steps appended to the current field path.
@@ -60,6 +75,8 @@ public struct RuleChecker {
         hint: hint, badValue: badValue?.string))
   }
 
+  mutating func discardErrors(first count: Int) { errors.removeFirst(count) }
+
   mutating func required(_ field: String, _ detail: String = "") {
     report(.required, field, detail.isEmpty ? "Required value" : "Required value: \(detail)")
   }
@@ -91,6 +108,21 @@ public struct RuleChecker {
     report(.tooLong, field, "Too long: may not be more than \(bytesMax) bytes")
   }
 
+  mutating func tooMany(_ field: String, _ count: Int, max: Int) {
+    report(
+      .tooMany, field, "Too many: \(count): must have at most \(max) \(max == 1 ? "item" : "items")"
+    )
+  }
+
+  mutating func notFound(_ field: String, _ value: Value?) {
+    report(.notFound, field, "Not found: \(FieldError.text(value))")
+  }
+
+  /// Reports a change of a value that must not change.
+  mutating func immutable(_ field: String, from old: Value?, to new: Value?) {
+    if old != new { invalid(field, new, "field is immutable") }
+  }
+
   mutating func unsupported(_ field: String, _ value: Value?, _ supported: [String]) {
     unsupported(field, shown: FieldError.text(value), supported, badValue: value)
   }
@@ -104,10 +136,4 @@ public struct RuleChecker {
       .notSupported, field, "Unsupported value: \(text): supported values: \(texts)",
       badValue: badValue)
   }
-}
-
-/// The context that the validation of containers needs from the enclosing pod spec.
-struct PodScope {
-  var volumes: Set<String> = []
-  var graceSeconds: Int64 = 30
 }

@@ -47,7 +47,8 @@ public struct ObjectBody: Hashable, Sendable {
     validating bytes: Bytes, _ encoding: ObjectEncoding, as kind: GroupVersionKind,
     kinds: ResourceTable, _ validation: ValidationMode
   ) throws(APIError) {
-    let written = try Self.written(bytes, encoding, as: kind)
+    var duplicates: [String] = []
+    let written = try Self.written(bytes, encoding, as: kind, &duplicates)
     let named = try Self.named(written, bytes, as: kind)
     try Self.check(named, is: kind, kinds: kinds)
     guard let type = kinds.schema.type(kind) else {
@@ -61,13 +62,14 @@ public struct ObjectBody: Hashable, Sendable {
       throw Self.unusable(named, as: kind, error.message)
     }
     // Unknown fields in protobuf are dropped silently.
-    if encoding != .protobuf, !reader.strictMessages.isEmpty {
+    let messages = duplicates + reader.strictMessages
+    if encoding != .protobuf, !messages.isEmpty {
       switch validation {
       case .strict:
         throw Self.unusable(
           named, as: kind,
-          "strict decoding error: " + reader.strictMessages.joined(separator: ", "))
-      case .warn: warnings = reader.strictMessages
+          "strict decoding error: " + messages.joined(separator: ", "))
+      case .warn: warnings = messages
       case .ignore: break
       }
     }
@@ -95,7 +97,8 @@ public struct ObjectBody: Hashable, Sendable {
   }
 
   private static func written(
-    _ bytes: Bytes, _ encoding: ObjectEncoding, as kind: GroupVersionKind
+    _ bytes: Bytes, _ encoding: ObjectEncoding, as kind: GroupVersionKind,
+    _ duplicates: inout [String]
   ) throws(APIError) -> OrderedValue {
     let errorMessage: String
     switch encoding {
@@ -109,7 +112,7 @@ public struct ObjectBody: Hashable, Sendable {
       }
     case .yaml:
       do throws(SyntaxError) {
-        return try OrderedValue(yaml: bytes, limits: limits)
+        return try OrderedValue(yaml: bytes, limits: limits, duplicates: &duplicates)
       } catch {
         errorMessage = "yaml: line \(error.position.line): \(error.message)"
       }

@@ -1,3 +1,4 @@
+internal import CEL
 public import APIMachinery
 internal import Documents
 
@@ -50,6 +51,16 @@ public struct QueryParameters: Hashable, Sendable {
     let name = terms.first { $0.field == "metadata.name" && $0.isEqual }?.value ?? ""
     let isInPath = !name.utf8.contains { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "%") }
     return isInPath ? name : ""
+  }
+
+  /// Rejects a malformed `timeout`. Clients enforce it themselves.
+  public func checkTimeout() throws(APIError) {
+    guard let text = self["timeout"], !text.isEmpty, DurationText.nanoseconds(text) == nil else {
+      return
+    }
+    throw .badRequest(
+      "invalid timeout specified in the request URL - time: invalid duration \(GoText.quoted(text))"
+    )
   }
 
   /// Parses an integer parameter; nil if it is absent.

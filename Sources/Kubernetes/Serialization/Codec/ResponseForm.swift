@@ -28,6 +28,35 @@ public enum ResponseForm {
     }
   }
 
+  /// Restores the empty lists that `request` has for fields which an empty object serializes as null. Go tells the two
+  /// apart, so the request's manager owns those fields. Nil if there are none.
+  public static func withEmptyLists(_ object: Value, of request: Value, _ type: SchemaType)
+    -> Value?
+  {
+    var result: Value?
+    for path in type.builtInIndex.map({ nullLists[$0] }) ?? []
+    where request.value(at: path)?.elements?.isEmpty == true && object.value(at: path) == nil {
+      result = (result ?? object).with(path: path[...], .array([]))
+    }
+    return result
+  }
+
+  /// For each kind, the paths of the null lists that are not inside another list or an optional structure.
+  private static let nullLists: [[[String]]] = {
+    let types = KubernetesSchema.shared.types
+    func paths(_ index: Int) -> [[String]] {
+      types[index].fields.flatMap { field -> [[String]] in
+        switch field.type {
+        case .list where nullFields[index].contains(field.name): [[field.name]]
+        case .structure(let inner) where field.defaultValue != nil:
+          inner.builtInIndex.map(paths)?.map { [field.name] + $0 } ?? []
+        default: []
+        }
+      }
+    }
+    return types.indices.map { types[$0].kind == nil ? [] : paths($0) }
+  }()
+
   /// Returns the fields that are serialized as null when unset, for the type at an index in the schema.
   public static func nullFields(_ typeIndex: Int) -> [String] { nullFields[typeIndex] }
 
@@ -35,7 +64,8 @@ public enum ResponseForm {
   private static let nullFields: [[String]] = KubernetesSchema.shared.types.map { type in
     type.fields.filter { field in
       switch field.type {
-      case .list where field.isRequired, .microTime where field.isRequired: true
+      case .list where field.isRequired: field.name != "validationActions"
+      case .microTime where field.isRequired, .time where type.name.hasSuffix("Condition"): true
       default: shown.contains("\(type.name).\(field.name)")
       }
     }.map(\.name)
@@ -63,20 +93,36 @@ public enum ResponseForm {
     return reaches[typeIndex]
   }
 
-  /// Optional fields that kube-apiserver nevertheless serializes as null when unset.
+  /// The other optional fields that kube-apiserver serializes as null: times that are no pointers in Go, and lists and
+  /// pointers without `omitempty`.
   private static let shown: Set<String> = [
-    "io.k8s.api.authentication.v1.TokenRequestSpec.boundObjectRef",
     "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus.conditions",
     "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus.storedVersions",
+    "io.k8s.api.authentication.v1.TokenRequestSpec.boundObjectRef",
     "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerStatus.currentMetrics",
-    "io.k8s.api.core.v1.Event.eventTime", "io.k8s.api.core.v1.Event.firstTimestamp",
-    "io.k8s.api.core.v1.Event.lastTimestamp", "io.k8s.api.core.v1.PodCondition.lastProbeTime",
-    "io.k8s.api.core.v1.PodCondition.lastTransitionTime",
+    "io.k8s.api.core.v1.AzureFilePersistentVolumeSource.secretNamespace",
+    "io.k8s.api.core.v1.ContainerImage.names",
+    "io.k8s.api.core.v1.ContainerStateRunning.startedAt",
+    "io.k8s.api.core.v1.ContainerStateTerminated.finishedAt",
+    "io.k8s.api.core.v1.ContainerStateTerminated.startedAt",
+    "io.k8s.api.core.v1.Event.eventTime",
+    "io.k8s.api.core.v1.Event.firstTimestamp",
+    "io.k8s.api.core.v1.Event.lastTimestamp",
+    "io.k8s.api.core.v1.EventSeries.lastObservedTime",
     "io.k8s.api.core.v1.ProjectedVolumeSource.sources",
+    "io.k8s.api.core.v1.TypedLocalObjectReference.apiGroup",
+    "io.k8s.api.core.v1.TypedObjectReference.apiGroup",
     "io.k8s.api.discovery.v1.EndpointSlice.endpoints",
     "io.k8s.api.discovery.v1.EndpointSlice.ports",
     "io.k8s.api.events.v1.Event.deprecatedFirstTimestamp",
-    "io.k8s.api.events.v1.Event.deprecatedLastTimestamp", "io.k8s.api.rbac.v1.ClusterRole.rules",
-    "io.k8s.api.rbac.v1.Role.rules", "io.k8s.api.resource.v1.DeviceClaim.requests",
+    "io.k8s.api.events.v1.Event.deprecatedLastTimestamp",
+    "io.k8s.api.flowcontrol.v1.ResourcePolicyRule.namespaces",
+    "io.k8s.api.rbac.v1.ClusterRole.rules",
+    "io.k8s.api.rbac.v1.Role.rules",
+    "io.k8s.api.resource.v1.AllocatedDeviceStatus.conditions",
+    "io.k8s.api.resource.v1.CapacityRequestPolicy.default",
+    "io.k8s.api.resource.v1.DeviceClaim.requests",
+    "io.k8s.api.storage.v1.CSINodeDriver.topologyKeys",
+    "io.k8s.api.storage.v1.VolumeError.time",
   ]
 }

@@ -104,7 +104,7 @@ struct KnownDifference {
       inUpdates: [Place("Job/selector may not", "causes")]),
     KnownDifference(
       what:
-        "OpenAPI and `kubectl explain` have descriptions only for the fields that are used most. The columns of tables have no descriptions. OpenAPI also lacks the allowed values of list elements",
+        "OpenAPI and `kubectl explain` describe all fields of the twenty most used kinds, and only the common fields of the others. The columns of tables have no descriptions. OpenAPI also lacks the allowed values of list elements",
       reason:
         "the descriptions are Keelson's own, and the schema holds only what is needed to validate objects",
       inSessions: [

@@ -1,29 +1,39 @@
 /// Short documentation of the most common kinds and fields.
 public struct FieldDescriptions: Sendable {
-  public static let kubernetes = FieldDescriptions(data)
+  public static let kubernetes = FieldDescriptions(
+    [claims, common, networking, nodes, podStatus, pods, rbac, scheduling, volumes, workloads]
+      .joined(separator: "\n"))
 
   /// The descriptions of types, by short name such as `core.v1.PodSpec`.
   private var types: [String: String] = [:]
   private var fields: [String: [String: String]] = [:]
+  private var suffixes: [String] = []
 
+  /// Parses blocks of a header line and one indented line for each field.
+  ///
+  /// A header lists short type names with commas between them, and may describe the type. `*` stands for all kinds, and
+  /// `*SUFFIX` for all types with that suffix.
   public init(_ text: String) {
-    var type = ""
+    var names: [String] = []
     for line in text.split(separator: "\n") {
-      let isField = line.first == " "
       let parts = line.split(separator: " ", maxSplits: 1).map(String.init)
-      if isField {
-        fields[type, default: [:]][parts[0]] = parts[1]
+      if line.first == " " {
+        for name in names { fields[name, default: [:]][parts[0]] = parts[1] }
       } else {
-        type = parts[0]
-        types[type] = parts.count > 1 ? parts[1] : nil
+        names = parts[0].split(separator: ",").map(String.init)
+        if parts.count > 1 { types[parts[0]] = parts[1] }
       }
     }
+    suffixes = fields.keys.filter { $0.first == "*" && $0 != "*" }.sorted()
   }
 
   public func text(of type: SchemaType) -> String? { types[Self.key(type)] }
 
   public func text(of field: String, in type: SchemaType) -> String? {
-    fields[Self.key(type)]?[field] ?? (type.kind == nil ? nil : text(ofCommonField: field))
+    let key = Self.key(type)
+    if let text = fields[key]?[field] { return text }
+    if type.kind != nil { return text(ofCommonField: field) }
+    return suffixes.first { key.hasSuffix($0.dropFirst()) }.flatMap { fields[$0]?[field] }
   }
 
   /// Returns the description of a field that all kinds have, such as `metadata`.

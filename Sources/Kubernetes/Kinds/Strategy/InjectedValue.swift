@@ -15,10 +15,7 @@ public struct InjectedValue: Sendable {
   private init(_ index: Int, _ type: String, _ object: Value.Object) {
     self.index = index
     self.type = KubernetesSchema.typeIndex(of: type)
-    let schema = SchemaType(kubernetes: self.type)
-    // Normalizing records the field index hints of the members.
-    let value = ObjectDefaults.normalized(.object(object), schema)
-    self.object = value.object ?? object
+    self.object = object
   }
 
   /// The tolerations that keep a pod on a not-ready or unreachable node for five minutes.

@@ -1,0 +1,51 @@
+public import APIMachinery
+public import Authorization
+internal import CEL
+internal import Documents
+internal import Requests
+
+/// Decides the checks of `authorizer` in policies and match conditions. It may block while roles are loaded.
+public typealias PolicyAuthorizer =
+  @Sendable (AuthorizationAttributes, UserInfo) throws(APIError) -> (
+    isAllowed: Bool, reason: String
+  )
+
+extension AdmissionAttributes {
+  /// The values of `authorizer` and `authorizer.requestResource`.
+  var accessChecks: [AccessCheck] {
+    let root = AccessCheck { [authorizer, requester = target.options.requester] check, verb in
+      let user = check.serviceAccount.map(Self.user) ?? requester
+      if user.isAdministrator { return (true, "") }
+      guard let authorizer else {
+        throw UndecidedCheck(description: "only the Kubernetes API can check this user's access")
+      }
+      do throws(APIError) { return try authorizer(Self.attributes(of: check, verb), user) } catch {
+        throw UndecidedCheck(description: error.message)
+      }
+    }
+    var own = root.narrowed(group: target.type.group, resource: MatchedResource(target).plural)
+    (own.subresource, own.namespace, own.name) = (
+      target.isLegacyBinding ? "" : subresource, namespace, target.name
+    )
+    return [root, own]
+  }
+
+  private static func user(_ account: (namespace: String, name: String)) -> UserInfo {
+    var user = UserInfo()
+    user.name = "system:serviceaccount:\(account.namespace):\(account.name)"
+    user.groups = ["system:serviceaccounts", "system:serviceaccounts:\(account.namespace)"]
+    return user
+  }
+
+  private static func attributes(of check: AccessCheck, _ verb: String) -> AuthorizationAttributes {
+    if !check.path.isEmpty { return AuthorizationAttributes(verb, path: check.path) }
+    return AuthorizationAttributes(
+      verb, check.resource, subresource: check.subresource, apiGroup: check.group, name: check.name,
+      namespace: check.namespace
+    ).selecting(check.fieldSelector)
+  }
+}
+
+private struct UndecidedCheck: Error, CustomStringConvertible {
+  let description: String
+}
