@@ -22,7 +22,7 @@ SYSCONFDIR ?= $(or $(sysconfdir),$(if $(filter /usr /usr/local,$(PREFIX)),/etc,$
 INSTALL := PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' DESTDIR='$(DESTDIR)' scripts/install-programs
 
 .PHONY: help run build install uninstall package check test test-long test-build lint fuzz bench bench-quick bench-build \
-  check-instructions simulate torture clean
+  check-instructions differential simulate torture clean
 
 help:
 	@echo "make run              build a release and serve on 127.0.0.1:6443 and :2379, data in ./$(DATA), with sample objects"
@@ -33,6 +33,7 @@ help:
 	@echo "make check FILTER=…   build in debug, and run the tests that match a regular expression"
 	@echo "make test             install what is needed, lint, build, run the tests with fixed seeds, count instructions"
 	@echo "make test-long        run the tests as long campaigns, with a fresh seed or SEED; FILTER selects some"
+	@echo "make differential     compare 10,000 random cases of built-in kinds with a kube-apiserver, with a fresh seed or SEED"
 	@echo "make lint             check the formatting"
 	@echo "make fuzz             run the parsers under libFuzzer, FUZZ_SECONDS each (60)"
 	@echo "make bench            measure Keelson against etcd in one run, and write docs/benchmarks.md (an hour)"
@@ -82,6 +83,9 @@ test-long: test-build
 	@seed=$(or $(SEED),$$(date +%s)); \
 	  KEELSON_PEERS=$(PEERS) KEELSON_TEST_SEED=$$seed KEELSON_TEST_LONG=1 scripts/run-tests $(TESTING)/release "$$FILTER"; status=$$?; \
 	  echo "replay with: make test-long SEED=$$seed$${FILTER:+ FILTER='$$FILTER'}"; exit $$status
+
+differential:
+	@$(MAKE) --no-print-directory test-long FILTER=KindDifferentialTests
 
 test-build: export KEELSON_TESTING = 1
 test-build:

@@ -1,0 +1,5 @@
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+value: 1000
+preemptionPolicy: Never
+description: a
