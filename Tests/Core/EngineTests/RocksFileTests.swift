@@ -80,10 +80,12 @@ struct RocksFileTests {
     for number in 200..<290 { batch.delete(.records, key: key(number)) }
     try engine.apply(batch)
     try engine.flush()
-    try engine.reclaimSoon(.records, from: key(200), to: key(289))
-    // RocksDB deletes the old file some time after it has stopped counting it.
     try blockUntil("the space to be reclaimed", seconds: 240) {
-      engine.sizeOnDisk < before - 80_000 && !recordFiles(directory.path).isSuperset(of: flushed)
+      // RocksDB ignores the request while all files are in level 0, which lasts if its compaction thread gets no CPU.
+      try engine.reclaimSoon(.records, from: key(200), to: key(289))
+      // It deletes the old file some time after it has stopped counting it.
+      return engine.sizeOnDisk < before - 80_000
+        && !recordFiles(directory.path).isSuperset(of: flushed)
     }
     #expect(recordFiles(directory.path).intersection(flushed).count == 5)
     #expect(try contents(engine, .records).count == 510)

@@ -109,7 +109,9 @@ struct HTTP1RequestTests {
       HTTP1Request("GET", "/long"), to: server.endpoint, trusting: nil, limit: 5)
     #expect(Self.code(long) == .closed)
     await server.server.shutdown()
-    let refused = await Self.send(HTTP1Request("GET", "/"), to: server.endpoint, trusting: nil)
+    // Not the server's port, which another test may have got by now.
+    let unused = Endpoint.tcp(host: "127.0.0.1", port: 1)
+    let refused = await Self.send(HTTP1Request("GET", "/"), to: unused, trusting: nil)
     #expect(refused == .failure(TransportError(.connect, "connection refused")))
   }
 }
