@@ -325,7 +325,8 @@ let package = Package(
         "Jobs", "JobObjects", "Archive", "S3", "Identity", "Certificates", "ServiceRecords",
         "KeelsonClient", "KubernetesAPI", "Encryption",
         "Access", "Descriptors", "LinuxEnvironment", "ReplicaCore", "Documents", "Authorization",
-        "Controllers", .product(name: "Logging", package: "swift-log"),
+        "Controllers", "APIMachinery", "Admission", "Registry", "Requests", "Storage",
+        .product(name: "Logging", package: "swift-log"),
       ], settings: unoptimized),
     program(
       "Programs/keelsonctl",
@@ -444,7 +445,8 @@ let package = Package(
       [
         "keelson", "Member", "HTTPTransport", "Telemetry", "Jobs", "ServiceRecords", "Certificates",
         "KubernetesAPI", "MVCC", "Primitives", "ProcessHarness", "ReplicaCore", "EtcdAPI",
-        "Documents", "Authorization", .product(name: "Logging", package: "swift-log"),
+        "Documents", "Authorization", "APIMachinery", "Admission", "Registry",
+        .product(name: "Logging", package: "swift-log"),
       ]),
     tests(
       "Kubernetes/APIMachinery",

@@ -1,7 +1,7 @@
 public import Primitives
 internal import Synchronization
 
-/// An in-memory engine for tests and simulation.
+/// An in-memory engine for tests, simulation and temporary stores.
 ///
 /// Like the on-disk engine, it has a flushed state, and batches that become durable only with a later flush.
 /// `crash(keeping:)` rolls back to any batch boundary since the last completed flush, as an engine without a

@@ -3,7 +3,7 @@ public import Environment
 internal import Primitives
 internal import Synchronization
 
-/// In-memory engines that are tied to directories of a file system, for tests and simulation.
+/// In-memory engines that are tied to directories of a file system, for tests, simulation and temporary stores.
 ///
 /// A file in each directory identifies its engine, so the engine is renamed and deleted with the directory. Unflushed
 /// data is lost when an engine is closed and reopened.

@@ -14,6 +14,7 @@ internal import Requests
 public struct KubernetesAPI: HTTPHandler {
   let context: KubernetesContext
   private let controllers = ControllerLifecycle()
+  private let registration: ServerRegistration
 
   /// How long old revisions stay readable, as with a kube-apiserver's compaction interval.
   public static let defaultRevisionWindow = Duration.seconds(300)
@@ -28,6 +29,7 @@ public struct KubernetesAPI: HTTPHandler {
     member: Member, encryption: StorageEncryption = StorageEncryption(),
     clients: AuthenticationOptions, authorization: AuthorizationMode = .rbac,
     keyAuthorizer: RegistryKeyAuthorizer? = nil, serverAddress: String,
+    options: KubernetesOptions = KubernetesOptions(),
     metrics: RequestMetrics = RequestMetrics(), auditLog: AuditLog? = nil,
     slowRequestNanoseconds: Int64 = .max,
     revisionWindow: Duration? = KubernetesAPI.defaultRevisionWindow,
@@ -35,10 +37,11 @@ public struct KubernetesAPI: HTTPHandler {
   ) {
     context = KubernetesContext(
       member: member, encryption, clients: clients, authorization, keyAuthorizer,
-      serverAddress: serverAddress,
+      serverAddress: serverAddress, options,
       metrics: metrics, auditLog,
       SlowRequestLog(nanosecondsMax: slowRequestNanoseconds, log), revisionWindow: revisionWindow,
       log: log)
+    registration = ServerRegistration(context)
   }
 
   public var store: DecryptingStore { context.store }
@@ -62,6 +65,13 @@ public struct KubernetesAPI: HTTPHandler {
     )
   }
 
+  /// Builds the tables that are otherwise built on first use. A spare processor can do so while the store opens.
+  public static func warmUp() {
+    _ = bodyTooLargeResponse
+    _ = ObjectControllers(ClusterDescription(), .apiServerOnly)
+    _ = try? CertificateIssuer.makeCA(commonName: "unused", validSeconds: 1)
+  }
+
   /// Starts the controllers, which run while this member is the leader. Call it once. It does nothing after
   /// `stopControllers`.
   /// - Parameter proxyCertificates: the front proxy CA certificates to publish, in PEM. May be empty.
@@ -74,10 +84,10 @@ public struct KubernetesAPI: HTTPHandler {
     var cluster = ClusterDescription()
     if let authorities { cluster.use(authorities) }
     cluster.proxyCertificates = String(decoding: proxyCertificates, as: UTF8.self)
-    cluster.serviceAddress = ServiceIndex.kubernetesClusterIP
-    if let server = ServerAddress(context.serverAddress) {
-      cluster.serverAddresses = [server.host]
-      cluster.serverPort = server.port
+    cluster.serviceRanges = context.options.serviceRanges
+    if let endpoint = context.options.endpoint {
+      (cluster.serverAddresses, cluster.serverPort) = ([endpoint.address], endpoint.port)
+      Task { await registration.run(endpoint) }
     }
     let thread = ControllerThread(context, cluster, selection, log: log)
     if try !controllers.start(thread, onReady: onReady) { onReady() }
@@ -87,6 +97,9 @@ public struct KubernetesAPI: HTTPHandler {
   public func replaceAuthorities(_ authorities: CABundle) {
     controllers.thread?.replaceAuthorities(authorities)
   }
+
+  /// Removes this member from the endpoints of the `kubernetes` Service. Call it before the member stops.
+  public func withdrawEndpoint() async { await registration.withdraw() }
 
   /// Stops the controllers permanently. Call it before the member stops.
   public func stopControllers() { controllers.stop() }

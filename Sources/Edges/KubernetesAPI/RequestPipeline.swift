@@ -261,7 +261,9 @@ struct RequestPipeline: Sendable {
       try execute(verb, path)
     case .document(let document): call.serve(document)
     case .nonResource:
-      if HealthEndpoints.serve(call, isAuthorized: true) { break }
+      if HealthEndpoints.serve(call, isAuthorized: true) || HealthEndpoints.serveMetrics(call) {
+        break
+      }
       if let document = IssuerDocument(path: call.request.path), call.request.method == "GET" {
         call.serve(document)
       } else {

@@ -1,3 +1,4 @@
+public import Registry
 public import Certificates
 
 /// The cluster settings that controllers need and that are not in the store.
@@ -10,9 +11,8 @@ public struct ClusterDescription: Hashable, Sendable {
   public var signer: CertifiedKey?
   /// The PEM front-proxy CA bundle (`requestheader-client-ca-file`). If empty, none is published.
   public var proxyCertificates = ""
-  /// The ClusterIP of the `kubernetes` Service, by convention the first address of the Service range.
-  public var serviceAddress = "10.0.0.1"
-  /// The endpoint addresses of the `kubernetes` Service.
+  public var serviceRanges = ServiceRanges.Flags()
+  /// The addresses that the `kubernetes` Service lists besides those in `ServerRecord`s.
   public var serverAddresses: [String] = []
   public var serverPort: Int64 = 6443
 

@@ -11,6 +11,13 @@ public struct ControllerSelection: Hashable, Sendable {
   /// Enables all controllers.
   public init() {}
 
+  /// Only the background work of a kube-apiserver.
+  public static var apiServerOnly: ControllerSelection {
+    var selection = ControllerSelection()
+    selection.includesOthers = false
+    return selection
+  }
+
   /// Parses a comma-separated list. `-name` disables a controller, `name` enables only the named ones, and `*` enables
   /// the rest too.
   public init(_ text: String) throws(Failure) {
@@ -36,11 +43,14 @@ public struct ControllerSelection: Hashable, Sendable {
       RootCertificatePublisher.self, FinishedJobExpiry.self, PVCProtection.self,
       PVProtection.self, VACProtection.self, RoleAggregation.self, CertificateSigner.self,
       SigningRequestExpiry.self, StoredTokenController.self, QuotaController.self,
+      ServiceCIDRProtection.self,
     ]
     return types.map { $0.names }
   }()
 
   public var countsQuotas: Bool { includes(QuotaController.self) }
+
+  public var createsDefaultAccounts: Bool { includes(ServiceAccountController.self) }
 
   func includes(_ type: any ObjectController.Type) -> Bool {
     type.isPartOfAPIServer || named[type.names[0]] ?? includesOthers

@@ -1,3 +1,5 @@
+internal import Registry
+internal import Authorization
 internal import APIMachinery
 internal import Documents
 internal import Kinds
@@ -20,6 +22,29 @@ public enum ImpliedObjects {
       }
     }
   }
+
+  /// Returns whether a key is one that a member's controllers create in a new cluster.
+  public static func isDefault(_ key: Bytes) -> Bool {
+    defaultKeys.contains(key) || defaultPrefixes.contains(where: key.starts(with:))
+  }
+
+  private static let defaultKeys = Set(
+    systemObjects.map(\.key) + SystemObjects.serviceKeys + BootstrapPolicy.items.map(\.key)
+      + ServiceAllocator.recordKeys
+      + [
+        ResourceType.configMaps.key(
+          namespace: "kube-system", name: "extension-apiserver-authentication")
+      ]
+      + SystemObjects.namespaceNames.flatMap {
+        [
+          ResourceType.serviceAccounts.key(namespace: $0, name: "default"),
+          ResourceType.configMaps.key(namespace: $0, name: "kube-root-ca.crt"),
+        ]
+      })
+  /// The resources whose objects follow from others.
+  private static let defaultPrefixes = [
+    ServiceAllocator.addressPrefix, ResourceType.builtIn("apiservices").prefix(),
+  ]
 
   /// The system Namespaces and PriorityClasses.
   private static let systemObjects: [(key: Bytes, object: Bytes)] = SystemObjects.always.map {

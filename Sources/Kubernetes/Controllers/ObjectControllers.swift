@@ -52,7 +52,8 @@ public struct ObjectControllers: Sendable {
       VACProtection(),
       CertificateSigner(cluster, audit), SigningRequestExpiry(),
       StoredTokenController(cluster, signer),
-      QuotaController(),
+      QuotaController(), DefaultServiceCIDR(flags: cluster.serviceRanges), ServiceCIDRProtection(),
+      APIServiceController(),
     ]
     let active = all.filter { selection.includes(type(of: $0)) && others.allows(type(of: $0)) }
     func subscribers(of type: ResourceType) -> [Int] {
@@ -68,6 +69,9 @@ public struct ObjectControllers: Sendable {
         $0.isA(.customResourceDefinitions) || !subscribers(of: $0).isEmpty
       })
   }
+
+  /// The keys to pass as changed when a `ServerRecord` has changed.
+  public static var endpointKeys: [Bytes] { SystemObjects.endpointKeys }
 
   /// Whether no controller is active, because external components do all the work.
   public var isEmpty: Bool { entries.isEmpty }

@@ -1,3 +1,4 @@
+internal import Registry
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -18,21 +19,28 @@ struct SystemObjects: ObjectController {
     var key: Bytes { type.key(namespace: namespace, name: object.string("metadata", "name")) }
   }
 
-  /// The system objects, in dependency order.
+  static let endpointKeys = ["endpoints", "endpointslices"].map(serviceKey)
+  static let serviceKeys = [serviceKey("services")] + endpointKeys
+
+  private let cluster: ClusterDescription
+  /// The system objects that do not depend on the store, in dependency order.
   private let items: [Item]
   private let keys: Set<Bytes>
 
   init(_ cluster: ClusterDescription) {
-    items = Self.always + Self.service(cluster) + Self.clientCA(cluster)
-    keys = Set(items.map(\.key))
+    self.cluster = cluster
+    items = Self.always + Self.clientCA(cluster)
+    keys = Set(items.map(\.key) + Self.serviceKeys)
   }
 
-  func watches(_ type: ResourceType) -> Bool {
-    items.contains { $0.type.storagePath == type.storagePath }
+  private static func serviceKey(_ resource: String) -> Bytes {
+    ResourceType.builtIn(resource).key(namespace: "default", name: "kubernetes")
   }
+
+  func watches(_ type: ResourceType) -> Bool { keys.contains { $0.starts(with: type.prefix()) } }
 
   func begin(_ queue: inout WorkQueue) {
-    for item in items { queue.add(item.key) }
+    for key in items.map(\.key) + Self.serviceKeys { queue.add(key) }
   }
 
   func isAffected(by object: ObservedObject) -> Bool { keys.contains(object.key) }
@@ -44,6 +52,7 @@ struct SystemObjects: ObjectController {
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
+    let items = Self.serviceKeys.contains(key) ? try service(in: view) : items
     guard let item = items.first(where: { $0.key == key }) else { return }
     guard let record = try view.record(key) else {
       return pass.create(item.type, in: item.namespace, item.object)
@@ -69,8 +78,10 @@ struct SystemObjects: ObjectController {
   /// The objects that do not depend on the cluster's settings.
   static var always: [Item] { namespaces + priorityClasses }
 
+  static let namespaceNames = ["default", "kube-system", "kube-public", "kube-node-lease"]
+
   private static var namespaces: [Item] {
-    ["default", "kube-system", "kube-public", "kube-node-lease"].map { name in
+    namespaceNames.map { name in
       Item(type: .namespaces, object: named(name))
     }
   }
@@ -95,7 +106,8 @@ struct SystemObjects: ObjectController {
   }
 
   /// Returns the `kubernetes` Service with its Endpoints and EndpointSlice.
-  private static func service(_ cluster: ClusterDescription) -> [Item] {
+  private func service(in view: some StoreView) throws(StoreFailure) -> [Item] {
+    let serviceAddress = try ServiceRanges(in: view, cluster.serviceRanges).kubernetesAddress
     func item(_ name: String, labels: Value.Object, _ enforced: Value, _ made: Value.Object) -> Item
     {
       var object = enforced.object ?? Value.Object()
@@ -114,14 +126,18 @@ struct SystemObjects: ObjectController {
     listened["targetPort"] = .integer(cluster.serverPort)
     let spec: Value.Object = ["type": "ClusterIP", "ports": .array([.object(listened)])]
     var complete = spec
-    complete["clusterIP"] = .string(cluster.serviceAddress)
+    complete["clusterIP"] = .string(serviceAddress)
     complete["ipFamilyPolicy"] = "SingleStack"
     complete["sessionAffinity"] = "None"
     let service = item(
       "services", labels: ["component": "apiserver", "provider": "kubernetes"],
       .object(["spec": .object(spec)]), ["spec": .object(complete)])
-    let isVersion6 = cluster.serviceAddress.contains(":")
-    let addresses = cluster.serverAddresses.filter { $0.contains(":") == isVersion6 }.sorted()
+    let isVersion6 = serviceAddress.contains(":")
+    // A Service has one target port for all its endpoints.
+    let members = try view.records(below: ServerRecord.prefix).compactMap { ServerRecord($0.value) }
+      .filter { $0.port == cluster.serverPort }
+    let addresses = Set(cluster.serverAddresses + members.map(\.address))
+      .filter { $0.contains(":") == isVersion6 }.sorted()
     if addresses.isEmpty { return [service] }
     let subset: Value.Object = [
       "addresses": .array(addresses.map { .object(["ip": .string($0)]) }),
@@ -149,7 +165,8 @@ struct SystemObjects: ObjectController {
   private static func clientCA(_ cluster: ClusterDescription) -> [Item] {
     if cluster.rootCertificates.isEmpty { return [] }
     let enforced: Value.Object = [
-      "client-ca-file": .string(cluster.clientCAs ?? cluster.rootCertificates)
+      "client-ca-file": .string(
+        cluster.clientCAs ?? cluster.rootCertificates)
     ]
     var data = enforced
     if !cluster.proxyCertificates.isEmpty {

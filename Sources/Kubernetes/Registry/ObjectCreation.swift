@@ -19,18 +19,21 @@ struct ObjectCreation: Sendable {
     _ proposed: ProposedObject, _ current: StoredRecord?
   ) throws(APIError) -> WritePlan {
     if target.type.isTerminating {
-      throw APIError(
-        405, "MethodNotAllowed",
+      throw .forbidden(
+        target.type, proposed.object.string("metadata", "name"),
         "create not allowed while custom resource definition is terminating")
     }
     let version = proposed.object.string("metadata", "resourceVersion")
-    if version != "", version != "0" {
+    // kube-apiserver's storage layer makes this check, which a dry run does not reach.
+    if version != "", version != "0", !target.options.isDryRun {
       throw .unknown("resourceVersion should not be set on objects to be created")
     }
     try admission.checkNamespace()
     var (object, fields) = try completed(proposed)
-    let unavailable = try allocator?.complete(&object, replacing: nil, target) ?? []
+    let unavailable =
+      try allocator?.complete(&object, replacing: nil, requested: proposed.object, target) ?? []
     var errors = errors(in: object) + strategy.validateEmptyLists(in: proposed.object)
+    errors += admission.privilegeErrors(in: object)
     if errors.isEmpty { errors = unavailable }
     errors += AdmissionObjectRules.errors(in: object, replacing: nil, target.type)
     if errors.isEmpty {

@@ -14,9 +14,6 @@ struct ObjectRemoval: Sendable {
 
   func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
     let strategy = target.type.strategy
-    if let denial = strategy.deletionDenial(name: target.name) {
-      throw .forbidden(target.type, target.name, denial)
-    }
     guard let current else { throw .notFound(target.type, target.name) }
     let stored = try target.read(current)
     try checkPreconditions(stored)

@@ -43,10 +43,14 @@ struct ObjectUpdate: Sendable {
       strategy.prepareForUpdate(&members, from: old, now: target.time)
       new = .object(members)
     }
-    let unavailable = try allocator?.complete(&new, replacing: old, target) ?? []
+    let unavailable =
+      try allocator?.complete(&new, replacing: old, requested: proposed.object, target) ?? []
     new = withGeneration(new, old, requested: proposed.object)
     var errors = errors(from: old, to: new)
     if subresource == nil { errors += strategy.validateEmptyLists(in: proposed.object) }
+    if subresource != "status", subresource != "scale" {
+      errors += admission.privilegeErrors(in: new)
+    }
     if errors.isEmpty { errors = unavailable }
     errors += AdmissionObjectRules.errors(in: new, replacing: old, target.type)
     if errors.isEmpty {

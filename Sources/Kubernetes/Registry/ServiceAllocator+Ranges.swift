@@ -43,35 +43,28 @@ public struct ServiceAllocations: Hashable, Sendable {
 /// Here the Services are the source of truth. The records are maintained so that a kube-apiserver can take over, and
 /// because every allocation changes them: if they are unchanged, no Service has allocated anything since.
 extension ServiceAllocator {
-  /// The keys of all records that can describe the ranges, with the ClusterIP ranges first.
-  public static let recordKeys = addressKeys + [portsKey, rangesKey]
+  /// The keys of the records that describe the default ranges.
+  public static let recordKeys = addressKeys + [portsKey, ServiceRanges.defaultKey]
+
   static let addressKeys = ["serviceips", "secondaryserviceips"].map {
     Bytes("/registry/ranges/\($0)".utf8)
   }
   static let portsKey = Bytes("/registry/ranges/servicenodeports".utf8)
-  /// The default ServiceCIDR, which holds the ranges where kube-apiserver 1.34 or later keeps no RangeAllocation.
-  static let rangesKey = ResourceType.builtIn("servicecidrs")
-    .key(namespace: nil, name: "kubernetes")
 
-  /// Creates an empty allocator from the records at `recordKeys`. Returns nil if they define no ClusterIP range.
+  /// Creates an empty allocator from the records at `recordKeys`, and any other ServiceCIDRs. Returns nil if they define
+  /// no ClusterIP range.
   public init?(_ records: [Bytes: StoredRecord]) {
-    func object(_ key: Bytes) -> Value? { records[key].flatMap { StoredValue($0.value).object } }
-    var ranges = Self.addressKeys.compactMap { object($0)?["range"]?.string }
-    if ranges.isEmpty {
-      ranges = (object(Self.rangesKey)?.list("spec", "cidrs") ?? []).compactMap(\.string)
+    guard (Self.addressKeys + [ServiceRanges.defaultKey]).contains(where: { records[$0] != nil })
+    else {
+      return nil
     }
-    guard !ranges.isEmpty else { return nil }
-    if let ports = object(Self.portsKey).flatMap(Self.ports) {
-      self.init(ranges: ranges, ports: ports)
-    } else {
-      self.init(ranges: ranges)
-    }
+    self.init(ServiceRanges(records.values))
     for key in rangeKeys {
       rangeStates[key] = .changed(at: records[key]?.modRevision ?? .zero)
     }
   }
 
-  private static func ports(in record: Value) -> ClosedRange<Int64>? {
+  static func ports(in record: Value) -> ClosedRange<Int64>? {
     let ends = record.string("range").split(separator: "-").compactMap { UInt16($0) }
     return ends.count == 2 && ends[0] <= ends[1] ? Int64(ends[0])...Int64(ends[1]) : nil
   }
@@ -129,7 +122,7 @@ extension ServiceAllocator {
       }
       let known = taken.filter { text in
         IPAddress(text).map { address in
-          ranges.contains { Self.contains($0.range, address) }
+          usable.contains { Self.contains($0, address) }
         } ?? false
       }
       related += creations(of: known, for: service, at: stamp)

@@ -20,7 +20,10 @@ public struct ServiceAllocator: Sendable {
 
   /// One IPv4 or IPv6 range, or one of each. The first is the primary range.
   private(set) var ranges: [AddressRange] = []
-  public let ports: ClosedRange<Int64>
+  /// The ranges that addresses are allocated from, which include those of added ServiceCIDRs.
+  let usable: [IPRange]
+  private let configuration: ServiceRanges
+  public var ports: ClosedRange<Int64> { configuration.ports }
   private(set) var recordedPorts = AllocationBitmap()
   /// The ClusterIPs of all Services, in canonical form.
   private(set) var allocatedAddresses: Set<String> = []
@@ -31,12 +34,28 @@ public struct ServiceAllocator: Sendable {
   public var rangeStates: [Bytes: RecordState] = [:]
 
   /// Creates an empty allocator. `ranges` holds one IPv4 or IPv6 CIDR, or one of each.
-  public init(ranges: [String], ports: ClosedRange<Int64> = 30_000...32_767) {
-    self.ports = ports
-    for (key, text) in zip(Self.addressKeys, ranges) {
+  public init(ranges: [String], ports: ClosedRange<Int64> = ServiceRanges.defaultPorts) {
+    self.init(ServiceRanges(ranges, ports: ports))
+  }
+
+  init(_ configuration: ServiceRanges) {
+    self.configuration = configuration
+    usable = configuration.usable.compactMap(IPRange.init)
+    for (key, text) in zip(Self.addressKeys, configuration.defaults) {
       guard let range = IPRange(text) else { continue }
-      self.ranges.append(AddressRange(text: text, range: range, key: key))
+      ranges.append(AddressRange(text: text, range: range, key: key))
     }
+  }
+
+  /// Changes the ranges, and keeps all allocations.
+  public mutating func use(_ configuration: ServiceRanges) {
+    if configuration == self.configuration { return }
+    var (new, claims) = (ServiceAllocator(configuration), ServiceAllocations())
+    (claims.addresses, claims.ports) = (allocatedAddresses, allocatedPorts)
+    new.markAllocated(claims)
+    new.ipAddresses = ipAddresses
+    new.rangeStates = rangeStates
+    self = new
   }
 
   public mutating func markAllocated(_ claims: ServiceAllocations) {
@@ -68,13 +87,17 @@ public struct ServiceAllocator: Sendable {
   private static let addressesMin = 1 << 12
 
   /// Assigns the ClusterIPs and NodePorts that a Service does not specify. `old` is nil on create.
+  /// - Parameter requested: the object as the client sent it.
   /// - Returns: errors for unavailable values that count only if validation finds none.
   /// - Throws: if a range is full, or a requested value is unavailable.
   func complete(
-    _ object: inout Value, replacing old: Value?, _ target: WriteTarget
+    _ object: inout Value, replacing old: Value?, requested: Value, _ target: WriteTarget
   ) throws(APIError) -> [FieldError] {
     guard case .object(var spec)? = object["spec"], spec["type"] != "ExternalName" else {
       return []
+    }
+    if requested.list("spec", "ipFamilies").isEmpty, old?[path: "spec", "ipFamilies"] == nil {
+      preferPrimaryFamily(in: &spec)
     }
     var errors = try addAddresses(to: &spec, old?["spec"], target)
     if errors.isEmpty, spec["type"] == "NodePort" || spec["type"] == "LoadBalancer" {
@@ -92,6 +115,14 @@ public struct ServiceAllocator: Sendable {
     throw target.invalid(errors, object)
   }
 
+  /// Corrects the default of `ipFamilies`. The strategy starts it with IPv4, because it does not know the ranges.
+  private func preferPrimaryFamily(in spec: inout Value.Object) {
+    guard ranges.first?.range.address.isVersion6 == true, spec["clusterIP"] ?? "None" == "None",
+      let families = spec["ipFamilies"]?.elements, families.first == "IPv4"
+    else { return }
+    spec["ipFamilies"] = .array(families.count == 1 ? ["IPv6"] : families.reversed())
+  }
+
   private func addAddresses(
     to spec: inout Value.Object, _ old: Value?, _ target: WriteTarget
   ) throws(APIError) -> [FieldError] {
@@ -106,14 +137,11 @@ public struct ServiceAllocator: Sendable {
     {
       return []
     }
-    // The strategy defaults to IPv4, because it does not know the ranges.
-    if families == ["IPv4"], addresses.isEmpty || isHeadless, let first = known.first,
-      old?["ipFamilies"] == nil || known.count == 1
-    {
-      families = [Self.family(first)]
-    }
     let errors = unconfigured(families, of: spec, old)
     if !errors.isEmpty { return errors }
+    // Validation rejects these too, and must not cite an address that the client never gave.
+    let releasesAddress = addresses.count == 1 && old?.list("clusterIPs").count == 2
+    if spec["ipFamilyPolicy"] == "SingleStack" ? families.count == 2 : releasesAddress { return [] }
     if spec["ipFamilyPolicy"] != "SingleStack", addresses.count < 2 {
       families += known.map(Self.family).filter { !families.contains($0) }
     }
@@ -122,7 +150,7 @@ public struct ServiceAllocator: Sendable {
     for address in addresses where !(old?.list("clusterIPs").contains(address) ?? false) {
       let text = address.string ?? ""
       guard let number = IPAddress(text) else { return [] }
-      let isInside = known.contains { Self.isAllocatable(number, in: $0) }
+      let isInside = usable.contains { Self.isAllocatable(number, in: $0) }
       if isInside, !isTaken(number.text, for: target) { continue }
       let reason =
         isInside
@@ -133,8 +161,9 @@ public struct ServiceAllocator: Sendable {
       ]
     }
     for family in families.dropFirst(addresses.count) {
-      guard let range = known.first(where: { Self.family($0) == family }) else { continue }
-      guard let address = freeAddress(in: range, target) else {
+      guard known.contains(where: { Self.family($0) == family }) else { continue }
+      let candidates = usable.lazy.filter { Self.family($0) == family }
+      guard let address = candidates.compactMap({ freeAddress(in: $0, target) }).first else {
         throw .internalError("failed to allocate a serviceIP: range is full")
       }
       addresses.append(.string(address))
@@ -265,7 +294,7 @@ public struct ServiceAllocator: Sendable {
     guard count > 2 else { return nil }
     func free(_ isFree: (String) -> Bool) -> String? {
       Self.free(of: count - 2, reserving: 16, atMost: 256, target.stamp) { offset in
-        var address = range.address
+        var address = range.network
         address.bits += 1 + UInt128(offset)
         let text = address.text
         return isFree(text) ? text : nil

@@ -34,6 +34,7 @@ public struct WriteRequest: Sendable {
   public var applied: Value?
   /// The `generateName` prefix; nil unless the name was generated.
   private let generateName: String?
+  public var settings = AdmissionSettings()
   public var policies = AdmissionPolicies()
   public var policyAuthorizer: PolicyAuthorizer?
   /// The namespace's quotas; nil if none applies. The caller must read them again for each plan.
@@ -256,6 +257,7 @@ public struct WriteRequest: Sendable {
     let allocator = isService ? allocator : nil
     auditAnnotations?.removeAll()
     admission.auditAnnotations = auditAnnotations
+    admission.settings = settings
     admission.quotas = quotas
     admission.lookUp = lookUp
     if subresource != nil, let authorizer {
@@ -288,6 +290,11 @@ public struct WriteRequest: Sendable {
         plan.removesObject = true
         return plan
       }
+      if settings.enables(.namespaceLifecycle),
+        let denial = target.type.strategy.deletionDenial(name: target.name)
+      {
+        throw .forbidden(target.type, target.name, denial)
+      }
       if let restriction, let current { try restriction.checkDeletion(of: target.read(current)) }
       var plan = try ObjectRemoval(
         target: target.keepingVersion(of: current), isMetadataOnly: isMetadataOnly
@@ -307,7 +314,7 @@ public struct WriteRequest: Sendable {
     case .create where subresource == "binding":
       try checkPodAccess(of: current)
       var body = body ?? .emptyObject
-      if body[path: "target", "kind"] == "Node" {
+      if body[path: "target", "kind"] == "Node", settings.enables(.podTopologyLabels) {
         admission.addTopologyLabels(to: &body, ofNode: body.string("target", "name"))
       }
       body = try admission.mutateDynamically(body, by: .create, subresource: subresource)
@@ -376,7 +383,9 @@ public struct WriteRequest: Sendable {
     return plan
   }
 
-  private var restriction: NodeRestriction? { NodeRestriction(target, subresource: subresource) }
+  private var restriction: NodeRestriction? {
+    settings.enables(.nodeRestriction) ? NodeRestriction(target, subresource: subresource) : nil
+  }
 
   /// Applies NodeRestriction to a binding or eviction of the pod in `current`.
   private func checkPodAccess(of current: StoredRecord?) throws(APIError) {
@@ -386,7 +395,12 @@ public struct WriteRequest: Sendable {
   }
 
   private var escalationGuard: EscalationGuard? {
-    authorizer.map { EscalationGuard(authorizer: $0, target: target, subresource: subresource) }
+    guard let authorizer else { return nil }
+    var checks = EscalationGuard(authorizer: authorizer, target: target, subresource: subresource)
+    checks.checksSigners = (
+      settings.enables(.certificateApproval), settings.enables(.certificateSigning)
+    )
+    return checks
   }
 
   /// Whether an update or patch creates the object if it does not exist.

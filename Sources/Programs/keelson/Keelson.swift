@@ -14,6 +14,9 @@ struct Keelson {
   static func main() {
     // Block the signals before any other thread exists, so that all threads inherit the mask.
     let signals = StopSignals()
+    if CommandLine.arguments.first?.split(separator: "/").last == "kube-apiserver" {
+      return StandaloneServer.main(until: signals)
+    }
     let values: FlagValues
     let settings: ServerSettings
     do throws(FlagError) {
@@ -52,8 +55,6 @@ struct Keelson {
         metadata: ["gate": "\(notice.gate)", "reason": "\(notice.reason)"])
     }
     for line in TLSWarnings.lines(for: settings, values) { logger.warning("\(line)") }
-    raiseFileLimit()
-    growDescriptorTable()
     serve(settings, logger, until: signals)
   }
 
@@ -80,10 +81,12 @@ struct Keelson {
   /// The initial size of the descriptor table, if the limit allows it. It takes 512 KiB.
   private static let descriptorTableSize: rlim_t = 65_536
 
-  /// Runs the server, and terminates with `_exit`, because `exit` would destroy state that other threads still use.
-  private static func serve(
+  /// Runs the server, and terminates the process.
+  static func serve(
     _ settings: ServerSettings, _ logger: Logger, until signals: StopSignals
   ) {
+    raiseFileLimit()
+    growDescriptorTable()
     logger.info(
       "starting",
       metadata: [
@@ -101,6 +104,7 @@ struct Keelson {
     let timeoutExtension = SystemdNotifier.extendTimeout()
     let start = Task {
       do {
+        try await settings.standalone?.etcd?.requireNoCluster(logger)
         return try await RunningServer.start(settings, logger) {
           timeoutExtension?.cancel()
           SystemdNotifier.notify("READY=1")
@@ -108,10 +112,10 @@ struct Keelson {
       } catch {
         if Task.isCancelled {
           logger.info("stopped during startup", metadata: ["reason": "\(error)"])
-          _exit(0)
+          terminate(code: 0)
         }
         logger.critical("the server can't start", metadata: ["error": "\(error)"])
-        _exit(1)
+        terminate(code: 1)
       }
     }
     let signal = signals.wait()
@@ -123,13 +127,13 @@ struct Keelson {
     Task {
       await start.value.stop()
       logger.info("stopped")
-      _exit(0)
+      terminate(code: 0)
     }
     // A second signal aborts a slow shutdown. Wait outside the log call, whose arguments are not evaluated if its level
     // is disabled.
     let second = signals.wait()
     logger.warning("stopped at once", metadata: ["signal": "\(second)"])
-    _exit(1)
+    terminate(code: 1)
   }
 
   /// Warns if other users can access the data directory. The server creates it private, but an existing one may not be.
@@ -167,7 +171,13 @@ struct Keelson {
 func fail(_ message: String, code: Int32) -> Never {
   var line = message + "\n"
   line.withUTF8 { unsafe _ = write(2, $0.baseAddress, $0.count) }
-  exit(code)
+  terminate(code: code)
+}
+
+/// Ends the process without exit handlers, which would destroy state that other threads still use.
+func terminate(code: Int32) -> Never {
+  TemporaryStore.remove()
+  _exit(code)
 }
 
 /// The shutdown signals. They are blocked in every thread, so that one thread can wait for them.

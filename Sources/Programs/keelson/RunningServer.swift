@@ -39,7 +39,7 @@ struct RunningServer: Sendable {
     configuration.onFatal = { reason in
       logger.critical("the member can't go on", metadata: ["error": "\(reason)"])
       // Skip the exit handlers, which would destroy state that other threads still use.
-      _exit(1)
+      terminate(code: 1)
     }
     configuration.onRemoved = {
       logger.critical("the member has been permanently removed from the cluster; it stops")
@@ -89,8 +89,8 @@ struct RunningServer: Sendable {
     let backups = try BackgroundJobs(
       settings.backups, of: member, metrics: metrics, log: configuration.log)
     let kubernetes = KubernetesServer(
-      settings, keyAuthorizer: keyAuthorizer, auditLog: auditLog, logger, log: configuration.log)
-    kubernetes.register(in: metrics)
+      settings, keyAuthorizer: keyAuthorizer, auditLog: auditLog, registry: metrics, logger,
+      log: configuration.log)
     let certificates = CertificateExpiryMonitor(settings)
     certificates.register(in: metrics)
     let running = RunningServer(
@@ -98,7 +98,9 @@ struct RunningServer: Sendable {
       kubernetes: kubernetes, auditLog: auditLog, logger: logger)
     do {
       try auditLog?.start()
-      try await peers.open(logger, metrics, isAlone: member.members.count == 1)
+      if settings.standalone == nil {
+        try await peers.open(logger, metrics, isAlone: member.members.count == 1)
+      }
       try await running.listen(settings, transport)
       certificates.follow(logger)
       services.followMetrics()
@@ -185,7 +187,7 @@ struct RunningServer: Sendable {
   /// Shuts down gracefully. Acknowledged writes are in the log, and flushed ones are also in the engine.
   func stop() async {
     services.endStreams()
-    kubernetes.stop()
+    await kubernetes.stop()
     backups.stop()
     // Stop the member first: it completes accepted requests and rejects the rest, and the event loops must still send
     // those responses.

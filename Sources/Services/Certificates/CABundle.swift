@@ -11,6 +11,8 @@ public struct CABundle: Hashable, Sendable {
   public var published: Bytes
   /// The certificates with which the server verifies clients.
   public var clientCAs: Bytes
+  /// Further CAs that verify clients, whose keys the server does not have.
+  public var otherClientCAs: Bytes = []
   /// The intermediate certificates that the server sends after its own.
   public private(set) var chain: Bytes = []
 
@@ -61,6 +63,36 @@ public struct CABundle: Hashable, Sendable {
     clientCAs += former.certificate
   }
 
+  /// Returns the certificates in a PEM file, without anything else that it holds, such as a private key.
+  public static func certificates(in path: String) throws(CertificateError) -> Bytes {
+    try blocks("CERTIFICATE", in: path, Certificate.init(pem:)).flatMap(\.pem)
+  }
+
+  /// Returns the certificate chain in a PEM file, if its first certificate matches the key in another.
+  public static func chain(in path: String, keyFile: String) throws(CertificateError) -> Bytes {
+    defer { ERR_clear_error() }
+    let chain = try blocks("CERTIFICATE", in: path, Certificate.init(pem:))
+    let key = try blocks("PRIVATE KEY", in: keyFile, PrivateKey.init(pem:))[0]
+    guard unsafe X509_check_private_key(chain[0].pointer, key.pointer) == 1 else {
+      throw CertificateError("the key in \(keyFile) does not match the certificate in \(path)")
+    }
+    return chain.flatMap(\.pem)
+  }
+
+  /// Also publishes what verifies a serving certificate that the operator provides. It verifies no clients.
+  ///
+  /// That is the CA that signed the chain, if it is published or among `otherClientCAs`, and otherwise the chain's last
+  /// certificate, which Go's clients accept as a trust anchor.
+  public mutating func publishAnchor(ofChain chain: Bytes) {
+    guard let last = Certificate.all(pem: chain).last else { return }
+    let known = Certificate.all(pem: published)
+    let anchor =
+      (known + Certificate.all(pem: otherClientCAs)).first {
+        $0.hasIssued(last) && CertificateIssuer.hasSigned($0.pem, last.pem)
+      } ?? last
+    if !known.contains(where: { $0.der == anchor.der }) { published = anchor.pem + published }
+  }
+
   /// Parses the PEM blocks of a type. There must be one, and none may be cut off, as in a file that is still being written.
   private static func blocks<Item>(
     _ type: String, in path: String, _ parse: (Bytes) throws(CertificateError) -> Item
@@ -76,12 +108,5 @@ public struct CABundle: Hashable, Sendable {
           "\(path) has a \(type.lowercased()) that is incomplete, damaged or encrypted")
       }
     }
-  }
-}
-
-extension Certificate {
-  /// Returns whether the names and key identifiers show this certificate as the issuer of another, or of itself.
-  fileprivate func hasIssued(_ other: Certificate) -> Bool {
-    unsafe X509_check_issued(pointer, other.pointer) == X509_V_OK
   }
 }

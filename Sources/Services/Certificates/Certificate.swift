@@ -176,6 +176,11 @@ final class Certificate {
     return unsafe SubjectText.text(at: index, of: name)
   }
 
+  /// Returns whether the names and key identifiers show this certificate as the issuer of another, or of itself.
+  func hasIssued(_ other: Certificate) -> Bool {
+    unsafe X509_check_issued(pointer, other.pointer) == X509_V_OK
+  }
+
   /// Whether the certificate has SANs of any type.
   var hasAlternativeNames: Bool {
     unsafe X509_get_ext_by_NID(pointer, NID_subject_alt_name, -1) >= 0

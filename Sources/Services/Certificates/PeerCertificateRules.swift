@@ -58,10 +58,24 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     if let file = rules.crlFile {
       try loadLists(file)
     } else {
-      // As in Go, an intermediate in the bundle is a trust anchor. CRLs need the chain up to a root.
-      unsafe X509_STORE_set_flags(store, UInt(X509_V_FLAG_PARTIAL_CHAIN))
+      unsafe X509_STORE_set_flags(store, Self.partialChain)
     }
   }
+
+  /// Creates a verifier of servers for a PEM bundle. Returns nil if the bundle has only self-issued certificates.
+  package init?(partialChainsOf bundle: Bytes) {
+    let anchors = Certificate.all(pem: bundle)
+    guard anchors.contains(where: { !$0.hasIssued($0) }), let store = unsafe X509_STORE_new() else {
+      return nil
+    }
+    (rules, other) = (PeerCertificateRules(authorityFile: "", role: .server), nil)
+    unsafe self.store = store
+    for anchor in anchors { unsafe X509_STORE_add_cert(store, anchor.pointer) }
+    unsafe X509_STORE_set_flags(store, Self.partialChain)
+  }
+
+  /// Makes every certificate in the bundle a trust anchor, as in Go, and not only the roots.
+  private static let partialChain = UInt(X509_V_FLAG_PARTIAL_CHAIN)
 
   deinit { unsafe X509_STORE_free(store) }
 
@@ -228,10 +242,24 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     let purpose = rules.role == .client ? X509_PURPOSE_SSL_CLIENT : X509_PURPOSE_SSL_SERVER
     unsafe _ = X509_STORE_CTX_set_purpose(context, purpose)
     unsafe X509_STORE_CTX_set_flags(context, flags)
+    if flags & Self.partialChain != 0 {
+      // No CRL can cover a trust anchor whose issuer is not in the bundle.
+      unsafe X509_STORE_CTX_set_verify_cb(context) { isGood, context in
+        let depth = unsafe X509_STORE_CTX_get_error_depth(context)
+        let isAnchor = unsafe depth == OPENSSL_sk_num(X509_STORE_CTX_get0_chain(context)) - 1
+        let lacksCRL = [X509_V_ERR_UNABLE_TO_GET_CRL, X509_V_ERR_UNABLE_TO_GET_CRL_ISSUER]
+          .contains(unsafe X509_STORE_CTX_get_error(context))
+        return isAnchor && lacksCRL ? 1 : isGood
+      }
+    }
     let isGood = unsafe X509_verify_cert(context) == 1
     // Clear libcrypto's error queue, so that the next caller does not see these errors.
     ERR_clear_error()
     let code = unsafe X509_STORE_CTX_get_error(context)
+    // With CRLs, the chain up to a root comes first, because the root may have revoked an intermediate of the bundle.
+    if !isGood, rules.crlFile != nil, flags & Self.partialChain == 0, Self.foreign.contains(code) {
+      return try unsafe inspect(certificates, flags: flags | Self.partialChain, body)
+    }
     return try unsafe body(context, isGood ? X509_V_OK : max(code, X509_V_ERR_UNSPECIFIED))
   }
 

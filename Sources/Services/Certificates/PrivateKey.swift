@@ -1,5 +1,5 @@
+package import Primitives
 internal import COpenSSL
-internal import Primitives
 
 /// Wraps a libcrypto `EVP_PKEY`.
 @safe
@@ -38,6 +38,16 @@ final class PrivateKey {
   }
 }
 
+/// Converts a PEM private key to the form `EC PRIVATE KEY` or `RSA PRIVATE KEY`. Other keys are returned unchanged.
+package func traditionalForm(ofKey pem: Bytes) -> Bytes {
+  guard let key = try? PrivateKey(pem: pem) else { return pem }
+  defer { ERR_clear_error() }
+  let converted = unsafe PEMText.write { bio in
+    unsafe PEM_write_bio_PrivateKey_traditional(bio, key.pointer, nil, nil, 0, nil, nil)
+  }
+  return converted.isEmpty ? pem : converted
+}
+
 /// Runs libcrypto's PEM functions on memory buffers.
 enum PEMText {
   static func read<Result>(_ text: Bytes, _ body: (OpaquePointer?) -> Result?) -> Result? {
@@ -63,8 +73,8 @@ enum PEMText {
   }
 }
 
-enum BinaryFile {
-  static func contents(of path: String) throws(CertificateError) -> Bytes {
+package enum BinaryFile {
+  package static func contents(of path: String) throws(CertificateError) -> Bytes {
     guard let file = unsafe BIO_new_file(path, "rb") else {
       throw CertificateError("\(path) can't be read: \(LibraryError.last)")
     }

@@ -1,3 +1,4 @@
+internal import COpenSSL
 internal import Certificates
 internal import Primitives
 
@@ -17,6 +18,28 @@ enum PublicKeyInformation {
     "P-256": ([0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x03, 0x01, 0x07], 32),
     "P-384": ([0x2B, 0x81, 0x04, 0x00, 0x22], 48), "P-521": ([0x2B, 0x81, 0x04, 0x00, 0x23], 66),
   ]
+
+  /// Returns the public key of a certificate, a public key or a private key; nil for any other block.
+  static func of(_ block: PEMBlock) -> Bytes? {
+    let key: OpaquePointer? = unsafe block.bytes.withUnsafeBufferPointer { bytes in
+      var start = bytes.baseAddress
+      switch block.type {
+      case "CERTIFICATE":
+        let certificate = unsafe d2i_X509(nil, &start, bytes.count)
+        defer { unsafe X509_free(certificate) }
+        return unsafe X509_get_pubkey(certificate)
+      case "PUBLIC KEY": return unsafe d2i_PUBKEY(nil, &start, bytes.count)
+      case "RSA PUBLIC KEY": return unsafe d2i_PublicKey(EVP_PKEY_RSA, nil, &start, bytes.count)
+      case "PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY":
+        return unsafe d2i_AutoPrivateKey(nil, &start, bytes.count)
+      default: return nil
+      }
+    }
+    ERR_clear_error()
+    guard let key = unsafe key else { return nil }
+    defer { unsafe EVP_PKEY_free(key) }
+    return unsafe DER.written { unsafe i2d_PUBKEY(key, $0) }
+  }
 
   /// Encodes an RSA key from its big-endian modulus and exponent.
   static func rsa(modulus: Bytes, exponent: Bytes) -> Bytes {

@@ -1,3 +1,4 @@
+internal import Certificates
 internal import COpenSSL
 public import Primitives
 
@@ -9,7 +10,9 @@ public struct TokenKey: Sendable {
   private let keys: [(method: SigningMethod, key: SigningKey)]
 
   private static let rsaBits: Int32 = 2_048
-  private static let rsaMethod = "RS256"
+  /// The methods of service account tokens. Exactly one fits each supported key.
+  private static let ownMethods = ["RS256", "ES256", "ES384", "ES512"].compactMap(
+    SigningMethod.init)
 
   // MARK: Own keys
 
@@ -38,16 +41,43 @@ public struct TokenKey: Sendable {
     return Bytes(pem.prefix(max(0, Int(count))))
   }
 
-  /// Loads an unencrypted RSA private key. The key ID is derived from the public key, as in kube-apiserver.
+  /// Loads an unencrypted RSA or ECDSA private key.
   public init(privateKey pem: Bytes) throws(IdentityError) {
-    guard let method = SigningMethod(Self.rsaMethod) else { fatalError("RS256 is no method") }
-    let key = try SigningKey(privateKey: pem, method: method, name: "the key of tokens")
-    keys = [(method, key)]
-    let information = key.publicKey
-    var hash = Bytes(repeating: 0, count: 32)
-    unsafe _ = SHA256(information, information.count, &hash)
-    id = String(decoding: Base64.urlEncoded(hash), as: UTF8.self)
+    try self.init { method throws(IdentityError) in
+      try SigningKey(privateKey: pem, method: method, name: "")
+    }
   }
+
+  /// Loads the public keys of the certificates, public keys and private keys in a PEM file. There must be one.
+  public static func publicKeys(in pem: Bytes) throws(IdentityError) -> [TokenKey] {
+    let found = PEMBlock.all(in: pem).compactMap(PublicKeyInformation.of)
+    if found.isEmpty { throw .options("it has no certificate and no unencrypted key in PEM") }
+    return try found.map { information throws(IdentityError) in
+      try TokenKey { method throws(IdentityError) in
+        try SigningKey(publicKey: information, method: method, name: "")
+      }
+    }
+  }
+
+  /// Loads a key with the method that fits it. The key ID is derived from the public key, as in kube-apiserver.
+  private init(_ load: (SigningMethod) throws(IdentityError) -> SigningKey) throws(IdentityError) {
+    var found: (method: SigningMethod, key: SigningKey)?
+    for method in Self.ownMethods where found == nil {
+      found = (try? load(method)).map { (method, $0) }
+    }
+    guard let found else {
+      throw .options(
+        "it has no such key, unencrypted: RSA with at least 2048 bits, or ECDSA with P-256, P-384 or P-521"
+      )
+    }
+    keys = [found]
+    id = String(decoding: Base64.urlEncoded(sha256(found.key.publicKey)), as: UTF8.self)
+  }
+
+  /// The name of the signing algorithm, such as `RS256`.
+  public var algorithm: String { keys[0].method.name }
+
+  public var isPrivate: Bool { keys[0].key.isPrivate }
 
   /// Signs a token with these JSON claims.
   /// - Throws: `verifyOnly` if the key is not private.
@@ -58,16 +88,21 @@ public struct TokenKey: Sendable {
       decoding: try JSONWebToken.make(header: header, claims: claims, by: key), as: UTF8.self)
   }
 
-  /// The public key as a JWK in JSON; nil unless it is an RSA key.
+  /// The public key as a JWK in JSON; nil if it has no ID.
   public var webKey: String? {
-    guard let (method, key) = keys.first, let id,
-      let (modulus, exponent) = PublicKeyInformation.rsaNumbers(key.publicKey)
-    else { return nil }
-    func text(_ number: Bytes) -> String {
-      String(decoding: Base64.urlEncoded(number), as: UTF8.self)
+    guard let (method, key) = keys.first, let id else { return nil }
+    func text(_ number: some Sequence<UInt8>) -> String {
+      String(decoding: Base64.urlEncoded(Bytes(number)), as: UTF8.self)
     }
-    return "{\"use\":\"sig\",\"kty\":\"RSA\",\"kid\":\"\(id)\",\"alg\":\"\(method.name)\","
-      + "\"n\":\"\(text(modulus))\",\"e\":\"\(text(exponent))\"}"
+    if let (modulus, exponent) = PublicKeyInformation.rsaNumbers(key.publicKey) {
+      return #"{"use":"sig","kty":"RSA","kid":"\#(id)","alg":"\#(method.name)","#
+        + #""n":"\#(text(modulus))","e":"\#(text(exponent))"}"#
+    }
+    // An uncompressed point, with which the encoded key ends, is its two coordinates.
+    let point = key.publicKey.suffix(2 * method.numberBytes)
+    return
+      #"{"use":"sig","kty":"EC","kid":"\#(id)","crv":"P-\#(method.curveBits)","alg":"\#(method.name)","#
+      + #""x":"\#(text(point.prefix(method.numberBytes)))","y":"\#(text(point.suffix(method.numberBytes)))"}"#
   }
 
   // MARK: External keys

@@ -141,6 +141,7 @@ struct ControlledCluster {
     var cluster = ClusterDescription()
     cluster.rootCertificates = "-----BEGIN CERTIFICATE-----\n"
     cluster.proxyCertificates = "-----BEGIN CERTIFICATE-----\n"
+    cluster.serviceRanges.cidrs = ["10.0.0.0/16"]
     cluster.serverAddresses = ["192.0.2.2", "192.0.2.1"]
     return cluster
   }()

@@ -55,6 +55,17 @@ struct SystemControllerTests {
     #expect(cluster.log == log, "what is right is not written again")
   }
 
+  @Test("a member's record has format 1, and only addresses that Endpoints may have")
+  func members() throws {
+    let stored = Bytes(#"{"address":"192.0.2.9","format":1,"port":6443}"#.utf8)
+    #expect(ServerRecord(address: "192.0.2.9", port: 6_443)?.encoded == stored)
+    #expect(ServerRecord(stored)?.address == "192.0.2.9")
+    #expect(ServerRecord(Bytes(#"{"address":"192.0.2.9","format":2,"port":6443}"#.utf8)) == nil)
+    for address in ["127.0.0.1", "0.0.0.0", "169.254.1.1", "fe80::1", "example.com"] {
+      #expect(ServerRecord(address: address, port: 6_443) == nil)
+    }
+  }
+
   @Test("extension API servers get the client CA")
   func clientAuthority() throws {
     var cluster = try ControlledCluster()

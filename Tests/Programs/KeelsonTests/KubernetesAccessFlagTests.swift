@@ -18,10 +18,12 @@ struct KubernetesAccessFlagTests {
     #expect(try Self.read("--authorization-mode=Node,RBAC").authorization == .rbac)
     #expect(try Self.read("--authorization-mode=AlwaysDeny").authorization == .administrators)
     #expect(try Self.read("--authorization-mode=registry").authorization == .rbacWithRegistryKeys)
+    #expect(try Self.read("--authorization-mode=RBAC,AlwaysAllow").authorization == .everyone)
     let error = #expect(throws: FlagError.self) {
-      try Self.read("--authorization-mode", "AlwaysAllow")
+      try Self.read("--authorization-mode", "RBAC,Webhook")
     }
-    #expect(error?.description.hasSuffix("RBAC, registry, AlwaysDeny is expected") ?? false)
+    #expect(
+      error?.description.hasSuffix("RBAC, registry, AlwaysDeny, AlwaysAllow is expected") ?? false)
   }
 
   @Test("a token file must exist and be valid")

@@ -1,3 +1,4 @@
+import Telemetry
 import Foundation
 import HTTPTransport
 import MVCC
@@ -24,7 +25,8 @@ struct KubernetesServerTests {
       ], environment: [:])
     let settings = try ServerSettings(values)
     let kubernetes = KubernetesServer(
-      settings, keyAuthorizer: nil, auditLog: nil, try LogSetup.logger(values)
+      settings, keyAuthorizer: nil, auditLog: nil, registry: MetricRegistry(),
+      try LogSetup.logger(values)
     ) { _ in }
     return (try Member.start(configuration: settings.member), kubernetes)
   }
@@ -35,7 +37,7 @@ struct KubernetesServerTests {
     let (member, kubernetes) = try start(in: folder)
     let server = HTTPServer()
     let isReady = Atomic<Bool>(false)
-    kubernetes.stop()
+    await kubernetes.stop()
     await kubernetes.open(member, on: server) { isReady.store(true, ordering: .relaxed) }
     let wasReady = isReady.load(ordering: .relaxed)
     #expect(!wasReady)
@@ -73,7 +75,7 @@ struct KubernetesServerTests {
     #expect(try !isWritten())
     try FileManager.default.removeItem(atPath: file + ".new")
     try await waitUntil("the new file") { try isWritten() }
-    kubernetes.stop()
+    await kubernetes.stop()
     member.stop()
     await server.shutdown(graceSeconds: 0)
   }

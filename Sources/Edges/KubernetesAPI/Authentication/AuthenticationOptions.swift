@@ -5,6 +5,22 @@ internal import Primitives
 internal import Synchronization
 
 public struct AuthenticationOptions: Sendable {
+  /// What happens to a request without credentials.
+  public enum Anonymous: Sendable {
+    /// It gets only health checks, the version and OIDC discovery, whatever is bound.
+    case restricted
+    /// RBAC decides.
+    case authorized
+    /// It gets 401.
+    case rejected
+  }
+
+  public var anonymous = Anonymous.restricted
+  /// Token keys from files. They come before the stored ones, and the first private key signs.
+  public var tokenKeys: [TokenKey] = []
+  /// The headers in which a front proxy names users, in lowercase. They are not supported, so such requests get 401
+  /// instead of the proxy's own permissions.
+  public var proxyUserHeaders: [String] = []
   public var tokenRules = TokenRules()
   /// The trusted OIDC issuer, if any.
   public var openID: OpenIDConfiguration?

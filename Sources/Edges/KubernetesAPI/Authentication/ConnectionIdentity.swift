@@ -59,7 +59,7 @@ final class ParsedHeaders: Sendable {
   init(_ headers: Headers) {
     func text(_ name: String) -> String { headers.first(named: name) ?? "" }
     self.headers = headers
-    token = Self.token(text("authorization"))
+    token = Self.token(text("authorization")) ?? WebSocket(headers)?.token
     identifier = text(RequestIdentifier.header)
     accept = text("accept")
     userAgent = text("user-agent")

@@ -38,7 +38,7 @@ final class RequestAuthenticator: Sendable {
     self.readers = readers
     self.metrics = metrics
     audiences = configuration.tokenRules.audiences
-    keyring = TokenKeyring(member, store)
+    keyring = TokenKeyring(member, store, fixed: configuration.tokenKeys)
     certificates = ClientCertificates(store)
     revoked = RevokedCredentials(member.store)
     accounts = ServiceAccountTokens(configuration.tokenRules, keyring, store, metrics)
@@ -49,6 +49,8 @@ final class RequestAuthenticator: Sendable {
   }
 
   var rules: TokenRules { configuration.tokenRules }
+
+  var authorizesAnonymous: Bool { configuration.anonymous == .authorized }
 
   // MARK: Requests
 
@@ -68,6 +70,11 @@ final class RequestAuthenticator: Sendable {
   ) throws(APIError) -> UserInfo? {
     var errorMessage = request.peer.refusal
     if let user = client.user {
+      for header in configuration.proxyUserHeaders where request.headers.first(named: header) != nil
+      {
+        throw unauthorized(
+          of: request, certificate: "authentication by the header \(header) is not supported")
+      }
       guard certificates.isUpToDate else { return nil }
       errorMessage = certificates.errorMessage(about: client, at: seconds ?? Int64(time(nil)))
       if errorMessage == nil {
@@ -77,6 +84,10 @@ final class RequestAuthenticator: Sendable {
     }
     guard let token = fields.token else {
       if let errorMessage { throw unauthorized(of: request, certificate: errorMessage) }
+      // Not logged, because probes and scanners send such requests all the time.
+      if configuration.anonymous == .rejected {
+        throw APIError(401, "Unauthorized", "Unauthorized")
+      }
       metrics.note(isSuccess: true)
       return .anonymous
     }

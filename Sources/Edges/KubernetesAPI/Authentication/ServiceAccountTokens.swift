@@ -56,7 +56,7 @@ final class ServiceAccountTokens: Sendable {
       else {
         return .unauthenticated(nil)
       }
-      let named = keys.filter { token.keyID == nil || $0.id == token.keyID }
+      let named = keys.filter { token.keyID ?? "" == "" || $0.id == token.keyID }
       if named.isEmpty {
         return isFinalAttempt ? .unauthenticated("invalid signature, no keys found") : nil
       }

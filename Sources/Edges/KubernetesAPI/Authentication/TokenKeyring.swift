@@ -7,7 +7,7 @@ internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// The signing keys of service account tokens. They are in the store, so all members share them.
+/// The signing keys of service account tokens. They are in the store, so all members share them, or in files.
 final class TokenKeyring: Sendable {
   typealias Completion = @Sendable (Result<[TokenKey], APIError>) -> Void
 
@@ -20,17 +20,18 @@ final class TokenKeyring: Sendable {
   private let waiting = Mutex<[Completion]?>(nil)
 
   init(
-    _ member: Member, _ store: DecryptingStore,
+    _ member: Member, _ store: DecryptingStore, fixed: [TokenKey] = [],
     makeKey: @escaping @Sendable () throws -> Bytes = { try TokenKey.makePrivateKey() }
   ) {
     self.member = member
     self.store = store
     self.makeKey = makeKey
-    cache = RecordCache(store, key: StoredTokenKeys.key, absent: []) { value in
+    cache = RecordCache(store, key: StoredTokenKeys.key, absent: fixed) { value in
       let keys = (StoredTokenKeys(value)?.privateKeys ?? []).compactMap {
         try? TokenKey(privateKey: $0)
       }
-      return keys.isEmpty ? nil : keys
+      // The stored keys stay valid, so that tokens outlive a change of the flags.
+      return keys.isEmpty ? nil : fixed.filter(\.isPrivate) + keys + fixed.filter { !$0.isPrivate }
     }
   }
 
@@ -43,7 +44,7 @@ final class TokenKeyring: Sendable {
   /// Signs `claims` as a JWT. If there is no key yet, generates one and returns nil. May block on disk I/O.
   func sign(_ claims: Bytes) -> String? {
     guard let keys = try? refresh() else { return nil }
-    if keys.isEmpty { prepare { _ in } }
+    if !keys.canSign { prepare { _ in } }
     return keys.first.flatMap { try? $0.sign(claims) }
   }
 
@@ -52,7 +53,7 @@ final class TokenKeyring: Sendable {
   func prepare(_ completion: @escaping Completion) {
     do throws(APIError) {
       let keys = try refresh()
-      if !keys.isEmpty { return completion(.success(keys)) }
+      if keys.canSign { return completion(.success(keys)) }
     } catch { return completion(.failure(error)) }
     let isFirst = waiting.withLock { waiting in
       let isFirst = waiting == nil
@@ -66,7 +67,7 @@ final class TokenKeyring: Sendable {
     do throws(APIError) {
       // Read the keys again, because another caller may just have stored one.
       let keys = try refresh()
-      if !keys.isEmpty { return finish(.success(keys)) }
+      if keys.canSign { return finish(.success(keys)) }
       guard let key = try? makeKey() else {
         throw .internalError("the token signing key cannot be generated")
       }
@@ -85,7 +86,7 @@ final class TokenKeyring: Sendable {
           self.finish(
             Result { () throws(APIError) in
               let keys = try self.refresh()
-              if keys.isEmpty { throw .unavailable("the token signing key does not exist yet") }
+              if !keys.canSign { throw .unavailable("the token signing key does not exist yet") }
               return keys
             })
         }
@@ -101,4 +102,8 @@ final class TokenKeyring: Sendable {
     }
     for completion in all { completion(outcome) }
   }
+}
+
+extension [TokenKey] {
+  fileprivate var canSign: Bool { first?.isPrivate == true }
 }

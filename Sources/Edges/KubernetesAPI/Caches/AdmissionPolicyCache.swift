@@ -5,8 +5,9 @@ internal import Admission
 typealias AdmissionPolicyCache = PrefixCache<AdmissionPolicies>
 
 extension AdmissionPolicyCache {
-  convenience init(_ store: DecryptingStore) {
-    self.init(store, prefixes: AdmissionPolicies.prefixes, empty: AdmissionPolicies())
+  convenience init(_ store: DecryptingStore, _ settings: AdmissionSettings = AdmissionSettings()) {
+    self.init(
+      store, prefixes: AdmissionPolicies.prefixes(for: settings), empty: AdmissionPolicies())
   }
 
   func refresh() throws(APIError) -> AdmissionPolicies { try refresh { $0.updated($1) } }

@@ -125,7 +125,8 @@ final class DocumentCache: Sendable {
   private func document(_ key: Key, _ kinds: ResourceTable) throws(APIError) -> Document {
     let documents = APIDocuments(
       kinds, serverAddress: serverAddress,
-      otherPaths: ["/healthz", "/livez", "/readyz"] + IssuerDocument.allCases.map(\.rawValue),
+      otherPaths: ["/healthz", "/livez", "/metrics", "/metrics/slis", "/readyz"]
+        + IssuerDocument.allCases.map(\.rawValue),
       fragments: fragments)
     let response = try documents.response(key.document, accept: key.form)
     let isLong = response.body.count >= SizeThreshold.compression

@@ -49,9 +49,11 @@ final class ResourceTableCache: Sendable {
   let cache: PrefixCache<Version>
   private let store: DecryptingStore
 
-  init(_ store: DecryptingStore) {
+  init(_ store: DecryptingStore, _ runtimeConfig: RuntimeConfig = RuntimeConfig()) {
     self.store = store
-    cache = PrefixCache(store, prefixes: [Self.crdPrefix], empty: .kubernetes)
+    var builtIn = ResourceTable.kubernetes
+    builtIn.runtimeConfig = runtimeConfig
+    cache = PrefixCache(store, prefixes: [Self.crdPrefix], empty: Version(builtIn, [:], at: .zero))
   }
 
   /// Returns a resource table that can resolve `path`, or nil if CRDs must be read first. Does not block.
@@ -80,6 +82,7 @@ final class ResourceTableCache: Sendable {
       }
       if needsRebuild {
         table = ResourceTable(adding: crds.values.sorted { $0.rank < $1.rank }.compactMap(\.type))
+        table.runtimeConfig = last.table.runtimeConfig
       }
       return Version(table, crds, at: changes.revision)
     }

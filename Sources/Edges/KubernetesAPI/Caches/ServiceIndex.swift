@@ -1,7 +1,7 @@
-internal import APIMachinery
+public import Registry
+public import APIMachinery
 internal import MVCC
 internal import Primitives
-internal import Registry
 internal import Serialization
 internal import Synchronization
 
@@ -16,7 +16,7 @@ final class ServiceIndex: Sendable {
     /// The revision up to which `claims` and the allocator's IPAddress objects are current.
     var revision = Revision.zero
     /// All allocations, and the state that the RangeAllocation records will have once in-flight writes are committed.
-    var allocator = ServiceAllocator(ranges: ServiceIndex.ranges)
+    var allocator = ServiceAllocator(ranges: [])
     /// The allocations of uncommitted writes, by the reservation ID that `begin` returned.
     var inFlight: [Int: ServiceAllocations] = [:]
     var lastNumber = 0
@@ -24,23 +24,23 @@ final class ServiceIndex: Sendable {
     var released = ServiceAllocations()
   }
 
-  /// The Service CIDR, which is kubeadm's default.
-  private static let ranges = ["10.96.0.0/12"]
-  /// The ClusterIP of the `kubernetes` Service: the first address of the range.
-  static let kubernetesClusterIP = "10.96.0.1"
   private static let prefix = ResourceType.builtIn("services").prefix()
 
   /// The maximum number of store events, for any key, to replay. Beyond it, all Services are scanned instead.
   private static let changesMax = 4_096
 
   private let store: DecryptingStore
+  private let flags: ServiceRanges.Flags
   private let state = Mutex(State())
 
-  init(_ store: DecryptingStore) { self.store = store }
+  init(_ store: DecryptingStore, _ flags: ServiceRanges.Flags) {
+    (self.store, self.flags) = (store, flags)
+  }
 
   /// Returns an allocator with the current allocations. May block on disk I/O.
   func allocator() throws(APIError) -> ServiceAllocator {
     try state.withLock { (state) throws(APIError) in
+      state.allocator.use(try store.serviceRanges(flags))
       // Read the RangeAllocation records before the Services: if they are unchanged at commit, no allocation was
       // missed.
       var states: [Bytes: RecordState] = [:]
@@ -161,5 +161,12 @@ final class ServiceIndex: Sendable {
     for claims in state.inFlight.values { state.released.subtract(claims) }
     state.allocator.release(state.released)
     state.released = ServiceAllocations()
+  }
+}
+
+extension DecryptingStore {
+  /// Returns the Service ranges that are in effect. May block on disk I/O.
+  public func serviceRanges(_ flags: ServiceRanges.Flags) throws(APIError) -> ServiceRanges {
+    ServiceRanges(try readRecords(at: ServiceRanges.recordKeys), flags)
   }
 }

@@ -47,9 +47,12 @@ extension KubernetesCall {
 
   // MARK: Decisions
 
-  /// Denies an anonymous request, unless its path is public or an OIDC discovery document, which RBAC may grant.
+  /// Without `--anonymous-auth`, denies an anonymous request, unless its path is public or an OIDC discovery document,
+  /// which RBAC may grant.
   func denyAnonymousUnlessPublic() throws(APIError) {
-    guard authorization.sender.isAnonymous else { return }
+    guard authorization.sender.isAnonymous, !context.authenticator.authorizesAnonymous else {
+      return
+    }
     let isDiscovery =
       authorization.impersonation == nil && IssuerDocument(path: request.path) != nil
     guard attributes.isPublic || isDiscovery else {
@@ -88,8 +91,8 @@ extension KubernetesCall {
         for: attributes, from: sender, context.authorizer)
       audit?.impersonate(requester)
     }
-    // Anonymous users may not access resources, regardless of their RBAC bindings.
-    if requester.isAnonymous, attributes.path == nil {
+    // By default, anonymous users may not access resources, regardless of their RBAC bindings.
+    if requester.isAnonymous, attributes.path == nil, !context.authenticator.authorizesAnonymous {
       throw attributes.forbidden(for: requester.name)
     }
     // `check` throws 403 unless RBAC or the Node authorizer allows the request.

@@ -63,7 +63,9 @@ extension KubernetesCall {
   func begin(_ headers: Headers) {
     assertOnLoop()
     audit?.note(response: nil, in: form.encoding)
-    finish(self, EncodedResponse(status: 200, headers: headers))
+    var headers = headers
+    if let upgradeHeaders { headers.append(upgradeHeaders) }
+    finish(self, EncodedResponse(status: upgradeHeaders == nil ? 200 : 101, headers: headers))
   }
 
   /// Responds as kube-apiserver does to a path that no handler serves.

@@ -39,6 +39,8 @@ final class KubernetesCall: @unchecked Sendable {
   var authorization = AuthorizationState()
   /// The continue token for a 410 response, with which a list resumes at the newest revision.
   var restart: ContinueToken?
+  /// The headers that accept a WebSocket; nil unless this is a watch over one.
+  var upgradeHeaders: Headers?
   /// The result of a get.
   var object: ReadObject?
   /// Passes a response to the last stages of the pipeline.

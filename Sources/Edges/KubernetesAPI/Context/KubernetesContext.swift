@@ -9,7 +9,7 @@ internal import Primitives
 internal import Serialization
 internal import Synchronization
 
-/// The authorization modes. `RBAC` and `AlwaysDeny` are kube-apiserver's names.
+/// The authorization modes. `RBAC`, `AlwaysDeny` and `AlwaysAllow` are kube-apiserver's names.
 public enum AuthorizationMode: String, CaseIterable, Sendable {
   /// RBAC, and the Node authorizer for kubelets.
   case rbac = "RBAC"
@@ -17,12 +17,15 @@ public enum AuthorizationMode: String, CaseIterable, Sendable {
   case rbacWithRegistryKeys = "registry"
   /// Only administrators are allowed.
   case administrators = "AlwaysDeny"
+  /// Every authenticated user may do everything.
+  case everyone = "AlwaysAllow"
 }
 
 /// The state that all requests share.
 final class KubernetesContext: Sendable {
   let member: Member
   let store: DecryptingStore
+  let options: KubernetesOptions
   let authenticator: RequestAuthenticator
   /// The RBAC index. Nil if RBAC is disabled.
   let roles: StoredRBACIndex?
@@ -38,6 +41,7 @@ final class KubernetesContext: Sendable {
   let auditLog: AuditLog?
   let slowRequests: SlowRequestLog
   let storeHealth: SharedHealthCheck
+  let healthChecks = HealthCheckMetrics()
   let streams: OpenStreams
   let events = EncodedEventCache()
   let convertedRecords = ConvertedRecordCache()
@@ -86,13 +90,15 @@ final class KubernetesContext: Sendable {
   init(
     member: Member, _ encryption: StorageEncryption, clients: AuthenticationOptions,
     _ authorization: AuthorizationMode,
-    _ keyAuthorizer: RegistryKeyAuthorizer?, serverAddress: String, metrics: RequestMetrics,
+    _ keyAuthorizer: RegistryKeyAuthorizer?, serverAddress: String, _ options: KubernetesOptions,
+    metrics: RequestMetrics,
     _ auditLog: AuditLog?, _ slowRequests: SlowRequestLog, revisionWindow: Duration?,
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
     self.member = member
     let store = DecryptingStore(member.store, encryption)
     self.store = store
+    self.options = options
     self.log = log
     self.revisionWindow = revisionWindow
     self.auditLog = auditLog
@@ -101,14 +107,14 @@ final class KubernetesContext: Sendable {
     self.metrics = metrics
     streams = metrics.streams
     let roles =
-      authorization == .administrators
+      authorization == .administrators || authorization == .everyone
       ? nil : keyAuthorizer?.roles ?? StoredRBACIndex(store, member.watches)
     self.roles = roles
     nodes = roles.map { _ in StoredNodeIndex(store, member.watches) }
     if let roles, let nodes {
       authorizer = NodeAuthorizer(roles, nodes)
     } else {
-      authorizer = RBACIndex()
+      authorizer = authorization == .everyone ? AlwaysAllowAuthorizer() : RBACIndex()
     }
     policyAuthorizer = { [authorizer] request, user throws(APIError) in
       // A policy can ask about another user than the requester, for whom the roles may not be loaded.
@@ -116,7 +122,7 @@ final class KubernetesContext: Sendable {
       return (authorizer.allows(request, to: user), authorizer.reason(for: request, of: user))
     }
     self.serverAddress = serverAddress
-    kinds = ResourceTableCache(store)
+    kinds = ResourceTableCache(store, options.runtimeConfig)
     let readers = member.readers
     self.readers = readers
     // The Kubernetes API has three reader threads, and two for long reads. One stays free for single objects and index builds.
@@ -134,8 +140,8 @@ final class KubernetesContext: Sendable {
       !streams.isClosed && readers.submit(isLong: true, $0)
     }
     selectorIndexes = SelectorIndexes(store, readers) { [streams] in streams.isClosed }
-    services = ServiceIndex(store)
-    policies = AdmissionPolicyCache(store)
+    services = ServiceIndex(store, options.serviceRanges)
+    policies = AdmissionPolicyCache(store, options.admission)
     quotas = QuotaIndex(member.store)
     admissionRecords = AdmissionRecordCache(store)
     webhooks = WebhookClient(store, metrics.webhooks, readers)

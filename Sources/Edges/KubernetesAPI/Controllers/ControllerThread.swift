@@ -164,19 +164,24 @@ final class ControllerThread: Sendable {
     var polledAt = RequestStamp.currentSeconds
     var fetchedAt = clock.now()
     var fastFollowEnd = fetchedAt + Self.fastFollowWindow
+    var servers: [Revision] = []
     var steps = 0
     var due = 0 as Int64?
     while isRunning, mayLead, !isPaused, generation == first {
       drainQueue()
+      var changed: [Bytes] = []
       if RequestStamp.currentSeconds != polledAt {
         polledAt = RequestStamp.currentSeconds
         if try hasChanged(others, &leases) { return }
+        let present = try context.storeView().lastChanges(below: ServerRecord.prefix).map(
+          \.revision)
+        if exchange(&servers, with: present) != present { changed = ObjectControllers.endpointKeys }
       }
       if clock.now() >= fastFollowEnd {
         _ = wait(atMost: Self.batchInterval - (clock.now() - fetchedAt)) { false }
       }
       fetchedAt = clock.now()
-      let changed = try changes.next(for: controllers)
+      changed += try changes.next(for: controllers)
       let isAnyFree = !skipped.isSubset(of: writes.controllers)
       if changed.isEmpty, !isAnyFree, due.map({ $0 > RequestStamp.currentSeconds }) ?? true {
         if writes.controllers.isEmpty { signalReady() }
@@ -309,7 +314,7 @@ final class ControllerThread: Sendable {
 extension ClusterDescription {
   mutating func use(_ authorities: CABundle) {
     rootCertificates = String(decoding: authorities.published, as: UTF8.self)
-    clientCAs = String(decoding: authorities.clientCAs, as: UTF8.self)
+    clientCAs = String(decoding: authorities.otherClientCAs + authorities.clientCAs, as: UTF8.self)
     signer = authorities.clientSigner
   }
 }

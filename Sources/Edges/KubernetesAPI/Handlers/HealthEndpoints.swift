@@ -3,7 +3,7 @@ internal import HTTPTransport
 internal import Primitives
 internal import Requests
 
-/// `/healthz`, `/livez` and `/readyz`, and their individual checks.
+/// `/healthz`, `/livez` and `/readyz`, their individual checks, and the metrics.
 enum HealthEndpoints {
   /// Serves a health endpoint. Returns false if the request is for another path, or needs authorization first.
   /// - Parameter isAuthorized: if false, only a GET of a top-level endpoint is served, which is public.
@@ -37,6 +37,9 @@ enum HealthEndpoints {
       if call.context.streams.isClosed { failed.insert("shutdown") }
       if encryption.mismatch != nil { failed.insert("encryption") }
       failed = failed.intersection(checks).subtracting(excluded)
+      for name in checks where !excluded.contains(name) {
+        call.context.healthChecks.note(name, of: page, isHealthy: !failed.contains(name))
+      }
       let lines = checks.map { name in
         if excluded.contains(name) { return "[+]\(name) excluded: ok\n" }
         return failed.contains(name) ? "[-]\(name) failed: reason withheld\n" : "[+]\(name) ok\n"
@@ -54,6 +57,18 @@ enum HealthEndpoints {
     } else {
       call.context.storeHealth.run(for: call.responder, completion: report)
     }
+    return true
+  }
+
+  /// Serves `/metrics` and `/metrics/slis` to an authorized client. Returns false for other requests.
+  static func serveMetrics(_ call: KubernetesCall) -> Bool {
+    let path = call.request.path
+    guard call.request.method == "GET", path == "/metrics" || path == "/metrics/slis" else {
+      return false
+    }
+    let text =
+      path == "/metrics" ? call.context.options.exposition() : call.context.healthChecks.exposition
+    call.respond(200, Bytes(text.utf8), contentType: "text/plain; version=0.0.4; charset=utf-8")
     return true
   }
 

@@ -56,6 +56,7 @@ extension KubernetesCall {
     withTokenKeys { keys throws(APIError) in
       let text = document.text(
         self.context.authenticator.rules, keys: keys.compactMap(\.webKey),
+        algorithms: Set(keys.map(\.algorithm)),
         serverAddress: self.context.serverAddress)
       guard let text else { throw .unknownResource }
       // A client that caches the keys must fetch them again when it sees an unknown key ID.

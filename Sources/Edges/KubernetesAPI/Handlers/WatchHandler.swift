@@ -67,6 +67,7 @@ final class WatchHandler: @unchecked Sendable {
     let version = path.resource.version
     options = try ListOptions(call.query, type, version: version, path: path)
     try call.negotiateFormat(for: .watch, isCustom: type.isCustom)
+    try call.negotiateWebSocket()
     changes = WatchEventEncoder(
       type, version: version, form: call.form, selector: options.selector, call.context.events)
     converter = RecordConverter(type, version: version, for: call)
@@ -278,7 +279,7 @@ final class WatchHandler: @unchecked Sendable {
     owesBookmark = false
     var output: Bytes = []
     changes.writer.appendBookmark(revision: revision, to: &output)
-    call.responder.write(output)
+    call.write(output)
   }
 
   private func readHistory(_ stream: WatchStream) {
@@ -435,7 +436,7 @@ final class WatchHandler: @unchecked Sendable {
   private func write(_ chunks: () throws(APIError) -> [Bytes]) {
     call.assertOnLoop()
     do throws(APIError) {
-      for piece in try chunks() { call.responder.write(piece) }
+      for piece in try chunks() { call.write(piece) }
       isIncomplete = isFragment
     } catch { fail(error) }
   }
@@ -449,7 +450,7 @@ final class WatchHandler: @unchecked Sendable {
     isIncomplete = false
     var output: Bytes = []
     changes.writer.appendError(reason, to: &output)
-    call.responder.write(output)
+    call.write(output)
     end()
   }
 

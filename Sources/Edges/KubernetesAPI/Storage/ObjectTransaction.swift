@@ -1,3 +1,4 @@
+internal import Admission
 internal import Encryption
 internal import APIMachinery
 internal import Authorization
@@ -85,6 +86,7 @@ final class ObjectTransaction: @unchecked Sendable {
     in context: KubernetesContext, on threads: Threads, noting times: RequestTimes? = nil
   ) {
     self.write = write
+    self.write.settings = context.options.admission
     self.write.read = { [objects = context.objects] in objects.object(of: $0) }
     let needsLookUp = write.needsLookUp
     if needsLookUp {

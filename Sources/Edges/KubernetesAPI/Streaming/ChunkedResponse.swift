@@ -119,7 +119,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
     call.responder.execute {
       // The status is already sent, so abort: every client treats a truncated response as an error.
       guard let ending else { return self.call.responder.abort() }
-      self.call.responder.write(ending)
+      self.call.write(ending)
       self.call.responder.end()
     }
   }
@@ -163,7 +163,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
       if compression != nil { headers.append(KubernetesCall.compressionHeaders) }
       call.begin(headers)
     }
-    responder.write(ready.removeFirst())
+    call.write(ready.removeFirst())
     if isComplete, ready.isEmpty {
       if let continuation { return continuation(chunks) }
       call.logIfSlow()

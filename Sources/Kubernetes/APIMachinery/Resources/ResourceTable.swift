@@ -8,6 +8,7 @@ public struct ResourceTable: Equatable, Sendable {
   fileprivate struct Contents: Equatable {
     var types: [ResourceType] = []
     var schema = Schema.kubernetes
+    var runtimeConfig = RuntimeConfig()
     var byKind: [GroupKind: Int] = [:]
     var byGroup: [String: [Int]] = [:]
     var byResource: [GroupResource: Int] = [:]
@@ -37,6 +38,12 @@ public struct ResourceTable: Equatable, Sendable {
   /// The built-in types, followed by the custom types in the order of their registration.
   public var types: [ResourceType] { shared.contents.types }
   public var schema: Schema { shared.contents.schema }
+
+  /// The built-in resources that clients can reach. The others stay in `types`, because the store may hold their objects.
+  public var runtimeConfig: RuntimeConfig {
+    get { shared.contents.runtimeConfig }
+    set { if newValue != runtimeConfig { change { $0.runtimeConfig = newValue } } }
+  }
 
   public func types(inGroup group: String) -> [ResourceType] {
     shared.contents.byGroup[group]?.map { types[$0] } ?? []

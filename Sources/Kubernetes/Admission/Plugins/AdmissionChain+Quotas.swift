@@ -22,7 +22,7 @@ extension AdmissionChain {
   public func chargeQuotas(
     _ object: Value, replacing old: Value?, subresource: String? = nil
   ) throws(APIError) -> [RelatedRecord] {
-    guard let quotas else { return [] }
+    guard let quotas, settings.enables(.resourceQuota) else { return [] }
     if let old {
       guard Self.canIncreaseUsage(target.type, subresource: subresource) else { return [] }
       // No other pod update changes the pod's quota scopes or usage.

@@ -13,6 +13,7 @@ public struct AdmissionChain: Sendable {
   var read: StoredRecord.Reader
 
   var policies = AdmissionPolicies()
+  public var settings = AdmissionSettings()
   /// Dispatches the webhook calls; nil if no policy or webhook is configured.
   public var dispatcher: WebhookDispatcher?
   public var policyAuthorizer: PolicyAuthorizer?
@@ -81,7 +82,7 @@ public struct AdmissionChain: Sendable {
 
   /// The NamespaceLifecycle plugin: rejects creation in a missing or terminating namespace.
   public func checkNamespace() throws(APIError) {
-    guard let name = target.namespace else { return }
+    guard let name = target.namespace, settings.enables(.namespaceLifecycle) else { return }
     guard let namespace = namespace?.object else { throw .notFound(.namespaces, name) }
     guard namespace[path: "metadata", "deletionTimestamp"] != nil else { return }
     var error = APIError.forbidden(

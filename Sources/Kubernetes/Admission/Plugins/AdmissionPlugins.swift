@@ -9,8 +9,7 @@ public import Requests
 /// 2. The `mutate` step of each of the `plugins` below or, on update, of the `updatePlugins`.
 /// 3. MutatingAdmissionPolicy, then MutatingAdmissionWebhook (`mutateDynamically`). If they change the object, step 2
 ///    runs again, followed by the policies and webhooks that ask for reinvocation.
-/// 4. The kind's `ResourceStrategy` prepares and validates the object. That includes the work of kube-apiserver's
-///    TaintNodesByCondition and StorageObjectInUseProtection.
+/// 4. The kind's `ResourceStrategy` prepares and validates the object.
 /// 5. The `validate` step of the same plugins.
 /// 6. ValidatingAdmissionPolicy, then ValidatingAdmissionWebhook (`validateDynamically`).
 /// 7. ResourceQuota (`chargeQuotas`).
@@ -19,10 +18,12 @@ extension AdmissionChain {
   private static let plugins: [any AdmissionPlugin] = [
     LimitRangerPlugin(),
     ServiceAccountPlugin(),
+    TaintNodesByConditionPlugin(),
     PodSecurityPlugin(),
     PriorityPlugin(),
     DefaultTolerationSecondsPlugin(),
     DefaultStorageClassPlugin(),
+    StorageObjectInUseProtectionPlugin(),
     RuntimeClassPlugin(),
     CertificateSubjectRestrictionPlugin(),
     DefaultIngressClassPlugin(),
@@ -54,20 +55,26 @@ extension AdmissionChain {
 
   /// Runs the mutating step of the built-in plugins on a new object.
   public func mutate(_ object: consuming Value) throws(APIError) -> Value {
-    for plugin in Self.plugins(for: target.type) { try plugin.mutate(&object, self) }
+    for plugin in Self.plugins(for: target.type) where settings.enables(plugin.name) {
+      try plugin.mutate(&object, self)
+    }
     return object
   }
 
   /// Runs the validating step of the built-in plugins, and returns their warnings.
   public func validate(_ object: Value) throws(APIError) -> [String] {
     var warnings: [String] = []
-    for plugin in Self.plugins(for: target.type) { warnings += try plugin.validate(object, self) }
+    for plugin in Self.plugins(for: target.type) where settings.enables(plugin.name) {
+      warnings += try plugin.validate(object, self)
+    }
     return warnings
   }
 }
 
 /// A built-in admission plugin. It can read only the records whose keys it returns from `requiredKeys`.
 protocol AdmissionPlugin: Sendable {
+  /// The name in flags; nil for a check that kube-apiserver always makes.
+  var name: AdmissionPluginName? { get }
   /// The resources that the plugin handles; nil for all.
   var resources: [ResourceType]? { get }
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes]

@@ -14,6 +14,15 @@ public struct AdmissionPolicies: Sendable {
 
   public static let prefixes: [Bytes] = StoredAdmission.types.map { $0.prefix() }
 
+  /// Returns the part of `prefixes` that the enabled plugins read.
+  public static func prefixes(for settings: AdmissionSettings) -> [Bytes] {
+    let plugins: [AdmissionPluginName] = [
+      .validatingAdmissionPolicy, .validatingAdmissionPolicy, .mutatingAdmissionPolicy,
+      .mutatingAdmissionPolicy, .mutatingAdmissionWebhook, .validatingAdmissionWebhook,
+    ]
+    return zip(prefixes, plugins).filter { settings.enables($1) }.map(\.0)
+  }
+
   /// Whether a type belongs to `admissionregistration.k8s.io`. No webhook is called for it, so that a broken one can be removed.
   private static func isConfiguration(_ type: ResourceType) -> Bool {
     type.group == StoredAdmission.types[0].group

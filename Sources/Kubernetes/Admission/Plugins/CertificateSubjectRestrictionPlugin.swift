@@ -5,6 +5,7 @@ internal import Requests
 
 /// Records the authenticated user in a CertificateSigningRequest, and rejects client certificates for `system:masters`.
 struct CertificateSubjectRestrictionPlugin: AdmissionPlugin {
+  var name: AdmissionPluginName? { .certificateSubjectRestriction }
   var resources: [ResourceType]? { [.certificateSigningRequests] }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {

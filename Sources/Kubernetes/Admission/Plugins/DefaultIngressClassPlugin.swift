@@ -5,6 +5,7 @@ internal import Requests
 
 /// Assigns the newest default IngressClass to an Ingress that has no class.
 struct DefaultIngressClassPlugin: AdmissionPlugin {
+  var name: AdmissionPluginName? { .defaultIngressClass }
   var resources: [ResourceType]? { [.ingresses] }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {

@@ -5,6 +5,7 @@ internal import Requests
 
 /// Assigns the newest default StorageClass to a PersistentVolumeClaim that has no class.
 struct DefaultStorageClassPlugin: AdmissionPlugin {
+  var name: AdmissionPluginName? { .defaultStorageClass }
   var resources: [ResourceType]? { [.persistentVolumeClaims] }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {

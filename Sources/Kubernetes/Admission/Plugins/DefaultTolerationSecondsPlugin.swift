@@ -4,6 +4,7 @@ internal import Kinds
 
 /// Adds five-minute tolerations for the `not-ready` and `unreachable` taints to a Pod that lacks them.
 struct DefaultTolerationSecondsPlugin: AdmissionPlugin {
+  var name: AdmissionPluginName? { .defaultTolerationSeconds }
   var resources: [ResourceType]? { [.pods] }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {

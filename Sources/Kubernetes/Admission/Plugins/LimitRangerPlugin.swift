@@ -5,6 +5,7 @@ internal import Requests
 
 /// Applies the defaults of the namespace's LimitRanges to Pods, and enforces their bounds.
 struct LimitRangerPlugin: AdmissionPlugin {
+  var name: AdmissionPluginName? { .limitRanger }
   var resources: [ResourceType]? { [.pods, .persistentVolumeClaims] }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {

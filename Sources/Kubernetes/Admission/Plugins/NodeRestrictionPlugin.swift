@@ -5,6 +5,7 @@ internal import Requests
 
 /// Restricts what a kubelet may create. `WriteRequest` applies `NodeRestriction` to its updates and deletions.
 struct NodeRestrictionPlugin: AdmissionPlugin {
+  var name: AdmissionPluginName? { .nodeRestriction }
   var resources: [ResourceType]? { nil }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {

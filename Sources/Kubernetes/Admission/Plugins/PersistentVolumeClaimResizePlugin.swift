@@ -5,6 +5,7 @@ internal import Requests
 
 /// Lets a PersistentVolumeClaim grow only if its StorageClass allows that.
 struct PersistentVolumeClaimResizePlugin: UpdateAdmissionPlugin {
+  var name: AdmissionPluginName? { .persistentVolumeClaimResize }
   var resources: [ResourceType]? { [.persistentVolumeClaims] }
   var subresources: [String] { [""] }
 

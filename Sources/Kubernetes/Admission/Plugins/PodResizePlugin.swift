@@ -3,6 +3,8 @@ internal import Documents
 
 /// Rejects a resize that a Pod's node cannot carry out: kube-apiserver's NodeDeclaredFeatureValidator and PodResizeValidator.
 struct PodResizePlugin: UpdateAdmissionPlugin {
+  /// Nil, because it stands for two plugins, each of which `validate` checks.
+  var name: AdmissionPluginName? { nil }
   var resources: [ResourceType]? { [.pods] }
   var subresources: [String] { ["resize"] }
 
@@ -12,7 +14,9 @@ struct PodResizePlugin: UpdateAdmissionPlugin {
     throws(APIError) -> [String]
   {
     let name = pod.string("spec", "nodeName")
-    if name.isEmpty || pod["spec"] == old["spec"] { return [] }
+    let checksFeatures = chain.settings.enables(.nodeDeclaredFeatureValidator)
+    let checksNode = chain.settings.enables(.podResizeValidator)
+    guard checksFeatures || checksNode, !name.isEmpty, pod["spec"] != old["spec"] else { return [] }
     let quoted = GoText.quoted(name)
     guard let node = try chain.storedObject(.nodes, name) else {
       throw chain.forbidden("node \(quoted) not found")
@@ -21,13 +25,14 @@ struct PodResizePlugin: UpdateAdmissionPlugin {
       pod.list("spec", "initContainers"), old.list("spec", "initContainers")
     )
     .contains { $0["restartPolicy"] != "Always" && $0["resources"] != $1["resources"] }
-    if resizesInitContainer,
+    if checksFeatures, resizesInitContainer,
       !node.list("status", "declaredFeatures").contains(.string(Self.initContainerFeature))
     {
       throw chain.forbidden(
         "pod update requires features \(Self.initContainerFeature) which are not available on node \(quoted)"
       )
     }
+    guard checksNode else { return [] }
     func refusal(_ reason: FieldError.Reason, _ message: String) -> APIError {
       var error = chain.forbidden(message)
       error.details?.causes = [FieldError(reason: reason, field: "", message: "")]

@@ -9,6 +9,7 @@ internal import Serialization
 /// Enforces the namespace's Pod Security Standard on Pods, and warns of violations in pod templates and, when a
 /// namespace's standard gets stricter, in its existing Pods.
 struct PodSecurityPlugin: AdmissionPlugin, UpdateAdmissionPlugin {
+  var name: AdmissionPluginName? { .podSecurity }
   var resources: [ResourceType]? {
     [.pods, .namespaces, .podTemplates]
       + ResourceTable.kubernetes.types.filter { $0.strategy.podTemplatePath != nil }

@@ -5,6 +5,7 @@ internal import Requests
 
 /// Copies the zone and the region of a node to the Pods that are created on it or bound to it.
 struct PodTopologyLabelsPlugin: AdmissionPlugin {
+  var name: AdmissionPluginName? { .podTopologyLabels }
   var resources: [ResourceType]? { [.pods] }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {

@@ -5,6 +5,7 @@ internal import Requests
 
 /// Sets a Pod's priority and preemption policy from its PriorityClass, or from the global default, of which there is at most one.
 struct PriorityPlugin: AdmissionPlugin {
+  var name: AdmissionPluginName? { .priority }
   var resources: [ResourceType]? { [.pods, .priorityClasses] }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {

@@ -5,6 +5,7 @@ internal import Requests
 
 /// Adds the overhead, node selector and tolerations of a Pod's RuntimeClass.
 struct RuntimeClassPlugin: AdmissionPlugin {
+  var name: AdmissionPluginName? { .runtimeClass }
   var resources: [ResourceType]? { [.pods] }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {

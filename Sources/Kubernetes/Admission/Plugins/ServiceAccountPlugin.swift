@@ -7,6 +7,7 @@ internal import Requests
 
 /// Sets a Pod's ServiceAccount, and adds the account's image pull secrets and a token volume.
 struct ServiceAccountPlugin: AdmissionPlugin {
+  var name: AdmissionPluginName? { .serviceAccount }
   var resources: [ResourceType]? { [.pods] }
 
   private static let tokenPath = "/var/run/secrets/kubernetes.io/serviceaccount"
@@ -30,7 +31,9 @@ struct ServiceAccountPlugin: AdmissionPlugin {
     if PodReferences.isMirror(object) { return try checkMirror(object, chain) }
     let name = Self.account(of: object)
     try object.withSpec { (spec) throws(APIError) in
-      guard let account = chain.object(.serviceAccounts, name) else {
+      let isImplied = name == "default" && chain.settings.assumesDefaultAccount
+      guard let account = chain.object(.serviceAccounts, name) ?? (isImplied ? .emptyObject : nil)
+      else {
         throw Self.missingAccount(name, chain)
       }
       spec["serviceAccountName"] = .string(name)

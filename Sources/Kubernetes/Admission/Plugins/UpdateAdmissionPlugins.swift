@@ -47,7 +47,8 @@ extension AdmissionChain {
   }
 
   public func mutate(_ object: inout Value, replacing old: Value, subresource: String?) {
-    for plugin in Self.updatePlugins(for: target.type, subresource) {
+    for plugin in Self.updatePlugins(for: target.type, subresource)
+    where settings.enables(plugin.name) {
       plugin.mutate(&object, replacing: old, subresource ?? "", self)
     }
   }
@@ -57,7 +58,8 @@ extension AdmissionChain {
     -> [String]
   {
     var warnings: [String] = []
-    for plugin in Self.updatePlugins(for: target.type, subresource) {
+    for plugin in Self.updatePlugins(for: target.type, subresource)
+    where settings.enables(plugin.name) {
       warnings += try plugin.validate(object, replacing: old, subresource ?? "", self)
     }
     return warnings
@@ -65,6 +67,7 @@ extension AdmissionChain {
 }
 
 protocol UpdateAdmissionPlugin: Sendable {
+  var name: AdmissionPluginName? { get }
   var resources: [ResourceType]? { get }
   /// The subresources that the plugin handles. An empty string is the object itself.
   var subresources: [String] { get }

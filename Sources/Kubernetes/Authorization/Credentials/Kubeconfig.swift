@@ -1,3 +1,4 @@
+internal import Certificates
 internal import Documents
 public import Primitives
 
@@ -10,6 +11,8 @@ public struct Kubeconfig: Hashable, Sendable {
   public var certificate: Bytes
   public var privateKey: Bytes
   public var token: String?
+  /// The name to expect in the serving certificate, if it lacks the host of `server`.
+  public var serverName: String?
 
   public init(
     server: String, caCertificate: Bytes, user: String, certificate: Bytes, privateKey: Bytes,
@@ -27,13 +30,16 @@ public struct Kubeconfig: Hashable, Sendable {
     // JSON quoting makes any user name valid YAML.
     let user = Value.string(user).jsonText
     let token = token.map { "\n    token: \($0)" } ?? ""
+    let serverName = serverName.map { "\n    tls-server-name: \(Value.string($0).jsonText)" } ?? ""
+    // Java's fabric8 client takes every PKCS #8 key for RSA.
+    let privateKey = traditionalForm(ofKey: privateKey)
     return """
       apiVersion: v1
       kind: Config
       clusters:
       - name: keelson
         cluster:
-          server: \(server)
+          server: \(server)\(serverName)
           certificate-authority-data: \(Base64.encoded(caCertificate))
       users:
       - name: \(user)

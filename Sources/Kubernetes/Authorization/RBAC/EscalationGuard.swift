@@ -10,6 +10,8 @@ public struct EscalationGuard: Sendable {
   public var authorizer: any Authorizer
   public var target: WriteTarget
   public var subresource: String?
+  /// Whether the admission plugins CertificateApproval and CertificateSigning are on.
+  public var checksSigners = (approval: true, signing: true)
 
   public init(authorizer: any Authorizer, target: WriteTarget, subresource: String? = nil) {
     self.authorizer = authorizer
@@ -117,8 +119,8 @@ public struct EscalationGuard: Sendable {
   private func checkSigner(_ new: Value, _ old: Value) throws(APIError) {
     let verb: String
     switch subresource {
-    case "approval": verb = "approve"
-    case "status" where isSigned(new, old): verb = "sign"
+    case "approval" where checksSigners.approval: verb = "approve"
+    case "status" where checksSigners.signing && isSigned(new, old): verb = "sign"
     default: return
     }
     let name = old.string("spec", "signerName")

@@ -23,7 +23,9 @@ public enum IssuerDocument: String, CaseIterable, Sendable {
   /// Returns the document, or nil if the issuer is not an HTTPS URL that supports discovery.
   /// - Parameter keys: JSON Web Keys.
   /// - Parameter serverAddress: the server's advertised `HOST:PORT`.
-  public func text(_ rules: TokenRules, keys: [String], serverAddress: String) -> Bytes? {
+  public func text(
+    _ rules: TokenRules, keys: [String], algorithms: Set<String> = ["RS256"], serverAddress: String
+  ) -> Bytes? {
     let issuer = rules.issuers[0]
     guard issuer.hasPrefix("https://"), !issuer.contains("?"), !issuer.contains("#") else {
       return nil
@@ -34,7 +36,7 @@ public enum IssuerDocument: String, CaseIterable, Sendable {
       ("issuer", .scalar(.string(issuer))), ("jwks_uri", .scalar(.string(url))),
       ("response_types_supported", .array(["id_token"])),
       ("subject_types_supported", .array(["public"])),
-      ("id_token_signing_alg_values_supported", .array(["RS256"])),
+      ("id_token_signing_alg_values_supported", .texts(algorithms.sorted())),
     ]).goJSON
   }
 }

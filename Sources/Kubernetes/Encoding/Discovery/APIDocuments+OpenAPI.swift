@@ -37,7 +37,7 @@ extension APIDocuments {
     switch document {
     case .openAPIv3(let path):
       let parts = path.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
-      var all = Self.builtInPaths.contains(path) ? [builtIn([path], named: path, as: .v3)] : []
+      var all = builtInPaths.contains(path) ? [builtIn([path], named: path, as: .v3)] : []
       if parts.count == 3, parts[0] == "apis" {
         all += table.types(inGroup: parts[1]).filter { $0.isCustom && $0.isServed(parts[2]) }
           .map { fragment(of: $0, parts[2], as: .v3) }
@@ -52,7 +52,7 @@ extension APIDocuments {
     default:
       fragments.removeFragments(notIn: table)
       let format: OpenAPIFormat = Self.wantsMessage(accept) ? .v2Protobuf : .v2
-      var all = [builtIn(Self.builtInPaths, named: "", as: format)]
+      var all = [builtIn(builtInPaths, named: "", as: format)]
       for type in table.types where type.isCustom {
         all += type.versions.map { fragment(of: type, $0, as: format) }
       }
@@ -79,7 +79,17 @@ extension APIDocuments {
   }
 
   /// The paths that have an OpenAPI v3 document without any CRD.
-  private static let builtInPaths =
+  /// `allBuiltInPaths` without the groups and versions that `--runtime-config` disables.
+  private var builtInPaths: [String] {
+    if table.runtimeConfig.servesEverything { return Self.allBuiltInPaths }
+    var builtIn = ResourceTable.kubernetes
+    builtIn.runtimeConfig = table.runtimeConfig
+    return Self.allBuiltInPaths.filter {
+      if case .document? = try? RequestPath("/" + $0, in: builtIn) { true } else { false }
+    }
+  }
+
+  private static let allBuiltInPaths =
     ["api", "api/v1", "apis", "version"]
     + ResourceTable.kubernetes.servedGroups.flatMap { group in
       ["apis/\(group.name)"] + group.versions.map { "apis/\(group.name)/\($0)" }
@@ -87,7 +97,7 @@ extension APIDocuments {
 
   /// The URLs of the v3 documents, each with a hash that changes whenever the document does.
   private var index: Value {
-    var digests = Dictionary(uniqueKeysWithValues: Self.builtInPaths.map { ($0, Bytes()) })
+    var digests = Dictionary(uniqueKeysWithValues: builtInPaths.map { ($0, Bytes()) })
     for type in table.types where type.isCustom {
       for version in type.versions {
         digests["apis/" + type.apiVersion(version), default: []] += type.specDigest

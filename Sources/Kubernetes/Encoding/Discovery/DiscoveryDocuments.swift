@@ -12,10 +12,12 @@ struct DiscoveryDocuments {
   /// The server's address for clients, as `HOST:PORT`.
   let serverAddress: String
 
+  private var servesCore: Bool { table.serves(group: "") }
+
   /// The document at `/api`.
   var coreVersions: OrderedValue {
     .members([
-      ("kind", "APIVersions"), ("versions", .array(["v1"])),
+      ("kind", "APIVersions"), ("versions", .array(servesCore ? ["v1"] : [])),
       (
         "serverAddressByClientCIDRs",
         .array([
@@ -95,7 +97,7 @@ struct DiscoveryDocuments {
   /// The aggregated discovery document for `/api` or `/apis`.
   /// - Parameter apiVersion: the version of `APIGroupDiscoveryList`.
   func aggregated(isCore: Bool, apiVersion: String) -> OrderedValue {
-    let groups = isCore ? [(name: "", versions: ["v1"])] : table.servedGroups
+    let groups = !isCore ? table.servedGroups : servesCore ? [(name: "", versions: ["v1"])] : []
     return .members([
       ("kind", "APIGroupDiscoveryList"), ("apiVersion", .scalar(.string(apiVersion))),
       ("metadata", .members([])),

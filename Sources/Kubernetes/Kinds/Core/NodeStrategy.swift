@@ -7,16 +7,8 @@ struct NodeStrategy: ResourceStrategy {
   var warnsOnEveryUpdate: Bool { true }
   var keepsStatusOnCreate: Bool { true }
 
-  /// Adds the `not-ready` taint to a new Node, like kube-apiserver's admission plugin `TaintNodesByCondition`.
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
     dropDynamicConfiguration(&object, nil)
-    let taint = Value.object(["key": "node.kubernetes.io/not-ready", "effect": "NoSchedule"])
-    let spec = object["spec"] ?? .emptyObject
-    let taints = spec.list("taints")
-    if taints.contains(where: { $0["key"] == taint["key"] && $0["effect"] == taint["effect"] }) {
-      return
-    }
-    object["spec"] = spec.with("taints", .array(taints + [taint]))
   }
 
   func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {

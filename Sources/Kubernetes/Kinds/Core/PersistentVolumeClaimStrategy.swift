@@ -8,7 +8,6 @@ struct PersistentVolumeClaimStrategy: ResourceStrategy {
   var warnsOnEveryUpdate: Bool { true }
 
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    addFinalizer(&object, "kubernetes.io/pvc-protection")
     prepareDataSource(&object, replacing: nil)
   }
 

@@ -8,7 +8,6 @@ struct PersistentVolumeStrategy: ResourceStrategy {
   var warnsOnEveryUpdate: Bool { true }
 
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    addFinalizer(&object, "kubernetes.io/pv-protection")
     setStatus(&object, "lastPhaseTransitionTime", now)
   }
 

@@ -6,10 +6,6 @@ struct VolumeAttributesClassStrategy: ResourceStrategy {
   var returnsDeletedObject: Bool { true }
   var cells: [String: Cell] { Cells.volumeAttributesClassCells }
 
-  func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    addFinalizer(&object, "kubernetes.io/vac-protection")
-  }
-
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
     ["driverName", "parameters"].filter { old[$0] != new[$0] }.map {
       .forbidden($0, "updates to \($0) are forbidden.")

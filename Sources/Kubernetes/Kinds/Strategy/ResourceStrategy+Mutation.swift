@@ -7,14 +7,6 @@ extension ResourceStrategy {
     object["status"] = .object(status)
   }
 
-  func addFinalizer(_ object: inout Value.Object, _ finalizer: Value) {
-    var metadata = object["metadata"]?.object ?? Value.Object()
-    let finalizers = metadata["finalizers"]?.elements ?? []
-    if finalizers.contains(finalizer) { return }
-    metadata["finalizers"] = .array(finalizers + [finalizer])
-    object["metadata"] = .object(metadata)
-  }
-
   /// Restores the old elements of a list in `spec` that match `isKept` and whose `key` the new list lacks.
   func keepSpecElements(
     _ object: inout Value.Object, _ field: String, of old: Value, where isKept: (Value) -> Bool

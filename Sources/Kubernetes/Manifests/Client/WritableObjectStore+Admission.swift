@@ -30,7 +30,12 @@ extension WritableObjectStore {
   /// Builds an allocator by reading all Services. Returns nil if the store defines no ClusterIP range.
   func allocator() async throws(StoreFailure) -> ServiceAllocator? {
     // Read the ranges first: if they are unchanged at commit time, no allocation was missed.
-    guard var allocator = ServiceAllocator(try await ranges()),
+    var ranges = try await ranges()
+    // A user who may read only the default ServiceCIDR allocates from that one.
+    for record in (try? await records(at: [ServiceRanges.type.prefix()])) ?? [] {
+      ranges[record.key] = record
+    }
+    guard var allocator = ServiceAllocator(ranges),
       let type = ResourceTable.kubernetes.type(named: "services")
     else { return nil }
     try await forEach(below: ServiceAllocator.addressPrefix) { allocator.update(address: $0) }

@@ -68,8 +68,11 @@ public struct WriteOptions: Sendable {
   /// Decodes the body of a DELETE request.
   public init(deletion body: Bytes, contentType: String = "") throws(APIError) {
     let kind = GroupVersionKind(apiVersion: "v1", kind: "DeleteOptions")
+    // Clients without options send `null`, which Go decodes like an empty object.
+    let isNull = body.lazy.filter { $0 > UInt8(ascii: " ") }.elementsEqual("null".utf8)
     let read = try ObjectBody(
-      body, ObjectEncoding(contentType: contentType), as: kind, kinds: .kubernetes)
+      isNull ? Bytes("{}".utf8) : body, ObjectEncoding(contentType: contentType), as: kind,
+      kinds: .kubernetes)
     try self.init(read.object, kind: kind.kind)
   }
 

@@ -22,7 +22,13 @@ public struct ObjectPath: Hashable, Sendable {
     // The properties are assigned at the end, which avoids copies.
     var (namespace, name, subresource) = (nil as String?, nil as String?, nil as String?)
     var (plural, proxiedPath) = (first, "")
-    if first == "namespaces", let named = try parts.next() {
+    if first == "namespaces", parts.skipEmpty() {
+      // Generated clients list all namespaces with an empty name: `namespaces//RESOURCE`.
+      guard let resource = try parts.next(), parts.isAtEnd,
+        table.served(group: group, version: version, resource: resource)?.isNamespaced == true
+      else { throw .unknownResource }
+      plural = resource
+    } else if first == "namespaces", let named = try parts.next() {
       // `namespaces/NAME` and its subresources address the Namespace itself. Other paths address objects in it.
       let next = try parts.next()
       if let next, !group.isEmpty || !isSame(next, "finalize") && !isSame(next, "status") {

@@ -125,6 +125,13 @@ struct PathParts {
     return isAtEnd ? "" : String(decoding: bytes[offset...], as: UTF8.self)
   }
 
+  /// Consumes the next segment if it is empty and not the last.
+  mutating func skipEmpty() -> Bool {
+    guard !isAtEnd, offset < end, bytes[offset] == Self.slash else { return false }
+    offset += 1
+    return true
+  }
+
   /// Returns the next segment; nil at the end.
   mutating func next() throws(APIError) -> String? {
     if isAtEnd { return nil }

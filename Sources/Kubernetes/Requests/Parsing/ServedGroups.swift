@@ -4,11 +4,12 @@ extension ResourceTable {
   /// The named API groups with their versions, in discovery order: built-in groups by priority, then others by name.
   public var servedGroups: [(name: String, versions: [String])] {
     var versions: [String: Set<String>] = [:]
-    for resource in ServedResource.virtualResources where !resource.group.isEmpty {
+    for resource in ServedResource.virtualResources
+    where !resource.group.isEmpty && serves(resource) {
       versions[resource.group, default: []].insert(resource.version)
     }
     for type in types where !type.group.isEmpty {
-      versions[type.group, default: []].formUnion(type.versions.filter(type.isServed))
+      versions[type.group, default: []].formUnion(type.versions.filter { serves(type, in: $0) })
     }
     let ranks = Dictionary(uniqueKeysWithValues: Self.groupOrder.enumerated().map { ($1, $0) })
     let names = versions.filter { !$0.value.isEmpty }.keys.sorted { left, right in

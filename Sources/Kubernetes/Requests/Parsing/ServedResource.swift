@@ -172,6 +172,10 @@ extension ResourceTable {
     group: String, version: String, resource: String, subresource: String? = nil
   ) -> ServedResource? {
     let index = index(group: group, plural: resource)
+    guard
+      runtimeConfig.serves(group: group, version: version, resource: resource)
+        || index.map({ types[$0].isCustom }) == true
+    else { return nil }
     if let index, index < ServedResource.builtIn.count, subresource == nil {
       return ServedResource.builtIn[index].first { isSame($0.version, version) }
     }
@@ -190,14 +194,26 @@ extension ResourceTable {
   /// Returns the resources and subresources of a group version, sorted by name; empty if it is not served.
   public func served(group: String, version: String) -> [ServedResource] {
     var resources = ServedResource.virtualResources.filter {
-      $0.group == group && $0.version == version
+      $0.group == group && $0.version == version && serves($0)
     }
-    for type in types(inGroup: group) { resources += type.served(in: version) }
+    for type in types(inGroup: group) where serves(type, in: version) {
+      resources += type.served(in: version)
+    }
     return resources.sorted { $0.name < $1.name }
   }
 
   public func serves(group: String) -> Bool {
-    ServedResource.virtualResources.contains { $0.group == group }
-      || types(inGroup: group).contains { $0.versions.contains(where: $0.isServed) }
+    ServedResource.virtualResources.contains { $0.group == group && serves($0) }
+      || types(inGroup: group).contains { type in type.versions.contains { serves(type, in: $0) } }
+  }
+
+  func serves(_ type: ResourceType, in version: String) -> Bool {
+    type.isServed(version)
+      && (type.isCustom
+        || runtimeConfig.serves(group: type.group, version: version, resource: type.plural))
+  }
+
+  func serves(_ virtual: ServedResource) -> Bool {
+    runtimeConfig.serves(group: virtual.group, version: virtual.version, resource: virtual.name)
   }
 }

@@ -32,12 +32,22 @@ public struct WebhookAddress: Hashable, Sendable {
       host = "\(service.name).\(service.namespace).svc"
       port = HTTPSAddress.port(reference["port"]?.integerValue ?? 443)
       authority = "\(host):\(port)"
-      path = HTTPSAddress.escaped(reference.string("path"))
+      path = Self.cleaned(HTTPSAddress.escaped(reference.string("path")))
       return
     }
     service = nil
     let address = HTTPSAddress(client.string("url"))
-    (authority, host, port, path) = (address.authority, address.host, address.port, address.path)
+    (authority, host, port) = (address.authority, address.host, address.port)
+    path = Self.cleaned(address.path)
+  }
+
+  /// Removes empty and dot segments, like kube-apiserver. Go's servers would redirect the call, which then fails.
+  private static func cleaned(_ path: String) -> String {
+    var segments: [Substring] = []
+    for segment in path.split(separator: "/") where segment != "." {
+      if segment == ".." { _ = segments.popLast() } else { segments.append(segment) }
+    }
+    return "/" + segments.joined(separator: "/")
   }
 
   /// The TLS server name, if it differs from the host that is dialed.

@@ -42,7 +42,7 @@ struct DiscoveryService: Sendable {
           return try members(entries, own)
         }
         found = "\(entries.count) of \(size): " + entries.map(\.valueText).joined(separator: " ")
-      } catch let error as KeelsonError where Self.isTransient(error) {
+      } catch let error as KeelsonError where error.isTransient {
         found = "\(error)"
       } catch {
         await client.shutdown()
@@ -108,9 +108,9 @@ struct DiscoveryService: Sendable {
           "the members at --discovery-token \(token) do not form a valid cluster: \(error)")
     }
   }
+}
 
-  /// Returns whether an error is transient. The discovery store may be starting at the same time.
-  private static func isTransient(_ error: KeelsonError) -> Bool {
-    [.connectionFailed, .unavailable, .deadlineExceeded].contains(error.code)
-  }
+extension KeelsonError {
+  /// Whether another store may respond later, for example because it is still starting.
+  var isTransient: Bool { [.connectionFailed, .unavailable, .deadlineExceeded].contains(code) }
 }

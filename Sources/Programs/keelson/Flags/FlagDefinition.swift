@@ -31,6 +31,7 @@ struct FlagDefinition: Sendable {
     case backups = "Backups"
     case transport = "Transport"
     case security = "Security"
+    case apiServer = "Settings of a kube-apiserver"
     case logging = "Logging and metrics"
     case other = "Accepted or refused for compatibility"
   }
@@ -49,6 +50,8 @@ struct FlagDefinition: Sendable {
   /// Flags of kube-apiserver that can be repeated to give several values.
   private static let added: Set<String> = [
     "api-audiences", "oidc-required-claim", "oidc-signing-algs", "service-account-issuer",
+    "service-account-key-file", "enable-admission-plugins", "disable-admission-plugins",
+    "runtime-config",
   ]
 
   /// Whether repeating the flag appends a value instead of replacing it.
@@ -64,6 +67,8 @@ struct FlagDefinition: Sendable {
   /// The environment variables that set the flag, in order of precedence.
   var variables: [String] {
     let upper = String(name.uppercased().map { $0 == "-" ? "_" : $0 })
+    // Deployments of etcd use names such as ETCD_CERT_DIR for their own scripts.
+    if group == .apiServer { return ["KEELSON_" + upper] }
     let older = Self.formerlyExperimental.contains(name) ? ["ETCD_EXPERIMENTAL_" + upper] : []
     return ["KEELSON_" + upper, "ETCD_" + upper] + older
   }

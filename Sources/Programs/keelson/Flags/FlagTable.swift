@@ -8,7 +8,7 @@ extension FlagDefinition {
   private static let noTracing =
     "Keelson exports no traces. Slow requests are logged (--warning-unary-request-duration)"
 
-  private static func works(
+  static func works(
     _ name: String, _ kind: Kind, _ defaultValue: String, _ group: Group, _ help: String
   ) -> FlagDefinition {
     FlagDefinition(
@@ -32,7 +32,8 @@ extension FlagDefinition {
   }
 
   static let all: [FlagDefinition] =
-    member + clustering + storage + backups + transport + security + logging + compatibility
+    member + clustering + storage + backups + transport + security + apiServer + logging
+    + compatibility
 
   private static let member = [
     works("name", .text, "default", .member, "Name of this member."),
@@ -286,7 +287,7 @@ extension FlagDefinition {
       "authorization-mode", .text, "RBAC", .security,
       "Authorization of Kubernetes objects. RBAC or Node,RBAC: RBAC and the Node authorizer."
         + " registry: RBAC also applies to the objects' keys in the etcd API. AlwaysDeny:"
-        + " administrators only."),
+        + " administrators only. AlwaysAllow: every authenticated user may do everything."),
     works(
       "encryption-provider-config", .text, "", .security,
       "EncryptionConfiguration file of a kube-apiserver. It encrypts objects at rest, and the cluster's own keys."

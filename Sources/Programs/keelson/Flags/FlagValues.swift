@@ -23,15 +23,12 @@ struct FlagValues: Sendable {
 
   /// Parses a command line, without the program name.
   init(_ arguments: [String], environment: [String: String]) throws(FlagError) {
-    for flag in FlagDefinition.all {
-      if let value = flag.variables.lazy.compactMap({ environment[$0] }).first, !value.isEmpty {
-        given[flag.name] = value
-      }
+    var unused = environment.filter { $0.key.hasPrefix("ETCD_") || $0.key.hasPrefix("KEELSON_") }
+    for flag in FlagDefinition.all where !unused.isEmpty {
+      let values = flag.variables.compactMap { unused.removeValue(forKey: $0) }
+      if let value = values.first, !value.isEmpty { given[flag.name] = value }
     }
-    let known = Set(FlagDefinition.all.flatMap(\.variables))
-    unknownVariables = environment.keys.sorted().filter { name in
-      (name.hasPrefix("ETCD_") || name.hasPrefix("KEELSON_")) && !known.contains(name)
-    }
+    unknownVariables = unused.keys.sorted()
     var rest = arguments[...]
     while let argument = rest.popFirst() { try read(argument, &rest) }
     if let path = given["config-file"], !path.isEmpty, !wantsHelp, !wantsVersion {

@@ -1,11 +1,13 @@
 internal import Certificates
 internal import Encryption
 
-/// The flags for the keys that stay outside the store: those of encryption at rest, and an organisation's own CA.
+/// The flags for the keys that stay outside the store: those of encryption at rest, an organisation's own CA, and a serving
+/// certificate.
 struct KeyFlags: Sendable {
   private(set) var encryption = StorageEncryption()
   private(set) var reloadsEncryption = true
   private(set) var ownCA: OwnCA?
+  private(set) var serving: ServingCertificate?
 
   init() {}
 
@@ -14,7 +16,7 @@ struct KeyFlags: Sendable {
     let path = values.text("encryption-provider-config")
     let own = OwnCA(
       certificateFile: values.text("kube-ca-file"), keyFile: values.text("kube-ca-key-file"))
-    for flag in ["encryption-provider-config", "kube-ca-file"]
+    for flag in ["encryption-provider-config", "kube-ca-file", "tls-cert-file", "cert-dir"]
     where !values.text(flag).isEmpty && values.list("listen-kube-urls").isEmpty {
       throw FlagError(
         description: "--\(flag) needs --listen-kube-urls: it does not apply to the etcd API")
@@ -24,6 +26,7 @@ struct KeyFlags: Sendable {
     } catch {
       throw FlagError(description: "--encryption-provider-config \(error)")
     }
+    serving = try ServingCertificate(values)
     guard own.certificateFile.isEmpty == own.keyFile.isEmpty else {
       throw FlagError(description: "--kube-ca-file and --kube-ca-key-file must be given together")
     }

@@ -13,6 +13,10 @@ struct KubernetesAccessFlags: Sendable {
   /// The external OIDC issuer, if any.
   var openID: OpenIDConfiguration?
   var acceptsBootstrapTokens = false
+  var anonymous = AuthenticationOptions.Anonymous.restricted
+  /// The keys of `--service-account-signing-key-file` and `--service-account-key-file`, in this order.
+  var tokenKeys: [TokenKey] = []
+  var proxyUserHeaders: [String] = []
   /// Client CAs that are trusted in addition to the cluster's CA, and their CRLs.
   var clientCAFile: String?
   var crlFile: String?
@@ -22,13 +26,21 @@ struct KubernetesAccessFlags: Sendable {
   init(_ values: FlagValues) throws(FlagError) {
     let name = values.text("authorization-mode")
     // The Node authorizer is always on, so `Node,RBAC` is the same as `RBAC`.
-    guard let mode = AuthorizationMode(rawValue: name == "Node,RBAC" ? "RBAC" : name) else {
+    var modes = Set(values.list("authorization-mode"))
+    if modes.contains("AlwaysAllow") { modes.subtract(["Node", "RBAC"]) }
+    if modes.contains("RBAC") { modes.remove("Node") }
+    guard modes.count == 1, let mode = modes.first.flatMap(AuthorizationMode.init) else {
       let known = AuthorizationMode.allCases.map(\.rawValue).joined(separator: ", ")
       throw FlagError(
         description: "--authorization-mode is \"\(name)\"; one of \(known) is expected")
     }
     authorization = mode
+    if values.isGiven("anonymous-auth") {
+      // As in kube-apiserver, AlwaysAllow never extends to anonymous users.
+      anonymous = values.flag("anonymous-auth") && mode != .everyone ? .authorized : .rejected
+    }
     tokenRules = try TokenFlags.rules(values)
+    tokenKeys = try TokenFlags.keys(values)
     openID = try TokenFlags.openID(values, besides: tokenRules.issuers)
     acceptsBootstrapTokens = values.flag("enable-bootstrap-token-auth")
     let (authorities, revoked) = (

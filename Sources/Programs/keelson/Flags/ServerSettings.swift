@@ -1,3 +1,4 @@
+internal import Documents
 internal import KubernetesAPI
 internal import Controllers
 internal import EtcdAPI
@@ -33,6 +34,10 @@ struct ServerSettings: Sendable {
   var kubernetesURLs: [ListenURL] = []
   var kubernetesControllers = ControllerSelection()
   var kubernetesAccess = KubernetesAccessFlags()
+  var kubernetes = KubernetesOptions()
+  var advertisedAddress: String?
+  /// Set if the program runs under the name `kube-apiserver`.
+  var standalone: StandaloneSettings?
   var keys = KeyFlags()
   /// The audit settings; nil if audit logging is off.
   var audit: AuditFlags?
@@ -259,6 +264,15 @@ struct ServerSettings: Sendable {
     } catch { throw FlagError(description: "--kube-controllers: \(error.message)") }
     kubernetesNames = values.list("kube-cert-sans")
     kubernetesAccess = try KubernetesAccessFlags(values)
+    kubernetes = try KubernetesOptions(values)
+    let advertised = values.text("advertise-address")
+    if !advertised.isEmpty {
+      guard let address = IPAddress(advertised) else {
+        throw FlagError(
+          description: "--advertise-address is \"\(advertised)\"; an IP address is expected")
+      }
+      advertisedAddress = address.bits == 0 ? nil : address.text
+    }
     audit = try AuditFlags.read(values)
     if clientURLs.isEmpty {
       throw FlagError(description: "--listen-client-urls names no address")

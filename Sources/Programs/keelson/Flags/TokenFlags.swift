@@ -1,3 +1,4 @@
+internal import Identity
 internal import Authorization
 internal import Documents
 internal import HTTPTransport
@@ -31,6 +32,29 @@ enum TokenFlags {
       rules.keysURL = place
     }
     return rules
+  }
+
+  /// Returns the signing key, if one is given, and then the other keys that verify tokens.
+  static func keys(_ values: FlagValues) throws(FlagError) -> [TokenKey] {
+    var keys: [TokenKey] = []
+    func add(_ path: String, _ flag: String, _ parse: (Bytes) throws -> [TokenKey])
+      throws(FlagError)
+    {
+      let pem = try ConfigurationFile.bytes(of: path, flag: flag)
+      do {
+        for key in try parse(pem) where !keys.contains(where: { $0.id == key.id }) {
+          keys.append(key)
+        }
+      } catch { throw FlagError(description: "--\(flag) \(path): \(error)") }
+    }
+    let signing = values.text("service-account-signing-key-file")
+    if !signing.isEmpty {
+      try add(signing, "service-account-signing-key-file") { [try TokenKey(privateKey: $0)] }
+    }
+    for path in values.list("service-account-key-file") {
+      try add(path, "service-account-key-file", TokenKey.publicKeys)
+    }
+    return keys
   }
 
   /// Returns the OIDC configuration, or nil if no issuer is set.

@@ -1,3 +1,4 @@
+internal import Registry
 internal import Access
 internal import Authorization
 internal import Certificates
@@ -24,13 +25,17 @@ struct ClusterCA: Sendable {
 struct ClusterCASource: Sendable {
   let member: Member
   let keys: KeyFlags
+  var provided: ProvidedCertificates?
 
   private static let name = String(decoding: StoredCA.key, as: UTF8.self)
 
-  /// A value that changes whenever `read` may return something else, or tokens may have been revoked.
+  /// A value that changes whenever `read` may return something else, tokens may have been revoked, or the address of
+  /// the `kubernetes` Service may have changed.
   var version: [Int64] {
-    let files = keys.ownCA.map { [$0.certificateFile, $0.keyFile] } ?? []
-    return [StoredCA.key, StoredRevocations.key, StoredTokenKeys.key].map {
+    let files =
+      (keys.ownCA.map { [$0.certificateFile, $0.keyFile] } ?? []) + (provided?.files ?? [])
+    return [StoredCA.key, StoredRevocations.key, StoredTokenKeys.key, ServiceRanges.defaultKey].map
+    {
       member.store.get($0, in: $0.indices).record?.revision.main.rawValue ?? 0
     } + [Int64(TLSFileTimes(files).generation)]
   }
@@ -44,6 +49,7 @@ struct ClusterCASource: Sendable {
     let own = try keys.ownCA?.read()
     guard var bundle = own ?? CABundle(stored) else { throw MissingCAError() }
     if own != nil, let former = CABundle(stored) { bundle.overlap(with: former.serverSigner) }
+    try provided?.add(to: &bundle)
     return ClusterCA(
       bundle: bundle, token: stored.token,
       administratorNotBefore: revocations?.minNotBefore(of: StoredCA.administrator) ?? 0)

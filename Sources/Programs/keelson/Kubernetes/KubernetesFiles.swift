@@ -10,8 +10,10 @@ internal import Primitives
 struct KubernetesFiles: Sendable {
   /// The directory of the files: `DATA/kube`.
   let folder: String
-  /// Whether the CA comes from files, so that clients are verified with fewer CAs than the server is.
+  /// Whether the CA comes from files.
   var hasOwnCA = false
+  /// The certificate that is served in place of the one in the folder, if any.
+  var serving: ServingCertificate?
   /// Receives each new certificate, in PEM. Returns false if it must not be handed out, because it could not be audited.
   var onIssue: @Sendable (Bytes) -> Bool = { _ in true }
 
@@ -20,19 +22,23 @@ struct KubernetesFiles: Sendable {
   private static let renewBeforeSeconds: Int64 = 30 * 86_400
   /// The minimum time by which a certificate expires before its CA.
   private static let marginSeconds: Int64 = 60
-  /// The in-cluster names of the server, and the ClusterIP of the `kubernetes` Service, which is the first of the
-  /// service CIDR.
-  private static let defaultNames = [
+  /// The in-cluster names of the server, and the ClusterIP of the `kubernetes` Service in the default range.
+  static let defaultNames = [
     "localhost", "127.0.0.1", "::1", "kubernetes", "kubernetes.default", "kubernetes.default.svc",
     "kubernetes.default.svc.cluster.local", "10.96.0.1",
   ]
 
   var administratorFile: String { folder + "/admin.kubeconfig" }
 
+  /// Whether clients are verified with fewer CAs than the server is.
+  private var hasClientCAFile: Bool { hasOwnCA || serving != nil }
+
   var tls: TLSConfiguration {
     .server(
-      certificateFile: folder + "/server.crt", privateKeyFile: folder + "/server.key",
-      clientCAFile: folder + (hasOwnCA ? "/client-ca.crt" : "/ca.crt"), clientCertificates: .report)
+      certificateFile: serving?.certificateFile ?? folder + "/server.crt",
+      privateKeyFile: serving?.keyFile ?? folder + "/server.key",
+      clientCAFile: folder + (hasClientCAFile ? "/client-ca.crt" : "/ca.crt"),
+      clientCertificates: .report)
   }
 
   /// Whether the folder has a serving certificate from this CA, valid or not.
@@ -43,7 +49,7 @@ struct KubernetesFiles: Sendable {
 
   private func hasTrustFiles(of bundle: CABundle) -> Bool {
     stored("ca.crt") == bundle.published
-      && (!hasOwnCA || stored("client-ca.crt") == bundle.clientCAs)
+      && (!hasClientCAFile || stored("client-ca.crt") == bundle.clientCAs)
   }
 
   /// Writes the files that are missing, from another CA, for other names, revoked, not yet valid, or about to expire.
@@ -83,7 +89,7 @@ struct KubernetesFiles: Sendable {
       isAnyMade = true
     }
     if !hasTrustFiles(of: bundle) {
-      if hasOwnCA { try write(bundle.clientCAs, "client-ca.crt", mode: 0o644) }
+      if hasClientCAFile { try write(bundle.clientCAs, "client-ca.crt", mode: 0o644) }
       try write(bundle.published, "ca.crt", mode: 0o644)
     }
     if !isAdministratorGood(authority, least, url: url) {
@@ -133,11 +139,18 @@ struct KubernetesFiles: Sendable {
   ) -> Bool {
     let lines = String(decoding: stored("admin.kubeconfig") ?? [], as: UTF8.self)
       .split(separator: "\n").map { $0.drop { $0 == " " } }
-    let label = "client-certificate-data: "
+    func data(_ label: String) -> Bytes? {
+      lines.first { $0.hasPrefix(label) }.flatMap {
+        Base64.decoded(String($0.dropFirst(label.count)))
+      }
+    }
     guard lines.contains("server: \(url)"), lines.contains("token: \(authority.token)"),
       lines.contains("certificate-authority-data: \(Base64.encoded(authority.bundle.published))"),
-      let text = lines.first(where: { $0.hasPrefix(label) })?.dropFirst(label.count),
-      let certificate = Base64.decoded(String(text))
+      serverName(for: url).map({ name in
+        lines.contains { $0.hasPrefix("tls-server-name: ") && $0.contains(name) }
+      }) ?? true,
+      let certificate = data("client-certificate-data: "),
+      let key = data("client-key-data: "), key == traditionalForm(ofKey: key)
     else { return false }
     return isGood(
       certificate, by: authority.bundle.clientSigner, least,
@@ -153,10 +166,15 @@ struct KubernetesFiles: Sendable {
     description.minNotBefore = authority.administratorNotBefore
     let client = try CertificateIssuer.issue(description, by: authority.bundle.clientSigner)
     guard onIssue(client.certificate) else { throw UnloggedCertificateError() }
-    let file = Kubeconfig(
+    var file = Kubeconfig(
       server: url, caCertificate: authority.bundle.published, user: StoredCA.administrator,
       certificate: client.certificate, privateKey: client.privateKey, token: authority.token)
+    file.serverName = serverName(for: url)
     try write(Bytes(file.text.utf8), "admin.kubeconfig", mode: 0o600)
+  }
+
+  private func serverName(for url: String) -> String? {
+    serving?.serverName(insteadOf: HTTPSAddress(url).host)
   }
 
   /// Replaces a file atomically, by renaming a temporary file.

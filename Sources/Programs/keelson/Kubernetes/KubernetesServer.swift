@@ -1,3 +1,5 @@
+internal import Admission
+internal import Registry
 internal import Encryption
 internal import Authorization
 internal import Certificates
@@ -25,9 +27,13 @@ final class KubernetesServer: Sendable {
   private let controllers: ControllerSelection
   private let access: KubernetesAccessFlags
   private let keys: KeyFlags
+  private let options: KubernetesOptions
+  /// The value of `--advertise-address`, if it is given.
+  private let advertisedAddress: String?
+  private let standalone: StandaloneSettings?
   private let keyAuthorizer: RegistryKeyAuthorizer?
   private let log: @Sendable (MemberNotice) -> Void
-  /// The SANs from the flags.
+  /// The SANs from the flags, and the host name.
   private let names: [String]
   private let tlsOptions: TLSConfiguration
   private let logger: Logger
@@ -44,27 +50,35 @@ final class KubernetesServer: Sendable {
   /// - Parameter log: receives the failures of background work, such as controllers.
   init(
     _ settings: ServerSettings, keyAuthorizer: RegistryKeyAuthorizer?, auditLog: AuditLog?,
-    _ logger: Logger,
+    registry: MetricRegistry, _ logger: Logger,
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
     self.keyAuthorizer = keyAuthorizer
     controllers = settings.kubernetesControllers
     access = settings.kubernetesAccess
     keys = settings.keys
+    var options = settings.kubernetes
+    options.admission.assumesDefaultAccount = controllers.createsDefaultAccounts
+    options.exposition = { registry.exposition() }
+    self.options = options
+    advertisedAddress = settings.advertisedAddress
+    standalone = settings.standalone
     self.auditLog = auditLog
     revisionWindow = settings.revisionWindow
     slowRequestNanoseconds = settings.api.slowRequestNanoseconds
     self.log = log
     urls = settings.kubernetesURLs
     files = KubernetesFiles(
-      folder: settings.member.dataDirectory + "/kube", hasOwnCA: keys.ownCA != nil
+      folder: settings.member.dataDirectory + "/kube", hasOwnCA: keys.ownCA != nil,
+      serving: keys.serving
     ) { auditLog?.recordCertificate($0) ?? true }
-    names = urls.compactMap(\.host) + settings.kubernetesNames
+    names =
+      urls.compactMap(\.host) + settings.kubernetesNames
+      + [advertisedAddress, Self.machine].compactMap { $0 }
     tlsOptions = settings.tlsOptions
     self.logger = logger
+    metrics.register(in: registry)
   }
-
-  func register(in registry: MetricRegistry) { metrics.register(in: registry) }
 
   /// Opens the listeners, if any, and calls `completion` once, unless the server stops first. Exits the process if a
   /// listener cannot be opened.
@@ -75,7 +89,9 @@ final class KubernetesServer: Sendable {
     _ member: Member, on server: HTTPServer, completion: @escaping @Sendable () -> Void
   ) async {
     if urls.isEmpty { return completion() }
-    let source = ClusterCASource(member: member, keys: keys)
+    let source = ClusterCASource(
+      member: member, keys: keys,
+      provided: ProvidedCertificates(serving: keys.serving, clientCAFile: access.clientCAFile))
     let monitor = EncryptionMonitor(
       keys.encryption, of: member, reloads: keys.reloadsEncryption, log: log)
     var isDelayed = false
@@ -99,6 +115,7 @@ final class KubernetesServer: Sendable {
         if let mismatch = keys.encryption.mismatch {
           throw EncryptionError(.configuration, mismatch)
         }
+        try keys.serving?.createIfMissing(for: hosts(member) + KubernetesFiles.defaultNames)
         try await listen(source, try await source.readOrCreate(), on: server)
         Task {
           while (try? await Task.sleep(for: Self.pause)) != nil, !isStopped { await monitor.poll() }
@@ -119,7 +136,7 @@ final class KubernetesServer: Sendable {
         // Errors are expected during shutdown, when the member and the HTTP server close.
         if isStopped { return }
         logger.critical("the Kubernetes API can't be served", metadata: ["error": "\(error)"])
-        _exit(1)
+        terminate(code: 1)
       }
     }
     if !isDelayed, !isStopped { completion() }
@@ -132,11 +149,12 @@ final class KubernetesServer: Sendable {
 
   /// Stops controllers and watches and prevents new ones, so that shutdown only waits for short requests. Call this
   /// before stopping the member.
-  func stop() {
+  func stop() async {
     let api = state.withLock { state in
       state.isStopped = true
       return state.api
     }
+    await api?.withdrawEndpoint()
     api?.endWatches()
     api?.stopControllers()
   }
@@ -145,9 +163,8 @@ final class KubernetesServer: Sendable {
     _ source: ClusterCASource, _ authority: ClusterCA, on server: HTTPServer
   ) async throws {
     guard let first = urls.first else { return }
-    let hosts = names + (Self.machine.map { [$0] } ?? [])
     do {
-      try prepareFiles(authority, hosts: hosts, url: first.reachable)
+      try prepareFiles(authority, hosts: hosts(source.member), url: first.reachable)
     } catch is InvalidAuthorityError where files.hasServingCertificate(from: authority) {
       // Keep the existing certificate, which clients accept if only this member's clock is wrong. `follow` logs it.
     }
@@ -157,18 +174,35 @@ final class KubernetesServer: Sendable {
     )
     tls.otherAuthorityFile = access.clientCAFile
     tls.crlFile = access.crlFile
-    let address = first.reachable.split(separator: "/").last.map(String.init) ?? ""
+    tls.namesClientCAs = true
+    var address = first.reachable.split(separator: "/").last.map(String.init) ?? ""
+    if let host = advertisedAddress, case .tcp(_, let port) = first.address {
+      address = "\(host.contains(":") ? "[\(host)]" : host):\(port)"
+    }
+    var options = options
+    let ranges = serviceRanges(source.member)
+    options.endpoint = endpoint(isVersion6: ranges.kubernetesAddress.contains(":"))
+    if !options.serviceRanges.cidrs.starts(
+      with: ranges.defaults.prefix(options.serviceRanges.cidrs.count))
+    {
+      logger.warning(
+        "--service-cluster-ip-range has no effect, because the ServiceCIDR kubernetes exists",
+        metadata: ["stored": "\(ranges.defaults.joined(separator: ","))"])
+    }
     var clients = AuthenticationOptions(
       administrator: StoredCA.administrator, token: authority.token, others: access.tokens)
     clients.replaceAdministratorToken(authority.token, notBefore: authority.administratorNotBefore)
     clients.tokenRules = access.tokenRules
     clients.openID = access.openID
+    clients.anonymous = access.anonymous
+    clients.tokenKeys = access.tokenKeys
+    clients.proxyUserHeaders = access.proxyUserHeaders
     clients.acceptsBootstrapTokens = access.acceptsBootstrapTokens
     let new = KubernetesAPI(
       member: source.member, encryption: keys.encryption, clients: clients,
       authorization: access.authorization,
       keyAuthorizer: keyAuthorizer,
-      serverAddress: address, metrics: metrics, auditLog: auditLog,
+      serverAddress: address, options: options, metrics: metrics, auditLog: auditLog,
       slowRequestNanoseconds: slowRequestNanoseconds, revisionWindow: revisionWindow, log: log)
     // Store the API in the shared state, so that `stop` can shut it down.
     let isWanted = state.withLock { state in
@@ -191,6 +225,8 @@ final class KubernetesServer: Sendable {
     configuration.onConnectionProblem = { [logger] problem in
       logger.warning("a connection was closed", metadata: ["reason": "\(problem)"])
     }
+    // Test harnesses take the first response for readiness, so the default objects must exist by then.
+    if standalone != nil { try await startControllers(of: new, authority) }
     for point in ListenerGroup.all(urls) {
       let bound = try await server.bind(to: point.address, configuration: configuration)
       logger.info(
@@ -200,29 +236,62 @@ final class KubernetesServer: Sendable {
           "try": "kubectl --kubeconfig \(files.administratorFile) get namespaces",
         ])
     }
+    if standalone == nil { try await startControllers(of: new, authority) }
+    Task { [clients] in
+      try await follow(authority, from: source, for: clients, of: new, url: first.reachable)
+    }
+  }
+
+  private func startControllers(of api: KubernetesAPI, _ authority: ClusterCA) async throws {
     // Members never proxy user requests, so the key of this front-proxy CA is discarded. The CA only exists because
     // components with their own secure port complain without one.
     let proxyAuthority = try CertificateIssuer.makeCA(
       commonName: "keelson-no-proxy", validSeconds: StoredCA.validSeconds)
     try await withCheckedThrowingContinuation { continuation in
       do throws(MemberError) {
-        try new.startControllers(
+        try api.startControllers(
           controllers, authorities: authority.bundle, proxyCertificates: proxyAuthority.certificate,
           log: log
         ) { continuation.resume() }
       } catch { continuation.resume(throwing: error) }
     }
-    Task { [clients] in
-      try await follow(
-        authority, from: source, for: clients, of: new, hosts: hosts, url: first.reachable)
-    }
   }
+
+  // MARK: Addresses
+
+  /// The Service ranges in effect, or those of the flags if the store cannot be read.
+  private func serviceRanges(_ member: Member) -> ServiceRanges {
+    (try? DecryptingStore(member.store, keys.encryption).serviceRanges(options.serviceRanges))
+      ?? ServiceRanges([], options.serviceRanges)
+  }
+
+  /// The SANs of the serving certificate, besides the default ones.
+  private func hosts(_ member: Member) -> [String] {
+    names + [serviceRanges(member).kubernetesAddress]
+  }
+
+  /// Returns this member's endpoint in the `kubernetes` Service: that of the first listener that pods can reach.
+  private func endpoint(isVersion6: Bool) -> ServerRecord? {
+    if standalone?.hasEndpoints == false { return nil }
+    for url in urls {
+      guard case .tcp(_, let port) = url.address,
+        let host = advertisedAddress ?? url.host
+          ?? DefaultRoute.sourceAddress(isVersion6: isVersion6),
+        host.contains(":") == isVersion6,
+        let record = ServerRecord(address: host, port: Int64(port))
+      else { continue }
+      return record
+    }
+    return nil
+  }
+
+  // MARK: Certificates
 
   /// Reissues the member's certificates after a revocation or a change of the CA, and when they are not valid now or expire soon. The listeners reload
   /// them. A failure is retried each second, and logged once.
   private func follow(
     _ first: ClusterCA, from source: ClusterCASource, for clients: AuthenticationOptions,
-    of api: KubernetesAPI, hosts: [String], url: String
+    of api: KubernetesAPI, url: String
   ) async throws {
     var authority = first
     // Starting with no revisions makes the first iteration pick up revocations since the CA was read.
@@ -242,7 +311,7 @@ final class KubernetesServer: Sendable {
             authority = new
             clients.replaceAdministratorToken(new.token, notBefore: new.administratorNotBefore)
           }
-          try prepareFiles(authority, hosts: hosts, url: url)
+          try prepareFiles(authority, hosts: hosts(source.member), url: url)
           (done, problem) = (present, "")
           schedule.recordCheck(from: now, to: Int64(time(nil)))
         } catch {

@@ -74,8 +74,11 @@ struct CertificateExpiryMonitor: Sendable {
         "peer-authority", peers.clientTLS?.authorityFile, Self.renewal, isCABundle: true),
       entry(
         "kubernetes",
-        settings.kubernetesURLs.isEmpty ? nil : settings.member.dataDirectory + "/kube/server.crt",
-        nil),
+        settings.kubernetesURLs.isEmpty
+          ? nil
+          : settings.keys.serving?.certificateFile ?? settings.member.dataDirectory
+            + "/kube/server.crt",
+        settings.keys.serving == nil ? nil : "replace the file, which needs no restart"),
       entry(
         "kubernetes-client-authority", settings.kubernetesAccess.clientCAFile, Self.renewal,
         isCABundle: true),

@@ -56,6 +56,12 @@ struct KubeUser: AsyncParsableCommand {
 
   @OptionGroup var user: KubeUserArgument
 
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "The CA that verifies the server, if members have --tls-cert-file.", valueName: "file"))
+  var certificateAuthority: String?
+
   @OptionGroup var encryption: EncryptionOptions
 
   @OptionGroup(title: "Global options") var global: ConnectionOptions
@@ -74,9 +80,10 @@ struct KubeUser: AsyncParsableCommand {
     let pair = try issue(
       name, by: authorities.clientSigner, requested,
       beginning: revocations?.value.minNotBefore(of: name) ?? 0)
+    let trusted = try certificateAuthority.map(CABundle.certificates) ?? authorities.published
     let file = Kubeconfig(
       server: server ?? Self.address(of: session.settings.endpoints.first ?? ""),
-      caCertificate: authorities.published, user: name, certificate: pair.certificate,
+      caCertificate: trusted, user: name, certificate: pair.certificate,
       privateKey: pair.privateKey)
     // The member's audit log records this read, and a blocking log that cannot do so stops the command.
     _ = try await session.client.get(StoredCA.issuedPrefix + pair.certificate)

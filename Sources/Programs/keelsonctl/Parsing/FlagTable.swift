@@ -59,7 +59,7 @@ enum FlagTable {
     "load", "duration", "keep", "at", "backup-dir", "backup-retention", "target", "key-file",
     "timeline",
     "to-revision", "to-time", "backup", "retention", "thinning", "encryption-provider-config",
-    "kube-ca-file", "kube-ca-key-file",
+    "kube-ca-file", "kube-ca-key-file", "certificate-authority",
   ]
 
   /// Flags that take a value in one command and are boolean in others.

@@ -11,15 +11,18 @@ extension DataDirectory {
   /// - Parameters:
   ///   - syncsLog: whether the log is synced, and therefore records its synced position.
   ///   - cacheBytes: the size of the engine's block cache.
+  ///   - isTemporary: whether the engine is in memory instead.
   init(
     _ path: String, separateLog: String? = nil,
     segmentBytes: Int = LogConfiguration.defaultSegmentBytes, syncsLog: Bool = true,
-    cacheBytes: Int = RocksEngine.Options().blockCacheBytes
+    cacheBytes: Int = RocksEngine.Options().blockCacheBytes, isTemporary: Bool = false
   ) {
     self.init(
       path, separateLog: separateLog,
       layout: LogConfiguration(segmentBytes: segmentBytes, salt: 0, keepsMarks: syncsLog),
-      files: LinuxFileSystem(), engines: RocksEngineFactory(cacheBytes: cacheBytes),
+      files: LinuxFileSystem(),
+      engines: isTemporary
+        ? MemoryEngineFactory(on: LinuxFileSystem()) : RocksEngineFactory(cacheBytes: cacheBytes),
       entropy: LinuxEntropy())
   }
 }

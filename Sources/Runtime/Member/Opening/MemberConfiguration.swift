@@ -120,6 +120,8 @@ public struct MemberConfiguration: Sendable {
   public var keepsJournal = false
   /// The total size of the engine's block cache and write buffer.
   public var engineCacheBytes = 64 * 1024 * 1024
+  /// Whether the engine is in memory instead of RocksDB. The member starts faster, and its directory cannot be opened again.
+  public var isTemporary = false
   /// The backlog of applied bytes not yet in the engine above which writes are delayed.
   var engineBacklogBytes = min(256 << 20, ResourceLimits.present.budgetBytes / 8)
   /// Terminates the process after an error that must not be retried, such as a failed fsync or a corrupt log or engine.

@@ -29,7 +29,7 @@ struct MemberOpener {
     let directory = DataDirectory(
       configuration.dataDirectory, separateLog: configuration.logDirectory,
       segmentBytes: configuration.logSegmentBytes, syncsLog: configuration.syncsLog,
-      cacheBytes: configuration.engineCacheBytes)
+      cacheBytes: configuration.engineCacheBytes, isTemporary: configuration.isTemporary)
     self.directory = directory
     let known: DataDirectory.Identity?
     do throws(StorageError) {

@@ -93,7 +93,11 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadConsumer {
   func pause() { readScheduler.pause() }
 
   func take(_ bytes: inout ByteBuffer) -> Bool {
-    if handler.isResponding || handler.awaitsBudget { return false }
+    if handler.isResponding || handler.awaitsBudget {
+      guard handler.webSocket != nil else { return false }
+      handler.take(frames: &bytes)
+      return true
+    }
     if missing > 0 {
       guard let piece = bytes.readSlice(length: min(missing, bytes.readableBytes)) else {
         return false

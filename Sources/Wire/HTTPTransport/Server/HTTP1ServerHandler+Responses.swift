@@ -14,6 +14,10 @@ extension HTTP1ServerHandler: HTTPResponseSink {
     guard let context else { return }
     head = makeHead(status, headers, bodyLength)
     if isStreamed { context.writeAndFlush(wrapOutboundOut(takeHead(0)), promise: nil) }
+    if status == 101 {
+      webSocket = WebSocketReader()
+      mailbox.execute { self.reader?.resume() }
+    }
   }
 
   /// Starts a response.
@@ -22,7 +26,7 @@ extension HTTP1ServerHandler: HTTPResponseSink {
     let allowsBody = status != 204 && status != 304
     let knowsChunks = version.major > 1 || version.major == 1 && version.minor >= 1
     isStreamed = bodyLength == nil
-    isChunked = isStreamed && knowsChunks && allowsBody
+    isChunked = isStreamed && knowsChunks && allowsBody && status != 101
     if !allowsBody { lacksBody = true }
     // For HTTP/1.0 clients, only closing the connection ends a streamed body.
     if isShuttingDown || isStreamed && !knowsChunks { keepsAlive = false }
@@ -41,7 +45,7 @@ extension HTTP1ServerHandler: HTTPResponseSink {
         text.append(number: bodyLength)
         text.append("\r\n")
       }
-      if !keepsAlive {
+      if !keepsAlive, status != 101 {
         text.append("connection: close\r\n")
       } else if !knowsChunks {
         // Confirm keep-alive explicitly, or HTTP/1.0 clients wait for the connection to close.
@@ -161,6 +165,7 @@ extension HTTP1ServerHandler: HTTPResponseSink {
   }
 
   func end() {
+    if webSocket != nil, responder != nil { writeClose(code: 1_000) }
     guard let context else { return }
     responder = nil
     hasEnded = true

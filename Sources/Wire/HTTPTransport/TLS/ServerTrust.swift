@@ -9,6 +9,8 @@ public struct ServerTrust: Sendable {
   private let isChecked: Bool
   /// Whether the common name is accepted if a certificate has no subject alternative names.
   private let takesCommonNames: Bool
+  /// Verifies in place of BoringSSL if the bundle has intermediate or leaf certificates, which it does not take as trust anchors.
+  private let verifier: PeerCertificateVerifier?
 
   /// Loads CA certificates. Cost: milliseconds, and more for the system's trust store.
   /// - Parameter authorities: PEM certificates, or empty for the system's trust store.
@@ -23,6 +25,7 @@ public struct ServerTrust: Sendable {
       context = try NIOSSLContext(configuration: configuration)
       isChecked = true
       takesCommonNames = false
+      verifier = PeerCertificateVerifier(partialChainsOf: authorities)
     } catch {
       throw TransportError(.tls, "the CA certificates cannot be read")
     }
@@ -35,6 +38,8 @@ public struct ServerTrust: Sendable {
     isChecked = options.verification != .none
     // Accept the common name, because manually created server certificates often have no SANs.
     takesCommonNames = true
+    let bundle = options.authorityFile.flatMap { try? BinaryFile.contents(of: $0) }
+    verifier = isChecked ? bundle.flatMap(PeerCertificateVerifier.init(partialChainsOf:)) : nil
   }
 
   /// Returns whether both values share one loaded TLS context.
@@ -43,19 +48,28 @@ public struct ServerTrust: Sendable {
   /// Creates the TLS handler for one connection.
   /// - Parameter name: the name that the server's certificate must have, or nil to check the IP address.
   func handler(for name: String?) throws -> NIOSSLClientHandler {
+    if let verifier {
+      return try NIOSSLClientHandler(context: context, serverHostname: name) { presented, promise in
+        let chain = try? verifier.verify(presented.map { try $0.toDERBytes() })
+        let isTrusted = chain?.first.map { leaf in name.map { matches($0, leaf) } ?? true }
+        promise.succeed(isTrusted == true ? .certificateVerified : .failed)
+      }
+    }
     guard let name, isChecked else {
       return try NIOSSLClientHandler(context: context, serverHostname: name)
     }
     // Check the name here, because NIOSSL also accepts a matching IP address, regardless of the requested name.
     return try NIOSSLClientHandler._makeSSLClientHandler(context: context, serverHostname: name) {
-      [takesCommonNames] certificate, channel in
-      let isNamed = (try? certificate.toDERBytes()).map { der in
-        HostNames.include(name, in: der) || takesCommonNames && !HostNames.hasSANs(in: der)
-      }
-      return isNamed == true
+      certificate, channel in
+      (try? certificate.toDERBytes()).map { matches(name, $0) } == true
         ? channel.eventLoop.makeSucceededVoidFuture()
         : channel.eventLoop.makeFailedFuture(TransportError.otherName)
     }
+  }
+
+  private func matches(_ name: String, _ certificate: Bytes) -> Bool {
+    HostNames.include(name, in: certificate)
+      || takesCommonNames && !HostNames.hasSANs(in: certificate)
   }
 }
 

@@ -33,6 +33,8 @@ public struct TLSConfiguration: Sendable, Hashable {
   public var crlFile: String?
   /// Additional client CAs. If set, `crlFile` applies only to them. Servers only.
   public var otherAuthorityFile: String?
+  /// Whether the handshake names the client CAs, so that a client with several certificates can choose. Servers only.
+  public var namesClientCAs = false
   /// The allowed common names of client certificates. Empty allows any. Servers only.
   public var allowedCommonNames: [String] = []
   /// The allowed host names, one of which a client certificate must match. Empty allows any. Servers only.

@@ -20,6 +20,12 @@ enum TLSFiles {
       case .request, .report: configuration.certificateVerification = .optionalVerification
       case .require: configuration.certificateVerification = .noHostnameVerification
       }
+      configuration.sendCANameList = options.namesClientCAs
+      if let file = options.otherAuthorityFile {
+        configuration.additionalTrustRoots = [
+          .certificates(try NIOSSLCertificate.fromPEMFile(file))
+        ]
+      }
       if !options.cipherSuites.isEmpty {
         configuration.cipherSuiteValues = try options.cipherSuites.map {
           try CipherSuites.value($0)

@@ -113,7 +113,7 @@ struct KnownDifference {
       ]),
     KnownDifference(
       what:
-        "`/version`, `/healthz`, `/livez` and `/readyz` need no authentication, and anonymous users never get objects",
+        "by default, `/version`, `/healthz`, `/livez` and `/readyz` need no authentication, and anonymous users never get objects",
       reason: "probes work before there are roles, and no binding can expose the store anonymously",
       examples: [
         Example(

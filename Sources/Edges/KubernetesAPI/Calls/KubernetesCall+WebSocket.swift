@@ -1,0 +1,56 @@
+internal import APIMachinery
+internal import Encoding
+internal import HTTPTransport
+internal import Primitives
+internal import Requests
+
+/// Watches over WebSocket, in which each event is one message.
+extension KubernetesCall {
+  /// Makes the watch use a WebSocket, if the client asks for one.
+  func negotiateWebSocket() throws(APIError) {
+    guard let socket = WebSocket(request.headers) else { return }
+    // The token must not be echoed.
+    let chosen = socket.protocols.first { !$0.hasPrefix(WebSocket.tokenPrefix) }
+    guard let headers = socket.responseHeaders(protocol: chosen) else {
+      throw .badRequest(
+        "a WebSocket handshake needs Sec-WebSocket-Key, and Sec-WebSocket-Version 13")
+    }
+    upgradeHeaders = headers
+    // A newline must only end an event.
+    form.isPretty = false
+  }
+
+  /// Sends a part of a streamed response. For a watch, it must consist of whole events.
+  func write(_ chunk: Bytes) {
+    guard upgradeHeaders != nil else { return responder.write(chunk) }
+    var messages: Bytes = []
+    var rest = chunk[...]
+    while !rest.isEmpty {
+      let isText = form.encoding != .protobuf
+      let end: Int
+      if isText {
+        end = rest.firstIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? rest.endIndex
+      } else {
+        // A message has its own length, so the event's length prefix is dropped.
+        let length = rest.prefix(4).reduce(0) { $0 << 8 | Int($1) }
+        rest = rest.dropFirst(4)
+        end = rest.startIndex + length
+      }
+      WebSocket.appendMessage(rest[..<end], isText: isText, to: &messages)
+      rest = rest[end...]
+    }
+    responder.write(messages)
+  }
+}
+
+extension WebSocket {
+  fileprivate static let tokenPrefix = "base64url.bearer.authorization.k8s.io."
+
+  /// The bearer token that a browser sends as a subprotocol, because it cannot set headers. A malformed one is empty.
+  var token: String? {
+    protocols.first { $0.hasPrefix(Self.tokenPrefix) }.map {
+      let bytes = Base64.urlDecoded(Bytes($0.utf8).dropFirst(Self.tokenPrefix.utf8.count))
+      return String(decoding: bytes ?? [], as: UTF8.self)
+    }
+  }
+}

@@ -1,0 +1,17 @@
+public import APIMachinery
+public import Admission
+public import Controllers
+public import Registry
+
+/// The settings that kube-apiserver has flags for, other than those of authentication.
+public struct KubernetesOptions: Sendable {
+  public var admission = AdmissionSettings()
+  public var runtimeConfig = RuntimeConfig()
+  public var serviceRanges = ServiceRanges.Flags()
+  /// This member's endpoint in the `kubernetes` Service; nil if other machines cannot reach it.
+  public var endpoint: ServerRecord?
+  /// Returns the text of `/metrics`.
+  public var exposition: @Sendable () -> String = { "" }
+
+  public init() {}
+}

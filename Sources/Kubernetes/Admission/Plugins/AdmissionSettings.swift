@@ -1,0 +1,42 @@
+/// The built-in admission plugins that flags can disable, under kube-apiserver's names.
+public enum AdmissionPluginName: String, CaseIterable, Sendable {
+  case certificateApproval = "CertificateApproval"
+  case certificateSigning = "CertificateSigning"
+  case certificateSubjectRestriction = "CertificateSubjectRestriction"
+  case defaultIngressClass = "DefaultIngressClass"
+  case defaultStorageClass = "DefaultStorageClass"
+  case defaultTolerationSeconds = "DefaultTolerationSeconds"
+  case limitRanger = "LimitRanger"
+  case mutatingAdmissionPolicy = "MutatingAdmissionPolicy"
+  case mutatingAdmissionWebhook = "MutatingAdmissionWebhook"
+  case namespaceLifecycle = "NamespaceLifecycle"
+  case nodeDeclaredFeatureValidator = "NodeDeclaredFeatureValidator"
+  case nodeRestriction = "NodeRestriction"
+  case persistentVolumeClaimResize = "PersistentVolumeClaimResize"
+  case podResizeValidator = "PodResizeValidator"
+  case podSecurity = "PodSecurity"
+  case podTopologyLabels = "PodTopologyLabels"
+  case priority = "Priority"
+  case resourceQuota = "ResourceQuota"
+  case runtimeClass = "RuntimeClass"
+  case serviceAccount = "ServiceAccount"
+  case storageObjectInUseProtection = "StorageObjectInUseProtection"
+  case taintNodesByCondition = "TaintNodesByCondition"
+  case validatingAdmissionPolicy = "ValidatingAdmissionPolicy"
+  case validatingAdmissionWebhook = "ValidatingAdmissionWebhook"
+}
+
+/// The server's flags that affect admission.
+public struct AdmissionSettings: Hashable, Sendable {
+  public var disabledPlugins: Set<AdmissionPluginName> = []
+  public var allowsPrivileged = true
+  /// Whether a controller creates the `default` ServiceAccount of each namespace, so that pods need not wait for it.
+  public var assumesDefaultAccount = false
+
+  public init() {}
+
+  /// Returns whether a plugin runs. One without a name cannot be disabled.
+  public func enables(_ plugin: @autoclosure () -> AdmissionPluginName?) -> Bool {
+    disabledPlugins.isEmpty || plugin().map(disabledPlugins.contains) != true
+  }
+}

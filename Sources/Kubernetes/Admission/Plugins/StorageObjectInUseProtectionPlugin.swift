@@ -1,0 +1,23 @@
+internal import Requests
+internal import APIMachinery
+internal import Documents
+
+/// Adds the finalizer that delays the deletion of a PVC, a PV or a VolumeAttributesClass while it is in use.
+struct StorageObjectInUseProtectionPlugin: AdmissionPlugin {
+  private static let finalizers: [(type: ResourceType, name: Value)] = [
+    (.persistentVolumeClaims, "kubernetes.io/pvc-protection"),
+    (.builtIn("persistentvolumes"), "kubernetes.io/pv-protection"),
+    (.builtIn("volumeattributesclasses"), "kubernetes.io/vac-protection"),
+  ]
+
+  var name: AdmissionPluginName? { .storageObjectInUseProtection }
+  var resources: [ResourceType]? { Self.finalizers.map(\.type) }
+
+  func mutate(_ object: inout Value, _ chain: AdmissionChain) {
+    let present = object.list("metadata", "finalizers")
+    for (type, name) in Self.finalizers where chain.target.type.isA(type) && !present.contains(name)
+    {
+      object = object.withMetadata { $0["finalizers"] = .array(present + [name]) }
+    }
+  }
+}

@@ -1,0 +1,108 @@
+internal import APIMachinery
+internal import Documents
+internal import Kinds
+internal import Primitives
+internal import Requests
+internal import Serialization
+
+/// Keeps a local APIService for each served group version, and marks aggregated APIs as unavailable.
+struct APIServiceController: ObjectController {
+  static let names = ["apiservices"]
+  static let isPartOfAPIServer = true
+
+  private static let type = ResourceType.builtIn("apiservices")
+  private static let label = "kube-aggregator.kubernetes.io/automanaged"
+  /// kube-apiserver's `groupPriorityMinimum` of each built-in group. Those of CRDs have 1000.
+  private static let priorities: [String: Int64] = [
+    "": 18_000, "apps": 17_800, "events.k8s.io": 17_750, "authentication.k8s.io": 17_700,
+    "authorization.k8s.io": 17_600, "autoscaling": 17_500, "batch": 17_400,
+    "certificates.k8s.io": 17_300, "networking.k8s.io": 17_200, "policy": 17_100,
+    "rbac.authorization.k8s.io": 17_000, "storage.k8s.io": 16_800,
+    "admissionregistration.k8s.io": 16_700, "apiextensions.k8s.io": 16_700,
+    "scheduling.k8s.io": 16_600, "coordination.k8s.io": 16_500, "node.k8s.io": 16_300,
+    "discovery.k8s.io": 16_200, "resource.k8s.io": 16_200, "flowcontrol.apiserver.k8s.io": 16_100,
+  ]
+  /// The `versionPriority` of the built-in versions for which it is not 15.
+  private static let versionPriorities: [String: Int64] = [
+    "v1.": 1, "v2.autoscaling": 30, "v1.resource.k8s.io": 21, "v1.flowcontrol.apiserver.k8s.io": 21,
+  ]
+
+  /// The versions that have an APIService, by group.
+  private var stored: [String: Set<String>] = [:]
+
+  private static func key(_ group: String, _ version: String) -> Bytes {
+    type.key(namespace: nil, name: "\(version).\(group)")
+  }
+
+  /// Splits the name of an APIService (`VERSION.GROUP`) or of a CRD (`PLURAL.GROUP`).
+  private static func split(_ key: Bytes, _ type: ResourceType) -> (first: String, group: String)? {
+    guard let name = type.identity(ofKey: key)?.name, let dot = name.firstIndex(of: ".") else {
+      return nil
+    }
+    return (String(name[..<dot]), String(name[dot...].dropFirst()))
+  }
+
+  func watches(_ type: ResourceType) -> Bool {
+    type.isA(Self.type) || type.isA(.customResourceDefinitions)
+  }
+
+  func begin(_ queue: inout WorkQueue) {
+    for (group, versions) in [("", ["v1"])] + ResourceTable.kubernetes.servedGroups {
+      for version in versions { queue.add(Self.key(group, version)) }
+    }
+  }
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    queue.add(object.key)
+    guard let (version, group) = Self.split(object.key, Self.type) else { return }
+    var versions = stored[group] ?? []
+    if object.record == nil { versions.remove(version) } else { versions.insert(version) }
+    stored[group] = versions.isEmpty ? nil : versions
+  }
+
+  mutating func reconcile(_ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass)
+    throws(StoreFailure)
+  {
+    if let group = Self.split(key, .customResourceDefinitions)?.group {
+      let versions = (stored[group] ?? []).union(
+        view.kinds.types(inGroup: group).flatMap(\.versions))
+      return pass.enqueue(versions.sorted().map { Self.key(group, $0) })
+    }
+    guard let (version, group) = Self.split(key, Self.type) else { return }
+    let isServed =
+      group != Self.type.group && !view.kinds.served(group: group, version: version).isEmpty
+    guard let record = try view.record(key) else {
+      if isServed { pass.create(Self.type, in: nil, Self.local(group, version)) }
+      return
+    }
+    guard let object = try? record.object(Self.type, in: Self.type.storageVersion) else { return }
+    if object[path: "spec", "service"] != nil {
+      var conditions = StatusConditions(of: object, time: pass.time)
+      conditions.set(
+        "Available", false, "NotProxied",
+        "Keelson does not proxy requests to aggregated API servers")
+      let described = conditions.applied(to: object)
+      if described != object { pass.replace("status", Self.type, described) }
+    } else if !isServed, object[path: "metadata", "labels", Self.label] != nil {
+      pass.delete(record, Self.type, .background)
+    }
+  }
+
+  private static func local(_ group: String, _ version: String) -> Value {
+    let name = "\(version).\(group)"
+    let isBuiltIn = !ResourceTable.kubernetes.served(group: group, version: version).isEmpty
+    var spec: Value.Object = [
+      "groupPriorityMinimum": .integer(isBuiltIn ? priorities[group] ?? 1_000 : 1_000),
+      "version": .string(version),
+      "versionPriority": .integer(isBuiltIn ? versionPriorities[name] ?? 15 : 100),
+    ]
+    if !group.isEmpty { spec["group"] = .string(group) }
+    let object: Value.Object = [
+      "apiVersion": .string(type.storageVersion), "kind": .string(type.kind), "spec": .object(spec),
+    ]
+    return Value.object(object).withMetadata {
+      $0["name"] = .string(name)
+      $0["labels"] = .object([label: isBuiltIn ? "onstart" : "true"])
+    }
+  }
+}

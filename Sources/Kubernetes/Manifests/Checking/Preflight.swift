@@ -1,0 +1,167 @@
+internal import APIMachinery
+internal import Documents
+public import Primitives
+internal import Registry
+public import Serialization
+
+/// Finds what a cluster relies on that Keelson's Kubernetes API lacks, and the flags that a takeover needs.
+public struct Preflight: Sendable {
+  public enum Severity: String, Sendable {
+    /// Objects are unreadable, or an API is gone.
+    case problem
+    /// Something works differently.
+    case warning
+    /// A flag or a setting is needed.
+    case note
+  }
+
+  public struct Finding: Hashable, Sendable {
+    public let severity: Severity
+    public let text: String
+    /// The number of affected things, and the first few of them.
+    public let count: Int
+    public let examples: [String]
+  }
+
+  /// What is found, in the order of the report.
+  private enum Topic: CaseIterable {
+    case encrypted, kmsV1, undecodable, unknownFields, unservedResources, aggregatedAPIs
+    case kubelets, flowControl, frontProxy
+    case apiServerLeases, serviceWebhooks, bootstrapTokens, legacyTokens
+
+    var severity: Severity {
+      switch self {
+      case .encrypted, .kmsV1, .undecodable, .unknownFields, .unservedResources, .aggregatedAPIs:
+        .problem
+      case .kubelets, .flowControl, .frontProxy: .warning
+      case .apiServerLeases, .serviceWebhooks, .bootstrapTokens, .legacyTokens: .note
+      }
+    }
+
+    var text: String {
+      switch self {
+      case .encrypted:
+        "values are encrypted with keys that are not known: give kube-apiserver's --encryption-provider-config, here and to the members"
+      case .kmsV1:
+        "values are encrypted with KMS v1, which is not supported: let kube-apiserver rewrite them with another provider"
+      case .undecodable: "values cannot be decoded, so lists of their resources fail"
+      case .unknownFields: "objects have fields of a newer Kubernetes, so they cannot be updated"
+      case .unservedResources: "resources are not served. Their objects stay in the store"
+      case .aggregatedAPIs: "aggregated APIs are not served, because requests are not proxied"
+      case .kubelets:
+        "kubectl logs, exec, attach, cp, port-forward and proxy requests do not reach nodes"
+      case .flowControl: "FlowSchemas and their priority levels are not enforced"
+      case .frontProxy: "users that a front proxy names in request headers are not authenticated"
+      case .apiServerLeases:
+        "after the last kube-apiserver has stopped, delete these Leases, or members leave its background work undone for an hour"
+      case .serviceWebhooks:
+        "webhooks behind Services are called at their pods' addresses, which every member must reach"
+      case .bootstrapTokens:
+        "to join nodes with bootstrap tokens, set --enable-bootstrap-token-auth and --anonymous-auth"
+      case .legacyTokens:
+        "service account tokens in Secrets need kube-apiserver's --service-account-key-file"
+      }
+    }
+  }
+
+  private var found: [Topic: (count: Int, examples: [String])] = [:]
+  /// The number of objects in each folder that belongs to no built-in resource, and the folders of the CRDs.
+  private var otherFolders: [String: Int] = [:]
+  private var customFolders: Set<String> = []
+  private var rangeRecords: [StoredRecord] = []
+  public private(set) var objectCount = 0
+
+  public static let prefix = Bytes(ResourceType.root.utf8)
+  private static let examplesMax = 5
+  /// The folders in which kube-apiserver keeps its own state.
+  private static let internalFolders = ["ranges", "masterleases", "peerserverleases", "health"]
+
+  public init() {}
+
+  /// Examines a record below `prefix`, which is decrypted if that is possible.
+  public mutating func add(_ record: StoredRecord) {
+    let key = String(decoding: record.key, as: UTF8.self)
+    if ServiceRanges.recordKeys.contains(where: record.key.starts(with:)) {
+      rangeRecords.append(record)
+    }
+    let segments = key.split(separator: "/").dropFirst().map(String.init)
+    guard let folder = segments.first, !Self.internalFolders.contains(folder) else { return }
+    objectCount += 1
+    if record.value.starts(with: "k8s:enc:".utf8) {
+      return note(record.value.starts(with: "k8s:enc:kms:v1:".utf8) ? .kmsV1 : .encrypted, key)
+    }
+    let stored = StoredValue(record.value)
+    guard let type = ResourceTable.kubernetes.type(ofKey: record.key) else {
+      let isCustom = folder.contains(".")
+      otherFolders[segments.prefix(isCustom ? 2 : 1).joined(separator: "/"), default: 0] += 1
+      if isCustom, stored.object == nil { note(.undecodable, key) }
+      return
+    }
+    guard type.versions.contains(where: type.isServed) else {
+      otherFolders[type.storagePath, default: 0] += 1
+      return
+    }
+    guard let object = stored.object else { return note(.undecodable, key) }
+    if !stored.issues.isEmpty { note(.unknownFields, key) }
+    examine(object, type)
+  }
+
+  private static let apiServices = ResourceType.builtIn("apiservices")
+  private static let flowSchemas = ResourceType.builtIn("flowschemas")
+
+  private mutating func examine(_ object: Value, _ type: ResourceType) {
+    let name = [object.string("metadata", "namespace"), object.string("metadata", "name")]
+      .filter { !$0.isEmpty }.joined(separator: "/")
+    switch type {
+    case Self.apiServices: if object[path: "spec", "service"] != nil { note(.aggregatedAPIs, name) }
+    case Self.flowSchemas:
+      let isDefault =
+        object[path: "metadata", "annotations", "apf.kubernetes.io/autoupdate-spec"] == "true"
+      if !isDefault { note(.flowControl, name) }
+    case .leases where name.hasPrefix("kube-system/apiserver-"): note(.apiServerLeases, name)
+    case .nodes: note(.kubelets, name)
+    case .mutatingWebhookConfigurations, .validatingWebhookConfigurations:
+      if object.list("webhooks").contains(where: { $0[path: "clientConfig", "service"] != nil }) {
+        note(.serviceWebhooks, name)
+      }
+    case .customResourceDefinitions:
+      customFolders.insert(
+        object.string("spec", "group") + "/" + object.string("spec", "names", "plural"))
+      if object[path: "spec", "conversion", "webhook", "clientConfig", "service"] != nil {
+        note(.serviceWebhooks, name)
+      }
+    case .secrets:
+      if object["type"] == "bootstrap.kubernetes.io/token" { note(.bootstrapTokens, name) }
+      if object["type"] == "kubernetes.io/service-account-token" { note(.legacyTokens, name) }
+    case .configMaps where name == "kube-system/extension-apiserver-authentication":
+      if object[path: "data", "requestheader-username-headers"] != nil { note(.frontProxy, name) }
+    default: break
+    }
+  }
+
+  private mutating func note(_ topic: Topic, _ example: String) {
+    found[topic, default: (0, [])].count += 1
+    if let entry = found[topic], entry.count <= Self.examplesMax {
+      found[topic]?.examples.append(example)
+    }
+  }
+
+  /// The findings, most severe first. The last one names the Service ranges.
+  public var findings: [Finding] {
+    var complete = self
+    for (folder, count) in otherFolders.sorted(by: <) where !customFolders.contains(folder) {
+      complete.note(.unservedResources, "\(ResourceType.root)\(folder)/ (\(count))")
+    }
+    let ranges = ServiceRanges(rangeRecords)
+    let addresses = Finding(
+      severity: .note,
+      text:
+        "Services get addresses from \(ranges.usable.joined(separator: ", ")), and NodePorts from "
+        + "\(ranges.ports.lowerBound)-\(ranges.ports.upperBound)", count: 0, examples: [])
+    return Topic.allCases.compactMap { topic in
+      complete.found[topic].map {
+        Finding(severity: topic.severity, text: topic.text, count: $0.count, examples: $0.examples)
+      }
+    } + [addresses]
+  }
+}

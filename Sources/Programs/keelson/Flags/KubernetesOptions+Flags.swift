@@ -1,0 +1,135 @@
+internal import APIMachinery
+internal import Admission
+internal import Documents
+internal import KubernetesAPI
+internal import Registry
+internal import Requests
+
+/// Parses the flags for admission, served APIs and Service ranges.
+extension KubernetesOptions {
+  init(_ values: FlagValues) throws(FlagError) {
+    self.init()
+    admission.allowsPrivileged = values.flag("allow-privileged")
+    admission.disabledPlugins = try Self.disabledPlugins(values)
+    runtimeConfig = try Self.runtimeConfig(values.list("runtime-config"))
+    if values.isGiven("service-cluster-ip-range") {
+      serviceRanges.cidrs = try Self.cidrs(values.list("service-cluster-ip-range"))
+    }
+    if values.isGiven("service-node-port-range") {
+      serviceRanges.ports = try Self.ports(values.text("service-node-port-range"))
+    }
+  }
+
+  // MARK: Admission
+
+  /// kube-apiserver's plugins that do nothing for the APIs that Keelson serves.
+  private static let idlePlugins = [
+    "AlwaysAdmit", "ClusterTrustBundleAttest", "JobValidation", "PodGroupProtection",
+    "PodGroupWorkloadExists",
+  ]
+  /// Its plugins that Keelson lacks. They can only be disabled.
+  private static let missingPlugins = [
+    "AlwaysDeny", "AlwaysPullImages", "DenyServiceExternalIPs", "EventRateLimit",
+    "ExtendedResourceToleration", "ImagePolicyWebhook", "LimitPodHardAntiAffinityTopology",
+    "NamespaceAutoProvision", "NamespaceExists",
+    "OwnerReferencesPermissionEnforcement", "PodNodeSelector", "PodTolerationRestriction",
+  ]
+
+  private static func disabledPlugins(_ values: FlagValues) throws(FlagError) -> Set<
+    AdmissionPluginName
+  > {
+    let (enabled, disabled) = (
+      values.list("enable-admission-plugins"), values.list("disable-admission-plugins")
+    )
+    let known = AdmissionPluginName.allCases.map(\.rawValue) + idlePlugins + missingPlugins
+    for name in enabled + disabled where !known.contains(name) {
+      throw FlagError(
+        description:
+          "unknown admission plugin \(name); did you mean \(FlagValues.nearest(to: name, among: known))?"
+      )
+    }
+    for name in enabled {
+      if missingPlugins.contains(name) {
+        throw FlagError(description: "the admission plugin \(name) is not supported")
+      }
+      if disabled.contains(name) {
+        throw FlagError(
+          description:
+            "\(name) is in both --enable-admission-plugins and --disable-admission-plugins")
+      }
+    }
+    return Set(disabled.compactMap(AdmissionPluginName.init))
+  }
+
+  // MARK: Served APIs
+
+  private static func runtimeConfig(_ entries: [String]) throws(FlagError) -> RuntimeConfig {
+    var settings: [String: Bool] = [:]
+    for entry in entries {
+      let sides = entry.split(separator: "=", maxSplits: 1).map(String.init)
+      guard let key = sides.first,
+        let isServed = sides.count == 2 ? FlagValues.boolean(sides[1]) : true
+      else {
+        throw FlagError(description: "--runtime-config: \"\(entry)\" is not API=true or API=false")
+      }
+      settings[key] = isServed
+    }
+    for key in ["api/beta", "api/alpha"] where settings[key] ?? settings["api/all"] ?? false {
+      throw FlagError(
+        description:
+          "--runtime-config: \(settings[key] == nil ? "api/all" : key)=true is not supported: only stable APIs are served"
+      )
+    }
+    var config = RuntimeConfig()
+    config.servesOthers = settings["api/ga"] ?? settings["api/all"] ?? true
+    let wildcards = ["api/all", "api/ga", "api/beta", "api/alpha", "api/legacy"]
+    for (key, isServed) in settings.sorted(by: { $0.key < $1.key }) where !wildcards.contains(key) {
+      var parts = key.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+      if parts[0] == "v1" { parts.insert("", at: 0) } else if parts[0] == "api" { parts[0] = "" }
+      guard (2...3).contains(parts.count) else {
+        throw FlagError(
+          description: "--runtime-config: \"\(key)\" is not GROUP/VERSION or GROUP/VERSION/RESOURCE"
+        )
+      }
+      let served = ResourceTable.kubernetes.served(group: parts[0], version: parts[1])
+      if served.contains(where: { parts.count == 2 || $0.name == parts[2] }) {
+        config.settings[parts.joined(separator: "/")] = isServed
+      } else if isServed || !parts[1].contains("alpha") && !parts[1].contains("beta") {
+        // Disabling a misspelled API would leave the intended one on.
+        throw FlagError(description: "--runtime-config: \(key) is not an API that Keelson serves")
+      }
+    }
+    return config
+  }
+
+  // MARK: Service ranges
+
+  private static func cidrs(_ texts: [String]) throws(FlagError) -> [String] {
+    let ranges = texts.compactMap(IPRange.init)
+    guard !ranges.isEmpty, ranges.count == texts.count,
+      Set(ranges.map(\.address.isVersion6)).count == ranges.count,
+      ranges.allSatisfy({ $0.length > 0 && $0.address.bitCount - $0.length >= 3 })
+    else {
+      throw FlagError(
+        description:
+          "--service-cluster-ip-range is \"\(texts.joined(separator: ","))\"; a CIDR with at least 8 addresses is"
+          + " expected, or one for IPv4 and one for IPv6")
+    }
+    return ranges.map { "\($0.network.text)/\($0.length)" }
+  }
+
+  /// Parses `PORT`, `FIRST-LAST` or `FIRST+OFFSET`.
+  private static func ports(_ text: String) throws(FlagError) -> ClosedRange<Int64> {
+    let parts = text.split(omittingEmptySubsequences: false) { $0 == "-" || $0 == "+" }
+    let numbers = parts.compactMap { UInt16($0).map(Int64.init) }
+    if numbers.count == parts.count, numbers.count <= 2, let first = numbers.first,
+      let second = numbers.last
+    {
+      let last = text.contains("+") ? first + second : second
+      if first > 0, first <= last, last <= 65_535 { return first...last }
+    }
+    throw FlagError(
+      description:
+        "--service-node-port-range is \"\(text)\"; a range such as 30000-32767 is expected")
+  }
+}

@@ -1,0 +1,45 @@
+internal import Certificates
+internal import Primitives
+internal import Synchronization
+
+/// Adds the operator's serving certificate and `--client-ca-file` to what the cluster publishes.
+///
+/// Like the listener, it keeps the last good contents while a file is broken. The listener logs that.
+final class ProvidedCertificates: Sendable {
+  private struct Contents {
+    var clientCAs: Bytes?
+    /// The previous serving chain, which other members may still have, and the current one.
+    var chains: [Bytes] = []
+  }
+
+  private let serving: ServingCertificate?
+  private let clientCAFile: String?
+  private let contents = Mutex(Contents())
+
+  init(serving: ServingCertificate?, clientCAFile: String?) {
+    (self.serving, self.clientCAFile) = (serving, clientCAFile)
+  }
+
+  var files: [String] {
+    [serving?.certificateFile, serving?.keyFile, clientCAFile].compactMap { $0 }
+  }
+
+  /// - Throws: if a file has not been readable since the start.
+  func add(to bundle: inout CABundle) throws {
+    try contents.withLock { contents in
+      do {
+        contents.clientCAs = try clientCAFile.map(CABundle.certificates)
+      } catch { if contents.clientCAs == nil { throw error } }
+      do {
+        let chain = try serving.map {
+          try CABundle.chain(in: $0.certificateFile, keyFile: $0.keyFile)
+        }
+        if let chain, chain != contents.chains.last {
+          contents.chains = contents.chains.suffix(1) + [chain]
+        }
+      } catch { if contents.chains.isEmpty { throw error } }
+      bundle.otherClientCAs = contents.clientCAs ?? []
+      for chain in contents.chains { bundle.publishAnchor(ofChain: chain) }
+    }
+  }
+}

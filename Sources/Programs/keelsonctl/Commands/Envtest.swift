@@ -1,0 +1,80 @@
+internal import ArgumentParser
+internal import Glibc
+
+struct Envtest: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    abstract:
+      "Prepares a folder with which envtest starts Keelson instead of etcd and kube-apiserver.",
+    usage: "keelsonctl envtest <directory>",
+    discussion: """
+      The folder gets the links kube-apiserver and etcd to the keelson program beside keelsonctl or \
+      on the PATH, and a link to kubectl if that is on the PATH. Only links are replaced. The command \
+      prints the folder's absolute path.
+
+      Example:
+        KUBEBUILDER_ASSETS=$(keelsonctl envtest bin/keelson) go test ./...
+      """)
+
+  @Argument(help: ArgumentHelp("The folder.", valueName: "directory"), completion: .directory)
+  var words: [String] = []
+
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
+
+  func run() async throws {
+    guard words.count == 1, let directory = words.first, !directory.isEmpty else {
+      throw Failure.badArguments("envtest command requires one directory")
+    }
+    let own = Self.resolved("/proc/self/exe").flatMap { file in
+      file.lastIndex(of: "/").map { String(file[..<$0]) }
+    }
+    let path = Session.environment["PATH", default: ""].split(separator: ":").map(String.init)
+    guard let server = Self.program("keelson", in: (own.map { [$0] } ?? []) + path) else {
+      throw Failure(.error, "the program keelson is neither beside keelsonctl nor on the PATH")
+    }
+    for end in directory.indices.dropFirst().filter({ directory[$0] == "/" }) + [directory.endIndex]
+    {
+      unsafe mkdir(String(directory[..<end]), 0o755)
+    }
+    guard let folder = Self.resolved(directory) else {
+      throw Self.failure("cannot create \(directory)")
+    }
+    let servers = ["kube-apiserver", "etcd"].map { "\(folder)/\($0)" }
+    if let file = servers.first(where: Self.isFile) {
+      throw Failure(.error, "\(file) is not a link, and would be lost: choose another folder")
+    }
+    for link in servers { try Self.link(link, to: server) }
+    if let kubectl = Self.program("kubectl", in: path), !Self.isFile(folder + "/kubectl") {
+      try Self.link(folder + "/kubectl", to: kubectl)
+    }
+    Output.write(folder + "\n")
+  }
+
+  private static func program(_ name: String, in folders: [String]) -> String? {
+    folders.lazy.map { "\($0)/\(name)" }.first { unsafe access($0, X_OK) == 0 }.flatMap(resolved)
+  }
+
+  /// Returns the absolute path without links; nil if there is no such file.
+  private static func resolved(_ path: String) -> String? {
+    guard let pointer = unsafe realpath(path, nil) else { return nil }
+    defer { unsafe free(pointer) }
+    return unsafe String(cString: pointer)
+  }
+
+  /// Returns whether something other than a symbolic link has this path.
+  private static func isFile(_ path: String) -> Bool {
+    var information = stat()
+    return unsafe lstat(path, &information) == 0 && information.st_mode & S_IFMT != S_IFLNK
+  }
+
+  /// Replaces a link atomically, because test runs in parallel may share the folder.
+  private static func link(_ path: String, to target: String) throws(Failure) {
+    let temporary = "\(path).\(getpid())"
+    guard unsafe symlink(target, temporary) == 0, unsafe rename(temporary, path) == 0 else {
+      throw failure("cannot create \(path)")
+    }
+  }
+
+  private static func failure(_ message: String) -> Failure {
+    Failure(.error, "\(message): \(unsafe String(cString: strerror(errno)))")
+  }
+}

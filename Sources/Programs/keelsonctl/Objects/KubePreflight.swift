@@ -1,0 +1,79 @@
+internal import ArgumentParser
+internal import KeelsonClient
+internal import Manifests
+internal import Primitives
+internal import Serialization
+
+struct KubePreflight: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "preflight",
+    abstract:
+      "Lists what would not work if Keelson served a cluster's API without a kube-apiserver.",
+    usage: "keelsonctl kube preflight [--snapshot <file>] [options]",
+    discussion: """
+      It reads a cluster's etcd or Keelson, or a snapshot of either, and changes nothing. If it finds \
+      a problem, the exit code is 1. Warnings and notes do not change the exit code.
+
+      Example:
+        keelsonctl --endpoints https://etcd.example.com:2379 kube preflight
+        keelsonctl kube preflight --snapshot etcd.db \\
+          --encryption-provider-config encryption.yaml
+      """)
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("Read this snapshot file instead of a store.", valueName: "file"))
+  var snapshot: String?
+
+  @Flag(help: "Accept a file without a hash, such as a copy from a data directory.")
+  var skipHashCheck = false
+
+  @Argument(help: .hidden)
+  var words: [String] = []
+
+  @OptionGroup var encryption: EncryptionOptions
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
+
+  private static let pageBytes = 4 << 20
+
+  func run() async throws {
+    guard words.isEmpty else {
+      throw Failure.badArguments(
+        "kube preflight command takes no arguments; give a file with --snapshot")
+    }
+    let keys = try encryption.keys()
+    var preflight = Preflight()
+    if let snapshot {
+      for pair in try StoredPair.find(
+        Preflight.prefix, isPrefix: true, revision: .zero, inSnapshot: snapshot,
+        skipsHashCheck: skipHashCheck)
+      {
+        preflight.add(
+          keys.readable(StoredRecord(key: pair.key, value: pair.value, modRevision: .zero)))
+      }
+    } else {
+      var pages = StorePages(
+        try Session(global).client, bytes: Self.pageBytes, keys: .prefix(Preflight.prefix))
+      while let page = try await pages.next() {
+        for record in page.records { preflight.add(keys.readable(StoredRecord(record))) }
+      }
+    }
+    guard preflight.objectCount > 0 else {
+      throw Failure(
+        .error, "there are no objects under /registry/, and no other --etcd-prefix is supported")
+    }
+    let findings = preflight.findings
+    for finding in findings {
+      Output.write("\(finding.severity): \(finding.text)\n")
+      for example in finding.examples { Output.write("  \(TerminalText.printable(example))\n") }
+      if finding.count > finding.examples.count {
+        Output.write("  and \(finding.count - finding.examples.count) more\n")
+      }
+    }
+    let problems = findings.count { $0.severity == .problem }
+    let summary =
+      "\(counted(preflight.objectCount, "object")) checked, \(counted(problems, "problem"))"
+    if problems > 0 { throw Failure(.error, summary) }
+    Output.write(summary + "\n")
+  }
+}
