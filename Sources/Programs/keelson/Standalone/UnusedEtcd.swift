@@ -58,7 +58,7 @@ struct UnusedEtcd: Sendable {
     if found.hasMore || !found.records.allSatisfy({ ImpliedObjects.isDefault($0.key) }) {
       return true
     }
-    // A new Keelson with the Kubernetes API on creates these by itself, so nobody relies on them.
+    // A new Keelson with the Kubernetes API on creates these by itself, so they hold no user data.
     request.keys = .key(StoredCA.key)
     return try await client.range(request).records.isEmpty
   }
