@@ -71,6 +71,21 @@ struct ImportOptionTests {
     #expect(store.keys.count == 2)
   }
 
+  @Test(
+    "nothing is pruned for input without objects",
+    arguments: ["", "# none\n---\n---\n", "{apiVersion: v1, kind: List, items: []}"])
+  func pruneWithoutObjects(input: String) async throws {
+    let store = FakeStore()
+    _ = try await importing(
+      "apiVersion: v1\nkind: Namespace\nmetadata: {name: shop, labels: {app: shop}}\n", into: store)
+    let before = store.keys
+    var options = Options()
+    options.prune = try LabelSelector("app=shop")
+    let (_, summary) = try await importing(input, into: store, options: options)
+    #expect(summary == "0 created, 0 configured, 0 unchanged, 0 pruned, 0 failed")
+    #expect(store.keys == before)
+  }
+
   @Test("the diff shows what changes, but no secret")
   func difference() async throws {
     let store = FakeStore()

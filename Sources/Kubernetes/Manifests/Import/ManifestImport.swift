@@ -117,8 +117,9 @@ public struct ManifestImport<Store: WritableObjectStore> {
     }
     if let selector = options.prune {
       summary.pruned = 0
-      // Do not prune after a failure, because the failed input may contain objects that must be kept.
-      if summary.failed == 0 { try await prune(selector, report) }
+      // Failed input may contain objects that must be kept, and empty input is what a failed
+      // renderer leaves in a pipe.
+      if summary.failed == 0, summary.objects > 0 { try await prune(selector, report) }
     }
     return summary
   }
