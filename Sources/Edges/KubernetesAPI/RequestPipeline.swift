@@ -17,6 +17,7 @@ internal import Serialization
 struct RequestPipeline: Sendable {
   /// The stages, in order. An error that one of them throws becomes the response.
   private enum Stage: UInt8 {
+    case checkTimeout
     case authenticate
     case denyAnonymous
     case serveHealthChecks
@@ -57,7 +58,7 @@ struct RequestPipeline: Sendable {
     let call = KubernetesCall(context, request, responder, finish: finish)
     call.assertOnLoop()
     var pipeline = RequestPipeline(call: call)
-    pipeline.run(from: .authenticate)
+    pipeline.run(from: .checkTimeout)
   }
 
   /// Serves an authenticated request again, because the CRDs with which it was resolved may be outdated.
@@ -89,6 +90,7 @@ struct RequestPipeline: Sendable {
 
   private mutating func perform(_ stage: Stage) throws(APIError) -> StageOutcome {
     switch stage {
+    case .checkTimeout: try checkTimeout()
     case .authenticate: try authenticate()
     case .denyAnonymous: try denyAnonymous()
     case .serveHealthChecks: try serveHealthChecks()
@@ -107,6 +109,14 @@ struct RequestPipeline: Sendable {
   }
 
   // MARK: Stages
+
+  /// Rejects a malformed `timeout` on any path, before authentication, as kube-apiserver does.
+  private func checkTimeout() throws(APIError) -> StageOutcome {
+    do { try call.query.checkTimeout() } catch {
+      guard call.attributes.isLongRunning else { throw error }
+    }
+    return .proceed
+  }
 
   /// Identifies the user by client certificate or bearer token. Suspends if that needs the store or an OIDC issuer.
   private func authenticate() throws(APIError) -> StageOutcome {
@@ -183,7 +193,6 @@ struct RequestPipeline: Sendable {
       let isWatch = call.query.flag("watch") ?? false
       let verb = try path.verb(method: call.request.method, isWatch: isWatch)
       call.subject = RequestSubject(verb, path)
-      if verb != .watch { try call.query.checkTimeout() }
       route = .resource(verb, path)
       if let type = path.resource.type, type.isCustom {
         call.crd = call.served.crd(of: type)

@@ -64,7 +64,8 @@ def parameters(server: Server) -> JSON:
     table = "application/json;as=Table;v=v1;g=meta.k8s.io"
     review = {"spec": {"nonResourceAttributes": {"path": "/", "verb": "get"}}}
     path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
-    return [server.call("GET", f"/api/v1/namespaces?timeout={timeout}").status for timeout in ("soon", "5", "", "30s")] + [
+    targets = ("/api/v1/namespaces", "/version", "/apis", "/livez", "/nowhere", "/api/v1/namespaces/default/pods/none/log")
+    return [server.call("GET", f"{target}?timeout={timeout}").status for target in targets for timeout in ("soon", "5", "", "30s")] + [
         server.call("POST", path, review, accept=accept).status for accept in (table, table + ",application/json")
     ]
 

@@ -81,10 +81,7 @@ public struct AuditRecord: Sendable {
   }
 
   /// Whether the request has a `ResponseStarted` stage.
-  public var isLongRunning: Bool {
-    ["proxy", "watch"].contains(request.verb)
-      || ["attach", "exec", "log", "portforward", "proxy"].contains(request.subresource)
-  }
+  public var isLongRunning: Bool { request.isLongRunning }
 
   public func logs(_ stage: AuditStage) -> Bool { !rule.omittedStages.contains(stage) }
 

@@ -21,6 +21,12 @@ public struct RequestAttributes: Hashable, Sendable {
   /// Whether this is an etcd API request. `path` is then the gRPC method, even if the request addresses objects.
   public private(set) var isEtcdCall = false
 
+  /// Whether the request is a stream, to which no timeout applies.
+  package var isLongRunning: Bool {
+    ["proxy", "watch"].contains(verb)
+      || ["attach", "exec", "log", "portforward", "proxy"].contains(subresource)
+  }
+
   private static let verbs = [
     "DELETE": "delete", "GET": "get", "HEAD": "get", "PATCH": "patch", "POST": "create",
     "PUT": "update",
