@@ -1,11 +1,12 @@
 internal import APIMachinery
 internal import Encoding
-internal import Glibc
+internal import Environment
 internal import LinuxEnvironment
 
 extension RequestStamp {
-  /// The current time, in seconds since 1970.
-  static var currentSeconds: Int64 { Int64(time(nil)) }
+  /// The current time, in seconds since 1970. `time` would not do: it lags by up to a kernel tick,
+  /// and so dates a request before the second in which it was sent.
+  static var currentSeconds: Int64 { LinuxClock().wallTime().seconds }
 
   /// The current time, with random bits from the kernel.
   static var now: RequestStamp {
@@ -19,6 +20,6 @@ extension RequestStamp {
 extension ResponseEncoder {
   /// Creates an encoder with the current time, from which Tables compute the age of objects.
   init(_ type: ResourceType, version: String, form: ResponseFormat) {
-    self.init(type, version: version, form: form, now: Int64(time(nil)))
+    self.init(type, version: version, form: form, now: RequestStamp.currentSeconds)
   }
 }

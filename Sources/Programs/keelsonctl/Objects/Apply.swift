@@ -1,7 +1,8 @@
 internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
-internal import Glibc
+internal import Environment
+internal import LinuxEnvironment
 internal import Manifests
 internal import Serialization
 
@@ -24,7 +25,7 @@ struct Apply: AsyncParsableCommand {
 
       --prune deletes objects that were applied before and are no longer in the files. It deletes \
       only objects with the labels of --selector. They must also be in a namespace that occurs in \
-      the files, or have no namespace. After an error it deletes nothing.
+      the files, or have no namespace. After an error, or without any object, it deletes nothing.
 
       Example:
         keelsonctl apply -f shop.yaml
@@ -149,7 +150,7 @@ struct Apply: AsyncParsableCommand {
 }
 
 enum WallClock {
-  static var seconds: Int64 { Int64(time(nil)) }
+  static var seconds: Int64 { LinuxClock().wallTime().seconds }
 }
 
 extension SystemRandomNumberGenerator {
