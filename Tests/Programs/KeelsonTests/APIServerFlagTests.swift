@@ -79,6 +79,30 @@ struct APIServerFlagTests {
       ])
   }
 
+  @Test("feature gates at their defaults and api/all=true are accepted")
+  func defaults() throws {
+    #expect(throws: Never.self) {
+      try Self.standalone([
+        "--feature-gates=ProcMountType=false, kube:MutatingAdmissionPolicy=true,AllAlpha=false",
+        "--feature-gates=CBORServingAndStorage=false,ProcMountType=true",
+      ])
+    }
+    let config = try Self.options("--runtime-config=api/all=true").runtimeConfig
+    #expect(config.serves(group: "batch", version: "v1", resource: "jobs"))
+  }
+
+  @Test(
+    "the flags of a real cluster are refused, except on loopback",
+    arguments: [
+      "--kubelet-client-certificate=a.crt", "--etcd-certfile=a.crt",
+      "--enable-bootstrap-token-auth", "--etcd-servers=http://a:2379,http://b:2379",
+    ])
+  func production(_ flag: String) {
+    let error = #expect(throws: FlagError.self) { try Self.standalone([flag]) }
+    #expect(error?.description.contains("a real cluster") == true)
+    #expect(throws: Never.self) { try Self.standalone([flag, "--bind-address=127.0.0.1"]) }
+  }
+
   @Test(
     "what is invalid or not supported is refused by name",
     arguments: [
@@ -95,7 +119,10 @@ struct APIServerFlagTests {
       ("--tls-cert-file=a", "--tls-private-key-file"),
       ("--enable-admission-plugins=AlwaysPullImages", "AlwaysPullImages is not supported"),
       ("--disable-admission-plugins=ServiceAcount", "did you mean ServiceAccount"),
-      ("--runtime-config=api/all=true", "api/all"),
+      ("--runtime-config=api/beta=true", "api/beta"),
+      ("--feature-gates=PodLevelResources=false", "PodLevelResources=false"),
+      ("--feature-gates=AllBeta=false", "AllBeta"), ("--feature-gates=Typo=true", "no such gate"),
+      ("--feature-gates=ProcMountType", "GATE=true"),
       ("--runtime-config=batch/v1beta1", "batch/v1beta1"),
       ("--runtime-config=app/v1=false", "app/v1"), ("--runtime-config=v1=maybe", "v1=maybe"),
       ("--runtime-config==", "="),

@@ -74,11 +74,9 @@ extension KubernetesOptions {
       }
       settings[key] = isServed
     }
-    for key in ["api/beta", "api/alpha"] where settings[key] ?? settings["api/all"] ?? false {
+    for key in ["api/beta", "api/alpha"] where settings[key] == true {
       throw FlagError(
-        description:
-          "--runtime-config: \(settings[key] == nil ? "api/all" : key)=true is not supported: only stable APIs are served"
-      )
+        description: "--runtime-config: \(key)=true is not supported: only stable APIs are served")
     }
     var config = RuntimeConfig()
     config.servesOthers = settings["api/ga"] ?? settings["api/all"] ?? true

@@ -31,10 +31,29 @@ struct APIServerCommandLine {
       guard let value = given[name], value != only,
         !APIServerFlags.isBoolean(name) || FlagValues.boolean(value) != FlagValues.boolean(only)
       else { continue }
-      throw FlagError(
-        description: "--\(name)=\(value) is not supported"
-          + (only.isEmpty ? "" : "; only \(only) is"))
+      throw FlagError(description: "--\(name)=\(value) is not supported; only \(only) is")
     }
+    try APIServerFeatureGates.requireDefaults(list("feature-gates"))
+  }
+
+  /// Refuses the command line of a real cluster, which a restart would erase: one that serves other
+  /// machines, and provides for kubelets or for an etcd that is meant to last.
+  private func refuseProduction() throws(FlagError) {
+    let address = text("bind-address")
+    if address.hasPrefix("127.") || ["::1", "localhost"].contains(address) { return }
+
+    var signs = ["kubelet-client-certificate", "kubelet-certificate-authority", "etcd-certfile"]
+      .filter { !text($0).isEmpty }.map { "--\($0)" }
+    if FlagValues.boolean(text("enable-bootstrap-token-auth")) == true {
+      signs.append("--enable-bootstrap-token-auth")
+    }
+    if list("etcd-servers").count > 1 { signs.append("several --etcd-servers") }
+    if signs.isEmpty { return }
+
+    throw FlagError(
+      description: "this is the command line of a real cluster (\(signs.joined(separator: ", "))),"
+        + " but under the name kube-apiserver Keelson deletes its data when it stops. For a cluster,"
+        + " run it as keelson (docs/migrating.md). For a test, set --bind-address=127.0.0.1")
   }
 
   private mutating func take(_ name: String, _ value: String?, _ rest: inout ArraySlice<String>)
@@ -62,6 +81,7 @@ struct APIServerCommandLine {
   }
 
   func memberArguments(dataDirectory: String) throws(FlagError) -> [String] {
+    try refuseProduction()
     var flags = [
       "data-dir": dataDirectory, "unsafe-no-fsync": "true", "listen-kube-urls": try listenURL(),
       "cipher-suites": text("tls-cipher-suites"),
@@ -149,7 +169,7 @@ struct APIServerCommandLine {
     return """
       This is Keelson, started under the name kube-apiserver. It serves the Kubernetes API for tests, from a
       temporary store that is deleted when it stops. It keeps nothing in --etcd-servers, and refuses to start
-      if that etcd holds a cluster.
+      if that etcd holds a cluster, or if the flags are those of a real cluster.
 
       Usage:
         kube-apiserver [flags]

@@ -15,14 +15,13 @@ enum APIServerFlags {
   /// The flags that `APIServerCommandLine` translates.
   static let translated = [
     "admission-control", "bind-address", "endpoint-reconciler-type", "etcd-cafile", "etcd-certfile",
-    "etcd-keyfile", "etcd-prefix", "etcd-servers", "logging-format", "secure-port",
-    "tls-cipher-suites", "tls-min-version",
+    "etcd-keyfile", "etcd-prefix", "etcd-servers", "feature-gates", "logging-format",
+    "secure-port", "tls-cipher-suites", "tls-min-version",
   ]
 
   /// The flags that can only have the value that describes Keelson.
   static let fixed = [
     "enable-garbage-collector": "true", "enable-priority-and-fairness": "false",
-    "feature-gates": "",
     "insecure-port": "0", "max-mutating-requests-inflight": "0", "max-requests-inflight": "0",
     "service-account-lookup": "true",
   ]
