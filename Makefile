@@ -1,40 +1,48 @@
-# `make run` starts a member with sample objects; `make test` runs everything that CI runs.
+# `make run` starts a member with sample objects. CI runs `make test` and `make test-release`.
 
 SHELL := /bin/bash
 DATA ?= data
 RELEASE := .build-release
-TESTING := .build-test
+QUICK := .build-quick
 CHECK := .build-check
 # The C++ is nearly all BoringSSL, whose 283 files spend half of their compile time on the same standard headers.
 PRECOMPILED = -Xcxx -include-pch -Xcxx $(CURDIR)/$(1)/standard-headers.pch
 CHECK_FLAGS := --scratch-path $(CHECK) --disable-index-store -Xswiftc -use-ld=lld -Xcxx -g0 $(call PRECOMPILED,$(CHECK))
-# Optimised, because instruction counts and timeouts would mean little otherwise. Only this build and debug builds contain the
-# faults that tests plant.
-TEST_FLAGS := -c release --scratch-path $(TESTING) --disable-index-store -debug-info-format none \
-  -Xswiftc -enable-testing -Xswiftc -DPLANTED_BUGS -Xcxx -O0 $(call PRECOMPILED,$(TESTING))
+# The release configuration compiles whole modules, so it reads each file once. -Onone turns assertions on, and
+# Package.swift exempts a few modules from it. Only this build and debug builds contain the faults that tests plant.
+QUICK_BUILD := KEELSON_QUICK_BUILD=1 swift build -c release --scratch-path $(QUICK) --disable-index-store -debug-info-format none \
+  -Xswiftc -Onone -Xswiftc -no-emit-module-separately-wmo -Xswiftc -use-ld=lld -Xswiftc -enable-testing -Xswiftc -DPLANTED_BUGS \
+  -Xcxx -O0 $(call PRECOMPILED,$(QUICK))
 # Linking Swift's libraries statically saves about 5 % of the CPU time of a request.
 RELEASE_FLAGS := -c release --scratch-path $(RELEASE) --static-swift-stdlib \
   -Xswiftc -gline-tables-only -Xcxx -gline-tables-only $(call PRECOMPILED,$(RELEASE))
-PEERS := $(CURDIR)/.peers
+# Not empty if no source has changed since the start of the last complete `make build`.
+RELEASE_IS_CURRENT = $(shell [ -e $(RELEASE)/built ] && [ -z "$$(find Package.swift Sources -newer $(RELEASE)/built -print -quit)" ] && echo yes)
+unexport KEELSON_PROGRAMS
+RUN_TESTS := scripts/run-tests $(QUICK)/release
+WITH_RELEASE := KEELSON_PROGRAMS=$(abspath $(RELEASE))/release
 # Where `make install` puts things; DESTDIR goes in front.
 PREFIX ?= $(or $(prefix),/usr/local)
 SYSCONFDIR ?= $(or $(sysconfdir),$(if $(filter /usr /usr/local,$(PREFIX)),/etc,$(PREFIX)/etc))
 INSTALL := PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' DESTDIR='$(DESTDIR)' scripts/install-programs
 
-.PHONY: help run build install uninstall package check test test-long test-build lint fuzz bench bench-quick bench-build \
-  check-instructions differential simulate torture clean
+.PHONY: help run quick-build build install uninstall package check test test-release test-long test-build release-test-build lint \
+  fuzz bench bench-quick bench-build check-instructions differential simulate torture clean
+# Each step uses all processors, and several install packages.
+.NOTPARALLEL:
 
 help:
-	@echo "make run              build a release and serve on 127.0.0.1:6443 and :2379, data in ./$(DATA), with sample objects"
+	@echo "make run              build quickly, and serve on 127.0.0.1:6443 and :2379, data in ./$(DATA), with sample objects"
 	@echo "make build            build the release programs keelson and keelsonctl"
 	@echo "make install          install the built programs below PREFIX (/usr/local), and the settings in /etc/keelson"
 	@echo "make uninstall        remove them again, but not settings and data"
 	@echo "make package          build a .deb and a tarball for machines without Swift, in $(RELEASE)/packages"
 	@echo "make check FILTER=…   build in debug, and run the tests that match a regular expression"
-	@echo "make test             install what is needed, lint, build, run the tests with fixed seeds, count instructions"
+	@echo "make test             lint, and test every feature in the quick build; FILTER selects some tests"
+	@echo "make test-release     test the release programs: a real node, packages, a browser, soaks, instruction counts"
 	@echo "make test-long        run the tests as long campaigns, with a fresh seed or SEED; FILTER selects some"
 	@echo "make differential     compare 10,000 random cases of built-in kinds with a kube-apiserver, with a fresh seed or SEED"
-	@echo "make lint             check the formatting"
+	@echo "make lint             check the formatting of Swift, and lint and type check Python"
 	@echo "make fuzz             run the parsers under libFuzzer, FUZZ_SECONDS each (60)"
 	@echo "make bench            measure Keelson against etcd in one run, and write docs/benchmarks.md (an hour)"
 	@echo "make bench-quick      the same with short windows, in two minutes, to $(RELEASE)/benchmarks.md"
@@ -48,10 +56,21 @@ help:
 build:
 	@scripts/install-host-packages
 	@scripts/precompile-headers $(RELEASE) -O2
+	@rm -f $(RELEASE)/built; touch $(RELEASE)/building
 	swift build $(RELEASE_FLAGS) --target Primitives
 	swift build $(RELEASE_FLAGS) --target ShippedPrograms
 	swift build $(RELEASE_FLAGS) --product keelson
 	swift build $(RELEASE_FLAGS) --product keelsonctl
+	@mv $(RELEASE)/building $(RELEASE)/built
+
+quick-build:
+	@scripts/install-host-packages
+	@[ -x $(QUICK)/release/keelson ] || echo "The first build takes about four minutes on two processors. Later runs start in seconds."
+	@scripts/precompile-headers $(QUICK) -O0
+	@$(QUICK_BUILD) --target Primitives
+	@$(QUICK_BUILD) --target ShippedPrograms
+	@$(QUICK_BUILD) --product keelson
+	@$(QUICK_BUILD) --product keelsonctl
 
 # Builds nothing, since it is often run as root.
 install:
@@ -63,39 +82,45 @@ uninstall:
 package: build
 	@scripts/package $(RELEASE)/release $(RELEASE)/packages
 
-run:
-	@[ -x $(RELEASE)/release/keelson ] || echo "The first build takes 10 to 20 minutes on two processors. Later runs start in seconds."
-	@$(MAKE) --no-print-directory build
-	@scripts/run-with-samples $(RELEASE)/release $(DATA)
+run: $(if $(RELEASE_IS_CURRENT),,quick-build)
+	@scripts/run-with-samples $(if $^,$(QUICK),$(RELEASE))/release $(DATA)
 
 check:
 	@[ -n "$$FILTER" ] || { echo "usage: make check FILTER=REGEX, as in FILTER=RaftTests; \`make test\` runs all tests" >&2; exit 2; }
 	@scripts/install-host-packages
 	@scripts/precompile-headers $(CHECK) -O0
 	swift build $(CHECK_FLAGS) --build-tests
-	@$(if $(wildcard $(PEERS)/installed),KEELSON_PEERS=$(PEERS)) KEELSON_TEST_SEED=$(SEED) scripts/run-tests $(CHECK)/debug "$$FILTER"
+	@KEELSON_TEST_SEED=$(SEED) scripts/run-tests $(CHECK)/debug "$$FILTER"
 
-test: lint test-build
-	KEELSON_PEERS=$(PEERS) KEELSON_TEST_SEED= KEELSON_TEST_LONG= scripts/run-tests $(TESTING)/release
-	@scripts/check-instructions $(TESTING)/release 5
+test: $(if $(FILTER),,lint) test-build
+	@KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier quick
 
-test-long: test-build
+test-release: release-test-build
+	@$(WITH_RELEASE) KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier release
+	@[ -n "$$FILTER" ] || scripts/check-instructions $(RELEASE)/release $(QUICK)/release/keelson-bench
+
+test-long: release-test-build
 	@seed=$(or $(SEED),$$(date +%s)); \
-	  KEELSON_PEERS=$(PEERS) KEELSON_TEST_SEED=$$seed KEELSON_TEST_LONG=1 scripts/run-tests $(TESTING)/release "$$FILTER"; status=$$?; \
+	  $(WITH_RELEASE) KEELSON_TEST_SEED=$$seed KEELSON_TEST_LONG=1 $(RUN_TESTS) "$$FILTER"; status=$$?; \
 	  echo "replay with: make test-long SEED=$$seed$${FILTER:+ FILTER='$$FILTER'}"; exit $$status
 
 differential:
 	@$(MAKE) --no-print-directory test-long FILTER=KindDifferentialTests
 
-test-build: export KEELSON_TESTING = 1
 test-build:
 	@scripts/install-host-packages --tests
-	@scripts/precompile-headers $(TESTING) -O0
-	swift build $(TEST_FLAGS) --target Primitives
-	swift build $(TEST_FLAGS) --build-tests
+	@scripts/precompile-headers $(QUICK) -O0
+	@$(QUICK_BUILD) --target Primitives
+	@$(QUICK_BUILD) --build-tests
+
+# The tests come from the quick build, and start the release's programs.
+release-test-build: test-build build
+	@scripts/install-host-packages --release-tests
+	@scripts/require-release $(RELEASE)/release
 
 lint:
 	swift format lint --strict --parallel --configuration .swift-format --recursive Package.swift Sources Tests Fuzzing examples --ignore-unparsable-files
+	@scripts/lint-python
 
 fuzz:
 	@scripts/fuzz $${FUZZ_SECONDS:-60}
@@ -106,9 +131,8 @@ bench: bench-build
 bench-quick: bench-build
 	@scripts/bench $(RELEASE)/release --quick --command "make bench-quick" --output $(RELEASE)/benchmarks.md $(BENCH)
 
-# `make test` counts as well, in the build for tests; this takes the release.
-check-instructions: bench-build
-	@scripts/check-instructions $(RELEASE)/release
+check-instructions: release-test-build
+	@scripts/check-instructions $(RELEASE)/release $(QUICK)/release/keelson-bench
 
 bench-build: build
 	@scripts/install-host-packages --tests
@@ -122,10 +146,10 @@ simulate:
 	$(RELEASE)/release/keelson-simulator --seed $${SEED:-$$(date +%s)} --seeds $${SEEDS:-1000000}
 
 # PROGRAMS is a folder with other programs to test. PREVIOUS is one with an older release's, from which some rounds upgrade.
-torture: test-build
-	KEELSON_TEST_SEED=$(or $(SEED),$$(date +%s)) KEELSON_TORTURE_MINUTES=$(or $(MINUTES),5) \
+torture: release-test-build
+	$(WITH_RELEASE) KEELSON_TEST_SEED=$(or $(SEED),$$(date +%s)) KEELSON_TORTURE_MINUTES=$(or $(MINUTES),5) \
 	  KEELSON_TORTURE_PROGRAMS=$(abspath $(PROGRAMS)) KEELSON_TORTURE_PREVIOUS=$(abspath $(PREVIOUS)) \
-	  scripts/run-tests $(TESTING)/release TortureTests/campaign
+	  $(RUN_TESTS) TortureTests/campaign
 
 clean:
-	rm -rf .build $(CHECK) $(RELEASE) $(TESTING)
+	rm -rf .build $(CHECK) $(RELEASE) $(QUICK)

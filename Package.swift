@@ -14,21 +14,34 @@ let strict: [SwiftSetting] = [
 /// Shipped code also marks each use of an unsafe construct.
 let shipped = strict + [.strictMemorySafety()]
 
-/// Turns optimisation off in release builds too, which compile about four times as fast then. Without the second flag, the
-/// compiler would read the module twice, to emit its interface early.
-let noOptimization = SwiftSetting.unsafeFlags(
-  ["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))
+/// For code that runs once per start or command, and leaves the heavy work to other modules. It
+/// compiles about four times as fast. Without the second flag, the compiler would read the module
+/// twice, to emit its interface early.
+let unoptimized =
+  shipped + [
+    .unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))
+  ]
 
-/// For code that runs once per start or command, and leaves the heavy work to other modules.
-let unoptimized = shipped + [noOptimization]
+/// The quick build passes `-Onone` to every module, those of other packages included. These are
+/// optimised nevertheless, because they gain most for the time that it takes.
+let alwaysOptimized: Set = [
+  "Primitives", "Environment", "Raft", "WriteAheadLog", "Engine", "MVCC", "Documents",
+  // Only tests need these.
+  "Simulation", "ClientHistory",
+]
 
-/// `make test` sets this variable. Its build does not optimise the load generator, which only has to keep up with valgrind.
-let isTesting = Context.environment["KEELSON_TESTING"] != nil
+/// The Makefile sets this variable for the quick build.
+let isQuickBuild = Context.environment["KEELSON_QUICK_BUILD"] != nil
 
 /// A module of ours, by its folder below Sources.
 func module(_ path: String, _ dependencies: [Target.Dependency] = []) -> Target {
-  .target(
-    name: name(path), dependencies: dependencies, path: "Sources/" + path, swiftSettings: shipped)
+  // A frontend flag overrides the command line's `-Onone`, which a plain `-O` would not.
+  let optimization: [SwiftSetting] =
+    isQuickBuild && alwaysOptimized.contains(name(path))
+    ? [.unsafeFlags(["-Xfrontend", "-O"])] : []
+  return .target(
+    name: name(path), dependencies: dependencies, path: "Sources/" + path,
+    swiftSettings: shipped + optimization)
 }
 
 /// A C target, by its folder below Sources.
@@ -52,10 +65,6 @@ func program(
     name: name(path), dependencies: dependencies, path: "Sources/" + path, swiftSettings: settings)
 }
 
-/// Compute-heavy tests, which run models of the store next to it. All others compile in half the time without
-/// optimisation.
-let optimizedTests = ["Core/MVCC"]
-
 /// The tests of a module, by its folder below Tests without the `Tests` at its end.
 func tests(_ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [])
   -> Target
@@ -63,16 +72,14 @@ func tests(_ path: String, _ dependencies: [Target.Dependency] = [], exclude: [S
   .testTarget(
     name: name(path) + "Tests", dependencies: dependencies + ["TestSupport"],
     path: "Tests/" + path + "Tests",
-    exclude: exclude,
-    swiftSettings: strict
-      + (optimizedTests.contains(path) ? [] : [noOptimization]))
+    exclude: exclude, swiftSettings: strict)
 }
 
 /// A module that several test targets share, by its folder below Tests/Support.
 func support(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
   .target(
     name: name, dependencies: dependencies, path: "Tests/Support/" + name,
-    swiftSettings: strict + [noOptimization])
+    swiftSettings: strict)
 }
 
 func name(_ path: String) -> String { String(path.split(separator: "/").last!) }
@@ -333,7 +340,7 @@ let package = Package(
       [
         "Primitives", "KeelsonClient", "EtcdProtocol", "Registry", "SnapshotFile", "Member",
         "Certificates", "EtcdReplay", "ServiceRecords", "Descriptors", "Identity", "Jobs",
-        "Archive", "S3", "Environment", "Encryption", "Ciphers",
+        "Archive", "S3", "Environment", "LinuxEnvironment", "Encryption", "Ciphers",
         "Documents", "APIMachinery", "Serialization", "Authorization", "Controllers", "Manifests",
         protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
@@ -345,7 +352,7 @@ let package = Package(
         .product(name: "NIOSSL", package: "swift-nio-ssl"),
         protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
-      ], settings: isTesting ? unoptimized : shipped),
+      ]),
     program(
       "Programs/keelson-simulator",
       [

@@ -4,4 +4,11 @@ public enum Version {
   public static let etcdAPI = "3.7.1"
   /// The etcd cluster version, which is `etcdAPI` with a patch level of 0.
   public static let etcdCluster = "3.7.0"
+
+  /// What users must know about a build for development or tests; nil in a release.
+  package static var buildNotice: String? {
+    guard PlantedBug.isPossible else { return nil }
+    return "This is a quick build, several times slower than a release. "
+      + "`make build` makes the fast one."
+  }
 }

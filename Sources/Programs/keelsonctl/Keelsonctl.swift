@@ -12,7 +12,7 @@ struct Keelsonctl: AsyncParsableCommand {
       Example:
         keelsonctl --endpoints 127.0.0.1:2379 put greeting hello
       """,
-    version: Version.keelson,
+    version: Version.keelson + (Version.buildNotice.map { "\n" + $0 } ?? ""),
     groupedSubcommands: [
       CommandGroup(
         name: "Keys",

@@ -6,10 +6,11 @@ public enum LoopbackPorts {
   /// This process's ports. They are below the range that the kernel gives to outgoing connections, so that a server which
   /// restarts finds its port free.
   private static let range: Range<Int> = {
-    let (blocks, size) = (4, 2_000)
-    // With more test processes than blocks, two share one and rely on `isFree`.
-    let block = (0..<blocks).first(where: claim) ?? Int(getpid()) % blocks
-    return 24_000 + block * size..<24_000 + (block + 1) * size
+    let (first, blocks, size) = (11_000, 20, 1_000)
+    guard let block = (0..<blocks).first(where: claim) else {
+      fatalError("\(blocks) other test processes hold all ports")
+    }
+    return first + block * size..<first + (block + 1) * size
   }()
   private static let position = Mutex(0)
 

@@ -8,7 +8,7 @@ public enum Programs {
   public static let hasPeers = variables["KEELSON_PEERS"] != nil
 
   /// Why a test that needs peers is disabled.
-  public static let peersReason = "KEELSON_PEERS is not set: run `make test`"
+  public static let peersReason = "there are no peers: install micromamba, and run `make test`"
 
   /// Whether Kubernetes' own servers are among the peers, in `kubernetes/bin`.
   public static let hasKubernetes = (try? peer("kubernetes/bin/kube-apiserver")) != nil
@@ -21,15 +21,14 @@ public enum Programs {
   public static let packageRoot = URL(filePath: #filePath)
     .deletingLastPathComponent().appending(path: "../../..").standardized.path
 
-  /// `keelson` or `keelsonctl`.
+  /// A program that was built with the tests. `KEELSON_PROGRAMS` replaces the two shipped ones.
   public static func ours(_ name: String) throws -> String {
-    let folders =
-      variables["KEELSON_PROGRAMS"].map { [$0] }
-      ?? [packageRoot + "/.build-test/release", packageRoot + "/.build/debug"]
-    for folder in folders where FileManager.default.isExecutableFile(atPath: folder + "/" + name) {
-      return folder + "/" + name
+    let folder = ["keelson", "keelsonctl"].contains(name) ? variables["KEELSON_PROGRAMS"] : nil
+    let program = (folder ?? Bundle.main.bundlePath) + "/" + name
+    guard FileManager.default.isExecutableFile(atPath: program) else {
+      throw HarnessError("\(program) is missing: run `make test`")
     }
-    throw HarnessError("\(name) is not in \(folders.joined(separator: " or ")): run `make test`")
+    return program
   }
 
   /// A peer by its path below the peers' folder: `bin/etcd`, `python/bin/python3`.

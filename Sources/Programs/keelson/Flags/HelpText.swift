@@ -1,10 +1,9 @@
 internal import Primitives
 
 enum HelpText {
-  static let version = """
-    Keelson Version: \(Version.keelson)
-    etcd Version: \(Version.etcdAPI)
-    """
+  static let version = [
+    "Keelson Version: \(Version.keelson)", "etcd Version: \(Version.etcdAPI)", Version.buildNotice,
+  ].compactMap(\.self).joined(separator: "\n")
 
   static var help: String {
     var text = """

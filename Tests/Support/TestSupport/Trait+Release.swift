@@ -1,0 +1,11 @@
+public import Testing
+
+extension Tag {
+  @Tag static var release: Self
+}
+
+extension Trait where Self == Tag.List {
+  /// Moves a test from `make test` to `make test-release`, because it needs the optimised programs,
+  /// a heavy tool or much time.
+  public static var release: Self { .tags(Tag.release) }
+}
