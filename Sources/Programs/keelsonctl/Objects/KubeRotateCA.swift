@@ -1,6 +1,8 @@
+internal import APIMachinery
 internal import ArgumentParser
 internal import Authorization
 internal import Certificates
+internal import Documents
 internal import KeelsonClient
 internal import Manifests
 internal import Primitives
@@ -15,7 +17,8 @@ struct KubeRotateCA: AsyncParsableCommand {
     discussion: """
       The first run creates a new CA. Members then trust both CAs, publish both in \
       kube-root-ca.crt, and sign client certificates with the new one. Give all clients new \
-      credentials, and then run the command with --finish, which retires the old CA.
+      credentials, and then run the command with --finish, which retires the old CA. It refuses \
+      while a kube-root-ca.crt lacks the new CA.
 
       The command waits for every member after each step. If it is interrupted, run it again.
 
@@ -33,6 +36,9 @@ struct KubeRotateCA: AsyncParsableCommand {
 
   @Flag(help: "Go on even if a member does not confirm a step.")
   var force = false
+
+  @Flag(help: "Finish even if a kube-root-ca.crt lacks the new CA, which cuts off its pods.")
+  var ignorePods = false
 
   @Argument(help: .hidden)
   var words: [String] = []
@@ -63,6 +69,7 @@ struct KubeRotateCA: AsyncParsableCommand {
       // An interrupted run may not have waited for its last step.
       if stored.successor != nil || finish { try await confirm(revision, in: session) }
       if hasRetired { break }
+      if finish, !ignorePods { try await requirePodsTrustSuccessor(of: stored, in: store) }
       guard let next = try step(from: stored, discards: restart && !hasWritten) else {
         return Output.write(
           (hasWritten ? "" : "A rotation is in progress already; --restart discards its CA.\n")
@@ -85,7 +92,8 @@ struct KubeRotateCA: AsyncParsableCommand {
     Both CAs are trusted, and the new one signs client certificates. Now:
       1. Copy admin.kubeconfig from a member again, and run 'keelsonctl kube user' for each user.
       2. Give all other clients the new kube/ca.crt, and renew the certificates of kubelets.
-      3. Restart the pods that read ca.crt only when they start.
+      3. Restart kube-controller-manager, if there is one: it reads --root-ca-file only once.
+      4. When kube-root-ca.crt has both CAs, restart the pods that read it only when they start.
     Then run 'keelsonctl kube rotate-ca --finish'.
 
     """
@@ -115,6 +123,53 @@ struct KubeRotateCA: AsyncParsableCommand {
       )
     }
     return next
+  }
+
+  /// Throws if the next step would switch to serving certificates that some pods cannot verify.
+  private func requirePodsTrustSuccessor(of stored: StoredCA, in store: KeelsonStore) async throws {
+    // Under an expired CA, pods are cut off already.
+    guard let successor = stored.successor, successor.stage == .signsClients,
+      CertificateIssuer.validity(of: stored.certificate)?.contains(WallClock.seconds) == true
+    else { return }
+    let names = try await namespaces(lacking: successor.certificate, in: store)
+    if names.isEmpty { return }
+
+    let others = names.count > 5 ? " and \(names.count - 5) more" : ""
+    throw Failure(
+      .error,
+      """
+      kube-root-ca.crt lacks the new CA in these namespaces, so their pods would lose the API: \
+      \(names.prefix(5).joined(separator: ", "))\(others).
+      If a kube-controller-manager runs, restart it with a member's current kube/ca.crt as \
+      --root-ca-file. Otherwise, see the leader's log. Then restart the pods that read ca.crt only \
+      once, and run this command again. --ignore-pods skips this check
+      """)
+  }
+
+  private func namespaces(lacking certificate: Bytes, in store: KeelsonStore) async throws
+    -> [String]
+  {
+    let wanted = String(decoding: certificate, as: UTF8.self).filter { !$0.isWhitespace }
+    let (maps, prefix) = (ResourceType.builtIn("configmaps"), ResourceType.namespaces.prefix())
+    var names: [String] = []
+    var start = prefix
+    while true {
+      let page = try await mappingFailure { [start] () async throws(StoreFailure) in
+        try await store.records(prefix: prefix, from: start, limit: 500, revision: .zero)
+      }
+      // No publisher updates a terminating namespace.
+      for record in page.records where ObjectMetadata(record.value)?.isDeleted != true {
+        let name = String(decoding: record.key.dropFirst(prefix.count), as: UTF8.self)
+        let bundle = try await store.content(
+          at: maps.key(namespace: name, name: "kube-root-ca.crt")
+        ) {
+          StoredValue($0).object?.string("data", "ca.crt").filter { !$0.isWhitespace }
+        }
+        if let bundle, !bundle.value.contains(wanted) { names.append(name) }
+      }
+      guard page.hasMore, let last = page.records.last else { return names }
+      start = last.key + [0]
+    }
   }
 
   private func confirm(_ revision: Revision, in session: Session) async throws {
