@@ -16,6 +16,8 @@ struct CertificateSigner: ObjectController {
 
   /// The signing CA; nil disables signing.
   private let ca: CertifiedKey?
+  /// Whether a kube-controller-manager, if there is one, has the CA that clients trust.
+  private let yields: Bool
   private let audit: CertificateAudit
 
   /// The default and maximum validity period of a certificate.
@@ -23,9 +25,10 @@ struct CertificateSigner: ObjectController {
   private static let secondsMin: Int64 = 600
   private static let retrySeconds: Int64 = 600
   private static let auditRetrySeconds: Int64 = 10
+  private static let managerRetrySeconds: Int64 = 10
 
-  init(_ cluster: ClusterDescription, _ audit: @escaping CertificateAudit) {
-    (ca, self.audit) = (cluster.signer, audit)
+  init(_ cluster: ClusterDescription, yields: Bool, _ audit: @escaping CertificateAudit) {
+    (ca, self.yields, self.audit) = (cluster.signer, yields, audit)
   }
 
   func watches(_ type: ResourceType) -> Bool {
@@ -45,6 +48,10 @@ struct CertificateSigner: ObjectController {
     else { return }
     let csr = SigningRequest(object)
     guard let signer = csr.signer, csr.needsSigning else { return }
+    // An expired Lease counts too, because a certificate outlasts the manager's outage.
+    if yields, try view.record(ControlPlaneLeases.managerKey) != nil {
+      return pass.requeue(after: Self.managerRetrySeconds)
+    }
     func fail(_ errorMessage: String) {
       var conditions = StatusConditions(of: object, time: pass.time)
       conditions.set("Failed", true, "SignerValidationFailure", errorMessage)

@@ -19,6 +19,7 @@ public struct ControlPlaneLeases: Sendable {
 
   private static let type = ResourceType.builtIn("leases")
   private static let namespace = "kube-system"
+  static let managerKey = type.key(namespace: namespace, name: "kube-controller-manager")
   /// The maximum number of API server leases that are read.
   private static let serversMax = 100
 
@@ -28,7 +29,6 @@ public struct ControlPlaneLeases: Sendable {
   public mutating func poll(
     in view: some StoreView, at seconds: Int64
   ) throws(StoreFailure) -> OtherControlPlane {
-    let manager = Self.type.key(namespace: Self.namespace, name: "kube-controller-manager")
     let servers = Self.type.prefix(namespace: Self.namespace) + Bytes("apiserver-".utf8)
     let found = try view.records(prefix: servers, from: servers, limit: Self.serversMax).records
     let former = renewals
@@ -37,8 +37,8 @@ public struct ControlPlaneLeases: Sendable {
     for record in found where isHeld(record, former[record.key], at: seconds) {
       others.hasAPIServer = true
     }
-    if let record = try view.record(manager) {
-      others.hasControllerManager = isHeld(record, former[manager], at: seconds)
+    if let record = try view.record(Self.managerKey) {
+      others.hasControllerManager = isHeld(record, former[record.key], at: seconds)
     }
     return others
   }

@@ -3,6 +3,8 @@ public struct ControllerSelection: Hashable, Sendable {
   /// Whether each explicitly named controller is enabled.
   private var named: [String: Bool] = [:]
   private var includesOthers = true
+  /// Whether clients trust a CA whose key the members lack, as after replacing a kube-apiserver.
+  package var hasExternalCA = false
 
   public struct Failure: Error, Hashable, Sendable {
     public let message: String
@@ -47,6 +49,9 @@ public struct ControllerSelection: Hashable, Sendable {
     ]
     return types.map { $0.names }
   }()
+
+  /// Whether CSRs are left to a kube-controller-manager, if the cluster has one.
+  package var yieldsSigning: Bool { hasExternalCA && named[CertificateSigner.names[0]] == nil }
 
   public var countsQuotas: Bool { includes(QuotaController.self) }
 

@@ -50,7 +50,7 @@ public struct ObjectControllers: Sendable {
       CRDController(), ServiceAccountController(), RootCertificatePublisher(cluster),
       GarbageCollector(), EventExpiry(), FinishedJobExpiry(), PVCProtection(), PVProtection(),
       VACProtection(),
-      CertificateSigner(cluster, audit), SigningRequestExpiry(),
+      CertificateSigner(cluster, yields: selection.yieldsSigning, audit), SigningRequestExpiry(),
       StoredTokenController(cluster, signer),
       QuotaController(), DefaultServiceCIDR(flags: cluster.serviceRanges), ServiceCIDRProtection(),
       APIServiceController(),
