@@ -12,7 +12,7 @@ public struct EtcdServices: Sendable {
   /// The plain HTTP handler of the client ports: the JSON gateway, the status endpoints and the web page.
   public let httpHandler: any HTTPHandler
   private let streams: OpenStreams
-  private let recentMetrics: RecentMetrics
+  private let sampler: HealthSampler
 
   /// Creates the services of `member`, and registers their metrics and those of `transport` in `metrics`.
   /// - Parameter rules: RBAC rules that replace etcd's permissions for some keys.
@@ -56,8 +56,11 @@ public struct EtcdServices: Sendable {
     }
     member.observeQuarantine { [streams] in streams.endStreamsServingData() }
     calls = router
-    recentMetrics = RecentMetrics(metrics)
-    let pages = StatusPages(member: member, metrics: metrics, recentMetrics: recentMetrics)
+    let recentMetrics = RecentMetrics(metrics)
+    sampler = HealthSampler(member, configuration.health, recentMetrics)
+    configuration.health.register(member, in: metrics)
+    let pages = StatusPages(
+      member: member, configuration, metrics: metrics, recentMetrics: recentMetrics)
     self.pages = pages
     httpHandler = ClientHTTPHandler(
       rules: configuration.access,
@@ -75,8 +78,8 @@ public struct EtcdServices: Sendable {
       || path.hasPrefix("/etcdserverpb.Lease/") && !path.hasSuffix("/LeaseKeepAlive")
   }
 
-  /// Starts sampling metrics for the web page at `/`.
-  public func followMetrics() { recentMetrics.follow() }
+  /// Starts sampling metrics for the web page and the member's problems.
+  public func followMetrics() { Task { try await sampler.run() } }
 
   /// Ends all watch, keep-alive and snapshot streams with Unavailable, "server stopped", and rejects new ones, so that
   /// shutdown waits only for short calls. Thread-safe.

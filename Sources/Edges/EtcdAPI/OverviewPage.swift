@@ -4,7 +4,7 @@ internal import Primitives
 
 /// The web page at `/` of the client port, which shows the health of the member and its cluster.
 ///
-/// The page has no privileges. It fetches its data like any client: /metrics/recent, /health, and the member list and
+/// The page has no privileges. It fetches its data like any client: /metrics/recent, and the member list and
 /// status through the gateway, with the token of the user who logs in.
 enum OverviewPage {
   /// Returns whether a browser requests the page. Other clients get 404.

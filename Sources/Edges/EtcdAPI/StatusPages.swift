@@ -9,14 +9,21 @@ internal import Telemetry
 /// /metrics/recent feeds the web page at `/`.
 final class StatusPages: HTTPHandler {
   private let member: Member
+  private let health: MemberHealth
+  private let readiness: [Check]
   private let metrics: MetricRegistry
   private let recentMetrics: RecentMetrics
   private let linearizableRead: SharedHealthCheck
   private let healthSuccesses: Counter
   private let healthFailures: Counter
 
-  init(member: Member, metrics: MetricRegistry, recentMetrics: RecentMetrics) {
+  init(
+    member: Member, _ configuration: APIConfiguration, metrics: MetricRegistry,
+    recentMetrics: RecentMetrics
+  ) {
     self.member = member
+    health = configuration.health
+    readiness = Check.readiness.filter { $0 != .kubernetes || configuration.checksKubernetes }
     self.metrics = metrics
     self.recentMetrics = recentMetrics
     linearizableRead = SharedHealthCheck(timeout: member.configuration.requestTimeout) { done in
@@ -44,7 +51,7 @@ final class StatusPages: HTTPHandler {
     switch request.path {
     case "/health": health(query, responder)
     case "/livez": probe(Check.liveness, query, responder)
-    case "/readyz": probe(Check.readiness, query, responder)
+    case "/readyz": probe(readiness, query, responder)
     case "/version":
       respond(
         200, "application/json",
@@ -54,7 +61,8 @@ final class StatusPages: HTTPHandler {
       respond(200, "text/plain; version=0.0.4; charset=utf-8", metrics.exposition(), responder)
     case "/metrics/recent":
       let after = query.first("after").flatMap { Int64($0) } ?? 0
-      respond(200, "application/json", recentMetrics.text(after: after), responder)
+      let text = recentMetrics.text(after: after, problems: health.problems(of: member))
+      respond(200, "application/json", text, responder)
     case "/debug/vars": variables(responder)
     default:
       if let check = Self.check(request.path) {
@@ -131,10 +139,12 @@ final class StatusPages: HTTPHandler {
     case serializableRead = "serializable_read"
     case linearizableRead = "linearizable_read"
     case nonLearner = "non_learner"
+    case kubernetes, shutdown
 
     static let liveness = [Check.serializableRead]
     static let readiness = [
-      Check.dataCorruption, .serializableRead, .linearizableRead, .nonLearner,
+      Check.dataCorruption, .serializableRead, .linearizableRead, .nonLearner, .kubernetes,
+      .shutdown,
     ]
   }
 
@@ -164,12 +174,13 @@ final class StatusPages: HTTPHandler {
   }
 
   private func failure(of check: Check, linearizableRead: String?) -> String? {
+    func problem(_ kind: Problem.Kind) -> String? {
+      health.problems(of: member).first { $0.kind == kind }?.title
+    }
     switch check {
-    case .dataCorruption:
-      if member.alarms.contains(where: { $0.kind == .corrupt }) {
-        return "alarm activated: CORRUPT"
-      }
-      return member.isQuarantined ? "the member's data has not been verified yet" : nil
+    case .dataCorruption: return problem(.dataCorruption)
+    case .kubernetes: return problem(.kubernetesUnavailable)
+    case .shutdown: return problem(.shuttingDown)
     case .serializableRead: return readFailure()
     case .linearizableRead: return linearizableRead
     case .nonLearner: return member.status.isLearner ? "not supported for learner" : nil

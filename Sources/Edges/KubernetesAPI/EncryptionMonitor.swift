@@ -10,6 +10,15 @@ internal import Synchronization
 ///
 /// `@unchecked Sendable`: its state is confined to `queue`.
 public final class EncryptionMonitor: @unchecked Sendable {
+  /// The errors that last at the end of a poll.
+  package struct Failures: Sendable {
+    package var mismatch: String?
+    package var kms: String?
+    package var reload: String?
+    /// Why the cluster's record or credentials cannot be written.
+    package var write: String?
+  }
+
   private struct Inputs: Equatable {
     var generation: Int
     var writers: [EncryptionRecord.Writer]
@@ -28,8 +37,7 @@ public final class EncryptionMonitor: @unchecked Sendable {
   private var settled: Inputs?
   /// The keys that have passed the check before. If their KMS plugin rejects a value now, it has a problem of its own.
   private var verified: EncryptionKeys?
-  /// The last message about each topic, so that a lasting problem is logged once.
-  private var reported: [String: String] = [:]
+  private var failures = Failures()
 
   /// - Parameter reloads: whether changes of the configuration file take effect.
   public init(
@@ -41,28 +49,17 @@ public final class EncryptionMonitor: @unchecked Sendable {
   }
 
   /// Runs all checks once. Call it before the Kubernetes API is served, and then every second.
-  public func poll() async {
+  package func poll() async -> Failures {
     await withCheckedContinuation { continuation in
       queue.async {
         if self.reloads, let path = self.encryption.path { self.reload(path) }
         self.encryption.refresh()
         let outages = self.encryption.keys?.outages.map(\.description).joined(separator: "; ")
-        self.report(
-          outages, as: "a KMS plugin is down", ending: "the KMS plugins are healthy again")
+        self.failures.kms = outages == "" ? nil : outages
         self.reconcile(self.encryption.keys ?? .none)
-        continuation.resume()
+        continuation.resume(returning: self.failures)
       }
     }
-  }
-
-  /// Logs a problem when it appears or changes, and its end. An empty or nil one means that there is none.
-  private func report(_ problem: String?, as message: String, ending: String? = nil) {
-    let (problem, last) = (problem ?? "", reported[message] ?? "")
-    reported[message] = problem
-    if !problem.isEmpty, problem != last {
-      log(MemberNotice(.error, message, [.init("error", problem)]))
-    }
-    if problem.isEmpty, !last.isEmpty, let ending { log(MemberNotice(.information, ending)) }
   }
 
   private func read(_ key: Bytes) throws(EncryptionError) -> Record? {
@@ -76,14 +73,12 @@ public final class EncryptionMonitor: @unchecked Sendable {
   // MARK: Reloading
 
   private func reload(_ path: String) {
-    let message =
-      "the encryption configuration cannot be reloaded, and the previous one stays in use"
     do throws(EncryptionError) {
       let new = try EncryptionKeys.text(of: path)
       // A file that is still being written differs between two polls.
       defer { text.polled = new }
-      if new == text.loaded { return report(nil, as: message) }
-      guard new == text.polled else { return }
+      if new == text.loaded { failures.reload = nil }
+      guard new != text.loaded, new == text.polled else { return }
       let current = encryption.keys ?? .none
       let keys = try EncryptionKeys(new, path: path, replacing: current)
       keys.refresh()
@@ -91,12 +86,12 @@ public final class EncryptionMonitor: @unchecked Sendable {
       // Keys that work are not replaced by keys that do not.
       if encryption.mismatch == nil { try check(keys) }
       encryption.replace(with: keys)
-      text.loaded = new
+      (text.loaded, failures.reload) = (new, nil)
       log(
         MemberNotice(
           .information, "the encryption configuration is reloaded",
           [.init("file", path), .init("writing", keys.writers.text)]))
-    } catch { report(error.description, as: message) }
+    } catch { failures.reload = error.description }
   }
 
   /// Throws unless `keys` read what the cluster writes, and its credentials.
@@ -122,8 +117,6 @@ public final class EncryptionMonitor: @unchecked Sendable {
       generation: encryption.generation, writers: keys.writers,
       members: Set(member.members.map(\.id.description)), revisions: revisions)
     if inputs == settled { return }
-    let message =
-      "this member's encryption configuration does not fit the cluster's, so its Kubernetes API is not ready"
     do throws(EncryptionError) { try check(keys) } catch {
       // An outage says nothing about the configuration.
       guard error.kind == .configuration || error.kind == .kmsRejected && verified !== keys else {
@@ -131,11 +124,12 @@ public final class EncryptionMonitor: @unchecked Sendable {
       }
       encryption.setMismatch(
         "this member's encryption configuration does not fit the cluster's: \(error)")
-      return report(error.description, as: message)
+      failures.mismatch = error.description
+      return
     }
     verified = keys
     encryption.setMismatch(nil)
-    report(nil, as: message, ending: "the encryption configuration fits the cluster's again")
+    (failures.mismatch, failures.write) = (nil, nil)
     do {
       if encryption.path != nil {
         try publish(keys, among: inputs.members)
@@ -144,10 +138,7 @@ public final class EncryptionMonitor: @unchecked Sendable {
         }
       }
       settled = inputs
-    } catch {
-      report(
-        "\(error)", as: "the encryption settings cannot be stored; it is tried again each second")
-    }
+    } catch { failures.write = "\(error)" }
   }
 
   /// Records this member's write keys if they have changed, or a member has left. Members that differ during a rotation do not

@@ -99,7 +99,13 @@ public struct KubernetesAPI: HTTPHandler {
   }
 
   /// Removes this member from the endpoints of the `kubernetes` Service. Call it before the member stops.
-  public func withdrawEndpoint() async { await registration.withdraw() }
+  public func withdrawEndpoint() async {
+    await registration.withdraw()
+    if context.member.members.count > 1 { controllers.thread?.withdrawEndpoint() }
+  }
+
+  /// How long the controllers have been stuck or restarting. It stays within seconds on a follower.
+  package var controllerDelay: Duration { controllers.thread?.delay ?? .zero }
 
   /// Stops the controllers permanently. Call it before the member stops.
   public func stopControllers() { controllers.stop() }

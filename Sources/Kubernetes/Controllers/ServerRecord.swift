@@ -7,6 +7,8 @@ public struct ServerRecord: Hashable, Sendable {
   public static let prefix = Bytes("/keelson/kubernetes/servers/".utf8)
   private static let format: Value = 1
 
+  package static func key(of member: MemberID) -> Bytes { prefix + "\(member)".utf8 }
+
   /// An IP address, in canonical form.
   public let address: String
   public let port: Int64

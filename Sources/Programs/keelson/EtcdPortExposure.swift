@@ -48,6 +48,7 @@ final class EtcdPortExposure: Sendable {
   private let urls: [ListenURL]
   private let access: AccessStore
   private let logger: Logger
+  private let health: MemberHealth
   /// Whether the log last said that authentication is off; nil until the member has joined its cluster.
   private let hasWarned = Mutex<Bool?>(nil)
 
@@ -56,6 +57,7 @@ final class EtcdPortExposure: Sendable {
     reach = urls.map { Reach($0.address) }.max()
     self.access = access
     self.logger = logger
+    health = settings.api.health
   }
 
   /// The URLs that serve the etcd API without a client certificate while the Kubernetes API is on.
@@ -80,20 +82,28 @@ final class EtcdPortExposure: Sendable {
     update()
   }
 
-  /// Logs if authentication was switched on or off since the last call.
+  /// Reports if authentication was switched on or off since the last call.
   func update() {
     guard let reach else { return }
     hasWarned.withLock { hasWarned in
       let isOpen = !access.isEnabled
       guard hasWarned == !isOpen else { return }
       hasWarned = isOpen
-      guard isOpen else { return logger.info("the etcd API now requires authentication") }
-      let remedy =
-        "keelsonctl auth enable, or https URLs with --client-cert-auth"
-        + (reach == .network ? ", or --listen-client-urls on loopback" : "")
-      logger.warning(
-        "the etcd API has no authentication: \(reach.users) can read all Secrets and become administrator of the Kubernetes API",
-        metadata: ["urls": "\(urls.map(\.text).joined(separator: ","))", "try": "\(remedy)"])
+      guard isOpen else { return health.report([], from: .etcdPort) }
+      let message =
+        "the etcd API has no authentication: \(reach.users) can read all Secrets and become"
+        + " administrator of the Kubernetes API"
+      let remedy = "keelsonctl auth enable, or https URLs with --client-cert-auth"
+      let list = urls.map(\.text).joined(separator: ",")
+      // Loopback is the default, which deserves a warning but no alert.
+      guard reach == .network else {
+        return logger.warning("\(message)", metadata: ["urls": "\(list)", "try": "\(remedy)"])
+      }
+      let remedies = remedy + ", or --listen-client-urls on loopback"
+      let problem = Problem(
+        .etcdUnauthenticated, .error, message, advice: "Use \(remedies). See docs/access.md.",
+        details: [.init("urls", list), .init("try", remedies)])
+      health.report([problem], from: .etcdPort)
     }
   }
 }

@@ -20,6 +20,8 @@ struct RunningServer: Sendable {
   private let kubernetes: KubernetesServer
   private let auditLog: AuditLog?
   private let logger: Logger
+  private let health: MemberHealth
+  private let shutdownDelay: Duration
   /// The grace period for in-flight calls at shutdown.
   private static let graceSeconds = 3.0
 
@@ -36,6 +38,10 @@ struct RunningServer: Sendable {
       for detail in notice.details { metadata[detail.name] = "\(detail.value)" }
       logger.log(level: level(notice.level), "\(notice.message)", metadata: metadata)
     }
+    let health = MemberHealth(log: configuration.log)
+    var settings = settings
+    settings.api.health = health
+    settings.api.checksKubernetes = !settings.kubernetesURLs.isEmpty
     configuration.onFatal = { reason in
       logger.critical("the member can't go on", metadata: ["error": "\(reason)"])
       // Skip the exit handlers, which would destroy state that other threads still use.
@@ -95,14 +101,15 @@ struct RunningServer: Sendable {
     certificates.register(in: metrics)
     let running = RunningServer(
       member: member, server: server, services: services, peers: peers, backups: backups,
-      kubernetes: kubernetes, auditLog: auditLog, logger: logger)
+      kubernetes: kubernetes, auditLog: auditLog, logger: logger, health: health,
+      shutdownDelay: settings.shutdownDelay)
     do {
       try auditLog?.start()
       if settings.standalone == nil {
         try await peers.open(logger, metrics, isAlone: member.members.count == 1)
       }
       try await running.listen(settings, transport)
-      certificates.follow(logger)
+      certificates.follow(logger, health)
       services.followMetrics()
       try backups.start(kubernetes)
     } catch {
@@ -186,8 +193,18 @@ struct RunningServer: Sendable {
 
   /// Shuts down gracefully. Acknowledged writes are in the log, and flushed ones are also in the engine.
   func stop() async {
+    let problem = Problem(.shuttingDown, .information, "the member is shutting down", advice: "")
+    health.report([problem], from: .lifecycle)
+    // A member that has not joined was never ready, so no load balancer sends clients to it.
+    let drains = shutdownDelay > .zero && member.isReady
+    if drains {
+      await kubernetes.api?.withdrawEndpoint()
+      try? await Task.sleep(for: shutdownDelay)
+    }
+
     services.endStreams()
     await kubernetes.stop()
+    if drains { await server.drain(graceSeconds: Self.graceSeconds) }
     backups.stop()
     // Stop the member first: it completes accepted requests and rejects the rest, and the event loops must still send
     // those responses.

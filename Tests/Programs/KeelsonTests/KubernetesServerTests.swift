@@ -1,4 +1,5 @@
 import Telemetry
+import EtcdAPI
 import Foundation
 import HTTPTransport
 import MVCC
@@ -15,6 +16,8 @@ import Testing
 
 @Suite("The server of the Kubernetes API")
 struct KubernetesServerTests {
+  private let health = MemberHealth()
+
   /// Starts a member, whose Kubernetes API is not open yet.
   private func start(in folder: TemporaryDirectory) throws -> (Member, KubernetesServer) {
     let url = "https://127.0.0.1:\(LoopbackPorts.next())"
@@ -23,7 +26,8 @@ struct KubernetesServerTests {
         "--data-dir", folder.path + "/data", "--listen-kube-urls", url, "--log-outputs",
         folder.path + "/log",
       ], environment: [:])
-    let settings = try ServerSettings(values)
+    var settings = try ServerSettings(values)
+    settings.api.health = health
     let kubernetes = KubernetesServer(
       settings, keyAuthorizer: nil, auditLog: nil, registry: MetricRegistry(),
       try LogSetup.logger(values)
@@ -69,12 +73,11 @@ struct KubernetesServerTests {
     func isWritten() throws -> Bool {
       try String(contentsOfFile: file, encoding: .utf8).contains("token: another")
     }
-    try await waitUntil("a failed renewal in the log") {
-      try String(contentsOfFile: folder.path + "/log", encoding: .utf8).contains("can't be renewed")
-    }
+    try await waitUntil("a failed renewal") { health.isReported(.certificateNotRenewed) }
     #expect(try !isWritten())
     try FileManager.default.removeItem(atPath: file + ".new")
     try await waitUntil("the new file") { try isWritten() }
+    try await waitUntil("the end of the problem") { !health.isReported(.certificateNotRenewed) }
     await kubernetes.stop()
     member.stop()
     await server.shutdown(graceSeconds: 0)

@@ -29,7 +29,7 @@ struct ReplacementTests {
 
   @Test(
     "with a member, or under the name kube-apiserver",
-    arguments: ["credentials", "settings", "clients", "standalone"])
+    arguments: ["credentials", "settings", "clients", "problems", "standalone"])
   func script(_ name: String) async throws { try await runScript(name) }
 
   @Test(
@@ -43,4 +43,9 @@ struct ReplacementTests {
     "a cluster moves from etcd and kube-apiserver to Keelson, and back",
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func takeover() async throws { try await runScript("takeover") }
+
+  @Test(
+    "CSRs have one signer, and a CA rotation waits for the pods' bundles",
+    .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
+  func signing() async throws { try await runScript("signing") }
 }

@@ -23,11 +23,12 @@ struct MetricHistory: Sendable {
     series = series.filter { !$0.value.allSatisfy(\.isNaN) }
   }
 
-  /// Returns the samples after `time` as JSON: `{"latest":…,"times":[…],"series":{NAME:[…],…},"current":{NAME:…,…}}`.
+  /// Returns the samples after `time` as JSON:
+  /// `{"latest":…,"times":[…],"series":{NAME:[…],…},"current":{NAME:…,…},"problems":[…]}`.
   ///
   /// `latest` is the time of the newest sample. A constant series is encoded as a single value instead of an array.
   /// - Parameter current: values without a history.
-  func text(after time: Int64, current: [String: Double]) -> String {
+  func text(after time: Int64, current: [String: Double], problems: [Problem]) -> String {
     let first = times.firstIndex { $0 > time } ?? times.count
     let columns = series.sorted { $0.key < $1.key }.map { name, values in
       JSONText.quoted(name) + ":" + Self.text(values[first...])
@@ -37,7 +38,8 @@ struct MetricHistory: Sendable {
     }
     let shown = times[first...].map { String($0) }.joined(separator: ",")
     return "{\"latest\":\(times.last ?? 0),\"times\":[\(shown)],\"series\":{"
-      + columns.joined(separator: ",") + "},\"current\":{\(latest.joined(separator: ","))}}"
+      + columns.joined(separator: ",") + "},\"current\":{\(latest.joined(separator: ","))},"
+      + "\"problems\":[\(problems.map(\.json).joined(separator: ","))]}"
   }
 
   private static func text(_ values: ArraySlice<Double>) -> String {

@@ -23,10 +23,10 @@ final class RecentMetrics: Sendable {
   private static let summed: Set = [
     "etcd_disk_wal_fsync_duration_seconds", "etcd_server_request_duration_seconds",
   ]
-  /// The metrics that the web page shows without history. They are read on request, because some of them read files.
+  /// The metrics that are sampled for `MetricThresholds` and the web page, but have no history.
   private static let current: Set = [
     "keelson_backup_interval_seconds", "keelson_backup_last_success_timestamp_seconds",
-    "keelson_certificate_end_timestamp_seconds", "keelson_etcd_port_unauthenticated",
+    "keelson_etcd_port_unauthenticated",
     "keelson_archive_enabled", "keelson_archive_active", "keelson_archive_restorable_age_seconds",
     "keelson_archive_last_backup_timestamp_seconds", "keelson_archive_backup_overdue_seconds",
     "keelson_archive_last_drill_timestamp_seconds", "keelson_archive_last_drill_failed",
@@ -38,33 +38,31 @@ final class RecentMetrics: Sendable {
 
   init(_ metrics: MetricRegistry) { self.metrics = metrics }
 
-  /// Samples the metrics every few seconds until this object is released.
-  func follow() {
-    Task { [weak self] in
-      while self?.takeSample() != nil {
-        try await Task.sleep(for: .seconds(EtcdLimits.recentSampleSeconds))
-      }
-    }
-  }
-
-  private func takeSample() {
+  /// Adds a sample of the registry, and returns it with its Unix time.
+  func takeSample() -> (values: [String: Double], seconds: Double) {
     var now = timespec()
     unsafe clock_gettime(CLOCK_REALTIME, &now)
-    add(
+    let values = add(
       metrics.exposition(of: Self.single.union(Self.summed)),
       at: Int64(now.tv_sec) * 1_000 + Int64(now.tv_nsec) / 1_000_000)
+    let current = Self.values(in: metrics.exposition(of: Self.current))
+    return (values.merging(current) { $1 }, Double(now.tv_sec))
   }
 
-  /// Adds a sample from a Prometheus text exposition.
-  func add(_ exposition: String, at time: Int64) {
+  /// Adds a sample from a Prometheus text exposition, and returns its values.
+  @discardableResult
+  func add(_ exposition: String, at time: Int64) -> [String: Double] {
     let values = Self.values(in: exposition)
     history.withLock { $0.add(values, at: time) }
+    return values
   }
 
   /// Returns the samples after a time, in the JSON format of `MetricHistory`.
-  func text(after time: Int64) -> String {
-    history.withLock { $0 }
-      .text(after: time, current: Self.values(in: metrics.exposition(of: Self.current)))
+  func text(after time: Int64, problems: [Problem] = []) -> String {
+    // This metric reads files, so it is not sampled.
+    let names = Self.current.union(["keelson_certificate_end_timestamp_seconds"])
+    let current = Self.values(in: metrics.exposition(of: names))
+    return history.withLock { $0 }.text(after: time, current: current, problems: problems)
   }
 
   /// Parses an exposition into values by series. It works on bytes, because `Character` operations would dominate an

@@ -42,6 +42,7 @@ struct HealthService: Sendable {
 
   private func state(of service: String) -> Grpc_Health_V1_HealthCheckResponse.ServingStatus? {
     guard service.isEmpty || services.contains(service) else { return nil }
+    if context.configuration.health.isReported(.shuttingDown) { return .notServing }
     return context.member.isReady ? .serving : .notServing
   }
 }

@@ -12,6 +12,8 @@ public struct KubernetesOptions: Sendable {
   public var endpoint: ServerRecord?
   /// Returns the text of `/metrics`.
   public var exposition: @Sendable () -> String = { "" }
+  /// Returns whether the member has been asked to stop. It may still serve for a while.
+  package var isShuttingDown: @Sendable () -> Bool = { false }
 
   public init() {}
 }

@@ -29,6 +29,8 @@ final class ControllerThread: Sendable {
   private let waiting = Mutex(Deque<@Sendable () -> Void>())
   private let thread = Mutex<MemberThread?>(nil)
   private let clock = LinuxClock()
+  /// When the thread last finished a reconcile step, or found nothing to do.
+  private let progress = Mutex(LinuxClock().now())
 
   /// The interval for checking whether this member is the leader.
   private static let pollSeconds: Int64 = 1
@@ -38,6 +40,8 @@ final class ControllerThread: Sendable {
   private static let fastFollowWindow = Duration.milliseconds(100)
   /// How long a reconcile step waits for its writes. Controllers with unfinished writes are then skipped.
   private static let stepTimeout = Duration.seconds(1)
+  /// How long the controllers must run without a restart before their steps count as progress.
+  private static let stableAfter = Duration.seconds(30)
   /// The number of reconcile steps after which a new cluster has its default objects.
   private static let firstSteps = 4
 
@@ -69,13 +73,22 @@ final class ControllerThread: Sendable {
     thread.withLock { $0.take() }?.join()
   }
 
-  func replaceAuthorities(_ authorities: CABundle) {
-    cluster.withLock { $0.use(authorities) }
+  var delay: Duration { progress.withLock { clock.now() - $0 } }
+
+  private func noteProgress() { progress.withLock { $0 = clock.now() } }
+
+  func replaceAuthorities(_ authorities: CABundle) { restart { $0.use(authorities) } }
+
+  /// Keeps this member from listing itself in the `kubernetes` Service while it leads.
+  func withdrawEndpoint() { restart { $0.serverAddresses = [] } }
+
+  private func restart(after change: (inout ClusterDescription) -> Void) {
+    cluster.withLock { change(&$0) }
     clusterChanges.add(1, ordering: .releasing)
     wake.signal()
   }
 
-  /// A number that grows when the controllers must start over: the CAs have changed, or objects have become readable.
+  /// A number that grows when the controllers must start over: `cluster` has changed, or objects have become readable.
   private var generation: Int {
     clusterChanges.load(ordering: .acquiring) + context.store.encryption.generation
   }
@@ -117,6 +130,7 @@ final class ControllerThread: Sendable {
       } else {
         // Forget the other control planes' leader election Leases, because a follower does not poll them.
         leases = ControlPlaneLeases()
+        noteProgress()
       }
       signalReady()
       sleep(seconds: Self.pollSeconds)
@@ -162,7 +176,8 @@ final class ControllerThread: Sendable {
     defer { writes.stop() }
     var skipped: Set<String> = []
     var polledAt = RequestStamp.currentSeconds
-    var fetchedAt = clock.now()
+    let startedAt = clock.now()
+    var fetchedAt = startedAt
     var fastFollowEnd = fetchedAt + Self.fastFollowWindow
     var servers: [Revision] = []
     var steps = 0
@@ -185,6 +200,7 @@ final class ControllerThread: Sendable {
       let isAnyFree = !skipped.isSubset(of: writes.controllers)
       if changed.isEmpty, !isAnyFree, due.map({ $0 > RequestStamp.currentSeconds }) ?? true {
         if writes.controllers.isEmpty { signalReady() }
+        noteProgress()
         sleep(seconds: Self.pollSeconds)
         continue
       }
@@ -201,6 +217,8 @@ final class ControllerThread: Sendable {
       }
       due = step.pauseSeconds.map { $0 + RequestStamp.currentSeconds }
       if writes.controllers.isEmpty { steps += 1 }
+      // A scan that fails midway repeats its first steps forever, which is not progress.
+      if clock.now() - startedAt > Self.stableAfter { noteProgress() }
       if steps == Self.firstSteps { signalReady() }
     }
   }
@@ -210,6 +228,7 @@ final class ControllerThread: Sendable {
     _ leases: inout ControlPlaneLeases, while others: OtherControlPlane
   ) throws(StoreFailure) {
     while isRunning, context.member.isLeader, try !hasChanged(others, &leases) {
+      noteProgress()
       sleep(seconds: Self.pollSeconds)
     }
   }
@@ -277,6 +296,7 @@ final class ControllerThread: Sendable {
   /// Logs a failed write, unless it lost a race, which the next reconcile step resolves.
   private func report(_ error: APIError, _ write: ControllerWrite) {
     if ["AlreadyExists", "Conflict", "NotFound"].contains(error.reason) { return }
+    context.metrics.controllerWriteFailures.add(1, ordering: .relaxed)
     log(
       MemberNotice(
         .warning, "a controller's write failed and will be retried",

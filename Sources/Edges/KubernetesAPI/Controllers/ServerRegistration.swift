@@ -19,18 +19,20 @@ final class ServerRegistration: Sendable {
 
   init(_ context: KubernetesContext) {
     self.context = context
-    key = ServerRecord.prefix + "\(context.member.id)".utf8
+    key = ServerRecord.key(of: context.member.id)
   }
 
   /// Registers and renews until `withdraw` is called. A failure is retried at the next interval.
   func run(_ record: ServerRecord) async {
     let member = context.member
     while let current = lease.withLock({ $0 }) {
+      let isRegistered =
+        current != .none && member.store.get(key, in: key.indices).record?.lease == current
       // The leader lists itself, so a single member needs no record.
-      if member.members.count > 1, member.hasLeader, !member.isQuarantined,
-        context.store.encryption.mismatch == nil
-      {
-        if current != .none, member.store.get(key, in: key.indices).record?.lease == current {
+      if member.members.count > 1, member.hasLeader, !member.isQuarantined {
+        if context.store.encryption.mismatch != nil {
+          if isRegistered { _ = await commit(.revokeLease(current)) }
+        } else if isRegistered {
           member.renewLease(current) { _ in }
         } else {
           await register(record)

@@ -34,7 +34,7 @@ enum HealthEndpoints {
     }
     let report: SharedHealthCheck.Completion = { [checks, excluded] storeFailure in
       var failed = storeFailure == nil ? [] : storeChecks
-      if call.context.streams.isClosed { failed.insert("shutdown") }
+      if call.context.options.isShuttingDown() { failed.insert("shutdown") }
       if encryption.mismatch != nil { failed.insert("encryption") }
       failed = failed.intersection(checks).subtracting(excluded)
       for name in checks where !excluded.contains(name) {

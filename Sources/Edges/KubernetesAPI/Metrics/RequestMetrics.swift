@@ -68,6 +68,7 @@ public final class RequestMetrics: Sendable {
   let decodeErrors = DecodeErrorMetrics()
   let webhooks = WebhookMetrics()
   let inflight = InflightRequests()
+  let controllerWriteFailures = Atomic<Int>(0)
   private let state = Mutex(State())
   private let clock = LinuxClock()
 
@@ -131,6 +132,11 @@ public final class RequestMetrics: Sendable {
     decodeErrors.register(in: registry)
     webhooks.register(in: registry)
     inflight.register(in: registry)
+    registry.computed(
+      "keelson_controller_write_failures_total",
+      help: "Writes of the built-in controllers that failed, other than by a conflict.",
+      isCounter: true
+    ) { Double(self.controllerWriteFailures.load(ordering: .relaxed)) }
     registry.collected(
       "apiserver_request_total", help: "Requests to the Kubernetes API.", isCounter: true
     ) { [self] in

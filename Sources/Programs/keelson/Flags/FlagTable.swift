@@ -262,6 +262,9 @@ extension FlagDefinition {
       "http-request-timeout", .duration, "2m", .transport,
       "Maximum time for an HTTP/1.1 client to send a request, or to be idle."),
     works(
+      "shutdown-delay-duration", .duration, "0s", .transport,
+      "Time to go on serving after SIGTERM while /readyz fails, so that load balancers can react."),
+    works(
       "enable-grpc-gateway", .boolean, "true", .transport,
       "Enables the JSON gateway, which serves the etcd API over HTTP under /v3/."),
   ]

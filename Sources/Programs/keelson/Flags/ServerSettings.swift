@@ -52,6 +52,8 @@ struct ServerSettings: Sendable {
   /// How long the Kubernetes API serves superseded revisions; nil: until they are compacted.
   var revisionWindow: Duration?
   var backups: BackupFlags
+  /// How long the member goes on serving after a stop signal, while /readyz fails.
+  var shutdownDelay = Duration.zero
   var keepalive = KeepalivePolicy()
   /// Seconds that an HTTP/1.1 client may take to send a request.
   var httpRequestSeconds = 120.0
@@ -237,6 +239,10 @@ struct ServerSettings: Sendable {
     httpRequestSeconds = Double(values.nanoseconds("http-request-timeout")) / 1e9
     if httpRequestSeconds < 0.1 {
       throw FlagError(description: "--http-request-timeout: at least 100ms is expected")
+    }
+    shutdownDelay = .nanoseconds(values.nanoseconds("shutdown-delay-duration"))
+    if shutdownDelay < .zero {
+      throw FlagError(description: "--shutdown-delay-duration must not be negative")
     }
     let streams = values.number("max-concurrent-streams")
     if streams > 0 { maxConcurrentStreams = UInt32(clamping: streams) }

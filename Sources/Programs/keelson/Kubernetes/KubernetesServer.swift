@@ -37,6 +37,7 @@ final class KubernetesServer: Sendable {
   private let names: [String]
   private let tlsOptions: TLSConfiguration
   private let logger: Logger
+  private let health: MemberHealth
   private let metrics = RequestMetrics()
   private let auditLog: AuditLog?
   private let slowRequestNanoseconds: Int64
@@ -54,10 +55,17 @@ final class KubernetesServer: Sendable {
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
     self.keyAuthorizer = keyAuthorizer
-    controllers = settings.kubernetesControllers
+    let health = settings.api.health
+    self.health = health
     access = settings.kubernetesAccess
     keys = settings.keys
+    var controllers = settings.kubernetesControllers
+    controllers.hasExternalCA =
+      settings.keys.serving != nil && settings.kubernetesAccess.clientCAFile != nil
+      && settings.keys.ownCA == nil
+    self.controllers = controllers
     var options = settings.kubernetes
+    options.isShuttingDown = { health.isReported(.shuttingDown) }
     options.admission.assumesDefaultAccount = controllers.createsDefaultAccounts
     options.exposition = { registry.exposition() }
     self.options = options
@@ -78,6 +86,10 @@ final class KubernetesServer: Sendable {
     tlsOptions = settings.tlsOptions
     self.logger = logger
     metrics.register(in: registry)
+    if !urls.isEmpty {
+      let starting = Problem(.kubernetesUnavailable, .information, "the Kubernetes API is starting")
+      health.report([starting], from: .kubernetes)
+    }
   }
 
   /// Opens the listeners, if any, and calls `completion` once, unless the server stops first. Exits the process if a
@@ -95,13 +107,11 @@ final class KubernetesServer: Sendable {
     let monitor = EncryptionMonitor(
       keys.encryption, of: member, reloads: keys.reloadsEncryption, log: log)
     var isDelayed = false
-    var reported: Set<String> = []
-    func wait(for cause: String, _ level: Logger.Level, _ error: any Error) async {
-      if reported.insert(cause).inserted {
-        logger.log(
-          level: level, "the Kubernetes API is waiting for \(cause)",
-          metadata: ["error": "\(error)"])
-      }
+    let supervisor = ControllerSupervisor(
+      member: member, server: self, health: health, logger: logger)
+    Task { try await supervisor.run() }
+    func wait(for cause: String, _ level: MemberNotice.Level, _ error: any Error) async {
+      health.report([Self.waiting(for: cause, level, "\(error)")], from: .kubernetes)
       if !isDelayed { completion() }
       isDelayed = true
       try? await Task.sleep(for: Self.pause)
@@ -111,15 +121,16 @@ final class KubernetesServer: Sendable {
         try await withCheckedContinuation { continuation in
           member.linearizableRead { continuation.resume(returning: $0) }
         }.get()
-        await monitor.poll()
+        report(await monitor.poll())
         if let mismatch = keys.encryption.mismatch {
           throw EncryptionError(.configuration, mismatch)
         }
-        try keys.serving?.createIfMissing(for: hosts(member) + KubernetesFiles.defaultNames)
-        try await listen(source, try await source.readOrCreate(), on: server)
-        Task {
-          while (try? await Task.sleep(for: Self.pause)) != nil, !isStopped { await monitor.poll() }
-        }
+        let endpoint = endpoint(isVersion6: serviceRanges(member).kubernetesAddress.contains(":"))
+        try keys.serving?.createIfMissing(
+          for: hosts(member, endpoint) + KubernetesFiles.defaultNames)
+        try await listen(source, try await source.readOrCreate(), as: endpoint, on: server)
+        health.report([], from: .kubernetes)
+        Task { await followKeys(monitor) }
         break
       } catch let error as EncryptionError {
         await wait(for: "its encryption keys", .error, error)
@@ -145,7 +156,7 @@ final class KubernetesServer: Sendable {
   /// The API once it is served.
   var api: KubernetesAPI? { state.withLock { $0.isStopped ? nil : $0.api } }
 
-  private var isStopped: Bool { state.withLock { $0.isStopped } }
+  var isStopped: Bool { state.withLock { $0.isStopped } }
 
   /// Stops controllers and watches and prevents new ones, so that shutdown only waits for short requests. Call this
   /// before stopping the member.
@@ -160,11 +171,12 @@ final class KubernetesServer: Sendable {
   }
 
   private func listen(
-    _ source: ClusterCASource, _ authority: ClusterCA, on server: HTTPServer
+    _ source: ClusterCASource, _ authority: ClusterCA, as endpoint: ServerRecord?,
+    on server: HTTPServer
   ) async throws {
     guard let first = urls.first else { return }
     do {
-      try prepareFiles(authority, hosts: hosts(source.member), url: first.reachable)
+      try prepareFiles(authority, hosts: hosts(source.member, endpoint), url: first.reachable)
     } catch is InvalidAuthorityError where files.hasServingCertificate(from: authority) {
       // Keep the existing certificate, which clients accept if only this member's clock is wrong. `follow` logs it.
     }
@@ -181,7 +193,8 @@ final class KubernetesServer: Sendable {
     }
     var options = options
     let ranges = serviceRanges(source.member)
-    options.endpoint = endpoint(isVersion6: ranges.kubernetesAddress.contains(":"))
+    options.endpoint = endpoint
+    logCertificateNotices(for: endpoint)
     if !options.serviceRanges.cidrs.starts(
       with: ranges.defaults.prefix(options.serviceRanges.cidrs.count))
     {
@@ -238,7 +251,8 @@ final class KubernetesServer: Sendable {
     }
     if standalone == nil { try await startControllers(of: new, authority) }
     Task { [clients] in
-      try await follow(authority, from: source, for: clients, of: new, url: first.reachable)
+      try await follow(
+        authority, from: source, for: clients, of: new, as: endpoint, url: first.reachable)
     }
   }
 
@@ -257,6 +271,40 @@ final class KubernetesServer: Sendable {
     }
   }
 
+  // MARK: Problems
+
+  private static func waiting(for cause: String, _ level: MemberNotice.Level, _ error: String)
+    -> Problem
+  {
+    Problem(
+      .kubernetesUnavailable, level, "the Kubernetes API is waiting for \(cause)",
+      details: [.init("error", error)])
+  }
+
+  private func followKeys(_ monitor: EncryptionMonitor) async {
+    while (try? await Task.sleep(for: Self.pause)) != nil, !isStopped {
+      let failures = await monitor.poll()
+      report(failures)
+      let outage = failures.mismatch.map { Self.waiting(for: "its encryption keys", .error, $0) }
+      health.report([outage], from: .kubernetes)
+    }
+  }
+
+  private func report(_ failures: EncryptionMonitor.Failures) {
+    let problems = [
+      Problem(
+        .keyMismatch, "this member's encryption configuration does not fit the cluster's",
+        error: failures.mismatch),
+      Problem(.kmsDown, "a KMS plugin is down", error: failures.kms),
+      Problem(
+        .keysNotApplied,
+        "the encryption configuration cannot be reloaded, and the previous one stays in use",
+        error: failures.reload),
+      Problem(.keysNotApplied, "the encryption settings cannot be stored", error: failures.write),
+    ]
+    health.report(problems, from: .encryption)
+  }
+
   // MARK: Addresses
 
   /// The Service ranges in effect, or those of the flags if the store cannot be read.
@@ -266,8 +314,8 @@ final class KubernetesServer: Sendable {
   }
 
   /// The SANs of the serving certificate, besides the default ones.
-  private func hosts(_ member: Member) -> [String] {
-    names + [serviceRanges(member).kubernetesAddress]
+  private func hosts(_ member: Member, _ endpoint: ServerRecord?) -> [String] {
+    names + [serviceRanges(member).kubernetesAddress, endpoint?.address].compactMap { $0 }
   }
 
   /// Returns this member's endpoint in the `kubernetes` Service: that of the first listener that pods can reach.
@@ -287,17 +335,30 @@ final class KubernetesServer: Sendable {
 
   // MARK: Certificates
 
+  private func logCertificateNotices(for endpoint: ServerRecord?) {
+    guard let serving = keys.serving, standalone == nil else { return }
+    if let endpoint, serving.serverName(insteadOf: endpoint.address) != nil {
+      logger.warning(
+        "the serving certificate of the Kubernetes API is not valid for the advertised address",
+        metadata: ["file": "\(serving.certificateFile)", "address": "\(endpoint.address)"])
+    }
+    if controllers.yieldsSigning {
+      logger.info(
+        "CSRs are left to the kube-controller-manager, if the cluster has one",
+        metadata: ["override": "--kube-controllers=*,csrsigning"])
+    }
+  }
+
   /// Reissues the member's certificates after a revocation or a change of the CA, and when they are not valid now or expire soon. The listeners reload
   /// them. A failure is retried each second, and logged once.
   private func follow(
     _ first: ClusterCA, from source: ClusterCASource, for clients: AuthenticationOptions,
-    of api: KubernetesAPI, url: String
+    of api: KubernetesAPI, as endpoint: ServerRecord?, url: String
   ) async throws {
     var authority = first
     // Starting with no revisions makes the first iteration pick up revocations since the CA was read.
     var (seen, done): ([Int64], [Int64]) = ([], [])
     var schedule = RenewalSchedule()
-    var problem = ""
     while !isStopped {
       let now = Int64(time(nil))
       let present = source.version
@@ -311,16 +372,14 @@ final class KubernetesServer: Sendable {
             authority = new
             clients.replaceAdministratorToken(new.token, notBefore: new.administratorNotBefore)
           }
-          try prepareFiles(authority, hosts: hosts(source.member), url: url)
-          (done, problem) = (present, "")
+          try prepareFiles(authority, hosts: hosts(source.member, endpoint), url: url)
+          done = present
+          health.report([], from: .renewal)
           schedule.recordCheck(from: now, to: Int64(time(nil)))
         } catch {
-          if problem != "\(error)" {
-            logger.error(
-              "the certificates of the Kubernetes API can't be renewed; it is tried again each second",
-              metadata: ["error": "\(error)"])
-          }
-          (schedule.lastCheck, problem) = (nil, "\(error)")
+          let title = "the certificates of the Kubernetes API can't be renewed"
+          health.report([Problem(.certificateNotRenewed, title, error: "\(error)")], from: .renewal)
+          schedule.lastCheck = nil
         }
         // This also closes the watches of the previous administrator token, which was replaced above.
         if present != seen { api.endRevokedWatches() }

@@ -1,12 +1,13 @@
 internal import Certificates
+internal import EtcdAPI
 internal import Glibc
 internal import HTTPTransport
 internal import Logging
 internal import Member
 internal import Telemetry
 
-/// Reports the expiry of the certificates that a member presents and trusts: as a metric, and in the log at startup and
-/// daily from 30 days before. An expired CA that has a successor is logged only once.
+/// Reports the expiry of the certificates that a member presents and trusts: as a metric, in the log at startup, and
+/// as a problem from 30 days before. An expired CA that has a successor is logged only once.
 struct CertificateExpiryMonitor: Sendable {
   struct Entry: Sendable, Equatable {
     /// The purpose of the file, which is a label of the metric.
@@ -26,6 +27,18 @@ struct CertificateExpiryMonitor: Sendable {
     var advice: String
 
     var isExpired: Bool { secondsLeft < 0 }
+
+    /// The problem changes each day, so that the log repeats it.
+    var problem: Problem {
+      let days = abs(secondsLeft) / 86_400 + 1
+      let period = days == 1 ? "a day" : "\(days) days"
+      let when = isExpired ? "expired less than \(period) ago" : "expires within \(period)"
+      return Problem(
+        isExpired ? .certificateExpired : .certificateExpiring, isExpired ? .error : .warning,
+        isExpired ? "a certificate has expired" : "a certificate expires soon",
+        advice: "The \(entry.role) certificate \(when). The member’s log says how to renew it.",
+        details: metadata.sorted { $0.key < $1.key }.map { .init($0.key, "\($0.value)") })
+    }
 
     var metadata: Logger.Metadata {
       [
@@ -124,9 +137,9 @@ struct CertificateExpiryMonitor: Sendable {
     }
   }
 
-  /// Logs the expiry dates, warns daily about those that are near, and reissues self-signed certificates when
+  /// Logs the expiry dates, reports those that are near, and reissues self-signed certificates when
   /// necessary.
-  func follow(_ logger: Logger) {
+  func follow(_ logger: Logger, _ health: MemberHealth) {
     if entries.isEmpty { return }
     for certificate in automatic { Task { try await certificate.follow(logger) } }
     let now = Int64(time(nil))
@@ -142,14 +155,8 @@ struct CertificateExpiryMonitor: Sendable {
     }
     Task {
       while true {
-        for warning in warnings(at: Int64(time(nil))) {
-          if warning.isExpired {
-            logger.error("a certificate has expired", metadata: warning.metadata)
-          } else {
-            logger.warning("a certificate expires soon", metadata: warning.metadata)
-          }
-        }
-        try await Task.sleep(for: .seconds(86_400))
+        health.report(warnings(at: Int64(time(nil))).map(\.problem), from: .certificates)
+        try await Task.sleep(for: .seconds(60))
       }
     }
   }

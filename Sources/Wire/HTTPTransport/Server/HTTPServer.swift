@@ -145,17 +145,24 @@ public final class HTTPServer: Sendable {
   /// Stops listening, sends GOAWAY, waits for open calls up to `graceSeconds`, and closes.
   public func shutdown(graceSeconds: Double = 5) async {
     if isClosed.exchange(true, ordering: .relaxed) { return }
+    await drain(graceSeconds: graceSeconds)
+    connections.closeAll()
+    await waitForConnections(seconds: 2)
+    if ownsGroup { try? await group.shutdownGracefully() }
+  }
+
+  /// Closes the listeners, asks clients to leave, and waits until their open requests have ended.
+  package func drain(graceSeconds: Double) async {
     for listener in listeners.withLock({ $0 }) { try? await listener.close().get() }
     connections.shutdown()
-    let end = NIODeadline.now() + .lasting(graceSeconds)
+    await waitForConnections(seconds: graceSeconds)
+  }
+
+  private func waitForConnections(seconds: Double) async {
+    let end = NIODeadline.now() + .lasting(seconds)
     while connections.count > 0, NIODeadline.now() < end {
-      try? await Task.sleep(nanoseconds: 5_000_000)
-    }
-    connections.closeAll()
-    while connections.count > 0, NIODeadline.now() < end + .seconds(2) {
       try? await Task.sleep(nanoseconds: 2_000_000)
     }
-    if ownsGroup { try? await group.shutdownGracefully() }
   }
 }
 

@@ -30,19 +30,32 @@ class Endpoints(Case):
 
     def test_wildcard_address(self) -> None:
         member = Member(self, host="0.0.0.0").start()
-        wait_for(member, [ADDRESSES[1]])
+        verifying = Client(member.port, member.token, ca=member.data / "kube/ca.crt")
+        verifying.host = ADDRESSES[1]
+        wait_for(verifying, [ADDRESSES[1]])
         member.restart(f"--advertise-address={ADDRESSES[2]}")
-        wait_for(member, [ADDRESSES[2]])
+        verifying.host = ADDRESSES[2]
+        wait_for(verifying, [ADDRESSES[2]])
 
-    def test_members_come_and_go(self) -> None:
+    def start_cluster(self, *flags: str) -> list[Member]:
         members = [Member(self, name=f"m{index}", port=6443, host=address) for index, address in enumerate(ADDRESSES)]
         cluster = ",".join(f"m{index}={member.peer}" for index, member in enumerate(members))
         for member, address in zip(members, ADDRESSES, strict=True):
             member.host = address
-            member.launch(f"--initial-cluster={cluster}")
+            member.launch(f"--initial-cluster={cluster}", *flags)
         for member in members:
             member.wait()
         wait_for(members[0], ADDRESSES)
+        return members
+
+    def test_leader_leaves_during_its_shutdown_delay(self) -> None:
+        members = self.start_cluster("--shutdown-delay-duration=1h")
+        leader = until(lambda: next((each for each in members if "etcd_server_is_leader 1" in each.get("/metrics")), None), "a leader")
+        leader.process.child.terminate()
+        wait_for(leader, [address for address in ADDRESSES if address != leader.host])
+
+    def test_members_come_and_go(self) -> None:
+        members = self.start_cluster()
         members[1].process.kill()
         wait_for(members[0], ADDRESSES[::2])
         members[1].start()

@@ -164,7 +164,7 @@ struct OverviewPageTests {
     }
   }
 
-  @Test("reports failed backups, certificates that expire, an open etcd port and a full store")
+  @Test("reports failed backups, certificates that expire, and a full store")
   func problems() async throws {
     let control = try Programs.ours("keelsonctl")
     let folder = try TemporaryDirectory()
@@ -187,48 +187,11 @@ struct OverviewPageTests {
       try await Browser.with { browser in
         try await browser.open("http://\(server.endpoint)/")
         try await browser.waits(for: "The last backup failed", refreshing: true)
-        try await browser.waits(for: "The server certificate expires in 3\u{a0}days")
+        try await browser.waits(for: "The server certificate expires within 3 days")
         try await browser.waits(for: "raise --quota-backend-bytes")
         try await browser.waits(for: "Newest restorable moment")
         try await browser.waits(for: "passed", refreshing: true)
         #expect(try await !browser.text.contains("All is well"))
-
-        // These states would take long to reach, so the page is given their metrics.
-        func titles(_ change: String) async throws -> [String] {
-          try await browser.value(
-            """
-            const now = Date.now() / 1000;
-            const backups = (successes, failures) => {
-              series.set("keelson_backup_successes_total", successes);
-              series.set("keelson_backup_failures_total", failures);
-            };
-            [times, health] = [[10, 5, 0].map(back => (now - back) * 1000), null];
-            series = new Map([["etcd_server_has_leader", [1, 1, 1]]]);
-            current = {
-              keelson_backup_interval_seconds: 60, keelson_backup_last_success_timestamp_seconds: now,
-            };
-            \(change);
-            const titles = problems([]).map(problem => problem[1]);
-            [times, series] = [[], new Map()];
-            return titles;
-            """)
-        }
-        let end = #"current['keelson_certificate_end_timestamp_seconds{certificate="peer"}']"#
-        for (change, expected) in [
-          ("backups([0, 0, 1], [1, 2, 2])", []),
-          ("backups([0, 1, 1], [0, 0, 1])", ["The last backup failed"]),
-          ("current.keelson_backup_last_success_timestamp_seconds -= 721", ["Backups are overdue"]),
-          ("current.keelson_archive_restorable_age_seconds = 61", ["Changes are not backed up"]),
-          ("current.keelson_archive_last_drill_failed = 1", ["The last restore drill failed"]),
-          ("\(end) = now + 29 * 86400", []),
-          ("\(end) = now - 1", ["The peer certificate has expired"]),
-          (
-            "backups([0, 0, 0], [1, 1, 1]); current.keelson_etcd_port_unauthenticated = 1",
-            ["The etcd API has no authentication", "The last backup failed"]
-          ),
-        ] as [(String, [String])] {
-          #expect(try await titles(change) == expected, "\(change)")
-        }
       }
     }
   }

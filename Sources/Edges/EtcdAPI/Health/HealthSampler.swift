@@ -1,0 +1,48 @@
+internal import Member
+internal import ReplicaCore
+internal import Synchronization
+
+/// Samples the metrics and makes a linearizable read every few seconds, and reports what they show.
+final class HealthSampler: Sendable {
+  private let member: Member
+  private let health: MemberHealth
+  private let recent: RecentMetrics
+  private let samplesWithoutRead = Atomic<Int>(0)
+  private let isReading = Atomic<Bool>(false)
+
+  /// An election may fail one read, which is not a problem.
+  private static let samplesWithoutReadMax = 2
+
+  init(_ member: Member, _ health: MemberHealth, _ recent: RecentMetrics) {
+    (self.member, self.health, self.recent) = (member, health, recent)
+  }
+
+  /// Samples until the member shuts down.
+  func run() async throws {
+    var thresholds = MetricThresholds()
+    while !health.isReported(.shuttingDown) {
+      let (values, seconds) = recent.takeSample()
+      health.report(thresholds.problems(in: values, at: seconds), from: .metrics)
+      try await Task.sleep(for: .seconds(EtcdLimits.recentSampleSeconds))
+      health.report([checkReads()], from: .reads)
+    }
+  }
+
+  private func checkReads() -> Problem? {
+    guard member.hasLeader, !member.isLearner, !member.isQuarantined else {
+      samplesWithoutRead.store(0, ordering: .relaxed)
+      return nil
+    }
+    let missed = samplesWithoutRead.add(1, ordering: .relaxed).oldValue
+    if member.isReady, !isReading.exchange(true, ordering: .relaxed) {
+      member.probeRead { [self] error in
+        if error == nil { samplesWithoutRead.store(0, ordering: .relaxed) }
+        isReading.store(false, ordering: .relaxed)
+      }
+    }
+    if missed < Self.samplesWithoutReadMax { return nil }
+    return Problem(
+      .readsFail, .error, "linearizable reads fail",
+      advice: "The member is catching up, a disk hangs, or no majority responds.")
+  }
+}

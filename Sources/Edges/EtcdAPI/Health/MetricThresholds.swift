@@ -1,0 +1,53 @@
+internal import Member
+
+/// Finds problems in successive samples of the metrics. The bounds are those of the alerts.
+struct MetricThresholds {
+  /// The counter of leader changes in each sample of the last half hour.
+  private var leaderChanges: [Double] = []
+  private var snapshots = (successes: 0.0, failuresUntilThen: 0.0)
+
+  /// - Parameter now: the time of the sample, in Unix seconds.
+  mutating func problems(in sample: [String: Double], at now: Double) -> [Problem] {
+    func value(_ name: String) -> Double { sample[name] ?? 0 }
+    var found: [Problem] = []
+
+    if value("keelson_quota_used_bytes") > 0.8 * value("etcd_server_quota_backend_bytes") {
+      found.append(
+        Problem(
+          .storeNearlyFull, .warning, "the store uses more than 80 % of its quota",
+          advice: "When it is full, it accepts only reads and deletions."))
+    }
+
+    let changes = value("etcd_server_leader_changes_seen_total")
+    leaderChanges = leaderChanges.suffix(EtcdLimits.recentSamples - 1) + [changes]
+    if changes - leaderChanges[0] > 5 {
+      found.append(
+        Problem(
+          .leaderUnstable, .warning, "the leader changes often",
+          advice: "It did more than 5 times in half an hour. A disk or the network may be slow."))
+    }
+
+    if value("keelson_archive_restorable_age_seconds") > 60 {
+      found.append(Problem(.archiveLags, .error, "changes are not backed up"))
+    }
+    if value("keelson_archive_last_drill_failed") > 0 {
+      found.append(Problem(.drillFailed, .error, "the last restore drill failed"))
+    }
+    if value("keelson_archive_backup_overdue_seconds") > 3_600 {
+      found.append(Problem(.backupOverdue, .warning, "a full backup is overdue"))
+    }
+
+    let successes = value("keelson_backup_successes_total")
+    let failures = value("keelson_backup_failures_total")
+    if successes != snapshots.successes { snapshots = (successes, failures) }
+    let interval = value("keelson_backup_interval_seconds")
+    let newest = value("keelson_backup_last_success_timestamp_seconds")
+    let age = now - (newest > 0 ? newest : value("process_start_time_seconds"))
+    if interval > 0, age > 2 * interval + 600 {
+      found.append(Problem(.snapshotOverdue, .error, "backups are overdue"))
+    } else if failures > snapshots.failuresUntilThen {
+      found.append(Problem(.snapshotFailed, .warning, "the last backup failed"))
+    }
+    return found
+  }
+}

@@ -1,0 +1,60 @@
+package import Member
+internal import Primitives
+
+/// A lasting condition of a member that an operator should know about.
+package struct Problem: Hashable, Sendable {
+  /// The label of `keelson_problem`, in the order in which the web page lists problems.
+  package enum Kind: String, CaseIterable, Sendable {
+    case noLeader = "no_leader"
+    case dataCorruption = "data_corruption"
+    case readsFail = "reads_fail"
+    case storeFull = "store_full"
+    case kubernetesUnavailable = "kubernetes_unavailable"
+    case keyMismatch = "key_mismatch"
+    case kmsDown = "kms_down"
+    case controllersStalled = "controllers_stalled"
+    case etcdUnauthenticated = "etcd_unauthenticated"
+    case certificateExpired = "certificate_expired"
+    case certificateNotRenewed = "certificate_not_renewed"
+    case keysNotApplied = "keys_not_applied"
+    case archiveLags = "archive_lags"
+    case drillFailed = "drill_failed"
+    case snapshotOverdue = "snapshot_overdue"
+    case shuttingDown = "shutting_down"
+    case peerUnreachable = "peer_unreachable"
+    case storeNearlyFull = "store_nearly_full"
+    case leaderUnstable = "leader_unstable"
+    case backupOverdue = "backup_overdue"
+    case snapshotFailed = "snapshot_failed"
+    case certificateExpiring = "certificate_expiring"
+  }
+
+  package var kind: Kind
+  package var level: MemberNotice.Level
+  /// The log message and headline. Clients can read it and `advice` without authentication.
+  package var title: String
+  package var advice: String
+  /// What only the log shows, such as errors, paths and key names.
+  package var details: [MemberNotice.Detail]
+
+  package init(
+    _ kind: Kind, _ level: MemberNotice.Level, _ title: String,
+    advice: String = "The member’s log has the details.", details: [MemberNotice.Detail] = []
+  ) {
+    (self.kind, self.level, self.title) = (kind, level, title)
+    (self.advice, self.details) = (advice, details)
+  }
+
+  /// Returns nil without an error.
+  package init?(_ kind: Kind, _ title: String, error: String?) {
+    guard let error else { return nil }
+    self.init(kind, .error, title, details: [.init("error", error)])
+  }
+
+  var json: String {
+    let fields = [
+      ("name", kind.rawValue), ("level", "\(level)"), ("title", title), ("advice", advice),
+    ]
+    return "{" + fields.map { "\"\($0)\":\(JSONText.quoted($1))" }.joined(separator: ",") + "}"
+  }
+}

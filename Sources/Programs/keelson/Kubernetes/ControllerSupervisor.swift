@@ -1,0 +1,64 @@
+internal import Controllers
+internal import EtcdAPI
+internal import KubernetesAPI
+internal import Logging
+internal import MVCC
+internal import Member
+internal import Primitives
+internal import ReplicaCore
+
+/// Reports a leader whose controllers do not run, and hands its leadership over if that can help.
+struct ControllerSupervisor {
+  let member: Member
+  let server: KubernetesServer
+  let health: MemberHealth
+  let logger: Logger
+
+  private static let delayMax = Duration.seconds(60)
+
+  func run() async throws {
+    var handover = LeaderHandover(member: member.id)
+    while !server.isStopped {
+      // A start, or a wait for the store, is no error: another leader would not do better.
+      let isUnable = health.problems(of: member).contains {
+        $0.kind == .kubernetesUnavailable && $0.level == .error
+      }
+      let cause = member.isLeader ? stallCause(isUnable: isUnable) : nil
+      health.report(
+        [Problem(.controllersStalled, "the Kubernetes controllers do not run", error: cause)],
+        from: .controllers)
+
+      if !health.isReported(.kubernetesUnavailable) {
+        handover = LeaderHandover(member: member.id)
+      } else if isUnable,
+        let successor = handover.successor(leader: member.status.leader, peers: peers)
+      {
+        if await transferLeadership(to: successor) { handover.noteTransfer(to: successor) }
+      }
+      try await Task.sleep(for: .seconds(1))
+    }
+  }
+
+  private func stallCause(isUnable: Bool) -> String? {
+    if isUnable { return "this member leads, but does not serve the Kubernetes API" }
+    guard let delay = server.api?.controllerDelay, delay > Self.delayMax else { return nil }
+    return "they have made no progress for a minute"
+  }
+
+  private var peers: [LeaderHandover.Peer] {
+    let connected = member.peers.filter(\.isConnected).map(\.member)
+    return member.members.filter { !$0.isLearner && connected.contains($0.id) }.map {
+      let key = ServerRecord.key(of: $0.id)
+      return .init(id: $0.id, isRegistered: member.store.get(key, in: key.indices).record != nil)
+    }
+  }
+
+  private func transferLeadership(to successor: MemberID) async -> Bool {
+    logger.warning(
+      "transferring the leadership, because this member cannot run the Kubernetes controllers",
+      metadata: ["to": "\(successor)"])
+    return await withCheckedContinuation { continuation in
+      member.moveLeader(to: successor) { continuation.resume(returning: (try? $0.get()) != nil) }
+    }
+  }
+}

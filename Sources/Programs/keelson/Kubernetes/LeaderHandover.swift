@@ -1,0 +1,44 @@
+internal import Primitives
+
+/// Decides when a leader that cannot run the controllers transfers leadership, and to whom.
+///
+/// A member in the `kubernetes` Service can run them. Any other is tried once, until it reconnects
+/// or has kept the leadership for a while. So transfers end if no member can run the controllers.
+struct LeaderHandover {
+  /// A connected voting member.
+  struct Peer {
+    var id: MemberID
+    /// Whether it is an endpoint of the `kubernetes` Service.
+    var isRegistered: Bool
+  }
+
+  let member: MemberID
+  private var tried: Set<MemberID> = []
+  private var leader = MemberID.none
+  private var secondsOfLeader = 0
+
+  /// The time before each attempt, in which a short problem can end.
+  private static let patienceSeconds = 3
+  /// The time after which a leader is evidently not going to hand over.
+  private static let settledSeconds = 10
+
+  init(member: MemberID) { self.member = member }
+
+  /// Returns the member that should lead instead, if any. Call it every second while this member
+  /// cannot run the controllers.
+  mutating func successor(leader current: MemberID, peers: [Peer]) -> MemberID? {
+    secondsOfLeader = current == leader ? secondsOfLeader + 1 : 1
+    leader = current
+    tried.formIntersection(peers.map(\.id))
+    if secondsOfLeader >= Self.settledSeconds { tried.remove(leader) }
+    guard leader == member, secondsOfLeader.isMultiple(of: Self.patienceSeconds) else { return nil }
+
+    let registered = peers.filter(\.isRegistered)
+    let candidates = registered.isEmpty ? peers.filter { !tried.contains($0.id) } : registered
+    if candidates.isEmpty { return nil }
+    // A transfer to a lagging member fails, so the next attempt chooses another.
+    return candidates[secondsOfLeader / Self.patienceSeconds % candidates.count].id
+  }
+
+  mutating func noteTransfer(to successor: MemberID) { tried.insert(successor) }
+}

@@ -1,0 +1,60 @@
+import Member
+import Synchronization
+import Testing
+
+@testable import EtcdAPI
+
+@Suite("A member's problems")
+struct MemberHealthTests {
+  @Test("a problem is logged when it appears, changes and ends")
+  func logging() {
+    let lines = Mutex<[String]>([])
+    let health = MemberHealth { notice in
+      let words = [notice.message] + notice.details.map(\.value)
+      lines.withLock { $0.append(words.joined(separator: " ")) }
+    }
+    for error in [nil, "refused", "refused", "timeout", nil, nil] {
+      health.report([Problem(.kmsDown, "down", error: error)], from: .encryption)
+      health.report([], from: .metrics)
+      #expect(health.isReported(.kmsDown) == (error != nil))
+    }
+    let logged = lines.withLock { $0 }
+    #expect(
+      logged == ["down refused kms_down", "down timeout kms_down", "a problem has ended kms_down"])
+  }
+
+  @Test(
+    "a metric is a problem above its bound",
+    arguments: [
+      ("keelson_quota_used_bytes", 80, .storeNearlyFull),
+      ("etcd_server_leader_changes_seen_total", 5, .leaderUnstable),
+      ("keelson_archive_restorable_age_seconds", 60, .archiveLags),
+      ("keelson_archive_last_drill_failed", 0, .drillFailed),
+      ("keelson_archive_backup_overdue_seconds", 3_600, .backupOverdue),
+    ] as [(String, Double, Problem.Kind)])
+  func bounds(metric: String, bound: Double, kind: Problem.Kind) {
+    var thresholds = MetricThresholds()
+    let found = [0, bound, bound + 1].map {
+      thresholds.problems(in: [metric: $0, "etcd_server_quota_backend_bytes": 100], at: 0).map(
+        \.kind)
+    }
+    #expect(found == [[], [], [kind]])
+  }
+
+  @Test("a failed snapshot is a problem until the next one succeeds")
+  func snapshots() {
+    var thresholds = MetricThresholds()
+    func kinds(successes: Double, failures: Double, age: Double = 720) -> [Problem.Kind] {
+      let sample = [
+        "keelson_backup_interval_seconds": 60,
+        "keelson_backup_last_success_timestamp_seconds": 1_000,
+        "keelson_backup_successes_total": successes, "keelson_backup_failures_total": failures,
+      ]
+      return thresholds.problems(in: sample, at: 1_000 + age).map(\.kind)
+    }
+    #expect(kinds(successes: 0, failures: 1) == [.snapshotFailed])
+    #expect(kinds(successes: 1, failures: 1) == [])
+    #expect(kinds(successes: 1, failures: 2) == [.snapshotFailed])
+    #expect(kinds(successes: 1, failures: 2, age: 721) == [.snapshotOverdue])
+  }
+}
