@@ -106,3 +106,52 @@ tests:
           - {labels: '{alertname="KeelsonBackupTimerIsLate"}', value: 1}
           - {labels: '{alertname="KeelsonEtcdPortUnauthenticated"}', value: 1}
           - {labels: '{alertname="KeelsonCertificateEnds"}', value: 1}
+  - name: problems and the Kubernetes API. Each instance has one fault, except "well"
+    interval: 1m
+    input_series:
+      - {series: 'keelson_problem{job="keelson", instance="kubernetes_unavailable", problem="kubernetes_unavailable"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="controllers_stalled", problem="controllers_stalled"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="key_mismatch", problem="key_mismatch"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="keys_not_applied", problem="keys_not_applied"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="kms_down", problem="kms_down"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="reads_fail", problem="reads_fail"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="data_corruption", problem="data_corruption"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="well", problem="kubernetes_unavailable"}', values: '0x28 1 1'}
+      - {series: 'keelson_problem{job="keelson", instance="well", problem="key_mismatch"}', values: '0x30'}
+      - {series: 'apiserver_request_total{job="keelson", instance="well", code="404"}', values: '0+100x30'}
+      - {series: 'apiserver_request_total{job="keelson", instance="well", code="500"}', values: '0+1x30'}
+      - {series: 'apiserver_request_total{job="keelson", instance="errors", code="200"}', values: '0+100x30'}
+      - {series: 'apiserver_request_total{job="keelson", instance="errors", code="503"}', values: '0+10x30'}
+      - {series: 'apiserver_request_sli_duration_seconds_bucket{job="keelson", instance="well", verb="GET", le="1"}', values: '0+9x30'}
+      - {series: 'apiserver_request_sli_duration_seconds_bucket{job="keelson", instance="well", verb="GET", le="+Inf"}', values: '0+9x30'}
+      - {series: 'apiserver_request_sli_duration_seconds_bucket{job="keelson", instance="well", verb="LIST", le="30"}', values: '0+9x30'}
+      - {series: 'apiserver_request_sli_duration_seconds_bucket{job="keelson", instance="well", verb="LIST", le="+Inf"}', values: '0+9x30'}
+      - {series: 'apiserver_request_sli_duration_seconds_bucket{job="keelson", instance="puts", verb="PUT", le="2"}', values: '0+9x30'}
+      - {series: 'apiserver_request_sli_duration_seconds_bucket{job="keelson", instance="puts", verb="PUT", le="+Inf"}', values: '0+9x30'}
+      - {series: 'apiserver_request_sli_duration_seconds_bucket{job="keelson", instance="lists", verb="LIST", le="45"}', values: '0+9x30'}
+      - {series: 'apiserver_request_sli_duration_seconds_bucket{job="keelson", instance="lists", verb="LIST", le="+Inf"}', values: '0+9x30'}
+      - {series: 'apiserver_admission_webhook_rejection_count{job="keelson", instance="well", error_type="no_error"}', values: '0+1x30'}
+      - {series: 'apiserver_admission_webhook_rejection_count{job="keelson", instance="closed", error_type="calling_webhook_error"}', values: '0+1x30'}
+      - {series: 'apiserver_admission_webhook_fail_open_count{job="keelson", instance="open"}', values: '0+1x30'}
+      - {series: 'apiserver_conversion_webhook_request_total{job="keelson", instance="well", result="success"}', values: '0+1x30'}
+      - {series: 'apiserver_conversion_webhook_request_total{job="keelson", instance="conversion", result="failure"}', values: '0+1x30'}
+      - {series: 'keelson_controller_write_failures_total{job="keelson", instance="writes"}', values: '0+1x30'}
+      - {series: 'keelson_controller_write_failures_total{job="keelson", instance="well"}', values: '0x24 3x5'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="KeelsonKubernetesAPIDown", instance="kubernetes_unavailable"}', value: 1}
+          - {labels: '{alertname="KeelsonControllersStalled", instance="controllers_stalled"}', value: 1}
+          - {labels: '{alertname="KeelsonEncryptionKeyMismatch", instance="key_mismatch"}', value: 1}
+          - {labels: '{alertname="KeelsonEncryptionKeysNotApplied", instance="keys_not_applied"}', value: 1}
+          - {labels: '{alertname="KeelsonKMSPluginDown", instance="kms_down"}', value: 1}
+          - {labels: '{alertname="KeelsonReadsFail", instance="reads_fail"}', value: 1}
+          - {labels: '{alertname="KeelsonDataCorruption", instance="data_corruption"}', value: 1}
+          - {labels: '{alertname="KeelsonKubernetesRequestsFail", instance="errors"}', value: 1}
+          - {labels: '{alertname="KeelsonKubernetesRequestsAreSlow", instance="puts"}', value: 1}
+          - {labels: '{alertname="KeelsonKubernetesRequestsAreSlow", instance="lists"}', value: 1}
+          - {labels: '{alertname="KeelsonAdmissionWebhookFails", instance="closed"}', value: 1}
+          - {labels: '{alertname="KeelsonAdmissionWebhookFails", instance="open"}', value: 1}
+          - {labels: '{alertname="KeelsonConversionWebhookFails", instance="conversion"}', value: 1}
+          - {labels: '{alertname="KeelsonControllerWritesFail", instance="writes"}', value: 1}

@@ -80,6 +80,15 @@ struct MonitoringTests {
         named.insert(match.0)
       }
     }
+    for text in texts {
+      // These have no series before their first request or webhook call.
+      for match in text.replacing("_bucket", with: "").matches(of: /\bapiserver_\w+/) {
+        #expect(exposition.contains("# TYPE \(match.0) "))
+      }
+      for name in text.matches(of: /problem=~?"(.+?)"/).flatMap({ $0.1.split(separator: "|") }) {
+        #expect(exposition.contains("keelson_problem{problem=\"\(name)\"}"))
+      }
+    }
     #expect(named.count > 25)
     #expect(named.subtracting(exposed) == [])
     let checked = try await run(

@@ -217,3 +217,110 @@ groups:
           summary: >-
             The certificate "{{ $labels.certificate }}" of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
           description: The member's log says what to do. Clients that check an expired certificate cannot connect.
+      - alert: KeelsonKubernetesAPIDown
+        expr: keelson_problem{job=~".*keelson.*", problem="kubernetes_unavailable"} == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Keelson at {{ $labels.instance }} does not serve the Kubernetes API.
+          description: The member's log says what it is waiting for.
+      - alert: KeelsonControllersStalled
+        expr: keelson_problem{job=~".*keelson.*", problem="controllers_stalled"} == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: The Kubernetes controllers do not run on the leader at {{ $labels.instance }}.
+          description: Deleted namespaces stay, and CRDs are not established. The leader's log says why.
+      - alert: KeelsonEncryptionKeyMismatch
+        expr: keelson_problem{job=~".*keelson.*", problem="key_mismatch"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Keelson at {{ $labels.instance }} lacks an encryption key of its cluster.
+          description: The member's log names the key. Give all members the same --encryption-provider-config.
+      - alert: KeelsonEncryptionKeysNotApplied
+        expr: keelson_problem{job=~".*keelson.*", problem="keys_not_applied"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Keelson at {{ $labels.instance }} cannot apply its encryption configuration.
+          description: The member's log says why. Correct it before you go on with a rotation, or restart the member.
+      - alert: KeelsonKMSPluginDown
+        expr: keelson_problem{job=~".*keelson.*", problem="kms_down"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A KMS plugin of Keelson at {{ $labels.instance }} is down.
+          description: Writes of the resources that it encrypts fail after three minutes.
+      - alert: KeelsonReadsFail
+        expr: keelson_problem{job=~".*keelson.*", problem="reads_fail"} == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Keelson at {{ $labels.instance }} has a leader, but serves no linearizable reads.
+          description: The member is still catching up, or its disk hangs.
+      - alert: KeelsonDataCorruption
+        expr: keelson_problem{job=~".*keelson.*", problem="data_corruption"} == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Keelson at {{ $labels.instance }} reports that the members' data may differ.
+          description: keelsonctl alarm list names the member.
+      - alert: KeelsonKubernetesRequestsFail
+        expr: >-
+          sum by (job, instance) (rate(apiserver_request_total{job=~".*keelson.*", code=~"5.."}[5m]))
+          / sum by (job, instance) (rate(apiserver_request_total{job=~".*keelson.*"}[5m])) > 0.05
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: The Kubernetes API at {{ $labels.instance }} fails {{ $value | humanizePercentage }} of its requests.
+          description: The dashboard shows their resources and status codes.
+      - alert: KeelsonKubernetesRequestsAreSlow
+        expr: >-
+          histogram_quantile(0.99, sum by (job, instance, verb, le)
+          (rate(apiserver_request_sli_duration_seconds_bucket{job=~".*keelson.*", verb=~"GET|POST|PUT|PATCH|APPLY|DELETE"}[5m]))) > 1
+          or histogram_quantile(0.99, sum by (job, instance, verb, le)
+          (rate(apiserver_request_sli_duration_seconds_bucket{job=~".*keelson.*", verb="LIST"}[5m]))) > 30
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 1 % of the {{ $labels.verb }} requests at {{ $labels.instance }} take {{ $value | humanizeDuration }} or more.
+          description: This excludes admission webhooks. The member's log shows the steps of slow requests.
+      - alert: KeelsonAdmissionWebhookFails
+        expr: >-
+          sum by (job, instance, name)
+          (rate(apiserver_admission_webhook_rejection_count{job=~".*keelson.*", error_type="calling_webhook_error"}[5m])) > 0
+          or sum by (job, instance, name) (rate(apiserver_admission_webhook_fail_open_count{job=~".*keelson.*"}[5m])) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Calls of the admission webhook {{ $labels.name }} from {{ $labels.instance }} fail.
+          description: Depending on its failure policy, requests are rejected, or admitted without it.
+      - alert: KeelsonConversionWebhookFails
+        expr: >-
+          sum by (job, instance)
+          (rate(apiserver_conversion_webhook_request_total{job=~".*keelson.*", result="failure"}[5m])) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Calls of a conversion webhook from {{ $labels.instance }} fail.
+          description: Custom resources that need a conversion can be neither read nor written.
+      - alert: KeelsonControllerWritesFail
+        expr: increase(keelson_controller_write_failures_total{job=~".*keelson.*"}[10m]) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Writes of the Kubernetes controllers at {{ $labels.instance }} keep failing.
+          description: The member's log names the controller, the object and the error.
