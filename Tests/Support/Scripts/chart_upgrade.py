@@ -1,4 +1,4 @@
-"""Installs and upgrades Keelson's chart with Helm's engine. Only a real upgrade can look up the release and reuse its values.
+"""Installs and upgrades Keelson's chart. Only a real upgrade can look up the release and reuse its values.
 
 Usage: KUBECONFIG=FILE chart_upgrade.py OLD-CHART CHART, where OLD-CHART is chart 0.3.0.
 """
@@ -7,7 +7,7 @@ import sys
 import unittest
 from typing import Any
 
-import helm_python as helm
+from helm import HelmError, helm
 from kubernetes import client, config
 
 chart = sys.argv.pop()
@@ -20,12 +20,10 @@ apps = client.AppsV1Api(server)
 class Upgrades(unittest.TestCase):
     def install(self, namespace: str, path: str, values: dict[str, Any]) -> None:
         self.namespace = namespace
-        self.helm = helm.Config(namespace=namespace)
-        self.addCleanup(self.helm.close)
-        self.helm.install(path, "keelson", values, create_namespace=True, timeout=30)
+        helm("install", "keelson", path, "-n", namespace, "--create-namespace", values=values)
 
     def upgrade(self, values: dict[str, Any], reuse: bool) -> None:
-        self.helm.upgrade(chart, "keelson", values, reuse_values=reuse, reset_values=not reuse, timeout=30)
+        helm("upgrade", "keelson", chart, "-n", self.namespace, "--reuse-values" if reuse else "--reset-values", values=values)
 
     def stateful_set(self) -> dict[str, Any]:
         return apps.read_namespaced_stateful_set("keelson", self.namespace).spec.to_dict()
@@ -102,7 +100,7 @@ class Upgrades(unittest.TestCase):
         for reuse in (False, True):
             self.upgrade(values, reuse)
             self.assertEqual(self.certificates()["keelson-encryption"], key)
-        self.helm.uninstall("keelson")
+        helm("uninstall", "keelson", "-n", self.namespace)
         self.assertEqual(self.certificates(), {"keelson-encryption": key})
 
     def test_release_with_own_certificates_scales_without_a_restart(self) -> None:
@@ -119,7 +117,7 @@ class Upgrades(unittest.TestCase):
         for namespace, path in (("closed-old", old_chart), ("closed-new", chart)):
             with self.subTest(namespace):
                 self.install(namespace, path, values)
-                with self.assertRaisesRegex(helm.HelmError, "First upgrade with replicaCount=1,peer.listen=true"):
+                with self.assertRaisesRegex(HelmError, "First upgrade with replicaCount=1,peer.listen=true"):
                     self.upgrade({**change, "replicaCount": 3}, reuse=True)
                 self.upgrade({**change, "peer": {**change["peer"], "listen": True}}, reuse=True)
                 template = self.stateful_set()["template"]

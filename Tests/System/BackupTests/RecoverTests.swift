@@ -5,18 +5,21 @@ import Testing
 
 @Suite(
   "keelsonctl kube recover",
-  .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+  .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct RecoverTests {
   private static let identities =
     "-o custom-columns=:.kind,:.metadata.name,:.metadata.uid,:.metadata.ownerReferences[*].uid,:.spec.clusterIP,:.spec.ports[*].nodePort,:.status"
 
+  /// Installs or upgrades the release `front` in the namespace `shop`, and returns its revision.
   private func helm(_ command: String, _ cluster: ArchivingCluster) async throws -> String {
-    let support = Programs.packageRoot + "/Tests/Support"
+    let home = try TemporaryDirectory()
+    defer { withExtendedLifetime(home) {} }
+    let chart = Programs.packageRoot + "/Tests/Support/Charts/shop"
+    let change = command == "install" ? "--create-namespace" : "--set=replicas=3"
     let result = try await run(
-      try Programs.peer("python/bin/python3"),
-      [support + "/Scripts/helm_shop.py", command, support + "/Charts/shop"],
-      environment: ["KUBECONFIG": cluster.kubeconfig], seconds: 120)
-    return result.output + (result.code == 0 ? "" : result.errors)
+      try Programs.peer("kubernetes/bin/helm"), [command, "front", chart, "-n", "shop", change],
+      environment: ["KUBECONFIG": cluster.kubeconfig, "HOME": home.path], seconds: 120)
+    return result.output.firstMatch(of: /REVISION: (\d+\n)/).map { String($0.1) } ?? result.errors
   }
 
   /// Creates a Secret or ConfigMap in the namespace `shop` that another object owns.

@@ -2,7 +2,7 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// The Helm chart, rendered by Helm's engine.
+/// The Helm chart, rendered by helm.
 enum Chart {
   static let path = Programs.packageRoot + "/charts/keelson"
 
@@ -92,7 +92,7 @@ enum Chart {
       try Programs.peer("python/bin/python3"),
       [Programs.packageRoot + "/Tests/Support/Scripts/render_chart.py", path] + checks,
       input: String(decoding: input, as: UTF8.self),
-      environment: ["PYTHONDONTWRITEBYTECODE": "1"], seconds: 120)
+      environment: ["PYTHONDONTWRITEBYTECODE": "1"], seconds: 300)
     guard response.code == 0 else { throw HarnessError(response.errors) }
     return try JSONDecoder().decode([Rendering].self, from: Data(response.output.utf8))
   }

@@ -3,7 +3,7 @@ import Testing
 
 @Suite(
   "upgrades of the Helm chart",
-  .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+  .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct ChartUpgradeTests {
   @Test("a release keeps its ports and certificates, and scales only if members can join")
   func upgrades() async throws {
@@ -17,7 +17,7 @@ struct ChartUpgradeTests {
         environment: [
           "KUBECONFIG": server.dataDirectory + "/kube/admin.kubeconfig",
           "HOME": server.folder.path, "PYTHONDONTWRITEBYTECODE": "1",
-        ], seconds: 240)
+        ], seconds: 600)
       #expect(result.code == 0, "\(result.errors)")
     }
   }

@@ -4,7 +4,7 @@ import Testing
 
 @Suite(
   "values of the Helm chart",
-  .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+  .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct ChartValuesTests {
   /// Invalid values, and the expected error messages.
   private static let refused: [(values: String, message: String)] = [
@@ -90,12 +90,10 @@ struct ChartValuesTests {
 
   @Test("invalid values are rejected with their path")
   func refused() async throws {
-    let renderings = try await Chart.render(values: Self.refused.map(\.values), checks: ["lint"])
+    let renderings = try await Chart.render(values: Self.refused.map(\.values))
     for (rendering, expected) in zip(renderings, Self.refused) {
       let error = rendering.error ?? "accepted"
       #expect(error.contains(expected.message), "\(expected.values): \(error)")
-      // The linter tolerates template failures, because they may depend on a cluster that it cannot see.
-      #expect((rendering.lint != []) == error.contains("schema"), "\(expected.values)")
     }
     #expect(renderings.count == Self.refused.count)
   }

@@ -2,10 +2,9 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// Helm's own engine against a member.
 @Suite(
   "Helm works with the Kubernetes API",
-  .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+  .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct HelmTests {
   @Test("a chart is installed, upgraded, rolled back and uninstalled")
   func releases() async throws {

@@ -3,7 +3,6 @@
 import base64
 import ipaddress
 import json
-import sys
 import unittest
 from pathlib import Path
 from typing import Any
@@ -57,9 +56,10 @@ class Takeover(Case):
         return process
 
     def helm(self, command: str) -> int:
-        return int(must_run(
-            sys.executable, SCRIPTS / "helm_shop.py", command, SCRIPTS.parent / "Charts/shop",
-            environment={"KUBECONFIG": str(self.admin_config)}))
+        return json.loads(must_run(
+            PEERS / "kubernetes/bin/helm", command, "front", SCRIPTS.parent / "Charts/shop", "--namespace=shop", "--output=json",
+            "--create-namespace" if command == "install" else "--set=replicas=3",
+            environment={"KUBECONFIG": str(self.admin_config), "HOME": str(self.folder)}))["version"]
 
     def run_controller_manager(self, replicas: int) -> None:
         """Runs it until the release's Deployment has its pods, and the token Secret is filled in."""
