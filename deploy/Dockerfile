@@ -13,9 +13,11 @@ COPY examples/clients examples/clients
 COPY Fuzzing Fuzzing
 COPY Tests Tests
 COPY Sources Sources
+COPY scripts/require-release scripts/
 RUN --mount=type=cache,target=/source/.build \
     swift build -c release --static-swift-stdlib --product keelson \
  && swift build -c release --static-swift-stdlib --product keelsonctl \
+ && scripts/require-release .build/release \
  && install -D -t /programs .build/release/keelson .build/release/keelsonctl
 
 FROM debian:12-slim
@@ -38,11 +40,15 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* \
  && groupadd --gid 10001 keelson \
  && useradd --uid 10001 --gid keelson --home-dir /var/lib/keelson --no-create-home --shell /usr/sbin/nologin keelson \
- && install -d -o keelson -g keelson -m 0700 /var/lib/keelson
+ && install -d -o keelson -g keelson -m 0700 /var/lib/keelson \
+ && ln -s keelson /usr/local/bin/etcd \
+ && ln -s keelsonctl /usr/local/bin/etcdctl
 COPY --from=build /programs/ /usr/local/bin/
 COPY deploy/container-start /usr/local/bin/
 COPY LICENSE /usr/share/doc/keelson/
-USER 10001:10001
+# kubeadm's files belong to root, so its etcd image is built with RUN_AS=0.
+ARG RUN_AS=10001:10001
+USER $RUN_AS
 VOLUME /var/lib/keelson
 # Flags win over these variables. The data is in a subfolder, because a volume can have other files at its top. A kube-apiserver
 # that uses the store needs the notifications. After a crash, Swift's backtrace would delay the next start by many seconds.

@@ -14,9 +14,10 @@ struct Keelson {
   static func main() {
     // Block the signals before any other thread exists, so that all threads inherit the mask.
     let signals = StopSignals()
-    if CommandLine.arguments.first?.split(separator: "/").last == "kube-apiserver" {
-      return StandaloneServer.main(until: signals)
-    }
+    let program = CommandLine.arguments.first?.split(separator: "/").last
+    if program == "kube-apiserver" { return StandaloneServer.main(until: signals) }
+    // The image sets this variable, but in etcd's place the port belongs to kube-apiserver.
+    if program == "etcd" { unsafe unsetenv("KEELSON_LISTEN_KUBE_URLS") }
     let values: FlagValues
     let settings: ServerSettings
     do throws(FlagError) {

@@ -134,7 +134,8 @@ struct DockerfileTests {
     let instructions = try Self.instructions()
     let last = try #require(instructions.lastIndex { $0.name == "FROM" })
     let image = instructions[last...]
-    #expect(image.first { $0.name == "USER" }?.rest == "10001:10001")
+    #expect(image.first { $0.name == "USER" }?.rest == "$RUN_AS")
+    #expect(image.first { $0.name == "ARG" }?.rest == "RUN_AS=10001:10001")
     #expect(image.first { $0.name == "ENTRYPOINT" }?.rest == #"["container-start"]"#)
     var environment = try Self.environment()
     let exposed = try #require(image.first { $0.name == "EXPOSE" }).rest.split(separator: " ")
