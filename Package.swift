@@ -342,7 +342,7 @@ let package = Package(
         "Certificates", "EtcdReplay", "ServiceRecords", "Descriptors", "Identity", "Jobs",
         "Archive", "S3", "Environment", "LinuxEnvironment", "Encryption", "Ciphers",
         "Documents", "APIMachinery", "Serialization", "Authorization", "Controllers", "Manifests",
-        protobuf,
+        "HTTPTransport", "Storage", protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
     program(

@@ -2,8 +2,8 @@
 replicaCount: 1
 
 cluster:
-  # "new": members without data may bootstrap a cluster. "existing": they can only join one. Empty: "new" when the release is
-  # installed, "existing" when it is upgraded. Without persistence.enabled, it is always "new".
+  # Empty: the release bootstraps one cluster, when it is installed. "new": this upgrade permits another one, if all volumes are
+  # empty. "existing": pods can only join. Without persistence.enabled, every pod starts a new store.
   state: ""
   # Secret of the type kubernetes.io/tls with a client certificate, and the server's CA in ca.crt. New members use
   # it to read the member list. Required with several members and tls.clientCertAuth.
@@ -274,7 +274,9 @@ podAntiAffinity: preferred
 # A constraint without a labelSelector applies to the members.
 topologySpreadConstraints: []
 priorityClassName: ""
-# Time to close open calls and to flush all data to disk.
+# How long a stopping member keeps serving, while Services and load balancers drop it. At most half of the grace period applies.
+shutdownDelaySeconds: 5
+# Time for that delay, to close open calls and to flush all data to disk.
 terminationGracePeriodSeconds: 60
 # Containers that run before the member.
 initContainers: []
@@ -282,7 +284,7 @@ extraContainers: []
 extraVolumes: []
 extraVolumeMounts: []
 
-# `helm test` checks the health of the members. If clients need a certificate, the test needs a secret of the type
+# `helm test` checks every member and both Services. If clients need a certificate, the etcd Service needs a Secret of the type
 # kubernetes.io/tls with one, and with the server's CA in ca.crt.
 test:
   enabled: true

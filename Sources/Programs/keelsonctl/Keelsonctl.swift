@@ -36,8 +36,7 @@ struct Keelsonctl: AsyncParsableCommand {
         subcommands: [
           Endpoint.self, CheckCommand.self, MemberCommand.self, ClusterCommand.self,
           AlarmCommand.self, Defrag.self, Snapshot.self, BackupCommand.self, HashKV.self,
-          MoveLeader.self,
-          Downgrade.self,
+          MoveLeader.self, Downgrade.self, PodCommand.self,
         ]),
       CommandGroup(
         name: "The program",

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import LinuxEnvironment
 internal import Primitives
 internal import Synchronization
 
@@ -35,6 +36,21 @@ enum Subprocess {
     guard let status = running.waitForEnd(of: process) else { return .failed("its end was missed") }
     let signal = status & 0x7f
     return signal == 0 ? .exited((status >> 8) & 0xff) : .signalled(signal)
+  }
+
+  /// Executes a program from `PATH` in this process. SIGTERM and SIGINT stay pending until it waits
+  /// for them, because PID 1 of a container would lose them in between.
+  static func replaceThisProcess(with arguments: [String]) throws(Failure) -> Never {
+    var blocked = sigset_t()
+    unsafe sigemptyset(&blocked)
+    for number in [SIGTERM, SIGINT] { unsafe sigaddset(&blocked, number) }
+    unsafe pthread_sigmask(SIG_SETMASK, &blocked, nil)
+    // SwiftNIO's sockets would stay open in the program.
+    for name in (try? LinuxFileSystem().list("/proc/self/fd")) ?? [] {
+      if let file = Int32(name), file > STDERR_FILENO { _ = fcntl(file, F_SETFD, FD_CLOEXEC) }
+    }
+    _ = unsafe withCStrings(arguments.map { Bytes($0.utf8) }) { unsafe execvp(arguments[0], $0) }
+    throw .ofSystem(arguments[0])
   }
 
   /// Returns whether `NAME=VALUE` and its terminator fit in `MAX_ARG_STRLEN` of execve(2).

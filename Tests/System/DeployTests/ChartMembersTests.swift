@@ -3,7 +3,7 @@ import Testing
 
 @Suite(
   "the Helm chart with several members",
-  .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+  .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct ChartMembersTests {
   @Test("members have stable names, start together, and find each other before they are ready")
   func names() async throws {
@@ -78,7 +78,7 @@ struct ChartMembersTests {
       #expect(source["defaultMode"].number == 0o440)
       #expect(chart.member["volumeMounts"].named(volume)["readOnly"].isTrue)
     }
-    #expect(chart.file("settings").contains("export KEELSONCTL_CERT=/etc/keelson/control/tls.crt"))
+    #expect(chart.file("start").contains("export KEELSONCTL_CERT=/etc/keelson/control/tls.crt"))
     let automatic = try await Chart.rendering("five")
     #expect(automatic.flags.contains("--peer-auto-tls"))
     #expect(!automatic.flags.contains { $0.hasPrefix("--peer-cert-file") })
@@ -117,6 +117,8 @@ struct ChartMembersTests {
     let upgraded = try await Chart.render(values: values, isUpgrade: true)
     #expect(installed[0].file("settings").contains("\nstate=new\n"))
     #expect(upgraded[0].file("settings").contains("\nstate=existing\n"))
-    #expect(upgraded[1].file("settings").contains("\nstate=new\n"))
+    #expect(upgraded[1].file("settings").contains("\nstate=new\ngeneration=1\n"))
+    // Pods that cannot bootstrap need no permission.
+    #expect(upgraded[0].objects["bootstrap.yaml"]?.map { $0["kind"] } == ["ConfigMap"])
   }
 }

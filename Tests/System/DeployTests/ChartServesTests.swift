@@ -6,7 +6,7 @@ import Testing
 
 @Suite(
   "a member with the flags of the chart", .serialized,
-  .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+  .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct ChartServesTests {
   /// The chart's flags, with the paths and ports of a pod replaced by this test's.
   private struct Pod {
@@ -50,12 +50,15 @@ struct ChartServesTests {
         let text = chart.file(name).replacingOccurrences(of: "/var/lib/keelson", with: folder.path)
           // The names of other pods do not resolve here.
           .replacingOccurrences(of: "\nlast=4\n", with: "\nlast=0\n")
+          // There is no API server for the bootstrap record either.
+          .replacingOccurrences(of: "\nstate=new\n", with: "\nstate=ephemeral\n")
         try text.write(toFile: folder.path + "/\(name)", atomically: true, encoding: .utf8)
       }
       let command = chart.member["command"].texts.map {
         $0.replacingOccurrences(of: "/etc/keelson/start", with: folder.path)
       }
       var environment = chart.environment(of: 0)
+      environment["KEELSON_SHUTDOWN_DELAY_DURATION"] = nil
       if let path = environment["KEELSON_ENCRYPTION_PROVIDER_CONFIG"] {
         let mount = chart.member["volumeMounts"].named("encryption")["mountPath"].text ?? ""
         let secret = chart["encryption.yaml"]

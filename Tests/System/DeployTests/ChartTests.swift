@@ -4,7 +4,7 @@ import Testing
 
 @Suite(
   "the Helm chart",
-  .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+  .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct ChartTests {
   @Test("every set of values passes Helm's strict linter and Kubernetes' schemas")
   func valid() async throws {
@@ -26,8 +26,10 @@ struct ChartTests {
     let chart = try await Chart.rendering("default")
     #expect(
       chart.objects.keys.sorted() == [
-        "configmap.yaml", "secrets.yaml", "service-headless.yaml", "service-kube.yaml",
+        "bootstrap.yaml", "configmap.yaml", "secrets.yaml", "service-headless.yaml",
+        "service-kube.yaml",
         "service.yaml", "serviceaccount.yaml", "statefulset.yaml", "tests/health.yaml",
+        "tests/ready.yaml",
       ])
     let set = chart["statefulset.yaml"]
     #expect(set["metadata"]["name"] == "keelson")
@@ -43,7 +45,7 @@ struct ChartTests {
     #expect(!chart.flags.contains { $0.hasPrefix("--auto-compaction") })
     #expect(!chart.notes.contains("WARNING"))
     let plain = try await Chart.rendering("plain")
-    #expect(plain.pod["volumes"].items.map { $0["name"] } == ["start"])
+    #expect(plain.pod["volumes"].items.map { $0["name"] } == ["start", "bootstrap-token"])
     #expect(plain.notes.contains("WARNING: this traffic is not encrypted"))
   }
 
@@ -248,17 +250,18 @@ struct ChartTests {
     #expect(!pod["containers"].named("watcher").isAbsent)
     #expect(chart.member["resources"]["limits"]["memory"] == "8Gi")
     #expect(chart.member["env"].named("KEELSON_MAX_TXN_OPS")["value"] == "256")
-    #expect(chart["networkpolicy.yaml"]["spec"]["ingress"].items.count == 3)
+    #expect(chart["networkpolicy.yaml"]["spec"]["ingress"].items.count == 4)
     let outgoing = chart["networkpolicy.yaml"]["spec"]["egress"]
     #expect(outgoing[0]["ports"].items.map { $0["port"] } == [53, 53])
     #expect(outgoing[1]["to"][0]["ipBlock"]["cidr"] == "192.0.2.10/32")
-    #expect(outgoing.items.count == 2)
+    #expect(outgoing[2]["ports"].items.map { $0["port"] } == [443, 6443])
+    #expect(outgoing.items.count == 3)
     // If a flag is repeated, the last one wins.
     let interval = chart.flags.last { $0.hasPrefix("--watch-progress-notify-interval=") }
     #expect(interval?.hasSuffix("=10s") == true)
     #expect(chart["poddisruptionbudget.yaml"]["spec"]["maxUnavailable"] == 0)
     #expect(chart["service.yaml"]["spec"]["ports"][0]["nodePort"] == 32379)
-    for objects in chart.objects where objects.key != "tests/health.yaml" {
+    for objects in chart.objects where !objects.key.hasPrefix("tests/") {
       for object in objects.value {
         #expect(object["metadata"]["labels"]["team"] == "platform", "\(objects.key)")
       }

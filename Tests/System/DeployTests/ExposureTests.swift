@@ -27,7 +27,7 @@ struct ExposureTests {
 
   @Test(
     "the chart opens none, for any number of members, unless a value says so",
-    .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+    .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func chart() async throws {
     let cases: [(values: String, open: [Substring])] = [
       ("{}", []), (#"{"replicaCount": 3}"#, []), (#"{"kube": {"enabled": false}}"#, []),
@@ -37,24 +37,6 @@ struct ExposureTests {
     for (chart, expected) in zip(try await Chart.render(values: cases.map(\.values)), cases) {
       #expect(chart.error == nil)
       #expect(Self.openURLs(chart.flags) == expected.open, "\(expected.values)")
-    }
-  }
-
-  @Test(
-    "three members run with the chart's own certificates, and each port accepts only its own",
-    .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
-    .enabled(if: CleanRoot.isAllowed, CleanRoot.reason))
-  func generatedCertificates() async throws {
-    let pods = try ChartPods(try await ChartStartTests.render(3, #""kube": {}"#))
-    try pods.mountGeneratedSecrets()
-    for ordinal in 0..<3 { try pods.start(ordinal) }
-    try await pods.settle(3)
-    _ = try await pods.insist([0], ["endpoint", "health", "--cluster"])
-    for (port, own) in [("2379", "control"), ("2380", "peer")] {
-      for certificate in [nil, "control", "peer"] {
-        let responds = try await pods.responds(on: port, certificate: certificate)
-        #expect(responds == (certificate == own), "\(port), \(certificate ?? "none")")
-      }
     }
   }
 

@@ -22,7 +22,7 @@ struct ControlPlaneTests {
     let scripts = [
       "examples/kube-apiserver/control-plane", "examples/clients/shell/settings.sh",
       "scripts/run-with-samples", "scripts/install-host-packages", "deploy/systemd/keelson-backup",
-      "charts/keelson/files/start", "scripts/install-programs", "scripts/package",
+      "scripts/install-programs", "scripts/package",
       "deploy/debian/postinst", "deploy/debian/prerm", "deploy/debian/postrm",
       "deploy/container-start",
     ]

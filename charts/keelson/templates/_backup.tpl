@@ -63,7 +63,11 @@
 - name: {{ include "keelson.restoreVolume" . }}
   persistentVolumeClaim:
     claimName: {{ .Values.restore.existingClaim }}
+    {{- /* Only its owner can read a saved snapshot, and the kubelet applies fsGroup only to claims that are not read-only. */}}
+    {{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace .Values.restore.existingClaim }}
+    {{- if eq (dig "spec" "accessModes" list $claim | join ",") "ReadOnlyMany" }}
     readOnly: true
+    {{- end }}
 {{- end -}}
 {{- with .Values.backup.keySecret }}
 - name: backup-key

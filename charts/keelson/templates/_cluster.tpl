@@ -1,3 +1,12 @@
+{{/* Whether pods may bootstrap a cluster. Only in the state "new" do they call the API server, for the bootstrap record. */}}
+{{- define "keelson.state" -}}
+{{- if .Values.persistence.enabled -}}
+{{- .Values.cluster.state | default (ternary "new" "existing" .Release.IsInstall) -}}
+{{- else -}}
+ephemeral
+{{- end -}}
+{{- end -}}
+
 {{/* Whether the peer port is open to other pods. */}}
 {{- define "keelson.peersOpen" -}}
 {{- or (gt (int .Values.replicaCount) 1) .Values.peer.listen .Values.peer.tls.enabled -}}
@@ -49,6 +58,11 @@
 - name: start
   mountPath: /etc/keelson/start
   readOnly: true
+{{- if .Values.persistence.enabled }}
+- name: bootstrap-token
+  mountPath: /etc/keelson/api
+  readOnly: true
+{{- end }}
 {{- if and .Values.peer.tls.enabled (not .Values.peer.tls.auto) }}
 - name: peer-tls
   mountPath: /etc/keelson/peer
@@ -66,6 +80,16 @@
   configMap:
     name: {{ include "keelson.fullname" . }}-start
     defaultMode: 0555
+{{- if .Values.persistence.enabled }}
+# It is there in every cluster.state, so that a change of the state restarts no pod.
+- name: bootstrap-token
+  projected:
+    sources:
+      - serviceAccountToken:
+          path: token
+      - configMap:
+          name: kube-root-ca.crt
+{{- end }}
 {{- with .Values.peer.tls }}
 {{- if and .enabled (not .auto) }}
 - name: peer-tls
@@ -98,7 +122,7 @@
 {{- end }}
 {{- end -}}
 
-{{/* Whether keelsonctl in the pod has certificates: the start script needs them to reach the other members. */}}
+{{/* Whether keelsonctl in the pod has certificates: a new member needs them to reach the other members. */}}
 {{- define "keelson.asksUnderTLS" -}}
 {{- or .Generated.etcd (and .Values.tls.enabled (eq (include "keelson.peersOpen" .) "true")) -}}
 {{- end -}}

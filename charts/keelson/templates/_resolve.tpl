@@ -12,6 +12,7 @@ Completes .Values; every template that reads the values below includes this firs
 {{- $name := include "keelson.fullname" . -}}
 {{- $_ := set $values "restore" (merge ($values.restore | default dict) (dict "file" "" "existingClaim" "")) -}}
 {{- $_ = set $values.kube "service" (merge ($values.kube.service | default dict) (dict "type" "ClusterIP")) -}}
+{{- if not (hasKey $values "shutdownDelaySeconds") }}{{ $_ = set $values "shutdownDelaySeconds" 5 }}{{ end -}}
 {{- $encryption := $values.kube.encryption | default dict -}}
 {{- $generatesKey := and $encryption.enabled (not $encryption.existingSecret) -}}
 {{- if $generatesKey }}{{ $_ = set $encryption "existingSecret" (printf "%s-encryption" $name) }}{{ end -}}

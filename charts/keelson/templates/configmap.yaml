@@ -9,18 +9,32 @@ metadata:
     {{- include "keelson.labels" . | nindent 4 }}
 data:
   start: |
-    {{- .Files.Get "files/start" | trim | nindent 4 }}
+    settings=$1
+    shift
+    # After a crash, Swift's backtrace would delay the next start by many seconds.
+    export SWIFT_BACKTRACE="${SWIFT_BACKTRACE:-enable=no}"
+    {{- if .Values.tls.enabled }}
+    export KEELSONCTL_CACERT=/etc/keelson/control/ca.crt
+    {{- if .Values.cluster.clientSecretName }}
+    export KEELSONCTL_CERT=/etc/keelson/control/tls.crt KEELSONCTL_KEY=/etc/keelson/control/tls.key
+    {{- end }}
+    {{- end }}
+    # During an upgrade, pods with the previous image read this script too.
+    if ! keelsonctl pod start --help >/dev/null 2>&1; then
+      echo "start: this image is older than the chart, and can only start a member that has data" >&2
+      exec keelson "$@" --initial-cluster-state=existing
+    fi
+    exec keelsonctl pod start "$settings" -- "$@"
   settings: |
     data=/var/lib/keelson/data
+    namespace={{ .Release.Namespace }}
     set={{ include "keelson.fullname" . }}
     replicas={{ .Values.replicaCount }}
-    {{- /* Without a volume, there is no data that could be missing. */}}
-    state={{ if .Values.persistence.enabled }}{{ .Values.cluster.state | default (ternary "new" "existing" .Release.IsInstall) }}{{ else }}new{{ end }}
+    state={{ include "keelson.state" . }}
+    generation={{ ternary .Release.Revision 0 (eq .Values.cluster.state "new") }}
     last={{ ternary 4 0 (eq (include "keelson.peersOpen" .) "true") }}
     peer={{ include "keelson.peerScheme" . }}://{{ include "keelson.ordinalHost" . }}:2380
     client={{ include "keelson.scheme" . }}://{{ include "keelson.ordinalHost" . }}:2379
-    pause=2
-    token={{ .Release.Namespace }}/{{ include "keelson.fullname" . }}
     {{- if .Generated.peer }}
     generated=true
     {{- end }}
@@ -29,15 +43,10 @@ data:
     snapshot={{ if .existingClaim }}/var/lib/keelson-restore/{{ end }}{{ .file }}
     {{- end }}
     {{- if .target }}
-    target={{ .target | squote }}
-    selection='{{ with .toRevision }} --to-revision={{ int64 . }}{{ end }}{{ with .toTime }} --to-time={{ . }}{{ end }}
-      {{- with .timeline }} --timeline={{ . }}{{ end }}{{ if $.Values.backup.keySecret }} --key-file=/etc/keelson/backup-key/keys{{ end }}'
-    {{- end }}
-    {{- end }}
-    {{- if .Values.tls.enabled }}
-    export KEELSONCTL_CACERT=/etc/keelson/control/ca.crt
-    {{- if .Values.cluster.clientSecretName }}
-    export KEELSONCTL_CERT=/etc/keelson/control/tls.crt
-    export KEELSONCTL_KEY=/etc/keelson/control/tls.key
+    target={{ .target }}
+    to-revision={{ with .toRevision }}{{ int64 . }}{{ end }}
+    to-time={{ .toTime }}
+    timeline={{ .timeline }}
+    key-file={{ if $.Values.backup.keySecret }}/etc/keelson/backup-key/keys{{ end }}
     {{- end }}
     {{- end }}

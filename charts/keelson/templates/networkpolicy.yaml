@@ -36,6 +36,21 @@ spec:
         - port: metrics
           protocol: TCP
     {{- end }}
+    {{- if .Values.test.enabled }}
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: {{ include "keelson.name" . }}-test
+              app.kubernetes.io/instance: {{ .Release.Name }}
+      ports:
+        - port: metrics
+          protocol: TCP
+        {{- if .Values.kube.enabled }}
+        - port: kube
+          protocol: TCP
+        {{- end }}
+    {{- end }}
+  {{- $isNew := eq (include "keelson.state" .) "new" }}
   {{- $peersOpen := eq (include "keelson.peersOpen" .) "true" }}
   {{- if $peersOpen }}
     # Peer traffic, and the member list request of a starting member.
@@ -49,7 +64,7 @@ spec:
         - port: client
           protocol: TCP
   {{- end }}
-  {{- if or $peersOpen .Values.kube.enabled .Values.networkPolicy.egress }}
+  {{- if or $isNew $peersOpen .Values.kube.enabled .Values.networkPolicy.egress }}
   egress:
     {{- if $peersOpen }}
     - to:
@@ -70,6 +85,14 @@ spec:
           protocol: TCP
     {{- with .Values.networkPolicy.egress }}
     {{- toYaml . | nindent 4 }}
+    {{- end }}
+    {{- if $isNew }}
+    # The API server, for the bootstrap record. No selector matches it.
+    - ports:
+        - port: 443
+          protocol: TCP
+        - port: 6443
+          protocol: TCP
     {{- end }}
   {{- else }}
   # The member opens no connection.

@@ -10,6 +10,6 @@ metadata:
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-# The member never calls the API server.
+# Only the member's container gets a token, for the bootstrap record.
 automountServiceAccountToken: false
 {{- end }}

@@ -137,6 +137,9 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            # A stopping member serves until the Services have dropped it.
+            - name: KEELSON_SHUTDOWN_DELAY_DURATION
+              value: {{ min .Values.shutdownDelaySeconds (div .Values.terminationGracePeriodSeconds 2) }}s
             {{- if .Generated.etcd }}
             # For `kubectl exec POD -- keelsonctl`.
             - name: KEELSONCTL_CACERT

@@ -41,7 +41,7 @@ struct KubeUser: AsyncParsableCommand {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "The file to write. It must not exist (default: <name>.kubeconfig).", valueName: "file"))
+      "A new file, or - for standard output (default: <name>.kubeconfig).", valueName: "file"))
   var out: String?
 
   @Option(
@@ -87,6 +87,7 @@ struct KubeUser: AsyncParsableCommand {
       privateKey: pair.privateKey)
     // The member's audit log records this read, and a blocking log that cannot do so stops the command.
     _ = try await session.client.get(StoredCA.issuedPrefix + pair.certificate)
+    if path == "-" { return Output.write(file.text) }
     try Self.write(file.text, to: path)
     Output.write(path + "\n")
   }

@@ -1,0 +1,50 @@
+"""Runs `kubeadm init` on a node, with Keelson as its etcd and the configuration of docs/migrating.md."""
+
+import shutil
+from pathlib import Path
+
+import images
+import yaml
+from manual import code_blocks
+from node import KUBELET, VOLUME_PLUGINS, APIServer, Node
+from processes import Daemon, note, run, until, write
+from sandbox import ADDRESS
+
+PAGE, HEADING = "docs/migrating.md", "As kubeadm's etcd"
+BUILD_COMMAND = code_blocks(PAGE)[HEADING][0]
+FILES = Path("/etc/kubernetes")
+
+
+def _flags(**flags: str) -> dict[str, object]:
+    return {"extraArgs": [{"name": name.replace("_", "-"), "value": value} for name, value in flags.items()]}
+
+
+def init(node: Node) -> None:
+    """Returns when the cluster can run pods. The node must have the image of BUILD_COMMAND."""
+    version = run("kubeadm", "version", "--output=short").strip()
+    programs = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
+    image = images.Image()
+    image.add_programs("/usr/local/bin", *programs)
+    image.load({f"localhost/{program}:{version}": {} for program in programs})
+
+    # These additions fit the sandbox, and none concerns etcd. Loopback's port 6443 stays free for port forwarding.
+    cluster = yaml.safe_load(code_blocks(PAGE, "yaml")[HEADING][0]) | {
+        "kubernetesVersion": version, "imageRepository": "localhost", "encryptionAlgorithm": "ECDSA-P256",
+        "apiServer": _flags(bind_address=ADDRESS), "scheduler": _flags(leader_elect="false"),
+        "controllerManager": _flags(leader_elect="false", flex_volume_plugin_dir=VOLUME_PLUGINS)}
+    # The preflight checks would run modprobe, and pull images.
+    local = {"apiVersion": cluster["apiVersion"], "kind": "InitConfiguration", "nodeRegistration": {"taints": []},
+             "skipPhases": ["preflight", "addon"]}
+    configuration = write("kubeadm.yaml", yaml.safe_dump_all([local, cluster, KUBELET]))
+
+    # Without a PATH, kubeadm finds no init system, and leaves starting the kubelet to its caller.
+    kubeadm = Daemon("kubeadm", shutil.which("kubeadm"), "init", "--config", configuration, env={})
+    until("kubeadm's files", lambda: "[wait-control-plane]" in kubeadm.log.read_text() or kubeadm.process.poll() is not None)
+    node.start("kubelet", "--config=/var/lib/kubelet/config.yaml", "--kubeconfig", FILES / "kubelet.conf")
+    assert kubeadm.process.wait(timeout=600) == 0, kubeadm.log.read_text()
+    note("kubeadm init has finished")
+
+    node.use(APIServer(
+        f"https://{ADDRESS}:6443", FILES / "pki/ca.crt", FILES / "admin.conf",
+        lambda user, path: write(path, run("kubeadm", "kubeconfig", "user", "--config", configuration, "--client-name", user))))
+    node.start_addons()

@@ -1,0 +1,79 @@
+import Foundation
+import ProcessHarness
+import TestSupport
+import Testing
+
+/// Runs the scripts in Tests/Support/Scripts/node, each on a node of its own.
+@Suite(
+  "a real Kubernetes node", .release, .serialized,
+  .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)),
+  .enabled("this machine cannot run containers; the output above says why") {
+    try await NodeScript.isPossible.value
+  })
+struct RealNodeTests {
+  func run(script: String, _ arguments: [String] = [], minutes: Double = 20) async throws {
+    let script = try NodeScript(script, arguments)
+    defer { withExtendedLifetime(script) {} }
+    let code = try await script.process.wait(seconds: minutes * 60)
+    if code != 0 { print(script.process.output + script.process.errors) }
+    #expect(code == 0, "\(script.process.errors.suffix(3_000))")
+  }
+
+  @Test("pods start and serve through restarts, failures, key rotations and a restore")
+  func scenario() async throws { try await run(script: "scenario.py") }
+
+  @Test("kubeadm runs on Keelson, and the chart installs, upgrades, scales, restarts and restores")
+  func chart() async throws { try await run(script: "chart.py", ["Essentials"]) }
+
+  @Test(
+    "the chart's other recipes work, and its failures are safe",
+    .enabled(if: TestSettings.isLong, Comment(rawValue: TestSettings.longReason)))
+  func chartRecipes() async throws { try await run(script: "chart.py", ["Others"], minutes: 60) }
+
+  @Test(
+    "a node and its pods end when their test is killed",
+    .enabled(if: TestSettings.isLong, Comment(rawValue: TestSettings.longReason)))
+  func killed() async throws {
+    let script = try NodeScript("one_pod.py")
+    defer { withExtendedLifetime(script) {} }
+    let runs = try await script.process.wait(seconds: 300) { $0.output.hasSuffix("\n") }
+    try #require(runs, "\(script.process.errors)")
+    let folder = URL(filePath: String(script.process.output.dropLast()))
+    func processes() throws -> [String] {
+      try FileManager.default.contentsOfDirectory(atPath: "/proc").filter {
+        let groups = try? String(contentsOfFile: "/proc/\($0)/cgroup", encoding: .utf8)
+        return groups?.contains(folder.lastPathComponent) == true
+      }
+    }
+
+    #expect(try processes().count > 5)
+    script.process.kill()
+    try await waitUntil("the node's files and processes to go", seconds: 120) {
+      try !FileManager.default.fileExists(atPath: folder.path) && processes().isEmpty
+    }
+  }
+}
+
+private final class NodeScript {
+  static let isPossible = Task {
+    guard Programs.hasKubernetes else { return false }
+    let probe = try NodeScript("sandbox.py")
+    defer { withExtendedLifetime(probe) {} }
+    let code = try await probe.process.wait(seconds: 60)
+    if code != 0 { print("note: no containers: \(probe.process.errors)") }
+    return code == 0
+  }
+
+  /// It holds the output. The process is killed when the script is released.
+  private let folder: TemporaryDirectory
+  let process: ChildProcess
+
+  init(_ name: String, _ arguments: [String] = []) throws {
+    let programs = URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent().path
+    folder = try TemporaryDirectory()
+    process = try ChildProcess(
+      try Programs.peer("python/bin/python3"),
+      ["-B", Programs.packageRoot + "/Tests/Support/Scripts/node/" + name] + arguments,
+      environment: ["KEELSON_PROGRAMS": programs], in: folder.path)
+  }
+}
