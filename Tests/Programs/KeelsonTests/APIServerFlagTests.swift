@@ -80,7 +80,7 @@ struct APIServerFlagTests {
   }
 
   @Test("feature gates at their defaults and api/all=true are accepted")
-  func defaults() throws {
+  func defaultGates() throws {
     #expect(throws: Never.self) {
       try Self.standalone([
         "--feature-gates=ProcMountType=false, kube:MutatingAdmissionPolicy=true,AllAlpha=false",
