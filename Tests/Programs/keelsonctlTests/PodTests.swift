@@ -126,7 +126,8 @@ struct PodStartTests {
     let value = (0..<8_000).map { _ in UUID().uuidString }.joined()
     try await withServer(.keelson) { server in
       for words in [["put", "kept"], ["snapshot", "save", snapshot]] {
-        #expect(try await server.control(words, program: control, input: value).code == 0)
+        let result = try await server.control(words, program: control, input: value)
+        #expect(result.code == 0, "\(result.errors)")
       }
     }
 
