@@ -28,7 +28,6 @@ struct ObjectCreation: Sendable {
     if version != "", version != "0", !target.options.isDryRun {
       throw .unknown("resourceVersion should not be set on objects to be created")
     }
-    try admission.checkNamespace()
     var (object, fields) = try completed(proposed)
     let unavailable =
       try allocator?.complete(&object, replacing: nil, requested: proposed.object, target) ?? []
@@ -125,6 +124,7 @@ struct ObjectCreation: Sendable {
       if name != (isNamed ? target.name : "") {
         throw .internalError("policies and webhooks may not name an object, such as \"\(name)\"")
       }
+      try target.checkNamespace(of: object)
       var object = strategy.normalize(target.decoded(visible(object)))
       if dropsStatus { object = object.with("status", nil) }
       object = object.withMetadata {

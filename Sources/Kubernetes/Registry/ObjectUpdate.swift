@@ -30,11 +30,11 @@ struct ObjectUpdate: Sendable {
     var proposed = proposed
     if subresource == "scale" {
       proposed.object = try admission.mutateDynamically(
-        proposed.object, by: .update, replacing: part(of: old), subresource: subresource)
+        proposed.object, by: .update, replacing: part(of: old))
     }
     var new = try owned(proposed, replacing: old)
 
-    admission.mutate(&new, replacing: old, subresource: subresource)
+    admission.mutate(&new, replacing: old)
     if subresource != "scale" { new = try mutated(new, old) }
     var warnings = proposed.warnings
     new = ProposedObject.withDistinctOwners(
@@ -61,15 +61,15 @@ struct ObjectUpdate: Sendable {
     if subresource == nil {
       warnings += ObjectWarnings.texts(for: new, replacing: old, target.type)
     }
-    warnings += try admission.validate(new, replacing: old, subresource: subresource)
-    let needsSlowAdmission = admission.needsSlowAdmission(.update, subresource: subresource)
+    warnings += try admission.validate(new, replacing: old)
+    let needsSlowAdmission = admission.needsSlowAdmission(.update)
     // Most responses are encoded from the stored bytes, so build the response form only when it is needed.
     let response = needsSlowAdmission || subresource == "scale" ? part(of: new) : new
     if needsSlowAdmission {
       warnings += try admission.validateDynamically(
-        .update, response, replacing: part(of: old), subresource: subresource)
+        .update, response, replacing: part(of: old))
     }
-    let quotas = try admission.chargeQuotas(new, replacing: old, subresource: subresource)
+    let quotas = try admission.chargeQuotas(new, replacing: old)
     func plan(_ change: WritePlan.Change) -> WritePlan {
       subresource == "scale"
         ? WritePlan(change, response: response, warnings: warnings)
@@ -122,12 +122,13 @@ struct ObjectUpdate: Sendable {
 
   /// Runs mutating policies and webhooks, keeping only the changes that the request itself could have made.
   private func mutated(_ new: Value, _ old: Value) throws(APIError) -> Value {
-    if !admission.needsSlowAdmission(.update, subresource: subresource) { return new }
+    if !admission.needsSlowAdmission(.update) { return new }
     let managers = new[path: "metadata", "managedFields"]
     return try admission.mutateDynamically(
-      new, by: .update, replacing: part(of: old), subresource: subresource
+      new, by: .update, replacing: part(of: old)
     ) { (object: Value) throws(APIError) in
-      completed(try merged(target.decoded(object), into: old), old)
+      try target.checkNamespace(of: object)
+      return completed(try merged(target.decoded(object), into: old), old)
         .withMetadata { $0["managedFields"] = managers }
     }
   }

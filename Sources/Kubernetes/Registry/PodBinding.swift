@@ -8,19 +8,22 @@ struct PodBinding: Sendable {
   var target: WriteTarget
   var binding: Value
 
-  func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
+  static func validate(_ binding: Value, _ target: WriteTarget) throws(APIError) {
     let written = binding.string("metadata", "name")
     if !written.isEmpty, written != target.name {
       throw .badRequest("name in URL does not match name in Binding object")
     }
-    guard let current else { throw .notFound(target.type, target.name) }
     let kind = binding.string("target", "kind")
     if !kind.isEmpty, kind != "Node" {
       throw .unknown(
         "target.kind: Unsupported value: \"\(kind)\": supported values: \"Node\", \"<empty>\"")
     }
+    if binding.string("target", "name").isEmpty { throw .unknown("target.name: Required value") }
+  }
+
+  func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
+    guard let current else { throw .notFound(target.type, target.name) }
     let node = binding.string("target", "name")
-    if node.isEmpty { throw .unknown("target.name: Required value") }
     let pod = try target.read(current)
     // The pod may have been recreated or modified since the scheduler read it.
     for (name, field) in [("UID", "uid"), ("ResourceVersion", "resourceVersion")] {

@@ -29,10 +29,13 @@ struct PodEviction: Sendable {
     [budgetType.prefix(namespace: target.namespace)]
   }
 
-  func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
+  static func validate(_ eviction: Value, _ target: WriteTarget) throws(APIError) {
     if eviction.string("metadata", "name") != target.name {
       throw .badRequest("name in URL does not match name in Eviction object")
     }
+  }
+
+  func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
     guard let current else { throw .notFound(target.type, target.name) }
     var target = target
     if let options = eviction["deleteOptions"] {

@@ -109,20 +109,3 @@ public struct WritePlan: Sendable {
     return .object(body)
   }
 }
-
-extension AdmissionChain {
-  /// Runs the validating policies and webhooks for a finished plan, and adds their warnings to it.
-  func validateDynamically(
-    _ plan: WritePlan, _ operation: AdmissionAttributes.Operation, _ object: Value?,
-    replacing current: StoredRecord? = nil, subresource: String? = nil
-  ) throws(APIError) -> WritePlan {
-    if !needsSlowAdmission(operation, subresource: subresource) { return plan }
-    var plan = plan
-    let old = try current.map { record throws(APIError) in
-      target.inResponseForm(try target.read(record))
-    }
-    plan.warnings += try validateDynamically(
-      operation, object, replacing: old, subresource: subresource)
-    return plan
-  }
-}

@@ -14,7 +14,7 @@ extension WriteRequest {
   /// Returns the namespace whose quotas may apply, or nil if none do. `exists` tells whether the object is stored.
   public func quotaNamespace(exists: Bool) -> String? {
     if quotaCounter != nil { return namespace }
-    if verb == .review { return nil }
+    if verb == .review || verb == .connect { return nil }
     let isNew = verb == .create ? subresource == nil : mayCreate && !exists
     let isAffected =
       isNew

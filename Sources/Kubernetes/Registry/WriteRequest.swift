@@ -21,15 +21,22 @@ public struct WriteRequest: Sendable {
     /// Client-side apply of the manifest in the body, as in `kubectl apply`.
     case configure
     case delete
-    /// Only runs policies and webhooks on the body of a token request or a CONNECT, and responds with the result.
+    /// Only admits a review or a token request, and responds with the admitted body.
     case review
+    /// Only admits the options of a CONNECT.
+    case connect
   }
+
+  /// Completes and validates a body, given the record of the object in the request's path.
+  package typealias Preparation = @Sendable (Value, StoredRecord?) throws(APIError) -> Value
 
   let verb: Verb
   private(set) var target: WriteTarget
   let subresource: String?
   let body: Value?
   let patch: ObjectPatch?
+  /// For `review`, the step between mutating and validating admission.
+  package var prepare: Preparation?
   /// The last-applied configuration, if it differs from the body.
   public var applied: Value?
   /// The `generateName` prefix; nil unless the name was generated.
@@ -76,8 +83,8 @@ public struct WriteRequest: Sendable {
       type: type, version: version, namespace: type.isNamespaced ? namespace : nil, name: name,
       kinds: kinds, options: options, stamp: stamp)
     target.isLegacyBinding = name.isEmpty && subresource == "binding"
-    if let body, verb != .review {
-      try Self.check(namespace: body, target)
+    if let body {
+      try target.checkNamespace(of: body)
       if verb == .update { try Self.check(name: body, target) }
     }
     if let patch { try options.check(patch.kind) }
@@ -108,15 +115,20 @@ public struct WriteRequest: Sendable {
   }
 
   public var needsLookUp: Bool {
-    (verb == .update || verb == .patch)
-      && AdmissionChain.looksUp(forUpdateOf: target.type, subresource)
+    AdmissionChain.looksUp(target, subresource, isUpdate: verb == .update || verb == .patch)
   }
 
   /// Whether policies can refer to custom resources, so that `kinds` must be up to date.
   public var needsKinds: Bool { namesKinds || policies.haveParameters }
 
-  /// Whether the parameter check must resolve a `paramKind` to a resource.
-  private var namesKinds: Bool { authorizer != nil && target.type.group == ParameterGuard.group }
+  /// Whether a permission check may have to resolve a `paramKind`, or an owner's kind.
+  private var namesKinds: Bool {
+    if authorizer == nil { return false }
+    if target.type.group == ParameterGuard.group { return true }
+    return settings.enforcesOwnerPermissions && subresource == nil
+      && (patch != nil || body?[path: "metadata", "ownerReferences"] != nil
+        || policies.mayMatch(target, subresource, operations))
+  }
 
   public var kinds: ResourceTable {
     get { target.kinds }
@@ -126,9 +138,9 @@ public struct WriteRequest: Sendable {
   /// The admission operations that the request can turn out to be.
   private var operations: [AdmissionAttributes.Operation] {
     switch verb {
-    case .create: [.create]
+    case .create, .review: [.create]
     case .delete: [.delete]
-    case .review: [subresource == "token" ? .create : .connect]
+    case .connect: [.connect]
     case .update, .patch, .configure: mayCreate ? [.create, .update] : [.update]
     }
   }
@@ -137,20 +149,22 @@ public struct WriteRequest: Sendable {
     if isService, verb == .delete || subresource != nil {
       return conflictCount < Self.conflictsMax ? [ServiceAllocator.portsKey] : []
     }
-    if verb == .delete || verb == .review { return [] }
-    if subresource == "eviction" { return PodEviction.requiredKeys(of: target) }
-    if subresource == "binding" {
-      return AdmissionChain.keys(ofNode: body?.string("target", "name") ?? "")
-    }
+    if verb == .delete || verb == .connect { return [] }
+    if subresource == "eviction" { return PodEviction.requiredKeys(of: target) + creationKeys }
+    if verb == .review { return creationKeys }
     if subresource == nil, authorizer != nil, let policies = ParameterGuard.policies(of: target) {
       return [policies.prefix()]
     }
     let forUpdate =
       verb == .create ? [] : AdmissionChain.requiredKeys(forUpdateOf: target, subresource)
     guard verb == .create || mayCreate else { return forUpdate }
-    let forCreate = AdmissionChain.requiredKeys(
-      for: body ?? patch?.body ?? .emptyObject, target, mayChange: needsSlowAdmission)
+    let forCreate = creationKeys
     return forUpdate.isEmpty ? forCreate : forUpdate.filter { !forCreate.contains($0) } + forCreate
+  }
+
+  private var creationKeys: [Bytes] {
+    AdmissionChain.requiredKeys(
+      for: body ?? patch?.body ?? .emptyObject, target, subresource, mayChange: needsSlowAdmission)
   }
 
   /// Generates another name after a collision. Returns false if the name was not generated.
@@ -253,14 +267,15 @@ public struct WriteRequest: Sendable {
     _ current: StoredRecord?, _ records: [Bytes: StoredRecord], _ allocator: ServiceAllocator?
   ) throws(APIError) -> WritePlan {
     var admission = AdmissionChain(
-      target: target, records: records, read: read, policies: policies)
+      target: target, subresource: subresource, current: current, records: records, read: read,
+      policies: policies)
     let allocator = isService ? allocator : nil
     auditAnnotations?.removeAll()
     admission.auditAnnotations = auditAnnotations
     admission.settings = settings
     admission.quotas = quotas
     admission.lookUp = lookUp
-    if subresource != nil, let authorizer {
+    if let authorizer {
       admission.authorization = (authorizer, verb == .patch ? "patch" : "update")
     }
     if policies.isEmpty { return try plan(current, admission, allocator) }
@@ -290,12 +305,7 @@ public struct WriteRequest: Sendable {
         plan.removesObject = true
         return plan
       }
-      if settings.enables(.namespaceLifecycle),
-        let denial = target.type.strategy.deletionDenial(name: target.name)
-      {
-        throw .forbidden(target.type, target.name, denial)
-      }
-      if let restriction, let current { try restriction.checkDeletion(of: target.read(current)) }
+      try admission.checkDeletion()
       var plan = try ObjectRemoval(
         target: target.keepingVersion(of: current), isMetadataOnly: isMetadataOnly
       ).plan(current)
@@ -305,28 +315,17 @@ public struct WriteRequest: Sendable {
         plan.related = ServiceAllocator.related(
           toRemovalOf: service, admission.records, at: target.stamp)
       }
-      return try admission.validateDynamically(plan, .delete, nil, replacing: current)
-    case .review:
-      let body = try admission.mutateDynamically(
-        body ?? .emptyObject, by: operations[0], subresource: subresource)
-      return try admission.validateDynamically(
-        WritePlan(.none, response: body), operations[0], body, subresource: subresource)
-    case .create where subresource == "binding":
-      try checkPodAccess(of: current)
-      var body = body ?? .emptyObject
-      if body[path: "target", "kind"] == "Node", settings.enables(.podTopologyLabels) {
-        admission.addTopologyLabels(to: &body, ofNode: body.string("target", "name"))
+      if admission.needsSlowAdmission(.delete), let current {
+        let old = try shown(current)
+        plan.warnings += try admission.validateDynamically(.delete, nil, replacing: old)
       }
-      body = try admission.mutateDynamically(body, by: .create, subresource: subresource)
-      let plan = try PodBinding(target: target, binding: body).plan(current)
-      return try admission.validateDynamically(plan, .create, body, subresource: subresource)
-    case .create where subresource == "eviction":
-      try checkPodAccess(of: current)
-      let body = try admission.mutateDynamically(
-        body ?? .emptyObject, by: .create, subresource: subresource)
-      let plan = try PodEviction(target: target, eviction: body, budgets: admission.records)
-        .plan(current)
-      return try admission.validateDynamically(plan, .create, body, subresource: subresource)
+      return plan
+    case .review, .connect:
+      let admitted = try admission.admit(body ?? .emptyObject, by: operations[0]) {
+        body throws(APIError) in try prepare?(body, current) ?? body
+      }
+      return WritePlan(.none, response: admitted.body, warnings: admitted.warnings)
+    case .create where subresource != nil: return try planBindingOrEviction(current, admission)
     case .create:
       let proposed = ProposedObject(body ?? .emptyObject)
       try escalationGuard?.check(proposed.object, replacing: nil)
@@ -360,7 +359,7 @@ public struct WriteRequest: Sendable {
         if target.isSame(new.object, old) { return WritePlan(.none, unfinished: old, target) }
         change.skipsNoOpWrite = true
       }
-      try restriction?.checkUpdate(new.object, replacing: part)
+      try admission.checkUpdate(new.object, replacing: part)
       try escalationGuard?.check(new.object, replacing: part)
       do throws(APIError) {
         let plan = try change.plan(from: old, to: new, current, losing: stored.issues)
@@ -383,24 +382,25 @@ public struct WriteRequest: Sendable {
     return plan
   }
 
-  private var restriction: NodeRestriction? {
-    settings.enables(.nodeRestriction) ? NodeRestriction(target, subresource: subresource) : nil
-  }
-
-  /// Applies NodeRestriction to a binding or eviction of the pod in `current`.
-  private func checkPodAccess(of current: StoredRecord?) throws(APIError) {
-    guard let restriction else { return }
-    try restriction.checkPodAccess(
-      of: current.map { record throws(APIError) in try target.read(record) })
+  private func planBindingOrEviction(
+    _ current: StoredRecord?, _ admission: AdmissionChain
+  ) throws(APIError) -> WritePlan {
+    let isBinding = subresource == "binding"
+    let (body, warnings) = try admission.admit(body ?? .emptyObject, by: .create) {
+      body throws(APIError) in
+      try isBinding ? PodBinding.validate(body, target) : PodEviction.validate(body, target)
+      return body
+    }
+    var plan =
+      try isBinding
+      ? PodBinding(target: target, binding: body).plan(current)
+      : PodEviction(target: target, eviction: body, budgets: admission.records).plan(current)
+    plan.warnings = warnings
+    return plan
   }
 
   private var escalationGuard: EscalationGuard? {
-    guard let authorizer else { return nil }
-    var checks = EscalationGuard(authorizer: authorizer, target: target, subresource: subresource)
-    checks.checksSigners = (
-      settings.enables(.certificateApproval), settings.enables(.certificateSigning)
-    )
-    return checks
+    authorizer.map { EscalationGuard(authorizer: $0, target: target) }
   }
 
   /// Whether an update or patch creates the object if it does not exist.
@@ -428,7 +428,7 @@ public struct WriteRequest: Sendable {
         target.type, target.name,
         "uid mismatch: the provided object specified uid \(uid), and no existing object was found")
     }
-    try Self.check(namespace: proposed.object, target)
+    try target.checkNamespace(of: proposed.object)
     try Self.check(name: proposed.object, target)
     return proposed
   }
@@ -441,14 +441,6 @@ public struct WriteRequest: Sendable {
     guard let old else { return manifest }
     return ManifestMerge.merged(
       manifest, into: old, target.type, target.schema, applying: applied)
-  }
-
-  /// Checks that the body's namespace, if set, matches the one in the URL path.
-  private static func check(namespace body: Value, _ target: WriteTarget) throws(APIError) {
-    let written = body.string("metadata", "namespace")
-    guard target.type.isNamespaced, !written.isEmpty, written != target.namespace else { return }
-    throw .badRequest(
-      "the namespace of the provided object does not match the namespace sent on the request")
   }
 
   /// Checks that the body of an update has the name in the URL path.

@@ -18,7 +18,8 @@ struct KubernetesStructureTests {
     "BootstrapPolicy": "a subject's kind", "RoleBinding": "the kinds of subjects and of `roleRef`",
     "EscalationGuard": "`roleRef.kind`", "LimitRanger": "the `type` of a limit",
     "NodeRestriction": "an owner reference's kind", "PodBinding": "`target.kind`",
-    "WriteRequest": "`target.kind`", "AdmissionSettings": "none: plugins are named after kinds",
+    "PodTopologyLabelsPlugin": "`target.kind`",
+    "AdmissionSettings": "none: plugins are named after kinds",
     "NodeTokenRules": "`boundObjectRef.kind`", "TokenRequest": "`boundObjectRef.kind`",
     "Webhook": "the configuration's own `kind`", "ObjectDifference": "the manifest's own `kind`",
   ]

@@ -174,11 +174,12 @@ struct ObjectServer {
     let review = Review(
       path.resource, namespace: path.namespace, options: options, authorizer: roles,
       at: RequestStamp(seconds: time, random: 0))
-    let token = try review.token(in: body.object, tokenRules)
+    try review.validate(body.object)
+    let token = review.token(in: body.object, tokenRules)
     let finding = token.map { TokenResult(tokens[$0.text], for: $0.audiences, tokenRules) }
     return Outcome(
       status: 201,
-      received: try review.response(to: body.object, about: finding ?? .unauthenticated(nil)),
+      received: review.response(to: body.object, about: finding ?? .unauthenticated(nil)),
       warnings: body.warnings)
   }
 
@@ -191,10 +192,13 @@ struct ObjectServer {
     let body = try ObjectBody(
       request.body, ObjectEncoding(contentType: request.contentType), as: path.resource.kind,
       kinds: kinds)
-    let (received, warnings) = try TokenRequest(
+    let tokenRequest = TokenRequest(
       path.name ?? "", in: path.namespace ?? "", options: options, rules: tokenRules,
-      authorizer: roles, at: RequestStamp(seconds: time, random: numbers.next())
-    ).response(to: body.object) { key throws(APIError) in
+      at: RequestStamp(seconds: time, random: numbers.next()))
+    let account = ResourceType.serviceAccounts.key(namespace: path.namespace, name: path.name ?? "")
+    let prepared = try tokenRequest.prepared(
+      tokenRequest.defaulted(body.object), for: records[account])
+    let (received, warnings) = try tokenRequest.response(to: prepared) { key throws(APIError) in
       records[key]
     } sign: { _ throws(APIError) in
       "<token>"

@@ -34,11 +34,12 @@ struct ServiceAccountTokenTests {
     var written: Bytes = []
     let order = TokenRequest(
       "robot", in: "default", options: WriteOptions(), rules: rules,
-      authorizer: RBACIndex(), at: RequestStamp(seconds: 1_800_000_000, random: 7))
-    let (received, warnings) = try order.response(
-      to: json(
-        #"{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": \#(spec)}"#)
-    ) { key throws(APIError) in
+      at: RequestStamp(seconds: 1_800_000_000, random: 7))
+    let request = json(
+      #"{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": \#(spec)}"#)
+    let account = ResourceType.serviceAccounts.key(namespace: "default", name: "robot")
+    let prepared = try order.prepared(order.defaulted(request), for: server.records[account])
+    let (received, warnings) = try order.response(to: prepared) { key throws(APIError) in
       server.records[key]
     } sign: { claims throws(APIError) in
       written = claims

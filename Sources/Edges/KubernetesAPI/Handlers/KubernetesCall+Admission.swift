@@ -1,31 +1,40 @@
 internal import APIMachinery
-internal import Admission
 internal import Authorization
 internal import Documents
+internal import HTTPTransport
 internal import Primitives
 internal import Registry
 internal import Requests
 
 extension KubernetesCall {
-  /// Passes a request that stores nothing through admission policies and webhooks, after a read barrier.
-  /// - Parameter body: gets the object with its mutations, and the warnings. It is not called if the request is denied.
+  /// Passes a request that stores nothing through admission.
+  /// - Parameter body: gets the admitted object and the warnings, unless the request is denied.
   func admit(
-    _ object: Value, _ path: ObjectPath, _ type: ResourceType, options: WriteOptions,
-    then body: @escaping @Sendable (Value, [String]) -> Void
+    _ verb: WriteRequest.Verb, _ object: Value, _ path: ObjectPath, options: WriteOptions,
+    prepare: WriteRequest.Preparation?,
+    then body: @escaping @Sendable (Value, [String]) throws(APIError) -> Void
   ) throws(APIError) {
+    let type = path.resource.admittedType
     var write = try WriteRequest(
-      .review, type: type, version: path.resource.version, namespace: path.namespace,
-      name: path.name ?? "",
-      subresource: path.subresource, body: object, options: options, kinds: kinds, at: .now)
+      verb, type: type, version: path.resource.version, namespace: path.namespace,
+      name: path.name ?? "", subresource: path.subresource, body: object, options: options,
+      kinds: kinds, at: .now)
+    write.prepare = prepare
     write.auditAnnotations = audit?.annotations
-    afterReadBarrier { [self, write] in
-      if context.policies.current?.isEmpty == true { return body(object, []) }
-      ObjectTransaction(write, of: type, in: context, on: threads, noting: times).run { outcome in
+    if !requester.isAdministrator { write.authorizer = context.authorizer }
+
+    let transaction = ObjectTransaction(
+      write, of: type, isLong: request.body.count > SizeThreshold.inlineWrite, in: context,
+      on: threads, noting: times)
+    let run: @Sendable () -> Void = {
+      transaction.run { outcome in
         self.rejectingErrors { () throws(APIError) in
           let plan = try outcome.get().plan
-          body(plan.response(at: .zero), plan.warnings)
+          try body(plan.response(at: .zero), plan.warnings)
         }
       }
     }
+    // A review is about no stored object, and must also work without a quorum.
+    if type.isVirtual { responder.perform(run) } else { afterReadBarrier(run) }
   }
 }

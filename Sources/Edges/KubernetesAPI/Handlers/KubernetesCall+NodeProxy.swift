@@ -3,6 +3,7 @@ internal import Documents
 internal import MVCC
 internal import Member
 internal import Primitives
+internal import Registry
 internal import Requests
 internal import Serialization
 
@@ -18,11 +19,11 @@ extension KubernetesCall {
 
   /// Rejects the request. Admission decides first, so that a rule against CONNECT shows its own message.
   func rejectNodeProxy(_ path: ObjectPath, _ type: ResourceType) throws(APIError) {
-    if path.subresource == "log" { return rejectAdmitted(path, type) }
+    if path.subresource == "log" { return afterReadBarrier { self.rejectAdmitted(path, type, []) } }
     var options = WriteOptions()
     options.requester = requester
-    try admit(connectOptions(path), path, type, options: options) { _, _ in
-      self.rejectAdmitted(path, type)
+    try admit(.connect, connectOptions(path), path, options: options, prepare: nil) { _, warnings in
+      self.rejectAdmitted(path, type, warnings)
     }
   }
 
@@ -50,10 +51,10 @@ extension KubernetesCall {
     return .object(options)
   }
 
-  private func rejectAdmitted(_ path: ObjectPath, _ type: ResourceType) {
+  private func rejectAdmitted(_ path: ObjectPath, _ type: ResourceType, _ warnings: [String]) {
     let name = path.name ?? ""
     onReaderThread {
-      self.rejectingErrors { () throws(APIError) in
+      do throws(APIError) {
         guard
           let record = try self.context.store.readRecord(
             type.key(namespace: path.namespace, name: name))
@@ -67,6 +68,10 @@ extension KubernetesCall {
         throw APIError(
           501, "NotImplemented",
           "\(path.resource.name) is not served here: this server does not reach nodes")
+      } catch {
+        var error = error
+        error.warnings = warnings
+        self.reject(error)
       }
     }
   }

@@ -6,6 +6,7 @@ internal import HTTPTransport
 internal import MVCC
 internal import Member
 internal import Primitives
+internal import Registry
 internal import Requests
 internal import Serialization
 
@@ -24,20 +25,29 @@ extension KubernetesCall {
     let review = Review(
       path.resource, namespace: path.namespace, options: options, authorizer: context.authorizer,
       at: .now)
-    guard let token = try review.token(in: decoded.object, context.authenticator.rules) else {
-      return try withCurrentAuthorizers(for: review.subject(of: decoded.object)) {
-        () throws(APIError) in
-        let response = try review.response(to: decoded.object)
+    try admit(.review, decoded.object, path, options: options) { object, _ throws(APIError) in
+      try review.validate(object)
+      return object
+    } then: { object, warnings throws(APIError) in
+      try self.evaluate(review, object) { response in
         self.respond(
           201, self.form.responseBody(legacy?.downgrade(response) ?? response),
-          warnings: decoded.warnings
-        )
+          warnings: decoded.warnings + warnings)
+      }
+    }
+  }
+
+  private func evaluate(
+    _ review: Review, _ object: Value, then respond: @escaping @Sendable (Value) -> Void
+  ) throws(APIError) {
+    guard let token = review.token(in: object, context.authenticator.rules) else {
+      return try withCurrentAuthorizers(for: review.subject(of: object)) {
+        respond(review.response(to: object))
       }
     }
     context.authenticator.reviewToken(token.text, for: token.audiences) { result in
       self.rejectingErrors { () throws(APIError) in
-        let response = try review.response(to: decoded.object, about: result.get())
-        self.respond(201, self.form.responseBody(response), warnings: decoded.warnings)
+        respond(review.response(to: object, about: try result.get()))
       }
     }
   }

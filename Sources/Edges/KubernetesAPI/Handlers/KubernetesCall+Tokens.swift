@@ -1,5 +1,4 @@
 internal import APIMachinery
-internal import Admission
 internal import Authorization
 internal import Documents
 internal import Encoding
@@ -7,6 +6,7 @@ internal import HTTPTransport
 internal import Identity
 internal import Member
 internal import Primitives
+internal import Registry
 internal import Requests
 
 /// Service account tokens, and the OIDC discovery documents that other services verify them with.
@@ -20,18 +20,11 @@ extension KubernetesCall {
     let tokenRequest = TokenRequest(
       path.name ?? "", in: path.namespace ?? "", options: options,
       rules: context.authenticator.rules,
-      authorizer: context.authorizer, at: .now)
-    let seconds = ["spec", "expirationSeconds"]
-    var object = decoded.object.with(
-      path: seconds[...], decoded.object.value(at: seconds) ?? .integer(TokenRequest.defaultSeconds)
-    )
-    if object.list("spec", "audiences").isEmpty, context.policies.current?.isEmpty != true {
-      // A rule about audiences must see those that the token gets.
-      object = object.with(
-        path: ["spec", "audiences"], .array(context.authenticator.rules.audiences.map(Value.string))
-      )
-    }
-    try admit(object, path, .serviceAccounts, options: options) { object, admissionWarnings in
+      at: .now)
+    try admit(.review, tokenRequest.defaulted(decoded.object), path, options: options) {
+      object, account throws(APIError) in
+      try tokenRequest.prepared(object, for: account)
+    } then: { object, admissionWarnings in
       self.withTokenKeys { keys throws(APIError) in
         let (response, warnings) = try tokenRequest.response(to: object) {
           key throws(APIError) in

@@ -246,6 +246,17 @@ public struct ResourceType: Hashable, Sendable {
     shared = Shared(contents)
   }
 
+  /// Creates the type of a resource that is never stored, such as a review.
+  package init(virtual plural: String, _ kind: GroupVersionKind, isNamespaced: Bool) {
+    let (group, version) = ResourceTable.groupAndVersion(kind.apiVersion)
+    shared = Shared(
+      Contents(
+        group: group, versions: [version], kind: kind.kind, plural: plural,
+        isNamespaced: isNamespaced))
+  }
+
+  package var isVirtual: Bool { storagePath.isEmpty }
+
   init(_ line: ResourceLine) {
     var contents = Contents()
     contents.group = line.group

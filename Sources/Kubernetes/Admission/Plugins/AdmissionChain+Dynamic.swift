@@ -7,8 +7,7 @@ internal import Serialization
 extension AdmissionChain {
   /// Builds the admission attributes of the request. `object` is nil on delete, and `old` is nil on create.
   private func attributes(
-    _ operation: AdmissionAttributes.Operation, _ object: Value?, replacing old: Value?,
-    subresource: String?
+    _ operation: AdmissionAttributes.Operation, _ object: Value?, replacing old: Value?
   ) -> AdmissionAttributes {
     let kind = ObjectBody.bodyKind(
       of: target.type, version: target.version, subresource: subresource)
@@ -24,7 +23,7 @@ extension AdmissionChain {
 
   /// Whether any policy or webhook may match the request.
   public func needsSlowAdmission(
-    _ operation: AdmissionAttributes.Operation, subresource: String? = nil
+    _ operation: AdmissionAttributes.Operation
   ) -> Bool {
     policies.mayMatch(target, subresource, [operation])
   }
@@ -34,12 +33,12 @@ extension AdmissionChain {
   /// - Parameter completed: normalizes and defaults the object after each mutation.
   public func mutateDynamically(
     _ object: Value, by operation: AdmissionAttributes.Operation,
-    replacing old: @autoclosure () -> Value? = nil, subresource: String? = nil,
+    replacing old: @autoclosure () -> Value? = nil,
     isNamed: Bool = true,
     completed: ObjectMutation.Completion = { (object: Value) throws(APIError) in object }
   ) throws(APIError) -> Value {
-    if !needsSlowAdmission(operation, subresource: subresource) { return object }
-    var request = attributes(operation, object, replacing: old(), subresource: subresource)
+    if !needsSlowAdmission(operation) { return object }
+    var request = attributes(operation, object, replacing: old())
     if !isNamed { request.target.name = "" }
     var mutation = ObjectMutation(self, request, in: namespaceObject)
     try mutation.run(completed)
@@ -52,10 +51,10 @@ extension AdmissionChain {
   /// Runs the validating policies and webhooks, and returns warnings. `object` is nil on delete, and `old` on create.
   public func validateDynamically(
     _ operation: AdmissionAttributes.Operation, _ object: Value?,
-    replacing old: @autoclosure () -> Value?, subresource: String? = nil
+    replacing old: @autoclosure () -> Value?
   ) throws(APIError) -> [String] {
-    if !needsSlowAdmission(operation, subresource: subresource) { return [] }
-    let request = attributes(operation, object, replacing: old(), subresource: subresource)
+    if !needsSlowAdmission(operation) { return [] }
+    let request = attributes(operation, object, replacing: old())
     let namespace = namespaceObject
     if operation == .delete {
       // Mutating webhooks have no object to change on delete, but they can deny the request.

@@ -20,7 +20,7 @@ extension AdmissionChain {
 
   /// Enforces the namespace's quotas on the final object, and returns the quota updates to write with it.
   public func chargeQuotas(
-    _ object: Value, replacing old: Value?, subresource: String? = nil
+    _ object: Value, replacing old: Value?
   ) throws(APIError) -> [RelatedRecord] {
     guard let quotas, settings.enables(.resourceQuota) else { return [] }
     if let old {

@@ -9,6 +9,9 @@ public import Serialization
 /// for the order of the steps.
 public struct AdmissionChain: Sendable {
   public let target: WriteTarget
+  let subresource: String?
+  /// The record at the target's key, if it exists.
+  private let current: StoredRecord?
   public var records: [Bytes: StoredRecord]
   var read: StoredRecord.Reader
 
@@ -27,13 +30,16 @@ public struct AdmissionChain: Sendable {
   /// Reads at most so many records at a key or below a prefix. Nil unless `looksUp` asks for it.
   public var lookUp: RecordLookUp?
   /// The target's Namespace, decoded once because several plugins read it.
-  private let namespace: (record: StoredRecord, object: Value?)?
+  let namespace: (record: StoredRecord, object: Value?)?
 
   public init(
-    target: WriteTarget, records: [Bytes: StoredRecord], read: @escaping StoredRecord.Reader,
+    target: WriteTarget, subresource: String?, current: StoredRecord?,
+    records: [Bytes: StoredRecord], read: @escaping StoredRecord.Reader,
     policies: AdmissionPolicies
   ) {
     self.target = target
+    self.subresource = subresource
+    self.current = current
     self.records = records
     self.read = read
 
@@ -78,22 +84,17 @@ public struct AdmissionChain: Sendable {
     }
   }
 
-  func forbidden(_ message: String) -> APIError { .forbidden(target.type, target.name, message) }
-
-  /// The NamespaceLifecycle plugin: rejects creation in a missing or terminating namespace.
-  public func checkNamespace() throws(APIError) {
-    guard let name = target.namespace, settings.enables(.namespaceLifecycle) else { return }
-    guard let namespace = namespace?.object else { throw .notFound(.namespaces, name) }
-    guard namespace[path: "metadata", "deletionTimestamp"] != nil else { return }
-    var error = APIError.forbidden(
-      target.type, target.name,
-      "unable to create new content in namespace \(name) because it is being terminated")
-    error.details?.causes = [
-      FieldError(
-        .namespaceTerminating, "metadata.namespace", "namespace \(name) is being terminated")
-    ]
-    throw error
+  /// Decodes the stored object that the request is about.
+  func currentObject() throws(APIError) -> Value? {
+    try current.map { record throws(APIError) in try target.read(record) }
   }
+
+  /// Whether the user has a permission that depends on the object.
+  func isAuthorized(_ request: AuthorizationAttributes) -> Bool {
+    authorization?.authorizer.allows(request, to: target.options.requester) ?? true
+  }
+
+  func forbidden(_ message: String) -> APIError { target.denial(message) }
 
   var namespaceLabels: Value? { namespace?.object?[path: "metadata", "labels"] }
 

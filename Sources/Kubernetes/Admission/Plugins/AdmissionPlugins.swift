@@ -3,102 +3,160 @@ public import Documents
 public import Primitives
 public import Requests
 
-/// Admission runs in this order:
+/// Admission runs in this order, for objects and also for bindings, evictions, token requests,
+/// reviews and CONNECT:
 ///
-/// 1. NamespaceLifecycle (`checkNamespace`), on create.
-/// 2. The `mutate` step of each of the `plugins` below or, on update, of the `updatePlugins`.
-/// 3. MutatingAdmissionPolicy, then MutatingAdmissionWebhook (`mutateDynamically`). If they change the object, step 2
-///    runs again, followed by the policies and webhooks that ask for reinvocation.
-/// 4. The kind's `ResourceStrategy` prepares and validates the object.
-/// 5. The `validate` step of the same plugins.
-/// 6. ValidatingAdmissionPolicy, then ValidatingAdmissionWebhook (`validateDynamically`).
-/// 7. ResourceQuota (`chargeQuotas`).
+/// 1. The `check…` and `mutate` steps of the `plugins` below.
+/// 2. MutatingAdmissionPolicy, then MutatingAdmissionWebhook (`mutateDynamically`). If they change
+///    a new object, step 1 runs again, followed by those that ask for reinvocation.
+/// 3. The kind's own preparation and validation.
+/// 4. The `validate` step of the `plugins`.
+/// 5. ValidatingAdmissionPolicy, then ValidatingAdmissionWebhook (`validateDynamically`).
+/// 6. ResourceQuota (`chargeQuotas`).
 extension AdmissionChain {
-  /// The built-in plugins, in order, under the names that kube-apiserver has for them.
+  /// The built-in plugins, in kube-apiserver's order and under its names.
   private static let plugins: [any AdmissionPlugin] = [
+    NamespaceLifecyclePlugin(),
     LimitRangerPlugin(),
     ServiceAccountPlugin(),
+    NodeRestrictionPlugin(),
     TaintNodesByConditionPlugin(),
     PodSecurityPlugin(),
     PriorityPlugin(),
     DefaultTolerationSecondsPlugin(),
     DefaultStorageClassPlugin(),
     StorageObjectInUseProtectionPlugin(),
+    PersistentVolumeClaimResizePlugin(),
     RuntimeClassPlugin(),
+    CertificateSignerPlugin.approval,
+    CertificateSignerPlugin.signing,
     CertificateSubjectRestrictionPlugin(),
     DefaultIngressClassPlugin(),
     DeviceAccessPlugin(),
     PodTopologyLabelsPlugin(),
-    NodeRestrictionPlugin(),
+    PodResizePlugin(),
   ]
 
-  /// The plugins of each resource, by `ResourceType.builtInIndex`. The last element is for custom resources.
-  private static let pluginsByResource = (0...ResourceType.builtInKinds.count).map { index in
-    plugins.filter { $0.resources?.contains { $0.builtInIndex == index } ?? true }
-  }
+  private static let onCreate = PluginTable(plugins) { $0.creates }
+  private static let onUpdate = PluginTable(plugins) { $0.updates }
+  private static let onDelete = PluginTable(plugins) { _ in [""] }
 
-  private static func plugins(for type: ResourceType) -> [any AdmissionPlugin] {
-    pluginsByResource[type.builtInIndex ?? pluginsByResource.count - 1]
-  }
+  // MARK: Creates
 
-  /// Returns the keys that admission reads for a new object. A key that ends with a slash is a prefix.
-  /// - Parameter mayChange: whether policies or webhooks may make the object refer to other objects.
-  public static func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool)
-    -> [Bytes]
-  {
+  /// Returns the keys that admission reads for a create. A key that ends with a slash is a prefix.
+  /// - Parameter mayChange: whether policies or webhooks may make the object refer to others.
+  public static func requiredKeys(
+    for object: Value, _ target: WriteTarget, _ subresource: String?, mayChange: Bool
+  ) -> [Bytes] {
     var keys = namespace(of: target)
-    for plugin in plugins(for: target.type) {
+    for plugin in onCreate[target.type, subresource] {
       keys += plugin.requiredKeys(for: object, target, mayChange: mayChange)
     }
     return keys
   }
 
-  /// Runs the mutating step of the built-in plugins on a new object.
   public func mutate(_ object: consuming Value) throws(APIError) -> Value {
-    for plugin in Self.plugins(for: target.type) where settings.enables(plugin.name) {
+    for plugin in Self.onCreate[target.type, subresource] where settings.enables(plugin.name) {
       try plugin.mutate(&object, self)
     }
     return object
   }
 
-  /// Runs the validating step of the built-in plugins, and returns their warnings.
+  /// Returns warnings, or throws to reject the create.
   public func validate(_ object: Value) throws(APIError) -> [String] {
     var warnings: [String] = []
-    for plugin in Self.plugins(for: target.type) where settings.enables(plugin.name) {
+    for plugin in Self.onCreate[target.type, subresource] where settings.enables(plugin.name) {
       warnings += try plugin.validate(object, self)
     }
     return warnings
   }
-}
 
-/// A built-in admission plugin. It can read only the records whose keys it returns from `requiredKeys`.
-protocol AdmissionPlugin: Sendable {
-  /// The name in flags; nil for a check that kube-apiserver always makes.
-  var name: AdmissionPluginName? { get }
-  /// The resources that the plugin handles; nil for all.
-  var resources: [ResourceType]? { get }
-  func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes]
-  func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError)
-  /// Returns warnings, or throws to reject the request.
-  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String]
-}
-
-extension AdmissionPlugin {
-  func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] { [] }
-  func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {}
-  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] { [] }
-}
-
-extension Value {
-  /// Modifies `spec`, if present. It is removed from the object during the change, to avoid a copy-on-write.
-  mutating func withSpec(_ change: (inout Value.Object) throws(APIError) -> Void) throws(APIError) {
-    guard case .object(var object) = self, case .object(var spec)? = object["spec"] else { return }
-    self = .null
-    object["spec"] = .null
-    defer {
-      object["spec"] = .object(spec)
-      self = .object(object)
+  /// Runs all steps on a body that is not stored, such as a Binding. `prepare` is step 3.
+  package func admit(
+    _ body: Value, by operation: AdmissionAttributes.Operation,
+    prepare: (Value) throws(APIError) -> Value
+  ) throws(APIError) -> (body: Value, warnings: [String]) {
+    var body = body
+    // No built-in plugin handles CONNECT, whose options have no metadata.
+    if operation == .create {
+      body = try mutate(body.withMetadata { $0["namespace"] = target.namespace.map(Value.string) })
     }
-    try change(&spec)
+    body = try prepare(mutateDynamically(body, by: operation))
+    let warnings = try operation == .create ? validate(body) : []
+    return (body, try warnings + validateDynamically(operation, body, replacing: nil))
+  }
+
+  // MARK: Updates and deletions
+
+  /// Returns the keys that admission reads for an update. A key that ends with a slash is a prefix.
+  public static func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String?)
+    -> [Bytes]
+  {
+    var keys: [Bytes] = []
+    for plugin in onUpdate[target.type, subresource] {
+      keys += plugin.requiredKeys(forUpdateOf: target, subresource ?? "")
+    }
+    return keys
+  }
+
+  /// Whether a plugin may call `lookUp`, for records whose keys depend on stored objects.
+  public static func looksUp(_ target: WriteTarget, _ subresource: String?, isUpdate: Bool) -> Bool
+  {
+    guard let subresource else { return isUpdate && target.type.isA(.namespaces) }
+    return isUpdate
+      ? subresource == "resize" || subresource == "ephemeralcontainers"
+      : subresource == "token" && target.options.requester.node != nil
+  }
+
+  package func checkUpdate(_ sent: Value, replacing old: Value) throws(APIError) {
+    for plugin in Self.onUpdate[target.type, subresource] where settings.enables(plugin.name) {
+      try plugin.checkUpdate(sent, replacing: old, self)
+    }
+  }
+
+  public func mutate(_ object: inout Value, replacing old: Value) {
+    for plugin in Self.onUpdate[target.type, subresource] where settings.enables(plugin.name) {
+      plugin.mutate(&object, replacing: old, subresource ?? "", self)
+    }
+  }
+
+  /// Returns warnings, or throws to reject the update.
+  public func validate(_ object: Value, replacing old: Value) throws(APIError) -> [String] {
+    var warnings: [String] = []
+    for plugin in Self.onUpdate[target.type, subresource] where settings.enables(plugin.name) {
+      warnings += try plugin.validate(object, replacing: old, subresource ?? "", self)
+    }
+    return warnings
+  }
+
+  package func checkDeletion() throws(APIError) {
+    for plugin in Self.onDelete[target.type, nil] where settings.enables(plugin.name) {
+      try plugin.checkDeletion(self)
+    }
+  }
+}
+
+/// The plugins that handle one operation, by resource and subresource.
+private struct PluginTable {
+  private typealias Entry = (subresource: String, plugins: [any AdmissionPlugin])
+
+  /// Indexed by `ResourceType.builtInIndex`, with a last row for all other resources. A row starts
+  /// with the entries for "" and "*".
+  private let rows: [[Entry]]
+
+  init(_ plugins: [any AdmissionPlugin], subresources: (any AdmissionPlugin) -> [String]) {
+    rows = (0...ResourceType.builtInKinds.count).map { index in
+      let own = plugins.filter { $0.resources?.contains { $0.builtInIndex == index } ?? true }
+      let named = Set(own.flatMap(subresources)).subtracting(["", "*"])
+      return (["", "*"] + named.sorted()).map { name in
+        (name, own.filter { subresources($0).contains { $0 == name || $0 == "*" } })
+      }
+    }
+  }
+
+  subscript(type: ResourceType, subresource: String?) -> [any AdmissionPlugin] {
+    let row = rows[type.builtInIndex ?? rows.count - 1]
+    guard let subresource else { return row[0].plugins }
+    return row[row.lastIndex { $0.subresource == subresource } ?? 1].plugins
   }
 }

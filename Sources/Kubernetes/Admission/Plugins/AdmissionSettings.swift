@@ -12,6 +12,7 @@ public enum AdmissionPluginName: String, CaseIterable, Sendable {
   case namespaceLifecycle = "NamespaceLifecycle"
   case nodeDeclaredFeatureValidator = "NodeDeclaredFeatureValidator"
   case nodeRestriction = "NodeRestriction"
+  case ownerReferencesPermissionEnforcement = "OwnerReferencesPermissionEnforcement"
   case persistentVolumeClaimResize = "PersistentVolumeClaimResize"
   case podResizeValidator = "PodResizeValidator"
   case podSecurity = "PodSecurity"
@@ -29,6 +30,8 @@ public enum AdmissionPluginName: String, CaseIterable, Sendable {
 /// The server's flags that affect admission.
 public struct AdmissionSettings: Hashable, Sendable {
   public var disabledPlugins: Set<AdmissionPluginName> = []
+  /// Whether OwnerReferencesPermissionEnforcement runs, the only plugin that is off by default.
+  package var enforcesOwnerPermissions = false
   public var allowsPrivileged = true
   /// Whether a controller creates the `default` ServiceAccount of each namespace, so that pods need not wait for it.
   public var assumesDefaultAccount = false
@@ -36,7 +39,11 @@ public struct AdmissionSettings: Hashable, Sendable {
   public init() {}
 
   /// Returns whether a plugin runs. One without a name cannot be disabled.
-  public func enables(_ plugin: @autoclosure () -> AdmissionPluginName?) -> Bool {
-    disabledPlugins.isEmpty || plugin().map(disabledPlugins.contains) != true
+  public func enables(_ plugin: AdmissionPluginName?) -> Bool {
+    switch plugin {
+    case nil: true
+    case .ownerReferencesPermissionEnforcement?: enforcesOwnerPermissions
+    case let plugin?: disabledPlugins.isEmpty || !disabledPlugins.contains(plugin)
+    }
   }
 }

@@ -8,10 +8,10 @@ internal import Requests
 ///
 /// Administrative access to devices needs a label on the namespace. Allocating a ResourceClaim needs a permission on
 /// `resourceclaims/binding`, and reporting a device one on `resourceclaims/driver` for the device's driver.
-struct DeviceAccessPlugin: AdmissionPlugin, UpdateAdmissionPlugin {
+struct DeviceAccessPlugin: AdmissionPlugin {
   var name: AdmissionPluginName? { nil }
   var resources: [ResourceType]? { [.resourceClaims, .resourceClaimTemplates] }
-  var subresources: [String] { ["status"] }
+  var updates: [String] { ["status"] }
 
   private static let label = "resource.kubernetes.io/admin-access"
 

@@ -28,8 +28,8 @@ struct LimitRangerPlugin: AdmissionPlugin {
 }
 
 /// Of a Pod's updates, only a resize can change its resources.
-extension LimitRangerPlugin: UpdateAdmissionPlugin {
-  var subresources: [String] { ["", "resize"] }
+extension LimitRangerPlugin {
+  var updates: [String] { ["", "resize"] }
 
   func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
     subresource.isEmpty && target.type.isA(.pods)

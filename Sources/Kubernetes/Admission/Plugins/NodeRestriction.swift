@@ -1,39 +1,39 @@
-public import APIMachinery
+internal import APIMachinery
 internal import Authorization
 internal import Certificates
-public import Documents
+internal import Documents
 internal import Kinds
 internal import Primitives
-public import Requests
+internal import Requests
 
 /// Limits a kubelet's writes to its own node and pods, regardless of its RBAC roles.
 ///
 /// Source: "NodeRestriction" in https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers. The
 /// error messages match kube-apiserver's.
-public struct NodeRestriction: Sendable {
-  let node: String
+struct NodeRestriction: Sendable {
+  private let node: String
   private let target: WriteTarget
   private let subresource: String
 
   /// Creates the restriction for a kubelet's write; nil if the user is not a kubelet.
-  public init?(_ target: WriteTarget, subresource: String? = nil) {
-    guard let node = target.options.requester.node else { return nil }
+  init?(_ chain: AdmissionChain) {
+    guard let node = chain.target.options.requester.node else { return nil }
     self.node = node
-    self.target = target
-    self.subresource = subresource ?? ""
+    target = chain.target
+    subresource = chain.subresource ?? ""
   }
 
   private var title: String { "node \(GoText.quoted(node))" }
 
-  private func forbidden(_ message: String) -> APIError {
-    .forbidden(target.type, target.name, message)
-  }
+  private func forbidden(_ message: String) -> APIError { target.denial(message) }
 
-  /// Checks that the kubelet may create an object. `owner` is the kubelet's Node, or nil if it does not exist.
-  func checkCreation(_ object: Value, owner: @autoclosure () -> Value?) throws(APIError) {
+  func checkCreation(_ object: Value, _ chain: AdmissionChain) throws(APIError) {
     try check(.create)
     switch target.type {
-    case .pods: try checkPod(object, owner())
+    case .pods where subresource == "eviction": try checkEviction(of: chain.currentObject())
+    case .pods: try checkPod(object, chain.object(.nodes, node))
+    case .serviceAccounts where subresource == "token":
+      try NodeTokenRules(node: node, chain: chain).check(object["spec"] ?? .emptyObject)
     case .nodes:
       if object[path: "spec", "configSource"] != nil {
         throw forbidden("\(title) is not allowed to create pods with a non-nil configSource")
@@ -48,7 +48,7 @@ public struct NodeRestriction: Sendable {
   }
 
   /// Checks that the kubelet may make an update. `new` is as sent, including fields that the subresource ignores.
-  public func checkUpdate(_ new: Value, replacing old: Value) throws(APIError) {
+  func checkUpdate(_ new: Value, replacing old: Value) throws(APIError) {
     try check(.update)
     switch target.type {
     case .pods: try checkStatus(ofPod: new, replacing: old)
@@ -61,7 +61,7 @@ public struct NodeRestriction: Sendable {
     }
   }
 
-  public func checkDeletion(of old: Value) throws(APIError) {
+  func checkDeletion(of old: Value) throws(APIError) {
     try check(.delete)
     switch target.type {
     case .pods:
@@ -72,9 +72,7 @@ public struct NodeRestriction: Sendable {
     }
   }
 
-  /// Checks a binding or eviction: a kubelet may only evict pods on its own node. `pod` is nil if it does not exist.
-  public func checkPodAccess(of pod: Value?) throws(APIError) {
-    try check(.create)
+  private func checkEviction(of pod: Value?) throws(APIError) {
     guard let pod else { throw NodeRules.missingPod(target.name) }
     if isOnNode(pod) { return }
     throw forbidden("node \(node) can only evict pods with spec.nodeName set to itself")

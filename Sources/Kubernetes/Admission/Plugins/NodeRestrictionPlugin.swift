@@ -3,10 +3,12 @@ internal import Documents
 internal import Primitives
 internal import Requests
 
-/// Restricts what a kubelet may create. `WriteRequest` applies `NodeRestriction` to its updates and deletions.
+/// Applies `NodeRestriction` to the requests of kubelets.
 struct NodeRestrictionPlugin: AdmissionPlugin {
   var name: AdmissionPluginName? { .nodeRestriction }
   var resources: [ResourceType]? { nil }
+  var creates: [String] { ["*"] }
+  var updates: [String] { ["*"] }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
     guard target.type.isA(.pods), let node = target.options.requester.node else { return [] }
@@ -14,7 +16,17 @@ struct NodeRestrictionPlugin: AdmissionPlugin {
   }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
-    guard let restriction = NodeRestriction(chain.target) else { return }
-    try restriction.checkCreation(object, owner: chain.object(.nodes, restriction.node))
+    try NodeRestriction(chain)?.checkCreation(object, chain)
+  }
+
+  func checkUpdate(_ sent: Value, replacing old: Value, _ chain: AdmissionChain) throws(APIError) {
+    try NodeRestriction(chain)?.checkUpdate(sent, replacing: old)
+  }
+
+  func checkDeletion(_ chain: AdmissionChain) throws(APIError) {
+    guard let restriction = NodeRestriction(chain), let old = try chain.currentObject() else {
+      return
+    }
+    try restriction.checkDeletion(of: old)
   }
 }

@@ -33,7 +33,7 @@ public struct ObjectMutation {
   mutating func run(_ completed: Completion) throws(APIError) {
     try invokeAll(isReinvocation: false, completed)
     guard let object = changed else { return }
-    if request.subresource.isEmpty, request.old == nil {
+    if request.operation == .create {
       // Rerun the built-in plugins, for example to default a container that a webhook injected.
       let admitted = try admission.mutate(object)
       if admitted != object { accept(admitted) }
@@ -212,7 +212,7 @@ private struct PolicyFailures {
   /// Returns the error for the response, or nil if no policy failed.
   func error(_ target: WriteTarget) -> APIError? {
     guard let first = messages.first else { return nil }
-    var error = APIError.forbidden(target.type, target.name, first)
+    var error = target.denial(first)
     error.message = first
     error.reason = reason
     error.details?.causes = messages.map { FieldError(.unexpected, "", $0) }

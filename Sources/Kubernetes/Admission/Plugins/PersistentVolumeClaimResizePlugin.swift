@@ -4,10 +4,11 @@ internal import Primitives
 internal import Requests
 
 /// Lets a PersistentVolumeClaim grow only if its StorageClass allows that.
-struct PersistentVolumeClaimResizePlugin: UpdateAdmissionPlugin {
+struct PersistentVolumeClaimResizePlugin: AdmissionPlugin {
   var name: AdmissionPluginName? { .persistentVolumeClaimResize }
   var resources: [ResourceType]? { [.persistentVolumeClaims] }
-  var subresources: [String] { [""] }
+  var creates: [String] { [] }
+  var updates: [String] { [""] }
 
   func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
     [ResourceType.storageClasses.prefix()]

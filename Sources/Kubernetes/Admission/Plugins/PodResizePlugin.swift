@@ -2,11 +2,12 @@ internal import APIMachinery
 internal import Documents
 
 /// Rejects a resize that a Pod's node cannot carry out: kube-apiserver's NodeDeclaredFeatureValidator and PodResizeValidator.
-struct PodResizePlugin: UpdateAdmissionPlugin {
+struct PodResizePlugin: AdmissionPlugin {
   /// Nil, because it stands for two plugins, each of which `validate` checks.
   var name: AdmissionPluginName? { nil }
   var resources: [ResourceType]? { [.pods] }
-  var subresources: [String] { ["resize"] }
+  var creates: [String] { [] }
+  var updates: [String] { ["resize"] }
 
   private static let initContainerFeature = "InPlacePodVerticalScalingInitContainers"
 

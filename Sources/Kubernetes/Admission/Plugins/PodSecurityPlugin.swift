@@ -8,13 +8,13 @@ internal import Serialization
 
 /// Enforces the namespace's Pod Security Standard on Pods, and warns of violations in pod templates and, when a
 /// namespace's standard gets stricter, in its existing Pods.
-struct PodSecurityPlugin: AdmissionPlugin, UpdateAdmissionPlugin {
+struct PodSecurityPlugin: AdmissionPlugin {
   var name: AdmissionPluginName? { .podSecurity }
   var resources: [ResourceType]? {
     [.pods, .namespaces, .podTemplates]
       + ResourceTable.kubernetes.types.filter { $0.strategy.podTemplatePath != nil }
   }
-  var subresources: [String] { ["", "ephemeralcontainers"] }
+  var updates: [String] { ["", "ephemeralcontainers"] }
 
   /// The number of a namespace's Pods that are checked against a new standard.
   private static let podsMax = 3_000

@@ -1,32 +1,30 @@
 internal import APIMachinery
-public import Documents
-public import Primitives
+internal import Documents
+internal import Primitives
 internal import Requests
 
 /// Copies the zone and the region of a node to the Pods that are created on it or bound to it.
 struct PodTopologyLabelsPlugin: AdmissionPlugin {
   var name: AdmissionPluginName? { .podTopologyLabels }
   var resources: [ResourceType]? { [.pods] }
+  var creates: [String] { ["", "binding"] }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
-    AdmissionChain.keys(ofNode: object.string("spec", "nodeName"))
+    let node = Self.node(of: object)
+    // A key that ends with a slash would be read as a prefix.
+    return node.isEmpty || node.utf8.last == UInt8(ascii: "/")
+      ? [] : [ResourceType.nodes.key(namespace: nil, name: node)]
+  }
+
+  /// Returns the node that a Pod or a Binding names, or an empty string.
+  private static func node(of object: Value) -> String {
+    guard let target = object["target"] else { return object.string("spec", "nodeName") }
+    return target["kind"] == "Node" ? target.string("name") : ""
   }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
-    chain.addTopologyLabels(to: &object, ofNode: object.string("spec", "nodeName"))
-  }
-}
-
-extension AdmissionChain {
-  /// Returns the key of a node, or no key for an empty name.
-  public static func keys(ofNode name: String) -> [Bytes] {
-    name.isEmpty || name.utf8.last == UInt8(ascii: "/")
-      ? [] : [ResourceType.nodes.key(namespace: nil, name: name)]
-  }
-
-  /// Adds a node's topology labels to a Pod or a Binding.
-  public func addTopologyLabels(to object: inout Value, ofNode name: String) {
-    guard !name.isEmpty, let labels = self.object(.nodes, name)?[path: "metadata", "labels"] else {
+    let node = Self.node(of: object)
+    guard !node.isEmpty, let labels = chain.object(.nodes, node)?[path: "metadata", "labels"] else {
       return
     }
     for label in ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"] {

@@ -58,8 +58,8 @@ struct PriorityPlugin: AdmissionPlugin {
   }
 }
 
-extension PriorityPlugin: UpdateAdmissionPlugin {
-  var subresources: [String] { [""] }
+extension PriorityPlugin {
+  var updates: [String] { [""] }
 
   func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
     target.type.isA(.pods) ? [] : [ResourceType.priorityClasses.prefix()]

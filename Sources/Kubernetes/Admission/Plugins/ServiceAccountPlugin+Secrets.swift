@@ -2,8 +2,8 @@ internal import APIMachinery
 internal import Documents
 
 /// A ServiceAccount with the annotation `kubernetes.io/enforce-mountable-secrets` limits its Pods to the Secrets that it lists.
-extension ServiceAccountPlugin: UpdateAdmissionPlugin {
-  var subresources: [String] { ["ephemeralcontainers"] }
+extension ServiceAccountPlugin {
+  var updates: [String] { ["ephemeralcontainers"] }
 
   func validate(_ pod: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
     guard let account = chain.object(.serviceAccounts, pod.string("spec", "serviceAccountName")),

@@ -110,7 +110,8 @@ extension StoredAdmission.Entry {
   func mayMatch(
     _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
-    policy.base.matcher.mayMatch(target, subresource, operations)
+    // Reviews are exempt, so that no policy can break authentication or authorization.
+    !target.type.isVirtual && policy.base.matcher.mayMatch(target, subresource, operations)
   }
 
   func mayMatch(_ request: AdmissionAttributes) -> Bool {

@@ -95,6 +95,18 @@ public struct AdmissionAttributes: Sendable {
   }
 }
 
+extension WriteTarget {
+  /// Returns the error with which admission rejects the request. It names the resource in the path.
+  func denial(_ message: String) -> APIError {
+    let type =
+      isLegacyBinding
+      ? ResourceType(
+        virtual: "bindings", .init(apiVersion: "v1", kind: "Binding"), isNamespaced: true)
+      : type
+    return .forbidden(type, name, message)
+  }
+}
+
 /// The group, version and resource under which a rule matched a request.
 struct MatchedResource: Hashable, Sendable {
   var group: String

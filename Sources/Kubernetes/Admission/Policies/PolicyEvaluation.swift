@@ -79,8 +79,7 @@ struct PolicyEvaluation {
     let message =
       "ValidatingAdmissionPolicy '\(policy.base.name)' with binding '\(binding.name)' denied "
       + "request: \(denial.message)"
-    let target = request.target
-    var error = APIError.forbidden(target.type, target.name, message)
+    var error = request.target.denial(message)
     error.reason = denial.reason
     error.code = Self.codes[denial.reason] ?? 422
     error.details?.causes = [FieldError(.unexpected, "", message)]

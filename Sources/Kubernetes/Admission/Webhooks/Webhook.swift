@@ -66,7 +66,7 @@ struct Webhook: Sendable {
       case .unmet: return nil
       case .failed(let message):
         if ignoresFailures { return nil }
-        throw .forbidden(request.target.type, request.target.name, message)
+        throw request.target.denial(message)
       }
     }
     if request.target.options.isDryRun, !supportsDryRun {

@@ -69,7 +69,7 @@ public struct WebhookCall: WebhookRequest {
 
   /// Appends an object with its members in the given order.
   private static func append(_ value: Value, _ order: [String], to text: inout Bytes) {
-    if order.isEmpty {
+    if order.isEmpty || value.isNull {
       text += value.goJSON
       return
     }

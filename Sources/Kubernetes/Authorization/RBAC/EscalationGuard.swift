@@ -9,14 +9,10 @@ public import Requests
 public struct EscalationGuard: Sendable {
   public var authorizer: any Authorizer
   public var target: WriteTarget
-  public var subresource: String?
-  /// Whether the admission plugins CertificateApproval and CertificateSigning are on.
-  public var checksSigners = (approval: true, signing: true)
 
-  public init(authorizer: any Authorizer, target: WriteTarget, subresource: String? = nil) {
+  public init(authorizer: any Authorizer, target: WriteTarget) {
     self.authorizer = authorizer
     self.target = target
-    self.subresource = subresource
   }
 
   private static let group = "rbac.authorization.k8s.io"
@@ -29,14 +25,12 @@ public struct EscalationGuard: Sendable {
   private var user: UserInfo { target.options.requester }
   private var namespace: String { target.namespace ?? "" }
 
-  /// Checks that the user may write a role, a binding, or a CSR's approval or certificate. `old` is nil on create.
+  /// Checks that the user may write a role or a binding. `old` is nil on create.
   public func check(_ new: Value, replacing old: Value?) throws(APIError) {
     switch target.type {
     case .roles, .clusterRoles: try checkRole(new, old)
     case .roleBindings, .clusterRoleBindings:
       try checkBinding(new, old)
-    case .certificateSigningRequests:
-      if let old { try checkSigner(new, old) }
     default: return
     }
   }
@@ -108,29 +102,5 @@ public struct EscalationGuard: Sendable {
       }
     }
     return same == old
-  }
-
-  /// Whether the update changes the certificate or the conditions, which requires the `sign` permission.
-  private func isSigned(_ new: Value, _ old: Value) -> Bool {
-    new.string("status", "certificate") != old.string("status", "certificate")
-      || new.list("status", "conditions") != old.list("status", "conditions")
-  }
-
-  private func checkSigner(_ new: Value, _ old: Value) throws(APIError) {
-    let verb: String
-    switch subresource {
-    case "approval" where checksSigners.approval: verb = "approve"
-    case "status" where checksSigners.signing && isSigned(new, old): verb = "sign"
-    default: return
-    }
-    let name = old.string("spec", "signerName")
-    let domain = name.prefix { $0 != "/" }
-    let isAllowed = [name, "\(domain)/*"].contains {
-      authorizer.allows(
-        AuthorizationAttributes(verb, "signers", apiGroup: "certificates.k8s.io", name: $0),
-        to: user)
-    }
-    if isAllowed { return }
-    throw forbidden("user not permitted to \(verb) requests with signerName \(GoText.quoted(name))")
   }
 }

@@ -26,21 +26,34 @@ public struct Review: Sendable {
     self.stamp = stamp
   }
 
+  /// Rejects a review that cannot be evaluated.
+  package func validate(_ review: Value) throws(APIError) {
+    switch resource.name {
+    case "selfsubjectreviews": break
+    case "tokenreviews":
+      if review.string("spec", "token").isEmpty {
+        throw .badRequest("token is required for TokenReview in authentication")
+      }
+    case "selfsubjectrulesreviews":
+      if review.string("spec", "namespace").isEmpty { throw .badRequest("no namespace on request") }
+    default: try validateAccess(review)
+    }
+  }
+
   /// Returns the token and audiences of a TokenReview, or nil for other reviews. Audiences default to those of `rules`.
   public func token(
     in review: Value, _ rules: TokenRules
-  ) throws(APIError) -> (text: String, audiences: [String])? {
+  ) -> (text: String, audiences: [String])? {
     guard resource.name == "tokenreviews" else { return nil }
     let token = review.string("spec", "token")
-    if token.isEmpty { throw .badRequest("token is required for TokenReview in authentication") }
     let audiences = review.list("spec", "audiences").compactMap(\.string)
     return (token, audiences.isEmpty ? rules.audiences : audiences)
   }
 
-  /// Returns the review with its status filled in. `tokenResult` is the authentication result for a TokenReview.
+  /// Returns a valid review with its status filled in. `tokenResult` is the authentication result for a TokenReview.
   public func response(
     to review: Value, about tokenResult: TokenResult = .unauthenticated(nil)
-  ) throws(APIError) -> Value {
+  ) -> Value {
     switch resource.name {
     case "selfsubjectreviews":
       return .object([
@@ -49,8 +62,8 @@ public struct Review: Sendable {
         "status": .object(["userInfo": options.requester.value]),
       ])
     case "tokenreviews": return withStatus(review, Self.identity(tokenResult))
-    case "selfsubjectrulesreviews": return try rules(review)
-    default: return try withStatus(review, access(review))
+    case "selfsubjectrulesreviews": return rules(review)
+    default: return withStatus(review, access(review))
     }
   }
 
@@ -84,7 +97,7 @@ public struct Review: Sendable {
 
   // MARK: Access reviews
 
-  private func access(_ review: Value) throws(APIError) -> Value {
+  private func validateAccess(_ review: Value) throws(APIError) {
     let spec = review["spec"] ?? .emptyObject
     let isAboutSelf = resource.name == "selfsubjectaccessreviews"
     var errors = Self.errors(spec, isAboutSelf: isAboutSelf)
@@ -115,8 +128,11 @@ public struct Review: Sendable {
       // kube-apiserver omits the kind in this error.
       throw .invalid(group: resource.group, kind: "", name: "", errors)
     }
+  }
+
+  private func access(_ review: Value) -> Value {
     let user = subject(of: review)
-    let request = AuthorizationAttributes(review: spec)
+    let request = AuthorizationAttributes(review: review["spec"] ?? .emptyObject)
     var status: Value.Object = ["allowed": .bool(authorizer.allows(request, to: user))]
     let reason = authorizer.reason(for: request, of: user)
     if !reason.isEmpty { status["reason"] = .string(reason) }
@@ -170,9 +186,8 @@ public struct Review: Sendable {
 
   // MARK: SelfSubjectRulesReview
 
-  private func rules(_ review: Value) throws(APIError) -> Value {
+  private func rules(_ review: Value) -> Value {
     let namespace = review.string("spec", "namespace")
-    if namespace.isEmpty { throw .badRequest("no namespace on request") }
     let (rules, resolutionError) = authorizer.rules(for: options.requester, in: namespace)
     let incompletenessReason = authorizer.incompletenessReason(for: options.requester)
     var resources = rules.filter { !$0.resources.isEmpty }

@@ -13,13 +13,12 @@ public struct TokenRequest: Sendable {
   private let account: String
   private let options: WriteOptions
   private let rules: TokenRules
-  private let authorizer: any Authorizer
   private let stamp: RequestStamp
 
   private static let kind = GroupVersionKind(
     apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest")
   private static let accounts = ResourceType.builtIn("serviceaccounts")
-  public static let defaultSeconds: Int64 = 3_600
+  private static let defaultSeconds: Int64 = 3_600
   private static let secondsAllowed: ClosedRange<Int64> = 600...(1 << 32)
   /// The lifetime that injected pod tokens request. It is extended to a year for clients that never reload their token.
   private static let podSeconds: Int64 = 3_607
@@ -27,9 +26,8 @@ public struct TokenRequest: Sendable {
 
   public init(
     _ account: String, in namespace: String, options: WriteOptions, rules: TokenRules,
-    authorizer: any Authorizer, at stamp: RequestStamp
+    at stamp: RequestStamp
   ) {
-    self.authorizer = authorizer
     self.account = account
     self.namespace = namespace
     self.options = options
@@ -37,46 +35,67 @@ public struct TokenRequest: Sendable {
     self.stamp = stamp
   }
 
-  /// Returns the TokenRequest with the issued token, and the warnings for the response.
+  /// Returns the request as mutating admission sees it, with the audiences that the client sent.
+  package func defaulted(_ request: Value) -> Value {
+    let request = request.with(path: ["spec", "expirationSeconds"], .integer(seconds(in: request)))
+    return FieldOwnership.recorded(
+      request.with("status", nil).withMetadata { _ in },
+      replacing: nil, manager: options.manager, subresource: "token",
+      apiVersion: Self.kind.apiVersion, time: Timestamp.text(stamp.seconds),
+      schema: Schema.kubernetes.type(Self.kind))
+  }
+
+  /// Validates the request, and returns it as validating admission sees it, with the audiences that
+  /// the token gets. `record` is that of the ServiceAccount.
+  package func prepared(_ request: Value, for record: StoredRecord?) throws(APIError) -> Value {
+    try check(request["metadata"] ?? .emptyObject)
+    guard let record else { throw .notFound(Self.accounts, account) }
+    let uid = try record.object(Self.accounts, in: "v1").string("metadata", "uid")
+    let wanted = request.string("metadata", "uid")
+    if !wanted.isEmpty, wanted != uid {
+      throw .conflict(
+        ResourceType(virtual: Self.kind.kind, Self.kind, isNamespaced: true), account,
+        "the UID in the token request (\(wanted)) does not match the UID of the service account "
+          + "(\(uid))")
+    }
+    try check(seconds: seconds(in: request))
+
+    var request = request
+    if request.list("spec", "audiences").isEmpty {
+      request = request.with(
+        path: ["spec", "audiences"], .array(rules.audiences.map(Value.string)))
+    }
+    return request.withMetadata { metadata in
+      metadata["name"] = .string(account)
+      metadata["namespace"] = .string(namespace)
+      metadata["uid"] = .string(uid)
+      metadata["creationTimestamp"] = .string(Timestamp.text(stamp.seconds))
+    }
+  }
+
+  private func seconds(in request: Value) -> Int64 {
+    request[path: "spec", "expirationSeconds"]?.integerValue ?? Self.defaultSeconds
+  }
+
+  /// Returns a `prepared` request with the issued token, and the warnings for the response.
   /// - Parameter read: returns the record at a key.
   /// - Parameter sign: turns JSON claims into a signed token.
   public func response(
     to request: Value, read: (Bytes) throws(APIError) -> StoredRecord?,
     sign: (Bytes) throws(APIError) -> String
   ) throws(APIError) -> (response: Value, warnings: [String]) {
-    if let node = options.requester.node {
-      try NodeTokenRules(
-        node: node, user: options.requester, namespace: namespace, account: account,
-        authorizer: authorizer
-      ).check(request["spec"] ?? .emptyObject) { type, name throws(APIError) in
-        try found(type, name, read)
-      }
-    }
-    try check(request["metadata"] ?? .emptyObject)
-    let uid = try object(Self.accounts, account, read).string("metadata", "uid")
     var spec = request["spec"]?.object ?? Value.Object()
-    let seconds = spec["expirationSeconds"]?.integerValue ?? Self.defaultSeconds
-    spec["expirationSeconds"] = .integer(seconds)
-    let recorded = FieldOwnership.recorded(
-      request.with("spec", .object(spec)).with("status", nil).withMetadata { _ in },
-      replacing: nil, manager: options.manager, subresource: "token",
-      apiVersion: Self.kind.apiVersion, time: Timestamp.text(stamp.seconds),
-      schema: Schema.kubernetes.type(Self.kind))
-    if request.list("spec", "audiences").isEmpty {
-      spec["audiences"] = .array(rules.audiences.map(Value.string))
-    }
-    try check(seconds: seconds)
     var claims = ServiceAccountClaims(
       issuer: rules.issuers[0], audiences: spec["audiences"]?.elements?.compactMap(\.string) ?? [],
       id: RequestStamp.uniqueIdentifier(
         UInt64(truncatingIfNeeded: stamp.random >> 64), UInt64(truncatingIfNeeded: stamp.random)),
       start: stamp.seconds, end: 0, namespace: namespace,
-      account: .init(name: account, uid: uid))
+      account: .init(name: account, uid: request.string("metadata", "uid")))
     if let boundRef = spec["boundObjectRef"], boundRef != .null {
       try bind(&claims, to: boundRef, read)
     }
     var warnings: [String] = []
-    var granted = seconds
+    var granted = seconds(in: request)
     if let most = rules.secondsMax, granted > most {
       warnings.append("requested expiration of \(granted) seconds shortened to \(most) seconds")
       granted = most
@@ -91,17 +110,11 @@ public struct TokenRequest: Sendable {
     }
     spec["expirationSeconds"] = .integer(granted)
     if spec["boundObjectRef"] == nil { spec["boundObjectRef"] = .null }
-    let response = recorded.with("spec", .object(spec)).withMetadata { metadata in
-      metadata["name"] = .string(account)
-      metadata["namespace"] = .string(namespace)
-      metadata["uid"] = .string(uid)
-      metadata["creationTimestamp"] = .string(Timestamp.text(stamp.seconds))
-    }
     let status: Value.Object = [
       "token": .string(try sign(claims.json)),
       "expirationTimestamp": .string(Timestamp.text(stamp.seconds + granted)),
     ]
-    return (response.with("status", .object(status)), warnings)
+    return (request.with("spec", .object(spec)).with("status", .object(status)), warnings)
   }
 
   /// Checks that any name and namespace in the body match the path.
@@ -184,15 +197,9 @@ public struct TokenRequest: Sendable {
   private func object(
     _ type: ResourceType, _ name: String, _ read: (Bytes) throws(APIError) -> StoredRecord?
   ) throws(APIError) -> Value {
-    guard let object = try found(type, name, read) else { throw .notFound(type, name) }
-    return object
-  }
-
-  private func found(
-    _ type: ResourceType, _ name: String, _ read: (Bytes) throws(APIError) -> StoredRecord?
-  ) throws(APIError) -> Value? {
-    if name.isEmpty { return nil }
-    let key = type.key(namespace: type.isNamespaced ? namespace : nil, name: name)
-    return try read(key)?.object(type, in: type.apiVersion("v1"))
+    guard let record = try read(type.key(namespace: namespace, name: name)) else {
+      throw .notFound(type, name)
+    }
+    return try record.object(type, in: "v1")
   }
 }

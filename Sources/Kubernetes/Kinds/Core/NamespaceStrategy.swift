@@ -76,11 +76,6 @@ struct NamespaceStrategy: ResourceStrategy {
     selectable("status.phase")
   }
 
-  func deletionDenial(name: String) -> String? {
-    ["default", "kube-system", "kube-public"].contains(name)
-      ? "this namespace may not be deleted" : nil
-  }
-
   func hasOwnFinalizers(_ object: Value) -> Bool { !object.list("spec", "finalizers").isEmpty }
 
   func deletion(of object: Value, _ context: DeletionContext) -> Deletion {

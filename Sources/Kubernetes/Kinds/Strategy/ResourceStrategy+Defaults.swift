@@ -50,7 +50,6 @@ extension ResourceStrategy {
   public var returnsDeletedObject: Bool { false }
   public var isGarbageCollected: Bool { true }
   public var orphansDependentsByDefault: Bool { false }
-  public func deletionDenial(name: String) -> String? { nil }
   public func hasOwnFinalizers(_ object: Value) -> Bool { false }
   public func deletion(of object: Value, _ context: DeletionContext) -> Deletion {
     context.finalize(object)

@@ -95,8 +95,6 @@ public protocol ResourceStrategy: Sendable {
   var isGarbageCollected: Bool { get }
   /// Whether a DELETE orphans the dependents if neither its options nor the object's finalizers name a policy.
   var orphansDependentsByDefault: Bool { get }
-  /// Returns why the object with this name must never be deleted.
-  func deletionDenial(name: String) -> String?
   /// Whether finalizers outside `metadata.finalizers` block the deletion.
   func hasOwnFinalizers(_ object: Value) -> Bool
   func deletion(of object: Value, _ context: DeletionContext) -> Deletion

@@ -22,6 +22,8 @@ public final class ServedResource: Sendable {
   public let categories: [String]
   /// The type of the stored objects; nil for virtual resources.
   public let type: ResourceType?
+  /// The type that admission sees, which virtual resources have too.
+  package let admittedType: ResourceType
   /// The protobuf layout, if responses can be encoded directly from the stored bytes; nil for subresources.
   public let stored: StoredForm?
 
@@ -40,6 +42,7 @@ public final class ServedResource: Sendable {
     shortNames = type.shortNames
     categories = type.categories
     self.type = type
+    admittedType = type
     stored =
       type.isCustom
       ? nil : StoredForm(type, servedAs: version)
@@ -62,6 +65,7 @@ public final class ServedResource: Sendable {
         ? GroupVersionKind(apiVersion: "autoscaling/v1", kind: "Scale")
         : GroupVersionKind(apiVersion: type.apiVersion(version), kind: type.kind))
     self.type = type
+    admittedType = type
     stored = nil
   }
 
@@ -82,6 +86,7 @@ public final class ServedResource: Sendable {
     self.shortNames = shortNames
     categories = []
     type = nil
+    admittedType = ResourceType(virtual: name, self.kind, isNamespaced: isNamespaced)
     stored = nil
   }
 

@@ -86,6 +86,14 @@ public struct WriteTarget: Sendable {
         + "\(wanted), \(name) in object meta: \(found)")
   }
 
+  /// Checks that an object's namespace, if set, matches the one in the URL path.
+  package func checkNamespace(of object: Value) throws(APIError) {
+    let written = object.string("metadata", "namespace")
+    guard type.isNamespaced, !written.isEmpty, written != namespace else { return }
+    throw .badRequest(
+      "the namespace of the provided object does not match the namespace sent on the request")
+  }
+
   // MARK: The stored form
 
   /// Returns a target in the record's stored version, so that a write of only metadata needs no conversion webhook.

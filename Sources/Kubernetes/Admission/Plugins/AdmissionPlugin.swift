@@ -1,0 +1,65 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+internal import Requests
+
+/// A built-in admission plugin. It can read only the records whose keys it requires.
+protocol AdmissionPlugin: Sendable {
+  /// The name in flags; nil for a check that kube-apiserver always makes.
+  var name: AdmissionPluginName? { get }
+  /// The resources that the plugin handles; nil for all.
+  var resources: [ResourceType]? { get }
+
+  /// The subresources whose creates it handles. "" is the object itself, and "*" everything.
+  var creates: [String] { get }
+  func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes]
+  func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError)
+  /// Returns warnings, or throws to reject the request.
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String]
+
+  /// The subresources whose updates it handles, in the notation of `creates`.
+  var updates: [String] { get }
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes]
+  /// Checks an update as it was sent, including the fields that its subresource ignores.
+  func checkUpdate(_ sent: Value, replacing old: Value, _ chain: AdmissionChain) throws(APIError)
+  func mutate(
+    _ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain)
+  func validate(
+    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+  ) throws(APIError) -> [String]
+
+  func checkDeletion(_ chain: AdmissionChain) throws(APIError)
+}
+
+extension AdmissionPlugin {
+  var creates: [String] { [""] }
+  func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] { [] }
+  func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {}
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] { [] }
+
+  var updates: [String] { [] }
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] { [] }
+  func checkUpdate(_ sent: Value, replacing old: Value, _ chain: AdmissionChain) throws(APIError) {}
+  func mutate(
+    _ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+  ) {}
+  func validate(
+    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+  ) throws(APIError) -> [String] { [] }
+
+  func checkDeletion(_ chain: AdmissionChain) throws(APIError) {}
+}
+
+extension Value {
+  /// Modifies `spec`, if present. It is removed from the object during the change, to avoid a copy-on-write.
+  mutating func withSpec(_ change: (inout Value.Object) throws(APIError) -> Void) throws(APIError) {
+    guard case .object(var object) = self, case .object(var spec)? = object["spec"] else { return }
+    self = .null
+    object["spec"] = .null
+    defer {
+      object["spec"] = .object(spec)
+      self = .object(object)
+    }
+    try change(&spec)
+  }
+}

@@ -1,0 +1,34 @@
+internal import APIMachinery
+internal import Authorization
+internal import Documents
+
+/// Requires a permission on a CSR's signer to approve or to sign the CSR.
+enum CertificateSignerPlugin: AdmissionPlugin {
+  case approval
+  case signing
+
+  var name: AdmissionPluginName? { self == .approval ? .certificateApproval : .certificateSigning }
+  var resources: [ResourceType]? { [.certificateSigningRequests] }
+  var creates: [String] { [] }
+  var updates: [String] { [self == .approval ? "approval" : "status"] }
+
+  func validate(
+    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+  ) throws(APIError) -> [String] {
+    let isUnchanged =
+      object.string("status", "certificate") == old.string("status", "certificate")
+      && object.list("status", "conditions") == old.list("status", "conditions")
+    if self == .signing, isUnchanged { return [] }
+
+    let verb = self == .approval ? "approve" : "sign"
+    let signer = old.string("spec", "signerName")
+    let domain = signer.prefix { $0 != "/" }
+    let isAllowed = [signer, "\(domain)/*"].contains {
+      chain.isAuthorized(
+        AuthorizationAttributes(verb, "signers", apiGroup: "certificates.k8s.io", name: $0))
+    }
+    if isAllowed { return [] }
+    throw chain.forbidden(
+      "user not permitted to \(verb) requests with signerName \(GoText.quoted(signer))")
+  }
+}
