@@ -26,6 +26,7 @@ extension AdmissionChain {
     DefaultTolerationSecondsPlugin(),
     DefaultStorageClassPlugin(),
     StorageObjectInUseProtectionPlugin(),
+    OwnerReferencesPlugin(),
     PersistentVolumeClaimResizePlugin(),
     RuntimeClassPlugin(),
     CertificateSignerPlugin.approval,

@@ -30,7 +30,8 @@ extension FlagDefinition {
       "Range of NodePorts, as FIRST-LAST. Without the flag, a range in the store takes precedence."),
     works(
       "enable-admission-plugins", .list, "", .apiServer,
-      "Admission plugins that must run. All supported ones run by default, and others are refused."),
+      "Admission plugins that must run. All supported ones but OwnerReferencesPermissionEnforcement run by default."
+    ),
     works("disable-admission-plugins", .list, "", .apiServer, "Admission plugins that do not run."),
     works("allow-privileged", .boolean, "true", .apiServer, "Allows privileged containers."),
     works(

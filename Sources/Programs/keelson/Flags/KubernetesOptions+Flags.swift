@@ -11,6 +11,8 @@ extension KubernetesOptions {
     self.init()
     admission.allowsPrivileged = values.flag("allow-privileged")
     admission.disabledPlugins = try Self.disabledPlugins(values)
+    admission.enforcesOwnerPermissions = values.list("enable-admission-plugins")
+      .contains(AdmissionPluginName.ownerReferencesPermissionEnforcement.rawValue)
     runtimeConfig = try Self.runtimeConfig(values.list("runtime-config"))
     if values.isGiven("service-cluster-ip-range") {
       serviceRanges.cidrs = try Self.cidrs(values.list("service-cluster-ip-range"))
@@ -32,7 +34,7 @@ extension KubernetesOptions {
     "AlwaysDeny", "AlwaysPullImages", "DenyServiceExternalIPs", "EventRateLimit",
     "ExtendedResourceToleration", "ImagePolicyWebhook", "LimitPodHardAntiAffinityTopology",
     "NamespaceAutoProvision", "NamespaceExists",
-    "OwnerReferencesPermissionEnforcement", "PodNodeSelector", "PodTolerationRestriction",
+    "PodNodeSelector", "PodTolerationRestriction",
   ]
 
   private static func disabledPlugins(_ values: FlagValues) throws(FlagError) -> Set<
