@@ -181,7 +181,9 @@ enum JobSelector {
 
   /// Defaults a Job's labels to those of its pod template.
   static func shareLabels(_ job: inout Value.Object) {
-    guard case .object(var metadata)? = job["metadata"], metadata["labels"] == nil else { return }
+    guard case .object(var metadata)? = job["metadata"],
+      metadata["labels"]?.object?.isEmpty != false
+    else { return }
     metadata["labels"] = job["spec"]?[path: "template", "metadata", "labels"]
     job["metadata"] = .object(metadata)
   }
