@@ -50,7 +50,8 @@ final class ServiceIndex: Sendable {
         states[key] = .changed(at: revision)
         newest = max(newest, revision)
       }
-      if try !follow(&state, atLeast: newest) { try refresh(&state) }
+      // Past events may be encrypted with a key that has been removed since.
+      if (try? follow(&state, atLeast: newest)) != true { try refresh(&state) }
       release(&state)
       var allocator = state.allocator
       allocator.rangeStates = states.merging(allocator.rangeStates) { $1 }

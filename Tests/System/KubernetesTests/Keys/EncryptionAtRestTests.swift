@@ -237,6 +237,20 @@ struct EncryptionAtRestTests {
     }
   }
 
+  @Test("Services can be created after the key of their earlier versions is removed")
+  func removedKey() async throws {
+    let file = try KeyFile(["services": [old, new]])
+    let cluster = try await KubernetesCluster(flags: file.flags)
+    try await cluster.kubectl("create service clusterip early --tcp=80").succeeded()
+    try file.write(["services": [new, old]])
+    try await waitUntil("the rewrite", seconds: 60) {
+      try await cluster.keelsonctl("kube reencrypt", file).code == 0
+    }
+    try file.write(["services": [new]])
+    try await waitForReload(2, of: cluster)
+    try await cluster.kubectl("create service clusterip late --tcp=80").succeeded()
+  }
+
   @Test("a value without its key fails its own requests, and can be deleted")
   func unknownKey() async throws {
     let file = try KeyFile(["secrets": [new]])
