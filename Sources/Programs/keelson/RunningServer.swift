@@ -24,6 +24,8 @@ struct RunningServer: Sendable {
   private let shutdownDelay: Duration
   /// The grace period for in-flight calls at shutdown.
   private static let graceSeconds = 3.0
+  /// The part of it for which watches and long lists go on, after a shutdown delay.
+  private static let goAwaySeconds = 1.0
 
   /// Opens the data directory, and then the listeners; once the member has joined its cluster, logs the line that probes
   /// wait for, and calls `onJoined`.
@@ -200,11 +202,13 @@ struct RunningServer: Sendable {
     if drains {
       await kubernetes.api?.withdrawEndpoint()
       try? await Task.sleep(for: shutdownDelay)
+      // Clients must get GOAWAY before their watches end, or they would reopen them here and fail.
+      await server.drain(graceSeconds: Self.goAwaySeconds)
     }
 
     services.endStreams()
     await kubernetes.stop()
-    if drains { await server.drain(graceSeconds: Self.graceSeconds) }
+    if drains { await server.drain(graceSeconds: Self.graceSeconds - Self.goAwaySeconds) }
     backups.stop()
     // Stop the member first: it completes accepted requests and rejects the rest, and the event loops must still send
     // those responses.
