@@ -1,0 +1,45 @@
+"""A TCP load balancer in front of the members' Kubernetes API."""
+
+import contextlib
+import itertools
+import select
+import socket
+import socketserver
+import threading
+import urllib.request
+from collections.abc import Sequence
+
+
+def is_ready(host: str) -> bool:
+    try:
+        with urllib.request.urlopen(f"http://{host}:2379/readyz", timeout=10):
+            return True
+    except OSError:
+        return False
+
+
+class Balancer(socketserver.ThreadingTCPServer):
+    """Passes each connection to the next member whose /readyz succeeds, at the same port."""
+
+    daemon_threads = True
+    request_queue_size = 128
+
+    def __init__(self, address: str, port: int, hosts: Sequence[str]) -> None:
+        super().__init__((address, port), socketserver.BaseRequestHandler)
+        self.port, self.hosts, self.connections = port, list(hosts), itertools.count()
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def finish_request(self, client: socket.socket, _address: object) -> None:
+        first = next(self.connections) % len(self.hosts)
+        host = next(filter(is_ready, self.hosts[first:] + self.hosts[:first]), None)
+        if host is None:
+            return
+        with contextlib.suppress(OSError), socket.create_connection((host, self.port)) as member:
+            opposite = {client: member, member: client}
+            for end in opposite:
+                end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            while True:
+                for end in select.select(opposite, [], [])[0]:
+                    if not (data := end.recv(65536)):
+                        return
+                    opposite[end].sendall(data)
