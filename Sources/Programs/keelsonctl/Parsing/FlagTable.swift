@@ -16,6 +16,7 @@ enum FlagTable {
   /// Command-specific boolean flags.
   static let switches: Set<String> = [
     "help", "version", "prefix", "from-key", "range", "prev-kv", "ignore-value", "ignore-lease",
+    "ignore-pods",
     "keys-only", "count-only", "print-value-only", "stream", "interactive", "progress-notify",
     "physical", "once", "keys", "cluster", "recursive", "dry-run", "all-namespaces",
     "skip-hash-check", "drop-unknown", "no-password", "detail", "listen", "no-dest-prefix",
