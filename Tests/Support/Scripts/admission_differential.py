@@ -149,7 +149,7 @@ def subresources(client: Client) -> Iterator[Any]:
     owner = client.must("GET", client.namespace("new"))["metadata"]["uid"]
     change = {"labels": {"new": "x"}, "annotations": {"new": "x"}, "finalizers": ["x.test/new"],
               "ownerReferences": [{"apiVersion": "v1", "kind": "Namespace", "name": "new", "uid": owner}]}
-    groups = [f"/apis/{group['preferredVersion']['groupVersion']}" for group in client.must("GET", "/apis")["groups"]]
+    groups = [f"/apis/{group['preferredVersion']['groupVersion']}" for group in client.must("GET", "/apis")["groups"] if group["name"] != "keelson.dev"]
     for root in sorted(groups + ["/api/v1"]):
         for resource in sorted(client.must("GET", root)["resources"], key=lambda each: str(each["name"])):
             plural, _, subresource = resource["name"].partition("/")
@@ -189,9 +189,7 @@ def policies(client: Client) -> Iterator[Any]:
     yield client.eventually(422, "POST", POLICIES + "/validatingwebhookconfigurations?dryRun=All", named("w"))
     yield client.send("POST", path + "/serviceaccounts/default/token", {"spec": {}})
     for target in ("/bindings", "/pods/p/binding"):
-        response = client.send("POST", path + target + "?dryRun=All", named("p", target={"name": "n"}))
-        # For both paths, the member's message starts with the pod.
-        yield response.status, response.message.split("forbidden: ")[-1]
+        yield client.send("POST", path + target + "?dryRun=All", named("p", target={"name": "n"}))
     for target in ("exec?command=ls&container=c&tty=true", "attach?stdout=true", "portforward?ports=80", "proxy/a"):
         yield client.send("POST", f"{path}/pods/p/{target}")
     yield client.send("DELETE", POLICIES + "/validatingadmissionpolicies/no")

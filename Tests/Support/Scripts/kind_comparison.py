@@ -15,6 +15,7 @@ from kind_requests import JSON
 CONTROLLED_KINDS = ("APIService", "CustomResourceDefinition", "FlowSchema")
 # The fields whose values each server picks at random.
 ALLOCATED = re.compile(r"\.metadata\.uid|\.spec\.(clusterIP|clusterIPs\[\]|healthCheckNodePort|ports\[\]\.nodePort|volumes\[\]\.name)")
+TIMESTAMP = re.compile(r'"(2\d{3}-\d\d-\d\dT[\d:]{8})[.\d]*Z"')
 ABSENT = "<absent>"
 PANIC = "the connection was closed"
 
@@ -81,17 +82,23 @@ class Aliases:
 
     def __init__(self) -> None:
         self.pairs: dict[str, str] = {}
+        self.times: dict[str, str] = {}
 
     def learn(self, reference: JSON, member: JSON, requested: str) -> None:
         """`requested` is the text of all requests so far. A value that a client chose has no alias."""
+        self.times = {}
         for path, *values in differing_leaves(reference, member):
+            # The servers may have handled a request in different seconds. An update must send each its own timestamps.
+            if all(TIMESTAMP.fullmatch(json.dumps(value)) for value in values):
+                theirs, ours = (f'"{path.rpartition(".")[2]}": "{value}"' for value in values)
+                self.times[theirs] = ours
             texts = [value if isinstance(value, str) else f'Port": {value}' for value in values]
             is_new = not any(text in requested or text in self.pairs or text in self.pairs.values() for text in texts)
             if ALLOCATED.fullmatch(path) and is_new and all(isinstance(value, (str, int)) and value not in (ABSENT, "None") for value in values):
                 self.pairs[texts[0]] = texts[1]
 
     def translated(self, value: JSON, *, to_member: bool) -> JSON:
-        pairs = self.pairs if to_member else {member: reference for reference, member in self.pairs.items()}
+        pairs = self.pairs | self.times if to_member else {member: reference for reference, member in self.pairs.items()}
         if not pairs:
             return value
         pattern = "(" + "|".join(map(re.escape, pairs)) + r")(?!\d)"
@@ -105,7 +112,7 @@ def comparable(stored: JSON) -> JSON:
         seconds = datetime.datetime.fromisoformat(match[1]).replace(tzinfo=datetime.UTC).timestamp()
         return '"<now>"' if abs(seconds - time.time()) < 86_400 else match[0]
 
-    result = json.loads(re.sub(r'"(2\d{3}-\d\d-\d\dT[\d:]{8})[.\d]*Z"', masked, json.dumps(stored)))
+    result = json.loads(TIMESTAMP.sub(masked, json.dumps(stored)))
     result["metadata"].pop("resourceVersion", None)
     entries = result["metadata"].pop("managedFields", [])
     if result["kind"] in CONTROLLED_KINDS:

@@ -3,7 +3,7 @@
 A case is the life of one object: an example from kind_cases, changed at random, is created, then updated, patched and applied
 by three managers, also through its subresources, and deleted. Each step must give the same status, the same fields and reasons
 in the causes, the same stored object and the same managedFields. A case depends only on its number. Neither server may run
-controllers.
+controllers. The run succeeds if exactly the cases in kind_cases/known.yaml differ.
 """
 
 import argparse
@@ -12,12 +12,12 @@ import json
 import random
 import re
 import sys
-import time
 from pathlib import Path
 from typing import NamedTuple
 
 import yaml
-from kind_comparison import CONTROLLED_KINDS, PANIC, Aliases, Difference, Server, compare_objects, compare_responses
+from every_feature import until
+from kind_comparison import CONTROLLED_KINDS, PANIC, Aliases, Difference, Response, Server, compare_objects, compare_responses
 from kind_requests import JSON, Generator, Schemas, json_patch
 
 FOLDER = Path(__file__).parent / "kind_cases"
@@ -31,6 +31,13 @@ MEDIA_TYPES = {
 SUBRESOURCES = {"status": "status", "approval": "status", "resize": "spec", "ephemeralcontainers": "spec", "finalize": "spec", "scale": "spec"}
 # Objects of these kinds restrict the others in their namespace.
 RESTRICTING_KINDS = ("LimitRange", "ResourceQuota")
+# For each kind that can be a default: an object that would get the default, and its field.
+DEFAULTED = {
+    "PriorityClass": ("/api/v1/namespaces/default/pods", {"containers": [{"name": "a", "image": "a"}]}, "priorityClassName"),
+    "StorageClass": ("/api/v1/namespaces/default/persistentvolumeclaims",
+                     {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1"}}}, "storageClassName"),
+    "IngressClass": ("/apis/networking.k8s.io/v1/namespaces/default/ingresses", {"rules": [{"host": "a"}]}, "ingressClassName"),
+}
 STEPS = 7
 
 
@@ -53,17 +60,17 @@ class Request(NamedTuple):
 class Case:
     """The requests of one case. They derive from kube-apiserver's copy of the object."""
 
-    def __init__(self, number: int, attempt: int, resources: list[Resource], schemas: Schemas) -> None:
+    def __init__(self, number: int, resources: list[Resource], schemas: Schemas) -> None:
         self.generator = Generator(schemas, random.Random(number))
         dice = self.generator.dice
         # Kinds with more examples have more rules.
         self.resource = dice.choices(resources, [len(resource.examples) ** 0.5 for resource in resources])[0]
-        text = json.dumps(dice.choice(self.resource.examples)).replace("{case}", f"{number}x{attempt}")
+        text = json.dumps(dice.choice(self.resource.examples)).replace("{case}", str(number))
         self.example = json.loads(text.replace("{address}", f"198.18.{number // 256 % 256}.{number % 256}"))
         prefix = dice.choice(["Case_", "case.", "1-", "x" * 52]) if dice.random() < 0.04 else "case-"
         metadata = self.example.setdefault("metadata", {})
         if self.resource.is_stored:
-            metadata.setdefault("name", f"{prefix}{number}x{attempt}")
+            metadata.setdefault("name", f"{prefix}{number}")
         self.path = f"{self.resource.path}/{metadata.get('name')}"
         self.applied: dict[str, JSON] = {}
 
@@ -150,10 +157,27 @@ class Run:
         return Resource(kind, f"{root}{namespace}/{entry['name']}", schema, subresources, "get" in entry["verbs"], examples)
 
     def stored(self, server: Server, case: Case) -> JSON:
-        if case.resource.kind in CONTROLLED_KINDS and server is self.reference:
-            time.sleep(0.03)
-        response = server.call("GET", case.path)
+        def settled() -> Response | None:
+            response = server.call("GET", case.path)
+            if response.status != 200 or case.resource.kind not in CONTROLLED_KINDS or server is self.member:
+                return response
+            # The outcome of the next write can depend on the status, such as whether a CRD is established.
+            conditions = response.body.get("status", {}).get("conditions")
+            return response if conditions and all(each.get("reason") != "Installing" for each in conditions) else None
+
+        response = until(f"the status of {case.path}", settled)
         return response.body if response.status == 200 else None
+
+    def send(self, server: Server, case: Case, request: Request, stored: JSON) -> Response:
+        if request.method != "PUT":
+            return server.call(*request)
+        version = stored["metadata"]["resourceVersion"]
+        response = server.call("PUT", request.path, request.body | {"metadata": request.body["metadata"] | {"resourceVersion": version}})
+        if response.status == 409 and case.resource.kind in CONTROLLED_KINDS:
+            # The server's own controller may have written the status since the object was read.
+            if (current := self.stored(server, case))["metadata"]["resourceVersion"] != version:
+                return self.send(server, case, request, current)
+        return response
 
     def play(self, case: Case, history: list[Request]) -> Difference | None:
         aliases = Aliases()
@@ -166,9 +190,7 @@ class Run:
             responses = []
             for server, stored in zip((self.reference, self.member), objects):
                 body = aliases.translated(request.body, to_member=True) if server is self.member else request.body
-                if request.method == "PUT":
-                    body = body | {"metadata": body["metadata"] | {"resourceVersion": stored["metadata"]["resourceVersion"]}}
-                responses.append(server.call(request.method, request.path, body, request.media_type))
+                responses.append(self.send(server, case, request._replace(body=body), stored))
             self.counts[f"responses with {responses[0].status}"] += 1
             if self.options.verbose:
                 print(*request[:2], request.media_type, json.dumps(request.body))
@@ -191,8 +213,8 @@ class Run:
                     return difference
         return None
 
-    def case(self, number: int, attempt: int) -> tuple[str, Difference | None, list[Request]]:
-        case, history = Case(number, attempt, self.resources, self.schemas), []
+    def case(self, number: int) -> tuple[str, Difference | None, list[Request]]:
+        case, history = Case(number, self.resources, self.schemas), []
         try:
             return case.resource.kind, self.play(case, history), history
         finally:
@@ -200,6 +222,10 @@ class Run:
                 response = server.call("DELETE", case.path, {"gracePeriodSeconds": 0, "propagationPolicy": "Background"})
                 if response.status < 400 and response.body.get("metadata", {}).get("finalizers"):
                     server.call("PATCH", case.path, {"metadata": {"finalizers": None}}, MEDIA_TYPES["merge"])
+            if case.resource.kind in DEFAULTED:
+                path, spec, field = DEFAULTED[case.resource.kind]
+                probe = ("POST", path + "?dryRun=All", {"metadata": {"name": "probe"}, "spec": spec})
+                until("kube-apiserver's admission to see the deletion", lambda: field not in self.reference.call(*probe).body["spec"])
 
 
 def parse_options() -> argparse.Namespace:
@@ -209,7 +235,6 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--token", default="secret", help="an administrator's token for both")
     parser.add_argument("--first", type=int, default=0, help="the number of the first case")
     parser.add_argument("--cases", type=int, default=500)
-    parser.add_argument("--tolerated", type=int, default=0, help="how many cases may differ in a successful run")
     parser.add_argument("--kinds", default=".*", help="a regular expression; it changes what the case numbers mean")
     parser.add_argument("--strict", action="store_true", help="also compare warnings and messages")
     parser.add_argument("--verbose", action="store_true", help="print all requests and responses")
@@ -223,13 +248,16 @@ def main() -> int:
         print("--feature-gates=" + ",".join(f"{gate}=true" for gate in versions["featureGates"]))
         return 0
     run = Run(options, versions)
+    known = yaml.safe_load((FOLDER / "known.yaml").read_text()) if options.kinds == ".*" else {}
+    outdated = []
     groups: dict[str, list[tuple[int, str, Difference, Request]]] = collections.defaultdict(list)
     for number in range(options.first, options.first + options.cases):
-        kind, difference, history = run.case(number, 0)
-        # kube-apiserver's admission reads caches that lag, and the servers' clocks can be in different seconds.
-        if difference and not options.verbose:
-            kind, difference, history = run.case(number, 1)
-            run.counts["cases that differed only once"] += difference is None
+        kind, difference, history = run.case(number)
+        if number in known:
+            if difference and known[number] == f"{kind}: {difference.signature}":
+                run.counts["known differences"] += 1
+                continue
+            outdated.append(number)
         if difference is None:
             continue
         description = f"{kind}: {difference.signature}: {json.dumps(difference.reference)}: {json.dumps(difference.member)}"
@@ -240,10 +268,13 @@ def main() -> int:
     for signature, found in sorted(groups.items(), key=lambda group: -len(group[1])):
         number, kind, difference, request = min(found, key=lambda entry: len(json.dumps(entry[2])))
         print(f"{len(found)} x {signature}\n  case {number}, {kind}, {request.method} {request.path.split('/')[-1]} {request.media_type[12:]}")
+        print("  all:", *(f"{entry[0]} ({entry[1]})" for entry in found))
         print(f"  kube-apiserver: {json.dumps(difference.reference)[:400]}\n  member: {json.dumps(difference.member)[:400]}")
     differing = sum(map(len, groups.values()))
     print(f"{differing} of {options.cases} cases over {len(run.resources)} resources differ;", dict(sorted(run.counts.items())))
-    return 1 if differing > options.tolerated else 0
+    if outdated:
+        print("these cases no longer differ as known.yaml says:", *outdated)
+    return 1 if differing or outdated else 0
 
 
 if __name__ == "__main__":

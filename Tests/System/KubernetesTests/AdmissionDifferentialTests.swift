@@ -7,9 +7,14 @@ import Testing
   .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct AdmissionDifferentialTests {
   @Test("Pod Security, the default plugins, policies and every subresource give the same responses")
-  func responses() async throws {
+  func responses() async throws { try await responses(with: .defaults) }
+
+  @Test("the responses are also the same with every feature on", .release)
+  func responsesWithEveryFeature() async throws { try await responses(with: .all) }
+
+  private func responses(with features: KubernetesCluster.Features) async throws {
     for seed in TestSettings.seeds(1, long: 5) {
-      let (member, store) = (try await KubernetesCluster(), try await KubernetesCluster())
+      let (member, store) = (try await KubernetesCluster(features), try await KubernetesCluster())
       let server = try await APIServer(on: store, flags: ["--allow-privileged"])
       let outcome = try await member.python(
         "admission_differential.py",

@@ -8,14 +8,20 @@ import Testing
 struct CRDDifferentialTests {
   @Test(
     "random CRDs get the same status, causes and warnings, and their rules the same estimated cost")
-  func verdicts() async throws {
-    let cluster = try await KubernetesCluster()
-    let server = try await APIServer(on: cluster)
+  func verdicts() async throws { try await verdicts(with: .defaults) }
+
+  @Test("they are also the same with every feature on", .release)
+  func verdictsWithEveryFeature() async throws { try await verdicts(with: .all) }
+
+  private func verdicts(with features: KubernetesCluster.Features) async throws {
+    let cluster = try await KubernetesCluster(features)
+    let store = try await KubernetesCluster()
+    let server = try await APIServer(on: store)
     for seed in TestSettings.seeds(1, long: 10) {
       let (crds, expressions) = TestSettings.size((300, 150), long: (1_000, 500))
       let outcome = try await cluster.python(
         "crd_differential.py",
-        [cluster.folder.path + "/kubeconfig", "\(seed)", "\(crds)", "\(expressions)"])
+        [store.folder.path + "/kubeconfig", "\(seed)", "\(crds)", "\(expressions)"])
       let replay = TestSettings.replay(seed: seed, filter: "KubernetesTests.CRDDifferentialTests")
       try #require(
         outcome.code == 0, "\(outcome.output)\(outcome.errors)\(server.log.suffix(500))\n\(replay)")

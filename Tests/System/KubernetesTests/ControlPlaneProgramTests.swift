@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// The control plane programs, started as the manual describes. Small clients simulate the kubelets.
@@ -14,8 +15,8 @@ struct ControlPlaneProgramTests {
     let scheduler: ChildProcess
     let kubelets: ChildProcess
 
-    init() async throws {
-      let cluster = try await KubernetesCluster(members: 3)
+    init(_ features: KubernetesCluster.Features) async throws {
+      let cluster = try await KubernetesCluster(features, members: 3)
       func kubeconfig(
         _ user: String, _ groups: String..., member: Int = 0
       ) async throws -> String {
@@ -155,8 +156,13 @@ struct ControlPlaneProgramTests {
   }.joined(separator: "---\n")
 
   @Test("workloads become pods on nodes, also after a member restart")
-  func work() async throws {
-    let site = try await Site()
+  func work() async throws { try await work(with: .defaults) }
+
+  @Test("workloads also become pods with every feature on", .release)
+  func workWithEveryFeature() async throws { try await work(with: .all) }
+
+  private func work(with features: KubernetesCluster.Features) async throws {
+    let site = try await Site(features)
     defer { for each in [site.manager, site.scheduler, site.kubelets] { each.kill() } }
     try await site.kubectl("create -f -", input: Self.volumes + "---\n" + Self.objects)
     for name in ["deployment/web", "statefulset/db", "daemonset/agent"] {

@@ -5,10 +5,19 @@ import TestSupport
 
 /// Members that serve both the Kubernetes and the etcd API, and the client programs for them.
 final class KubernetesCluster: Sendable {
+  enum Features {
+    case defaults
+    /// The three members of `every_feature.py`, of which the last is the leader.
+    case all
+  }
+
   /// Holds the test's files.
   let folder: TemporaryDirectory
   private let members: Mutex<[ChildProcess]>
   private let commands: [[String]]
+  private let memberEnvironment: [String: String]
+  /// The process that serves the webhooks of `Features.all`.
+  private let webhooks: ChildProcess?
   /// The ports of the etcd API.
   let clientPorts: [Int]
   /// The ports of the Kubernetes API.
@@ -16,12 +25,51 @@ final class KubernetesCluster: Sendable {
 
   /// Starts a cluster, and waits until all members serve.
   /// - Parameter flags: additional flags for the members.
-  init(members count: Int = 1, flags: [String] = []) async throws {
+  /// - Parameter restoreFlags: flags for the restore of `Features.all`.
+  init(
+    _ features: Features = .defaults, members count: Int = 1, flags: [String] = [],
+    restoreFlags: [String] = [], environment: [String: String] = [:]
+  ) async throws {
     let folder = try TemporaryDirectory()
+    let count = features == .all ? 3 : count
     let ports = (0..<3 * count).map { _ in LoopbackPorts.next() }
+    let program = try Programs.ours("keelson")
+    if features == .all {
+      let script = try ChildProcess(
+        try Programs.peer("python/bin/python3"),
+        [
+          Self.scripts + "every_feature.py",
+          URL(filePath: program).deletingLastPathComponent().path, folder.path,
+        ]
+          + ports.map { "\($0)" } + flags.map { "--flag=\($0)" }
+          + restoreFlags.map { "--restore-flag=\($0)" }, in: folder.path)
+      let isRestored = try await script.wait(seconds: 180) { $0.output.hasSuffix("\n") }
+      guard isRestored else { throw HarnessError(script.errors) }
+      commands = try JSONDecoder().decode([[String]].self, from: script.outputBytes)
+      webhooks = script
+    } else {
+      commands = Self.commands(ports, in: folder, flags)
+      webhooks = nil
+    }
+    let started = try commands.map {
+      try ChildProcess(program, $0, environment: environment, in: folder.path)
+    }
+    memberEnvironment = environment
+    members = Mutex(started)
+    clientPorts = (0..<count).map { ports[3 * $0] }
+    kubePorts = (0..<count).map { ports[3 * $0 + 2] }
+    self.folder = folder
+    for member in started { try await Self.waitUntilReady(member) }
+    if features == .all { try await moveLeader(to: count - 1) }
+  }
+
+  private static func commands(_ ports: [Int], in folder: TemporaryDirectory, _ flags: [String])
+    -> [[String]]
+  {
+    let count = ports.count / 3
     func peer(_ place: Int) -> String { "http://127.0.0.1:\(ports[3 * place + 1])" }
     let all = (0..<count).map { "m\($0)=\(peer($0))" }.joined(separator: ",")
-    commands = (0..<count).map { place in
+    return (0..<count).map { place in
       let client = "http://127.0.0.1:\(ports[3 * place])"
       return [
         "--name", "m\(place)", "--data-dir", "\(folder.path)/m\(place)",
@@ -31,14 +79,22 @@ final class KubernetesCluster: Sendable {
         "--listen-kube-urls", "https://127.0.0.1:\(ports[3 * place + 2])",
       ] + flags
     }
-    let started = try commands.map {
-      try ChildProcess(try Programs.ours("keelson"), $0, in: folder.path)
-    }
-    members = Mutex(started)
-    clientPorts = (0..<count).map { ports[3 * $0] }
-    kubePorts = (0..<count).map { ports[3 * $0 + 2] }
-    self.folder = folder
-    for member in started { try await Self.waitUntilReady(member) }
+  }
+
+  /// The password of the etcd API's user root, if authentication is on.
+  var rootPassword: String? { webhooks == nil ? nil : "secret" }
+
+  /// The members' EncryptionConfiguration with `Features.all`.
+  var encryptionFile: String? { webhooks == nil ? nil : folder.path + "/encryption.json" }
+
+  private func moveLeader(to member: Int) async throws {
+    let leader = try await leader()
+    if leader == member { return }
+    let status = try await control("keelsonctl", ["endpoint", "status"], member: member)
+    guard status.code == 0 else { throw HarnessError("\(status)") }
+    let id = String(status.output.split(separator: ", ")[1])
+    let moved = try await control("keelsonctl", ["move-leader", id], member: leader)
+    guard moved.code == 0 else { throw HarnessError("\(moved)") }
   }
 
   private static func waitUntilReady(_ member: ChildProcess) async throws {
@@ -74,7 +130,8 @@ final class KubernetesCluster: Sendable {
     try await old.wait(seconds: 30)
     try await whileDown()
     let new = try ChildProcess(
-      try Programs.ours("keelson"), commands[member] + flags, in: folder.path)
+      try Programs.ours("keelson"), commands[member] + flags, environment: memberEnvironment,
+      in: folder.path)
     members.withLock { $0[member] = new }
     try await Self.waitUntilReady(new)
   }
@@ -127,10 +184,13 @@ final class KubernetesCluster: Sendable {
   func control(
     _ program: String, _ words: [String], input: String = "", member: Int = 0
   ) async throws -> Finished {
-    try await run(
+    var environment = ["ETCDCTL_API": "3"]
+    environment["ETCDCTL_USER"] = rootPassword.map { "root:" + $0 }
+    environment["KEELSONCTL_ENCRYPTION_PROVIDER_CONFIG"] = encryptionFile
+    return try await run(
       program == "etcdctl" ? try Programs.peer("bin/etcdctl") : try Programs.ours(program),
       ["--endpoints", "127.0.0.1:\(clientPorts[member])"] + words, input: input,
-      environment: ["ETCDCTL_API": "3"], seconds: 60)
+      environment: environment, seconds: 60)
   }
 
   /// Returns the index of the leader.

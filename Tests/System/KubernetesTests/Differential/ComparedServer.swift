@@ -52,11 +52,11 @@ struct ComparedServer: Sendable {
   static let applyType = "application/apply-patch+yaml"
 
   let api: APIConnection
-  private let store: WireClient
+  private let store: DirectStore
 
-  init(port: Int, storePort: Int) async throws {
+  init(port: Int, on cluster: KubernetesCluster) async throws {
     api = try await APIConnection(port: port)
-    store = try await WireClient(port: storePort)
+    store = try await DirectStore(cluster)
   }
 
   static func path(_ version: String) -> String { "/apis/example.com/\(version)/samples" }
@@ -107,8 +107,7 @@ struct ComparedServer: Sendable {
   }
 
   private func record(_ name: String) async throws -> Mvccpb_KeyValue? {
-    let key = Data("/registry/example.com/samples/\(name)".utf8)
-    return try await store.range(.with { $0.key = key }).kvs.first
+    try await store.record("/registry/example.com/samples/\(name)")
   }
 
   /// Removes identifiers and times, and sorts the field managers, whose order depends on times.

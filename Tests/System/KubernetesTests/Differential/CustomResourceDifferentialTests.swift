@@ -11,17 +11,22 @@ import Testing
 struct CustomResourceDifferentialTests {
   @Test(
     "random requests under random, changing schemas have the same status, causes and stored object")
-  func randomRequests() async throws {
+  func randomRequests() async throws { try await randomRequests(with: .defaults) }
+
+  @Test("they are also the same with every feature on", .release)
+  func randomRequestsWithEveryFeature() async throws { try await randomRequests(with: .all) }
+
+  private func randomRequests(with features: KubernetesCluster.Features) async throws {
     let files = try TemporaryDirectory()
     let tokens = files.path + "/tokens"
     try "secret,boss,1,system:masters\n".write(toFile: tokens, atomically: true, encoding: .utf8)
-    let member = try await KubernetesCluster(flags: ["--token-auth-file", tokens])
+    let member = try await KubernetesCluster(features, flags: ["--token-auth-file", tokens])
     let store = try await KubernetesCluster()
     // Without a watch cache, no response depends on how far that cache has caught up.
     let reference = try await APIServer(on: store, flags: ["--watch-cache=false"])
     var run = DifferentialRun(
-      ours: try await ComparedServer(port: member.kubePorts[0], storePort: member.clientPorts[0]),
-      theirs: try await ComparedServer(port: reference.port, storePort: store.clientPorts[0]),
+      ours: try await ComparedServer(port: member.kubePorts[0], on: member),
+      theirs: try await ComparedServer(port: reference.port, on: store),
       generator: SchemaGenerator(random: .fromEnvironment()))
     while run.cases < TestSettings.size(400, long: 5_000), run.failures.count < 20 {
       try await run.round()

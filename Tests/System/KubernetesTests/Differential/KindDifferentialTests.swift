@@ -7,52 +7,46 @@ import Testing
   "Built-in kinds, compared with a real kube-apiserver",
   .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct KindDifferentialTests {
-  private let files: TemporaryDirectory
-  private let member: KubernetesCluster
-  private let store: KubernetesCluster
-  private let reference: APIServer
+  @Test("random writes, unusual requests and admission's calls of webhooks have the same outcome")
+  func requests() async throws { try await requests(with: .defaults) }
 
-  init() async throws {
-    files = try TemporaryDirectory()
-    let tokens = files.path + "/tokens"
-    try "secret,boss,1,system:masters\nplain,dev,2,team\n".write(
-      toFile: tokens, atomically: true, encoding: .utf8)
+  @Test("the outcome is also the same with every feature on", .release)
+  func requestsWithEveryFeature() async throws { try await requests(with: .all) }
+
+  private func requests(with features: KubernetesCluster.Features) async throws {
     // Naming one controller disables the others.
-    member = try await KubernetesCluster(flags: [
-      "--token-auth-file", tokens, "--kube-controllers=csrcleaner",
-    ])
-    store = try await KubernetesCluster(flags: ["--kube-controllers=csrcleaner"])
+    let controllers = "--kube-controllers=root-ca-certificate-publisher"
+    let store = try await KubernetesCluster(flags: [controllers])
+    let tokens = try store.write(
+      "users",
+      "secret,boss,1,system:masters\nplain,dev,2,team\nnode,system:node:n1,3,system:nodes\n")
+    let flags = [
+      "--token-auth-file=\(tokens)",
+      "--enable-admission-plugins=NodeRestriction,OwnerReferencesPermissionEnforcement",
+    ]
+    let member = try await KubernetesCluster(features, flags: flags + [controllers])
     let gates = try await member.python("kind_differential.py", ["--print-feature-gates"]).output
-    reference = try await APIServer(
+    let reference = try await APIServer(
       on: store,
-      flags: [
-        "--watch-cache=false", "--allow-privileged", "--token-auth-file=\(tokens)",
-        gates.trimmingCharacters(in: .newlines),
+      flags: flags + [
+        "--watch-cache=false", "--allow-privileged", gates.trimmingCharacters(in: .newlines),
       ])
-  }
 
-  @Test("99 % of random cases have the same status, causes, stored object and managedFields")
-  func randomWrites() async throws {
-    let cases = TestSettings.size(300, long: 10_000)
-    for seed in TestSettings.seeds(1, long: 1) {
+    // The cases do not depend on a seed, because those that differ are listed by number.
+    let cases = TestSettings.size(300, long: 1_000)
+    let random = try await member.python(
+      "kind_differential.py",
+      ["--reference=\(reference.port)", "--member=\(member.kubePorts[0])", "--cases=\(cases)"],
+      seconds: Double(cases))
+    print(random.output)
+    #expect(random.code == 0, "\(random.output)\(random.errors)")
+    for status in [200, 201, 422] { #expect(random.output.contains("responses with \(status)")) }
+
+    for script in ["chain_differential.py", "request_differential.py"] {
       let outcome = try await member.python(
-        "kind_differential.py",
-        [
-          "--reference=\(reference.port)", "--member=\(member.kubePorts[0])", "--cases=\(cases)",
-          "--first=\(seed % 1_000_000_000 * 10_000)",
-          "--tolerated=\(cases / 100)",
-        ], seconds: Double(cases))
-      print(outcome.output)
-      let replay = TestSettings.replay(seed: seed, filter: "KindDifferentialTests")
-      #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)\n\(replay)")
-      for status in [200, 201, 422] { #expect(outcome.output.contains("responses with \(status)")) }
+        script, ["\(reference.port)", "\(member.kubePorts[0])"])
+      #expect(outcome.code == 0, "\(script): \(outcome.output)\(outcome.errors)")
     }
-  }
-
-  @Test("unusual requests, evictions and policies that use `authorizer` have the same outcome")
-  func requests() async throws {
-    let outcome = try await member.python(
-      "request_differential.py", ["\(reference.port)", "\(member.kubePorts[0])"])
-    #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
+    withExtendedLifetime((store, reference)) {}
   }
 }

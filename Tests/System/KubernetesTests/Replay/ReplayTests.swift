@@ -14,26 +14,35 @@ import Testing
 @Suite("A member responds as kube-apiserver does", .serialized)
 struct ReplayTests {
   /// Starts a member whose controllers leave their writes to the recording.
-  private static func member() async throws -> (KubernetesCluster, ReplayedMember) {
+  private static func member(_ features: KubernetesCluster.Features = .defaults) async throws -> (
+    KubernetesCluster, ReplayedMember
+  ) {
     let folder = try TemporaryDirectory()
     defer { withExtendedLifetime(folder) {} }
     let users = folder.path + "/users.csv"
     try Data(ReplayedMember.users.utf8).write(to: URL(filePath: users))
+    // The recordings fix every revision and all of discovery, which job objects and the jump of a
+    // restore would change.
     let cluster = try await KubernetesCluster(
-      flags: ["--kube-controllers", "clusterrole-aggregation", "--token-auth-file", users])
-    let member = try await ReplayedMember(
-      clientPort: cluster.clientPorts[0], port: cluster.kubePorts[0],
-      folder: cluster.folder.path + "/m0/kube")
+      features,
+      flags: [
+        "--kube-controllers=clusterrole-aggregation", "--token-auth-file", users,
+        "--job-objects=false",
+      ],
+      restoreFlags: ["--bump-revision=0", "--mark-compacted=false"])
+    let member = try await ReplayedMember(cluster)
     // Otherwise the first token would use an extra revision.
     #expect(try await cluster.control("keelsonctl", ["kube", "rotate-token-key"]).code == 0)
     try await member.waitForAggregatedRoles()
+    try await member.waitForAPIServices()
     return (cluster, member)
   }
 
   private static func replay(
-    _ exchanges: [RecordedExchange], unseen: [Int64: [Value]] = [:]
+    _ exchanges: [RecordedExchange], with features: KubernetesCluster.Features = .defaults,
+    unseen: [Int64: [Value]] = [:]
   ) async throws -> (held: Int, unused: Set<KnownDifference.Place>) {
-    let (cluster, member) = try await member()
+    let (cluster, member) = try await member(features)
     defer { cluster.kill(member: 0) }
     var replay = SessionReplay(member)
     var judge = DifferenceJudge(\.inSessions)
@@ -63,16 +72,31 @@ struct ReplayTests {
   @Test(
     "to all requests of the recorded sessions",
     .enabled(if: Recordings.folder != nil, needsRecordings))
-  func sessions() async throws {
+  func sessions() async throws { try await sessions(with: .defaults) }
+
+  @Test(
+    "to the recorded sessions with every feature on", .release,
+    .enabled(if: Recordings.folder != nil, needsRecordings))
+  func sessionsWithEveryFeature() async throws { try await sessions(with: .all) }
+
+  private func sessions(with features: KubernetesCluster.Features) async throws {
     let exchanges = try RecordedExchange.all()
-    let (held, unused) = try await Self.replay(exchanges, unseen: try RecordedSessions.unseen())
+    let (held, unused) = try await Self.replay(
+      exchanges, with: features, unseen: try RecordedSessions.unseen())
     #expect(held == exchanges.count)
     #expect(unused.isEmpty, "these differences are no more")
   }
 
   @Test("to recorded changes of objects", .enabled(if: Recordings.folder != nil, needsRecordings))
-  func updates() async throws {
-    let (cluster, member) = try await Self.member()
+  func updates() async throws { try await updates(with: .defaults) }
+
+  @Test(
+    "to the recorded changes with every feature on", .release,
+    .enabled(if: Recordings.folder != nil, needsRecordings))
+  func updatesWithEveryFeature() async throws { try await updates(with: .all) }
+
+  private func updates(with features: KubernetesCluster.Features) async throws {
+    let (cluster, member) = try await Self.member(features)
     defer { cluster.kill(member: 0) }
     try await UpdateReplay.prepare(member)
     var judge = DifferenceJudge(\.inUpdates)

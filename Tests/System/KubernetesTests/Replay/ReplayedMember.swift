@@ -11,17 +11,17 @@ import TestSupport
 /// A member, accessed through both the etcd API and the Kubernetes API.
 struct ReplayedMember: Sendable {
   /// Direct access to the store, bypassing the Kubernetes API.
-  let store: ReplayedStore
+  let store: DirectStore
   /// The port of the Kubernetes API.
   let port: Int
   private let context: NIOSSLContext
   /// A TLS context with the administrator's certificate.
   private let certifiedContext: NIOSSLContext
 
-  /// - Parameter folder: where the member keeps its CA certificate and the administrator's certificate.
-  init(clientPort: Int, port: Int, folder: String) async throws {
-    store = try await ReplayedStore(port: clientPort)
-    self.port = port
+  init(_ cluster: KubernetesCluster) async throws {
+    store = try await DirectStore(cluster)
+    port = cluster.kubePorts[0]
+    let folder = cluster.folder.path + "/m0/kube"
     var configuration = TLSConfiguration.makeClientConfiguration()
     configuration.trustRoots = .file(folder + "/ca.crt")
     context = try NIOSSLContext(configuration: configuration)
@@ -78,6 +78,20 @@ struct ReplayedMember: Sendable {
         let selected = roles.filter { $0.string("metadata", "labels", label) == "true" }
         return !own.isEmpty && selected.flatMap { $0.list("rules") }.allSatisfy { own.contains($0) }
       }
+    }
+  }
+
+  /// Waits until the leader has written an APIService for each served version, which uses revisions.
+  func waitForAPIServices() async throws {
+    let registration = "apiregistration.k8s.io/v1"
+    let groups = try await response(to: "GET", "/apis").object.list("groups")
+    let served = groups.flatMap { $0.list("versions") }.map { $0.string("groupVersion") }
+    try await waitUntil("the APIServices") {
+      let list = try await response(to: "GET", "/apis/\(registration)/apiservices").object
+      let stored = list.list("items").map {
+        "\($0.string("spec", "group"))/\($0.string("spec", "version"))"
+      }
+      return Set(served).isSubset(of: stored + [registration])
     }
   }
 

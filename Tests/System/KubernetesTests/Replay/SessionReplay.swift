@@ -52,6 +52,9 @@ struct SessionReplay {
         differences.append(.init(path: "answer", recorded: "\(exchange.status)", found: "\(error)"))
       }
       note(exchange, differences)
+      if exchange.method == "POST", exchange.path.hasSuffix("/customresourcedefinitions") {
+        try await member.waitForAPIServices()
+      }
       if exchange.method == "DELETE", exchange.path == Self.ownService {
         try await waitForOwnService(exchange.user)
       }

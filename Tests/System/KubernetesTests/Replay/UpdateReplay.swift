@@ -27,6 +27,7 @@ struct UpdateReplay {
     let path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
     let response = try await member.response(to: "POST", path, try definition())
     if response.status != 201 { throw HarnessError(response.object.jsonText) }
+    try await member.waitForAPIServices()
   }
 
   /// The differences of one recorded change.
