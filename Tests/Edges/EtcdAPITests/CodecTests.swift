@@ -10,8 +10,11 @@ import Testing
 
 extension SplitMix64 {
   mutating func bytes(upTo count: Int) -> Bytes {
-    (0..<Int.random(in: 0...count, using: &self)).map { _ in UInt8.random(in: 0...255, using: &self)
-    }
+    let length = Int.random(in: 0...count, using: &self)
+    // Long values repeat, because drawing each byte is slow without optimisation.
+    var bytes = (0..<min(length, 251)).map { _ in UInt8(truncatingIfNeeded: next()) }
+    while bytes.count < length { bytes += bytes }
+    return Bytes(bytes.prefix(length))
   }
 
   mutating func number() -> Int64 {

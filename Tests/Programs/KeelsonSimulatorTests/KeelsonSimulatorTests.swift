@@ -49,8 +49,9 @@ struct KeelsonSimulatorTests {
   private static let rarePathSeeds: [UInt64] = [3, 7, 9, 11, 17, 19, 21, 22, 23, 27, 32, 34, 39]
 
   @Test(
-    "takes every rare path",
-    .enabled(if: KeelsonSimulatorTests.isOptimized, "too slow in a debug build: run `make test`"))
+    "takes every rare path", .release,
+    .enabled(
+      if: KeelsonSimulatorTests.isOptimized, "too slow in a debug build: run `make test-release`"))
   func rarePaths() throws {
     var total = Report()
     for seed in Self.rarePathSeeds { total.add(try Self.simulate(seed: seed)) }
@@ -72,7 +73,7 @@ struct KeelsonSimulatorTests {
   ///   was committed.
   /// - 13543: the checks expected a member to keep up although its engine is slower than the clients.
   @Test(
-    "finds no violation in the seeds that once found one",
+    "finds no violation in the seeds that once found one", .release,
     arguments: [
       (32, 20), (18_944, 10), (2_212_900_249, 10), (2_212_319_368, 10), (2_223_010_104, 10),
       (13_543, 10),
@@ -141,7 +142,8 @@ struct KeelsonSimulatorTests {
   /// The seeds that some case of `plants` runs without a bug.
   private static let controlSeeds = Mutex<Set<UInt64>>([])
 
-  @Test("finds every planted bug, with a seed that passes without it", arguments: plantedBugs)
+  @Test(
+    "finds every planted bug, with a seed that passes without it", .release, arguments: plantedBugs)
   func plants(bug: PlantedBug) async throws {
     let first = Self.seed(for: bug)
     // An invariant of the product may end the process before a check of the simulator fails.

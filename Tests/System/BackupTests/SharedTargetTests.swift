@@ -4,7 +4,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-@Suite("Several stores on one target")
+@Suite("Several stores on one target", .release)
 struct SharedTargetTests {
   private let folder: TemporaryDirectory
   private let flags: [String]

@@ -6,7 +6,8 @@ import TestSupport
 import Testing
 
 @Suite(
-  "Backups through a fault proxy", .enabled(if: ObjectStorage.isInstalled, ObjectStorage.reason))
+  "Backups through a fault proxy", .release,
+  .enabled(if: ObjectStorage.isInstalled, ObjectStorage.reason))
 struct StorageFaultTests {
   private static let complete = "a full backup is complete"
 

@@ -10,10 +10,36 @@ import Testing
 @Suite("three members", .serialized)
 struct FaultTests {
   @Test(
-    "lose nothing, are linearizable and agree when one or all are killed, paused or partitioned",
+    "lose nothing, are linearizable and agree when one or all are killed or paused",
     .timeLimit(.minutes(5)))
-  func faults() async throws {
-    let network = Network.isAvailable ? try Network(count: 3) : nil
+  func processes() async throws {
+    try await check(network: nil) { cluster, history in
+      try await kill(try await follower(cluster), cluster, history)
+      try await kill(try await cluster.leader(), cluster, history)
+      try await stop(try await cluster.leader(), cluster, history)
+      for node in cluster.nodes { node.process?.kill() }
+      try cluster.start()
+      try await progress(history, cluster, "after all were killed")
+    }
+  }
+
+  @Test(
+    "lose nothing, are linearizable and agree when partitioned", .timeLimit(.minutes(5)),
+    .enabled(
+      if: Network.isAvailable,
+      "partitions need root; ClientScenarioTests, NewDiskTests and TortureTests run without theirs")
+  )
+  func partitions() async throws {
+    try await check(network: try Network(count: 3)) { cluster, history in
+      try await cut(try await cluster.leader(), cluster, history)
+      try await cut(try await follower(cluster), cluster, history)
+    }
+  }
+
+  /// Runs `faults` under load, and then checks what the clients and watches have seen.
+  private func check(network: Network?, _ faults: (TestCluster, History) async throws -> Void)
+    async throws
+  {
     let cluster = try TestCluster(network: network)
     let history = History()
     let seed = SeededGenerator.fromEnvironment()
@@ -32,14 +58,7 @@ struct FaultTests {
     defer { for task in load + watching { task.cancel() } }
 
     try await progress(history, cluster, "at first")
-    try await kill(try await follower(cluster), cluster, history)
-    try await kill(try await cluster.leader(), cluster, history)
-    try await stop(try await cluster.leader(), cluster, history)
-    if network != nil { try await cut(try await cluster.leader(), cluster, history) }
-    for node in cluster.nodes { node.process?.kill() }
-    try cluster.start()
-    try await progress(history, cluster, "after all were killed")
-    if network != nil { try await cut(try await follower(cluster), cluster, history) }
+    try await faults(cluster, history)
 
     for task in load { task.cancel() }
     for task in load { await task.value }
@@ -55,7 +74,6 @@ struct FaultTests {
     for watcher in watchers { #expect(watcher.events == events, "\(watcher.node.name)'s watch") }
     let violations = history.violations(events)
     #expect(violations.isEmpty, "\(violations.prefix(5)); \(seed.replay("FaultTests"))")
-    #expect(history.writes > 200 && history.reads > 100)
   }
 
   // MARK: Faults

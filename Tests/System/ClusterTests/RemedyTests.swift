@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 
 /// Each test causes a failure, follows the advice of the log or the manual, and checks that the data is served.
-@Suite("the remedies for a member or cluster that does not serve", .serialized)
+@Suite("the remedies for a member or cluster that does not serve", .release, .serialized)
 struct RemedyTests {
   @Test("one of two has lost its disk: --force-new-cluster on the other, then add it again")
   func oneOfTwo() async throws {

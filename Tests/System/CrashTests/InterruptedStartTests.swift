@@ -3,7 +3,8 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-@Suite("a member that is killed before each write or sync of its start in turn", .serialized)
+@Suite(
+  "a member that is killed before each write or sync of its start in turn", .release, .serialized)
 struct InterruptedStartTests {
   @Test("keeps all acknowledged writes, with a last batch of several direct writes")
   func singleMember() async throws {

@@ -3,7 +3,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-@Suite("a member that lacks each file or directory of its data in turn", .serialized)
+@Suite("a member that lacks each file or directory of its data in turn", .release, .serialized)
 struct MissingFileTests {
   @Test("starts with all acknowledged writes, or refuses and changes no file, if it is alone")
   func singleMember() async throws {

@@ -1,9 +1,14 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// `scripts/package` packs the programs under test, and they are used where there is no Swift.
-@Suite("packages", .serialized, .enabled(if: CleanRoot.isAllowed, CleanRoot.reason))
+@Suite(
+  "packages", .serialized, .release, .enabled(if: CleanRoot.isAllowed, CleanRoot.reason),
+  .enabled("packages need the release: run `make test-release`") {
+    try await !run(Programs.ours("keelson"), ["--version"]).output.contains("quick build")
+  })
 struct PackageTests {
   /// The packages, built next to the programs as `make package` does, once for all tests.
   private static let packages = Task {
@@ -68,6 +73,7 @@ struct PackageTests {
     }
     for (file, text) in [
       ("man/man1/keelson.1", #"\-\-data\-dir"#), ("man/man1/keelsonctl.1", #"\-\-endpoints"#),
+      ("doc/keelson/docs/certificates.md", "rotate-ca"),
       ("man/man1/keelsonctl-kube.1", "keelsonctl kube get"),
       ("bash-completion/completions/keelsonctl", "snapshot"),
       ("zsh/site-functions/_keelsonctl", "snapshot"),
@@ -85,7 +91,7 @@ struct PackageTests {
       "man/man1/keelson.1.gz", "man/man1/keelsonctl.1.gz", "man/man1/keelsonctl-kube.1.gz",
       "bash-completion/completions/keelsonctl", "zsh/vendor-completions/_keelsonctl",
       "fish/vendor_completions.d/keelsonctl.fish", "doc/keelson/copyright",
-      "doc/keelson/keelson.cdx.json",
+      "doc/keelson/keelson.cdx.json", "doc/keelson/docs/leaks.md",
     ] { #expect(list.output.contains("/usr/share/\(file)\n"), "\(file)") }
   }
 

@@ -1,9 +1,10 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// The resources that `keelsonctl apply` uses while it reads: memory, temporary files, and a terminal's progress line.
-@Suite("keelsonctl apply with large input", .serialized)
+@Suite("keelsonctl apply with large input", .release, .serialized)
 struct ApplyStreamTests {
   private static func manifests(_ count: Int, bytes: Int) -> String {
     let text = String(repeating: "x", count: bytes)

@@ -58,11 +58,12 @@ struct SelectorTests {
     }
   }
 
-  /// Writes more than the 256 MiB of log that a leader keeps for a lagging follower.
+  /// Writes more than the log that a leader keeps for a lagging follower, and than the sockets hold.
   private func outrunRetainedLog(of cluster: KubernetesCluster, member: Int) async throws {
     let api = try await APIConnection(port: cluster.kubePorts[member])
     let data = Value.string(String(repeating: "x", count: 1_000_000))
-    for _ in 0..<400 {
+    // The release, which long runs start, always keeps 256 MiB.
+    for _ in 0..<TestSettings.size(24, long: 400) {
       let object = Value.object([
         "metadata": .object(["generateName": "large-"]), "data": .object(["k": data]),
       ])
@@ -90,7 +91,7 @@ struct SelectorTests {
       members: 3,
       flags:
         "--token-auth-file \(files.path)/tokens --snapshot-count 50 --snapshot-catchup-entries 10"
-        .words)
+        .words, environment: ["TEST_RETAINED_LOG_BYTES": "1048576"])
     let leader = try await cluster.leader()
     let follower = (leader + 1) % 3
     let names = (0..<1_300).map { "c\($0)" }

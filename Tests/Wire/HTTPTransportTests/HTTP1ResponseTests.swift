@@ -11,7 +11,7 @@ import Testing
 /// Responds at once, except for `/late`. `/long` is more than the buffers of two sockets hold.
 private struct Pages: HTTPHandler {
   static let long = Bytes(repeating: 7, count: 16_000_000)
-  static let part = Bytes((0..<3_000_000).map { UInt8(truncatingIfNeeded: $0 / 251) })
+  static let part = patternedBytes(count: 3_000_000)
   /// How many watches have ended because their clients disconnected.
   static let lost = Atomic<Int>(0)
   /// How many changes watches have written.

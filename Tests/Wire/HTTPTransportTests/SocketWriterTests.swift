@@ -8,7 +8,7 @@ import Testing
 @Suite("output of a plain socket")
 struct SocketWriterTests {
   /// More than the buffers of two sockets hold.
-  private static let large = Bytes((0..<16_000_000).map { UInt8(truncatingIfNeeded: $0 / 251) })
+  private static let large = patternedBytes(count: 16_000_000)
 
   @Test("goes to the socket at once, through NIO while the socket is full, and in order")
   func order() async throws {

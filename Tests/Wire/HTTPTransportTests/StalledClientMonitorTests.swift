@@ -11,7 +11,7 @@ import Testing
 @Suite("responses that wait for their clients", .serialized)
 struct StalledClientMonitorTests {
   /// More than the buffers of two sockets hold.
-  private static let response = Bytes((0..<16_000_000).map { UInt8(truncatingIfNeeded: $0 / 251) })
+  private static let response = patternedBytes(count: 16_000_000)
 
   private struct LargeResponse: HTTPHandler {
     func handle(_ request: HTTPRequest, responder: HTTPResponder) {

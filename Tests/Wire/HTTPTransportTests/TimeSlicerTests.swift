@@ -8,9 +8,9 @@ import Testing
 /// With a real event loop: an embedded one has no sockets, and frees each task before it runs the next.
 @Suite("Long work on an event loop", .timeLimit(.minutes(1)))
 struct TimeSlicerTests {
-  /// Takes as long to free as some connections.
+  /// Takes longer to free than a slice's delay, as some connections do.
   private final class Remains: Sendable {
-    deinit { usleep(200) }
+    deinit { usleep(2_000) }
   }
 
   /// Writes a byte to a socket in each time slice, and counts how often the loop reads at the other end.

@@ -135,6 +135,12 @@ struct ServerSettings: Sendable {
     member.checksReconfiguration = values.flag("strict-reconfig-check")
     member.maxLearners = Int(clamping: values.number("max-learners"))
     member.catchUpEntries = UInt64(max(0, values.number("snapshot-catchup-entries")))
+    #if DEBUG || PLANTED_BUGS
+      // Lets a test force a snapshot without writing hundreds of megabytes.
+      if let bytes = Keelson.environment()["TEST_RETAINED_LOG_BYTES"].flatMap({ Int($0) }) {
+        (member.catchUpBytes, member.logSegmentBytes) = (bytes, bytes)
+      }
+    #endif
     member.historyCheckSeconds = values.nanoseconds("compact-hash-check-time") / 1_000_000_000
     // Round up, because 0 disables the check.
     member.historySweepSeconds =

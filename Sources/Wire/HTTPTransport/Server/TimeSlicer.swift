@@ -32,8 +32,10 @@ final class TimeSlicer: @unchecked Sendable {
     isScheduled = true
     // The slice must not be due yet when the loop checks for more tasks. SwiftNIO runs a batch of tasks and only then
     // releases their captures, such as a closed connection, which takes time. So the delay starts two batches later.
+    // An unoptimised loop takes longer to reach that check.
+    let delay = TimeAmount.microseconds(_isDebugAssertConfiguration() ? 300 : 20)
     eventLoop.execute {
-      eventLoop.execute { eventLoop.scheduleTask(in: .microseconds(20)) { self.run() } }
+      eventLoop.execute { eventLoop.scheduleTask(in: delay) { self.run() } }
     }
   }
 

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 @Suite("the etcd port of a member that serves the Kubernetes API", .serialized)
@@ -9,8 +10,9 @@ struct EtcdPortTests {
   }
 
   @Test(
-    "web pages of other origins and rebound names neither read nor write",
-    .enabled(if: Browser.isInstalled, "there is no chromedriver: run `make test` on Debian"))
+    "web pages of other origins and rebound names neither read nor write", .release,
+    .enabled(if: Browser.isInstalled, "there is no chromedriver: run `make test-release` on Debian")
+  )
   func webPages() async throws {
     let flags = Self.kubernetes + ["--host-whitelist=listed.test"]
     try await withServer(.keelson, flags: flags) { server in

@@ -1,12 +1,13 @@
 import Foundation
 import HTTPTransport
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// The page that a browser shows at the client port.
 @Suite(
-  "the overview page", .serialized,
-  .enabled(if: Browser.isInstalled, "there is no chromedriver: run `make test` on Debian"))
+  "the overview page", .release, .serialized,
+  .enabled(if: Browser.isInstalled, "there is no chromedriver: run `make test-release` on Debian"))
 struct OverviewPageTests {
   @Test(
     "shows three members, which one is down, and that none responds, and updates itself",

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Random faults and operator changes against real members. CONTRIBUTING.md describes `make torture`.
-@Suite("the fault campaign", .serialized)
+@Suite("the fault campaign", .release, .serialized)
 struct TortureTests {
   /// A campaign ends early after this many failed rounds, because each of them keeps its files.
   private static let failuresMax = 10

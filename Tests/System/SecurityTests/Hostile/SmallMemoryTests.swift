@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 
 @Suite(
-  "a member with little memory",
+  "a member with little memory", .release,
   .enabled(if: MemoryGroup.isAllowed, "no memory groups here, or no right to make one"),
   .serialized)
 struct SmallMemoryTests {

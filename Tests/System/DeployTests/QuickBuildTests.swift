@@ -1,0 +1,19 @@
+import Foundation
+import ProcessHarness
+import Testing
+
+@Suite("a build with planted bugs")
+struct QuickBuildTests {
+  @Test(
+    "is neither shipped nor measured",
+    arguments: ["install-programs", "package", "bench", "bench-startup", "check-instructions"])
+  func refused(by script: String) async throws {
+    let folder = try TemporaryDirectory()
+    let outcome = try await run(
+      Programs.packageRoot + "/scripts/" + script, [Bundle.main.bundlePath, folder.path],
+      environment: ["DESTDIR": folder.path])
+    #expect(outcome.code == 1)
+    #expect(outcome.errors.contains("is a quick build"))
+    #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path).isEmpty)
+  }
+}
