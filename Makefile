@@ -41,7 +41,7 @@ help:
 	@echo "make test             lint, and test every feature in the quick build; FILTER selects some tests"
 	@echo "make test-release     test the release programs: a real node, packages, a browser, soaks, instruction counts"
 	@echo "make test-long        run the tests as long campaigns, with a fresh seed or SEED; FILTER selects some"
-	@echo "make differential     compare 10,000 random cases of built-in kinds with a kube-apiserver, with a fresh seed or SEED"
+	@echo "make differential     compare 1,000 generated cases of built-in kinds with a kube-apiserver"
 	@echo "make lint             check the formatting of Swift, and lint and type check Python"
 	@echo "make fuzz             run the parsers under libFuzzer, FUZZ_SECONDS each (60)"
 	@echo "make bench            measure Keelson against etcd in one run, and write docs/benchmarks.md (an hour)"
@@ -65,7 +65,7 @@ build:
 
 quick-build:
 	@scripts/install-host-packages
-	@[ -x $(QUICK)/release/keelson ] || echo "The first build takes about four minutes on two processors. Later runs start in seconds."
+	@[ -x $(QUICK)/release/keelson ] || echo "The first build takes several minutes on two processors. Later runs start in seconds."
 	@scripts/precompile-headers $(QUICK) -O0
 	@$(QUICK_BUILD) --target Primitives
 	@$(QUICK_BUILD) --target ShippedPrograms
