@@ -24,7 +24,8 @@ struct TimeSlicerTests {
 
     init(on loop: any EventLoop, socket: Int32) {
       reads = loop.makePromise()
-      turns = TimeSlicer(loop)
+      // The default suits an optimised event loop.
+      turns = TimeSlicer(loop, delay: .microseconds(300))
       self.socket = socket
     }
 

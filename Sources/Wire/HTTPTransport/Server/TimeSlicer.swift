@@ -17,8 +17,13 @@ final class TimeSlicer: @unchecked Sendable {
   /// A FIFO queue with at most one entry for each kind of work.
   private var waiting = CircularBuffer<Slice>()
   private var isScheduled = false
+  /// Longer than the loop takes to check for more tasks.
+  private let delay: TimeAmount
 
-  init(_ eventLoop: (any EventLoop)?) { self.eventLoop = eventLoop }
+  init(_ eventLoop: (any EventLoop)?, delay: TimeAmount = .microseconds(20)) {
+    self.eventLoop = eventLoop
+    self.delay = delay
+  }
 
   /// Calls `run` after the slices that are already queued, and after a poll of the sockets.
   func wait(_ run: @escaping () -> Void) {
@@ -32,10 +37,8 @@ final class TimeSlicer: @unchecked Sendable {
     isScheduled = true
     // The slice must not be due yet when the loop checks for more tasks. SwiftNIO runs a batch of tasks and only then
     // releases their captures, such as a closed connection, which takes time. So the delay starts two batches later.
-    // An unoptimised loop takes longer to reach that check.
-    let delay = TimeAmount.microseconds(_isDebugAssertConfiguration() ? 300 : 20)
     eventLoop.execute {
-      eventLoop.execute { eventLoop.scheduleTask(in: delay) { self.run() } }
+      eventLoop.execute { eventLoop.scheduleTask(in: self.delay) { self.run() } }
     }
   }
 
