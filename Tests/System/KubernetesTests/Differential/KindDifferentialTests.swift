@@ -7,7 +7,9 @@ import Testing
   "Built-in kinds, compared with a real kube-apiserver",
   .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct KindDifferentialTests {
-  @Test("random writes, unusual requests and admission's calls of webhooks have the same outcome")
+  @Test(
+    "random writes, unusual requests and admission's calls of webhooks have the same outcome",
+    .release)
   func requests() async throws { try await requests(with: .defaults) }
 
   @Test("the outcome is also the same with every feature on", .release)

@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 /// Malicious or broken clients use bounded resources, and other clients are still served.
-@Suite("hostile clients", .serialized)
+@Suite("hostile clients", .release, .serialized)
 struct HostileClientTests {
   private static let mebibyte = 1_048_576
 
