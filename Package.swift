@@ -25,23 +25,25 @@ let unoptimized =
 /// The quick build passes `-Onone` to every module, those of other packages included. These are
 /// optimised nevertheless, because they gain most for the time that it takes.
 let alwaysOptimized: Set = [
-  "Primitives", "Environment", "Raft", "WriteAheadLog", "Engine", "MVCC", "Documents",
+  "Primitives", "Environment", "Raft", "WriteAheadLog", "Engine", "MVCC", "ReplicaCore",
+  "Documents",
   // Only tests need these.
-  "Simulation", "ClientHistory",
+  "Simulation", "ClientHistory", "keelson-simulator",
 ]
 
 /// The Makefile sets this variable for the quick build.
 let isQuickBuild = Context.environment["KEELSON_QUICK_BUILD"] != nil
 
+/// A frontend flag overrides the command line's `-Onone`, which a plain `-O` would not.
+func optimization(_ path: String) -> [SwiftSetting] {
+  isQuickBuild && alwaysOptimized.contains(name(path)) ? [.unsafeFlags(["-Xfrontend", "-O"])] : []
+}
+
 /// A module of ours, by its folder below Sources.
 func module(_ path: String, _ dependencies: [Target.Dependency] = []) -> Target {
-  // A frontend flag overrides the command line's `-Onone`, which a plain `-O` would not.
-  let optimization: [SwiftSetting] =
-    isQuickBuild && alwaysOptimized.contains(name(path))
-    ? [.unsafeFlags(["-Xfrontend", "-O"])] : []
-  return .target(
+  .target(
     name: name(path), dependencies: dependencies, path: "Sources/" + path,
-    swiftSettings: shipped + optimization)
+    swiftSettings: shipped + optimization(path))
 }
 
 /// A C target, by its folder below Sources.
@@ -62,7 +64,8 @@ func program(
   _ path: String, _ dependencies: [Target.Dependency], settings: [SwiftSetting] = shipped
 ) -> Target {
   .executableTarget(
-    name: name(path), dependencies: dependencies, path: "Sources/" + path, swiftSettings: settings)
+    name: name(path), dependencies: dependencies, path: "Sources/" + path,
+    swiftSettings: settings + optimization(path))
 }
 
 /// The tests of a module, by its folder below Tests without the `Tests` at its end.
@@ -478,7 +481,7 @@ let package = Package(
         "APIMachinery", "Kinds", "Serialization", "Requests", "FieldManager", "Encoding",
         "Authorization", "Admission", "Controllers", "Manifests",
       ]),
-    support("TestPeers", ["TestSupport"]),
+    support("TestPeers", ["ProcessHarness", "TestSupport"]),
     tests(
       "Edges/KeelsonClient",
       nio + [

@@ -129,7 +129,7 @@ struct MembershipChangeTests {
     cluster.network.lose { message in
       if case .removalNotice = message.content { other.members.count == 2 } else { false }
     }
-    #expect(await leader.remove(leader.id).isSuccess)
+    _ = try await leader.remove(leader.id).get()
     try await eventually("an end") { cluster.removals.all.isEmpty ? nil : true }
     #expect(cluster.notices.all.filter { $0.contains("--force-new-cluster") } == [])
     try await other.putEventually("key", "value")

@@ -111,7 +111,7 @@ struct StoppingMemberTests {
       lost.add("\(message.content)")
       return true
     }
-    #expect(await leader.remove(leader.id).isSuccess)
+    _ = try await leader.remove(leader.id).get()
     let hasStopped = End()
     // A thread instead of a task, because the call blocks.
     let thread = try MemberThread("stop") {

@@ -85,6 +85,11 @@ final class TestCluster {
       guard leaders.count == 1, let leader = leaders.first, leader != .none else { return nil }
       // A member that has not joined yet does not count towards quorum when another one fails.
       guard members.values.allSatisfy(\.isReady) else { return nil }
+      // A member can apply its own attributes before the others do, which until then count it as
+      // not started, and reject membership changes.
+      let running = Set(members.values.map(\.id))
+      let known = members.values.flatMap(\.members).filter { running.contains($0.id) }
+      guard known.allSatisfy({ !$0.clientURLs.isEmpty }) else { return nil }
       return members.values.first { $0.id == leader }
     }
   }

@@ -1,5 +1,5 @@
 import Foundation
-import Synchronization
+import ProcessHarness
 import TestSupport
 
 /// A real etcd with its own data directory, for tests that compare our programs with it.
@@ -32,7 +32,7 @@ public final class RealEtcd: @unchecked Sendable {
   /// Starts a server and waits until it responds.
   /// - Parameter certificates: if set, the server uses TLS and requires a client certificate from their CA.
   public init(certificates: Certificates? = nil) throws {
-    port = try TCPPort.unused()
+    port = LoopbackPorts.next()
     self.certificates = certificates
     endpoint = "127.0.0.1:\(port)"
     folder = NSTemporaryDirectory() + "keelson-etcd-\(UUID().uuidString)"
@@ -47,7 +47,7 @@ public final class RealEtcd: @unchecked Sendable {
 
   /// Starts the server, also after `kill`, and waits until it responds.
   public func start() throws {
-    let peerPort = try TCPPort.unused()
+    let peerPort = LoopbackPorts.next()
     let client = (certificates == nil ? "http" : "https") + "://\(endpoint)"
     let peer = "http://127.0.0.1:\(peerPort)"
     guard let programs = Self.programs else { throw TestPeerError("etcd is not installed") }
@@ -78,7 +78,7 @@ public final class RealEtcd: @unchecked Sendable {
     let log = folder + "/etcd.log"
     try blockUntil("etcd to start: \((try? String(contentsOfFile: log, encoding: .utf8)) ?? "")") {
       // etcdctl backs off for a second after a refused connection.
-      TCPPort.isListening(port) && Tool.run(probe).status == 0
+      isListening(port) && Tool.run(probe).status == 0
     }
   }
 
@@ -99,37 +99,17 @@ public struct TestPeerError: Error, CustomStringConvertible {
   init(_ description: String) { self.description = description }
 }
 
-/// Ports for tests.
-enum TCPPort {
-  /// Ports are allocated round-robin, so that no test gets one that another has not bound yet. Each process starts at a
-  /// different one.
-  private static let counter = Atomic<Int>(Int(getpid()) * 37)
-
-  /// A port from 22000 to 22999 that is free now.
-  static func unused() throws -> Int {
-    for _ in 0..<1_000 {
-      let port = 22_000 + counter.add(1, ordering: .relaxed).oldValue % 1_000
-      if succeeds(at: port, { bind($0, $1, $2) }) { return port }
-    }
-    throw TestPeerError("there is no free port from 22000 to 22999")
-  }
-
-  /// Whether a loopback port accepts connections.
-  static func isListening(_ port: Int) -> Bool { succeeds(at: port) { connect($0, $1, $2) } }
-
-  private static func succeeds(
-    at port: Int, _ call: (Int32, UnsafePointer<sockaddr>, socklen_t) -> Int32
-  ) -> Bool {
-    let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-    defer { close(descriptor) }
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_port = in_port_t(UInt16(port).bigEndian)
-    address.sin_addr.s_addr = UInt32(0x7f00_0001).bigEndian
-    return withUnsafePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        call(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size)) == 0
-      }
+/// Whether a loopback port accepts connections.
+private func isListening(_ port: Int) -> Bool {
+  let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
+  defer { close(descriptor) }
+  var address = sockaddr_in()
+  address.sin_family = sa_family_t(AF_INET)
+  address.sin_port = in_port_t(UInt16(port).bigEndian)
+  address.sin_addr.s_addr = UInt32(0x7f00_0001).bigEndian
+  return withUnsafePointer(to: &address) {
+    $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+      connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size)) == 0
     }
   }
 }

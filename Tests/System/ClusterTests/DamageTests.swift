@@ -38,7 +38,7 @@ struct DamageTests {
     }
     if place == .log { #expect(victim.log.contains("\"offset\":")) }
     try await waits("the state to come from the others", cluster) {
-      victim.log.contains("the snapshot that the leader sent is in place")
+      victim.process?.errors.contains("the snapshot that the leader sent is in place") == true
     }
     _ = try await client.put("afterwards", "1")
     try await agree(cluster)
@@ -53,7 +53,8 @@ struct DamageTests {
   /// file or directory.
   private static func damage(_ node: Node, _ place: Place) throws -> String {
     let member = node.dataDirectory + "/member"
-    let folder = member + (place == .log || place == .missingLog ? "/log" : "/engine")
+    let folder =
+      place == .log || place == .missingLog ? member + "/log" : engineDirectory(in: member)
     if place == .missingLog || place == .missingEngine {
       try FileManager.default.removeItem(atPath: folder)
       return folder

@@ -47,7 +47,7 @@ struct DamageRemedyTests {
   func oneOfTwo() async throws {
     let cluster = try await ClusterWithData(2)
     cluster.victim.kill()
-    try files.removeItem(atPath: cluster.memberPath + "/engine/CURRENT")
+    try files.removeItem(atPath: engineDirectory(in: cluster.memberPath) + "/CURRENT")
     #expect(try await cluster.startOrRefusal()?.contains("--force-new-cluster") == true)
     try cluster.setFlags(["--force-new-cluster"])
     #expect(try await cluster.startOrRefusal() != nil)
