@@ -2,15 +2,18 @@
 
 SHELL := /bin/bash
 DATA ?= data
+CASES ?= 10000
 RELEASE := .build-release
 QUICK := .build-quick
 CHECK := .build-check
+# Huge pages and a larger cache in malloc save the compilers about a tenth of their time.
+SWIFT_BUILD := GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000:glibc.malloc.top_pad=16777216 swift build
 # The C++ is nearly all BoringSSL, whose 283 files spend half of their compile time on the same standard headers.
 PRECOMPILED = -Xcxx -include-pch -Xcxx $(CURDIR)/$(1)/standard-headers.pch
 CHECK_FLAGS := --scratch-path $(CHECK) --disable-index-store -Xswiftc -use-ld=lld -Xcxx -g0 $(call PRECOMPILED,$(CHECK))
 # The release configuration compiles whole modules, so it reads each file once. -Onone turns assertions on, and
 # Package.swift exempts a few modules from it. Only this build and debug builds contain the faults that tests plant.
-QUICK_BUILD := KEELSON_QUICK_BUILD=1 swift build -c release --scratch-path $(QUICK) --disable-index-store -debug-info-format none \
+QUICK_BUILD := KEELSON_QUICK_BUILD=1 $(SWIFT_BUILD) -c release --scratch-path $(QUICK) --disable-index-store -debug-info-format none \
   -Xswiftc -Onone -Xswiftc -no-emit-module-separately-wmo -Xswiftc -use-ld=lld -Xswiftc -enable-testing -Xswiftc -DPLANTED_BUGS \
   -Xcxx -O0 $(call PRECOMPILED,$(QUICK))
 # Linking Swift's libraries statically saves about 5 % of the CPU time of a request.
@@ -41,7 +44,7 @@ help:
 	@echo "make test             lint, and test every feature in the quick build; FILTER selects some tests"
 	@echo "make test-release     test the release programs: a real node, packages, a browser, soaks, instruction counts"
 	@echo "make test-long        run the tests as long campaigns, with a fresh seed or SEED; FILTER selects some"
-	@echo "make differential     compare 1,000 generated cases of built-in kinds with a kube-apiserver"
+	@echo "make differential     compare CASES ($(CASES)) generated objects with a kube-apiserver, with a fresh seed or SEED"
 	@echo "make lint             check the formatting of Swift, and lint and type check Python"
 	@echo "make fuzz             run the parsers under libFuzzer, FUZZ_SECONDS each (60)"
 	@echo "make bench            measure Keelson against etcd in one run, and write docs/benchmarks.md (an hour)"
@@ -57,10 +60,10 @@ build:
 	@scripts/install-host-packages
 	@scripts/precompile-headers $(RELEASE) -O2
 	@rm -f $(RELEASE)/built; touch $(RELEASE)/building
-	swift build $(RELEASE_FLAGS) --target Primitives
-	swift build $(RELEASE_FLAGS) --target ShippedPrograms
-	swift build $(RELEASE_FLAGS) --product keelson
-	swift build $(RELEASE_FLAGS) --product keelsonctl
+	$(SWIFT_BUILD) $(RELEASE_FLAGS) --target Primitives
+	$(SWIFT_BUILD) $(RELEASE_FLAGS) --target ShippedPrograms
+	$(SWIFT_BUILD) $(RELEASE_FLAGS) --product keelson
+	$(SWIFT_BUILD) $(RELEASE_FLAGS) --product keelsonctl
 	@mv $(RELEASE)/building $(RELEASE)/built
 
 quick-build:
@@ -89,23 +92,25 @@ check:
 	@[ -n "$$FILTER" ] || { echo "usage: make check FILTER=REGEX, as in FILTER=RaftTests; \`make test\` runs all tests" >&2; exit 2; }
 	@scripts/install-host-packages
 	@scripts/precompile-headers $(CHECK) -O0
-	swift build $(CHECK_FLAGS) --build-tests
+	$(SWIFT_BUILD) $(CHECK_FLAGS) --build-tests
 	@KEELSON_TEST_SEED=$(SEED) scripts/run-tests $(CHECK)/debug "$$FILTER"
 
 test: $(if $(FILTER),,lint) test-build
 	@KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier quick
 
 test-release: release-test-build
-	@$(WITH_RELEASE) KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier release
 	@[ -n "$$FILTER" ] || scripts/check-instructions $(RELEASE)/release $(QUICK)/release/keelson-bench
+	@$(WITH_RELEASE) KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier release
 
 test-long: release-test-build
 	@seed=$(or $(SEED),$$(date +%s)); \
 	  $(WITH_RELEASE) KEELSON_TEST_SEED=$$seed KEELSON_TEST_LONG=1 $(RUN_TESTS) "$$FILTER"; status=$$?; \
 	  echo "replay with: make test-long SEED=$$seed$${FILTER:+ FILTER='$$FILTER'}"; exit $$status
 
-differential:
-	@$(MAKE) --no-print-directory test-long FILTER=KindDifferentialTests
+differential: release-test-build
+	@seed=$(or $(SEED),$$(date +%s)); \
+	  $(WITH_RELEASE) KEELSON_TEST_SEED=$$seed KEELSON_DIFFERENTIAL_CASES=$(CASES) $(RUN_TESTS) KindDifferentialTests/fresh; status=$$?; \
+	  echo "replay with: make differential SEED=$$seed CASES=$(CASES)"; exit $$status
 
 test-build:
 	@scripts/install-host-packages --tests
@@ -136,13 +141,13 @@ check-instructions: release-test-build
 
 bench-build: build
 	@scripts/install-host-packages --tests
-	swift build $(RELEASE_FLAGS) --product keelson-bench
+	$(SWIFT_BUILD) $(RELEASE_FLAGS) --product keelson-bench
 
 # A violation ends it, with the command that runs its seed again.
 simulate:
 	@scripts/install-host-packages
 	@scripts/precompile-headers $(RELEASE) -O2
-	swift build $(RELEASE_FLAGS) --product keelson-simulator
+	$(SWIFT_BUILD) $(RELEASE_FLAGS) --product keelson-simulator
 	$(RELEASE)/release/keelson-simulator --seed $${SEED:-$$(date +%s)} --seeds $${SEEDS:-1000000}
 
 # PROGRAMS is a folder with other programs to test. PREVIOUS is one with an older release's, from which some rounds upgrade.

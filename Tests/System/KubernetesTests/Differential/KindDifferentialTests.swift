@@ -15,7 +15,23 @@ struct KindDifferentialTests {
   @Test("the outcome is also the same with every feature on", .release)
   func requestsWithEveryFeature() async throws { try await requests(with: .all) }
 
-  private func requests(with features: KubernetesCluster.Features) async throws {
+  /// Any difference fails, so this is a search for new ones and no part of `make test-long`.
+  @Test(
+    "random writes from a fresh seed have the same outcome", .release,
+    .enabled(if: freshCases != nil, "a long campaign: run `make differential`"))
+  func fresh() async throws {
+    let count = try #require(Self.freshCases.flatMap { Int($0) })
+    let first = Int((TestSettings.seed ?? 0) % 1_000_000_000) * 10_000
+    try await requests(with: .defaults, cases: first..<first + count)
+  }
+
+  private static let freshCases = ProcessInfo.processInfo.environment["KEELSON_DIFFERENTIAL_CASES"]
+
+  /// - Parameter cases: by default those whose differences are listed by number.
+  private func requests(
+    with features: KubernetesCluster.Features,
+    cases: Range<Int> = 0..<TestSettings.size(300, long: 1_000)
+  ) async throws {
     // Naming one controller disables the others.
     let controllers = "--kube-controllers=root-ca-certificate-publisher"
     let store = try await KubernetesCluster(flags: [controllers])
@@ -34,12 +50,13 @@ struct KindDifferentialTests {
         "--watch-cache=false", "--allow-privileged", gates.trimmingCharacters(in: .newlines),
       ])
 
-    // The cases do not depend on a seed, because those that differ are listed by number.
-    let cases = TestSettings.size(300, long: 1_000)
     let random = try await member.python(
       "kind_differential.py",
-      ["--reference=\(reference.port)", "--member=\(member.kubePorts[0])", "--cases=\(cases)"],
-      seconds: Double(cases))
+      [
+        "--reference=\(reference.port)", "--member=\(member.kubePorts[0])",
+        "--first=\(cases.lowerBound)", "--cases=\(cases.count)",
+      ],
+      seconds: Double(60 + cases.count))
     print(random.output)
     #expect(random.code == 0, "\(random.output)\(random.errors)")
     for status in [200, 201, 422] { #expect(random.output.contains("responses with \(status)")) }
