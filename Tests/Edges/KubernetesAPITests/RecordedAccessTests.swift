@@ -10,7 +10,7 @@ import Testing
 
 /// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedAccessTests` checks both APIs against the decisions of a kube-apiserver.
 @Suite(
-  "Recorded decisions are the same through both APIs",
+  "Recorded decisions are the same through both APIs", .release,
   .enabled(
     if: AccessRecording.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedAccessTests {

@@ -46,6 +46,7 @@ struct DocumentLinkTests {
     let documents = try Self.documents()
     #expect(documents.contains { $0.lastPathComponent == "README.md" })
     var followed = 0
+    var anchors: [String: Set<String>] = [:]
     for document in documents {
       for link in try Self.prose(of: document).matches(of: /\]\(([^)\s]+)\)/) {
         let target = String(link.output.1)
@@ -57,7 +58,9 @@ struct DocumentLinkTests {
         #expect(exists, "\(document.path) links to \(target), which does not exist")
         followed += 1
         guard exists, parts.count == 2, file.pathExtension == "md" else { continue }
-        let hasHeading = try Self.anchors(of: file).contains(String(parts[1]))
+        let headings = try anchors[file.standardized.path] ?? Self.anchors(of: file)
+        anchors[file.standardized.path] = headings
+        let hasHeading = headings.contains(String(parts[1]))
         #expect(
           hasHeading, "\(document.path) links to \(target), and no heading there has that name")
       }

@@ -68,7 +68,9 @@ struct ImportDirectionTests {
   }
 
   /// Every import, read from the files, so that transitive ones can't hide.
-  static func imports() throws -> [Import] {
+  static let imports = Result { try readImports() }
+
+  private static func readImports() throws -> [Import] {
     let sources = root.appendingPathComponent("Sources")
     var found: [Import] = []
     let files = FileManager.default.enumerator(at: sources, includingPropertiesForKeys: nil)
@@ -116,7 +118,7 @@ struct ImportDirectionTests {
   func direction() throws {
     let folders = try FileManager.default.contentsOfDirectory(atPath: Self.root.path + "/Sources")
     #expect(Set(folders) == Set(Self.layers))
-    let imports = try Self.imports()
+    let imports = try Self.imports.get()
     #expect(imports.count > 100)
     let modules = try Self.modules()
     for each in imports {
@@ -133,7 +135,7 @@ struct ImportDirectionTests {
 
   @Test("each C library has one importer")
   func cLibraries() throws {
-    for each in try Self.imports() {
+    for each in try Self.imports.get() {
       if let importers = Self.cImporters[each.imported] {
         #expect(importers.contains(each.module), "\(each.file) imports \(each.imported)")
       }
@@ -142,7 +144,7 @@ struct ImportDirectionTests {
 
   @Test("the core does without Foundation")
   func foundation() throws {
-    for each in try Self.imports()
+    for each in try Self.imports.get()
     where Self.core.contains(each.module) || each.layer == "Kubernetes" {
       #expect(
         each.imported != "Foundation" && each.imported != "FoundationEssentials",

@@ -48,7 +48,7 @@ struct RecoverTests {
   }
 
   @Test(
-    "a namespace returns whole, with its UIDs, addresses, tokens and Helm release",
+    "a namespace returns whole, with its UIDs, addresses, tokens and Helm release", .release,
     .enabled(if: ObjectStorage.isInstalled, ObjectStorage.reason),
     arguments: ["history", "snapshot", "target"])
   func namespace(from source: String) async throws {
@@ -120,7 +120,8 @@ struct RecoverTests {
   }
 
   @Test(
-    "each of several objects returns as it was before its own deletion", arguments: [false, true])
+    "each of several objects returns as it was before its own deletion", .release,
+    arguments: [false, true])
   func several(fromSnapshot: Bool) async throws {
     let cluster = try ArchivingCluster(kubernetes: true)
     try await cluster.start()

@@ -8,7 +8,7 @@ import Testing
 /// Programs that use the Swift library while members fail: readers, writers, watchers and holders of one lock.
 ///
 /// In the long level each fault happens to every member in turn, and lasts longer than the timeout of a call.
-@Suite("Swift clients during member failures", .serialized)
+@Suite("Swift clients during member failures", .release, .serialized)
 struct ClientScenarioTests {
   private enum Fault: CaseIterable {
     case stop, kill, cut

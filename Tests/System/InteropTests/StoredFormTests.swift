@@ -7,7 +7,8 @@ import Testing
   "Stored forms of objects",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct StoredFormTests {
-  @Test("Google's protobuf library and Keelson read each other's encoding, for every kind")
+  @Test(
+    "Google's protobuf library and Keelson read each other's encoding, for every kind", .release)
   func independentProtobuf() async throws {
     let seed = TestSettings.seed ?? 1
     let reply = try await run(

@@ -13,7 +13,8 @@ struct CompactionTests {
     "{apiVersion: v1, kind: ConfigMap, metadata: {name: \(name), \(metadata)}, data: {a: \(String(repeating: fill, count: 300_000))}}"
   }
 
-  @Test("three members take several times their quota in updates, while the leader restarts")
+  @Test(
+    "three members take several times their quota in updates, while the leader restarts", .release)
   func soak() async throws {
     let quota = TestSettings.size(16_000_000, long: 64_000_000)
     let bytes = quota * TestSettings.size(4, long: 10)
@@ -163,7 +164,7 @@ struct CompactionTests {
   }
 
   @Test(
-    "the member and a kube-apiserver both compact the same store",
+    "the member and a kube-apiserver both compact the same store", .release,
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func besideAPIServer() async throws {
     let cluster = try await KubernetesCluster(flags: ["--quota-backend-bytes", "4000000"])

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// Runs the scripts in `Tests/Support/Scripts/replacement`, which start their own servers.
@@ -40,12 +41,12 @@ struct ReplacementTests {
   }
 
   @Test(
-    "a cluster moves from etcd and kube-apiserver to Keelson, and back",
+    "a cluster moves from etcd and kube-apiserver to Keelson, and back", .release,
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func takeover() async throws { try await runScript("takeover") }
 
   @Test(
-    "CSRs have one signer, and a CA rotation waits for the pods' bundles",
+    "CSRs have one signer, and a CA rotation waits for the pods' bundles", .release,
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func signing() async throws { try await runScript("signing") }
 }
