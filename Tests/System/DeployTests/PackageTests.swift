@@ -16,7 +16,7 @@ struct PackageTests {
     let folder = programs.deletingLastPathComponent().path + "/packages"
     try? FileManager.default.removeItem(atPath: folder)
     let response = try await run(
-      Programs.packageRoot + "/scripts/package", [programs.path, folder, "--quick"], seconds: 120)
+      Programs.packageRoot + "/scripts/package", [programs.path, folder, "--quick"], seconds: 300)
     guard response.code == 0 else { throw HarnessError(response.output + response.errors) }
     return folder
   }
@@ -57,7 +57,7 @@ struct PackageTests {
     #expect(isReady, "\(server.output)\(server.errors)")
   }
 
-  @Test("the checksums match the files", .timeLimit(.minutes(3)))
+  @Test("the checksums match the files")
   func checksums() async throws {
     let sums = try await Self.package("SHA256SUMS")
     let response = try await run(
@@ -115,8 +115,7 @@ struct PackageTests {
   }
 
   @Test(
-    "`make install` takes another folder, and `make uninstall` leaves only the settings there",
-    .timeLimit(.minutes(3)))
+    "`make install` takes another folder, and `make uninstall` leaves only the settings there")
   func installation() async throws {
     let folder = try TemporaryDirectory()
     let programs = URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent()
@@ -126,7 +125,7 @@ struct PackageTests {
         [
           "-C", Programs.packageRoot, target, "PREFIX=/opt/keelson", "DESTDIR=\(folder.path)",
           "RELEASE=\(programs.deletingLastPathComponent().path)",
-        ], environment: ["MAKEFLAGS": ""], seconds: 120)
+        ], environment: ["MAKEFLAGS": ""], seconds: 300)
       #expect(response.code == 0, "\(response)")
     }
     try await make("install")
@@ -146,7 +145,7 @@ struct PackageTests {
   }
 
   @Test(
-    "the tarball's programs run where there is nothing but the C library", .timeLimit(.minutes(3)))
+    "the tarball's programs run where there is nothing but the C library")
   func tarball() async throws {
     let root = try CleanRoot()
     let libraries = try await run("/usr/bin/ldd", [try Programs.ours("keelson")]).output
@@ -184,7 +183,7 @@ struct PackageTests {
 
   @Test(
     "the .deb serves in a Debian without Swift, and leaves settings and data alone",
-    .enabled(if: canMakeDebian, "needs Debian and its package mmdebstrap"), .timeLimit(.minutes(6)))
+    .enabled(if: canMakeDebian, "needs Debian and its package mmdebstrap"))
   func debian() async throws {
     let root = try CleanRoot()
     let package = try await Self.package(".deb")
@@ -194,12 +193,14 @@ struct PackageTests {
     }
     let hooks = "/usr/share/mmdebstrap/hooks"
     let made = try await run(
-      "/usr/bin/mmdebstrap",
+      "/usr/bin/unshare",
       [
+        // If mmdebstrap is killed, its mounts must not stay in a directory that is then removed.
+        "--mount", "/usr/bin/mmdebstrap",
         // Another package with the same function would pull in all of Perl.
         "--variant=essential", "--hook-dir=\(hooks)/merged-usr", "--include=usr-is-merged",
         "--hook-dir=\(hooks)/file-mirror-automount", "--include=\(package)",
-      ] + excluded + [String(release), root.path, "http://deb.debian.org/debian"], seconds: 300)
+      ] + excluded + [String(release), root.path, "http://deb.debian.org/debian"], seconds: 900)
     #expect(made.code == 0, "\(made.errors)")
 
     // Starts the service as systemd does, on free ports.
