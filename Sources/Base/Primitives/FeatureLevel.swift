@@ -16,7 +16,9 @@ public struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
   /// Adds the ID of the store's history, the write times of revisions, and transactions that may exceed the quota to
   /// finish a deletion.
   public static let timelines = FeatureLevel(rawValue: 3)
-  public static let newest = timelines
+  /// Adds transactions whose writes get consecutive revisions.
+  public static let batches = FeatureLevel(rawValue: 4)
+  public static let newest = batches
 
   public static func < (left: FeatureLevel, right: FeatureLevel) -> Bool {
     left.rawValue < right.rawValue

@@ -118,6 +118,9 @@ extension CallStatus {
     case .noLeader: self = .noLeader
     case .tooManyRequests: self = .tooManyRequests
     case .requestTooLarge: self = .requestTooLarge
+    case .batchesUnsupported:
+      self = CallStatus(
+        .failedPrecondition, "etcdserver: atomic batches need feature level 4: upgrade all members")
     case .noSpace: self = .noSpace
     case .corrupt: self = .corrupt
     case .timeout: self = .timedOut

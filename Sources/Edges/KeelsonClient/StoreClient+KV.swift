@@ -82,6 +82,17 @@ extension StoreClient {
         needsLeader: repetition != .always, timeout: timeout))
   }
 
+  /// Commits a transaction of single keys whose writes take consecutive revisions (ADR 24).
+  /// - Throws: `unimplemented` from etcd and earlier releases.
+  package func commit(
+    batch: Transaction, timeout: Timeout = .standard
+  ) async throws(KeelsonError) -> TransactionResponse {
+    TransactionResponse(
+      try await call(
+        Method.batch, batch.message, repeating: .unsent, needsLeader: true, timeout: timeout,
+        bytesMax: BatchLimits.bytesMax))
+  }
+
   /// Compacts the history before `revision`, which can then no longer be read or watched.
   /// - Parameter waitsUntilDone: whether to wait until the history is also removed from the storage engine.
   /// - Throws: `compacted` if the revision is already compacted, or `futureRevision`.

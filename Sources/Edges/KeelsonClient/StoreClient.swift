@@ -53,9 +53,9 @@ public final class StoreClient: Sendable {
   func call<Request: Message, Response: Message>(
     _ path: String, _ request: Request, returning: Response.Type = Response.self,
     repeating repetition: Repetition, needsLeader: Bool = false, timeout: Timeout,
-    metadata: [(String, String)] = []
+    metadata: [(String, String)] = [], bytesMax: Int? = nil
   ) async throws(KeelsonError) -> Response {
-    let message = try encoded(request)
+    let message = try encoded(request, bytesMax: bytesMax)
     guard let observer = configuration.observer else {
       return try await attempt(path, message, repetition, needsLeader, timeout, metadata)
     }
@@ -189,17 +189,19 @@ public final class StoreClient: Sendable {
     }
   }
 
-  private func encoded(_ request: some Message) throws(KeelsonError) -> Bytes {
+  private func encoded(_ request: some Message, bytesMax: Int? = nil) throws(KeelsonError) -> Bytes
+  {
     let bytes: Bytes
     do {
       bytes = try request.serializedBytes()
     } catch {
       throw KeelsonError(.invalidArgument, "the request cannot be encoded: \(error)")
     }
-    guard bytes.count <= configuration.maxRequestBytes else {
+    let bytesMax = bytesMax ?? configuration.maxRequestBytes
+    guard bytes.count <= bytesMax else {
       throw KeelsonError(
         .invalidArgument,
-        "the request has \(bytes.count) bytes, more than the limit of \(configuration.maxRequestBytes)"
+        "the request has \(bytes.count) bytes, more than the limit of \(bytesMax)"
       )
     }
     return bytes

@@ -1,12 +1,16 @@
 public import Primitives
 public import Serialization
 
-/// The store transaction for a write plan. It applies atomically, at one revision.
+/// The store transaction for a write plan. It applies atomically.
 public struct RecordTransaction: Sendable {
   /// The preconditions. The one for the object's own record comes first.
   public var conditions: [(key: Bytes, state: RecordState)]
   /// The keys and values to write. A nil value deletes the key.
   public var writes: [(key: Bytes, value: Bytes?)]
+  /// Whether each write takes a revision of its own, within `BatchLimits`. Otherwise all share one.
+  public var isBatch = false
+
+  public init() { (conditions, writes) = ([], []) }
 
   /// Writes or deletes one record if its modification revision still equals `revision`.
   public init(_ key: Bytes, changedAt revision: Revision, value: Bytes?) {

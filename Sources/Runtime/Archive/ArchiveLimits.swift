@@ -4,7 +4,7 @@ public enum ArchiveLimits {
   public static let frameBytes = 1_048_576
   /// The size of one record, or of the changes to leases, users and roles in one log entry.
   public static let archiveEntryBytes = 256 * 1024 * 1024
-  /// The uncompressed size at which a segment ends. Its last transaction is always whole.
+  /// The uncompressed size from which a segment ends, at the next time mark.
   public static let segmentBytes = 8 * 1024 * 1024
   /// The uncompressed size of a segment that a reader accepts, and of the leases, users and roles that it holds.
   public static let segmentBytesMax = 2 * 1024 * 1024 * 1024

@@ -52,6 +52,11 @@ extension Member {
     revision <= store.currentRevision ? shared.history.time(of: revision) : nil
   }
 
+  /// Returns a revision's time, and the last revision before the next time mark, if there is one.
+  package func timeSpan(of revision: Revision) -> (time: WallTime?, last: Revision?) {
+    shared.history.span(of: revision)
+  }
+
   /// Returns up to `limit` changes of leases, users and roles after a log index, or nil if they are not all known.
   public func journal(after index: LogIndex, limit: Int) -> [JournalEntry]? {
     shared.history.journal(after: index, limit: limit)

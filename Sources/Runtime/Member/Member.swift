@@ -155,7 +155,16 @@ public final class Member: Sendable {
     _ completion: @escaping Submission.ProposalCompletion
   ) {
     let payload = command.encoded(by: author)
-    if payload.count > shared.configuration.requestBytes + ProtocolLimits.messageOverheadBytes {
+    let bytesMax = shared.configuration.requestBytes + ProtocolLimits.messageOverheadBytes
+    if let batch = command.batch {
+      // The level never falls, so the leader need not check it again.
+      guard shared.cluster.withLock({ $0.level }) >= .batches else {
+        return completion(.failure(.batchesUnsupported), nil)
+      }
+      guard payload.count <= BatchLimits.bytesMax, batch.fitsInBatch(putBytesMax: bytesMax) else {
+        return completion(.failure(.requestTooLarge), nil)
+      }
+    } else if payload.count > bytesMax {
       return completion(.failure(.requestTooLarge), nil)
     }
     let submission = Submission(
@@ -324,5 +333,16 @@ public final class Member: Sendable {
       closing.lock?.release()
       closing.lock = nil
     }
+  }
+}
+
+extension TransactionOperation {
+  /// Each put has a limit too, or a batch could store a value that no other request can update.
+  fileprivate func fitsInBatch(putBytesMax: Int) -> Bool {
+    for case .put(let put) in success where put.key.count + put.value.count > putBytesMax {
+      return false
+    }
+    return success.count <= BatchLimits.operationsMax
+      && comparisons.count <= 2 * BatchLimits.operationsMax
   }
 }

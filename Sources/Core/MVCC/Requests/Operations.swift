@@ -139,6 +139,9 @@ public struct TransactionOperation: Hashable, Sendable {
   public var comparisons: [Comparison] = []
   public var success: [Step] = []
   public var failure: [Step] = []
+  /// Whether each step that changes something takes a revision of its own (ADR 24). The steps still
+  /// apply atomically. A nested transaction cannot be a batch. Requires feature level `batches`.
+  public var isBatch = false
 
   public init() {}
 }

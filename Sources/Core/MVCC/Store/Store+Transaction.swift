@@ -108,6 +108,7 @@ extension Store {
       case .transaction(let nested):
         results.append(.transaction(try run(nested, &state, &plan)))
       }
+      if operation.isBatch { state.commit(to: recent) }
     }
     // etcd leaves the header of a nested response empty. The caller sets the outermost one.
     return TransactionResult(succeeded: succeeded, steps: results, revision: .zero)

@@ -37,6 +37,8 @@ extension Command {
     case timeMark = 26
     case startTimeline = 27
     case cleanup = 8
+    case batch = 9
+    case cleanupBatch = 10
   }
 
   private enum AuthorTag: UInt8 {
@@ -75,7 +77,7 @@ extension Command {
       writer.append(Kind.deleteRange.rawValue)
       writer.append(deletion)
     case .store(.transaction(let transaction)):
-      writer.append(Kind.transaction.rawValue)
+      writer.append((transaction.isBatch ? Kind.batch : .transaction).rawValue)
       writer.append(transaction)
     case .store(.compact(let revision)):
       writer.append(Kind.compact.rawValue)
@@ -147,7 +149,7 @@ extension Command {
       writer.appendVarint(id.rawValue)
       writer.append(revision.rawValue)
     case .cleanup(let transaction):
-      writer.append(Kind.cleanup.rawValue)
+      writer.append((transaction.isBatch ? Kind.cleanupBatch : .cleanup).rawValue)
       writer.append(transaction)
     }
   }
@@ -262,7 +264,17 @@ extension Command {
       .startTimeline(
         TimelineID(rawValue: try reader.readVarint()), at: Revision(try reader.readNumber()))
     case .cleanup: .cleanup(try reader.readTransaction(depth: 0))
+    case .batch: .store(.transaction(try reader.readBatch()))
+    case .cleanupBatch: .cleanup(try reader.readBatch())
     }
+  }
+}
+
+extension ByteReader {
+  fileprivate mutating func readBatch() throws(DecodingError) -> TransactionOperation {
+    var batch = try readTransaction(depth: 0)
+    batch.isBatch = true
+    return batch
   }
 }
 

@@ -104,6 +104,15 @@ extension Command {
     }
   }
 
+  /// The command's transaction, if that is a batch.
+  package var batch: TransactionOperation? {
+    switch self {
+    case .store(.transaction(let transaction)), .cleanup(let transaction):
+      transaction.isBatch ? transaction : nil
+    default: nil
+    }
+  }
+
   /// Whether applying the command can raise the revision.
   var mayMakeRevision: Bool {
     switch self {

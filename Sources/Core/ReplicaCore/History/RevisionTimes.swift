@@ -66,6 +66,12 @@ public struct RevisionTimes: Hashable, Sendable {
     return next > 0 && spans[next - 1].first > .zero ? spans[next - 1].end : nil
   }
 
+  /// Returns the last revision that shares a revision's time, or nil if no later time is recorded.
+  func endOfSpan(of revision: Revision) -> Revision? {
+    let next = firstSpan { $0.first > revision }
+    return next < spans.count ? Revision(spans[next].first.rawValue - 1) : nil
+  }
+
   /// Returns the index of the first span that satisfies a condition, which must hold for all later spans too.
   private func firstSpan(where holds: (Span) -> Bool) -> Int {
     var (low, high) = (0, spans.count)

@@ -37,6 +37,11 @@ public final class StoreHistory: Sendable {
   /// Returns when a revision was written. See `RevisionTimes.time(of:)`.
   public func time(of revision: Revision) -> WallTime? { times.withLock { $0.time(of: revision) } }
 
+  /// Returns a revision's time, and the last revision before the next time mark, if there is one.
+  package func span(of revision: Revision) -> (time: WallTime?, last: Revision?) {
+    times.withLock { ($0.time(of: revision), $0.endOfSpan(of: revision)) }
+  }
+
   /// Returns up to `limit` changes of leases, users and roles after a log index, or nil if they are not all known.
   public func journal(after index: LogIndex, limit: Int) -> [JournalEntry]? {
     journal.withLock { $0?.entries(after: index, limit: limit) }

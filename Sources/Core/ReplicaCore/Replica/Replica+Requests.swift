@@ -136,11 +136,13 @@ extension Replica {
       return hasPeerURLConflict(proposal.command, after: admission) ? .peerURLExists : nil
     }
     if alarms.noSpace { return .noSpace }
-    let size = Int64(proposal.payload.count) + Self.recordOverheadBytes
+    let records = Int64(max(1, proposal.command.batch?.success.count ?? 1))
+    let size = Int64(proposal.payload.count) + records * Self.recordOverheadBytes
     let bytes = usedBytes + admission.growth
     if bytes + size > configuration.quotaBytes {
-      if isFull(for: size, with: bytes) {
-        refusedBytes = max(refusedBytes, size)
+      // A large batch must not raise the alarm while there is room for ordinary writes.
+      if isFull(for: size / records, with: bytes) {
+        refusedBytes = max(refusedBytes, size / records)
         raiseQuotaAlarm(&admission)
       }
       return .noSpace

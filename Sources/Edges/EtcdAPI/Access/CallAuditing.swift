@@ -131,6 +131,7 @@ struct CallNames {
       {
         note(transaction)
       }
+    case "v1.Batch/Txn": if let batch = try? TransactionOperation(batch: message) { note(batch) }
     case "Maintenance/Snapshot": events[0].uses = [(.read, KeyRange([0], end: [0]))]
     default:
       if let fields = Self.fields[String(method)] {
@@ -158,8 +159,8 @@ struct CallNames {
 
   /// Records a transaction's operations. Of the compares, only those of values can reveal them.
   private mutating func note(_ transaction: TransactionOperation) {
-    let absent = transaction.comparisons.filter(\.isForAbsence).map(\.keys.key)
-    for (steps, absent) in [(transaction.success, absent), (transaction.failure, [])] {
+    let absent = Set(transaction.comparisons.filter(\.isForAbsence).map(\.keys.key))
+    for (steps, absent) in [(transaction.success, absent), (transaction.failure, Set<Bytes>())] {
       for step in steps {
         switch step {
         case .range(let range): note(.read, range.keys, as: "range")

@@ -55,7 +55,7 @@ extension APIContext {
 
   private static let historyServices = [
     "/etcdserverpb.KV/", "/etcdserverpb.Watch/", "/etcdserverpb.Lease/", "/v3lockpb.Lock/",
-    "/v3electionpb.Election/", "/etcdserverpb.Maintenance/Snapshot",
+    "/v3electionpb.Election/", "/etcdserverpb.Maintenance/Snapshot", KVService.batchPath,
   ]
 
   static func requiresLeader(_ call: ServerCall) -> Bool {

@@ -17,6 +17,7 @@ enum MethodPermissions {
     "/etcdserverpb.KV/Put": .content,
     "/etcdserverpb.KV/DeleteRange": .content,
     "/etcdserverpb.KV/Txn": .content,
+    KVService.batchPath: .content,
     "/etcdserverpb.KV/Compact": .demand(.maintenance(.compact)),
     "/etcdserverpb.Watch/Watch": .content,
     "/etcdserverpb.Lease/LeaseGrant": .demand(.login),

@@ -221,6 +221,16 @@ extension TransactionOperation {
     return (operation, isSerializable ?? false)
   }
 
+  /// Reads an `etcdserverpb.TxnRequest` without nested transactions, which would multiply `limit`.
+  static func decodeFlat(
+    _ bytes: Bytes, limit: Int
+  ) throws(RequestDecodingError) -> TransactionOperation {
+    var isSerializable: Bool?
+    return try decode(
+      bytes, in: bytes.indices, depth: ReplicaLimits.transactionDepth, limit: limit, &isSerializable
+    )
+  }
+
   /// Reads a transaction at a nesting depth.
   /// - Parameter isSerializable: whether the request is serializable so far, or nil before its first range.
   fileprivate static func decode(

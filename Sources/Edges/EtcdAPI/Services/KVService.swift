@@ -11,6 +11,8 @@ internal import ReplicaCore
 struct KVService: Sendable {
   let context: APIContext
 
+  static let batchPath = "/keelson.v1.Batch/Txn"
+
   func register(in router: inout CallRouter) {
     router.registerUnary("/etcdserverpb.KV/Put") { put($1, $0) }
     router.registerUnary("/etcdserverpb.KV/Range") { range($1, $0) }
@@ -18,6 +20,8 @@ struct KVService: Sendable {
     router.registerUnary("/etcdserverpb.KV/Txn") { transaction($1, $0) }
     router.registerUnary("/etcdserverpb.KV/Compact") { compact($1, $0) }
     router.registerUnary("/etcdserverpb.KV/RangeStream") { rangeStream($1, $0) }
+    router.registerUnary(Self.batchPath) { batch($1, $0) }
+    router.messageLimits[Self.batchPath] = BatchLimits.bytesMax
   }
 
   private func put(_ message: Bytes, _ call: ServerCall) {
@@ -104,7 +108,21 @@ struct KVService: Sendable {
     if request.operation.isReadOnly {
       return read(.transaction(request.operation), isSerializable: request.isSerializable, call)
     }
-    context.propose(.store(.transaction(request.operation)), for: call) { result in
+    propose(request.operation, call)
+  }
+
+  private func batch(_ message: Bytes, _ call: ServerCall) {
+    let batch: TransactionOperation
+    do throws(CallStatus) { batch = try TransactionOperation(batch: message) } catch {
+      return call.finish(error)
+    }
+    if batch.isReadOnly { return read(.transaction(batch), isSerializable: false, call) }
+    propose(batch, call)
+  }
+
+  @inline(__always)
+  private func propose(_ operation: TransactionOperation, _ call: ServerCall) {
+    context.propose(.store(.transaction(operation)), for: call) { result in
       guard case .store(.transaction(let transaction)) = result else {
         return call.finish(.mismatched(result))
       }

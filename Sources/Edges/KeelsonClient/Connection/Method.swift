@@ -41,6 +41,7 @@ enum Method {
   static let roleList = "/etcdserverpb.Auth/RoleList"
   static let roleGrantPermission = "/etcdserverpb.Auth/RoleGrantPermission"
   static let roleRevokePermission = "/etcdserverpb.Auth/RoleRevokePermission"
+  static let batch = "/keelson.v1.Batch/Txn"
   static let timeline = "/keelson.v1.History/Timeline"
   static let revisionAt = "/keelson.v1.History/RevisionAt"
   static let timeOf = "/keelson.v1.History/TimeOf"

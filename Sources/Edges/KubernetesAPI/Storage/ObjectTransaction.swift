@@ -387,6 +387,7 @@ final class ObjectTransaction: @unchecked Sendable {
     {
       return end(.failure(error))
     }
+    transaction.isBatch = changes.writesSiblings && context.member.level >= .batches
     if let crd { transaction.comparisons.append(crd.comparison) }
     transaction.failure = [.range(RangeOperation(KeyRange(key)))]
     let releasesLock = holdsServiceLock
@@ -441,7 +442,7 @@ final class ObjectTransaction: @unchecked Sendable {
     case .success(.store(.transaction(let done))) where done.succeeded:
       if RBACIndex.follows(type) { context.roles?.noteChange(at: done.revision) }
       if NodeIndex.follows(type) { context.nodes?.noteChange(at: done.revision) }
-      end(.success((plan, done.revision)))
+      end(.success((plan, done.firstRevision)))
     case .success(.store(.transaction(let done))):
       guard case .range(let range)? = done.steps.first else {
         fatalError("a failed transaction returned no range")

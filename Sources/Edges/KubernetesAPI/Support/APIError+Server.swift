@@ -58,6 +58,8 @@ extension APIError {
   init(_ error: ProposalError) {
     switch error {
     case .requestTooLarge: self = .tooLarge(bytesMax: ProtocolLimits.requestBytes)
+    case .batchesUnsupported:
+      self = .unavailable("atomic batches need feature level 4: upgrade all members")
     case .tooManyRequests: self = .tooManyRequests
     case .stopped: self = .stopping
     case .timeout, .leaderChanged, .connectionLost:

@@ -229,6 +229,7 @@ final class KubernetesServer: Sendable {
     let times = TLSFileTimes(tls)
     configuration.tlsGeneration = { times.generation }
     configuration.maxBodyBytes = KubernetesLimits.objectBodyBytes
+    configuration.largeBodyLimit = { KubernetesAPI.largeBodyLimit(for: $0) }
     // client-go pings idle connections every 30 seconds.
     configuration.keepalive.permitsPingsWithoutCalls = true
     configuration.bodyTooLargeResponse = KubernetesAPI.bodyTooLargeResponse

@@ -17,6 +17,8 @@ struct ChangeCollector {
   private var journalTime: WallTime?
 
   private static let eventsAtOnce = 256
+  /// The size at which a segment ends even between two time marks, to bound its memory (ADR 24).
+  private static let spanBytesMax = 8 * BatchLimits.bytesMax
 
   init(after position: ArchivePosition) { (start, end) = (position, position) }
 
@@ -35,16 +37,42 @@ struct ChangeCollector {
     guard var journal = member.journal(after: end.index, limit: .max)?[...] else { return false }
     defer { if since == nil, entries.count > 0 { since = .now } }
     while end.revision < last, !isFull {
+      // Records do not show where a batch ends, but neither a time mark nor `last` is inside one.
+      let span = member.timeSpan(of: end.revision.next)
+      let through = min(span.last ?? last, last)
+      guard append(from: store, through: through, at: span.time ?? now, &journal, now: now) else {
+        return false
+      }
+    }
+    guard end.revision == last else { return true }
+    append(&journal, now: now) { $0.revision <= last.next && $0.time != nil }
+    // A recent index lets a member continue whose journal starts later than the last entry.
+    if last >= applied { end.index = max(end.index, index) }
+    return true
+  }
+
+  /// Appends the revisions up to `last` with one time. If some are gone, it appends none.
+  private mutating func append(
+    from store: Store, through last: Revision, at time: WallTime,
+    _ journal: inout ArraySlice<JournalEntry>, now: WallTime
+  ) -> Bool {
+    let (count, before) = (entries.count, (end, recordTime, journalTime))
+    while end.revision < last, entries.count < Self.spanBytesMax {
       guard
         let events = store.events(
           from: end.revision.next, through: last, maxEvents: Self.eventsAtOnce),
         events.first?.revision.main == end.revision.next
-      else { return false }
+      else {
+        let kept = Bytes(entries.bytes[..<count])
+        entries = ByteWriter()
+        entries.append(kept)
+        (end, recordTime, journalTime) = before
+        return false
+      }
       for event in events {
         let revision = event.revision.main
         if revision != end.revision {
           append(&journal, now: now) { $0.revision <= revision }
-          let time = member.time(of: revision) ?? now
           if time != recordTime { ArchiveEntry.time(time).append(to: &entries) }
           (end.revision, recordTime) = (revision, time)
         }
@@ -52,10 +80,6 @@ struct ChangeCollector {
       }
       end.digest = ArchivePosition.digest(of: events[events.count - 1].record.stored)
     }
-    guard end.revision == last else { return true }
-    append(&journal, now: now) { $0.revision <= last.next && $0.time != nil }
-    // A recent index lets a member continue whose journal starts later than the last entry.
-    if last >= applied { end.index = max(end.index, index) }
     return true
   }
 

@@ -26,6 +26,8 @@ public struct CallRouter: Sendable {
 
   private var handlers: [String: Method] = [:]
   private var services: Set<String> = []
+  /// Replaces the server's limit on uncompressed request messages for some methods, by path.
+  package var messageLimits: [String: Int] = [:]
 
   public init() {}
 

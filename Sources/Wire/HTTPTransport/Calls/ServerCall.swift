@@ -128,7 +128,7 @@ public final class ServerCall: @unchecked Sendable {
     self.route = route
     self.session = session
     context = session.context
-    input = RequestMessageBuffer(limit: session.maxMessageBytes)
+    input = RequestMessageBuffer(limit: route.messageLimit ?? session.maxMessageBytes)
   }
 
   init(_ local: InProcessCall, _ method: InProcessMethod, _ origin: InProcessCall.Origin) {

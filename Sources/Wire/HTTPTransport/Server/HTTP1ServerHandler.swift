@@ -171,7 +171,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     case (.head(let head), .idle):
       begin(head)
     case (.body(let bytes), .receiving):
-      guard body.count + bytes.readableBytes <= bodyLimit else { return refuseLongBody() }
+      if refuseIfTooLong(body.count + bytes.readableBytes) { return }
       metrics.receivedBytes.add(bytes.readableBytes, ordering: .relaxed)
       body.append(contentsOf: bytes.readableBytesView)
       if allowance == nil, body.count > RequestBudget.shortBytes { reserveBudget() }
@@ -190,7 +190,8 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
 
   private func reserveBudget() {
     guard case .receiving(let request) = state else { return }
-    allowance = acceptor.requests.reserve(for: request.lengthToExpect(bodyLimit)) { [weak self] in
+    let length = request.lengthToExpect(acceptor.configuration.limit(for: request).bytes)
+    allowance = acceptor.requests.reserve(for: length) { [weak self] in
       guard let self else { return }
       self.mailbox.execute { self.budgetGranted() }
     }
@@ -204,7 +205,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   /// Reserves capacity for the whole body, because an array's own doubling could take twice as much.
   private func reserveBody() {
     guard case .receiving(let request) = state, let length = request.declaredLength else { return }
-    body.reserveCapacity(min(length, bodyLimit))
+    body.reserveCapacity(min(length, acceptor.configuration.limit(for: request).bytes))
   }
 
   private func budgetGranted() {
@@ -241,7 +242,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     // An HTTP/1.0 client would mistake `100 Continue` for the final response.
     if version == .http1_1, headers.first(named: "expect")?.lowercased() == "100-continue" {
       let length = headers.first(named: "content-length").flatMap { Int($0) } ?? 0
-      if length > bodyLimit { return refuseLongBody() }
+      if refuseIfTooLong(length) { return }
       let interim = ByteBuffer(string: "HTTP/1.1 100 Continue\r\n\r\n")
       context?.writeAndFlush(wrapOutboundOut(interim), promise: nil)
     }
@@ -287,9 +288,13 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     refuse(400, Self.malformed)
   }
 
-  private func refuseLongBody() {
-    let response = acceptor.configuration.bodyTooLargeResponse
-    refuse(413, response.body, contentType: response.contentType)
+  /// Rejects the request if its body may not have `length` bytes, and returns whether it did.
+  private func refuseIfTooLong(_ length: Int) -> Bool {
+    guard length > bodyLimit, case .receiving(let request) = state else { return false }
+    let limit = acceptor.configuration.limit(for: request)
+    guard length > limit.bytes else { return false }
+    refuse(413, limit.response.body, contentType: limit.response.contentType)
+    return true
   }
 
   private func rejectAsOverloaded() {

@@ -43,8 +43,10 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     unread += bytes.count
     defer { creditStreamWindow() }
     if isRefused { return }
-    guard request.body.count + bytes.count <= session.configuration.bodyLimit else {
-      return refuse(413, session.configuration.bodyTooLargeResponse)
+    let count = request.body.count + bytes.count
+    if count > session.configuration.bodyLimit {
+      let limit = session.configuration.limit(for: request)
+      if count > limit.bytes { return refuse(413, limit.response) }
     }
     unsafe request.body.append(contentsOf: bytes)
     if request.body.count > RequestBudget.shortBytes {
@@ -62,7 +64,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
 
   private func reserveBudget(_ session: HTTP2ServerSession) {
     let mailbox = session.mailbox
-    let length = request.lengthToExpect(session.configuration.bodyLimit)
+    let length = request.lengthToExpect(session.configuration.limit(for: request).bytes)
     allowance = session.requests.reserve(for: length, from: ObjectIdentifier(session)) {
       [weak self] in
       guard let self else { return }
@@ -74,7 +76,8 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   /// Reserves capacity for the whole body, because an array's own doubling could take twice as much.
   private func reserveBody(_ session: HTTP2ServerSession) {
     guard let length = request.declaredLength else { return }
-    request.body.reserveCapacity(min(length, session.configuration.bodyLimit))
+    let limit = session.configuration.limit(for: request)
+    request.body.reserveCapacity(min(length, limit.bytes))
   }
 
   private func budgetGranted() {

@@ -9,11 +9,14 @@ final class Route: Sendable {
   let metrics: MethodMetrics?
   /// The handler, if the method is unary.
   let unary: CallRouter.UnaryBody?
+  /// The method's own size limit of request messages, if any.
+  let messageLimit: Int?
 
   init(bytes: Bytes, calls: CallRouter, metrics counters: TransportMetrics?) {
     self.bytes = bytes
     path = String(decoding: bytes, as: UTF8.self)
     resolution = calls.resolve(path)
+    messageLimit = calls.messageLimits[path]
     guard case .success(let method) = resolution else {
       metrics = nil
       unary = nil

@@ -16,6 +16,9 @@ public struct KeepalivePolicy: Sendable, Hashable {
 
 /// The handlers and limits of a listener.
 public struct ServerConfiguration: Sendable {
+  /// The maximum size of a body, and the response to a larger one.
+  package typealias BodyLimit = (bytes: Int, response: (contentType: String, body: [UInt8]))
+
   public var calls = CallRouter()
   /// The handler for requests that are not gRPC. Without one they get 404.
   public var http: (any HTTPHandler)?
@@ -41,6 +44,9 @@ public struct ServerConfiguration: Sendable {
   public var bodyTooLargeResponse = (
     contentType: "text/plain", body: Bytes("the request body is too large\n".utf8)
   )
+  /// Returns a higher body limit for some requests. It is only called for long bodies, which count
+  /// against the server's memory budget for requests.
+  package var largeBodyLimit: (@Sendable (HTTPRequest) -> BodyLimit?)?
   public var maxConcurrentStreams = TransportLimits.concurrentStreams
   public var keepalive = KeepalivePolicy()
   /// The timeout of the TLS handshake, of a connection's first bytes, and of the HTTP/2 preface and SETTINGS.
@@ -56,6 +62,10 @@ public struct ServerConfiguration: Sendable {
 
   /// The maximum body size of a request that is not gRPC.
   var bodyLimit: Int { maxBodyBytes ?? maxRequestBytes }
+
+  func limit(for request: HTTPRequest) -> BodyLimit {
+    largeBodyLimit?(request) ?? (bodyLimit, bodyTooLargeResponse)
+  }
 
   public init() {}
 }
