@@ -9,6 +9,11 @@ public enum Descriptor {
     let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
     if descriptor < 0 { return nil }
     defer { close(descriptor) }
+    return contents(ofOpen: descriptor, bytesMax: bytesMax)
+  }
+
+  /// Reads to the end of an open file or pipe, like `contents(of:bytesMax:)`.
+  package static func contents(ofOpen descriptor: Int32, bytesMax: Int) -> Bytes? {
     var (bytes, buffer) = (Bytes(), Bytes(repeating: 0, count: 16_384))
     while bytes.count <= bytesMax {
       let count = unsafe read(descriptor, &buffer, buffer.count)

@@ -20,6 +20,8 @@ public final class EncryptionKeys: Sendable {
   public static let none = EncryptionKeys([], [])
 
   let rules: [Rule]
+  /// Where objects are stored. All methods take stored keys, because values are bound to those.
+  package let prefix: StoragePrefix
   private let providers: [KMSProvider]
   /// The key prefixes of the built-in resources that have a rule.
   private let builtIn: [(prefix: Bytes, keys: [EncryptionKey])]
@@ -27,7 +29,10 @@ public final class EncryptionKeys: Sendable {
   /// Whether some resource lacks `identity`, so that its values are refused in clear text.
   private let refusesClearText: Bool
 
-  private init(_ configured: [Rule], _ providers: [KMSProvider]) {
+  private init(
+    _ configured: [Rule], _ providers: [KMSProvider], _ prefix: StoragePrefix = .standard
+  ) {
+    self.prefix = prefix
     self.providers = providers
     // Keelson's own keys are written like Secrets, or else like the first encrypted resource. Every key reads them.
     let encrypting = configured.filter { !$0.keys[0].isIdentity }
@@ -74,6 +79,20 @@ public final class EncryptionKeys: Sendable {
     self.init(rules, providers)
   }
 
+  /// Returns the same keys for objects under another prefix.
+  package func under(_ prefix: StoragePrefix) -> EncryptionKeys {
+    EncryptionKeys(rules.filter { $0.resource != .credentials }, providers, prefix)
+  }
+
+  package var isConfigured: Bool { !rules.isEmpty }
+
+  /// A warning for each rule that cannot match anything, which would go unnoticed otherwise.
+  package var warnings: [String] {
+    rules.map(\.resource).filter { $0 != .credentials && !$0.mayExist }.map {
+      "the encryption configuration names the unknown resource '\($0)', which encrypts nothing"
+    }
+  }
+
   /// Returns the contents of a configuration file.
   public static func text(of path: String) throws(EncryptionError) -> Bytes {
     if let text = Descriptor.contents(of: path) { return text }
@@ -87,6 +106,7 @@ public final class EncryptionKeys: Sendable {
   }
 
   private func keys(at key: Bytes) -> [EncryptionKey]? {
+    let key = prefix.isStandard ? key : prefix.canonical(key)
     for entry in builtIn where key.count >= entry.prefix.count {
       if unsafe memcmp(key, entry.prefix, entry.prefix.count) == 0 { return entry.keys }
     }

@@ -55,6 +55,16 @@ public struct ResourcePattern: Hashable, Sendable, CustomStringConvertible {
       || other != .credentials && plural == "*" && (group == "*" || group == other.group)
   }
 
+  /// Whether the pattern matches a built-in resource, or could match a custom one.
+  var mayExist: Bool {
+    if group == "*" { return true }
+    let builtIn = ResourceTable.kubernetes.types(inGroup: group)
+    if !builtIn.isEmpty { return plural == "*" || builtIn.contains { $0.plural == plural } }
+    let name = plural == "*" ? group : description
+    return group.contains(".")
+      && name.allSatisfy { $0.isLetter || $0.isNumber || ".-".contains($0) }
+  }
+
   public var description: String { group.isEmpty && plural != "*" ? plural : "\(plural).\(group)" }
 
   /// The name in messages.

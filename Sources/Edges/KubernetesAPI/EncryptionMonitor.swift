@@ -46,6 +46,11 @@ public final class EncryptionMonitor: @unchecked Sendable {
   ) {
     (self.encryption, self.member, self.reloads, self.log) = (encryption, member, reloads, log)
     text = (encryption.initialText, encryption.initialText)
+    logWarnings()
+  }
+
+  private func logWarnings() {
+    for warning in encryption.keys?.warnings ?? [] { log(MemberNotice(.warning, warning)) }
   }
 
   /// Runs all checks once. Call it before the Kubernetes API is served, and then every second.
@@ -86,6 +91,7 @@ public final class EncryptionMonitor: @unchecked Sendable {
       // Keys that work are not replaced by keys that do not.
       if encryption.mismatch == nil { try check(keys) }
       encryption.replace(with: keys)
+      logWarnings()
       (text.loaded, failures.reload) = (new, nil)
       log(
         MemberNotice(

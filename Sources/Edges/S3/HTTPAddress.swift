@@ -1,17 +1,17 @@
 internal import Documents
-internal import HTTPTransport
+package import HTTPTransport
 internal import Primitives
 
 /// An `http` or `https` URL.
-struct HTTPAddress: Hashable, Sendable {
-  var isSecure: Bool
-  var host: String
+package struct HTTPAddress: Hashable, Sendable {
+  package var isSecure: Bool
+  package var host: String
   var port: Int
   var userInfo: String?
   /// The path and query. A single slash is dropped.
-  var path: String
+  package var path: String
 
-  init?(_ text: String) {
+  package init?(_ text: String) {
     isSecure = text.hasPrefix("https://")
     guard isSecure || text.hasPrefix("http://"),
       text.utf8.allSatisfy({ (0x21..<0x7f).contains($0) })
@@ -34,29 +34,32 @@ struct HTTPAddress: Hashable, Sendable {
     else { return nil }
   }
 
-  var endpoint: Endpoint { .tcp(host: host, port: port) }
+  package var endpoint: Endpoint { .tcp(host: host, port: port) }
 
   /// The `Host` header, which omits the default port.
-  var authority: String {
+  package var authority: String {
     (host.contains(":") ? "[\(host)]" : host) + (port == (isSecure ? 443 : 80) ? "" : ":\(port)")
   }
 
   var isLoopback: Bool { host == "localhost" || IPAddress(host)?.isLoopback == true }
 
   /// Returns the proxy that `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY` select, by the rules of Go programs.
-  func proxy(in environment: [String: String]) throws(TransportError) -> HTTPProxy? {
+  package func proxy(in environment: [String: String]) throws(TransportError) -> HTTPProxy? {
     func variable(_ name: String) -> String? { environment[name] ?? environment[name.lowercased()] }
     let name = isSecure ? "HTTPS_PROXY" : "HTTP_PROXY"
     guard let text = variable(name), !isLoopback else { return nil }
     let exceptions = (variable("NO_PROXY") ?? "").lowercased().split { $0 == "," || $0 == " " }
     if exceptions.contains(where: isExempt) { return nil }
-    guard let proxy = HTTPAddress(text.contains("://") ? text : "http://" + text), !proxy.isSecure
-    else {
+    guard let proxy = HTTPAddress(text.contains("://") ? text : "http://" + text)?.asProxy else {
       throw TransportError(.connect, "\(name) must be http://HOST:PORT")
     }
-    return HTTPProxy(
-      proxy.endpoint,
-      authorization: proxy.userInfo.map { "Basic " + Base64.encoded(Bytes($0.utf8)) })
+    return proxy
+  }
+
+  /// The proxy at this address; nil for `https`, which is not supported.
+  package var asProxy: HTTPProxy? {
+    let authorization = userInfo.map { "Basic " + Base64.encoded(Bytes($0.utf8)) }
+    return isSecure ? nil : HTTPProxy(endpoint, authorization: authorization)
   }
 
   private func isExempt(by entry: Substring) -> Bool {
@@ -74,7 +77,7 @@ func isUnreserved(_ byte: UInt8) -> Bool {
   (byte | 0x20) &- 0x61 < 26 || byte &- 0x30 < 10 || "-._~".utf8.contains(byte)
 }
 
-func percentEncoded(_ text: String, keepingSlashes: Bool = false) -> String {
+package func percentEncoded(_ text: String, keepingSlashes: Bool = false) -> String {
   text.utf8.map { byte in
     isUnreserved(byte) || keepingSlashes && byte == UInt8(ascii: "/")
       ? String(Unicode.Scalar(byte))

@@ -26,7 +26,8 @@ struct Keelsonctl: AsyncParsableCommand {
           Lock.self, Elect.self, BarrierCommand.self, Register.self, Discover.self,
           SequenceCommand.self,
         ]),
-      CommandGroup(name: "Kubernetes objects", subcommands: [Apply.self, Kube.self, Envtest.self]),
+      CommandGroup(
+        name: "Kubernetes objects", subcommands: [Apply.self, Export.self, Kube.self, Envtest.self]),
       CommandGroup(name: "Leases", subcommands: [Lease.self]),
       CommandGroup(
         name: "Users and roles",

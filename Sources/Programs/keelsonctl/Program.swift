@@ -31,6 +31,7 @@ enum Program {
       if let unknownSubcommand = CommandTree.unknownSubcommand(in: arguments) {
         return report(ParseFailure.lines(for: unknownSubcommand), ExitStatus.error.rawValue)
       }
+      try CommandTree.checkEmptyArguments(arguments)
       var command = try Keelsonctl.parseAsRoot(arguments)
       parsed = command
       if var command = command as? any AsyncParsableCommand {

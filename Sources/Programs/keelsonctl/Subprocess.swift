@@ -1,3 +1,4 @@
+internal import Descriptors
 internal import Glibc
 internal import LinuxEnvironment
 internal import Primitives
@@ -14,9 +15,12 @@ enum Subprocess {
   /// Runs a program from `PATH`, and waits for it to exit.
   /// - Parameter variables: added to the inherited environment.
   /// - Parameter running: a handle for sending signals to the program.
+  /// - Parameter redirections: the descriptors that the program gets in place of its own.
+  /// - Parameter meanwhile: called when the program has started.
   static func run(
     _ arguments: [Bytes], adding variables: [String: String],
-    as running: RunningProgram = RunningProgram()
+    as running: RunningProgram = RunningProgram(),
+    redirecting redirections: [(from: Int32, to: Int32)] = [], meanwhile: () -> Void = {}
   ) -> Outcome {
     var environment = Session.environment
     for (name, value) in variables { environment[name] = value }
@@ -24,18 +28,55 @@ enum Subprocess {
     var process: pid_t = 0
     var attributes = Self.plainSignals()
     defer { unsafe posix_spawnattr_destroy(&attributes) }
+    var actions = unsafe posix_spawn_file_actions_t()
+    unsafe posix_spawn_file_actions_init(&actions)
+    defer { unsafe posix_spawn_file_actions_destroy(&actions) }
+    for (from, to) in redirections { unsafe posix_spawn_file_actions_adddup2(&actions, to, from) }
     let error = unsafe withCStrings(arguments) { argv in
       unsafe withCStrings(entries) { envp in
-        unsafe posix_spawnp(&process, argv[0]!, nil, &attributes, argv, envp)
+        unsafe posix_spawnp(&process, argv[0]!, &actions, &attributes, argv, envp)
       }
     }
     if error != 0 {
       let name = arguments.first.map { String(decoding: $0, as: UTF8.self) } ?? ""
       return .failed("fork/exec \(name): \(unsafe String(cString: strerror(error)).lowercased())")
     }
+    meanwhile()
     guard let status = running.waitForEnd(of: process) else { return .failed("its end was missed") }
     let signal = status & 0x7f
     return signal == 0 ? .exited((status >> 8) & 0xff) : .signalled(signal)
+  }
+
+  /// Runs a program, and returns its standard output. Throws unless it exits with 0.
+  /// - Parameter isInteractive: whether it may read this process's standard input.
+  static func output(
+    of arguments: [String], adding variables: [String: String] = [:], bytesMax: Int,
+    isInteractive: Bool = false
+  ) throws(Failure) -> Bytes {
+    var ends: [Int32] = [-1, -1]
+    guard unsafe pipe(&ends) == 0 else { throw .ofSystem(arguments[0]) }
+    for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
+    let nothing = unsafe open("/dev/null", O_RDONLY | O_CLOEXEC)
+    defer { for descriptor in ends + [nothing] { close(descriptor) } }
+    var redirections = [(from: STDOUT_FILENO, to: ends[1])]
+    if !isInteractive { redirections.append((STDIN_FILENO, nothing)) }
+
+    var output: Bytes?
+    let outcome = run(
+      arguments.map(ArgumentText.bytes), adding: variables, redirecting: redirections
+    ) {
+      close(ends.removeLast())
+      output = Descriptor.contents(ofOpen: ends[0], bytesMax: bytesMax)
+      // This stops a program that writes too much.
+      close(ends.removeLast())
+    }
+    switch (outcome, output) {
+    case (.failed(let reason), _): throw Failure(.error, reason)
+    case (_, nil): throw Failure(.error, "\(arguments[0]) printed more than \(bytesMax) bytes")
+    case (.exited(0), let output?): return output
+    case (.exited(let code), _): throw Failure(.error, "\(arguments[0]) exited with \(code)")
+    case (.signalled(let signal), _): throw Failure(.error, "\(arguments[0]) got signal \(signal)")
+    }
   }
 
   /// Executes a program from `PATH` in this process. SIGTERM and SIGINT stay pending until it waits

@@ -17,7 +17,7 @@ public struct StaticTokens: Sendable {
   public init() {}
 
   /// Parses CSV (RFC 4180) with the columns token, user name, UID and optional groups, which are quoted if there are
-  /// several. The last line for a token wins.
+  /// several. The last line for a token wins. Lines may end with CR, and spaces after commas are ignored.
   /// - Throws: `IdentityError.options` for malformed input.
   public init(_ text: Bytes) throws(IdentityError) {
     // Reject invalid UTF-8, because replacing it could make two different names equal.
@@ -33,7 +33,8 @@ public struct StaticTokens: Sendable {
       guard !fields[0].isEmpty, !fields[1].isEmpty else {
         throw .options("line \(line): the \(fields[0].isEmpty ? "token" : "user name") is empty")
       }
-      let groups = fields.count > 3 ? fields[3].split(separator: ",").map(String.init) : []
+      let groups = (fields.count > 3 ? fields[3] : "").split(separator: ",")
+        .map { String($0.drop { $0 == " " }) }.filter { !$0.isEmpty }
       users[Bytes(fields[0].utf8)] = User(name: fields[1], uid: fields[2], groups: groups)
     }
   }
@@ -74,10 +75,13 @@ public struct StaticTokens: Sendable {
       case UInt8(ascii: ",") where !isQuoted:
         fields.append([])
         wasQuoted = false
-      case UInt8(ascii: "\r") where !isQuoted && next == UInt8(ascii: "\n"): continue
-      case UInt8(ascii: "\n"):
+      case UInt8(ascii: "\r") where next == UInt8(ascii: "\n"): continue
+      case UInt8(ascii: "\n"), UInt8(ascii: "\r"):
         if isQuoted { fields[fields.count - 1].append(byte) } else { end() }
         line += 1
+      case _ where wasQuoted && !isQuoted:
+        throw .options("line \(line): unexpected text after a closing quote")
+      case UInt8(ascii: " ") where !isQuoted && fields[fields.count - 1].isEmpty: continue
       default: fields[fields.count - 1].append(byte)
       }
     }

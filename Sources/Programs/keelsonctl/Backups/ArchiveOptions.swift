@@ -16,7 +16,7 @@ struct ArchiveOptions: ParsableArguments {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The file with the backups' keys.", valueName: "file"))
+    help: ArgumentHelp("The file with the backups' keys.", valueName: "file"), completion: .file())
   var keyFile: String?
 
   @Option(

@@ -16,7 +16,7 @@ struct BackupExport: AsyncParsableCommand {
 
   @OptionGroup var source: RestorePointOptions
 
-  @Argument(help: ArgumentHelp("The file to write.", valueName: "filename"))
+  @Argument(help: ArgumentHelp("The file to write.", valueName: "filename"), completion: .file())
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: GlobalOptions

@@ -5,13 +5,15 @@ internal import Member
 struct RestoredMemberOptions: ParsableArguments {
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The directory to create (default: <name>.etcd).", valueName: "dir"))
+    help: ArgumentHelp("The directory to create (default: <name>.etcd).", valueName: "dir"),
+    completion: .directory)
   var dataDir: String?
 
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "The directory for the log (default: in the data directory).", valueName: "dir"))
+      "The directory for the log (default: in the data directory).", valueName: "dir"),
+    completion: .directory)
   var walDir: String?
 
   @Option(parsing: .unconditional, help: ArgumentHelp("The member's name.", valueName: "name"))

@@ -37,21 +37,22 @@ struct ClusterBootstrap: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The folder to write. It must not exist.", valueName: "dir"))
+    help: ArgumentHelp("The folder to write. It must not exist.", valueName: "dir"),
+    completion: .directory)
   var dir = "cluster"
 
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
       "Where a member's folder will be on its machine (default: where it is written).",
-      valueName: "folder"))
+      valueName: "folder"), completion: .directory)
   var install: String?
 
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
       "The directory for a member's data (default: \"data\" in its folder, or /var/lib/keelson if"
-        + " --install names one in /etc).", valueName: "folder"))
+        + " --install names one in /etc).", valueName: "folder"), completion: .directory)
   var dataDir: String?
 
   @Option(
@@ -92,7 +93,8 @@ struct ClusterRenew: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The folder that cluster bootstrap has written.", valueName: "dir"))
+    help: ArgumentHelp("The folder that cluster bootstrap has written.", valueName: "dir"),
+    completion: .directory)
   var dir = "cluster"
 
   @Option(

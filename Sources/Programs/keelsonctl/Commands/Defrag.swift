@@ -19,7 +19,8 @@ struct Defrag: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The data directory of a member that is not running.", valueName: "dir"))
+    help: ArgumentHelp("The data directory of a member that is not running.", valueName: "dir"),
+    completion: .directory)
   var dataDir: String?
 
   @Argument(help: .hidden)

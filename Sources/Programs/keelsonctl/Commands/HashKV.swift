@@ -18,7 +18,7 @@ struct HashKV: AsyncParsableCommand {
         keelsonctl hashkv backup.db --rev 1000
       """)
 
-  @Argument(help: ArgumentHelp("The file.", valueName: "filename"))
+  @Argument(help: ArgumentHelp("The file.", valueName: "filename"), completion: .file())
   var words: [String] = []
 
   @Option(

@@ -55,17 +55,19 @@ struct MakeMirror: AsyncParsableCommand {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "CA bundle for verifying the destination's certificate.", valueName: "file"))
+      "CA bundle for verifying the destination's certificate.", valueName: "file"),
+    completion: .file())
   var destCacert: String?
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The client certificate for the destination.", valueName: "file"))
+    help: ArgumentHelp("The client certificate for the destination.", valueName: "file"),
+    completion: .file())
   var destCert: String?
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The private key for --dest-cert.", valueName: "file"))
+    help: ArgumentHelp("The private key for --dest-cert.", valueName: "file"), completion: .file())
   var destKey: String?
 
   @Option(

@@ -68,17 +68,19 @@ struct MigrateFrom: AsyncParsableCommand {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "CA bundle for verifying the source's certificate.", valueName: "file"))
+      "CA bundle for verifying the source's certificate.", valueName: "file"), completion: .file())
   var sourceCacert: String?
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The client certificate for the source.", valueName: "file"))
+    help: ArgumentHelp("The client certificate for the source.", valueName: "file"),
+    completion: .file())
   var sourceCert: String?
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The private key for --source-cert.", valueName: "file"))
+    help: ArgumentHelp("The private key for --source-cert.", valueName: "file"), completion: .file()
+  )
   var sourceKey: String?
 
   @Option(

@@ -20,7 +20,8 @@ struct PKICommand: AsyncParsableCommand {
 
 struct PKIOptions: ParsableArguments {
   @Option(
-    parsing: .unconditional, help: ArgumentHelp("The folder for the files.", valueName: "dir"))
+    parsing: .unconditional, help: ArgumentHelp("The folder for the files.", valueName: "dir"),
+    completion: .directory)
   var dir = "pki"
 
   @Option(

@@ -37,7 +37,8 @@ struct SnapshotRestore: AsyncParsableCommand {
       """)
 
   @Argument(
-    help: ArgumentHelp("The file, or the data directory of an etcd.", valueName: "filename"))
+    help: ArgumentHelp("The file, or the data directory of an etcd.", valueName: "filename"),
+    completion: .file())
   var words: [String] = []
 
   @OptionGroup var member: RestoredMemberOptions
@@ -45,7 +46,8 @@ struct SnapshotRestore: AsyncParsableCommand {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "The directory with etcd's log (default: in its data directory).", valueName: "dir"))
+      "The directory with etcd's log (default: in its data directory).", valueName: "dir"),
+    completion: .directory)
   var sourceWalDir: String?
 
   @Flag(help: "Accept a file without a hash, such as a copy from a data directory.")

@@ -23,12 +23,13 @@ struct SnapshotSave: AsyncParsableCommand {
         keelsonctl snapshot save --backup-dir backups --backup-retention 336h
       """)
 
-  @Argument(help: ArgumentHelp("The file.", valueName: "filename"))
+  @Argument(help: ArgumentHelp("The file.", valueName: "filename"), completion: .file())
   var words: [String] = []
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("Add a verified backup to this folder.", valueName: "dir"))
+    help: ArgumentHelp("Add a verified backup to this folder.", valueName: "dir"),
+    completion: .directory)
   var backupDir: String?
 
   @Option(

@@ -12,7 +12,7 @@ struct SnapshotStatusCommand: AsyncParsableCommand {
         keelsonctl snapshot status backup.db -w table
       """)
 
-  @Argument(help: ArgumentHelp("The file.", valueName: "filename"))
+  @Argument(help: ArgumentHelp("The file.", valueName: "filename"), completion: .file())
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: GlobalOptions

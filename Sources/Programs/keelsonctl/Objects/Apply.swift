@@ -39,7 +39,7 @@ struct Apply: AsyncParsableCommand {
     name: [.customShort("f"), .long], parsing: .unconditionalSingleValue,
     help: ArgumentHelp(
       "YAML or JSON: a file, a folder, or - for standard input; may be repeated.",
-      valueName: "file"))
+      valueName: "file"), completion: .file())
   var filename: [String] = []
 
   @Flag(name: [.customShort("R"), .long], help: "Also read subfolders.")

@@ -6,6 +6,7 @@ internal import Registry
 internal import Serialization
 
 /// Adapts a `StoreClient` to the object store protocols. It decrypts what it reads, and encrypts what it writes.
+/// Callers see objects under `/registry/`, whatever `--etcd-prefix` is.
 struct KeelsonStore: WritableObjectStore {
   let client: StoreClient
   let keys: EncryptionKeys
@@ -15,11 +16,14 @@ struct KeelsonStore: WritableObjectStore {
     (self.client, self.keys, writing) = (client, keys, WriteEncryption(client, keys))
   }
 
+  /// Returns the key to use with `client`.
+  func stored(_ key: Bytes) -> Bytes { keys.prefix.stored(key) }
+
   func readable(_ record: KeyValue) -> StoredRecord { keys.readable(StoredRecord(record)) }
 
   func record(_ key: Bytes, revision: Revision) async throws(StoreFailure) -> StoredRecord? {
     do throws(KeelsonError) {
-      return try await client.get(key, revision: revision).map(readable)
+      return try await client.get(stored(key), revision: revision).map(readable)
     } catch {
       throw StoreFailure(error)
     }
@@ -28,8 +32,8 @@ struct KeelsonStore: WritableObjectStore {
   func records(
     prefix: Bytes, from key: Bytes, limit: Int, revision: Revision
   ) async throws(StoreFailure) -> RecordPage {
-    var keys = KeySelection.prefix(prefix)
-    keys.key = key
+    var keys = KeySelection.prefix(stored(prefix))
+    keys.key = stored(key)
     var request = RangeRequest(keys, revision: revision)
     request.limit = Int64(limit)
     do throws(KeelsonError) {
@@ -46,7 +50,7 @@ struct KeelsonStore: WritableObjectStore {
   func records(at keys: [Bytes]) async throws(StoreFailure) -> [StoredRecord] {
     var records: [StoredRecord] = []
     for start in stride(from: 0, to: keys.count, by: Self.readsMax) {
-      let part = keys[start..<min(keys.count, start + Self.readsMax)]
+      let part = keys[start..<min(keys.count, start + Self.readsMax)].map(stored)
       var transaction = Transaction()
       transaction.success = part.map { key in
         .range(RangeRequest(key.last == UInt8(ascii: "/") ? .prefix(key) : .key(key)))
@@ -75,30 +79,50 @@ struct KeelsonStore: WritableObjectStore {
     var transaction = Transaction()
     transaction.conditions = changes.conditions.map { key, state in
       switch state {
-      case .changed(let revision): .modified(key, .equal, revision)
-      case .holding(let value): .value(key, .equal, value)
+      case .changed(let revision): .modified(stored(key), .equal, revision)
+      case .holding(let value): .value(stored(key), .equal, value)
       }
     }
     for (key, value) in changes.writes {
       if let value {
         transaction.success.append(
-          .put(PutRequest(key, try await writing.encrypted(value, at: key))))
+          .put(PutRequest(stored(key), try await writing.encrypted(value, at: key))))
       } else {
-        transaction.success.append(.delete(DeleteRequest(.key(key))))
+        transaction.success.append(.delete(DeleteRequest(.key(stored(key)))))
       }
     }
     transaction.failure = changes.conditions.prefix(1).map {
-      .range(RangeRequest(.key($0.key)))
+      .range(RangeRequest(.key(stored($0.key))))
     }
     let response: TransactionResponse
-    do throws(KeelsonError) { response = try await client.commit(transaction) } catch {
-      throw StoreFailure(error)
+    if changes.isBatch {
+      response = try await commit(batch: transaction)
+    } else {
+      do throws(KeelsonError) { response = try await client.commit(transaction) } catch {
+        throw StoreFailure(error)
+      }
     }
     if response.succeeded { return .written(response.header.revision) }
     guard case .range(let found)? = response.results.first else {
       throw StoreFailure("the server's transaction response is incomplete", isFinal: true)
     }
     return .conflict(found.records.first.map(readable))
+  }
+
+  private func commit(batch: Transaction) async throws(StoreFailure) -> TransactionResponse {
+    // The default timeout is for small requests.
+    let timeout = max(client.configuration.requestTimeout ?? .zero, .seconds(60))
+    do throws(KeelsonError) {
+      return try await client.commit(batch: batch, timeout: .after(timeout))
+    } catch {
+      if error.code == .unimplemented {
+        throw StoreFailure(
+          "the server has no atomic batches: it is etcd, or an earlier release of Keelson",
+          isFinal: true)
+      }
+      let outcome = error.outcome == .unknown ? "; either everything or nothing was written" : ""
+      throw StoreFailure(error.message + outcome, isFinal: true)
+    }
   }
 }
 
@@ -112,7 +136,9 @@ extension KeelsonStore {
     }
     guard let found else { return nil }
     do throws(EncryptionError) {
-      if EncryptionKeys.isEncrypted(found.value.span) { _ = try keys.decrypt(found.value, at: key) }
+      if EncryptionKeys.isEncrypted(found.value.span) {
+        _ = try keys.decrypt(found.value, at: stored(key))
+      }
     } catch { throw Failure(.error, "\(String(decoding: key, as: UTF8.self)): \(error)") }
     guard let value = read(found.value) else {
       throw Failure(

@@ -1,4 +1,3 @@
-internal import APIMachinery
 internal import Archive
 internal import Encryption
 internal import KeelsonClient
@@ -17,7 +16,10 @@ struct KeyUsage {
   }
 
   /// The key prefixes that have encrypted values.
-  static let prefixes = [Bytes(ResourceType.root.utf8), Bytes("/keelson/kubernetes/".utf8)]
+  static func prefixes(of keys: EncryptionKeys) -> [Bytes] {
+    // The members' own keys belong to the cluster under `/registry/`.
+    [keys.prefix.root] + (keys.prefix.isStandard ? [Bytes("/keelson/kubernetes/".utf8)] : [])
+  }
 
   private let keys: EncryptionKeys
   private var uses: [String: Uses]
@@ -35,7 +37,8 @@ struct KeyUsage {
 
   mutating func addStore(_ client: StoreClient) async throws {
     var newest: [Bytes: String] = [:]
-    try await StoreHistoryStates(client: client).forEachVersion(of: Self.prefixes) { record in
+    try await StoreHistoryStates(client: client).forEachVersion(of: Self.prefixes(of: keys)) {
+      record in
       if let name = newest[record.key] {
         let end = max(uses[name]?.historyEnd ?? .zero, record.modRevision)
         uses[name, default: Uses()].historyEnd = end
@@ -68,7 +71,7 @@ struct KeyUsage {
 
   private mutating func add(_ states: BackupStates, as title: String) throws {
     var names: Set<String> = []
-    try states.forEachVersion(of: Self.prefixes) { record in
+    try states.forEachVersion(of: Self.prefixes(of: keys)) { record in
       if let name = oldKey(of: record) { names.insert(name) }
       // A restored member needs the keys that wrote then, even those of resources without objects.
       if record.key == EncryptionRecord.key, let then = try? EncryptionRecord(record.value) {

@@ -49,7 +49,7 @@ struct KubeCan: AsyncParsableCommand {
     }
     try scope.check()
     let session = try Session(global)
-    let store = KeelsonStore(session.client, try encryption.keys())
+    let store = try encryption.store(session.client)
     let request = try await request(words[1], words[2], store)
     let requester = requester(words[0])
     let (roles, nodes) = try await mappingFailure { () async throws(StoreFailure) in

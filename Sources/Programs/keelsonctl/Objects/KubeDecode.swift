@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Documents
+internal import Encryption
 internal import Manifests
 internal import Primitives
 internal import Serialization
@@ -38,7 +39,8 @@ struct KubeDecode: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("Read this snapshot file instead of a store.", valueName: "file"))
+    help: ArgumentHelp("Read this snapshot file instead of a store.", valueName: "file"),
+    completion: .file())
   var snapshot: String?
 
   @Flag(help: "Accept a file without a hash, such as a copy from a data directory.")
@@ -81,9 +83,9 @@ struct KubeDecode: AsyncParsableCommand {
       pairs = try StoredPair.find(
         key, isPrefix: prefix, revision: Revision(rev), inSnapshot: snapshot,
         skipsHashCheck: skipHashCheck
-      ).map { StoredPair(key: $0.key, value: keys.readable($0.value, at: $0.key)) }
+      )
     } else {
-      let store = KeelsonStore(try Session(global).client, keys)
+      let store = KeelsonStore(try Session(global).client, .none)
       pairs = try await StoredPair.find(
         key, isPrefix: prefix, revision: Revision(rev), in: store)
     }
@@ -92,7 +94,8 @@ struct KubeDecode: AsyncParsableCommand {
       throw Failure(
         .error, "\(place) no key \(prefix ? "that begins with " : "")\(words[0])")
     }
-    try show(pairs, format, isOne: !prefix)
+    let readable = pairs.map { StoredPair(key: $0.key, value: keys.readable($0.value, at: $0.key)) }
+    try show(readable, format, isOne: !prefix)
   }
 
   private func show(_ pairs: [StoredPair], _ format: Format, isOne: Bool) throws(Failure) {

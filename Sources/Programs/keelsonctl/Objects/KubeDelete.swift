@@ -36,7 +36,7 @@ struct KubeDelete: AsyncParsableCommand {
     name: [.customShort("f"), .long], parsing: .unconditionalSingleValue,
     help: ArgumentHelp(
       "The objects of manifests: a file, a folder, or - for standard input; may be repeated.",
-      valueName: "file"))
+      valueName: "file"), completion: .file())
   var filename: [String] = []
 
   @Flag(name: [.customShort("R"), .long], help: "Also read subfolders.")
@@ -68,7 +68,7 @@ struct KubeDelete: AsyncParsableCommand {
     let filter = try selectors.filter()
     try scope.check()
     let session = try Session(global)
-    let store = KeelsonStore(session.client, try encryption.keys())
+    let store = try encryption.store(session.client)
     let objectReader = ObjectReader(store)
     var deletion = ObjectDeletion(in: store, now: { WallClock.seconds })
     deletion.isDryRun = dryRun

@@ -35,7 +35,7 @@ struct KubeDescribe: AsyncParsableCommand {
     let filter = try selectors.filter()
     try scope.check()
     let session = try Session(global)
-    let objectReader = ObjectReader(KeelsonStore(session.client, try encryption.keys()))
+    let objectReader = ObjectReader(try encryption.store(session.client))
     let query = try await KubeQuery(words, command: "describe", in: objectReader)
     if !filter.isEmpty, query.hasNames {
       throw Failure.badArguments("names cannot be combined with selectors")

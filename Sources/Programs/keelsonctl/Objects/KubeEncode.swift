@@ -23,7 +23,7 @@ struct KubeEncode: AsyncParsableCommand {
 
   @Option(
     name: [.customShort("f"), .long], parsing: .unconditional,
-    help: ArgumentHelp("The file. - means standard input.", valueName: "file"))
+    help: ArgumentHelp("The file. - means standard input.", valueName: "file"), completion: .file())
   var filename = "-"
 
   @Option(

@@ -41,7 +41,7 @@ struct KubeExplain: AsyncParsableCommand {
     var table = ResourceTable.kubernetes
     var found = Self.split(words[0], table)
     if found == nil {
-      let store = KeelsonStore(try Session(global).client, try encryption.keys())
+      let store = try encryption.store(Session(global).client)
       table = try await mappingFailure { () async throws(StoreFailure) in
         try await ObjectReader(store).table()
       }

@@ -105,9 +105,8 @@ struct KubeGet: AsyncParsableCommand {
       throw Failure.badArguments("--revision and --at cannot be used together")
     }
     let time = try at.map { try PastTime($0) }
-    let session = try Session(global)
-    let revision = try await time?.revision(in: session.client) ?? Revision(revision ?? 0)
-    let store = KeelsonStore(session.client, try encryption.keys())
+    let store = try encryption.store(Session(global).client)
+    let revision = try await time?.revision(in: store) ?? Revision(revision ?? 0)
     let objectReader = ObjectReader(store)
     let query = try await KubeQuery(words, command: "get", in: objectReader)
     try check(query, filter)

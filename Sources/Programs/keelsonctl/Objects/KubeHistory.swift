@@ -55,7 +55,7 @@ struct KubeHistory: AsyncParsableCommand {
       throw Failure.badArguments("names cannot be combined with --all-namespaces")
     }
     let session = try Session(global)
-    let store = KeelsonStore(session.client, try encryption.keys())
+    let store = try encryption.store(session.client)
     let objectReader = ObjectReader(store)
     let query = try await KubeQuery(words, command: "history", in: objectReader)
     guard query.isOne, let request = query.requests.first, let name = request.names.first else {
@@ -65,7 +65,7 @@ struct KubeHistory: AsyncParsableCommand {
     let key = type.key(namespace: scope.namespace(of: type), name: name)
     var printer = VersionPrinter(
       style: style, type: type, keepsManagedFields: showManagedFields, now: WallClock.seconds)
-    let history = ObjectHistory(client: session.client, key: key)
+    let history = ObjectHistory(client: session.client, key: store.stored(key))
     let compacted = try await history.each { version in
       var version = version
       version.record = store.keys.readable(version.record)

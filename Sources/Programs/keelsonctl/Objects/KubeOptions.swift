@@ -115,15 +115,19 @@ struct KubeQuery {
     _ words: [String], command: String, in objectReader: ObjectReader<KeelsonStore>
   ) async throws(Failure) {
     let requested = try Self.split(words, command: command)
-    table = .kubernetes
-    let known = table
-    if requested.contains(where: { known.type(named: $0.kind) == nil }) {
+    var table = ResourceTable.kubernetes
+    if requested.contains(where: { table.type(named: $0.kind) == nil }) {
       table = try await mappingFailure { () async throws(StoreFailure) in
         try await objectReader.table()
       }
     }
+    try self.init(words, command: command, table: table)
+  }
+
+  init(_ words: [String], command: String, table: ResourceTable) throws(Failure) {
+    self.table = table
     requests = []
-    for (kind, names) in requested {
+    for (kind, names) in try Self.split(words, command: command) {
       if let type = table.type(named: kind) {
         requests.append(Request(type: type, names: names))
         continue
@@ -141,6 +145,10 @@ struct KubeQuery {
   func check(_ filter: ObjectFilter, all: Bool, _ scope: NamespaceOptions, command: String)
     throws(Failure)
   {
+    // Such as `-l "$A $B"` with unset variables.
+    if filter.labels?.requirements.isEmpty == true || filter.fields?.paths.isEmpty == true {
+      throw .badArguments("a selector is empty: to select all objects, use --all")
+    }
     if hasNames {
       if all || !filter.isEmpty { throw .badArguments("names cannot be combined with selectors") }
       if scope.allNamespaces {

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Encryption
 internal import KeelsonClient
 internal import Manifests
 internal import Primitives
@@ -22,7 +23,8 @@ struct KubePreflight: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("Read this snapshot file instead of a store.", valueName: "file"))
+    help: ArgumentHelp("Read this snapshot file instead of a store.", valueName: "file"),
+    completion: .file())
   var snapshot: String?
 
   @Flag(help: "Accept a file without a hash, such as a copy from a data directory.")
@@ -45,7 +47,7 @@ struct KubePreflight: AsyncParsableCommand {
     var preflight = Preflight()
     if let snapshot {
       for pair in try StoredPair.find(
-        Preflight.prefix, isPrefix: true, revision: .zero, inSnapshot: snapshot,
+        keys.prefix.stored(Preflight.prefix), isPrefix: true, revision: .zero, inSnapshot: snapshot,
         skipsHashCheck: skipHashCheck)
       {
         preflight.add(
@@ -53,14 +55,15 @@ struct KubePreflight: AsyncParsableCommand {
       }
     } else {
       var pages = StorePages(
-        try Session(global).client, bytes: Self.pageBytes, keys: .prefix(Preflight.prefix))
+        try Session(global).client, bytes: Self.pageBytes,
+        keys: .prefix(keys.prefix.stored(Preflight.prefix)))
       while let page = try await pages.next() {
         for record in page.records { preflight.add(keys.readable(StoredRecord(record))) }
       }
     }
     guard preflight.objectCount > 0 else {
       throw Failure(
-        .error, "there are no objects under /registry/, and no other --etcd-prefix is supported")
+        .error, "there are no objects under \(encryption.etcdPrefix): check --etcd-prefix")
     }
     let findings = preflight.findings
     for finding in findings {
@@ -70,7 +73,10 @@ struct KubePreflight: AsyncParsableCommand {
         Output.write("  and \(finding.count - finding.examples.count) more\n")
       }
     }
-    let problems = findings.count { $0.severity == .problem }
+    if !keys.prefix.isStandard {
+      Output.write("problem: Keelson's Kubernetes API serves only the objects under /registry\n")
+    }
+    let problems = findings.count { $0.severity == .problem } + (keys.prefix.isStandard ? 0 : 1)
     let summary =
       "\(counted(preflight.objectCount, "object")) checked, \(counted(problems, "problem"))"
     if problems > 0 { throw Failure(.error, summary) }

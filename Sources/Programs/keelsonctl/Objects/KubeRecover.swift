@@ -50,7 +50,8 @@ struct KubeRecover: AsyncParsableCommand {
   var revision: Int64?
 
   @Option(
-    parsing: .unconditional, help: ArgumentHelp("Read this snapshot file.", valueName: "file"))
+    parsing: .unconditional, help: ArgumentHelp("Read this snapshot file.", valueName: "file"),
+    completion: .file())
   var snapshot: String?
 
   @OptionGroup var archive: ArchiveOptions
@@ -89,7 +90,7 @@ struct KubeRecover: AsyncParsableCommand {
       throw Failure.badArguments("a snapshot has no times: use --revision")
     }
     let client = try Session(global).client
-    let store = KeelsonStore(client, try encryption.keys())
+    let store = try encryption.store(client)
     do {
       var search = try await newSearch(in: store)
       let source = try await fill(&search, store)
@@ -147,9 +148,9 @@ struct KubeRecover: AsyncParsableCommand {
     }
     guard let snapshot else {
       let history = DecryptedStates(StoreHistoryStates(client: client), store.keys)
-      if let revision = try await time?.revision(in: client, hint: Self.olderStates) ?? revision {
+      if let revision = try await time?.revision(in: store, hint: Self.olderStates) ?? revision {
         do throws(any Error) {
-          _ = try await client.get(Bytes("/registry/".utf8), revision: revision)
+          _ = try await client.get(store.stored(Bytes("/registry/".utf8)), revision: revision)
         } catch let error as KeelsonError where error.code == .compacted {
           throw Failure(
             .error,

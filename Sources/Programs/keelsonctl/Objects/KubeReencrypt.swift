@@ -32,7 +32,8 @@ struct KubeReencrypt: AsyncParsableCommand {
   @Option(
     parsing: .unconditionalSingleValue,
     help: ArgumentHelp(
-      "Also look for old keys in this snapshot file; may be repeated.", valueName: "file"))
+      "Also look for old keys in this snapshot file; may be repeated.", valueName: "file"),
+    completion: .file())
   var snapshot: [String] = []
 
   @OptionGroup var archive: ArchiveOptions
@@ -54,7 +55,7 @@ struct KubeReencrypt: AsyncParsableCommand {
       throw Failure.badArguments("kube reencrypt command takes no arguments")
     }
     let keys = try encryption.keys()
-    if keys === EncryptionKeys.none {
+    if !keys.isConfigured {
       throw Failure.badArguments("kube reencrypt command needs --encryption-provider-config")
     }
     guard keys.outages.isEmpty else {
@@ -78,7 +79,9 @@ struct KubeReencrypt: AsyncParsableCommand {
 
   /// Checks that no member still writes with another key, which would undo the work.
   private func check(_ writers: [EncryptionRecord.Writer], in store: KeelsonStore) async throws {
-    guard let record = try await store.writing.record() else { return }
+    guard store.keys.prefix.isStandard, let record = try await store.writing.record() else {
+      return
+    }
     if record.members.isEmpty {
       throw Failure(
         .error, "no member has --encryption-provider-config, so none could read the result")
@@ -99,7 +102,7 @@ struct KubeReencrypt: AsyncParsableCommand {
   private func rewriteAll(in store: KeelsonStore) async throws -> Int {
     let meter = ProgressMeter(logsProgress: true)
     var (scanned, total, stale, failures) = (0, 0, 0, 0)
-    for prefix in KeyUsage.prefixes {
+    for prefix in KeyUsage.prefixes(of: store.keys) {
       var request = RangeRequest(.prefix(prefix))
       request.limit = Int64(Self.pageRecords)
       while true {
@@ -140,8 +143,9 @@ struct KubeReencrypt: AsyncParsableCommand {
       for _ in 0..<attemptsMax {
         let decrypted = try store.keys.decrypt(record.value, at: record.key)
         if !decrypted.isStale || isDryRun { return .success(decrypted.isStale) }
+        let key = store.keys.prefix.canonical(record.key)
         var put = PutRequest(
-          record.key, try await store.writing.encrypted(decrypted.value, at: record.key))
+          record.key, try await store.writing.encrypted(decrypted.value, at: key))
         put.keepsLease = true
         var transaction = Transaction()
         transaction.conditions = [.modified(record.key, .equal, record.modRevision)]

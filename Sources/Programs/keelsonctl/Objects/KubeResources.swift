@@ -69,7 +69,7 @@ struct KubeResources: AsyncParsableCommand {
     guard sortBy.map({ ["name", "kind"].contains($0) }) ?? true else {
       throw Failure.badArguments("--sort-by takes name or kind")
     }
-    let store = KeelsonStore(try Session(global).client, try encryption.keys())
+    let store = try encryption.store(Session(global).client)
     let table = try await mappingFailure { () async throws(StoreFailure) in
       try await ObjectReader(store).table()
     }

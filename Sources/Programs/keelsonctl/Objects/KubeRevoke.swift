@@ -40,7 +40,7 @@ struct KubeRevoke: AsyncParsableCommand {
     let name = try user.name(for: "revoke")
     let session = try Session(global)
     let (store, members) = (
-      KeelsonStore(session.client, try encryption.keys()),
+      try encryption.store(session.client),
       try await session.client.members().members
     )
     var revision: Revision?

@@ -56,7 +56,7 @@ struct KubeRotateCA: AsyncParsableCommand {
     }
     if finish, restart { throw Failure.badArguments("--finish and --restart exclude each other") }
     let session = try Session(global)
-    let store = KeelsonStore(session.client, try encryption.keys())
+    let store = try encryption.store(session.client)
     var (hasWritten, hasRetired) = (false, false)
     while true {
       guard let (stored, revision) = try await store.content(at: StoredCA.key, StoredCA.init) else {

@@ -38,7 +38,7 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
       throw Failure.badArguments("kube rotate-token-key command takes no arguments")
     }
     if let keep, keep < 0 { throw Failure.badArguments("--keep is \(keep); a count is expected") }
-    let store = KeelsonStore(try Session(global).client, try encryption.keys())
+    let store = try encryption.store(Session(global).client)
     let new: Bytes
     do throws(IdentityError) { new = try TokenKey.makePrivateKey() } catch {
       throw Failure(.error, "\(error)")

@@ -41,17 +41,20 @@ struct KubeUser: AsyncParsableCommand {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "A new file, or - for standard output (default: <name>.kubeconfig).", valueName: "file"))
+      "A new file, or - for standard output (default: <name>.kubeconfig).", valueName: "file"),
+    completion: .file())
   var out: String?
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The members' own CA, if they have this flag.", valueName: "file"))
+    help: ArgumentHelp("The members' own CA, if they have this flag.", valueName: "file"),
+    completion: .file())
   var kubeCaFile: String?
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The private key for --kube-ca-file.", valueName: "file"))
+    help: ArgumentHelp("The private key for --kube-ca-file.", valueName: "file"),
+    completion: .file())
   var kubeCaKeyFile: String?
 
   @OptionGroup var user: KubeUserArgument
@@ -59,7 +62,8 @@ struct KubeUser: AsyncParsableCommand {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "The CA that verifies the server, if members have --tls-cert-file.", valueName: "file"))
+      "The CA that verifies the server, if members have --tls-cert-file.", valueName: "file"),
+    completion: .file())
   var certificateAuthority: String?
 
   @OptionGroup var encryption: EncryptionOptions
@@ -74,7 +78,7 @@ struct KubeUser: AsyncParsableCommand {
       throw Failure.badArguments("\"\(name)\" is not a valid file name: give one with --out")
     }
     let session = try Session(global)
-    let store = KeelsonStore(session.client, try encryption.keys())
+    let store = try encryption.store(session.client)
     let authorities = try await authorities(in: store)
     let revocations = try await store.content(at: StoredRevocations.key, StoredRevocations.init)
     let pair = try issue(

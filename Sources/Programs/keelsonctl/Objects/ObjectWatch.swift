@@ -53,9 +53,9 @@ struct ObjectWatch {
   }
 
   private mutating func follow(from revision: Revision) async throws {
-    var keys = KeySelection.prefix(request.type.prefix(namespace: namespace))
+    var keys = KeySelection.prefix(store.stored(request.type.prefix(namespace: namespace)))
     if let name = request.names.first {
-      keys = .key(request.type.key(namespace: namespace, name: name))
+      keys = .key(store.stored(request.type.key(namespace: namespace, name: name)))
     }
     var watch = WatchRequest(keys, startRevision: revision)
     watch.returnsPrevious = true

@@ -135,19 +135,23 @@ struct DecryptedStates<Base: PastStates>: PastStates {
   var isBackup: Bool { base.isBackup }
 
   func forEachVersion(of wanted: [Bytes], _ body: (StoredRecord) -> Void) async throws {
-    try await base.forEachVersion(of: wanted) { body(keys.readable($0)) }
+    try await base.forEachVersion(of: wanted.map(keys.prefix.stored)) { body(keys.readable($0)) }
   }
 
   func forEachChange(
     below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void
   ) async throws {
-    try await base.forEachChange(below: prefix, in: revisions) { body(keys.readable($0)) }
+    try await base.forEachChange(below: keys.prefix.stored(prefix), in: revisions) {
+      body(keys.readable($0))
+    }
   }
 
   func records(at wanted: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool)
     async throws -> [StoredRecord]
   {
-    try await base.records(at: wanted, revision: revision) { isWanted(keys.readable($0)) }.map(
+    try await base.records(at: wanted.map(keys.prefix.stored), revision: revision) {
+      isWanted(keys.readable($0))
+    }.map(
       keys.readable)
   }
 }

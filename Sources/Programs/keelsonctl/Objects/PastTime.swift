@@ -30,13 +30,13 @@ struct PastTime {
   }
 
   /// Returns the revision that was current at this time.
-  func revision(in client: StoreClient, hint: String = "") async throws -> Revision {
+  func revision(in store: KeelsonStore, hint: String = "") async throws -> Revision {
     let tooOld = Failure(
       .error, "--at \(text): the store's history does not reach back that far\(hint)")
     do {
-      guard let revision = try await client.revision(at: time) else { throw tooOld }
+      guard let revision = try await store.client.revision(at: time) else { throw tooOld }
       // Read at the revision now, so that a compaction error can name the requested time.
-      _ = try await client.get(Bytes("/registry/".utf8), revision: revision)
+      _ = try await store.client.get(store.stored(Bytes("/registry/".utf8)), revision: revision)
       return revision
     } catch let error as KeelsonError where error.code == .compacted {
       throw tooOld

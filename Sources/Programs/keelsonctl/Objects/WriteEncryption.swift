@@ -1,3 +1,4 @@
+internal import APIMachinery
 internal import Authorization
 internal import Encryption
 internal import KeelsonClient
@@ -19,13 +20,20 @@ actor WriteEncryption {
   private let keys: EncryptionKeys
   private var cluster: Task<Result<Cluster, StoreFailure>, Never>?
   private var checked: Set<ResourcePattern> = []
+  private var samples: [ResourcePattern: Task<StoreFailure?, Never>] = [:]
+
+  private static let sampledRecords: Int64 = 8
+  /// The size of a resource up to which its newest values are sampled too. etcd loads all to sort.
+  private static let sortedRecordsMax: Int64 = 10_000
 
   init(_ client: StoreClient, _ keys: EncryptionKeys) { (self.client, self.keys) = (client, keys) }
 
   /// Returns the stored form of a value. One that is encrypted already, as from a backup, stays as it is.
   func encrypted(_ value: Bytes, at key: Bytes) async throws(StoreFailure) -> Bytes {
     guard let resource = ResourcePattern(key: key) else { return value }
-    let record = try await record()
+    let stored = keys.prefix.stored(key)
+    // The members know nothing about the objects under another prefix.
+    let record = stored == key ? try await record() : nil
     do throws(EncryptionError) {
       if EncryptionKeys.isEncrypted(value.span) {
         try record?.checkWriting(resource, encrypted: value)
@@ -33,10 +41,55 @@ actor WriteEncryption {
       }
       if !checked.contains(resource) { try record?.checkWriting(resource, with: keys) }
       checked.insert(resource)
-      // A long command must go on confirming its KMS key.
-      keys.refresh()
-      return try keys.encrypt(value, at: key)
     } catch { throw StoreFailure(error.description, isFinal: false) }
+
+    // A kube-apiserver records its keys nowhere, so only its values show that it encrypts.
+    if key.starts(with: ResourceType.root.utf8), record == nil || !keys.covers(stored) {
+      let sample = samples[resource] ?? Task { await self.mismatch(in: resource, beside: key) }
+      samples[resource] = sample
+      if let failure = await sample.value { throw failure }
+    }
+
+    // A long command must go on confirming its KMS key.
+    keys.refresh()
+    do throws(EncryptionError) { return try keys.encrypt(value, at: stored) } catch {
+      throw StoreFailure(error.description, isFinal: false)
+    }
+  }
+
+  /// Returns an error if a sample of a resource has encrypted values, and `keys` decrypt none.
+  private func mismatch(in resource: ResourcePattern, beside key: Bytes) async -> StoreFailure? {
+    let all =
+      ResourceTable.kubernetes.type(ofKey: key)?.prefix()
+      ?? Bytes("\(ResourceType.root)\(resource.group)/\(resource.plural)/".utf8)
+    let namespace = Bytes(key[...(key.lastIndex(of: UInt8(ascii: "/")) ?? 0)])
+    for prefix in [all, namespace] {
+      let found: [KeyValue]
+      do throws(KeelsonError) { found = try await sample(of: keys.prefix.stored(prefix)) } catch {
+        if error.code == .permissionDenied { continue }
+        return StoreFailure(error)
+      }
+      let encrypted = found.filter {
+        EncryptionKeys.keyName(of: $0.value) != EncryptionKeys.clearText
+      }
+      guard let last = encrypted.last,
+        encrypted.allSatisfy({ (try? keys.decrypt($0.value, at: $0.key)) == nil })
+      else { return nil }
+      return StoreFailure(
+        "the stored \(resource) are encrypted with \(EncryptionKeys.keyName(of: last.value)): "
+          + "pass the API server's --encryption-provider-config", isFinal: false)
+    }
+    return nil
+  }
+
+  /// Returns the first values, and the newest, because encryption may have been enabled recently.
+  private func sample(of prefix: Bytes) async throws(KeelsonError) -> [KeyValue] {
+    var request = RangeRequest(.prefix(prefix))
+    request.limit = Self.sampledRecords
+    let first = try await client.range(request)
+    guard first.hasMore, first.count <= Self.sortedRecordsMax else { return first.records }
+    (request.sortTarget, request.sortOrder) = (.modified, .descending)
+    return first.records + (try await client.range(request).records)
   }
 
   /// Returns what the members encrypt; nil if that is unknown.

@@ -3,8 +3,33 @@
 /// Flags may appear anywhere, even before the command. Boolean flags may have a value (`--hex=false`). Short flags may
 /// have an attached value (`-wjson`) or be combined (`-Aw`). Arguments after `--` are unchanged, and so are unknown
 /// flags, which the parser reports.
+///
+/// An unset shell variable must not change what a command does. So a flag is never the value of the
+/// one before it, and an empty value is an error, unless etcdctl or kubectl gives it a meaning.
 enum ArgumentNormalizer {
   static func normalized(_ arguments: [String]) throws(Failure) -> [String] {
+    let joined = try reordered(arguments)
+    let end = joined.firstIndex(of: "--") ?? joined.count
+    var result: [String] = []
+    for argument in joined[..<end] {
+      guard let flag = Flag(argument, behind: nil), flag.value == "", FlagTable.contains(flag.name)
+      else {
+        result.append(argument)
+        continue
+      }
+      // After `--name=`, the parser would take the next argument for the value.
+      switch flag.name {
+      case "api-group": result += [flag.spelling, ""]
+      case "prefix" where joined.first == "make-mirror": break
+      case let name where FlagTable.omittedIfEmpty.contains(name): break
+      default: throw .badArguments("empty string is passed to \(flag.spelling) option")
+      }
+    }
+    return result + joined[end...]
+  }
+
+  /// Puts the command first, and joins each flag with its value.
+  private static func reordered(_ arguments: [String]) throws(Failure) -> [String] {
     var own: [String] = []
     var globals: [String] = []
     var arguments = arguments
@@ -59,7 +84,8 @@ enum ArgumentNormalizer {
       } else if FlagTable.globalOptions.contains(flag.name) || FlagTable.options.contains(flag.name)
         || isOption(flag, of: command)
       {
-        guard let value = flag.value ?? (position < arguments.count ? arguments[position] : nil)
+        let next = arguments[position...].prefix(1).first { !isFlag($0, behind: command) }
+        guard let value = flag.value ?? next
         else { throw Failure(.error, "flag needs an argument: \(flag.spelling)") }
         if flag.value == nil { position += 1 }
         let joined = "--\(flag.name)=\(value)"
@@ -73,6 +99,11 @@ enum ArgumentNormalizer {
       }
     }
     return CommandTree.commandFirst(command == nil ? own + deferred : own) + globals
+  }
+
+  private static func isFlag(_ argument: String, behind command: String?) -> Bool {
+    guard let flag = Flag(argument, behind: command) else { return false }
+    return flag.joined == nil && FlagTable.contains(flag.name)
   }
 
   private static func isOption(_ flag: Flag, of command: String?) -> Bool {

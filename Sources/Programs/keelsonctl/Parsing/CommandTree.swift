@@ -50,6 +50,25 @@ enum CommandTree {
     return (names + arguments.indices.filter { !names.contains($0) }).map { arguments[$0] }
   }
 
+  /// The number of leading arguments that must not be empty, for commands in which others may be:
+  /// keys, values, the arguments of a program, and names that etcdctl leaves to the server.
+  private static let requiredArguments = [
+    "put": 0, "get": 0, "del": 0, "watch": 0, "role": 0, "user": 0, "kube decode": 0,
+    "lock": 1, "elect": 1, "barrier": 1, "sequence": 1, "register": 2,
+  ]
+
+  /// Rejects the empty arguments of a normalized command line, which come from unset variables.
+  static func checkEmptyArguments(_ arguments: [String]) throws(Failure) {
+    let words = zip([""] + arguments, arguments)
+      .filter { $0.0 != "--api-group" && !$0.1.hasPrefix("-") }.map(\.1)
+    guard let empty = words.firstIndex(of: "") else { return }
+    let names = walk(words).path.split(separator: " ").dropFirst()
+    let count = requiredArguments[names.joined(separator: " ")] ?? requiredArguments[words[0]]
+    if empty - names.count < count ?? .max {
+      throw .badArguments("argument \(empty - names.count + 1) is empty")
+    }
+  }
+
   /// Follows words from the root to a command, stopping at the first unknown subcommand.
   private static func walk(
     _ words: some Sequence<String>

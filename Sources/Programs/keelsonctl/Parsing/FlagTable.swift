@@ -24,7 +24,7 @@ enum FlagTable {
     "no-headers", "show-labels", "show-kind", "show-managed-fields", "ignore-not-found", "all",
     "force", "learner", "promote-when-ready", "replace", "cut-over", "overwrite", "without-users",
     "auto-compact",
-    "auto-defrag", "yes", "allow-unencrypted", "finish", "restart", "encrypt",
+    "auto-defrag", "yes", "allow-unencrypted", "finish", "restart", "encrypt", "include-secrets",
   ]
 
   /// Command-specific boolean flags that have a `--no-` form.
@@ -60,8 +60,21 @@ enum FlagTable {
     "load", "duration", "keep", "at", "backup-dir", "backup-retention", "target", "key-file",
     "timeline",
     "to-revision", "to-time", "backup", "retention", "thinning", "encryption-provider-config",
-    "kube-ca-file", "kube-ca-key-file", "certificate-authority",
+    "kube-ca-file", "kube-ca-key-file", "certificate-authority", "kubeconfig", "context",
+    "etcd-prefix", "exclude",
   ]
+
+  /// The flags for which an empty value means none, as in etcdctl.
+  static let omittedIfEmpty: Set<String> = [
+    "user", "password", "discovery-srv", "discovery-srv-name", "order", "sort-by", "wal-dir",
+    "new-user-password", "dest-prefix", "dest-cacert", "dest-cert", "dest-key", "dest-user",
+    "dest-password",
+  ]
+
+  /// Returns whether some command has a flag.
+  static func contains(_ name: String) -> Bool {
+    isSwitch(name) || options.contains(name) || globalOptions.contains(name)
+  }
 
   /// Flags that take a value in one command and are boolean in others.
   static let optionsOfCommands: [String: Set<String>] = [

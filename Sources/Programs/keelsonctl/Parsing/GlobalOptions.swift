@@ -51,19 +51,19 @@ struct ConnectionOptions: ParsableArguments {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "CA bundle for verifying the server's certificate.", valueName: "file"))
+      "CA bundle for verifying the server's certificate.", valueName: "file"), completion: .file())
   var cacert: String?
 
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "Client certificate for TLS.", valueName: "file"))
+      "Client certificate for TLS.", valueName: "file"), completion: .file())
   var cert: String?
 
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "Private key for --cert.", valueName: "file")
+      "Private key for --cert.", valueName: "file"), completion: .file()
   )
   var key: String?
 

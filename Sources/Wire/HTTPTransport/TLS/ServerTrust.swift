@@ -14,20 +14,34 @@ public struct ServerTrust: Sendable {
 
   /// Loads CA certificates. Cost: milliseconds, and more for the system's trust store.
   /// - Parameter authorities: PEM certificates, or empty for the system's trust store.
-  public init(authorities: Bytes) throws(TransportError) {
+  /// - Parameter identity: the client's certificate chain and key in PEM, if it has one.
+  /// - Parameter verifies: if false, any server is accepted.
+  public init(
+    authorities: Bytes, identity: (chain: Bytes, key: Bytes)? = nil, verifies: Bool = true
+  ) throws(TransportError) {
+    var subject = "the CA certificates"
     do {
       var configuration = NIOSSL.TLSConfiguration.makeClientConfiguration()
       configuration.applicationProtocols = ["http/1.1"]
       configuration.minimumTLSVersion = .tlsv12
+      if !verifies { configuration.certificateVerification = .none }
       if !authorities.isEmpty {
         configuration.trustRoots = .certificates(try NIOSSLCertificate.fromPEMBytes(authorities))
       }
+      if let identity {
+        subject = "the client certificate and its key"
+        configuration.certificateChain = try NIOSSLCertificate.fromPEMBytes(identity.chain).map {
+          .certificate($0)
+        }
+        configuration.privateKey = .privateKey(
+          try NIOSSLPrivateKey(bytes: identity.key, format: .pem))
+      }
       context = try NIOSSLContext(configuration: configuration)
-      isChecked = true
+      isChecked = verifies
       takesCommonNames = false
-      verifier = PeerCertificateVerifier(partialChainsOf: authorities)
+      verifier = verifies ? PeerCertificateVerifier(partialChainsOf: authorities) : nil
     } catch {
-      throw TransportError(.tls, "the CA certificates cannot be read")
+      throw TransportError(.tls, "\(subject) cannot be read")
     }
   }
 

@@ -1,0 +1,36 @@
+internal import APIMachinery
+package import Primitives
+
+/// The `--etcd-prefix` of a kube-apiserver, which replaces `/registry/` in the keys of objects.
+package struct StoragePrefix: Sendable {
+  package static let standard = StoragePrefix(ResourceType.root)
+
+  /// The prefix, with a slash at both ends.
+  package let root: Bytes
+  package let isStandard: Bool
+
+  private static let ownKeys = Bytes("/keelson/kubernetes/".utf8)
+
+  /// Cleans the prefix like a path, as kube-apiserver does.
+  package init(_ text: String) {
+    var parts: [Substring] = []
+    for part in text.split(separator: "/") where part != "." {
+      if part == ".." { _ = parts.popLast() } else { parts.append(part) }
+    }
+    let path = "/" + parts.map { String($0) + "/" }.joined()
+    root = Bytes(path.utf8)
+    isStandard = path == ResourceType.root
+  }
+
+  /// Returns where a key under `/registry/` is stored. Other keys stay as they are.
+  package func stored(_ key: Bytes) -> Bytes {
+    if isStandard || !key.starts(with: Self.standard.root) { return key }
+    return root + key.dropFirst(Self.standard.root.count)
+  }
+
+  /// Reverses `stored`.
+  package func canonical(_ key: Bytes) -> Bytes {
+    if isStandard || !key.starts(with: root) || key.starts(with: Self.ownKeys) { return key }
+    return Self.standard.root + key.dropFirst(root.count)
+  }
+}

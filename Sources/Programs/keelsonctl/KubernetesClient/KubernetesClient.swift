@@ -1,0 +1,103 @@
+internal import Documents
+internal import HTTPTransport
+internal import Primitives
+internal import S3
+
+/// A client of the Kubernetes API, in JSON.
+actor KubernetesClient {
+  /// The namespace of the kubeconfig's context, if it has one.
+  nonisolated let namespace: String?
+
+  private let access: KubernetesAccess
+  private let timeoutSeconds: Double
+  private let connections = HTTP1ConnectionPool(countMax: 4, idleSeconds: 30)
+  private var login: (authorization: String?, trust: ServerTrust?)?
+
+  private static let responseBytesMax = 256 << 20
+  private static let attemptsMax = 10
+
+  init(_ access: KubernetesAccess, timeoutSeconds: Double = 300) {
+    self.access = access
+    self.timeoutSeconds = timeoutSeconds
+    namespace = access.namespace
+  }
+
+  /// Sends a request, and returns any response. An error that is not JSON becomes a `message`.
+  /// - Parameter path: percent-encoded, unlike `query`.
+  func send(
+    _ method: String, _ path: String, query: [(String, String)] = [], contentType: String? = nil,
+    body: Bytes = []
+  ) async throws(Failure) -> (status: Int, body: Value) {
+    guard body.count <= BatchLimits.applyBodyBytes else {
+      throw Failure(
+        .error, "the request has \(body.count) bytes; the limit is \(BatchLimits.applyBodyBytes)")
+    }
+    let parameters = query.map { "\($0.0)=\(percentEncoded($0.1))" }.joined(separator: "&")
+    var request = HTTP1Request(method, access.server.path + path)
+    if !parameters.isEmpty { request.path += "?" + parameters }
+    request.host = access.server.authority
+    request.serverName = access.serverName
+    request.proxy = access.proxy
+    request.headers = access.impersonation
+    request.headers.append("accept", "application/json")
+    if !body.isEmpty { request.headers.append("content-type", contentType ?? "application/json") }
+    request.body = body
+
+    let response = try await exchangeWithRetries(request)
+    if let value = try? Value(json: response.body) { return (response.status, value) }
+    guard response.status >= 300 else {
+      throw Failure(.error, "\(access.server.authority): the response for \(path) is not JSON")
+    }
+    let text = String(decoding: response.body.prefix(200).prefix { $0 >= 0x20 }, as: UTF8.self)
+    return (response.status, Value.emptyObject.with("message", .string(text)))
+  }
+
+  /// Repeats only requests that the server has rejected without executing them.
+  private func exchangeWithRetries(_ request: HTTP1Request) async throws(Failure) -> HTTPResponse {
+    let mayHaveExpired = login != nil && access.plugin != nil
+    var response = try await exchange(request)
+    if response.status == 401, mayHaveExpired {
+      login = nil
+      response = try await exchange(request)
+    }
+    for _ in 1..<Self.attemptsMax where response.status == 429 {
+      guard let seconds = UInt8(response.headers.first(named: "retry-after") ?? "") else { break }
+      try? await Task.sleep(for: .seconds(min(Double(seconds), timeoutSeconds)))
+      response = try await exchange(request)
+    }
+    return response
+  }
+
+  private func exchange(_ request: HTTP1Request) async throws(Failure) -> HTTPResponse {
+    let (authorization, trust) = try logIn()
+    var request = request
+    if let authorization { request.headers.append("authorization", authorization) }
+    // The pool may deliver a request twice.
+    let pool = request.method == "GET" ? connections : nil
+    let result = await withCheckedContinuation { continuation in
+      request.send(
+        to: access.server.endpoint, trusting: trust, seconds: timeoutSeconds,
+        limit: Self.responseBytesMax, over: pool
+      ) { continuation.resume(returning: $0) }
+    }
+    do throws(TransportError) { return try result.get() } catch {
+      let isUncertain = pool == nil && (error.code == .timeout || error.code == .closed)
+      let outcome = isUncertain ? "; the request may have been applied" : ""
+      throw Failure(.badConnection, "\(access.server.authority): \(error)\(outcome)")
+    }
+  }
+
+  private func logIn() throws(Failure) -> (authorization: String?, trust: ServerTrust?) {
+    if let login { return login }
+    guard access.server.isSecure else { return (nil, nil) }
+    var credentials = access.credentials
+    if let plugin = access.plugin { credentials = try plugin.run() }
+    do throws(TransportError) {
+      let trust = try ServerTrust(
+        authorities: access.authorities, identity: credentials.identity,
+        verifies: access.verifiesServer)
+      login = (credentials.authorization, trust)
+      return (credentials.authorization, trust)
+    } catch { throw Failure(error) }
+  }
+}
