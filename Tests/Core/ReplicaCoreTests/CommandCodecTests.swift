@@ -163,9 +163,15 @@ struct CommandGenerator {
         .leaseExpire(LeaseID(number()), term: Term(entropy.next())),
         .timeMark(WallTime(nanoseconds: number())),
         .startTimeline(TimelineID(rawValue: entropy.next()), at: Revision(number())),
-        .cleanup(transaction(depth: 0)),
-      ][below(4)]
+        .cleanup(transaction(depth: 0)), .cleanup(batch()), .store(.transaction(batch())),
+      ][below(6)]
     }
+  }
+
+  func batch() -> TransactionOperation {
+    var batch = transaction(depth: 0)
+    batch.isBatch = true
+    return batch
   }
 }
 

@@ -34,6 +34,28 @@ struct LargeTransactionTests {
     #expect(throws: CallStatus.duplicateKey) { try whole.check(limit: 128) }
   }
 
+  @Test("a batch writes distinct single keys, which are all audited")
+  func batches() throws {
+    func put(_ number: Int) -> Bytes {
+      [0x12, 6, 0x12, 4, 0x0A, 2, UInt8(number >> 8), UInt8(number & 255)]
+    }
+    let many = (0..<300).flatMap(put)
+    #expect(try TransactionOperation(batch: many).success.count == 300)
+    let names = CallNames(KVService.batchPath, many, operationsMax: 128)
+    #expect(names.events.flatMap(\.uses).count == 300)
+
+    let nested: Bytes = [0x12, 2, 0x22, 0]
+    let rangeDeletion: Bytes = [0x12, 8, 0x1A, 6, 0x0A, 1, 1, 0x12, 1, 2]
+    let putOnFailure: Bytes = [0x1A, 5, 0x12, 3, 0x0A, 1, 2]
+    let tooMany = (1...BatchLimits.operationsMax).flatMap(put)
+    for rest in [put(0), nested, rangeDeletion, putOnFailure, tooMany] {
+      let status = #expect(throws: CallStatus.self) {
+        try TransactionOperation(batch: put(0) + rest)
+      }
+      #expect(status?.code == .invalidArgument)
+    }
+  }
+
   @Test("a transaction that is refused for its length costs an audit log nothing")
   func auditedLength() {
     // As many conditions as fit into a request, and puts of another key than theirs.

@@ -145,6 +145,23 @@ struct KeyAccessTests {
     await Self.stop(server, endpoint)
   }
 
+  @Test("a batch is authorized for each of its writes")
+  func batches() async throws {
+    let (server, endpoint) = try await Self.start("create")
+    let ann = try await endpoint.connect("ann")
+    let keys = [Self.maps + "shop/new1", Self.maps + "shop/new2"]
+    var batch = Etcdserverpb_TxnRequest()
+    batch.success = keys.map { Self.step(Self.put($0)) }
+    for key in keys {
+      #expect(!(try await ann.may("/keelson.v1.Batch/Txn", batch)))
+      #expect(!server.has(keys[0]))
+      batch.compare.append(Self.condition(key, isThere: false))
+    }
+    #expect(try await ann.may("/keelson.v1.Batch/Txn", batch))
+    #expect(server.has(keys[1]))
+    await Self.stop(server, endpoint)
+  }
+
   @Test("keys that a lease would delete need the delete permission")
   func leases() async throws {
     let (server, endpoint) = try await Self.start("create", "update")

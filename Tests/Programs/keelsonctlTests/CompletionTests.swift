@@ -102,7 +102,9 @@ struct CompletionTests {
     }
   }
 
-  @Test("bash completes commands, subcommands and flags", arguments: lines)
+  @Test(
+    "bash completes commands, subcommands, flags and paths",
+    arguments: lines + [("keelsonctl apply -f /etc/passw", "/etc/passwd")])
   func bash(line: String, expected: String) throws {
     try withScript(.bash) { path in
       let words = line.split(separator: " ").map(String.init)

@@ -13,7 +13,7 @@ import Testing
 @Suite("Data of earlier releases")
 struct ReleasedDataTests {
   /// Unpacks the fixture, which `Released/README.md` describes.
-  private static func unpack(level: Int = 1, into directory: String) throws {
+  static func unpack(level: Int = 1, into directory: String) throws {
     let folder = #filePath.split(separator: "/").dropLast().joined(separator: "/")
     let status = system("tar -xzf /\(folder)/Released/member-\(level).tar.gz -C \(directory)")
     try #require(status == 0)
@@ -65,6 +65,18 @@ struct ReleasedDataTests {
       configuration: MemberConfiguration(dataDirectory: directory.path + "/restored"))
     defer { restored.stop() }
     #expect(restored.store.compactedRevision.rawValue > 1_000_000_000)
+  }
+
+  @Test("of feature level 4 replays a batch with a revision for each write")
+  func batches() throws {
+    let directory = TemporaryDirectory()
+    try Self.unpack(level: 4, into: directory.path)
+    let member = try Member.start(
+      configuration: MemberConfiguration(dataDirectory: directory.path + "/data"))
+    defer { member.stop() }
+    let records = try member.store.range(RangeOperation(.prefix(Bytes("k".utf8)))).records
+    #expect(records.map(\.revision.main.rawValue) == [3, 5])
+    #expect(try member.value("old") == nil)
   }
 
   @Test("opens in a cluster of three, which catches up and then records its members' instances")

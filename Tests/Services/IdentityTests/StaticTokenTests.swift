@@ -26,6 +26,14 @@ struct StaticTokenTests {
     #expect(tokens.user(of: "") == nil && tokens.user(of: "t") == nil)
   }
 
+  @Test("are found in a file with CR line ends, and spaces after commas")
+  func lenient() throws {
+    let tokens = try StaticTokens(Bytes("t1, ann, 1, \"devs, a team\"\rt2,bob,2\r".utf8))
+    #expect(tokens.user(of: "t1")?.name == "ann")
+    #expect(tokens.user(of: "t1")?.groups == ["devs", "a team"])
+    #expect(tokens.user(of: "t2")?.uid == "2")
+  }
+
   @Test("are found in a file that starts with a byte-order mark")
   func mark() throws {
     let tokens = try StaticTokens([0xEF, 0xBB, 0xBF] + Bytes("t1,ann,1\r\n".utf8))
@@ -40,6 +48,7 @@ struct StaticTokenTests {
     arguments: [
       ("a,b,c\nt,ann", "line 2"), ("t,ann,1\n,bob,2", "line 2"), ("t,,1", "user name"),
       ("t\"x,ann,1", "quote"), ("t,\"ann,1\n", "not closed"),
+      ("a,b,c\rt,ann,1,\"devs\" # x", "line 2: unexpected text"),
     ])
   func mistakes(text: String, reason: String) {
     let error = #expect(throws: IdentityError.self) { try StaticTokens(Bytes(text.utf8)) }

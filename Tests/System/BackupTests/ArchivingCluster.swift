@@ -41,6 +41,7 @@ final class ArchivingCluster {
 
   func dataDirectory(_ member: Int = 0) -> String { "\(folder.path)/m\(member)" }
   func peerURL(_ member: Int) -> String { "http://127.0.0.1:\(ports[member].peer)" }
+  func endpoint(_ member: Int) -> String { "127.0.0.1:\(ports[member].client)" }
   var endpoints: [String] {
     ["--endpoints", members.keys.map { "127.0.0.1:\(ports[$0].client)" }.joined(separator: ",")]
   }

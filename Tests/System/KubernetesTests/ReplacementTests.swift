@@ -30,7 +30,7 @@ struct ReplacementTests {
 
   @Test(
     "with a member, or under the name kube-apiserver",
-    arguments: ["credentials", "settings", "clients", "problems", "standalone"])
+    arguments: ["credentials", "settings", "clients", "problems", "standalone", "export"])
   func script(_ name: String) async throws { try await runScript(name) }
 
   @Test(
@@ -44,6 +44,11 @@ struct ReplacementTests {
     "a cluster moves from etcd and kube-apiserver to Keelson, and back", .release,
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func takeover() async throws { try await runScript("takeover") }
+
+  @Test(
+    "keelsonctl works behind a kube-apiserver that encrypts, and has another prefix", .release,
+    .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
+  func prefix() async throws { try await runScript("prefix") }
 
   @Test(
     "CSRs have one signer, and a CA rotation waits for the pods' bundles", .release,

@@ -76,7 +76,8 @@ extension WireClient {
   func may(_ method: String, _ request: any Message) async throws -> Bool {
     do throws(CallStatus) {
       _ = try await connection.unary(
-        "/etcdserverpb." + method, message: (try? request.serializedBytes()) ?? [])
+        method.hasPrefix("/") ? method : "/etcdserverpb." + method,
+        message: (try? request.serializedBytes()) ?? [])
       return true
     } catch {
       // A call without credentials has no user.

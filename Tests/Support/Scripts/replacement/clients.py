@@ -7,7 +7,7 @@ import unittest
 from typing import Any
 
 import websocket
-from harness import CRDS, MAPS, RBAC, TIMEOUT_SECONDS, Case, Client, Member, named, until
+from harness import CRDS, MAPS, RBAC, TIMEOUT_SECONDS, Case, Client, Member, must_run, named, until
 
 API_SERVICES = "/apis/apiregistration.k8s.io/v1/apiservices"
 
@@ -118,6 +118,30 @@ class Requests(Case):
             "service": {"name": "none", "namespace": "default"}}))
         conditions = until(lambda: member.get(f"{API_SERVICES}/v1.meters.test")["status"].get("conditions"), "a condition")
         self.assertEqual((conditions[0]["status"], conditions[0]["reason"]), ("False", "NotProxied"))
+
+
+class Writes(Case):
+    def test_quotas_get_their_own_versions(self) -> None:
+        member, quotas = Member(self, "--kube-controllers=garbagecollector").start(), "/api/v1/namespaces/default/resourcequotas"
+        for name in "ab":
+            member.create(quotas, named(name, spec={"hard": {"configmaps": "9"}}))
+            member.must("PATCH", f"{quotas}/{name}/status", {"status": {"hard": {"configmaps": "9"}, "used": {"configmaps": "0"}}})
+        created = member.create(MAPS, named("m"))
+        self.assertEqual(created, member.get(f"{MAPS}/m"))
+        first = int(created["metadata"]["resourceVersion"])
+        versions = {int(quota["metadata"]["resourceVersion"]) for quota in member.get(quotas)["items"]}
+        self.assertEqual(versions, {first + 1, first + 2})
+
+    def test_only_an_apply_may_be_large(self) -> None:
+        member, body = Member(self).start(), self.folder / "body"
+        apply = "/apis/keelson.dev/v1/apply"
+        for path, size, code in [(MAPS, 4 << 20, 413), (apply, 48 << 20, 401), (apply, (48 << 20) + 1, 413)]:
+            body.write_bytes(b" " * size)
+            for version in ["--http1.1", "--http2"]:
+                response = must_run(
+                    "curl", "-sk", version, "--noproxy", "*", "-H", "Authorization: Bearer wrong", "--data-binary", f"@{body}",
+                    f"https://127.0.0.1:{member.port}{path}")
+                self.assertEqual(json.loads(response)["code"], code)
 
 
 if __name__ == "__main__":

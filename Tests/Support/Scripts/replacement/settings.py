@@ -4,7 +4,7 @@ import ipaddress
 import unittest
 from typing import Any
 
-from harness import CRDS, MAPS, PODS, PROGRAMS, RBAC, SERVICES, Case, Client, Member, must_run, named, pod, service, until
+from harness import CRDS, MAPS, PODS, PROGRAMS, RBAC, SERVICES, Case, Client, Member, encryption, must_run, named, pod, service, until
 
 CIDRS = "/apis/networking.k8s.io/v1/servicecidrs"
 
@@ -141,6 +141,14 @@ class RuntimeConfig(Case):
         self.assertEqual({resource["name"].split("/")[0] for resource in member.get("/api/v1")["resources"]}, {"namespaces"})
         member.restart()
         self.assertEqual(member.status(f"{PODS}/kept"), 200)
+
+
+class Encryption(Case):
+    def test_unknown_resources(self) -> None:
+        unknown = ["secret", "secrets, configmaps", "deployments", "deployment.apps", "*.app", "a.b.test, c.b.test"]
+        known = ["secrets", "events", "deployments.apps", "*.batch", "widgets.example.test"]
+        log = Member(self, encryption(self.folder / "keys", unknown + known, "a")).start().process.log.read_text()
+        self.assertEqual([name for name in unknown + known if f"unknown resource '{name}'" in log], unknown)
 
 
 if __name__ == "__main__":

@@ -151,7 +151,15 @@ enum AuthorizationRows {
         AuthorizationRow("KV/Txn", about, repair: .keys, difference: difference) { _, _ in request }
       }
     }
-    return rows(plain, nil) + rows(holes, insidePut) + rows(inner, Self.nested)
+    let batches = (plain + holes).filter {
+      $0.0.hasPrefix("if") || $0.0.hasPrefix("then put") || $0.0.hasPrefix("then delete")
+    }
+    .map { about, request in
+      AuthorizationRow("/keelson.v1.Batch/Txn", about, repair: .keys, isKnownToEtcd: false) {
+        _, _ in request
+      }
+    }
+    return rows(plain, nil) + rows(holes, insidePut) + rows(inner, Self.nested) + batches
   }()
 
   // MARK: Leases, locks, elections

@@ -1,0 +1,50 @@
+"""keelsonctl on the store of a kube-apiserver that has its own prefix, and encrypts Secrets."""
+
+import json
+import unittest
+
+from harness import PEERS, PORTS, PROGRAMS, Case, EnvtestFiles, Word, encryption, must_run, named, run
+
+SECRETS = "/api/v1/namespaces/default/secrets"
+
+
+class Prefix(Case):
+    def test_commands(self) -> None:
+        _, store = self.start_etcd(PROGRAMS / "keelson")
+        files, port = EnvtestFiles(self.folder), next(PORTS)
+        keys, api = encryption(self.folder / "keys", ["secrets"], "a"), files.client(port)
+        server = self.start(
+            PEERS / "kubernetes/bin/kube-apiserver", *files.flags(port, store), keys, "--etcd-prefix=tenant/one/",
+            "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none")
+        server.wait_until(lambda: api.status("/api/v1/namespaces/default") == 200 and api.status("/readyz") == 200)
+        api.create(SECRETS, named("first", data={"a": "b25l"}))
+        plain: list[Word] = [PROGRAMS / "keelsonctl", "--endpoints", store]
+        control = [*plain, "--etcd-prefix=tenant/one/"]
+        manifest = self.folder / "secret.json"
+        manifest.write_text(json.dumps(named("second", apiVersion="v1", kind="Secret", data={"a": "dHdv"})))
+
+        for wrong in [[], [encryption(self.folder / "wrong", ["secrets"], "b")]]:
+            self.assertIn("the stored secrets are encrypted", run(*control, "apply", "-f", manifest, *wrong).stderr)
+        self.assertEqual(api.status(f"{SECRETS}/second"), 404)
+        must_run(*control, "apply", "-f", manifest, keys)
+        self.assertEqual(api.get(f"{SECRETS}/second")["data"], {"a": "dHdv"})
+
+        for words in ["get secrets", "get secret first", "history secret first", "decode /tenant/one/secrets/default/first"]:
+            self.assertIn("b25l", must_run(*control, "kube", *words.split(), "-o", "yaml", keys))
+        watch = self.start(*control, "kube", "get", "secrets", "-w", "--output-watch-events", keys)
+        watch.wait_until(lambda: "first" in watch.log.read_text())
+        must_run(*control, "kube", "delete", "secret", "first", keys)
+        watch.wait_until(lambda: "DELETED" in watch.log.read_text())
+        must_run(*control, "kube", "recover", "secret", "first", "--yes", keys)
+        self.assertEqual(api.get(f"{SECRETS}/first")["data"], {"a": "b25l"})
+
+        self.assertIn("2 objects", must_run(*control, "export", "-o", self.folder / "out", "--include-secrets", keys))
+        self.assertIn("only the objects under /registry", run(*control, "kube", "preflight", keys).stdout)
+        rotated = encryption(self.folder / "rotated", ["secrets"], "b", "a")
+        self.assertIn("2 values rewritten", must_run(*control, "kube", "reencrypt", rotated))
+        self.assertIn("b25l", must_run(*control, "kube", "get", "secrets", "-o", "yaml", rotated))
+        self.assertEqual(must_run(*plain, "get", "--prefix", "/registry", "--keys-only"), "")
+
+
+if __name__ == "__main__":
+    unittest.main()

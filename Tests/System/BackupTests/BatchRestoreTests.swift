@@ -1,0 +1,38 @@
+import KeelsonClient
+import Primitives
+import ProcessHarness
+import TestSupport
+import Testing
+
+@Suite("Batches in a cluster with backups")
+struct BatchRestoreTests {
+  @Test("a batch of the largest size passes a follower, and survives kills and a restore", .release)
+  func largest() async throws {
+    let target = try TemporaryDirectory()
+    let url = "file://" + target.path
+    let cluster = try await ArchivingCluster.started(3, target: url)
+    defer { cluster.killAll() }
+    var batch = Transaction()
+    let count = BatchLimits.operationsMax
+    let value = Bytes(repeating: 7, count: BatchLimits.bytesMax / count - 32)
+    batch.success = (0..<count).map { .put(PutRequest("k\($0)", value)) }
+    var request = RangeRequest(.prefix("k"))
+    request.keysOnly = true
+
+    let follower = try StoreClient(
+      .init(endpoints: [cluster.endpoint(await (cluster.leader() + 1) % 3)]))
+    _ = try await follower.commit(batch: batch, timeout: .after(.seconds(60)))
+    await follower.shutdown()
+    cluster.killAll()
+    try await cluster.start()
+    try await cluster.archive()
+    cluster.killAll()
+
+    let restored = try ArchivingCluster()
+    defer { restored.killAll() }
+    try await restored.restore(["--target", url])
+    let records = try await restored.client.range(request, timeout: .after(.seconds(60))).records
+    #expect(Set(records.map(\.modRevision)).count == count)
+    withExtendedLifetime(target) {}
+  }
+}
