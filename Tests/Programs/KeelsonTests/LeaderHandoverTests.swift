@@ -14,15 +14,18 @@ struct LeaderHandoverTests {
     var able: MemberID?
     var registered: MemberID?
     var disconnected: MemberID?
+    /// The TTL of the registrations that all members left behind when they were killed.
+    var staleSeconds = 0
 
     /// Lets five minutes pass, and returns the number of transfers.
     @discardableResult
     mutating func run() -> Int {
       var transfers = 0
       for _ in 0..<300 {
+        staleSeconds -= 1
         for (index, id) in Self.ids.enumerated() where id != able {
           let peers = Self.ids.filter { $0 != id && $0 != disconnected }.map {
-            LeaderHandover.Peer(id: $0, isRegistered: $0 == registered)
+            LeaderHandover.Peer(id: $0, isRegistered: $0 == registered || staleSeconds > 0)
           }
           guard let next = handovers[index].successor(leader: leader, peers: peers) else {
             continue
@@ -30,6 +33,7 @@ struct LeaderHandoverTests {
           handovers[index].noteTransfer(to: next)
           leader = next
           transfers += 1
+          if staleSeconds > 0 { staleSeconds = 15 }
         }
       }
       return transfers
@@ -45,6 +49,15 @@ struct LeaderHandoverTests {
       cluster.run()
       #expect(cluster.leader == cluster.able)
     }
+  }
+
+  @Test("lets stale registrations expire, although each transfer extends their leases")
+  func staleRegistrations() {
+    var cluster = Cluster()
+    cluster.staleSeconds = 15
+    let (first, later) = (cluster.run(), cluster.run())
+    #expect(first <= 5 * 4)
+    #expect(later == 0)
   }
 
   @Test("stays if no member can, until one registers or restarts", arguments: [true, false])

@@ -2,8 +2,9 @@ internal import Primitives
 
 /// Decides when a leader that cannot run the controllers transfers leadership, and to whom.
 ///
-/// A member in the `kubernetes` Service can run them. Any other is tried once, until it reconnects
-/// or has kept the leadership for a while. So transfers end if no member can run the controllers.
+/// Each member is tried once, those in the `kubernetes` Service first. It is tried again only if it
+/// reconnects, keeps the leadership for a while, or evidently renews its registration. So transfers
+/// end if no member can run the controllers.
 struct LeaderHandover {
   /// A connected voting member.
   struct Peer {
@@ -21,6 +22,9 @@ struct LeaderHandover {
   private static let patienceSeconds = 3
   /// The time after which a leader is evidently not going to hand over.
   private static let settledSeconds = 10
+  /// The time after which the registration of a killed process has expired. Each new leader extends
+  /// all leases, so trusting a registration sooner could keep both it and the transfers going.
+  private static let expirySeconds = 30
 
   init(member: MemberID) { self.member = member }
 
@@ -33,8 +37,9 @@ struct LeaderHandover {
     if secondsOfLeader >= Self.settledSeconds { tried.remove(leader) }
     guard leader == member, secondsOfLeader.isMultiple(of: Self.patienceSeconds) else { return nil }
 
-    let registered = peers.filter(\.isRegistered)
-    let candidates = registered.isEmpty ? peers.filter { !tried.contains($0.id) } : registered
+    let untried = peers.filter { !tried.contains($0.id) }
+    let registered = (secondsOfLeader < Self.expirySeconds ? untried : peers).filter(\.isRegistered)
+    let candidates = registered.isEmpty ? untried : registered
     if candidates.isEmpty { return nil }
     // A transfer to a lagging member fails, so the next attempt chooses another.
     return candidates[secondsOfLeader / Self.patienceSeconds % candidates.count].id
