@@ -65,7 +65,7 @@
     claimName: {{ .Values.restore.existingClaim }}
     {{- /* Only its owner can read a saved snapshot, and the kubelet applies fsGroup only to claims that are not read-only. */}}
     {{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace .Values.restore.existingClaim }}
-    {{- if eq (dig "spec" "accessModes" list $claim | join ",") "ReadOnlyMany" }}
+    {{- if has "ReadOnlyMany" (dig "spec" "accessModes" list $claim) }}
     readOnly: true
     {{- end }}
 {{- end -}}
