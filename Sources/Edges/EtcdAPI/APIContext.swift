@@ -30,8 +30,6 @@ public struct APIConfiguration: Sendable {
   /// Nil if the listeners take no client certificates.
   public var revocations: (any CertificateRevocations)?
   package var health = MemberHealth()
-  /// Whether the Kubernetes API is configured, so that /readyz has a check for it.
-  package var checksKubernetes = false
 
   public init() {}
 

@@ -60,7 +60,7 @@ public struct EtcdServices: Sendable {
     sampler = HealthSampler(member, configuration.health, recentMetrics)
     configuration.health.register(member, in: metrics)
     let pages = StatusPages(
-      member: member, configuration, metrics: metrics, recentMetrics: recentMetrics)
+      member: member, health: configuration.health, metrics: metrics, recentMetrics: recentMetrics)
     self.pages = pages
     httpHandler = ClientHTTPHandler(
       rules: configuration.access,
@@ -74,12 +74,15 @@ public struct EtcdServices: Sendable {
 
   /// Returns whether a method is unary and authorized by the keys in its request. Streams do their own checks.
   private static func isDecidedByKeys(_ path: String) -> Bool {
-    path.hasPrefix("/etcdserverpb.KV/")
+    path.hasPrefix("/etcdserverpb.KV/") || path.hasPrefix("/keelson.v1.Batch/")
       || path.hasPrefix("/etcdserverpb.Lease/") && !path.hasSuffix("/LeaseKeepAlive")
   }
 
   /// Starts sampling metrics for the web page and the member's problems.
   public func followMetrics() { Task { try await sampler.run() } }
+
+  /// Tells the clients that watch gRPC's health service to use other members.
+  package func announceShutdown() { streams.announceShutdown() }
 
   /// Ends all watch, keep-alive and snapshot streams with Unavailable, "server stopped", and rejects new ones, so that
   /// shutdown waits only for short calls. Thread-safe.

@@ -10,20 +10,16 @@ internal import Telemetry
 final class StatusPages: HTTPHandler {
   private let member: Member
   private let health: MemberHealth
-  private let readiness: [Check]
   private let metrics: MetricRegistry
   private let recentMetrics: RecentMetrics
   private let linearizableRead: SharedHealthCheck
   private let healthSuccesses: Counter
   private let healthFailures: Counter
 
-  init(
-    member: Member, _ configuration: APIConfiguration, metrics: MetricRegistry,
-    recentMetrics: RecentMetrics
-  ) {
+  init(member: Member, health: MemberHealth, metrics: MetricRegistry, recentMetrics: RecentMetrics)
+  {
     self.member = member
-    health = configuration.health
-    readiness = Check.readiness.filter { $0 != .kubernetes || configuration.checksKubernetes }
+    self.health = health
     self.metrics = metrics
     self.recentMetrics = recentMetrics
     linearizableRead = SharedHealthCheck(timeout: member.configuration.requestTimeout) { done in
@@ -51,7 +47,11 @@ final class StatusPages: HTTPHandler {
     switch request.path {
     case "/health": health(query, responder)
     case "/livez": probe(Check.liveness, query, responder)
-    case "/readyz": probe(readiness, query, responder)
+    case "/readyz":
+      // A missing key or a KMS outage can hit all members at once, and must not cut off the clients
+      // of the etcd API, which still serves.
+      let coversKubernetes = query.all("include").contains(Check.kubernetes.rawValue)
+      probe(Check.readiness.filter { $0 != .kubernetes || coversKubernetes }, query, responder)
     case "/version":
       respond(
         200, "application/json",

@@ -43,7 +43,6 @@ struct RunningServer: Sendable {
     let health = MemberHealth(log: configuration.log)
     var settings = settings
     settings.api.health = health
-    settings.api.checksKubernetes = !settings.kubernetesURLs.isEmpty
     configuration.onFatal = { reason in
       logger.critical("the member can't go on", metadata: ["error": "\(reason)"])
       // Skip the exit handlers, which would destroy state that other threads still use.
@@ -200,6 +199,7 @@ struct RunningServer: Sendable {
     // A member that has not joined was never ready, so no load balancer sends clients to it.
     let drains = shutdownDelay > .zero && member.isReady
     if drains {
+      services.announceShutdown()
       await kubernetes.api?.withdrawEndpoint()
       try? await Task.sleep(for: shutdownDelay)
       // Clients must get GOAWAY before their watches end, or they would reopen them here and fail.

@@ -113,7 +113,7 @@ struct ChartTests {
         chart.flags.first { $0.hasPrefix("--listen-metrics-urls=http://") })
       #expect(address.hasSuffix(":\(Int(port))"), "\(name)")
       for (probe, page) in [
-        ("startup", "/livez"), ("liveness", "/livez"), ("readiness", "/readyz"),
+        ("startup", "/livez"), ("liveness", "/livez"), ("readiness", "/readyz?include=kubernetes"),
       ] {
         let request = chart.member[probe + "Probe"]["httpGet"]
         #expect(request["path"].text == page, "\(name): \(probe)")

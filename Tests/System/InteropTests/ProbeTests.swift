@@ -47,6 +47,28 @@ struct ProbeTests {
     }
   }
 
+  @Test(
+    "an open health stream gets NOT_SERVING when the shutdown delay starts", .timeLimit(.minutes(2))
+  )
+  func healthDuringShutdown() async throws {
+    try await withServer(.keelson, flags: ["--shutdown-delay-duration=1m"]) { server in
+      let client = try await WireClient(port: server.clientPort)
+      let stream = try await client.stream("/grpc.health.v1.Health/Watch")
+      func next() async throws -> Grpc_Health_V1_HealthCheckResponse.ServingStatus {
+        let message = try #require(try await stream.receive())
+        return try Grpc_Health_V1_HealthCheckResponse(serializedBytes: message).status
+      }
+      try await stream.send(try Grpc_Health_V1_HealthCheckRequest().serializedBytes())
+      stream.halfClose()
+      #expect(try await next() == .serving)
+
+      server.process?.signal(SIGTERM)
+      #expect(try await next() == .notServing)
+      try await client.put("still", "served")
+      await client.connection.close()
+    }
+  }
+
   @Test("the member list names this member with its addresses")
   func members() async throws {
     try await withStore { store, server in

@@ -203,7 +203,7 @@ spec:
             {{- toYaml .Values.livenessProbe | nindent 12 }}
           readinessProbe:
             httpGet:
-              path: /readyz
+              path: /readyz?include=kubernetes
               port: metrics
             {{- toYaml .Values.readinessProbe | nindent 12 }}
           {{- with .Values.resources }}

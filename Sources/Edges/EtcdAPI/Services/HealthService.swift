@@ -18,7 +18,8 @@ struct HealthService: Sendable {
       call.respond(Grpc_Health_V1_HealthCheckResponse.with { $0.status = state })
     }
     router.register("/grpc.health.v1.Health/Watch") { call in
-      guard context.streams.add(call) else { return }
+      let notServing = Grpc_Health_V1_HealthCheckResponse.with { $0.status = .notServing }
+      guard context.streams.add(call, onShutdown: { call.send(notServing) }) else { return }
       call.onRequest { message in
         guard let request = call.decoded(message, as: Grpc_Health_V1_HealthCheckRequest.self)
         else { return }

@@ -8,6 +8,8 @@ final class OpenStreams: Sendable {
     var call: ServerCall
     /// Runs on the call's event loop when users or roles have changed.
     var onAccessChange: (@Sendable () -> Void)?
+    /// Runs on the call's event loop when the shutdown delay starts.
+    var onShutdown: (@Sendable () -> Void)?
   }
 
   private struct State: Sendable {
@@ -20,12 +22,16 @@ final class OpenStreams: Sendable {
 
   /// Tracks a call until it ends. If the server is stopping, it fails the call and returns false. Call it on the event
   /// loop, before setting the call's handlers.
-  func add(_ call: ServerCall, onAccessChange: (@Sendable () -> Void)? = nil) -> Bool {
+  func add(
+    _ call: ServerCall, onAccessChange: (@Sendable () -> Void)? = nil,
+    onShutdown: (@Sendable () -> Void)? = nil
+  ) -> Bool {
     if call.isFinished { return false }
     let number = state.withLock { state -> Int? in
       if state.isStopping { return nil }
       state.added += 1
-      state.entries[state.added] = Entry(call: call, onAccessChange: onAccessChange)
+      state.entries[state.added] = Entry(
+        call: call, onAccessChange: onAccessChange, onShutdown: onShutdown)
       return state.added
     }
     guard let number else {
@@ -49,6 +55,12 @@ final class OpenStreams: Sendable {
   func accessChanged() {
     for entry in entries {
       if let body = entry.onAccessChange { entry.call.execute(body) }
+    }
+  }
+
+  func announceShutdown() {
+    for entry in entries {
+      if let body = entry.onShutdown { entry.call.execute(body) }
     }
   }
 

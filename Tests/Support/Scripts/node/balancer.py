@@ -12,7 +12,7 @@ from collections.abc import Sequence
 
 def is_ready(host: str) -> bool:
     try:
-        with urllib.request.urlopen(f"http://{host}:2379/readyz", timeout=10):
+        with urllib.request.urlopen(f"http://{host}:2379/readyz?include=kubernetes", timeout=10):
             return True
     except OSError:
         return False

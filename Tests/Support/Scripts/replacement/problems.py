@@ -10,6 +10,8 @@ from pathlib import Path
 
 from harness import MAPS, PROGRAMS, TIMEOUT_SECONDS, Case, Member, must_run, named, until
 
+BOTH_READY = "/readyz?include=kubernetes"
+
 
 def page(member: Member, path: str) -> tuple[int, str]:
     connection = http.client.HTTPConnection(member.endpoint.removeprefix("http://"), timeout=TIMEOUT_SECONDS)
@@ -39,7 +41,7 @@ class Problems(Case):
         keys = self.folder / "keys"
         member = Member(self, write_key(keys, "original")).start()
         self.assertEqual(problems(member), [])
-        self.assertIn("[+]kubernetes ok", page(member, "/readyz?verbose")[1])
+        self.assertIn("[+]kubernetes ok", page(member, BOTH_READY + "&verbose")[1])
         member.process.stop()
         write_key(keys, "other")
         member.start()
@@ -49,10 +51,10 @@ class Problems(Case):
         self.assertEqual(problems(member), expected)
         recent = page(member, "/metrics/recent")[1]
         self.assertEqual([problem["name"] for problem in json.loads(recent)["problems"]], expected)
-        status, checks = page(member, "/readyz")
+        status, checks = page(member, BOTH_READY)
         self.assertEqual(status, 503)
         self.assertIn("[-]kubernetes failed", checks)
-        for path in ("/livez", "/health", "/readyz?exclude=kubernetes"):
+        for path in ("/livez", "/health", "/readyz"):
             self.assertEqual(page(member, path)[0], 200, path)
 
         # Key names are not for clients without credentials.
@@ -61,7 +63,7 @@ class Problems(Case):
 
         write_key(keys, "original")
         until(lambda: not problems(member), "the recovery")
-        self.assertEqual(page(member, "/readyz")[0], 200)
+        self.assertEqual(page(member, BOTH_READY)[0], 200)
         self.assertEqual(member.status(MAPS), 200)
 
     def test_leader_without_keys_hands_over(self) -> None:
@@ -79,6 +81,8 @@ class Problems(Case):
         until(lambda: "etcd_server_is_leader 1" in page(able, "/metrics")[1], "the transfer", interval=0.5)
         able.create("/api/v1/namespaces", named("shop"))
         until(lambda: able.status("/api/v1/namespaces/shop/serviceaccounts/default") == 200, "the controllers")
+        for member in members:
+            self.assertEqual(page(member, "/readyz")[0], 200, "the etcd API stays ready")
 
     def test_member_serves_during_the_shutdown_delay(self) -> None:
         member = Member(self).start("--shutdown-delay-duration=1h")
