@@ -119,6 +119,40 @@ struct PodStartTests {
     try check(0, generated: !wasGenerated)
   }
 
+  @Test("a pod whose restore was interrupted joins the members that have completed theirs")
+  func joinsAfterInterruptedRestore() async throws {
+    let folder = try TemporaryDirectory()
+    let (data, file) = (folder.path + "/data", folder.path + "/settings")
+    try FileManager.default.createDirectory(
+      atPath: data + "/member.new", withIntermediateDirectories: true)
+    try Data().write(to: URL(filePath: data + "/member.new/restoring"))
+
+    try await withServer(.keelson) { server in
+      let peer = "http://127.0.0.1:\(LoopbackPorts.next())"
+      let lines = [
+        "data=\(data)", "state=existing", "last=1", "peer=\(peer)",
+        "client=http://\(server.endpoint)",
+      ]
+      try settings(lines).write(toFile: file, atomically: true, encoding: .utf8)
+      let words = [
+        "pod", "start", file, "--", "--name=k-1", "--data-dir=\(data)",
+        "--listen-client-urls=http://127.0.0.1:\(LoopbackPorts.next())",
+        "--listen-peer-urls=\(peer)", "--initial-advertise-peer-urls=\(peer)",
+      ]
+      let control = try Programs.ours("keelsonctl")
+      let path = URL(filePath: control).deletingLastPathComponent().path
+      let child = try ChildProcess(
+        control, words, environment: ["POD_NAME": "k-1", "PATH": path], in: folder.path)
+      defer { child.kill() }
+
+      let hasJoined = try await child.wait(seconds: 90) {
+        $0.errors.contains("ready to serve client requests")
+      }
+      #expect(hasJoined, "\(child.errors)")
+    }
+    withExtendedLifetime(folder) {}
+  }
+
   @Test("a member starts only after a complete restore, and then needs no API server")
   func interruptedRestore() async throws {
     let folder = try TemporaryDirectory()

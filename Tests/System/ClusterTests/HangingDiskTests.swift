@@ -3,19 +3,19 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Stops a member's replica thread, as a sync that never returns does. The other threads keep running.
-private struct StoppedReplicaThread {
+/// Stops one thread of a member, as disk I/O that never returns does. The others keep running.
+private struct StoppedThread {
   private let resumption = DispatchSemaphore(value: 0)
 
-  init(of pid: pid_t) async throws {
+  init(_ name: String, of pid: pid_t) async throws {
     let tasks = "/proc/\(pid)/task"
     @Sendable func stat(_ task: String) -> String {
       (try? String(contentsOfFile: "\(tasks)/\(task)/stat", encoding: .utf8)) ?? ""
     }
     // A sleeping thread holds no lock that the others need.
-    let thread = try await eventually("the replica thread to sleep") {
+    let thread = try await eventually("\(name) to sleep") {
       try FileManager.default.contentsOfDirectory(atPath: tasks)
-        .first { stat($0).contains("(keelson-replica) S") }.flatMap { Int($0) }
+        .first { stat($0).contains("(\(name)) S") }.flatMap { Int($0) }
     }
     let error: Int32 = await withCheckedContinuation { [resumption] continuation in
       // The kernel resumes a tracee when the tracing thread exits.
@@ -30,7 +30,7 @@ private struct StoppedReplicaThread {
       }
     }
     guard error == 0 else { throw HarnessError("ptrace failed with errno \(error)") }
-    try await waitUntil("the replica thread to stop") { stat("\(thread)").contains(") t ") }
+    try await waitUntil("\(name) to stop") { stat("\(thread)").contains(") t ") }
   }
 
   func resume() { resumption.signal() }
@@ -53,6 +53,31 @@ struct HangingDiskTests {
     try await eventually("\(url) to fail") {
       let response = try await get(url)
       return response.status == 200 ? nil : response.body
+    }
+  }
+
+  private static func waitFor(problem: String, toBe value: Int, at url: String) async throws {
+    let line = "keelson_problem{problem=\"\(problem)\"} \(value)"
+    try await waitUntil(line, seconds: 120) {
+      try await Task.sleep(for: .milliseconds(500))
+      return try await get(url + "/metrics").body.contains(line)
+    }
+  }
+
+  @Test("reports controllers that make no progress, until they do", .release)
+  func stalledControllers() async throws {
+    let flags = ["--listen-kube-urls", "https://127.0.0.1:\(LoopbackPorts.next())"]
+    try await withServer(.keelson, flags: flags) { server in
+      let url = "http://" + server.endpoint
+      let thread = try await StoppedThread("keelson-kube", of: try #require(server.process).pid)
+      do {
+        defer { thread.resume() }
+        #expect(!server.log.contains("controllers_stalled"))
+        try await Self.waitFor(problem: "controllers_stalled", toBe: 1, at: url)
+        #expect(try await Self.get(url + "/readyz?include=kubernetes").status == 200)
+      }
+      try await Self.waitFor(problem: "controllers_stalled", toBe: 0, at: url)
+      #expect(server.log.contains("they have made no progress for a minute"))
     }
   }
 
@@ -90,7 +115,7 @@ struct HangingDiskTests {
     }
     try await allPass()
 
-    let thread = try await StoppedReplicaThread(of: try #require(node.process).pid)
+    let thread = try await StoppedThread("keelson-replica", of: try #require(node.process).pid)
     do {
       defer { thread.resume() }
       async let kubeReady = Self.firstFailure(of: kube + "/readyz")
@@ -102,8 +127,10 @@ struct HangingDiskTests {
         #expect(try await Self.get(url).status == (url.hasPrefix(kube) ? 500 : 503), "\(url)")
       }
       for url in others { #expect(try await Self.get(url).status == 200, "\(url)") }
+      if role == .onlyMember { try await Self.waitFor(problem: "reads_fail", toBe: 1, at: etcd) }
     }
     try await allPass()
+    if role == .onlyMember { try await Self.waitFor(problem: "reads_fail", toBe: 0, at: etcd) }
     withExtendedLifetime(cluster) {}
   }
 }
