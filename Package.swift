@@ -226,7 +226,7 @@ let package = Package(
       "Kubernetes/Manifests",
       [
         "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
-        "Admission", "Registry", "Controllers",
+        "Admission", "Registry", "Controllers", "Authorization", "Certificates",
       ]),
 
     // Wire: transports and protocol encodings, without API semantics.
@@ -290,14 +290,15 @@ let package = Package(
         "Primitives", "Descriptors", "Ciphers", "Documents", "CEL", "APIMachinery", "Authorization",
         "HTTPTransport",
       ]),
+    module("Edges/ManifestFolders", ["Primitives", "Documents", "Manifests"]),
     module(
       "Edges/KubernetesAPI",
       [
         "Primitives", "Environment", "LinuxEnvironment", "Access", "MVCC", "ReplicaCore", "Member",
         "Identity", "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents",
         "APIMachinery", "Serialization", "Requests", "FieldManager", "Encoding", "Authorization",
-        "Admission", "Controllers", "Kinds", "Certificates", "Ciphers", "Encryption",
-        deque,
+        "Admission", "Controllers", "Kinds", "Certificates", "Ciphers", "Encryption", "Manifests",
+        "ManifestFolders", deque,
       ]),
     module(
       "Edges/S3",
@@ -345,7 +346,7 @@ let package = Package(
         "Certificates", "EtcdReplay", "ServiceRecords", "Descriptors", "Identity", "Jobs",
         "Archive", "S3", "Environment", "LinuxEnvironment", "Encryption", "Ciphers",
         "Documents", "APIMachinery", "Serialization", "Authorization", "Controllers", "Manifests",
-        "HTTPTransport", "Storage", protobuf,
+        "ManifestFolders", "Requests", "HTTPTransport", "Storage", protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
     program(

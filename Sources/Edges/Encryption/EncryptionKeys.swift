@@ -113,7 +113,7 @@ public final class EncryptionKeys: Sendable {
     if coversCustomResources, let resource = ResourcePattern(customKey: key) {
       return keys(for: resource)
     }
-    return ResourcePattern.credentialKeys.contains(key) ? keys(for: .credentials) : nil
+    return ResourcePattern.holdsCredentials(key) ? keys(for: .credentials) : nil
   }
 
   /// Returns whether the configuration has a rule for a key, or for the key prefix of a resource.

@@ -7,10 +7,14 @@ public struct ResourcePattern: Hashable, Sendable, CustomStringConvertible {
   public let plural: String
   public let group: String
 
-  /// Stands for `credentialKeys`. No configuration can name it, because it has capital letters.
+  /// Stands for Keelson's own keys. No configuration can name it, because it has capital letters.
   static let credentials = ResourcePattern("Credentials")
   /// The keys of Keelson's own credentials.
   public static let credentialKeys = [StoredCA.key, StoredTokenKeys.key]
+
+  static func holdsCredentials(_ key: Bytes) -> Bool {
+    credentialKeys.contains(key) || key.starts(with: ApplySetKeys.prefix)
+  }
 
   init(_ text: String) {
     plural = String(text.prefix { $0 != "." })
@@ -19,7 +23,7 @@ public struct ResourcePattern: Hashable, Sendable, CustomStringConvertible {
 
   /// Returns the resource of a key in the store. Nil if it has none, as the keys of the allocators, which are never encrypted.
   public init?(key: Bytes) {
-    if Self.credentialKeys.contains(key) {
+    if Self.holdsCredentials(key) {
       self = .credentials
     } else if let type = ResourceTable.kubernetes.type(ofKey: key) {
       self.init(type)

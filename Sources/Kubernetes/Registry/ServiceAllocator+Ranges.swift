@@ -52,13 +52,11 @@ extension ServiceAllocator {
   static let portsKey = Bytes("/registry/ranges/servicenodeports".utf8)
 
   /// Creates an empty allocator from the records at `recordKeys`, and any other ServiceCIDRs. Returns nil if they define
-  /// no ClusterIP range.
-  public init?(_ records: [Bytes: StoredRecord]) {
-    guard (Self.addressKeys + [ServiceRanges.defaultKey]).contains(where: { records[$0] != nil })
-    else {
-      return nil
-    }
-    self.init(ServiceRanges(records.values))
+  /// no ClusterIP range, and there are no `flags` of a server.
+  public init?(_ records: [Bytes: StoredRecord], _ flags: ServiceRanges.Flags? = nil) {
+    let hasRange = (Self.addressKeys + [ServiceRanges.defaultKey]).contains { records[$0] != nil }
+    guard hasRange || flags != nil else { return nil }
+    self.init(ServiceRanges(records.values, flags ?? ServiceRanges.Flags()))
     for key in rangeKeys {
       rangeStates[key] = .changed(at: records[key]?.modRevision ?? .zero)
     }

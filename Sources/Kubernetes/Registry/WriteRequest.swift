@@ -39,6 +39,8 @@ public struct WriteRequest: Sendable {
   package var prepare: Preparation?
   /// The last-applied configuration, if it differs from the body.
   public var applied: Value?
+  /// The previous manifest, for an object that is too large for the last-applied annotation.
+  package var previouslyApplied: Value?
   /// The `generateName` prefix; nil unless the name was generated.
   private let generateName: String?
   public var settings = AdmissionSettings()
@@ -440,7 +442,7 @@ public struct WriteRequest: Sendable {
     let manifest = LastApplied.annotated(body, with: applied)
     guard let old else { return manifest }
     return ManifestMerge.merged(
-      manifest, into: old, target.type, target.schema, applying: applied)
+      manifest, into: old, target.type, target.schema, applying: applied, after: previouslyApplied)
   }
 
   /// Checks that the body of an update has the name in the URL path.

@@ -27,7 +27,10 @@ struct Keelsonctl: AsyncParsableCommand {
           SequenceCommand.self,
         ]),
       CommandGroup(
-        name: "Kubernetes objects", subcommands: [Apply.self, Export.self, Kube.self, Envtest.self]),
+        name: "Kubernetes objects",
+        subcommands: [
+          Validate.self, Diff.self, Apply.self, Rollback.self, Export.self, Kube.self, Envtest.self,
+        ]),
       CommandGroup(name: "Leases", subcommands: [Lease.self]),
       CommandGroup(
         name: "Users and roles",

@@ -22,6 +22,10 @@ enum Program {
   static func run(_ arguments: [String]) async -> Int32 {
     var parsed: (any ParsableCommand)?
     var arguments = arguments
+    func report(_ lines: [String], _ status: Int32) -> Int32 {
+      if !lines.isEmpty { Output.writeError("Error: " + lines.joined(separator: "\n") + "\n") }
+      return CheckFailed.commands.contains(CommandTree.command(in: arguments) ?? "") ? 2 : status
+    }
     do {
       arguments = try ArgumentNormalizer.normalized(arguments)
       if let hint = KubectlHint.text(for: arguments) {
@@ -40,6 +44,8 @@ enum Program {
         try command.run()
       }
       return 0
+    } catch is CheckFailed {
+      return 1
     } catch let failure as Failure {
       return report(failure.message.isEmpty ? [] : [failure.message], failure.status.rawValue)
     } catch let failure as ChildFailure {
@@ -56,11 +62,6 @@ enum Program {
       let failure = Failure(error)
       return report([failure.message], failure.status.rawValue)
     }
-  }
-
-  private static func report(_ lines: [String], _ status: Int32) -> Int32 {
-    if !lines.isEmpty { Output.writeError("Error: " + lines.joined(separator: "\n") + "\n") }
-    return status
   }
 }
 

@@ -26,7 +26,7 @@ struct ImportAdmissionTests {
   func terms() async throws {
     for isDryRun in [true, false] {
       let store = FakeStore()
-      var options = ManifestImport<FakeStore>.Options()
+      var options = ImportOptions()
       options.isDryRun = isDryRun
       let (lines, _) = try await importing(Self.pod + Self.terms, into: store, options: options)
       #expect(lines.count == 4 && lines.last == "pod/p created", "\(lines)")

@@ -10,7 +10,7 @@ import Testing
 
 @Suite("Options of an import")
 struct ImportOptionTests {
-  typealias Options = ManifestImport<FakeStore>.Options
+  typealias Options = ImportOptions
 
   static func settings(_ name: String, labels: String = "{app: shop}") -> String {
     "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: \(name), labels: \(labels)}\n---\n"

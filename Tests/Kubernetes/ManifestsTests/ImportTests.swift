@@ -392,7 +392,7 @@ struct ImportTests {
   @Test("a dry run reports what would happen and writes nothing")
   func dryRun() async throws {
     let store = FakeStore()
-    var options = ManifestImport<FakeStore>.Options()
+    var options = ImportOptions()
     options.isDryRun = true
     let (lines, _) = try await importing(
       Self.definition + "---\n" + Self.coupon, into: store, options: options)
@@ -409,7 +409,7 @@ struct ImportTests {
   @Test("a namespace given as an option is the only one allowed")
   func namespaceOption() async throws {
     let store = FakeStore()
-    var options = ManifestImport<FakeStore>.Options()
+    var options = ImportOptions()
     options.namespace = "shop"
     let (lines, _) = try await importing(
       Self.configMap + "---\napiVersion: v1\nkind: Pod\nmetadata: {name: a, namespace: other}\n"

@@ -118,6 +118,24 @@ struct RecordedObjectTests {
     #expect(count == 735)
   }
 
+  @Test("validation without a server accepts what was stored, and rejects what was refused")
+  func validation() async throws {
+    func text(_ objects: [Value]) -> String {
+      objects.map { "---\n" + String(decoding: $0.json, as: UTF8.self) + "\n" }.joined()
+    }
+    var differing: [String] = []
+    for recording in try Self.recordings() where !Self.differences.contains(recording.name) {
+      let findings = try await validating(
+        text([recording.input]), with: text(recording.line.list("given")))
+      let isRefused = (recording.line["strict"] ?? recording.line["refused"]) != nil
+      if findings.errors.isEmpty == isRefused { differing.append(recording.name) }
+    }
+    #expect(differing.sorted() == Self.refusedByClusterState)
+  }
+
+  /// These name an object that validation assumes, or an address outside the cluster's ranges.
+  private static let refusedByClusterState: [String] = []
+
   /// Returns how the outcome for a manifest differs from the recorded one; nil if it does not.
   private static func difference(of recording: Recording) async throws -> String? {
     let store = try await store(for: recording)

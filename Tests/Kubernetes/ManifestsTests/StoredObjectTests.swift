@@ -183,7 +183,7 @@ struct BrokenOffTests {
     "at any write, applied or not, have the same result as an uninterrupted one when run again",
     arguments: [1, 16])
   func everyWrite(concurrency: Int) async throws {
-    var options = ManifestImport<FakeStore>.Options()
+    var options = ImportOptions()
     options.concurrency = concurrency
     let changed = Self.files.replacing("mode: fast", with: "mode: slow")
       .replacing("port: 80", with: "port: 81")

@@ -153,7 +153,7 @@ final class FakeStore: WritableObjectStore {
 /// Imports manifests into a store, and returns the reported lines and the outcome.
 func importing(
   _ texts: String..., into store: FakeStore, now: Int64 = 1_700_000_000,
-  options: ManifestImport<FakeStore>.Options = .init()
+  options: ImportOptions = .init()
 ) async throws -> (lines: [String], summary: String) {
   let numbers = Mutex(SplitMix64(seed: 7))
   var manifests = ManifestImport(
@@ -166,8 +166,8 @@ func importing(
       lines.append("\(manifest.title) \(action.rawValue)")
       if !difference.isEmpty { lines.append(difference) }
     case .failed(let error): lines.append("\(error)")
-    case .warned(let warning): lines.append("Warning: \(warning)")
-    case .pruned(let title): lines.append("\(title) pruned")
+    case .warned(let warning), .skipped(let warning): lines.append("Warning: \(warning)")
+    case .pruned(let object, _): lines.append("\(object.title) pruned")
     case .progressed: break
     }
   }

@@ -33,7 +33,7 @@ public struct AdmissionAttributes: Sendable {
       "kind": Self.kind(kind(at: matched)), "resource": matched.value,
       "requestKind": Self.kind(kind), "requestResource": MatchedResource(target).value,
       "operation": .string(operation.rawValue), "userInfo": target.options.requester.value,
-      "dryRun": .bool(target.options.isDryRun), "options": options,
+      "dryRun": .bool(target.options.reportsDryRun), "options": options,
     ]
     let subresource = target.isLegacyBinding ? "" : subresource
     for (field, text) in [
@@ -70,7 +70,7 @@ public struct AdmissionAttributes: Sendable {
     if operation == .connect { return .null }
     let options = target.options
     var value: Value.Object = ["apiVersion": "meta.k8s.io/v1"]
-    if options.isDryRun { value["dryRun"] = .array(["All"]) }
+    if options.reportsDryRun { value["dryRun"] = .array(["All"]) }
     if operation == .delete {
       value["kind"] = "DeleteOptions"
       if let seconds = options.gracePeriodSeconds {

@@ -69,7 +69,7 @@ struct Webhook: Sendable {
         throw request.target.denial(message)
       }
     }
-    if request.target.options.isDryRun, !supportsDryRun {
+    if request.target.options.reportsDryRun, !supportsDryRun {
       throw .badRequest("admission webhook \(GoText.quoted(name)) does not support dry run")
     }
     // Start any conversion webhook calls now, so that they finish before the admission webhook is called.

@@ -55,7 +55,7 @@ public struct WebhookCall: WebhookRequest {
     }
     text += Bytes(",\"object\":".utf8) + shown(request.object)
     text += Bytes(",\"oldObject\":".utf8) + shown(request.old)
-    text += Bytes(",\"dryRun\":\(request.target.options.isDryRun),\"options\":".utf8)
+    text += Bytes(",\"dryRun\":\(request.target.options.reportsDryRun),\"options\":".utf8)
     Self.append(facts["options"] ?? .null, Self.options, to: &text)
     return text + Bytes("}}".utf8)
   }

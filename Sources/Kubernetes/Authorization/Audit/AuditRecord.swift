@@ -75,6 +75,8 @@ public struct AuditRecord: Sendable {
   private static func isSecret(_ request: RequestAttributes) -> Bool {
     switch (request.group, request.resource) {
     case ("", "configmaps"), ("", "secrets"), ("authentication.k8s.io", "tokenreviews"): true
+    // Its response may quote any object. Each of those has an event of its own.
+    case ("keelson.dev", "apply"): true
     case ("", "serviceaccounts"): request.subresource == "token"
     default: false
     }
@@ -107,6 +109,8 @@ public struct AuditRecord: Sendable {
   public mutating func setDecision(_ isAllowed: Bool, because reason: String) {
     decision = (isAllowed, reason)
   }
+
+  package mutating func setRequestName(_ name: String) { object.name = name }
 
   public mutating func setRequestObject(_ sent: Value) {
     func complete(_ known: inout String, _ field: String) {

@@ -8,12 +8,14 @@ public enum ManifestMerge {
   /// - Parameter manifest: the result of `LastApplied.annotated`.
   /// - Parameter existing: the stored object in the manifest's version.
   /// - Parameter applied: the configuration in the manifest's annotation, if the caller has it.
+  /// - Parameter previous: the last applied configuration, in case `existing` has no annotation.
   public static func merged(
     _ manifest: Value, into existing: Value, _ type: ResourceType, _ schema: SchemaType?,
-    applying applied: Value? = nil
+    applying applied: Value? = nil, after previous: Value? = nil
   ) -> Value {
     let version = manifest["apiVersion"]?.string ?? ""
-    let original = LastApplied.configuration(of: existing, besides: manifest, with: applied)
+    let recorded = LastApplied.configuration(of: existing, besides: manifest, with: applied)
+    let original = (recorded ?? previous)
       .map { StorageVersion.converted(desiredState($0, type), to: version) }
     let merged = ThreeWayMerge.merged(
       original: original?["apiVersion"]?.string == version ? original : nil,

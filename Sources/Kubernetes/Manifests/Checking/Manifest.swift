@@ -1,8 +1,18 @@
 public import APIMachinery
 public import Documents
+internal import Primitives
 
 /// A checked object from a file, without the fields that only the server sets.
 public struct Manifest: Hashable, Sendable {
+  enum Purpose {
+    case input
+    /// Input from `keelsonctl export`. It is not written just for its last-applied annotation.
+    case export
+    /// Creates an object without its owners, which do not exist yet. It changes no stored object.
+    case placeholder
+    case applySetParent
+  }
+
   public var file: String
   public var position: Position
   public var type: ResourceType
@@ -20,6 +30,9 @@ public struct Manifest: Hashable, Sendable {
   public var applied: Value?
   /// The parsed document with source positions.
   public var root: Node?
+  var purpose = Purpose.input
+
+  var key: Bytes { type.key(namespace: namespace, name: name) }
 
   /// The name for messages, such as `deployment.apps/web`.
   public var title: String { type.title(of: name) }

@@ -9,6 +9,8 @@ public struct ManifestChecker: Sendable {
   /// Whether a namespace other than `defaultNamespace` is an error.
   var requiresNamespace = false
   var mode = ValidationMode.strict
+  /// Whether `keelsonctl export` wrote the file that is being checked.
+  var isExport = false
 
   public enum Outcome {
     case manifest(Manifest, warnings: [ManifestError])
@@ -85,9 +87,12 @@ public struct ManifestChecker: Sendable {
     }
     guard let type else {
       let position = members.first { $0.name == "kind" }?.node.position ?? node.position
-      return [
-        .unknown(failure(position, table.errorMessage(apiVersion: apiVersion, kind: kind)))
-      ]
+      var error = failure(position, table.errorMessage(apiVersion: apiVersion, kind: kind))
+      let group = ResourceTable.groupAndVersion(apiVersion).group
+      error.lacksCRD =
+        group.contains(".")
+        && table.types(inGroup: group).allSatisfy { $0.isCustom && $0.kind != kind }
+      return [.unknown(error)]
     }
     var object = ObjectChecker(
       file: file, type: type, schema: StorageVersion.schema(of: type, apiVersion, in: table.schema),

@@ -9,6 +9,10 @@ public struct ManifestError: Error, Hashable, Sendable, CustomStringConvertible 
   public var message: String
   /// The equivalent Kubernetes field error, if there is one.
   public var cause: FieldError?
+  /// The HTTP status code with which an API server would reject the object.
+  var code = 422
+  /// Whether the kind is unknown, and could be a custom one.
+  var lacksCRD = false
 
   public init(file: String, position: Position?, message: String) {
     self.file = file
@@ -25,5 +29,22 @@ public struct ManifestError: Error, Hashable, Sendable, CustomStringConvertible 
   public var description: String {
     let text = TerminalText.message(message)
     return position.map { "\(file):\($0): \(text)" } ?? "\(file): \(text)"
+  }
+}
+
+/// The JSON form, in responses and in `validate -o json`.
+extension ManifestError {
+  init(_ value: Value) {
+    let position = value["line"]?.integerValue.map {
+      Position(line: Int($0), column: Int(value.number("column")))
+    }
+    self.init(file: value.string("file"), position: position, message: value.string("message"))
+  }
+
+  var value: Value {
+    Value.object(["file": .string(file), "message": .string(message)])
+      .with("line", position.map { .integer(Int64($0.line)) })
+      .with("column", position.map { .integer(Int64($0.column)) })
+      .with("field", cause.map { .string($0.field) })
   }
 }

@@ -70,7 +70,7 @@ struct ObjectChecker {
     let manifest = Manifest(
       file: file, position: root.position, type: type, schema: schema, namespace: namespace,
       namespacePosition: metadata["namespace"]?.position ?? root.position, name: name,
-      object: object, applied: applied, root: root)
+      object: object, applied: applied, root: root, purpose: rules.isExport ? .export : .input)
     if findings.isEmpty || rules.mode != .strict { return outcome(manifest) }
     return .errors(errors, of: manifest)
   }

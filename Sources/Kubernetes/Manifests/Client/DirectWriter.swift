@@ -1,5 +1,5 @@
 internal import APIMachinery
-internal import Admission
+internal import Documents
 internal import Primitives
 internal import Registry
 internal import Requests
@@ -14,14 +14,38 @@ enum WriteFailure: Error {
   case tooManyConflicts(times: Int)
   case store(StoreFailure)
 
-  static func text(tooManyConflicts times: Int) -> String {
-    "others changed it \(times) times meanwhile; try again"
+  /// The message, without the object's name.
+  var explanation: String {
+    switch self {
+    case .rejected(let error): return error.explanation
+    case .tooManyConflicts(let times):
+      return "others changed it \(times) times meanwhile; try again"
+    case .store(let error): return error.message
+    case .unreadable(let record):
+      let key = String(decoding: record.key, as: UTF8.self)
+      let stored = StoredValue(record.value)
+      let form = stored.object?["apiVersion"]?.string ?? stored.name
+      return stored == .unknown
+        ? "the store holds something under \(key) that is no object; it is not overwritten"
+        : "the store holds it as \(form) under \(key), which is not overwritten: change it "
+          + "through the API server that wrote it"
+    }
+  }
+
+  /// The HTTP status code.
+  var code: Int {
+    switch self {
+    case .rejected(let error): error.code
+    case .tooManyConflicts: 409
+    case .store: 422
+    case .unreadable: 500
+    }
   }
 }
 
 /// Executes writes directly on the store as an API server would: it plans, commits conditionally and retries on
 /// conflict. Services that allocate addresses use `ServiceWriter`.
-struct DirectWriter<Store: WritableObjectStore>: Sendable {
+struct DirectWriter: Sendable {
   enum CurrentRecord {
     /// The record has not been read.
     case unknown
@@ -38,7 +62,8 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
     var revision: Revision
   }
 
-  let store: Store
+  let store: any WritableObjectStore
+  var admission: any WriteAdmission = DirectAdmission()
   /// Makes writes of custom resources conditional on their CRD; nil if they only change metadata.
   var crds: CRDConditions?
 
@@ -46,7 +71,7 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
 
   /// Plans and commits a write. `others` holds the records at its `requiredKeys`, or is nil to read them.
   func execute(
-    _ write: WriteRequest, replacing current: CurrentRecord,
+    _ write: ObjectWrite, replacing current: CurrentRecord,
     among others: [Bytes: StoredRecord]? = nil
   ) async throws(WriteFailure) -> Done {
     var write = write
@@ -58,7 +83,7 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
       if let others {
         basis = others
       } else {
-        let requiredKeys = write.requiredKeys
+        let requiredKeys = write.request.requiredKeys
         basis = try await accessingStore { () async throws(StoreFailure) in
           try await store.admissionRecords(requiredKeys)
         }
@@ -66,13 +91,13 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
       }
       var plan: WritePlan
       do throws(APIError) {
-        plan = try Self.plan(&write, current.record, basis)
+        plan = try await write.plan(current.record, basis, by: admission)
       } catch {
         if let record = current.record { throw Self.failure(error, write, record) }
         // The create was rejected, but the object may exist and an update may be valid, so read its record. NotFound is
         // final, because an object cannot exist in a missing namespace.
         guard case .unknown = current, error.reason != "NotFound" else { throw .rejected(error) }
-        let key = write.key
+        let key = write.request.key
         let record = try await accessingStore { () async throws(StoreFailure) in
           try await store.record(key)
         }
@@ -80,11 +105,11 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
         current = .record(record)
         continue
       }
-      if let crds, write.type.isCustom, plan.change != .none {
+      if let crds, write.request.type.isCustom, plan.change != .none {
         plan.related.append(
-          try await crds.condition(for: write.type, in: store, rereads: rereadsCRD))
+          try await crds.condition(for: write.request.type, in: store, rereads: rereadsCRD))
       }
-      guard let transaction = plan.transaction(write.key, replacing: current.record) else {
+      guard let transaction = plan.transaction(write.request.key, replacing: current.record) else {
         return Done(
           plan: plan, former: current.record, revision: current.record?.modRevision ?? .zero)
       }
@@ -95,7 +120,7 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
       case .written(let revision):
         return Done(plan: plan, former: current.record, revision: revision)
       case .conflict(let record):
-        write.conflictCount += 1
+        write.request.conflictCount += 1
         // If the object is unchanged, the conflict was on a record that the plan depends on.
         rereadsCRD = record?.modRevision == current.record?.modRevision
         if rereadsCRD { others = nil }
@@ -107,29 +132,11 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
 
   /// Classifies a planning error for an existing object.
   static func failure(
-    _ error: APIError, _ write: WriteRequest, _ record: StoredRecord
+    _ error: APIError, _ write: ObjectWrite, _ record: StoredRecord
   ) -> WriteFailure {
-    let isUnreadable = error.code == 500 && (try? write.shown(record)) == nil
+    let isUnreadable =
+      error.code == 500 && (try? write.request.shown(record)) == nil
     return isUnreadable ? .unreadable(record) : .rejected(error)
-  }
-
-  /// Plans a write, treating every webhook call as failed, because only API servers call webhooks.
-  static func plan(
-    _ write: inout WriteRequest, _ current: StoredRecord?, _ others: [Bytes: StoredRecord],
-    allocator: ServiceAllocator? = nil
-  ) throws(APIError) -> WritePlan {
-    while true {
-      let plan = try write.plan(current, others, allocator: allocator)
-      let response = WebhookResponse.none(
-        "only members that serve the Kubernetes API call webhooks: use kubectl")
-      if let conversion = plan.conversion {
-        write.addReply(ConversionReply(response, to: conversion))
-      } else if plan.calls.isEmpty {
-        return plan
-      } else {
-        write.addReplies(plan.calls.map { WebhookReply(response, to: $0) })
-      }
-    }
   }
 
   private func accessingStore<Result>(

@@ -24,21 +24,15 @@ public enum DeletionOutcome: Hashable, Sendable {
 public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
   private let store: Store
   private let now: @Sendable () -> Int64
-  private let policies: PolicyCache
+  private let policies = PolicyCache()
   public var isDryRun = false
   /// Whether running pods and undecodable objects are removed immediately. Finalizers still apply.
   public var isForced = false
 
   /// `now` returns seconds since 1970.
   public init(in store: Store, now: @escaping @Sendable () -> Int64) {
-    self.init(in: store, now: now, policies: nil)
-  }
-
-  /// If `policies` is nil, the admission policies are read from the store on first use.
-  init(in store: Store, now: @escaping @Sendable () -> Int64, policies: AdmissionPolicies?) {
     self.store = store
     self.now = now
-    self.policies = PolicyCache(policies)
   }
 
   /// Deletes one object or marks it as terminating, in one transaction.
@@ -50,14 +44,14 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
       return .absent
     }
     do throws(WriteFailure) {
-      let write = try await request(type, namespace: namespace, name: name)
+      let object = ObjectReference(type, namespace: namespace, name: name)
+      let write = ObjectWrite(request: try await request(object), object: object)
       let done = try await DirectWriter(store: store).execute(write, replacing: .record(record))
       return Self.outcome(of: done.plan, type)
     } catch {
       switch error {
       case .store(let failure): throw failure
-      case .tooManyConflicts(let times):
-        return .rejected(WriteFailure.text(tooManyConflicts: times))
+      case .tooManyConflicts: return .rejected(error.explanation)
       case .rejected(let error):
         return error.reason == "NotFound" ? .absent : .rejected(error.explanation)
       case .unreadable(let record): return try await deleteUnreadable(record)
@@ -65,21 +59,17 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
     }
   }
 
-  private func request(
-    _ type: ResourceType, namespace: String?, name: String
-  ) async throws(WriteFailure) -> WriteRequest {
+  private func request(_ object: ObjectReference) async throws(WriteFailure) -> WriteRequest {
     var options = WriteOptions()
     options.isDryRun = isDryRun
-    options.propagationPolicy = .background
     options.requester = .storeAdministrator
     if isForced { options.gracePeriodSeconds = 0 }
     var write: WriteRequest
     do throws(APIError) {
       write = try WriteRequest(
-        .delete, type: type, version: type.versions[0], namespace: namespace, name: name,
-        options: options, kinds: .kubernetes, at: RequestStamp(seconds: now(), random: 0))
+        deleting: object, options: options, kinds: .kubernetes,
+        at: RequestStamp(seconds: now(), random: 0))
     } catch { throw .rejected(error) }
-    write.keepsVersion = true
     do throws(StoreFailure) {
       write.policies = try await policies.read(in: store)
       if write.needsKinds { write.kinds = try await policies.readKinds(in: store) }
@@ -122,16 +112,29 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
     let outcome = try await store.commit(
       RecordTransaction(record.key, changedAt: record.modRevision, value: nil))
     if case .written = outcome { return .deleted }
-    return .rejected(WriteFailure.text(tooManyConflicts: 1))
+    return .rejected(WriteFailure.tooManyConflicts(times: 1).explanation)
+  }
+}
+
+extension WriteRequest {
+  /// Creates a deletion that leaves dependents to the garbage collector, and needs no conversion.
+  init(
+    deleting object: ObjectReference, options: WriteOptions, kinds: ResourceTable,
+    at stamp: RequestStamp
+  ) throws(APIError) {
+    var options = options
+    options.propagationPolicy = .background
+    try self.init(
+      .delete, type: object.type, version: object.version, namespace: object.namespace,
+      name: object.name, options: options, kinds: kinds, at: stamp)
+    keepsVersion = true
   }
 }
 
 /// Lazily reads and caches a store's admission policies and resource table.
 private final class PolicyCache: Sendable {
-  private let policies: Mutex<AdmissionPolicies?>
+  private let policies = Mutex<AdmissionPolicies?>(nil)
   private let kinds = Mutex<ResourceTable?>(nil)
-
-  init(_ policies: AdmissionPolicies?) { self.policies = Mutex(policies) }
 
   func read(in store: some WritableObjectStore) async throws(StoreFailure) -> AdmissionPolicies {
     if let known = policies.withLock({ $0 }) { return known }

@@ -8,9 +8,9 @@ internal import Serialization
 ///
 /// Plans are pipelined: each assumes the allocations of the earlier ones without waiting for them to commit. Its
 /// transaction succeeds only if theirs did, and otherwise the Service is planned again.
-struct ServiceWriter<Store: WritableObjectStore>: Sendable {
+struct ServiceWriter: Sendable {
   struct Service: Sendable {
-    var write: WriteRequest
+    var write: ObjectWrite
     /// The records at the write's `requiredKeys`.
     var others: [Bytes: StoredRecord]
     var current: StoredRecord?
@@ -18,7 +18,7 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
     /// The allocator's resync count when the Service was last planned.
     fileprivate var chain = 0
 
-    init(write: WriteRequest, others: [Bytes: StoredRecord]) {
+    init(write: ObjectWrite, others: [Bytes: StoredRecord]) {
       self.write = write
       self.others = others
     }
@@ -26,12 +26,13 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
 
   enum Step: Sendable {
     /// No write is needed.
-    case done(DirectWriter<Store>.Done)
+    case done(DirectWriter.Done)
     /// The transaction must commit before those that are planned later.
     case commit(WritePlan, RecordTransaction)
   }
 
-  private let store: Store
+  private let store: any WritableObjectStore
+  private let admission: any WriteAdmission
   private var allocator: ServiceAllocator
   /// The number of times that the allocator was resynced with the store after a conflict. Each transaction planned
   /// since the last resync succeeds only if the earlier ones did.
@@ -40,28 +41,34 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
   /// The maximum number of attempts. It is high because every concurrent Service allocation causes a conflict.
   private static var attemptsMax: Int { 64 }
 
-  init(store: Store, allocator: ServiceAllocator) {
-    self.store = store
-    self.allocator = allocator
+  /// Returns nil if there is no ClusterIP range.
+  init?(
+    _ store: any WritableObjectStore, _ admission: any WriteAdmission
+  ) async throws(StoreFailure) {
+    guard let allocator = try await store.allocator(admission.serviceRanges) else { return nil }
+    (self.store, self.admission, self.allocator) = (store, admission, allocator)
   }
 
   mutating func plan(_ service: inout Service) async throws(WriteFailure) -> Step {
     if service.attempts >= Self.attemptsMax { throw .tooManyConflicts(times: service.attempts) }
     // After a conflict, resync the allocator with the store, unless that has happened since this Service was planned.
     if service.attempts > 0, service.chain == chain { try await catchUp(&service) }
-    do throws(APIError) { return try next(&service) } catch {
+    do throws(APIError) { return try await next(&service) } catch {
       let isTaken = error.details?.causes.contains { $0.message.hasSuffix("already allocated") }
       guard isTaken == true else { throw Self.failure(error, service) }
     }
     // The address or port may have been released since the allocator was loaded.
     try await accessingStore { (self) async throws(StoreFailure) in try await self.renew() }
-    do throws(APIError) { return try next(&service) } catch { throw Self.failure(error, service) }
+    do throws(APIError) { return try await next(&service) } catch {
+      throw Self.failure(error, service)
+    }
   }
 
-  private mutating func next(_ service: inout Service) throws(APIError) -> Step {
-    let plan = try DirectWriter<Store>.plan(
-      &service.write, service.current, service.others, allocator: allocator)
-    guard let transaction = plan.transaction(service.write.key, replacing: service.current) else {
+  private mutating func next(_ service: inout Service) async throws(APIError) -> Step {
+    let plan = try await service.write.plan(
+      service.current, service.others, allocator: allocator, by: admission)
+    guard let transaction = plan.transaction(service.write.request.key, replacing: service.current)
+    else {
       let revision = service.current?.modRevision ?? .zero
       return .done(.init(plan: plan, former: service.current, revision: revision))
     }
@@ -71,14 +78,14 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
   }
 
   private static func failure(_ error: APIError, _ service: Service) -> WriteFailure {
-    service.current.map { DirectWriter<Store>.failure(error, service.write, $0) }
+    service.current.map { DirectWriter.failure(error, service.write, $0) }
       ?? .rejected(error)
   }
 
   /// Resyncs the allocator with the store after a conflict, and rereads the records that the Service's admission needs.
   private mutating func catchUp(_ service: inout Service) async throws(WriteFailure) {
     chain += 1
-    let requiredKeys = service.write.requiredKeys
+    let requiredKeys = service.write.request.requiredKeys
     service.others = try await accessingStore { (self) async throws(StoreFailure) in
       let records = try await self.store.admissionRecords(
         requiredKeys + ServiceAllocator.recordKeys)
@@ -91,7 +98,9 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
 
   private mutating func renew() async throws(StoreFailure) {
     chain += 1
-    if let allocator = try await store.allocator() { self.allocator = allocator }
+    if let allocator = try await store.allocator(admission.serviceRanges) {
+      self.allocator = allocator
+    }
   }
 
   private mutating func accessingStore<Result>(

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Admission
 internal import Controllers
+internal import Documents
 internal import Primitives
 internal import Registry
 internal import Serialization
@@ -20,6 +21,8 @@ extension WritableObjectStore {
     AdmissionPolicies().updated(try await records(at: AdmissionPolicies.prefixes))
   }
 
+  func crds() async throws(StoreFailure) -> [Value] { try await ObjectReader(self).definitions() }
+
   /// Reads the records that describe the ClusterIP and NodePort ranges.
   func ranges() async throws(StoreFailure) -> [Bytes: StoredRecord] {
     var ranges: [Bytes: StoredRecord] = [:]
@@ -27,15 +30,18 @@ extension WritableObjectStore {
     return ranges
   }
 
-  /// Builds an allocator by reading all Services. Returns nil if the store defines no ClusterIP range.
-  func allocator() async throws(StoreFailure) -> ServiceAllocator? {
+  /// Builds an allocator by reading all Services. Returns nil if the store defines no ClusterIP range,
+  /// and there are no `flags` of a server.
+  func allocator(_ flags: ServiceRanges.Flags? = nil) async throws(StoreFailure)
+    -> ServiceAllocator?
+  {
     // Read the ranges first: if they are unchanged at commit time, no allocation was missed.
     var ranges = try await ranges()
     // A user who may read only the default ServiceCIDR allocates from that one.
     for record in (try? await records(at: [ServiceRanges.type.prefix()])) ?? [] {
       ranges[record.key] = record
     }
-    guard var allocator = ServiceAllocator(ranges),
+    guard var allocator = ServiceAllocator(ranges, flags),
       let type = ResourceTable.kubernetes.type(named: "services")
     else { return nil }
     try await forEach(below: ServiceAllocator.addressPrefix) { allocator.update(address: $0) }
@@ -48,7 +54,7 @@ extension WritableObjectStore {
   }
 
   /// Visits all records with a key prefix, at one revision.
-  private func forEach(
+  func forEach(
     below prefix: Bytes, _ body: (StoredRecord) -> Void
   ) async throws(StoreFailure) {
     var key = prefix

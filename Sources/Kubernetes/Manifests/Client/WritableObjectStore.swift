@@ -8,6 +8,13 @@ public protocol WritableObjectStore: ObjectStore {
 
   /// Commits a transaction if its preconditions hold.
   func commit(_ transaction: RecordTransaction) async throws(StoreFailure) -> WriteOutcome
+
+  /// Throws if a commit would refuse this value, so that a plan fails as the write would.
+  func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure)
+}
+
+extension WritableObjectStore {
+  public func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {}
 }
 
 public enum WriteOutcome: Hashable, Sendable {

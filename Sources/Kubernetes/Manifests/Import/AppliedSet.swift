@@ -1,7 +1,7 @@
 internal import APIMachinery
 internal import Primitives
 
-/// The objects that an import has applied and pruning must keep, as 16-byte digests of their keys.
+/// The objects in the input of an import, as 16-byte digests of their keys.
 struct AppliedSet: Sendable {
   private struct Digest: Hashable {
     var high: Int
@@ -23,8 +23,7 @@ struct AppliedSet: Sendable {
   }
 
   mutating func insert(_ manifest: Manifest) {
-    digests.insert(
-      Self.digest(manifest.type.key(namespace: manifest.namespace, name: manifest.name)))
+    digests.insert(Self.digest(manifest.key))
     if let namespace = manifest.namespace { namespaces.insert(namespace) }
   }
 

@@ -1,11 +1,15 @@
 internal import APIMachinery
 
 /// The phases of an import, in order. Each pass reads all files again.
-enum ImportPass: CaseIterable {
+enum ImportPass {
   case namespacesAndCRDs
-  /// The objects that admission reads, such as ServiceAccounts, LimitRanges and classes.
+  /// The objects that admission reads, such as ServiceAccounts, LimitRanges, roles and classes.
   case admissionInputs
   case remaining
+  /// The objects with owners. This pass is repeated for each level of owners.
+  case dependents
+
+  static let initial = [namespacesAndCRDs, admissionInputs, remaining]
 
   init(of manifest: Manifest) {
     if manifest.isPrerequisite {
@@ -23,12 +27,13 @@ enum ImportPass: CaseIterable {
     case .namespacesAndCRDs: ["Namespace", "CustomResourceDefinition"]
     case .admissionInputs: Self.admissionInputNames
     case .remaining: []
+    case .dependents: ["ownerReferences"]
     }
   }
 
   private static let admissionInputNames: [StaticString] = [
-    "IngressClass", "LimitRange", "PriorityClass", "RuntimeClass", "ServiceAccount",
-    "StorageClass",
+    "ClusterRole", "IngressClass", "LimitRange", "PriorityClass", "ResourceQuota", "Role",
+    "RuntimeClass", "ServiceAccount", "StorageClass",
   ]
 
   private static let admissionInputKinds = Set(admissionInputNames.map(\.description))

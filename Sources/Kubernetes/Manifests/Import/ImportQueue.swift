@@ -6,12 +6,13 @@ internal import Registry
 internal import Serialization
 
 /// Writes objects concurrently, never the same key twice at once, and reports the results in input order.
-struct ImportQueue<Store: WritableObjectStore> {
+struct ImportQueue {
   typealias Outcome = Result<ImportResult, WriteFailure>
 
   enum Slot {
     case done(Manifest, Outcome)
     case warned([ManifestError])
+    case skipped(ManifestError)
     /// All errors of one object or file.
     case rejected([ManifestError])
   }
@@ -25,7 +26,7 @@ struct ImportQueue<Store: WritableObjectStore> {
 
   struct Item: Sendable {
     fileprivate var ticket: Ticket
-    var write: WriteRequest
+    var write: ObjectWrite
     /// The records at the write's `requiredKeys`.
     var others: [Bytes: StoredRecord]
   }
@@ -33,10 +34,10 @@ struct ImportQueue<Store: WritableObjectStore> {
   enum Finished: Sendable {
     case completed([(Ticket, Outcome)])
     /// A Service that is ready to be planned.
-    case needsAllocation(Ticket, ServiceWriter<Store>.Service)
+    case needsAllocation(Ticket, ServiceWriter.Service)
   }
 
-  private let objects: ObjectImport<Store>
+  private let objects: ObjectImport
   private let concurrency: Int
   private var busy: Set<Bytes> = []
   private var waiting: [Int: Slot] = [:]
@@ -48,7 +49,7 @@ struct ImportQueue<Store: WritableObjectStore> {
   /// Whether the last applied object already existed, which predicts that the next one exists too.
   private var expectsObjects = false
 
-  init(_ objects: ObjectImport<Store>, concurrency: Int) {
+  init(_ objects: ObjectImport, concurrency: Int) {
     self.objects = objects
     self.concurrency = max(1, concurrency)
   }
@@ -60,18 +61,24 @@ struct ImportQueue<Store: WritableObjectStore> {
 
   /// Whether a task must finish before this object can be started.
   func mustWait(_ manifest: Manifest) -> Bool {
+    // Services depend on each other, and overlapping them only pays while a commit waits for a disk.
+    if objects.isStaged, !objects.options.isOffline, manifest.type.strategy.allocatesAddresses,
+      tasks > 0
+    {
+      return true
+    }
     let needsTask = batch.count + 1 >= batchSize || manifest.type.strategy.allocatesAddresses
     return needsTask && tasks >= concurrency
       || nextIndex - nextReport >= 4 * concurrency * batchSize
-      || busy.contains(manifest.type.key(namespace: manifest.namespace, name: manifest.name))
+      || busy.contains(manifest.key)
   }
 
   /// Adds an object to the batch, and starts the batch once it is full.
   mutating func start(
-    _ manifest: Manifest, _ write: WriteRequest, among others: [Bytes: StoredRecord],
+    _ manifest: Manifest, _ write: ObjectWrite, among others: [Bytes: StoredRecord],
     _ group: inout TaskGroup<Finished>
   ) {
-    batch.append(Item(ticket: ticket(manifest, write.key), write: write, others: others))
+    batch.append(Item(ticket: ticket(manifest, write.request.key), write: write, others: others))
     if batch.count >= batchSize { send(&group) }
   }
 
@@ -96,20 +103,18 @@ struct ImportQueue<Store: WritableObjectStore> {
     return Ticket(index: nextIndex, key: key, manifest: manifest)
   }
 
-  /// Queues errors for reporting in input order.
-  mutating func add(_ errors: [ManifestError]) { add(.rejected(errors)) }
-
   mutating func add(warnings: [ManifestError]) {
     if !warnings.isEmpty { add(.warned(warnings)) }
   }
 
-  private mutating func add(_ slot: Slot) {
+  /// Queues a result that needs no write, for reporting in input order.
+  mutating func add(_ slot: Slot) {
     waiting[nextIndex] = slot
     nextIndex += 1
   }
 
   /// Records a task's result. Returns a Service that is ready to be planned, if any.
-  mutating func take(_ finished: Finished) -> (Ticket, ServiceWriter<Store>.Service)? {
+  mutating func take(_ finished: Finished) -> (Ticket, ServiceWriter.Service)? {
     tasks -= 1
     switch finished {
     case .completed(let outcomes):
@@ -134,10 +139,10 @@ struct ImportQueue<Store: WritableObjectStore> {
 
   /// Starts the write of a Service by reading its current record, which planning needs.
   mutating func start(
-    _ manifest: Manifest, _ service: ServiceWriter<Store>.Service,
+    _ manifest: Manifest, _ service: ServiceWriter.Service,
     _ group: inout TaskGroup<Finished>
   ) {
-    let ticket = ticket(manifest, service.write.key)
+    let ticket = ticket(manifest, service.write.request.key)
     tasks += 1
     group.addTask { [store = objects.store] in
       var service = service
@@ -150,12 +155,12 @@ struct ImportQueue<Store: WritableObjectStore> {
 
   /// Commits the plan of a Service.
   mutating func proceed(
-    _ ticket: Ticket, _ service: ServiceWriter<Store>.Service, _ step: ServiceWriter<Store>.Step,
+    _ ticket: Ticket, _ service: ServiceWriter.Service, _ step: ServiceWriter.Step,
     _ group: inout TaskGroup<Finished>
   ) {
     let (plan, transaction): (WritePlan, RecordTransaction)
     switch step {
-    case .done(let done): return finish(ticket, objects.outcome(of: done, service.write))
+    case .done(let done): return finish(ticket, .success(objects.result(of: done, service.write)))
     case .commit(let planned, let changes): (plan, transaction) = (planned, changes)
     }
     tasks += 1
@@ -164,9 +169,9 @@ struct ImportQueue<Store: WritableObjectStore> {
       do throws(StoreFailure) {
         switch try await objects.store.commit(transaction) {
         case .written(let revision):
-          let done = DirectWriter<Store>.Done(
+          let done = DirectWriter.Done(
             plan: plan, former: service.current, revision: revision)
-          return .completed([(ticket, objects.outcome(of: done, service.write))])
+          return .completed([(ticket, .success(objects.result(of: done, service.write)))])
         case .conflict(let record):
           service.current = record
           service.attempts += 1

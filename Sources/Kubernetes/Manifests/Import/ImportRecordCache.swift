@@ -4,7 +4,7 @@ internal import Primitives
 internal import Registry
 internal import Serialization
 
-/// The result of reading one key or prefix. Declared outside the generic type, where dictionaries of it would be slow.
+/// The result of reading one key or prefix.
 private struct CachedRead {
   var records: [StoredRecord]
   /// When the records were read, in seconds since 1970.
@@ -19,15 +19,13 @@ private struct Gathered {
 }
 
 /// Caches the records that admission reads during an import, such as policies, Namespaces and ServiceAccounts.
-struct ImportRecordCache<Store: WritableObjectStore> {
-  private let store: Store
+struct ImportRecordCache {
+  private let store: any WritableObjectStore
   private let now: @Sendable () -> Int64
   /// The admission policies, read once when the first object is imported.
   private(set) var policies: AdmissionPolicies?
   private var reads: [Bytes: CachedRead] = [:]
   private var gathered: [[Bytes]: Gathered] = [:]
-  /// The objects that a dry run would have created, which later objects may depend on.
-  private var dryRunObjects: [Bytes: StoredRecord] = [:]
 
   /// How long, in seconds, cached records are used.
   private static var secondsMax: Int64 { 2 }
@@ -35,8 +33,12 @@ struct ImportRecordCache<Store: WritableObjectStore> {
   private static var readsMax: Int { 10_000 }
   private static var gatheredMax: Int { 1_000 }
 
-  init(_ store: Store, now: @escaping @Sendable () -> Int64) {
+  init(
+    _ store: any WritableObjectStore, policies: AdmissionPolicies? = nil,
+    now: @escaping @Sendable () -> Int64
+  ) {
     self.store = store
+    self.policies = policies
     self.now = now
   }
 
@@ -44,11 +46,6 @@ struct ImportRecordCache<Store: WritableObjectStore> {
   mutating func beginPass() {
     reads = [:]
     gathered = [:]
-  }
-
-  mutating func addDryRunObject(_ object: Value, at key: Bytes) {
-    // The revision is arbitrary, because a dry run commits nothing.
-    dryRunObjects[key] = StoredRecord(key: key, value: object.json, modRevision: Revision(1))
   }
 
   /// Sets the write's admission policies, and returns the records at its `requiredKeys`.
@@ -91,14 +88,10 @@ struct ImportRecordCache<Store: WritableObjectStore> {
     if missing.isEmpty { return }
     let found = try await store.admissionRecords(missing)
     for requiredKey in missing {
-      let records: [StoredRecord]
-      if requiredKey.last == UInt8(ascii: "/") {
-        let others = dryRunObjects.filter { $0.key.starts(with: requiredKey) }
-        records = Array(
-          found.filter { $0.key.starts(with: requiredKey) }.merging(others) { $1 }.values)
-      } else {
-        records = (dryRunObjects[requiredKey] ?? found[requiredKey]).map { [$0] } ?? []
-      }
+      let records =
+        requiredKey.last == UInt8(ascii: "/")
+        ? found.values.filter { $0.key.starts(with: requiredKey) }
+        : found[requiredKey].map { [$0] } ?? []
       reads[requiredKey] = CachedRead(records: records, time: time)
     }
   }

@@ -5,43 +5,37 @@ internal import Serialization
 extension Manifest {
   /// Converts a write failure to errors with source positions.
   func errorMessages(about failure: WriteFailure) -> [ManifestError] {
-    switch failure {
-    case .store(let error): return [errorMessage(error.message)]
-    case .unreadable(let record):
-      let key = String(decoding: record.key, as: UTF8.self)
-      let stored = StoredValue(record.value)
-      let form = stored.object?["apiVersion"]?.string ?? stored.name
-      return [
-        errorMessage(
-          stored == .unknown
-            ? "the store holds something under \(key) that is no object; it is not overwritten"
-            : "the store holds it as \(form) under \(key), which is not overwritten: change it "
-              + "through the API server that wrote it")
-      ]
-    case .tooManyConflicts(let times):
-      return [errorMessage(WriteFailure.text(tooManyConflicts: times))]
-    case .rejected(let error):
-      let causes = error.details?.causes ?? []
-      if error.reason == "Invalid", causes.contains(where: { !$0.field.isEmpty }) {
-        // Validation reports some errors twice, as kube-apiserver does.
-        var seen: Set<ManifestError> = []
-        return causes.map(located).filter { seen.insert($0).inserted }
-          .sorted { $0.position ?? .start < $1.position ?? .start }
+    let errors =
+      if case .rejected(let error) = failure { errorMessages(about: error) } else {
+        [errorMessage(failure.explanation)]
       }
-      if error.reason == "NotFound", error.details?.kind == "namespaces" {
-        return [errorMessage("there is no namespace \"\(namespace ?? "")\"", at: namespacePosition)]
-      }
-      if causes.contains(where: { $0.reason == .namespaceTerminating }) {
-        return [
-          errorMessage(
-            "the namespace \"\(namespace ?? "")\" is being deleted", at: namespacePosition)
-        ]
-      }
-      return [errorMessage(error.explanation)]
+    return errors.map { error in
+      var error = error
+      error.code = failure.code
+      return error
     }
   }
 
-  private func errorMessage(_ reason: String, at location: Position? = nil) -> ManifestError {
+  private func errorMessages(about error: APIError) -> [ManifestError] {
+    let causes = error.details?.causes ?? []
+    if error.reason == "Invalid", causes.contains(where: { !$0.field.isEmpty }) {
+      // Validation reports some errors twice, as kube-apiserver does.
+      var seen: Set<ManifestError> = []
+      return causes.map(located).filter { seen.insert($0).inserted }
+        .sorted { $0.position ?? .start < $1.position ?? .start }
+    }
+    if error.reason == "NotFound", error.details?.kind == "namespaces" {
+      return [errorMessage("there is no namespace \"\(namespace ?? "")\"", at: namespacePosition)]
+    }
+    if causes.contains(where: { $0.reason == .namespaceTerminating }) {
+      return [
+        errorMessage("the namespace \"\(namespace ?? "")\" is being deleted", at: namespacePosition)
+      ]
+    }
+    return [errorMessage(error.explanation)]
+  }
+
+  func errorMessage(_ reason: String, at location: Position? = nil) -> ManifestError {
     ManifestError(file: file, position: location ?? position, message: "\(title): \(reason)")
   }
 

@@ -1,4 +1,5 @@
 public import Documents
+package import Primitives
 
 /// A source of manifests that can be read more than once.
 public protocol ManifestFile: Sendable {
@@ -12,4 +13,38 @@ public protocol ManifestFile: Sendable {
 
 extension ManifestFile {
   public var byteCount: Int? { nil }
+
+  /// Whether `keelsonctl export` wrote the file.
+  func isExport() throws(SourceError) -> Bool {
+    let header = ManifestExport.header.utf8.dropLast()
+    return try open().read(upTo: header.count).elementsEqual(header)
+  }
+}
+
+package struct LoadedFile: ManifestFile {
+  package let name: String
+  package let bytes: Bytes
+
+  package init(name: String, bytes: Bytes) { (self.name, self.bytes) = (name, bytes) }
+
+  package func open() -> any DocumentSource { MemorySource(bytes) }
+
+  /// Reads files into memory, up to `ApplyLimits.manifestBytes` in all.
+  package static func all(_ files: [any ManifestFile]) throws(SourceError) -> [LoadedFile] {
+    var room = ApplyLimits.manifestBytes
+    return try files.map { file throws(SourceError) in
+      var bytes = Bytes()
+      do throws(SourceError) {
+        let source = try file.open()
+        while bytes.count <= room, case let part = try source.read(upTo: 65_536), !part.isEmpty {
+          bytes += part
+        }
+      } catch { throw SourceError("\(file.name): \(error.message)") }
+      room -= bytes.count
+      guard room >= 0 else {
+        throw SourceError("the files have more than \(ApplyLimits.manifestBytes >> 20) MiB")
+      }
+      return LoadedFile(name: file.name, bytes: bytes)
+    }
+  }
 }

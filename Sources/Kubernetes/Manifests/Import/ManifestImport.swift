@@ -1,160 +1,129 @@
-public import APIMachinery
-public import Documents
+internal import APIMachinery
+internal import Admission
+internal import Documents
 internal import Primitives
 internal import Registry
-public import Serialization
+package import Serialization
 
-/// Applies files of manifests directly to a store.
+/// Applies files of manifests to a store. With a `StagedStore` it only plans, so validation, diffs,
+/// dry runs and atomic applies all run this code.
 ///
-/// Files are streamed once per `ImportPass`, so their order does not matter and memory does not grow with their size.
-/// Invalid objects are skipped, and the others are written concurrently. Each object is written in one transaction, so
-/// rerunning an interrupted import reaches the same state.
-public struct ManifestImport<Store: WritableObjectStore> {
-  /// The number of times that each file is read.
-  public static var readings: Int { ImportPass.allCases.count }
+/// Files are streamed once per `ImportPass`, so their order does not matter. Invalid objects are
+/// skipped, and the others are written concurrently, each in one transaction. So rerunning an
+/// interrupted import reaches the same state.
+package struct ManifestImport {
+  private typealias Group = TaskGroup<ImportQueue.Finished>
+  package typealias Report = (ImportEvent) -> Void
 
-  public struct Options: Sendable {
-    /// The namespace for objects without one. If set, objects in other namespaces are rejected; if nil, it is
-    /// `default`.
-    public var namespace: String?
-    public var isDryRun = false
-    /// Whether `imported` events include a diff.
-    public var showsDifferences = false
-    public var validation = ValidationMode.strict
-    public var concurrency = 16
-    /// If set, previously applied objects that match this selector and are not in the files are deleted.
-    public var prune: LabelSelector?
-    public var limits = DocumentLimits()
+  /// The number of times that each file is read, if no object has an owner.
+  package static var readings: Int { ImportPass.initial.count }
 
-    public init() {}
-  }
-
-  public enum Event: Sendable {
-    /// An object was applied. `difference` is empty unless `showsDifferences` is set.
-    case imported(Manifest, ImportAction, difference: String)
-    /// An object was not applied, or a file could not be read.
-    case failed(ManifestError)
-    case warned(ManifestError)
-    case pruned(String)
-    /// The total bytes read over all passes.
-    case progressed(bytes: Int)
-  }
-
-  public struct Summary: Hashable, Sendable {
-    public var created = 0
-    public var configured = 0
-    public var unchanged = 0
-    /// The number of pruned objects; nil if pruning was not requested.
-    public var pruned: Int?
-    /// The number of objects and files with errors.
-    public var failed = 0
-
-    public var objects: Int { created + configured + unchanged + failed + (pruned ?? 0) }
-
-    /// The summary, such as `3 created, 1 configured, 0 unchanged, 0 failed`.
-    public var text: String {
-      "\(created) created, \(configured) configured, \(unchanged) unchanged, "
-        + (pruned.map { "\($0) pruned, " } ?? "") + "\(failed) failed"
-    }
-  }
-
-  private let store: Store
-  private let objects: ObjectImport<Store>
-  private let objectReader: ObjectReader<Store>
-  private let options: Options
+  private let objects: ObjectImport
   private var checker: ManifestChecker
-  private var recordCache: ImportRecordCache<Store>
-  /// The writer of Services; nil until first needed, and `.some(nil)` if the store defines no ClusterIP range.
-  private var services: ServiceWriter<Store>??
-  private var applied: AppliedSet?
-  private var summary = Summary()
+  private var recordCache: ImportRecordCache
+  private var pass = ImportPass.remaining
+  private var queue: ImportQueue
+  /// The writer of Services; nil until first needed, and `.some(nil)` without a ClusterIP range.
+  private var services: ServiceWriter??
+  private var applied = AppliedSet()
+  private var owners = OwnerLinks()
+  private var summary = ImportSummary()
   private var hasLoadedCRDs = false
   private var hasImportedCRDs = false
   private var bytesRead = 0
   private var failure: StoreFailure?
 
+  private var store: any WritableObjectStore { objects.store }
+  private var options: ImportOptions { objects.options }
+
   /// Creates an import. `now` returns seconds since 1970, and `random` supplies the bits of UIDs.
-  public init(
-    into store: Store, options: Options = Options(), now: @escaping @Sendable () -> Int64,
+  package init(
+    into store: any WritableObjectStore, options: ImportOptions = ImportOptions(),
+    admission: any WriteAdmission = DirectAdmission(), now: @escaping @Sendable () -> Int64,
     random: @escaping @Sendable () -> UInt64
   ) {
-    self.store = store
-    objects = ObjectImport(
-      store: store, isDryRun: options.isDryRun, showsDifferences: options.showsDifferences,
-      now: now, random: random)
-    objectReader = ObjectReader(store)
-    self.options = options
+    let store = options.isDryRun && !(store is StagedStore) ? StagedStore(over: store) : store
+    objects = ObjectImport(store, admission, options, now: now, random: random)
     checker = ManifestChecker(
-      table: .kubernetes, defaultNamespace: options.namespace ?? "default",
+      table: .kubernetes, defaultNamespace: options.namespace ?? options.defaultNamespace,
       requiresNamespace: options.namespace != nil, mode: options.validation)
-    recordCache = ImportRecordCache(store, now: now)
-    if options.prune != nil { applied = AppliedSet() }
+    recordCache = ImportRecordCache(store, policies: admission.policies, now: now)
+    queue = ImportQueue(objects, concurrency: 1)
   }
 
-  /// Imports all files, and calls `report` for each object and error in order. Throws on a store failure that would
-  /// affect every object.
-  public mutating func run(
-    _ files: [any ManifestFile], report: (Event) -> Void
-  ) async throws(StoreFailure) -> Summary {
-    for pass in ImportPass.allCases {
-      // Namespaces and CRDs are written one at a time, because later objects depend on them.
-      let concurrency = pass == .namespacesAndCRDs ? 1 : options.concurrency
-      recordCache.beginPass()
-      var queue = ImportQueue(objects, concurrency: concurrency)
-      await withTaskGroup(of: ImportQueue<Store>.Finished.self) { group in
-        for file in files where failure == nil {
-          await read(file, pass, &queue, &group, report)
-        }
-        while failure == nil, !queue.isEmpty { await advance(&queue, &group, report) }
-        group.cancelAll()
-      }
-      if let failure { throw failure }
-      if hasImportedCRDs {
-        // Custom resources are written with the stored CRD, which may differ from its manifest.
-        (hasImportedCRDs, hasLoadedCRDs) = (false, false)
-        try await loadCRDs()
+  /// Imports all files, and calls `report` for each object and error in order. Throws on a store
+  /// failure that would affect every object.
+  package mutating func run(
+    _ files: [any ManifestFile], report: Report
+  ) async throws(StoreFailure) -> ImportSummary {
+    var passes = ImportPass.initial[...]
+    while let pass = passes.popFirst() ?? (owners.beginRound() ? .dependents : nil) {
+      try await run(pass, report) { (self, group) in
+        for file in files where self.failure == nil { await self.read(file, &group, report) }
       }
     }
-    if let selector = options.prune {
+    if options.prune != nil {
       summary.pruned = 0
       // Failed input may contain objects that must be kept, and empty input is what a failed
       // renderer leaves in a pipe.
-      if summary.failed == 0, summary.objects > 0 { try await prune(selector, report) }
+      if summary.failed == 0, summary.applied > 0 { try await prune(report) }
     }
     return summary
   }
 
-  private mutating func read(
-    _ file: any ManifestFile, _ pass: ImportPass, _ queue: inout ImportQueue<Store>,
-    _ group: inout TaskGroup<ImportQueue<Store>.Finished>, _ report: (Event) -> Void
-  ) async {
-    func fail(_ position: Position?, _ message: String) {
-      guard pass == .remaining else { return }
-      queue.add([ManifestError(file: file.name, position: position, message: message)])
+  /// Applies manifests that need no further check, and returns the number of failures among them.
+  mutating func apply(_ manifests: [Manifest], report: Report) async throws(StoreFailure) -> Int {
+    let failed = summary.failed
+    try await run(.remaining, report) { (self, group) in
+      for manifest in manifests { await self.start(manifest, &group, report) }
     }
+    return summary.failed - failed
+  }
+
+  private mutating func run(
+    _ pass: ImportPass, _ report: Report, _ body: (inout Self, inout Group) async -> Void
+  ) async throws(StoreFailure) {
+    self.pass = pass
+    recordCache.beginPass()
+    // Of two CRDs that claim the same kind, the first must win.
+    queue = ImportQueue(objects, concurrency: pass == .namespacesAndCRDs ? 1 : options.concurrency)
+    await withTaskGroup(of: ImportQueue.Finished.self) { group in
+      await body(&self, &group)
+      while failure == nil, !queue.isEmpty { await advance(&group, report) }
+      group.cancelAll()
+    }
+    if let failure { throw failure }
+    if hasImportedCRDs {
+      // Custom resources are written with the stored CRD, which may differ from its manifest.
+      (hasImportedCRDs, hasLoadedCRDs) = (false, false)
+      try await loadCRDs()
+    }
+  }
+
+  // MARK: Reading
+
+  private mutating func read(_ file: any ManifestFile, _ group: inout Group, _ report: Report) async
+  {
     var reader: DocumentReader
     do throws(SourceError) {
+      checker.isExport = try file.isExport()
       reader = DocumentReader(
-        try file.open(), limits: options.limits, splitsLists: true,
-        mentioning: pass.keywords)
+        try file.open(), limits: options.limits, splitsLists: true, mentioning: pass.keywords)
     } catch {
-      return fail(nil, error.message)
+      return reject([ManifestError(file: file.name, position: nil, message: error.message)])
     }
+
     let before = bytesRead
     while failure == nil {
       do throws(SyntaxError) {
         guard let part = try reader.nextPart() else { break }
-        do throws(StoreFailure) {
-          for outcome in try await outcomes(of: part, in: file, pass) {
-            await take(outcome, pass, &queue, &group, report)
-          }
-        } catch {
-          failure = error
+        for outcome in await outcomes(of: part, in: file) where failure == nil {
+          await take(outcome, &group, report)
         }
       } catch {
-        fail(error.position, error.message)
+        reject([ManifestError(file: file.name, position: error.position, message: error.message)])
       }
-      settleNext(&queue, report)
+      settleNext(report)
       if bytesRead / 65_536 != (before + reader.bytesRead) / 65_536 {
         report(.progressed(bytes: before + reader.bytesRead))
       }
@@ -162,105 +131,126 @@ public struct ManifestImport<Store: WritableObjectStore> {
     }
   }
 
+  /// Reports errors in the input, in the one pass that reads all of it.
+  private mutating func reject(_ errors: [ManifestError]) {
+    if pass == .remaining { queue.add(.rejected(errors)) }
+  }
+
   /// Checks a document. The stored CRDs are loaded when the first unknown kind appears.
   private mutating func outcomes(
-    of part: DocumentPart, in file: any ManifestFile, _ pass: ImportPass
-  ) async throws(StoreFailure) -> [ManifestChecker.Outcome] {
+    of part: DocumentPart, in file: any ManifestFile
+  ) async -> [ManifestChecker.Outcome] {
     let outcomes = checker.check(part, file: file.name)
     guard pass == .remaining, !hasLoadedCRDs,
       outcomes.contains(where: { if case .unknown = $0 { true } else { false } })
     else { return outcomes }
-    try await loadCRDs()
+    do throws(StoreFailure) { try await loadCRDs() } catch { failure = error }
     return checker.check(part, file: file.name)
   }
 
   private mutating func loadCRDs() async throws(StoreFailure) {
     if hasLoadedCRDs { return }
     hasLoadedCRDs = true
-    for crd in try await objectReader.definitions() { checker.define(crd) }
-  }
-
-  private mutating func take(
-    _ outcome: ManifestChecker.Outcome, _ pass: ImportPass, _ queue: inout ImportQueue<Store>,
-    _ group: inout TaskGroup<ImportQueue<Store>.Finished>, _ report: (Event) -> Void
-  ) async {
-    switch outcome {
-    case .manifest(let manifest, let warnings):
-      guard ImportPass(of: manifest) == pass else { return }
-      queue.add(warnings: warnings)
-      while failure == nil, queue.mustWait(manifest) { await advance(&queue, &group, report) }
-      if failure != nil { return }
-      do throws(WriteFailure) {
-        var write = try request(manifest)
-        let records = try await admissionRecords(for: &write)
-        applied?.insert(manifest)
-        if write.needsAllocator, case .some(.some) = services {
-          queue.start(manifest, .init(write: write, others: records), &group)
-        } else {
-          queue.start(manifest, write, among: records, &group)
-        }
-      } catch {
-        if !isFinal(error) { queue.add(manifest.errorMessages(about: error)) }
-        return
-      }
-      // Later documents may use the kind or namespace that this one creates.
-      if pass == .namespacesAndCRDs {
-        while failure == nil, !queue.isEmpty { await advance(&queue, &group, report) }
-      }
-    case .errors(let errors, let manifest):
-      guard pass == .remaining else { return }
-      var all = errors
-      if let manifest {
-        let positions = Set(errors.map(\.position))
-        // For custom resources, server-side validation repeats the same errors in other words.
-        all += await furtherErrors(in: manifest)
-          .filter { !manifest.type.isCustom || !positions.contains($0.position) }
-      }
-      queue.add(all.sorted { $0.position ?? .start < $1.position ?? .start })
-    case .unknown(let error):
-      if pass == .remaining { queue.add([error]) }
+    for crd in try await store.crds() {
+      checker.define(options.isOffline ? crd.with(path: ["spec", "conversion"], nil) : crd)
     }
   }
 
-  private func request(_ manifest: Manifest) throws(WriteFailure) -> WriteRequest {
-    do throws(APIError) { return try objects.request(manifest, checker.table) } catch {
-      throw .rejected(error)
+  private mutating func take(
+    _ outcome: ManifestChecker.Outcome, _ group: inout Group, _ report: Report
+  ) async {
+    switch outcome {
+    case .manifest(var manifest, _) where pass == .dependents:
+      guard !manifest.owners.isEmpty, owners.start(manifest, checker.table) else { return }
+      do throws(WriteFailure) {
+        queue.add(
+          warnings: try await OwnerLinks.link(&manifest, to: applied, checker.table, objects))
+      } catch { return queue.add(.done(manifest, .failure(error))) }
+      await start(manifest, &group, report)
+
+    case .manifest(var manifest, let warnings):
+      guard ImportPass(of: manifest) == pass else { return }
+      queue.add(warnings: warnings)
+      applied.insert(manifest)
+      if let notice = await objects.noticeIfForeign(manifest) { return queue.add(.skipped(notice)) }
+      if !manifest.owners.isEmpty {
+        owners.postpone(manifest)
+        if pass == .remaining { return }
+        (manifest.owners, manifest.purpose) = ([], .placeholder)
+      }
+      await start(manifest, &group, report)
+
+    case .errors(var errors, let manifest):
+      if pass == .remaining, let manifest {
+        applied.insert(manifest)
+        let positions = Set(errors.map(\.position))
+        // For custom resources, server-side validation repeats the same errors in other words.
+        errors += await furtherErrors(in: manifest)
+          .filter { !manifest.type.isCustom || !positions.contains($0.position) }
+      }
+      reject(errors.sorted { $0.position ?? .start < $1.position ?? .start })
+
+    case .unknown(var error) where options.ignoresMissingSchemas && error.lacksCRD:
+      error.message = "skipped, because \(error.message)"
+      if pass == .remaining { queue.add(.skipped(error)) }
+    case .unknown(let error): reject([error])
+    }
+  }
+
+  // MARK: Writing
+
+  private mutating func start(_ manifest: Manifest, _ group: inout Group, _ report: Report) async {
+    while failure == nil, queue.mustWait(manifest) { await advance(&group, report) }
+    if failure != nil { return }
+    do throws(WriteFailure) {
+      var write = try objects.write(applying: manifest, checker.table)
+      let records = try await admissionRecords(for: &write)
+      if write.request.needsAllocator, case .some(.some) = services {
+        queue.start(manifest, .init(write: write, others: records), &group)
+      } else {
+        queue.start(manifest, write, among: records, &group)
+      }
+    } catch {
+      if !isFinal(error) { queue.add(.done(manifest, .failure(error))) }
     }
   }
 
   private mutating func admissionRecords(
-    for write: inout WriteRequest
+    for write: inout ObjectWrite
   ) async throws(WriteFailure) -> [Bytes: StoredRecord] {
     do throws(StoreFailure) {
-      let records = try await recordCache.admissionRecords(for: &write)
-      if write.needsKinds {
+      var records = try await recordCache.admissionRecords(for: &write.request)
+      if write.request.needsKinds, !hasLoadedCRDs {
+        // The parameters of a policy may be custom resources.
         try await loadCRDs()
-        write.kinds = checker.table
+        write.request.kinds = checker.table
+        records = try await recordCache.admissionRecords(for: &write.request)
       }
-      if write.needsAllocator, services == nil {
-        services = .some(
-          try await store.allocator().map { ServiceWriter(store: store, allocator: $0) })
+      if write.request.needsAllocator, services == nil {
+        services = .some(try await ServiceWriter(store, objects.admission))
       }
+      if options.isOffline { AssumedObjects.add(to: &records, for: &write) }
       return records
     } catch {
       throw .store(error)
     }
   }
 
-  /// Returns the additional errors that an API server would report for an object that is already invalid.
+  /// Returns the errors that an API server would add for an object that is already invalid.
   private mutating func furtherErrors(in manifest: Manifest) async -> [ManifestError] {
-    guard var write = try? request(manifest),
-      let records = try? await recordCache.admissionRecords(for: &write)
+    guard var write = try? objects.write(applying: manifest, checker.table),
+      let records = try? await admissionRecords(for: &write)
     else { return [] }
     do throws(APIError) {
-      _ = try write.plan(nil, records)
+      try objects.admission.authorize("create", write.object)
+      _ = try write.request.plan(nil, records)
       return []
     } catch {
       return error.reason == "Invalid" ? manifest.errorMessages(about: .rejected(error)) : []
     }
   }
 
-  /// Records a store failure that would affect every object, and returns whether the import must stop.
+  /// Records a store failure that would affect every object, and returns whether it is one.
   private mutating func isFinal(_ error: WriteFailure) -> Bool {
     guard case .store(let error) = error, error.isFinal else { return false }
     failure = failure ?? error
@@ -268,10 +258,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
   }
 
   /// Waits for one task, and reports the results that are next in order.
-  private mutating func advance(
-    _ queue: inout ImportQueue<Store>, _ group: inout TaskGroup<ImportQueue<Store>.Finished>,
-    _ report: (Event) -> Void
-  ) async {
+  private mutating func advance(_ group: inout Group, _ report: Report) async {
     queue.sendIfIdle(&group)
     if let finished = await group.next(), case (let ticket, var service)? = queue.take(finished) {
       do throws(WriteFailure) {
@@ -283,75 +270,81 @@ public struct ManifestImport<Store: WritableObjectStore> {
         queue.finish(ticket, .failure(error))
       }
     }
-    settleNext(&queue, report)
+    settleNext(report)
   }
 
-  private mutating func settleNext(_ queue: inout ImportQueue<Store>, _ report: (Event) -> Void) {
+  private mutating func settleNext(_ report: Report) {
     while let slot = queue.takeNext() {
       switch slot {
-      case .done(let manifest, let outcome): settle(manifest, outcome, report)
+      case .done(let manifest, .success(let result)): settle(manifest, result, report)
+      case .done(let manifest, .failure(let error)):
+        // The real manifest follows its placeholder, and reports the error.
+        if isFinal(error) || manifest.purpose == .placeholder { continue }
+        fail(manifest.errorMessages(about: error), report)
       case .warned(let warnings): for warning in warnings { report(.warned(warning)) }
-      case .rejected(let errors):
-        summary.failed += 1
-        for error in errors { report(.failed(error)) }
+      case .skipped(let notice):
+        summary.skipped += 1
+        report(.skipped(notice))
+      case .rejected(let errors): fail(errors, report)
       }
     }
+    if summary.objects > options.objectsMax { failure = .tooLarge }
   }
 
-  private mutating func settle(
-    _ manifest: Manifest, _ outcome: ImportQueue<Store>.Outcome, _ report: (Event) -> Void
-  ) {
-    switch outcome {
-    case .success(let result):
-      if manifest.isCRD, options.isDryRun {
-        checker.define(manifest.object)
-      } else if manifest.isCRD {
-        hasImportedCRDs = true
-      }
-      if options.isDryRun, ImportPass(of: manifest) != .remaining, let after = result.after {
-        recordCache.addDryRunObject(
-          after, at: manifest.type.key(namespace: manifest.namespace, name: manifest.name))
-      }
-      switch result.action {
-      case .created: summary.created += 1
-      case .configured: summary.configured += 1
-      case .unchanged: summary.unchanged += 1
-      }
-      if !result.isTracked { report(.warned(manifest.untracked)) }
-      for warning in result.warnings { report(.warned(manifest.warning(warning))) }
-      report(
-        .imported(
-          manifest, result.action,
-          difference: options.showsDifferences ? ObjectDifference.text(manifest, result) : ""))
-    case .failure(let error):
-      if isFinal(error) { return }
-      summary.failed += 1
-      for error in manifest.errorMessages(about: error) { report(.failed(error)) }
-    }
+  private mutating func fail(_ errors: [ManifestError], _ report: Report) {
+    summary.failed += 1
+    for error in errors { report(.failed(error)) }
   }
 
-  private mutating func prune(
-    _ selector: LabelSelector, _ report: (Event) -> Void
-  ) async throws(StoreFailure) {
-    guard let applied else { return }
-    var deletion = ObjectDeletion(in: store, now: objects.now, policies: recordCache.policies)
-    deletion.isDryRun = options.isDryRun
-    let pruning = ObjectPruning(
-      store: store, selector: selector, applied: applied, deletion: deletion)
-    var table = checker.table
-    if !hasLoadedCRDs {
-      for crd in try await objectReader.definitions() { table.define(crd) }
+  private mutating func settle(_ manifest: Manifest, _ result: ImportResult, _ report: Report) {
+    if manifest.isCRD { hasImportedCRDs = true }
+    var result = result
+    switch manifest.purpose {
+    case .placeholder:
+      if result.action == .created { owners.createdEarly.insert(manifest.key) }
+      return
+    case .applySetParent: return
+    case .input, .export: break
     }
-    for type in table.types.reversed() {
-      for outcome in try await pruning.prune(type) {
-        switch outcome {
-        case .success(let title):
-          summary.pruned = (summary.pruned ?? 0) + 1
-          report(.pruned(title))
-        case .failure(let error):
-          summary.failed += 1
-          report(.failed(error))
-        }
+    if pass == .dependents, owners.createdEarly.remove(manifest.key) != nil {
+      (result.action, result.before) = (.created, nil)
+    }
+
+    if result.isTerminating {
+      let notice = manifest.errorMessage("it is being deleted; repeat this when it has gone")
+      // A rollback must not claim to have restored what is about to vanish.
+      if options.membership?.isRollback == true { return fail([notice], report) }
+      report(.warned(notice))
+    }
+    summary.add(1, to: result.action)
+    if !result.isTracked, options.membership == nil { report(.warned(manifest.untracked)) }
+    for warning in result.warnings { report(.warned(manifest.warning(warning))) }
+    let difference =
+      result.after.map { ObjectDifference.text(manifest.reference, result.before, $0) } ?? ""
+    report(.imported(manifest, result.action, difference: difference))
+  }
+
+  private mutating func prune(_ report: Report) async throws(StoreFailure) {
+    try await loadCRDs()
+    let found = try await ObjectPruning(
+      store: store, admission: objects.admission, table: checker.table, options: options,
+      applied: applied
+    ).find()
+    guard found.errors.isEmpty else { return fail(found.errors, report) }
+
+    for warning in found.warnings { report(.warned(warning)) }
+    for object in found.objects {
+      do throws(WriteFailure) {
+        guard let last = try await objects.prune(object, checker.table, recordCache.policies)
+        else { continue }
+        summary.add(1, to: .pruned)
+        let difference = options.showsDifferences ? ObjectDifference.text(object, last, nil) : ""
+        report(.pruned(object, difference: difference))
+      } catch {
+        if case .store(let failure) = error { throw failure }
+        var message = ManifestError(object, "it cannot be pruned: \(error.explanation)")
+        message.code = error.code
+        fail([message], report)
       }
     }
   }

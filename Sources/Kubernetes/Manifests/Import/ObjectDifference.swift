@@ -3,21 +3,26 @@ internal import Documents
 
 /// Renders the changes of an apply as a unified diff of YAML.
 enum ObjectDifference {
-  /// Returns the diff of an applied manifest, or an empty string if nothing changes.
-  static func text(_ manifest: Manifest, _ result: ImportResult) -> String {
-    guard result.action != .unchanged, let after = result.after else { return "" }
-    let path = [
-      manifest.object["apiVersion"]?.string?.split(separator: "/").joined(separator: "."),
-      manifest.type.kind, manifest.namespace, manifest.name,
-    ].compactMap { $0 }.joined(separator: ".")
+  /// Returns the diff between two states of an object, where nil means that it does not exist.
+  static func text(_ object: ObjectReference, _ before: Value?, _ after: Value?) -> String {
+    let type = object.type
+    let path = [type.group, object.version, type.kind, object.namespace ?? "", object.name]
+      .filter { !$0.isEmpty }.joined(separator: ".")
     return LineDiff.unified(
-      result.before.map { shown($0).yaml } ?? "", shown(after).yaml,
-      oldName: "LIVE/\(path)",
-      newName: "MERGED/\(path)")
+      before.map { shown($0).yaml } ?? "", after.map { shown($0).yaml } ?? "",
+      oldName: "LIVE/\(path)", newName: "MERGED/\(path)")
   }
 
-  /// Removes the last-applied annotation, `managedFields` and `resourceVersion`, and masks Secret data.
+  /// Returns the object's content, with the data of a Secret masked.
   static func shown(_ object: Value) -> Value {
+    guard object["kind"] == "Secret", let data = object["data"]?.object else {
+      return content(of: object)
+    }
+    return content(of: object).with("data", masked(data))
+  }
+
+  /// Removes the last-applied annotation, `managedFields` and `resourceVersion`.
+  static func content(of object: Value) -> Value {
     guard case .object(var root) = object, case .object(var metadata)? = root["metadata"] else {
       return object
     }
@@ -27,9 +32,6 @@ enum ObjectDifference {
     }
     for field in ["managedFields", "resourceVersion"] { metadata[field] = nil }
     root["metadata"] = .object(metadata)
-    if root["kind"] == "Secret", let data = root["data"]?.object {
-      root["data"] = masked(data)
-    }
     return .object(root)
   }
 
@@ -41,10 +43,10 @@ enum ObjectDifference {
     return Value.Object(unordered: members).map(Value.object) ?? .emptyObject
   }
 
-  /// Returns a 16-bit hash with a per-process seed.
+  /// Returns a 32-bit hash with a per-process seed.
   private static func fingerprint(_ text: String) -> String {
     var hasher = Hasher()
     hasher.combine(text)
-    return String(UInt16(truncatingIfNeeded: hasher.finalize()), radix: 16)
+    return String(UInt32(truncatingIfNeeded: hasher.finalize()), radix: 16)
   }
 }

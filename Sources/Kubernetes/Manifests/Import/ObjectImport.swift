@@ -6,87 +6,149 @@ internal import Registry
 internal import Requests
 internal import Serialization
 
-public enum ImportAction: String, Hashable, Sendable {
+package enum ImportAction: String, Hashable, Sendable {
   case created
   case configured
   case unchanged
+  case pruned
 }
 
 struct ImportResult: Sendable {
   var action: ImportAction
-  /// Whether the object has the last-applied annotation, which lets a later apply remove dropped fields.
+  /// Whether the object has the last-applied annotation, by which a later apply removes fields.
   var isTracked: Bool
-  /// The resulting object. It is set only for a dry run or a diff.
+  var isTerminating: Bool
+  /// The object after and before a change. They are set only for a diff.
   var after: Value?
-  /// The previous object, if any. It is set only for a dry run or a diff.
   var before: Value?
   var warnings: [String]
 }
 
-/// Applies manifests, doing the work of both `kubectl apply` and the API server.
-struct ObjectImport<Store: WritableObjectStore>: Sendable {
-  let store: Store
-  let isDryRun: Bool
-  let showsDifferences: Bool
+/// Applies and prunes single objects, doing the work of both `kubectl apply` and the API server.
+final class ObjectImport: Sendable {
+  let store: any WritableObjectStore
+  let admission: any WriteAdmission
+  let options: ImportOptions
   /// Returns seconds since 1970.
-  let now: @Sendable () -> Int64
-  let random: @Sendable () -> UInt64
+  private let now: @Sendable () -> Int64
+  private let random: @Sendable () -> UInt64
   /// Caches decoded Namespaces and other objects that admission reads for most manifests.
   private let cache = ObjectCache()
-  private let crds = CRDConditions()
+  private let writer: DirectWriter
+  let isStaged: Bool
 
   init(
-    store: Store, isDryRun: Bool, showsDifferences: Bool, now: @escaping @Sendable () -> Int64,
-    random: @escaping @Sendable () -> UInt64
+    _ store: any WritableObjectStore, _ admission: any WriteAdmission, _ options: ImportOptions,
+    now: @escaping @Sendable () -> Int64, random: @escaping @Sendable () -> UInt64
   ) {
-    self.store = store
-    self.isDryRun = isDryRun
-    self.showsDifferences = showsDifferences
-    self.now = now
-    self.random = random
+    (self.store, self.admission, self.options) = (store, admission, options)
+    (self.now, self.random, isStaged) = (now, random, store is StagedStore)
+    writer = DirectWriter(
+      store: store, admission: admission, crds: options.isOffline ? nil : CRDConditions())
   }
 
-  func request(_ manifest: Manifest, _ kinds: ResourceTable) throws(APIError) -> WriteRequest {
-    var options = WriteOptions()
-    options.isDryRun = isDryRun
-    options.requester = .storeAdministrator
-    // kubectl recognizes this field manager as its own, and migrates its fields to server-side apply.
-    options.fieldManager = "kubectl-client-side-apply"
+  private var stamp: RequestStamp {
     let high = random()
-    var write = try WriteRequest(
-      applying: manifest, options: options, kinds: kinds,
-      at: RequestStamp(seconds: now(), random: UInt128(high) << 64 | UInt128(random())))
-    write.read = { [cache] in cache.object(of: $0) }
-    return write
+    return RequestStamp(seconds: now(), random: UInt128(high) << 64 | UInt128(random()))
+  }
+
+  private var writeOptions: WriteOptions {
+    var result = WriteOptions()
+    (result.isPreview, result.requester) = (options.isDryRun, admission.user)
+    return result
+  }
+
+  // MARK: Applying
+
+  func write(applying manifest: Manifest, _ kinds: ResourceTable) throws(WriteFailure)
+    -> ObjectWrite
+  {
+    var (manifest, writeOptions) = (manifest, writeOptions)
+    // kubectl knows this field manager as its own, and migrates its fields to server-side apply.
+    writeOptions.fieldManager = "kubectl-client-side-apply"
+    let reference = manifest.reference
+    let membership = manifest.purpose == .applySetParent ? nil : options.membership
+    do throws(APIError) {
+      // Even "unchanged" tells what an object holds.
+      try admission.authorize("get", reference)
+      if let membership {
+        if manifest.key == membership.parent.key {
+          throw .badRequest("it is the parent of the apply set; give the set another name")
+        }
+        // The label is not recorded as applied, so that an apply without the set leaves it.
+        manifest.applied = manifest.applied ?? manifest.object
+        manifest.object = manifest.object.withMetadata { metadata in
+          var labels = metadata["labels"]?.object ?? Value.Object()
+          labels[ImportOptions.Membership.label] = .string(membership.id)
+          metadata["labels"] = .object(labels)
+        }
+      }
+
+      var request = try WriteRequest(
+        applying: manifest, options: writeOptions, kinds: kinds, at: stamp)
+      request.read = { [cache] in cache.object(of: $0) }
+      request.previouslyApplied = membership?.previous[manifest.key]
+      var write = ObjectWrite(request: request, object: reference, body: manifest.object)
+      if manifest.applied != nil || manifest.purpose != .input {
+        write.confirm = { [manifest, request] plan, current throws(APIError) in
+          try self.confirm(plan, of: manifest, request, replacing: current)
+        }
+      }
+      return write
+    } catch { throw .rejected(error) }
+  }
+
+  private func confirm(
+    _ plan: WritePlan, of manifest: Manifest, _ request: WriteRequest,
+    replacing current: StoredRecord
+  ) throws(APIError) -> Bool {
+    if manifest.purpose == .placeholder { return false }
+    let live = StoredValue(current.value).object?["metadata"] ?? .emptyObject
+    let written = manifest.applied?["metadata"] ?? .emptyObject
+    let version = written.string("resourceVersion")
+    if !version.isEmpty, version != "\(current.modRevision.rawValue)", written["uid"] == live["uid"]
+    {
+      throw .conflict(
+        manifest.type, manifest.name,
+        "the object has been modified since resourceVersion \(version); get it again, or remove "
+          + "metadata.resourceVersion to overwrite the change")
+    }
+
+    let label = ImportOptions.Membership.label
+    if let id = options.membership?.id {
+      if live.string("labels", label, or: id) == id { return true }
+      throw .conflict(
+        manifest.type, manifest.name,
+        "it is part of another apply set; to move it, first remove its label \(label)")
+    }
+    guard manifest.purpose == .export, options.prune == nil else { return true }
+    let states = [Self.shown(current, request), plan.response(at: .zero)].map { object in
+      object.map { ObjectDifference.content(of: $0).withMetadata { $0["generation"] = nil } }
+    }
+    return states[0] != states[1]
   }
 
   /// Executes the writes in order.
-  /// - Parameter areExpected: whether the objects probably exist, in which case they are read first in one batch.
-  ///   Otherwise a create is tried, and a conflict returns the existing record.
-  func apply(
-    _ items: [ImportQueue<Store>.Item], areExpected: Bool
-  ) async -> [Result<ImportResult, WriteFailure>] {
-    let keys = items.map(\.write.key)
+  /// - Parameter areExpected: whether the objects probably exist, in which case they are read first
+  ///   in one batch. Otherwise a create is tried, and a conflict returns the existing record.
+  func apply(_ items: [ImportQueue.Item], areExpected: Bool) async -> [ImportQueue.Outcome] {
+    let readsFirst = isStaged || areExpected
+    let keys = items.map(\.write.request.key)
     var found: [Bytes: StoredRecord]?
-    if keys.count > 1, isDryRun || areExpected {
+    if keys.count > 1, readsFirst {
       // If the batch is too large for one response, each record is read separately below.
       found = (try? await store.records(at: keys)).map { records in
         Dictionary(records.map { ($0.key, $0) }) { $1 }
       }
     }
-    var outcomes: [Result<ImportResult, WriteFailure>] = []
-    for item in items {
+
+    var outcomes: [ImportQueue.Outcome] = []
+    for (item, key) in zip(items, keys) {
       do throws(WriteFailure) {
-        var current =
-          found.map { DirectWriter<Store>.CurrentRecord.record($0[item.write.key]) } ?? .unknown
-        if found == nil, isDryRun || areExpected {
-          do throws(StoreFailure) {
-            current = .record(try await store.record(item.write.key))
-          } catch { throw .store(error) }
-        }
-        let done = try await DirectWriter(store: store, crds: crds)
-          .execute(item.write, replacing: current, among: item.others)
-        outcomes.append(.success(try result(of: done, item.write)))
+        var current = found.map { DirectWriter.CurrentRecord.record($0[key]) } ?? .unknown
+        if found == nil, readsFirst { current = .record(try await record(key)) }
+        let done = try await writer.execute(item.write, replacing: current, among: item.others)
+        outcomes.append(.success(result(of: done, item.write)))
       } catch {
         outcomes.append(.failure(error))
       }
@@ -94,27 +156,76 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
     return outcomes
   }
 
-  func outcome(
-    of done: DirectWriter<Store>.Done, _ write: WriteRequest
-  ) -> Result<ImportResult, WriteFailure> {
-    Result { () throws(WriteFailure) in try result(of: done, write) }
-  }
-
-  private func result(
-    of done: DirectWriter<Store>.Done, _ write: WriteRequest
-  ) throws(WriteFailure) -> ImportResult {
+  func result(of done: DirectWriter.Done, _ write: ObjectWrite) -> ImportResult {
     var result = ImportResult(
       action: done.former == nil ? .created : done.plan.change == .none ? .unchanged : .configured,
       isTracked: done.plan.annotations?[LastApplied.annotation] != nil,
-      warnings: done.plan.warnings)
-    guard isDryRun || showsDifferences else { return result }
-    let after = done.plan.response(at: done.revision)
-    result.after = after
-    guard let former = done.former else { return result }
-    do throws(APIError) { result.before = try write.shown(former) } catch { throw .rejected(error) }
-    if isDryRun {
-      result.action = result.before == after ? .unchanged : .configured
+      isTerminating: done.plan.isTerminating, warnings: done.plan.warnings)
+    if options.showsDifferences, result.action != .unchanged {
+      result.after = done.plan.response(at: done.revision)
+      result.before = done.former.flatMap { Self.shown($0, write.request) }
     }
     return result
+  }
+
+  /// Returns an object in the request's version, or as it is stored if that would need a webhook.
+  private static func shown(_ record: StoredRecord, _ request: WriteRequest) -> Value? {
+    (try? request.shown(record)) ?? StoredValue(record.value).object
+  }
+
+  // MARK: Pruning
+
+  /// Deletes an object, and returns its last state; nil if it has gone or is no longer prunable.
+  func prune(
+    _ object: ObjectReference, _ kinds: ResourceTable, _ policies: AdmissionPolicies?
+  ) async throws(WriteFailure) -> Value? {
+    var request: WriteRequest
+    do throws(APIError) {
+      try admission.authorize("get", object)
+      request = try WriteRequest(deleting: object, options: writeOptions, kinds: kinds, at: stamp)
+    } catch { throw .rejected(error) }
+    if let policies { request.policies = policies }
+    let write = ObjectWrite(request: request, object: object) { [options] _, current in
+      let live = StoredValue(current.value).object
+      return live.map { ObjectPruning.isPrunable($0, at: current.key, options) } ?? false
+    }
+
+    do throws(WriteFailure) {
+      let done = try await DirectWriter(store: store, admission: admission)
+        .execute(write, replacing: .record(try await record(object.key)))
+      return done.plan.change == .none ? nil : done.former.flatMap { Self.shown($0, request) }
+    } catch {
+      if error.code == 404 { return nil }
+      throw error
+    }
+  }
+
+  // MARK: Reading
+
+  private func record(_ key: Bytes) async throws(WriteFailure) -> StoredRecord? {
+    do throws(StoreFailure) { return try await store.record(key) } catch { throw .store(error) }
+  }
+
+  /// Returns the UID of a stored object; nil if there is none.
+  func uid(of object: ObjectReference) async throws(WriteFailure) -> Value? {
+    do throws(APIError) { try admission.authorize("get", object) } catch { throw .rejected(error) }
+    guard let record = try await record(object.key) else { return nil }
+    guard let stored = cache.object(of: record) else { throw .unreadable(record) }
+    return stored[path: "metadata", "uid"]
+  }
+
+  /// Whether the store is known not to hold an object with this UID.
+  func lacks(_ object: ObjectReference, uid: Value?) async -> Bool {
+    do { return try await self.uid(of: object) != uid } catch { return false }
+  }
+
+  /// Returns why a manifest is left out, if it is the runtime state in another cluster's dump.
+  func noticeIfForeign(_ manifest: Manifest) async -> ManifestError? {
+    let uid = manifest.applied?[path: "metadata", "uid"]
+    guard uid != nil || RuntimeState.isAPIServerLease(manifest.object, manifest.type),
+      !options.isOffline, let reason = RuntimeState.reason(manifest.object, manifest.type)
+    else { return nil }
+    if uid != nil, await !lacks(manifest.reference, uid: uid) { return nil }
+    return manifest.errorMessage("skipped, because it is \(reason) from another cluster")
   }
 }

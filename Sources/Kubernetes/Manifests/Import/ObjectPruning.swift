@@ -3,60 +3,150 @@ internal import Documents
 internal import Primitives
 internal import Serialization
 
-/// Deletes previously applied objects that match a selector and are no longer in the files.
-struct ObjectPruning<Store: WritableObjectStore> {
-  var store: Store
-  var selector: LabelSelector
-  var applied: AppliedSet
-  var deletion: ObjectDeletion<Store>
-
-  private static var pageRecords: Int { 500 }
-
-  /// Prunes one kind, and returns the pruned objects' display names and the errors. A namespaced kind is pruned only in
-  /// the namespaces that the files use.
-  func prune(
-    _ type: ResourceType
-  ) async throws(StoreFailure) -> [Result<String, ManifestError>] {
-    var outcomes: [Result<String, ManifestError>] = []
-    let prefixes =
-      type.isNamespaced
-      ? applied.namespaces.sorted().map { type.prefix(namespace: $0) } : [type.prefix()]
-    for prefix in prefixes {
-      var key = prefix
-      var revision = Revision.zero
-      while true {
-        let page = try await store.records(
-          prefix: prefix, from: key, limit: Self.pageRecords, revision: revision)
-        for record in page.records where !applied.contains(record.key) {
-          if let outcome = try await prune(record, type) { outcomes.append(outcome) }
-        }
-        guard page.hasMore, let last = page.records.last else { break }
-        key = last.key + [0]
-        revision = page.revision
-      }
-    }
-    return outcomes
+/// Finds the objects that were applied before and are no longer in the input.
+struct ObjectPruning {
+  struct Findings {
+    /// The objects to delete, in order.
+    var objects: [ObjectReference] = []
+    /// If there is an error, nothing may be deleted.
+    var errors: [ManifestError] = []
+    var warnings: [ManifestError] = []
+    fileprivate var uids: Set<String> = []
   }
 
-  /// Deletes an object if it qualifies for pruning. Returns its display name, such as `deployment.apps/web`, or the
-  /// error; nil if it does not qualify or no longer exists.
-  private func prune(
-    _ record: StoredRecord, _ type: ResourceType
-  ) async throws(StoreFailure) -> Result<String, ManifestError>? {
-    guard let identity = type.identity(ofKey: record.key),
-      let object = StoredValue(record.value).object, LastApplied.isIn(object),
-      selector.matches(object), object[path: "metadata", "deletionTimestamp"] == nil
-    else { return nil }
-    let outcome = try await deletion.delete(
-      type, namespace: identity.namespace, name: identity.name)
-    switch outcome {
-    case .absent: return nil
-    case .deleted, .held, .stopping, .emptying:
-      return .success(type.title(of: identity.name))
-    case .rejected(let reason):
-      return .failure(
-        ManifestError(
-          file: String(decoding: record.key, as: UTF8.self), position: nil, message: reason))
+  let store: any WritableObjectStore
+  let admission: any WriteAdmission
+  let table: ResourceTable
+  let options: ImportOptions
+  let applied: AppliedSet
+
+  /// Kinds that share their keys, as both Events do, count once.
+  private var types: [ResourceType] {
+    var seen: Set<String> = []
+    return table.types.filter { seen.insert($0.storagePath).inserted }
+  }
+
+  func find() async throws(StoreFailure) -> Findings {
+    var found = Findings()
+    if let membership = options.membership {
+      let keys = membership.previous.keys.filter { !applied.contains($0) }
+      for record in try await store.records(at: keys) { add(record, to: &found) }
+    } else {
+      try await scan(into: &found)
     }
+
+    func holdsObjects(_ object: ObjectReference) -> Bool {
+      object.type.isA(.namespaces) || object.type.isA(.customResourceDefinitions)
+    }
+    let all = found.objects.sorted { isOrdered($0.key, before: $1.key) }
+    found.objects = all.filter { !holdsObjects($0) }
+    for object in all.filter(holdsObjects) {
+      if let reason = try await reasonToKeep(object, pruning: found.uids) {
+        found.warnings.append(ManifestError(object, "not pruned, because \(reason)"))
+      } else {
+        found.objects.append(object)
+      }
+    }
+    return found
+  }
+
+  /// Lists all cluster-scoped objects, and those in the input's namespaces.
+  private func scan(into found: inout Findings) async throws(StoreFailure) {
+    let namespaces = applied.namespaces.union([options.namespace].compactMap(\.self)).sorted()
+    for type in types {
+      for namespace in type.isNamespaced ? namespaces : [""] {
+        let collection = ObjectReference(type, namespace: namespace, name: "")
+        do throws(APIError) { try admission.authorize("list", collection) } catch {
+          var failure = ManifestError(
+            file: "--prune", position: nil,
+            message: "\(error.message); an apply set needs no right to list every resource")
+          failure.code = error.code
+          return found.errors.append(failure)
+        }
+        try await store.forEach(below: type.prefix(namespace: collection.namespace)) { record in
+          if !applied.contains(record.key) { add(record, to: &found) }
+        }
+      }
+    }
+  }
+
+  private func add(_ record: StoredRecord, to found: inout Findings) {
+    guard let type = table.type(ofKey: record.key), let identity = type.identity(ofKey: record.key)
+    else { return }
+    let reference = ObjectReference(type, namespace: identity.namespace, name: identity.name)
+    let stored = StoredValue(record.value)
+    guard let object = stored.object else {
+      return found.errors.append(
+        ManifestError(reference, "nothing is pruned, because it cannot be read: \(stored.problem)"))
+    }
+    guard Self.isPrunable(object, at: record.key, options) else { return }
+    found.objects.append(reference)
+    found.uids.insert(object.string("metadata", "uid"))
+  }
+
+  /// Whether an apply wrote an object, and it still has the labels that the import prunes by.
+  static func isPrunable(_ object: Value, at key: Bytes, _ options: ImportOptions) -> Bool {
+    guard options.prune?.matches(object) == true, !object.isTerminating,
+      let manifest = options.membership?.previous[key] ?? LastApplied.configuration(of: object)
+    else { return false }
+    func hasController(_ value: Value) -> Bool {
+      value.list("metadata", "ownerReferences").contains { $0["controller"] == true }
+    }
+    // Controllers copy labels and annotations to what they create, also into other namespaces.
+    let namespaces = [manifest, object].map { $0.string("metadata", "namespace") }
+    return manifest["kind"] == object["kind"]
+      && manifest[path: "metadata", "name"] == object[path: "metadata", "name"]
+      && (namespaces.contains("") || namespaces[0] == namespaces[1])
+      && (!hasController(object) || hasController(manifest))
+  }
+
+  /// Returns why deleting a Namespace or a CRD would delete more than was asked for, if it would.
+  private func reasonToKeep(
+    _ container: ObjectReference, pruning pruned: Set<String>
+  ) async throws(StoreFailure) -> String? {
+    let namespace = container.type.isA(.namespaces) ? container.name : nil
+    if namespace != nil, namespace == options.membership?.parent.namespace {
+      return "it holds the apply set"
+    }
+    var holdsInput = false
+    var contents = pruned
+    var others: [(type: ResourceType, owners: [String])] = []
+    for type in types
+    where namespace == nil
+      ? type.isCustom && type.qualifiedName == container.name : type.isNamespaced
+    {
+      try await store.forEach(below: type.prefix(namespace: namespace)) { record in
+        holdsInput = holdsInput || applied.contains(record.key)
+        guard let object = StoredValue(record.value).object else {
+          return others.append((type, []))
+        }
+        let uid = object.string("metadata", "uid")
+        contents.insert(uid)
+        let isAutomatic =
+          RuntimeState.reason(object, type) != nil
+          || type.isA(.serviceAccounts) && object.string("metadata", "name") == "default"
+        if isAutomatic || object.isTerminating || pruned.contains(uid) { return }
+        others.append((type, object.list("metadata", "ownerReferences").map { $0.string("uid") }))
+      }
+    }
+
+    if holdsInput { return "it holds objects of the input" }
+    // A dependent goes with its owner, which is either pruned or found here too.
+    guard !options.prunesContents,
+      let other = others.first(where: { $0.owners.isEmpty || !contents.isSuperset(of: $0.owners) })
+    else { return nil }
+    return "it holds other \(other.type.qualifiedName); --prune-contents deletes them too"
+  }
+}
+
+extension Value {
+  var isTerminating: Bool { self[path: "metadata", "deletionTimestamp"] != nil }
+}
+
+extension ManifestError {
+  /// Creates a message about an object that is in no file.
+  init(_ object: ObjectReference, _ message: String) {
+    let place = object.title + (object.namespace.map { " in \($0)" } ?? "")
+    self.init(file: TerminalText.printable(place), position: nil, message: message)
   }
 }

@@ -57,7 +57,8 @@ extension RecoveryPlan {
         items[index].action = .conflict(
           "another object with its name was just created; --overwrite replaces it")
       } else if givesUp {
-        items[index].action = .conflict(WriteFailure.text(tooManyConflicts: Self.attemptsMax))
+        items[index].action = .conflict(
+          WriteFailure.tooManyConflicts(times: Self.attemptsMax).explanation)
       }
     }
   }

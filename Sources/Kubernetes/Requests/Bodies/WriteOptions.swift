@@ -14,6 +14,10 @@ public struct WriteOptions: Sendable {
   }
 
   public var isDryRun = false
+  /// Whether the caller will discard the plan. Unlike that of a dry run, it contains the change.
+  package var isPreview = false
+  /// Whether policies and webhooks are told that nothing will be stored.
+  package var reportsDryRun: Bool { isDryRun || isPreview }
   /// The `fieldManager` parameter; empty if unset.
   public var fieldManager = ""
   public var userAgent = ""

@@ -72,6 +72,10 @@ struct KeelsonStore: WritableObjectStore {
     return records
   }
 
+  func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {
+    _ = try await writing.encrypted(value, at: key)
+  }
+
   /// The number of reads per transaction, below the default of `--max-txn-ops`.
   private static let readsMax = 100
 

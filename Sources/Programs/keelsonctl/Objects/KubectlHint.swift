@@ -8,7 +8,7 @@ enum KubectlHint {
     "annotate": change, "edit": change, "label": change, "patch": change, "scale": change,
     "apply": "use 'keelsonctl apply -f FILE'",
     "create": "use 'keelsonctl apply -f FILE', which creates what does not exist",
-    "diff": "use 'keelsonctl apply -f FILE --dry-run --diff'",
+    "diff": "use 'keelsonctl diff -f FILE'",
     "replace": "use 'keelsonctl apply -f FILE'",
     "wait": "use 'keelsonctl kube get KIND NAME --watch'",
   ]
@@ -22,10 +22,7 @@ enum KubectlHint {
     let isKustomized = arguments.contains {
       $0 == "-k" || $0.hasPrefix("--kustomize") || $0.hasPrefix("-k=")
     }
-    guard isKustomized, words.first == "apply" || words.starts(with: ["kube", "delete"]) else {
-      return nil
-    }
-    return "there is no flag -k: use 'kubectl kustomize FOLDER | keelsonctl "
-      + (words.first == "apply" ? "apply" : "kube delete") + " -f -'"
+    guard isKustomized, words.starts(with: ["kube", "delete"]) else { return nil }
+    return "there is no flag -k: use 'kubectl kustomize FOLDER | keelsonctl kube delete -f -'"
   }
 }

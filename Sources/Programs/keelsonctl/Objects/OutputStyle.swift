@@ -1,4 +1,5 @@
 internal import Documents
+internal import ManifestFolders
 internal import Manifests
 internal import Primitives
 

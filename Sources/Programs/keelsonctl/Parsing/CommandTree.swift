@@ -24,6 +24,12 @@ enum CommandTree {
     return unknownSubcommand(among: rest)
   }
 
+  /// Returns the first word that names a top-level command, also in a malformed command line.
+  static func command(in arguments: [String]) -> String? {
+    let words = (try? ArgumentNormalizer.normalized(arguments)) ?? arguments
+    return words.first { walk([$0]).unknownSubcommand == nil }
+  }
+
   /// Returns the first unknown subcommand, starting at the root.
   static func unknownSubcommand(among words: some Sequence<String>) -> UnknownCommand? {
     let end = walk(words)

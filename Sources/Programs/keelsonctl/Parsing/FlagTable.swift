@@ -15,6 +15,7 @@ enum FlagTable {
 
   /// Command-specific boolean flags.
   static let switches: Set<String> = [
+    "atomic", "prune-contents", "ignore-missing-schemas", "list",
     "help", "version", "prefix", "from-key", "range", "prev-kv", "ignore-value", "ignore-lease",
     "ignore-pods",
     "keys-only", "count-only", "print-value-only", "stream", "interactive", "progress-notify",
@@ -45,6 +46,7 @@ enum FlagTable {
 
   /// Command-specific flags that take a value.
   static let options: Set<String> = [
+    "applyset", "kustomize", "with", "to",
     "lease", "rev", "limit", "order", "sort-by", "consistency", "min-mod-rev", "max-mod-rev",
     "min-create-rev", "max-create-rev", "filename", "namespace", "output", "snapshot", "selector",
     "field-selector", "revision", "label-columns", "api-group", "api-version", "verbs",
@@ -95,6 +97,6 @@ enum FlagTable {
     "w": "write-out", "d": "discovery-srv", "i": "interactive", "h": "help", "f": "filename",
     "n": "namespace",
     "o": "output", "A": "all-namespaces", "R": "recursive", "l": "selector",
-    "L": "label-columns", "y": "yes",
+    "L": "label-columns", "y": "yes", "k": "kustomize",
   ]
 }

@@ -4,6 +4,9 @@ internal import Manifests
 /// Prints the result for each object, and shows the progress of a long import on a terminal.
 final class ApplyReport {
   private let suffix: String
+  /// Whether each object gets a line, besides its diff.
+  private let listsObjects: Bool
+  private(set) var hasDifferences = false
   /// The total bytes to read, if known.
   private let totalBytes: Int?
   private let isOutputTerminal = isatty(STDOUT_FILENO) == 1
@@ -20,41 +23,49 @@ final class ApplyReport {
   /// Seconds before the progress bar appears.
   private static let patience: Int64 = 2
 
-  init(suffix: String, files: [any ManifestFile]) {
-    self.suffix = suffix
+  init(suffix: String = "", listsObjects: Bool = true, files: [any ManifestFile] = []) {
+    (self.suffix, self.listsObjects) = (suffix, listsObjects)
     var total: Int? = 0
-    let readings = ManifestImport<KeelsonStore>.readings
+    let readings = ManifestImport.readings
     for file in files {
       total = total.flatMap { sum in file.byteCount.map { sum + readings * $0 } }
     }
     totalBytes = total
   }
 
-  func take(_ event: ManifestImport<KeelsonStore>.Event) {
+  func take(_ result: ApplyResult) {
+    for object in result.objects { take(object.title, object.action, object.difference) }
+    for warning in result.warnings { take(.warned(warning)) }
+    for error in result.errors { take(.failed(error)) }
+  }
+
+  func take(_ event: ImportEvent) {
     switch event {
     case .imported(let manifest, let action, let difference):
-      objects += 1
-      line("\(TerminalText.printable(manifest.title)) \(action.rawValue)\(suffix)\n")
-      if !difference.isEmpty {
-        for part in difference.split(separator: "\n") {
-          line(TerminalText.printable(String(part)) + "\n")
-        }
-      }
-    case .pruned(let title):
-      objects += 1
-      line("\(TerminalText.printable(title)) pruned\(suffix)\n")
+      take(manifest.title, action, difference)
+    case .pruned(let object, let difference): take(object.title, .pruned, difference)
     case .failed(let error):
       objects += 1
       flush()
       hideProgress()
       Output.writeError("\(error)\n")
-    case .warned(let warning):
+    case .warned(let warning), .skipped(let warning):
       flush()
       hideProgress()
       Output.writeError("Warning: \(warning)\n")
     case .progressed(let bytes):
       bytesRead = bytes
       showProgress()
+    }
+  }
+
+  private func take(_ title: String, _ action: ImportAction, _ difference: String) {
+    objects += 1
+    if listsObjects { line("\(TerminalText.printable(title)) \(action.rawValue)\(suffix)\n") }
+    if difference.isEmpty { return }
+    hasDifferences = true
+    for part in difference.split(separator: "\n") {
+      line(TerminalText.printable(String(part)) + "\n")
     }
   }
 

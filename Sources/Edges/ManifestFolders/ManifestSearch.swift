@@ -1,0 +1,121 @@
+internal import Documents
+internal import Glibc
+
+/// Finds the manifest files in a folder. Hidden files and folders are skipped.
+package struct ManifestSearch: Sendable {
+  package struct Failure: Error {
+    package var message: String
+    /// Whether a system call failed, as opposed to a folder that cannot be applied.
+    package var isInputOutput = false
+
+    package init(reading path: String) {
+      (message, isInputOutput) = ("\(path): \(SourceError.lastError.message)", true)
+    }
+
+    init(_ message: String) { self.message = message }
+  }
+
+  package var isRecursive = false
+  /// Whether links to folders are followed. git-sync and ConfigMap volumes consist of such links.
+  package var followsLinks = false
+  /// Shell patterns for the files and folders to skip.
+  package var excluded: [String] = []
+
+  private static let depthMax = 64
+  private static let endings = [".yaml", ".yml", ".json"]
+  private static let kustomizations = ["kustomization.yaml", "kustomization.yml", "Kustomization"]
+
+  package init() {}
+
+  /// Returns the files in the order of their names. A folder without any is an error.
+  package func files(in folder: String) throws(Failure) -> [PathFile] {
+    var visited: Set<[UInt]> = []
+    let found = try list(folder, depth: 1, &visited)
+    if !found.isEmpty { return found }
+    throw Failure(
+      "\(folder): no file in the folder ends in \(Self.endings.joined(separator: ", "))")
+  }
+
+  /// Whether a pattern matches the last `depth` or fewer components of a path, or all of it.
+  package func excludes(_ path: String, depth: Int = .max) -> Bool {
+    let parts = path.split(separator: "/")
+    let tails = parts.indices.suffix(depth).map { parts[$0...].joined(separator: "/") } + [path]
+    return excluded.contains { written in
+      var pattern = written.split(separator: "/").drop { $0 == "**" || $0 == "." }
+      if pattern.count > 1, pattern.last == "**" { pattern.removeLast() }
+      let text = (written.hasPrefix("/") ? "/" : "") + pattern.joined(separator: "/")
+      return tails.contains {
+        unsafe fnmatch(text, $0, text.contains("**") ? 0 : FNM_PATHNAME) == 0
+      }
+    }
+  }
+
+  private func list(
+    _ folder: String, depth: Int, _ visited: inout Set<[UInt]>
+  ) throws(Failure) -> [PathFile] {
+    guard depth <= Self.depthMax else {
+      throw Failure("\(folder): folders are nested deeper than \(Self.depthMax) levels")
+    }
+    let identity = try Self.status(of: folder)
+    guard visited.insert([identity.st_dev, identity.st_ino]).inserted else { return [] }
+    let names = try Self.names(in: folder)
+    if let name = names.first(where: Self.kustomizations.contains) {
+      throw Failure(
+        "\(folder): the folder has a \(name), so it must be rendered first, as by keelsonctl's -k")
+    }
+
+    var files: [PathFile] = []
+    for name in names {
+      let path = folder.hasSuffix("/") ? folder + name : folder + "/" + name
+      if excludes(path, depth: depth) { continue }
+      switch try Self.status(of: path).st_mode & S_IFMT {
+      case S_IFREG where Self.endings.contains(where: name.hasSuffix):
+        files.append(PathFile(path: path))
+      case S_IFDIR where isRecursive && (followsLinks || !Self.isLink(path)):
+        files += try list(path, depth: depth + 1, &visited)
+      default: break
+      }
+    }
+    return files
+  }
+
+  private static func names(in folder: String) throws(Failure) -> [String] {
+    guard let stream = unsafe opendir(folder) else { throw Failure(reading: folder) }
+    defer { unsafe closedir(stream) }
+    var names: [String] = []
+    while true {
+      errno = 0
+      guard let entry = unsafe readdir(stream) else { break }
+      let name = unsafe withUnsafePointer(to: &entry.pointee.d_name) {
+        unsafe $0.withMemoryRebound(to: CChar.self, capacity: 256) { unsafe String(cString: $0) }
+      }
+      if name.utf8.first != UInt8(ascii: ".") { names.append(name) }
+    }
+    // The objects in the files that a short listing lacks would be pruned.
+    guard errno == 0 else { throw Failure(reading: folder) }
+    return names.sorted()
+  }
+
+  private static func status(of path: String) throws(Failure) -> stat {
+    var status = stat()
+    guard unsafe stat(path, &status) == 0 else { throw Failure(reading: path) }
+    return status
+  }
+
+  private static func isLink(_ path: String) -> Bool {
+    var status = stat()
+    return unsafe lstat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFLNK
+  }
+
+  /// Returns a hash that changes when a file in the folder is added, removed, written or replaced.
+  package func fingerprint(of folder: String) throws(Failure) -> Int {
+    var hasher = Hasher()
+    for file in try files(in: folder) {
+      let status = try Self.status(of: file.name)
+      hasher.combine(file.name)
+      hasher.combine(status.st_ino)
+      hasher.combine([status.st_size, status.st_ctim.tv_sec, status.st_ctim.tv_nsec])
+    }
+    return hasher.finalize()
+  }
+}

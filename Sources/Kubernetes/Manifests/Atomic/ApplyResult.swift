@@ -1,0 +1,79 @@
+package import APIMachinery
+package import Documents
+
+/// What an `AtomicRequest` did, or would do in a dry run.
+package struct ApplyResult: Sendable {
+  package struct Object: Hashable, Sendable {
+    /// The name as kubectl prints it, such as `deployment.apps/web`.
+    package var title: String
+    package var namespace: String?
+    package var action: ImportAction
+    package var difference: String
+  }
+
+  /// Empty if an atomic apply has errors.
+  package var objects: [Object] = []
+  package var errors: [ManifestError] = []
+  package var warnings: [ManifestError] = []
+  package var summary = ImportSummary()
+  /// The version of the apply set afterwards.
+  package var version: Int64?
+
+  init() {}
+
+  package init(_ response: Value) {
+    objects = response.list("objects").map {
+      Object(
+        title: $0.string("name"), namespace: $0["namespace"]?.string,
+        action: ImportAction(rawValue: $0.string("action")) ?? .configured,
+        difference: $0.string("diff"))
+    }
+    errors = response.list("errors").map(ManifestError.init)
+    warnings = response.list("warnings").map(ManifestError.init)
+    version = response["version"]?.integerValue
+    for (name, count) in Self.counts {
+      summary[keyPath: count] = Int(response.number("summary", name))
+    }
+    summary.pruned = response[path: "summary", "pruned"]?.integerValue.map { Int($0) }
+  }
+
+  private static var counts: [(String, WritableKeyPath<ImportSummary, Int>)] {
+    [
+      ("created", \.created), ("configured", \.configured), ("unchanged", \.unchanged),
+      ("skipped", \.skipped), ("failed", \.failed),
+    ]
+  }
+
+  /// The first error, as a Status.
+  package var failure: APIError? {
+    guard let first = errors.first else { return nil }
+    let reasons = [
+      403: "Forbidden", 409: "Conflict", 500: "InternalError", 503: "ServiceUnavailable",
+      504: "Timeout",
+    ]
+    let message = "\(first)" + (errors.count > 1 ? " (and \(errors.count - 1) more)" : "")
+    return reasons[first.code].map { APIError(first.code, $0, message) }
+      ?? APIError(422, "Invalid", message)
+  }
+
+  /// The response body: a Status, which every Kubernetes client understands, with further fields.
+  package var response: Value {
+    var totals = Value.emptyObject.with("pruned", summary.pruned.map { .integer(Int64($0)) })
+    for (name, count) in Self.counts {
+      totals = totals.with(name, .integer(Int64(summary[keyPath: count])))
+    }
+    let entries = objects.map { object in
+      Value.object(["action": .string(object.action.rawValue), "name": .string(object.title)])
+        .with("namespace", object.namespace.map(Value.string))
+        .with("diff", object.difference.isEmpty ? nil : .string(object.difference))
+    }
+    return (failure?.status ?? Self.success).with("objects", .array(entries))
+      .with("errors", .array(errors.map(\.value))).with("warnings", .array(warnings.map(\.value)))
+      .with("summary", totals).with("version", version.map(Value.integer))
+  }
+
+  package static let success = Value.object([
+    "apiVersion": "v1", "code": 200, "kind": "Status", "metadata": .emptyObject,
+    "status": "Success",
+  ])
+}

@@ -1,0 +1,73 @@
+package import APIMachinery
+internal import Certificates
+internal import Documents
+package import Primitives
+
+/// A named set of applied objects, by Kubernetes' ApplySet convention (KEP-3659): a parent object
+/// names the kinds and namespaces of the members, and each member has a label with the set's ID.
+package struct ApplySet: Sendable {
+  package let parent: ObjectReference
+  /// The key prefix of objects. Clusters that share a store differ in it.
+  package var root = Bytes(ResourceType.root.utf8)
+
+  private static let prefix = "applyset.kubernetes.io/"
+  private static let tool = "keelson"
+
+  /// Parses `NAME`, `secret/NAME` or `configmap/NAME`.
+  package init(_ text: String, namespace: String) throws(APIError) {
+    let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
+    let type = parts.count == 1 ? .secrets : ResourceTable.kubernetes.type(named: String(parts[0]))
+    let name = String(parts[parts.count - 1])
+    guard let type, type.isA(.secrets) || type.isA(.configMaps), NameRules.isSubdomain(name) else {
+      throw .badRequest(
+        "an apply set is NAME, secret/NAME or configmap/NAME, with a valid object name")
+    }
+    parent = ObjectReference(type, namespace: namespace, name: name)
+  }
+
+  var id: String {
+    let identity = [parent.name, parent.namespace ?? "", parent.type.kind, parent.type.group]
+    let digest = Base64.urlEncoded(sha256(Bytes(identity.joined(separator: ".").utf8)))
+    return "applyset-\(String(decoding: digest, as: UTF8.self))-v1"
+  }
+
+  var selector: LabelSelector? { try? LabelSelector("\(ImportOptions.Membership.label)=\(id)") }
+
+  /// Throws unless a stored object is this set's parent. Tools must leave each other's sets alone.
+  func check(parent object: Value) throws(APIError) {
+    let tooling = object.string("metadata", "annotations", Self.prefix + "tooling")
+    guard object.string("metadata", "labels", Self.prefix + "id") == id else {
+      throw APIError(409, "Conflict", "\(parent.title) exists, and is not an apply set")
+    }
+    guard tooling.hasPrefix(Self.tool + "/") else {
+      throw APIError(409, "Conflict", "the apply set \(parent.title) belongs to \"\(tooling)\"")
+    }
+  }
+
+  /// Returns the manifest of the parent, for a version with these members.
+  func parentManifest(for members: some Collection<Value>, version: Int64) -> Manifest {
+    func list(_ items: [String]) -> Value { .string(Set(items).sorted().joined(separator: ",")) }
+    let kinds = members.map { member in
+      let group = ResourceTable.groupAndVersion(member.string("apiVersion")).group
+      return member.string("kind") + (group.isEmpty ? "" : ".\(group)")
+    }
+    let namespaces = members.compactMap { $0[path: "metadata", "namespace"]?.string }
+    let annotations: Value.Object = [
+      Self.prefix + "additional-namespaces": list(namespaces.filter { $0 != parent.namespace }),
+      Self.prefix + "contains-group-kinds": list(kinds),
+      // Not the release's version, which members would overwrite in turn during an upgrade.
+      Self.prefix + "tooling": .string("\(Self.tool)/v1"),
+      "keelson.dev/version": .string("\(version)"),
+    ]
+    let metadata: Value.Object = [
+      "annotations": .object(annotations), "labels": .object([Self.prefix + "id": .string(id)]),
+      "name": .string(parent.name), "namespace": .string(parent.namespace ?? ""),
+    ]
+    return Manifest(
+      file: "apply set", position: .start, type: parent.type, namespace: parent.namespace,
+      namespacePosition: .start, name: parent.name,
+      object: .object([
+        "apiVersion": "v1", "kind": .string(parent.type.kind), "metadata": .object(metadata),
+      ]), purpose: .applySetParent)
+  }
+}

@@ -1,0 +1,164 @@
+package import APIMachinery
+internal import Authorization
+package import Documents
+internal import Primitives
+internal import Registry
+internal import Serialization
+
+/// The last versions of an apply set, in format 1 (ADR 25).
+///
+/// They are no objects, because a set may hold Secrets of any namespace. Their keys are reserved for
+/// etcd's root user, and encrypted like Secrets.
+package struct ApplySetHistory: Sendable {
+  package struct Version: Hashable, Sendable {
+    package var number: Int64
+    package var time: String
+    package var user: String
+    package var objects: Int64
+    /// The version that this one returned to, if any.
+    package var restores: Int64?
+    fileprivate var chunks: Int64 = 0
+  }
+
+  private static let format: Value = 1
+  /// Each value must fit in one request, so that it can be re-encrypted and copied.
+  private static let chunkBytes = 1 << 20
+
+  private let set: ApplySet
+  private let store: any WritableObjectStore
+  /// The versions, oldest first.
+  package private(set) var versions: [Version] = []
+  /// The versions of a deleted set of the same name, which its successor's user must not see.
+  private var orphaned: [Version] = []
+  private(set) var hasParent = false
+
+  package init(
+    of set: ApplySet, in store: any WritableObjectStore, for admission: any WriteAdmission
+  ) async throws(APIError) {
+    (self.set, self.store) = (set, store)
+    try admission.authorize("get", set.parent)
+    let parent = try await readParent()
+    if let parent { try set.check(parent: parent) }
+    hasParent = parent != nil
+
+    guard let bytes = try await read(key("index")) else { return }
+    guard let index = try? Value(json: bytes), index["format"] == Self.format else {
+      throw unreadable(bytes)
+    }
+    let listed = index.list("versions").map { entry in
+      var version = Version(entry)
+      version.chunks = entry.number("chunks")
+      return version
+    }
+    let chunks = 1...Int64(BatchLimits.bytesMax / Self.chunkBytes)
+    guard listed.allSatisfy({ chunks.contains($0.chunks) && $0.number < .max }) else {
+      throw unreadable(bytes)
+    }
+    if index["uid"] == parent?[path: "metadata", "uid"] {
+      versions = listed
+    } else {
+      orphaned = listed
+    }
+  }
+
+  var nextNumber: Int64 { (versions.last?.number ?? 0) + 1 }
+
+  /// Returns the manifests of a version, by their objects' keys.
+  func manifests(of version: Version) async throws(APIError) -> [Bytes: Value] {
+    var text = Bytes()
+    for key in keys(of: version) { text += try await read(key) ?? [] }
+    var manifests: [Bytes: Value] = [:]
+    for line in text.split(separator: UInt8(ascii: "\n")) {
+      guard let entry = try? Value(json: Bytes(line)),
+        entry[path: "manifest", "metadata"]?.object != nil
+      else { throw unreadable(text) }
+      manifests[Bytes(entry.string("key").utf8)] = entry["manifest"]
+    }
+    guard Int64(manifests.count) == version.objects else { throw unreadable(text) }
+    return manifests
+  }
+
+  /// Adds a version, and drops the oldest. The parent must have been written.
+  func append(
+    _ manifests: [Bytes: Value], by user: String, at seconds: Int64, restoring: Int64?
+  ) async throws(APIError) {
+    var text = Bytes()
+    for (key, manifest) in manifests.sorted(by: { isOrdered($0.key, before: $1.key) }) {
+      let name = Value.string(String(decoding: key, as: UTF8.self))
+      text += Value.object(["key": name, "manifest": manifest]).json + [UInt8(ascii: "\n")]
+    }
+    let chunks = stride(from: 0, to: text.count, by: Self.chunkBytes).map {
+      Bytes(text[$0...].prefix(Self.chunkBytes))
+    }
+    let new = Version(
+      number: nextNumber, time: Timestamp.text(seconds), user: user,
+      objects: Int64(manifests.count), restores: restoring, chunks: Int64(chunks.count))
+    let all = versions + [new]
+    let kept = all.suffix(ApplyLimits.applySetVersions)
+    let index = Value.object([
+      "format": Self.format, "uid": try await readParent()?[path: "metadata", "uid"] ?? .null,
+      "versions": .array(kept.map { $0.value.with("chunks", .integer($0.chunks)) }),
+    ])
+
+    var transaction = RecordTransaction()
+    transaction.writes = (orphaned + all.dropLast(kept.count)).flatMap(keys).map { ($0, nil) }
+    transaction.writes += zip(keys(of: new), chunks).map { ($0, $1) }
+    transaction.writes.append((key("index"), index.json))
+    do throws(StoreFailure) { _ = try await store.commit(transaction) } catch {
+      throw APIError(error)
+    }
+  }
+
+  private func key(_ name: String) -> Bytes {
+    let parent = set.root + set.parent.key.dropFirst(ResourceType.root.utf8.count)
+    return ApplySetKeys.prefix(ofParent: parent) + name.utf8
+  }
+
+  private func keys(of version: Version) -> [Bytes] {
+    (0..<version.chunks).map { key("\(version.number).\($0)") }
+  }
+
+  private func read(_ key: Bytes) async throws(APIError) -> Bytes? {
+    do throws(StoreFailure) { return try await store.record(key)?.value } catch {
+      throw APIError(error)
+    }
+  }
+
+  private func readParent() async throws(APIError) -> Value? {
+    guard let bytes = try await read(set.parent.key) else { return nil }
+    guard let object = StoredValue(bytes).object else { throw unreadable(bytes) }
+    return object
+  }
+
+  private func unreadable(_ bytes: Bytes) -> APIError {
+    let cause =
+      bytes.starts(with: "k8s:enc:".utf8)
+      ? "is encrypted: give --encryption-provider-config, or use --kubeconfig"
+      : "is damaged, or from a newer release"
+    return APIError(500, "InternalError", "the apply set \(set.parent.title) \(cause)")
+  }
+}
+
+extension ApplySetHistory.Version {
+  package init(_ value: Value) {
+    self.init(
+      number: value.number("version"), time: value.string("time"), user: value.string("user"),
+      objects: value.number("objects"), restores: value["restores"]?.integerValue)
+  }
+
+  package var value: Value {
+    Value.object([
+      "objects": .integer(objects), "time": .string(time), "user": .string(user),
+      "version": .integer(number),
+    ]).with("restores", restores.map(Value.integer))
+  }
+}
+
+extension APIError {
+  init(_ failure: StoreFailure) {
+    self =
+      failure == .tooLarge
+      ? APIError(413, "RequestEntityTooLarge", failure.message)
+      : APIError(503, "ServiceUnavailable", failure.message)
+  }
+}

@@ -1,0 +1,108 @@
+package import APIMachinery
+internal import Documents
+package import Primitives
+package import Requests
+
+/// An apply or a rollback in one transaction. keelsonctl runs it itself, or sends it to a member.
+package struct AtomicRequest: Sendable {
+  package static let apiVersion = "keelson.dev/v1"
+  package static let path = "/apis/\(apiVersion)/apply"
+  /// The media type of a body with several named files.
+  package static let filesType = "application/vnd.keelson.files+json"
+
+  package var options = ImportOptions()
+  /// If false, the valid objects are written although others have errors.
+  package private(set) var isAtomic = true
+  package var applySet: ApplySet?
+  /// Whether the members of the set that are not in the input are deleted.
+  package var prunesSet = false
+  /// The version of the set that takes the place of the input.
+  package private(set) var rollbackTo: Int64?
+  /// The version that the set must have.
+  private(set) var expectedVersion: Int64?
+
+  private static let parameters = [
+    "applySet", "atomic", "defaultNamespace", "diff", "dryRun", "expectedVersion",
+    "fieldValidation", "labelSelector", "namespace", "pretty", "prune", "pruneContents",
+    "rollbackTo", "timeout",
+  ]
+
+  package init() {}
+
+  /// Parses the query. It is strict, because a misspelt `dryRun` must not write.
+  package init(_ query: [QueryParameters.Parameter]) throws(APIError) {
+    var values: [String: String] = [:]
+    for parameter in query {
+      guard Self.parameters.contains(parameter.name), !parameter.value.isEmpty,
+        values.updateValue(parameter.value, forKey: parameter.name) == nil
+      else { throw .badRequest("the parameter \(parameter.name) is unknown, empty or repeated") }
+    }
+    func value<Parsed>(
+      _ name: String, _ expected: String, _ parse: (String) -> Parsed?
+    ) throws(APIError) -> Parsed? {
+      guard let text = values[name] else { return nil }
+      guard let parsed = parse(text) else { throw .badRequest("\(name) must be \(expected)") }
+      return parsed
+    }
+    func flag(_ name: String) throws(APIError) -> Bool? {
+      try value(name, "true or false") { Bool($0) }
+    }
+    func namespace(_ name: String) throws(APIError) -> String? {
+      try value(name, "a DNS label") { NamespaceName.errorMessage($0) == nil ? $0 : nil }
+    }
+
+    options.namespace = try namespace("namespace")
+    options.defaultNamespace = try namespace("defaultNamespace") ?? "default"
+    options.isDryRun = try value("dryRun", "All") { $0 == "All" ? true : nil } ?? false
+    options.showsDifferences = try flag("diff") ?? false
+    options.prunesContents = try flag("pruneContents") ?? false
+    options.validation =
+      try value("fieldValidation", "Strict, Warn or Ignore") {
+        ValidationMode(rawValue: $0.lowercased())
+      } ?? .strict
+    options.prune = try value("labelSelector", "a label selector that is not empty") {
+      (try? LabelSelector($0)).flatMap { $0.requirements.isEmpty ? nil : $0 }
+    }
+    isAtomic = try flag("atomic") ?? true
+    rollbackTo = try value("rollbackTo", "a number") { Int64($0) }
+    expectedVersion = try value("expectedVersion", "a number") { Int64($0) }
+
+    let prunes = try flag("prune") ?? (rollbackTo != nil)
+    guard let name = values["applySet"] else {
+      if rollbackTo != nil || expectedVersion != nil { throw .badRequest("versions need applySet") }
+      if prunes == (options.prune != nil) { return }
+      throw .badRequest("prune needs applySet or labelSelector, and labelSelector needs prune")
+    }
+    guard isAtomic, options.prune == nil else {
+      throw .badRequest("an apply set is always atomic, and takes no labelSelector")
+    }
+    applySet = try ApplySet(name, namespace: options.namespace ?? options.defaultNamespace)
+    prunesSet = prunes
+    // A version may span namespaces, so here the namespace only locates the set.
+    if rollbackTo != nil { options.namespace = nil }
+  }
+
+  /// Encodes files as a body of `filesType`.
+  package static func body(of files: [LoadedFile]) -> Bytes {
+    let entries = files.map {
+      Value.object(["data": .string(Base64.encoded($0.bytes)), "name": .string($0.name)])
+    }
+    return Value.object(["files": .array(entries)]).json
+  }
+
+  /// Decodes a body. One of any other type than `filesType` is a single file of YAML or JSON.
+  package static func files(in body: Bytes, contentType: String) throws(APIError) -> [LoadedFile] {
+    guard contentType == filesType else { return [LoadedFile(name: "-", bytes: body)] }
+    let malformed = APIError.badRequest("the body needs files, each with a name and Base64 data")
+    guard let entries = (try? Value(json: body))?["files"]?.elements else { throw malformed }
+    return try entries.map { entry throws(APIError) in
+      guard let name = entry["name"]?.string, name.utf8.count <= pathBytesMax,
+        let bytes = entry["data"]?.string.flatMap(Base64.decoded)
+      else { throw malformed }
+      return LoadedFile(name: name, bytes: bytes)
+    }
+  }
+
+  /// Linux's `PATH_MAX`. Every error repeats its file's name.
+  private static let pathBytesMax = 4_096
+}

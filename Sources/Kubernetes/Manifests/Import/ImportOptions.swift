@@ -1,0 +1,83 @@
+package import APIMachinery
+package import Documents
+internal import Primitives
+
+package struct ImportOptions: Sendable {
+  /// The apply set that the imported objects join.
+  struct Membership: Sendable {
+    static let label = "applyset.kubernetes.io/part-of"
+
+    var id: String
+    var parent: ObjectReference
+    /// The manifests of the set's last version, by key. Only these objects can be pruned.
+    var previous: [Bytes: Value]
+    var isRollback = false
+  }
+
+  /// The only namespace that objects may have, if any.
+  package var namespace: String?
+  /// The namespace of objects that name none, unless `namespace` is set.
+  package var defaultNamespace = "default"
+  package var isDryRun = false
+  /// Whether events include a diff.
+  package var showsDifferences = false
+  package var validation = ValidationMode.strict
+  package var concurrency = 16
+  /// If set, applied objects that match this selector and are not in the files are deleted.
+  package var prune: LabelSelector?
+  /// Whether a Namespace or a CRD is pruned although it holds other objects.
+  package var prunesContents = false
+  /// Whether custom resources without a CRD are skipped.
+  package var ignoresMissingSchemas = false
+  package var limits = DocumentLimits()
+
+  var membership: Membership?
+  var objectsMax = Int.max
+  /// Whether there is no cluster, so that the objects which the input refers to are assumed.
+  var isOffline = false
+
+  package init() {}
+}
+
+package enum ImportEvent: Sendable {
+  /// An object was applied. `difference` is empty unless `showsDifferences` is set.
+  case imported(Manifest, ImportAction, difference: String)
+  case pruned(ObjectReference, difference: String)
+  /// An object was left out on purpose.
+  case skipped(ManifestError)
+  /// An object was not applied, or a file could not be read.
+  case failed(ManifestError)
+  case warned(ManifestError)
+  /// The total bytes read over all passes.
+  case progressed(bytes: Int)
+}
+
+package struct ImportSummary: Hashable, Sendable {
+  package var created = 0
+  package var configured = 0
+  package var unchanged = 0
+  /// The number of pruned objects; nil if pruning was not requested.
+  package var pruned: Int?
+  package var skipped = 0
+  /// The number of objects and files with errors.
+  package var failed = 0
+
+  package var applied: Int { created + configured + unchanged }
+  package var objects: Int { applied + skipped + failed + (pruned ?? 0) }
+
+  /// The summary, such as `3 created, 1 configured, 0 unchanged, 0 failed`.
+  package var text: String {
+    "\(created) created, \(configured) configured, \(unchanged) unchanged, "
+      + (pruned.map { "\($0) pruned, " } ?? "") + (skipped > 0 ? "\(skipped) skipped, " : "")
+      + "\(failed) failed"
+  }
+
+  mutating func add(_ count: Int, to action: ImportAction) {
+    switch action {
+    case .created: created += count
+    case .configured: configured += count
+    case .unchanged: unchanged += count
+    case .pruned: pruned = (pruned ?? 0) + count
+    }
+  }
+}

@@ -1,0 +1,88 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+internal import Serialization
+
+/// Keeps owner references within the input valid.
+///
+/// A created object gets a new UID, and the garbage collector deletes a dependent whose owner's UID
+/// it cannot find. So dependents are written in rounds after their owners, with the stored UIDs.
+struct OwnerLinks {
+  /// The keys of the dependents that no earlier round has written.
+  private var waiting: Set<Bytes> = []
+  private var started: Set<Bytes> = []
+  private var round = 0
+  private var isLastRound = false
+  /// Dependents that others need, such as Namespaces, and that were created without owners for now.
+  var createdEarly: Set<Bytes> = []
+
+  /// Each round reads the files again. Real chains of owners are far shorter.
+  private static let roundsMax = 16
+
+  mutating func postpone(_ manifest: Manifest) { waiting.insert(manifest.key) }
+
+  /// Returns whether dependents remain. The last round takes all, also those in a cycle.
+  mutating func beginRound() -> Bool {
+    if isLastRound { return false }
+    isLastRound = round == Self.roundsMax || round > 0 && started.isEmpty
+    waiting.subtract(started)
+    (started, round) = ([], round + 1)
+    return !waiting.isEmpty
+  }
+
+  /// Returns whether a dependent is written in this round.
+  mutating func start(_ manifest: Manifest, _ table: ResourceTable) -> Bool {
+    let owners = manifest.owners.compactMap { Self.owner($0, of: manifest, table) }
+    guard waiting.contains(manifest.key),
+      isLastRound || !owners.contains(where: { waiting.contains($0.key) })
+    else { return false }
+    started.insert(manifest.key)
+    return true
+  }
+
+  private static func owner(
+    _ reference: Value, of manifest: Manifest, _ table: ResourceTable
+  ) -> ObjectReference? {
+    let group = ResourceTable.groupAndVersion(reference.string("apiVersion")).group
+    return table.types(inGroup: group).first { $0.kind == reference.string("kind") }.map {
+      ObjectReference($0, namespace: manifest.namespace, name: reference.string("name"))
+    }
+  }
+
+  /// Gives the references to owners in the input their stored UIDs.
+  /// - Returns: warnings about other owners that do not exist.
+  static func link(
+    _ manifest: inout Manifest, to input: AppliedSet, _ table: ResourceTable,
+    _ objects: ObjectImport
+  ) async throws(WriteFailure) -> [ManifestError] {
+    var warnings: [ManifestError] = []
+    for (index, reference) in manifest.owners.enumerated() {
+      // Validation reports a reference without a UID.
+      guard let owner = owner(reference, of: manifest, table), !reference.string("uid").isEmpty
+      else { continue }
+      if input.contains(owner.key) {
+        guard let uid = try await objects.uid(of: owner) else {
+          throw .rejected(.badRequest("its owner \(owner.title) was not applied"))
+        }
+        manifest.owners[index] = reference.with("uid", uid)
+      } else if !objects.options.isOffline, await objects.lacks(owner, uid: reference["uid"]) {
+        warnings.append(
+          manifest.warning(
+            "metadata.ownerReferences[\(index)]: the owner \(owner.title) does not exist with this "
+              + "UID, so the garbage collector may delete \(manifest.title)"))
+      }
+    }
+    return warnings
+  }
+}
+
+extension Manifest {
+  var owners: [Value] {
+    get { object.list("metadata", "ownerReferences") }
+    set {
+      let list = newValue.isEmpty ? nil : Value.array(newValue)
+      object = object.withMetadata { $0["ownerReferences"] = list }
+      applied = applied?.withMetadata { $0["ownerReferences"] = list }
+    }
+  }
+}

@@ -1,0 +1,116 @@
+internal import Documents
+internal import Primitives
+
+/// The output formats of `keelsonctl validate`.
+package enum ValidationFormat: String, CaseIterable, Sendable {
+  case text, json, junit, sarif, github
+
+  package func render(_ findings: ManifestValidation.Findings) -> String {
+    let summary = findings.summary
+    let totals = "\(summary.applied) valid, \(summary.failed) invalid, \(summary.skipped) skipped"
+    let warnings = findings.skipped + findings.warnings
+    let lines: [String] =
+      switch self {
+      case .text: warnings.map { "Warning: \($0)" } + findings.errors.map(\.description) + [totals]
+      case .json: [String(decoding: Self.json(findings).json, as: UTF8.self)]
+      case .junit: Self.junit(findings)
+      case .sarif: [String(decoding: Self.sarif(findings.errors, warnings).json, as: UTF8.self)]
+      case .github:
+        warnings.map { Self.workflowCommand("warning", $0) }
+          + findings.errors.map { Self.workflowCommand("error", $0) } + [totals]
+      }
+    return lines.joined(separator: "\n") + "\n"
+  }
+
+  private static func json(_ findings: ManifestValidation.Findings) -> Value {
+    let summary: Value.Object = [
+      "invalid": .integer(Int64(findings.summary.failed)),
+      "skipped": .integer(Int64(findings.summary.skipped)),
+      "valid": .integer(Int64(findings.summary.applied)),
+    ]
+    return .object([
+      "errors": .array(findings.errors.map(\.value)),
+      "skipped": .array(findings.skipped.map(\.value)), "summary": .object(summary),
+      "warnings": .array(findings.warnings.map(\.value)),
+    ])
+  }
+
+  /// One test case for each valid or skipped object, and for each error.
+  private static func junit(_ findings: ManifestValidation.Findings) -> [String] {
+    func xml(_ text: String) -> String {
+      escaped(
+        TerminalText.printable(text),
+        ["&": "&amp;", "<": "&lt;", ">": "&gt;", "\"": "&quot;", "\u{fffe}": "?", "\u{ffff}": "?"])
+    }
+    func testCase(_ file: String, _ position: Position?, _ title: String, _ body: String) -> String
+    {
+      let name = xml((position.map { "\($0): " } ?? "") + title)
+      return #"    <testcase classname="\#(xml(file))" name="\#(name)">\#(body)</testcase>"#
+    }
+    func testCases(_ messages: [ManifestError], as element: String) -> [String] {
+      messages.map {
+        testCase($0.file, $0.position, $0.message, #"<\#(element) message="\#(xml("\($0)"))"/>"#)
+      }
+    }
+
+    let cases =
+      testCases(findings.errors, as: "failure") + testCases(findings.skipped, as: "skipped")
+      + findings.valid.map { testCase($0.file, $0.position, $0.title, "") }
+    let counts = #"tests="\#(cases.count)" failures="\#(findings.errors.count)" errors="0""#
+    return [
+      #"<?xml version="1.0" encoding="UTF-8"?>"#, "<testsuites \(counts)>",
+      #"  <testsuite name="keelsonctl validate" \#(counts) skipped="\#(findings.skipped.count)">"#,
+    ] + cases + ["  </testsuite>", "</testsuites>"]
+  }
+
+  /// The Static Analysis Results Interchange Format, version 2.1.0.
+  private static func sarif(_ errors: [ManifestError], _ warnings: [ManifestError]) -> Value {
+    func result(_ message: ManifestError, _ level: Value) -> Value {
+      let path = message.file.utf8.split(
+        separator: UInt8(ascii: "/"), omittingEmptySubsequences: false
+      )
+      .map { PercentEncoding.encoded(Bytes($0)) }.joined(separator: "/")
+      let position = message.position ?? .start
+      let location: Value.Object = [
+        "artifactLocation": .object(["uri": .string(path.hasPrefix("/") ? "file://" + path : path)]
+        ),
+        "region": .object([
+          "startColumn": .integer(Int64(position.column)),
+          "startLine": .integer(Int64(position.line)),
+        ]),
+      ]
+      return .object([
+        "level": level, "locations": .array([.object(["physicalLocation": .object(location)])]),
+        "message": .object(["text": .string(message.message)]), "ruleId": "manifest",
+      ])
+    }
+    let rule: Value.Object = [
+      "id": "manifest", "shortDescription": .object(["text": "Problem in a Kubernetes manifest"]),
+    ]
+    let driver: Value.Object = [
+      "name": "keelsonctl", "rules": .array([.object(rule)]), "version": .string(Version.keelson),
+    ]
+    let run: Value.Object = [
+      "columnKind": "unicodeCodePoints", "tool": .object(["driver": .object(driver)]),
+      "results": .array(
+        errors.map { result($0, "error") } + warnings.map { result($0, "warning") }),
+    ]
+    return .object([
+      "$schema": "https://json.schemastore.org/sarif-2.1.0.json", "runs": .array([.object(run)]),
+      "version": "2.1.0",
+    ])
+  }
+
+  /// An annotation for GitHub Actions. A line break in the text would start another command.
+  private static func workflowCommand(_ level: String, _ message: ManifestError) -> String {
+    let inText: [Unicode.Scalar: String] = ["%": "%25", "\r": "%0D", "\n": "%0A"]
+    let file = escaped(escaped(message.file, inText), [":": "%3A", ",": "%2C"])
+    let place = message.position.map { ",line=\($0.line),col=\($0.column)" } ?? ""
+    return TerminalText.printable(
+      "::\(level) file=\(file)\(place)::\(escaped(message.message, inText))")
+  }
+
+  private static func escaped(_ text: String, _ escapes: [Unicode.Scalar: String]) -> String {
+    text.unicodeScalars.reduce(into: "") { $0 += escapes[$1] ?? String($1) }
+  }
+}

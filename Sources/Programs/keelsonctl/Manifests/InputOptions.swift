@@ -1,0 +1,80 @@
+internal import APIMachinery
+internal import ArgumentParser
+internal import Documents
+internal import Glibc
+internal import Manifests
+internal import Primitives
+
+/// The flags with which `validate`, `diff` and `apply` read manifests.
+struct InputOptions: ParsableArguments {
+  @Option(
+    name: [.customShort("f"), .long], parsing: .unconditionalSingleValue,
+    help: ArgumentHelp(
+      "YAML or JSON: a file, a folder, or - for standard input; may be repeated.",
+      valueName: "file"), completion: .file())
+  var filename: [String] = []
+
+  @Option(
+    name: [.customShort("k"), .long], parsing: .unconditionalSingleValue,
+    help: ArgumentHelp("A folder to render with kustomize, or else kubectl.", valueName: "folder"),
+    completion: .directory)
+  var kustomize: [String] = []
+
+  @Flag(name: [.customShort("R"), .long], help: "Also read subfolders.")
+  var recursive = false
+
+  @Option(
+    parsing: .unconditionalSingleValue,
+    help: ArgumentHelp("Skip the files and folders that match; may be repeated.", valueName: "glob")
+  )
+  var exclude: [String] = []
+
+  @Option(
+    name: [.customShort("n"), .long], parsing: .unconditional,
+    help: ArgumentHelp(
+      "The namespace for objects that name none. Objects of other namespaces are refused (default:"
+        + " default).",
+      valueName: "name"))
+  var namespace: String?
+
+  @Option(
+    name: .customLong("validate"), parsing: .unconditional,
+    help: ArgumentHelp(
+      "What to do with unknown fields. strict: report an error. warn: leave them out with a"
+        + " warning. ignore: leave them out.",
+      valueName: "mode"))
+  var mode = "strict"
+
+  private static let renderedBytesMax = 1 << 30
+
+  /// Returns these flags as parameters of an `AtomicRequest`.
+  func query() throws(Failure) -> [String: String] {
+    if let namespace, let complaint = NamespaceName.errorMessage(namespace) {
+      throw .badArguments("--namespace \(complaint)")
+    }
+    guard ValidationMode(rawValue: mode) != nil else {
+      throw .badArguments("--validate must be strict, warn or ignore")
+    }
+    return ["namespace": namespace, "fieldValidation": mode].compactMapValues(\.self)
+  }
+
+  func files(for command: String, and paths: [String] = []) throws(Failure) -> [any ManifestFile] {
+    let lists = filename.flatMap { $0.split(separator: ",").map(String.init) }
+    guard !(lists + paths + kustomize).isEmpty else {
+      throw .badArguments("\(command) command needs a file: -f")
+    }
+    return try ManifestFiles.find(lists + paths, isRecursive: recursive, excluding: exclude)
+      + kustomize.map(Self.rendered)
+  }
+
+  private static func rendered(_ folder: String) throws(Failure) -> any ManifestFile {
+    let folders = (Session.environment["PATH"] ?? "").split(separator: ":")
+    let command = [["kustomize", "build"], ["kubectl", "kustomize"]].first { command in
+      folders.contains { unsafe access("\($0)/\(command[0])", X_OK) == 0 }
+    }
+    guard let command else { throw Failure(.error, "-k needs kustomize or kubectl in PATH") }
+    let output = try Subprocess.output(
+      of: command + ["--", folder], adding: [:], bytesMax: renderedBytesMax)
+    return LoadedFile(name: "\(folder) (rendered)", bytes: output)
+  }
+}

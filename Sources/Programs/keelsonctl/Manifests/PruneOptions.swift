@@ -1,0 +1,45 @@
+internal import APIMachinery
+internal import ArgumentParser
+internal import Documents
+
+/// The flags with which `diff` and `apply` find the objects that have left the files.
+struct PruneOptions: ParsableArguments {
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "Record the objects as a set with versions: NAME for a Secret, or configmap/NAME. It implies"
+        + " --atomic.", valueName: "name"))
+  var applyset: String?
+
+  @Flag(help: "Delete objects that are no longer in the files. Needs --applyset or --selector.")
+  var prune = false
+
+  @Option(
+    name: [.customShort("l"), .long], parsing: .unconditional,
+    help: ArgumentHelp(
+      "A label selector for the objects that --prune may delete.", valueName: "selector"))
+  var selector: String?
+
+  @Flag(help: "Also prune Namespaces and CRDs that hold other objects, with those objects.")
+  var pruneContents = false
+
+  /// Returns these flags as parameters of an `AtomicRequest`.
+  func query() throws(Failure) -> [String: String] {
+    if prune, selector == nil, applyset == nil {
+      throw .badArguments(
+        "--prune needs --selector or --applyset: otherwise it would delete what others applied")
+    }
+    if !prune, selector != nil { throw .badArguments("--selector is for --prune") }
+    if !prune, pruneContents { throw .badArguments("--prune-contents is for --prune") }
+    if let selector {
+      if applyset != nil { throw .badArguments("--applyset takes the place of --selector") }
+      do throws(SelectionError) { _ = try LabelSelector(selector) } catch {
+        throw .badArguments("--selector: \(error.message)")
+      }
+    }
+    return [
+      "applySet": applyset, "labelSelector": selector, "prune": "\(prune)",
+      "pruneContents": "\(pruneContents)",
+    ].compactMapValues(\.self)
+  }
+}

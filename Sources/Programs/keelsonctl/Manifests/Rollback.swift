@@ -1,0 +1,90 @@
+internal import ArgumentParser
+internal import Manifests
+
+struct Rollback: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    abstract: "Returns an apply set to an earlier version, all or nothing.",
+    usage: "keelsonctl rollback [options] --applyset <name>",
+    discussion: """
+      It shows a diff, asks, applies that version's manifests, and prunes the objects that were \
+      added since. The result is a new version, so a second rollback undoes the first. The last \
+      ten versions are kept.
+
+      Example:
+        keelsonctl rollback --applyset shop --list
+        keelsonctl rollback --applyset shop --to 3 --kubeconfig ~/.kube/config
+      """)
+
+  @Option(
+    parsing: .unconditional, help: ArgumentHelp("The set, as given to 'apply'.", valueName: "name"))
+  var applyset: String?
+
+  @Option(
+    name: [.customShort("n"), .long], parsing: .unconditional,
+    help: ArgumentHelp("The namespace of the set, as given to 'apply'.", valueName: "name"))
+  var namespace: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The version to return to (default: the previous one).", valueName: "number")
+  )
+  var to: String?
+
+  @Flag(help: "Only list the versions.")
+  var list = false
+
+  @Flag(help: "Only show the diff.")
+  var dryRun = false
+
+  @Flag(name: [.customShort("y"), .long], help: "Do not ask.")
+  var yes = false
+
+  @Flag(help: "Also prune Namespaces and CRDs that hold other objects, with those objects.")
+  var pruneContents = false
+
+  @OptionGroup var kube: KubeconfigOptions
+  @OptionGroup var encryption: EncryptionOptions
+  @OptionGroup(title: "Global options") var global: GlobalOptions
+
+  func run() async throws {
+    guard let applyset else { throw Failure.badArguments("rollback command needs --applyset") }
+    if let to, Int64(to) == nil { throw Failure.badArguments("--to must be a number") }
+    var query = ["applySet": applyset, "pruneContents": "\(pruneContents)"]
+    query["namespace"] = namespace
+    let target = try ApplyTarget(kube, encryption, global)
+    let versions = try await target.versions(query)
+    guard let current = versions.last?.number else {
+      throw Failure(
+        .error, "the namespace has no apply set \"\(applyset)\"; -n selects another one")
+    }
+    if list { return Output.write(Self.table(versions)) }
+
+    let number = to.flatMap { Int64($0) } ?? current - 1
+    guard versions.contains(where: { $0.number == number }) else {
+      let wanted = to == nil ? "earlier version" : "version \(number)"
+      throw Failure(.error, "the apply set has no \(wanted); --list shows its versions")
+    }
+    // An apply while the user reads the diff must not be undone unseen.
+    (query["rollbackTo"], query["expectedVersion"]) = ("\(number)", "\(current)")
+    let preview = query.merging(["diff": "true", "dryRun": "All"]) { $1 }
+    try await target.apply([], preview, report: ApplyReport(listsObjects: false)).summary
+      .checkAtomic()
+    if dryRun { return }
+    if !yes { try Confirmation.ask("Return \(applyset) from version \(current) to \(number)?") }
+
+    let (summary, version) = try await target.apply([], query, report: ApplyReport())
+    try summary.checkAtomic()
+    Output.write("\(summary.text); version \(version ?? current)\n")
+  }
+
+  private static func table(_ versions: [ApplySetHistory.Version]) -> String {
+    var table = TableText(["VERSION", "TIME", "USER", "OBJECTS", "CHANGE"])
+    let rows = versions.map { version in
+      [
+        "\(version.number)", version.time, version.user, "\(version.objects)",
+        version.restores.map { "rollback to \($0)" } ?? "apply",
+      ].map(TerminalText.printable)
+    }
+    return table.lines(rows, withTitles: true)
+  }
+}

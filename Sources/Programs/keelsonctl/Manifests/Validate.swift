@@ -1,0 +1,72 @@
+internal import ArgumentParser
+internal import Manifests
+
+struct Validate: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    abstract: "Validates Kubernetes manifests without a server.",
+    usage: "keelsonctl validate [options] -f <file|folder|->",
+    discussion: """
+      It runs the server's own code: schemas, defaults, the rules of each kind, CRDs with their \
+      CEL rules, LimitRanges, Pod Security and admission policies. Namespaces, service accounts \
+      and classes that the input lacks are assumed to exist.
+
+      The exit code is 0 if all objects are valid, 1 if some are not, and 2 if it could not run.
+
+      Example:
+        keelsonctl validate -R -f manifests/ --with crds/
+        helm template shop ./chart | keelsonctl validate -f - -o junit
+      """)
+
+  @OptionGroup var input: InputOptions
+
+  @Option(
+    parsing: .unconditionalSingleValue,
+    help: ArgumentHelp(
+      "Manifests of what the cluster has already, such as CRDs and policies; may be repeated.",
+      valueName: "file"), completion: .file())
+  var with: [String] = []
+
+  @Flag(help: "Skip custom resources whose CRD is not given.")
+  var ignoreMissingSchemas = false
+
+  @Option(
+    name: [.customShort("o"), .long], parsing: .unconditional,
+    help: ArgumentHelp("text, json, junit, sarif or github.", valueName: "format"),
+    completion: .list(ValidationFormat.allCases.map(\.rawValue)))
+  var output = "text"
+
+  @Argument(
+    help: ArgumentHelp("Further files or folders, as with -f.", valueName: "file"),
+    completion: .file())
+  var paths: [String] = []
+
+  @OptionGroup(title: "Global options") var global: GlobalOptions
+
+  func run() async throws {
+    guard let format = ValidationFormat(rawValue: output) else {
+      throw Failure.badArguments("--output must be text, json, junit, sarif or github")
+    }
+    var options = try ApplyTarget.request(input.query()).options
+    options.ignoresMissingSchemas = ignoreMissingSchemas
+    let files = try input.files(for: "validate", and: paths)
+    let validation = ManifestValidation(
+      options, now: { WallClock.seconds }, random: { SystemRandomNumberGenerator.number })
+
+    let problems = try await validation.assume(
+      ManifestFiles.find(with, isRecursive: true, excluding: input.exclude))
+    guard problems.isEmpty else {
+      throw Failure(
+        .error, problems.reduce("the manifests of --with are invalid:") { "\($0)\n\($1)" })
+    }
+    let findings = try await validation.validate(files)
+    // A renderer that has failed leaves empty input, which must not pass.
+    guard findings.summary.objects > 0 || files.isEmpty else {
+      throw Failure(.error, "the files hold no objects")
+    }
+    Output.write(format.render(findings))
+    if findings.errors.contains(where: { $0.position == nil }) {
+      throw Failure(.inputOutput, "a file cannot be read")
+    }
+    if findings.summary.failed > 0 { throw CheckFailed() }
+  }
+}

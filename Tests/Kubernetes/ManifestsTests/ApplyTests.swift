@@ -1,0 +1,287 @@
+import APIMachinery
+import Documents
+import Primitives
+import Requests
+import Serialization
+import Synchronization
+import Testing
+
+@testable import Manifests
+
+/// Returns a manifest with the label `app: shop`.
+func manifest(
+  _ kind: String, _ metadata: String, _ rest: String = "", in apiVersion: String = "v1"
+) -> String {
+  "---\napiVersion: \(apiVersion)\nkind: \(kind)\n"
+    + "metadata: {labels: {app: shop}, name: \(metadata)}\n\(rest)\n"
+}
+
+func crd(_ kind: String, size: String = "") -> String {
+  manifest(
+    "CustomResourceDefinition", "\(kind.lowercased())s.example.test",
+    """
+    spec: {group: example.test, scope: Namespaced,
+      names: {plural: \(kind.lowercased())s, kind: \(kind)},
+      versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema:
+        {type: object, properties: {size: {type: integer, \(size)}}}}}]}
+    """, in: "apiextensions.k8s.io/v1")
+}
+
+/// A store to which tests send the parameters of the apply request.
+private struct Target {
+  let store = FakeStore()
+
+  @discardableResult
+  func apply(_ text: String, _ query: String = "") async throws -> ApplyResult {
+    try await AtomicApply(
+      AtomicRequest(QueryParameters(query).all), to: store, by: "ann", now: { 1_700_000_000 },
+      random: { .random(in: 0 ... .max) }
+    ).run([MemoryFile(text)])
+  }
+
+  /// Returns a line for each object, error and warning.
+  func lines(_ text: String, _ query: String = "") async throws -> [String] {
+    let result = try await apply(text, query)
+    return result.objects.map { "\($0.title) \($0.action)" }
+      + (result.errors + result.warnings).map(\.message)
+  }
+
+  func object(_ path: String) throws -> Value? { try store.object("/registry/" + path) }
+
+  func set(_ key: String, _ text: String?) {
+    store.state.withLock { $0.set(Bytes(key.utf8), text.map { Bytes($0.utf8) }) }
+  }
+
+  func versions() async throws -> [Int64] {
+    try await ApplySetHistory(
+      of: ApplySet("shop", namespace: "default"), in: store, for: DirectAdmission()
+    ).versions.map(\.number)
+  }
+}
+
+@Suite("An import does no harm")
+struct HarmlessImportTests {
+  private let target = Target()
+  private let map = manifest("ConfigMap", "a")
+  private let prune = "prune=true&labelSelector=app%3Dshop"
+
+  @Test(
+    "an object that only inherited the last-applied annotation is not pruned",
+    arguments: ["name", "namespace", "ownerReferences"])
+  func inherited(field: String) async throws {
+    try await target.apply(map + manifest("Secret", "b"))
+    let value: Value = field == "ownerReferences" ? .array([.object(["controller": true])]) : "x"
+    let copy = try #require(try target.object("secrets/default/b"))
+      .withMetadata { $0[field] = value }
+    target.set("/registry/secrets/default/b", String(decoding: copy.json, as: UTF8.self))
+    #expect(try await target.lines(map, prune) == ["configmap/a unchanged"])
+  }
+
+  @Test("a CRD or Namespace with other objects is pruned only on request")
+  func containers() async throws {
+    try await target.apply(map + crd("Order") + manifest("Namespace", "team"))
+    try await target.apply(manifest("Order", "one, namespace: team", in: "example.test/v1"))
+    let kept =
+      "not pruned, because it holds other orders.example.test; --prune-contents deletes them too"
+    #expect(try await target.lines(map, prune) == ["configmap/a unchanged", kept, kept])
+    #expect(try await target.apply(map, prune + "&pruneContents=true").summary.pruned == 2)
+  }
+
+  @Test("a Namespace that the input still uses is never pruned")
+  func usedNamespace() async throws {
+    let inner = manifest("ConfigMap", "a, namespace: team")
+    try await target.apply(inner + manifest("Namespace", "team"))
+    #expect(try await target.apply(inner, prune + "&pruneContents=true").summary.pruned == 0)
+  }
+
+  @Test("the last object of a named namespace is pruned")
+  func namedNamespace() async throws {
+    let namespace = manifest("Namespace", "team")
+    try await target.apply(namespace + map, "namespace=team")
+    #expect(
+      try await target.lines(namespace, "namespace=team&" + prune).last == "configmap/a pruned")
+  }
+
+  @Test("nothing is pruned beside an object that cannot be read")
+  func unreadable() async throws {
+    try await target.apply(map + manifest("ConfigMap", "b"))
+    target.set("/registry/secrets/default/c", "k8s:enc:aesgcm:v1:one:xxxx")
+    let result = try await target.apply(map, "atomic=false&" + prune)
+    #expect(result.errors.map(\.file) == ["secret/c in default"])
+    #expect(result.summary.pruned == 0)
+  }
+
+  @Test("an old resourceVersion is a conflict, but only with the live UID")
+  func staleManifest() async throws {
+    try await target.apply(map)
+    let uid = try #require(try target.object("configmaps/default/a")).string("metadata", "uid")
+    func edit(_ uid: String, _ value: String) async throws -> Int? {
+      let metadata = "a, uid: '\(uid)', resourceVersion: '2'"
+      return try await target.apply(manifest("ConfigMap", metadata, "data: {k: \(value)}"))
+        .failure?.code
+    }
+    #expect(try await edit(uid, "first") == nil)
+    #expect(try await edit(uid, "first") == nil)
+    #expect(try await edit(uid, "second") == 409)
+    #expect(try await edit("of-another-cluster", "second") == nil)
+  }
+
+  private func owned(_ kind: String, _ name: String, by owner: String) -> String {
+    manifest(
+      kind,
+      "\(name), ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: \(owner), uid: old}]")
+  }
+
+  @Test("dependents are written after their owners, with the new UIDs")
+  func owners() async throws {
+    let dump = owned("ServiceAccount", "c", by: "b") + owned("ConfigMap", "b", by: "a") + map
+    let titles = ["configmap/a", "configmap/b", "serviceaccount/c"]
+    #expect(try await target.lines(dump) == titles.map { $0 + " created" })
+    for (path, owner) in [("configmaps/default/b", "a"), ("serviceaccounts/default/c", "b")] {
+      let uid = try target.object("configmaps/default/" + owner)?[path: "metadata", "uid"]
+      #expect(
+        try target.object(path)?.list("metadata", "ownerReferences").map { $0["uid"] } == [uid])
+    }
+    #expect(try await target.lines(dump) == titles.map { $0 + " unchanged" })
+  }
+
+  @Test("a missing owner gets a warning, and a cycle an error")
+  func missingOwners() async throws {
+    #expect(try await target.apply(owned("Secret", "s", by: "gone")).warnings.count == 1)
+    let cycle = owned("ConfigMap", "a", by: "b") + owned("ConfigMap", "b", by: "a")
+    #expect(
+      try await target.lines(cycle).first == "configmap/a: its owner configmap/b was not applied")
+  }
+
+  @Test("another cluster's runtime state is left out, and named")
+  func runtimeState() async throws {
+    let dump =
+      manifest("Lease", "own", in: "coordination.k8s.io/v1")
+      + manifest("Lease", "dumped, uid: u", in: "coordination.k8s.io/v1")
+      + manifest("ConfigMap", "kube-root-ca.crt, uid: u")
+    let result = try await target.apply(dump)
+    #expect(result.summary.text == "1 created, 0 configured, 0 unchanged, 2 skipped, 0 failed")
+    #expect(result.warnings.count == 2)
+    #expect(target.store.keys == ["/registry/leases/default/own"])
+  }
+
+  @Test("a dry run uses the CRD in the files")
+  func dryRun() async throws {
+    try await target.apply(crd("Order") + crd("Cake"))
+    let text =
+      crd("Cake", size: "maximum: 5") + manifest("Order", "a", in: "example.test/v1")
+      + manifest("Cake", "b", "size: 50", in: "example.test/v1")
+    var options = ImportOptions()
+    options.isDryRun = true
+    let dry = try await importing(text, into: target.store, options: options)
+    #expect(dry.summary.hasSuffix("1 failed"))
+    #expect(try await importing(text, into: target.store).lines == dry.lines)
+  }
+}
+
+@Suite("An atomic apply")
+struct AtomicApplyTests {
+  private let target = Target()
+  private let set = "applySet=shop&prune=true"
+
+  private func map(_ name: String, _ data: String = "") -> String {
+    manifest("ConfigMap", name, "data: {\(data)}")
+  }
+
+  @Test("is one transaction, or none")
+  func allOrNothing() async throws {
+    let text =
+      manifest("Order", "a, namespace: team", in: "example.test/v1") + crd("Order")
+      + manifest("Namespace", "team")
+    #expect(try await target.apply(text + map("INVALID")).failure?.code == 422)
+    #expect(try await target.apply(text, "dryRun=All").summary.created == 3)
+    #expect(target.store.keys == [])
+    #expect(try await target.apply(text).summary.created == 3)
+    #expect(target.store.state.withLock(\.puts) == 1)
+    #expect(target.store.keys.count == 3)
+  }
+
+  @Test("merges a change that another client makes before the commit")
+  func conflict() async throws {
+    try await target.apply(map("a", "k: v"))
+    target.store.state.withLock { state in
+      state.beforePut = { state, _ in
+        state.change(Bytes("/registry/configmaps/default/a".utf8)) {
+          $0["data"] = .object(["k": "changed", "theirs": "v"])
+        }
+        state.beforePut = { _, _ in }
+      }
+    }
+    let result = try await target.apply(map("a", "k: v") + map("b"))
+    #expect(result.summary.text == "1 created, 1 configured, 0 unchanged, 0 failed")
+    #expect(
+      try target.object("configmaps/default/a")?["data"] == .object(["k": "v", "theirs": "v"]))
+  }
+
+  @Test(
+    "refuses parameters that could be misread",
+    arguments: [
+      "dryrun=All", "dryRun=", "dryRun=true", "prune=true", "prune=true&labelSelector=%20",
+      "atomic=false&applySet=a", "applySet=pod/a", "applySet=../a", "rollbackTo=1",
+      "namespace=a/b", "diff=true&diff=false",
+    ])
+  func parameters(query: String) {
+    #expect(throws: APIError.self) { try AtomicRequest(QueryParameters(query).all) }
+  }
+
+  @Test("keeps ten versions of a set, and adds none for the same manifests")
+  func versions() async throws {
+    for number in Array(1...12) + [12] { try await target.apply(map("a", "k: v\(number)"), set) }
+    #expect(try await target.versions() == Array(3...12))
+    #expect(target.store.keys.count { $0.hasPrefix("/keelson/") } == 11)
+    await #expect(throws: APIError.self) {
+      try await target.apply("", "applySet=shop&rollbackTo=3&expectedVersion=11")
+    }
+
+    target.set("/registry/secrets/default/shop", nil)
+    try await target.apply(map("a"), set)
+    #expect(try await target.versions() == [1])
+    #expect(target.store.keys.count { $0.hasPrefix("/keelson/") } == 2)
+  }
+
+  @Test("rolls back an object that is too large for the last-applied annotation")
+  func largeObject() async throws {
+    let data = "large: " + String(repeating: "x", count: LastApplied.annotationBytesMax)
+    try await target.apply(map("a", data), set)
+    try await target.apply(map("a", data + ", added: v"), set)
+    #expect(try await target.lines("", "applySet=shop&rollbackTo=1") == ["configmap/a configured"])
+    #expect(try target.object("configmaps/default/a")?["data"]?.object?.count == 1)
+  }
+
+  @Test("does not roll back to an object that is still being deleted")
+  func terminating() async throws {
+    try await target.apply(map("a, finalizers: [example.test/hold]"), set)
+    try await target.apply(map("b"), set)
+    #expect(try await target.apply("", "applySet=shop&rollbackTo=1").summary.failed == 1)
+  }
+
+  @Test("takes over neither another set's object nor a Secret with the set's name")
+  func ownership() async throws {
+    try await target.apply(map("a") + manifest("Secret", "shop"), "applySet=other")
+    #expect(try await target.apply(map("a"), "applySet=third").failure?.code == 409)
+    await #expect(throws: APIError.self) { try await target.apply(map("b"), set) }
+  }
+
+  @Test("reads versions in format 1")
+  func format() async throws {
+    try await target.apply(map("a"), set)
+    let uid = try #require(try target.object("secrets/default/shop")).string("metadata", "uid")
+    let prefix = "/keelson/kubernetes/applysets/registry/secrets/default/shop/"
+    target.set(
+      prefix + "index",
+      """
+      {"format":1,"uid":"\(uid)","versions":[{"chunks":2,"objects":1,"restores":3,\
+      "time":"2026-01-01T00:00:00Z","user":"ann","version":7}]}
+      """)
+    target.set(prefix + "7.0", #"{"key":"/registry/configmaps/default/b","manifest":{"apiVersion""#)
+    target.set(
+      prefix + "7.1",
+      #":"v1","kind":"ConfigMap","metadata":{"name":"b","namespace":"default"}}}"# + "\n")
+    #expect(try await target.lines("", "applySet=shop&rollbackTo=7") == ["configmap/b created"])
+  }
+}
