@@ -4,6 +4,7 @@ internal import Authorization
 internal import Encoding
 internal import HTTPTransport
 internal import MVCC
+internal import Manifests
 internal import Member
 internal import Primitives
 internal import Requests
@@ -179,8 +180,14 @@ struct RequestPipeline: Sendable {
     return .suspend { call, resume in call.syncRBAC(then: resume) }
   }
 
-  /// Maps the path and the method to a resource and a verb.
+  /// Maps the path and the method to a resource and a verb. An atomic apply has many, and leaves here.
   private mutating func resolve() throws(APIError) -> StageOutcome {
+    if call.request.path.utf8.count == AtomicRequest.path.utf8.count,
+      call.request.path == AtomicRequest.path
+    {
+      try call.serveApply()
+      return .finished
+    }
     let path: RequestPath
     do throws(APIError) { path = try RequestPath(call.request.path, in: call.kinds) } catch {
       if mayLackCRD { return .suspend(Self.rerunAfterReadBarrier) }

@@ -124,6 +124,13 @@ public final class AuditLog: Sendable {
     if isAccepted { wake.signal() } else { lost.add() }
   }
 
+  /// Waits until half of the queue is free, so that a burst of events makes none get dropped.
+  func waitForRoom(until deadline: ContinuousClock.Instant) async {
+    while state.withLock({ $0.byteCount }) > KubernetesLimits.auditQueueBytes / 2, .now < deadline {
+      try? await Task.sleep(for: .microseconds(Self.batchMicroseconds))
+    }
+  }
+
   // MARK: Writing
 
   private func run() {

@@ -20,7 +20,7 @@ final class AuditedRequest: @unchecked Sendable {
   /// The audit record. Nil before the audit policy is evaluated, and if the policy skips the request.
   private var record: AuditRecord?
 
-  private static let unlogged = APIError.internalError("the audit log cannot be written")
+  static let unlogged = APIError.internalError("the audit log cannot be written")
 
   init(_ id: String, _ request: HTTPRequest, _ query: QueryParameters, in log: AuditLog) {
     self.id = id
@@ -44,14 +44,25 @@ final class AuditedRequest: @unchecked Sendable {
   }
 
   private func record(of sender: UserInfo?) -> AuditRecord? {
-    func header(_ name: String) -> String { request.headers.first(named: name) ?? "" }
-    return AuditRecord(
+    AuditRecord(
       id, RequestAttributes(method: request.method, path: request.path, query),
-      target: request.path + (request.query.map { "?\($0)" } ?? ""), by: sender,
-      from: RequestSource.addresses(
-        forwardedFor: header("x-forwarded-for"), realAddress: header("x-real-ip"),
-        peer: request.peer.remoteAddress), userAgent: header("user-agent"), at: received, log.policy
-    )
+      target: request.path + (request.query.map { "?\($0)" } ?? ""), by: sender, from: addresses,
+      userAgent: header("user-agent"), at: received, log.policy)
+  }
+
+  /// Returns what the events for the objects in this request have in common.
+  func origin(of sender: UserInfo, impersonating user: UserInfo?) -> AuditOrigin {
+    AuditOrigin(
+      id: id, sender: sender, impersonated: user, addresses: addresses,
+      userAgent: header("user-agent"), received: received)
+  }
+
+  private func header(_ name: String) -> String { request.headers.first(named: name) ?? "" }
+
+  private var addresses: [String] {
+    RequestSource.addresses(
+      forwardedFor: header("x-forwarded-for"), realAddress: header("x-real-ip"),
+      peer: request.peer.remoteAddress)
   }
 
   func impersonate(_ user: UserInfo) { record?.impersonated = user }

@@ -82,6 +82,25 @@ extension KubernetesCall {
     try context.authorizer.check(attributes, for: requester)
   }
 
+  /// Lets any authenticated user through, for a request whose objects are authorized one by one.
+  /// - Returns: the check for each of them.
+  func authorizeEachObject() throws(APIError)
+    -> @Sendable (AuthorizationAttributes) throws(APIError) -> Void
+  {
+    if authorization.isBypassed { return { _ in } }
+    let (whole, impersonation) = (AuthorizationAttributes(attributes), authorization.impersonation)
+    authorization.impersonated = try impersonation?.requester(
+      for: whole, from: sender, context.authorizer)
+    if impersonation != nil { audit?.impersonate(requester) }
+    if requester.isAnonymous { throw whole.forbidden(for: requester.name) }
+
+    return { [sender, authorizer = context.authorizer] attributes throws(APIError) in
+      // Impersonation can be limited to some verbs and resources.
+      let user = try impersonation?.requester(for: attributes, from: sender, authorizer)
+      try authorizer.check(attributes, for: user ?? sender)
+    }
+  }
+
   private func enforce(_ attributes: AuthorizationAttributes) throws(APIError) {
     authorization.impersonated = nil
     if authorization.isBypassed { return }

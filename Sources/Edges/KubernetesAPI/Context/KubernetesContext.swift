@@ -68,6 +68,7 @@ final class KubernetesContext: Sendable {
   /// The memory budget for response chunks that are buffered while a webhook converts the rest.
   let bufferedChunks = ByteBudget(limit: ChunkLimits.totalBufferedBytes)
   let objects = ObjectCache()
+  let applies = ApplyQueue()
   let serverAddress: String
   /// Whether the ResourceQuota controller is enabled and started on this member.
   let countsQuotas = Atomic<Bool>(false)

@@ -22,6 +22,10 @@ public enum KubernetesLimits {
   public static let waitingQuotaChanges = 4_096
   /// The maximum number of writes of one object waiting to retry after conflicts. More get 429.
   public static let waitingObjectChanges = 4_096
+  /// The maximum size of the atomic applies that wait or run, and twice that of one user's. More get 429.
+  public static let queuedApplyBytes = 128 * 1024 * 1024
+  /// How long an atomic apply may wait and plan. It then gets 504, and nothing is written.
+  public static let applySeconds: Int64 = 240
   /// The maximum number of objects in one page of a paginated list.
   public static let listPageObjects: Int64 = 10_000
   /// The maximum stored size of the objects in one page.

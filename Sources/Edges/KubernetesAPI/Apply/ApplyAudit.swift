@@ -1,0 +1,94 @@
+internal import APIMachinery
+internal import Authorization
+internal import Documents
+internal import Manifests
+internal import Primitives
+internal import Registry
+internal import Requests
+internal import Synchronization
+
+/// Audits each object of an apply as a request of its own, so that the policy's rules for its
+/// resource apply. All events have the audit ID of the apply.
+final class ApplyAudit: Sendable {
+  private let log: AuditLog
+  private let authorizer: any Authorizer
+  private let origin: AuditOrigin
+  private let isDryRun: Bool
+  private let logsReads: Bool
+  /// The last attempt for each object. Its outcome is known only after the commit.
+  private let records = Mutex<[Bytes: (verb: String, record: AuditRecord, isRejected: Bool)]>([:])
+
+  private static let methods = ["create": "POST", "patch": "PATCH", "delete": "DELETE"]
+
+  /// - Parameter logsReads: whether an unchanged object is logged, as a `get`.
+  init?(_ origin: AuditOrigin?, isDryRun: Bool, logsReads: Bool, in context: KubernetesContext) {
+    guard let log = context.auditLog, let origin else { return nil }
+    (self.log, authorizer, self.origin) = (log, context.authorizer, origin)
+    (self.isDryRun, self.logsReads) = (isDryRun, logsReads)
+  }
+
+  private func makeRecord(_ verb: String, _ object: ObjectReference) -> AuditRecord? {
+    let type = object.type
+    let parts =
+      (type.group.isEmpty ? ["api"] : ["apis", type.group]) + [object.version]
+      + (object.namespace.map { ["namespaces", $0] } ?? []) + [type.plural]
+      + (verb == "create" || object.name.isEmpty ? [] : [object.name])
+    let path = parts.map { "/" + PercentEncoding.encoded(Bytes($0.utf8)) }.joined()
+    return origin.record(
+      RequestAttributes(method: Self.methods[verb] ?? "GET", path: path, QueryParameters("")),
+      target: path + (isDryRun ? "?dryRun=All" : ""), log.policy)
+  }
+
+  func recordDenial(of verb: String, _ object: ObjectReference, _ error: APIError) {
+    guard var record = makeRecord(verb, object) else { return }
+    record.setRequestName(object.name)
+    record.setError(error)
+    record.setStatusCode(error.code)
+    records.withLock { $0[object.key] = (verb, record, true) }
+  }
+
+  /// Records the admission of an authorized write.
+  /// - Throws: if the log is in blocking mode and cannot be written.
+  func record(
+    _ write: ObjectWrite, _ access: AuthorizationAttributes, _ outcome: Result<WritePlan, APIError>,
+    _ annotations: AuditAnnotations?
+  ) throws(APIError) {
+    let (key, verb) = (write.object.key, access.verb)
+    let earlier = records.withLock { $0[key]?.verb }
+    // An object that occurs twice must not hide its write behind a read.
+    if verb == "get", !logsReads || earlier != nil { return }
+    guard var record = makeRecord(verb, write.object) else { return }
+    record.setRequestName(write.object.name)
+    if earlier != verb, !log.addAhead(record) { throw AuditedRequest.unlogged }
+
+    record.annotations = annotations
+    let user = origin.impersonated ?? origin.sender
+    record.setDecision(true, because: authorizer.reason(for: access, of: user))
+    if let body = write.body, verb != "get" { record.setRequestObject(body) }
+    switch outcome {
+    case .success(let plan):
+      record.setStatusCode(plan.status)
+      if record.logsResponse { record.setResponse(plan.response(at: .zero)) }
+    case .failure(let error):
+      record.setError(error)
+      record.setStatusCode(error.code)
+    }
+    records.withLock { $0[key] = (verb, record, (try? outcome.get()) == nil) }
+  }
+
+  /// Logs the outcomes. After a `failure`, the admitted writes have failed too.
+  func finish(failure: APIError?) async {
+    let entries = records.withLock { $0 }.sorted { isOrdered($0.key, before: $1.key) }
+    let deadline = ContinuousClock.now + .seconds(10)
+    for (_, entry) in entries {
+      var record = entry.record
+      if let failure, !entry.isRejected, entry.verb != "get" {
+        // Its message may quote an object whose contents the policy keeps out of the log.
+        record.setError(APIError(failure.code, failure.reason, "the apply failed as a whole"))
+        record.setStatusCode(failure.code)
+      }
+      await log.waitForRoom(until: deadline)
+      log.add(record, .responseComplete)
+    }
+  }
+}

@@ -1,0 +1,100 @@
+internal import APIMachinery
+internal import MVCC
+internal import Manifests
+internal import Member
+internal import Primitives
+internal import Registry
+internal import ReplicaCore
+internal import Serialization
+internal import Synchronization
+
+/// A member's store, for the duration of one apply. Reads block, so use it on the `ApplyExecutor`.
+final class MemberObjectStore: WritableObjectStore {
+  let context: KubernetesContext
+  private let deadline = ContinuousClock.now + .seconds(KubernetesLimits.applySeconds)
+  /// The error that has ended the apply.
+  private let error = Mutex<APIError?>(nil)
+
+  init(_ context: KubernetesContext) { self.context = context }
+
+  var failure: APIError? { error.withLock { $0 } }
+
+  /// Makes all further reads and commits fail. Thread-safe.
+  func abort(with failure: APIError) { error.withLock { $0 = $0 ?? failure } }
+
+  func checkIsRunning() throws(APIError) {
+    if context.streams.isClosed { abort(with: .stopping) }
+    if ContinuousClock.now > deadline { abort(with: .requestTimeout) }
+    if let failure { throw failure }
+  }
+
+  private func access<Result>(_ body: () throws(APIError) -> Result) throws(StoreFailure) -> Result
+  {
+    do throws(APIError) {
+      try checkIsRunning()
+      return try body()
+    } catch { throw fail(error) }
+  }
+
+  private func fail(_ error: APIError) -> StoreFailure {
+    abort(with: error)
+    return StoreFailure(error.message, isFinal: true)
+  }
+
+  func record(_ key: Bytes, revision: Revision) throws(StoreFailure) -> StoredRecord? {
+    try page(of: KeyRange(key), limit: 1, at: revision).records.first
+  }
+
+  func records(at keys: [Bytes]) throws(StoreFailure) -> [StoredRecord] {
+    try access { () throws(APIError) in try context.store.readRecords(at: keys) }
+  }
+
+  func records(
+    prefix: Bytes, from key: Bytes, limit: Int, revision: Revision
+  ) throws(StoreFailure) -> RecordPage {
+    try page(of: KeyRange(key, end: KeyRange.prefix(prefix).end), limit: limit, at: revision)
+  }
+
+  private func page(
+    of keys: KeyRange, limit: Int, at revision: Revision
+  ) throws(StoreFailure) -> RecordPage {
+    var range = RangeOperation(keys)
+    (range.limit, range.revision) = (Int64(limit), revision)
+    let found = try access { () throws(APIError) in try context.store.range(range) }
+    return RecordPage(
+      records: found.records.map(StoredRecord.init), hasMore: found.more,
+      revision: revision == .zero ? found.revision : revision)
+  }
+
+  func commit(_ changes: RecordTransaction) async throws(StoreFailure) -> WriteOutcome {
+    let transaction = try access { () throws(APIError) in
+      try TransactionOperation(changes, in: context.store)
+    }
+    let result = await withCheckedContinuation { continuation in
+      context.member.propose(.store(.transaction(transaction)), by: context.member.administrator) {
+        result, _ in continuation.resume(returning: result)
+      }
+    }
+    switch result {
+    case .success(.store(.transaction(let done))) where done.succeeded:
+      context.roles?.noteChange(at: done.revision)
+      context.nodes?.noteChange(at: done.revision)
+      return .written(done.revision)
+    case .success: return .conflict(try records(at: changes.conditions.prefix(1).map(\.key)).first)
+    case .failure(.noSpace): throw fail(.storeFull(context.member))
+    case .failure(let error): throw fail(APIError(error))
+    }
+  }
+
+  /// Waits until the store and the RBAC index have every write that any member has acknowledged.
+  func catchUp() async throws(APIError) {
+    let result = await withCheckedContinuation { continuation in
+      context.member.linearizableRead { continuation.resume(returning: $0) }
+    }
+    try checkIsRunning()
+    if case .failure(let error) = result {
+      throw .unavailable("the linearizable read failed: \(error)")
+    }
+    try context.roles?.refresh(through: context.member.store.currentRevision)
+  }
+}

@@ -1,0 +1,197 @@
+internal import APIMachinery
+internal import Admission
+internal import Authorization
+internal import Manifests
+internal import Primitives
+internal import Registry
+internal import Requests
+internal import Serialization
+internal import Synchronization
+
+/// Treats each object of a plan as the request that `kubectl apply` would send for it.
+///
+/// Rights, policies and webhooks are those in the store, so an input cannot loosen what checks it.
+struct ServerAdmission: WriteAdmission {
+  private let apply: ServerApply
+  private let staged: StagedStore
+  private let served: ResourceTable
+  let policies: AdmissionPolicies?
+
+  private var context: KubernetesContext { apply.store.context }
+  var user: UserInfo { apply.user }
+  var serviceRanges: ServiceRanges.Flags? { context.options.serviceRanges }
+
+  init(_ apply: ServerApply, _ staged: StagedStore) throws(APIError) {
+    (self.apply, self.staged) = (apply, staged)
+    served = try apply.store.context.kinds.refresh().table
+    policies = try apply.store.context.policies.refresh()
+  }
+
+  private func attributes(_ verb: String, _ object: ObjectReference) -> AuthorizationAttributes {
+    // A POST has no name in its path, so rules with resourceNames do not allow it.
+    var object = object
+    if verb == "create" { object.name = "" }
+    return AuthorizationAttributes(
+      verb, object.type.plural, apiGroup: object.type.group, name: object.name,
+      namespace: object.authorizationScope)
+  }
+
+  func authorize(_ verb: String, _ object: ObjectReference) throws(APIError) {
+    do throws(APIError) { try apply.check(attributes(verb, object)) } catch {
+      apply.audit?.recordDenial(of: verb, object, error)
+      throw error
+    }
+  }
+
+  func plan(
+    _ write: ObjectWrite, _ current: StoredRecord?, _ others: [Bytes: StoredRecord],
+    allocator: ServiceAllocator?
+  ) async throws(APIError) -> WritePlan {
+    try apply.store.checkIsRunning()
+    let (type, version) = (write.object.type, write.object.version)
+    let isServed =
+      type.isCustom
+      ? type.isServed(version)
+      : served.served(group: type.group, version: version, resource: type.plural) != nil
+    guard isServed || write.body == nil else {
+      throw .badRequest("\(type.apiVersion(version)) \(type.plural) are not served")
+    }
+
+    var request = write.request
+    request.settings = context.options.admission
+    request.policyAuthorizer = context.policyAuthorizer
+    request.auditAnnotations = apply.audit.map { _ in AuditAnnotations() }
+    request.lookUp = { [store = context.store] key, limit throws(APIError) in
+      try store.readPage(at: key, limit: limit)
+    }
+    var others = others
+    if !user.isAdministrator {
+      request.authorizer = StagedRoles(context.authorizer, staged)
+      // The checks for escalation read further records and kinds.
+      let known = write.request.requiredKeys
+      let further = request.requiredKeys.filter { !known.contains($0) }
+      do throws(StoreFailure) {
+        for record in try await staged.records(at: further) { others[record.key] = record }
+        if request.needsKinds { request.kinds = kinds(adding: request.kinds) }
+      } catch { throw .unavailable(error.message) }
+    }
+
+    let verb = write.body == nil ? "delete" : current == nil ? "create" : "patch"
+    let access = attributes(verb, write.object)
+    if (try? apply.check(access)) == nil {
+      // kubectl sends no patch for an unchanged object, and so needs no right to.
+      if verb == "patch", let plan = try? request.plan(current, others, allocator: allocator),
+        plan.change == .none, plan.calls.isEmpty, plan.conversion == nil
+      {
+        try apply.audit?.record(write, attributes("get", write.object), .success(plan), nil)
+        return plan
+      }
+      try authorize(verb, write.object)
+    }
+
+    let outcome: Result<WritePlan, APIError>
+    do throws(APIError) {
+      outcome = .success(try await admit(request, current, others, allocator))
+    } catch { outcome = .failure(error) }
+    let isUnchanged = (try? outcome.get().change == .none) == true
+    try apply.audit?.record(
+      write, isUnchanged ? attributes("get", write.object) : access, outcome,
+      request.auditAnnotations)
+    return try outcome.get()
+  }
+
+  /// Returns the served kinds, with those that the input defines.
+  private func kinds(adding planned: ResourceTable) -> ResourceTable {
+    planned.types.last?.isCustom == true ? planned : served
+  }
+
+  /// Plans a write, and again with the response of each webhook that it needs.
+  private func admit(
+    _ request: WriteRequest, _ current: StoredRecord?, _ others: [Bytes: StoredRecord],
+    _ allocator: ServiceAllocator?
+  ) async throws(APIError) -> WritePlan {
+    var request = request
+    let deadline = ContinuousClock.now + .seconds(KubernetesLimits.webhookSeconds)
+    let (webhooks, memory) = (context.webhooks, context.webhooks.share())
+    while true {
+      request.quotas = try quotas(for: request, exists: current != nil)
+      let plan = try request.plan(current, others, allocator: allocator)
+      if plan.calls.isEmpty, plan.conversion == nil { return plan }
+
+      let seconds = (deadline - .now) / .seconds(1)
+      guard seconds > 0 else { throw .requestTimeout }
+      if let call = plan.conversion {
+        request.addReply(
+          try await reply { done throws(APIError) in
+            try webhooks.invoke(call, seconds: seconds, holding: memory, completion: done)
+          })
+      } else {
+        request.addReplies(
+          try await reply { done throws(APIError) in
+            try webhooks.invoke(plan.calls, seconds: seconds, holding: memory, completion: done)
+          })
+      }
+    }
+  }
+
+  private func reply<Reply: Sendable>(
+    to call: (@escaping @Sendable (Result<Reply, APIError>) -> Void) throws(APIError) -> Void
+  ) async throws(APIError) -> Reply {
+    let result: Result<Reply, APIError> = await withCheckedContinuation { continuation in
+      do throws(APIError) { try call { continuation.resume(returning: $0) } } catch {
+        continuation.resume(returning: .failure(error))
+      }
+    }
+    return try result.get()
+  }
+
+  /// Reads the quotas with what the plan has charged so far.
+  private func quotas(for request: WriteRequest, exists: Bool) throws(APIError) -> NamespaceQuotas?
+  {
+    guard request.quotaNamespace(exists: exists) != nil else { return nil }
+    let stored = MemberStoreView(kinds: kinds(adding: request.kinds), store: context.store)
+    do throws(StoreFailure) {
+      return try NamespaceQuotas(
+        for: request, in: StagedStore.View(staged, over: stored),
+        hasController: context.countsQuotas.load(ordering: .acquiring),
+        at: RequestStamp(seconds: RequestStamp.currentSeconds, random: 0))
+    } catch { throw .unavailable(error.message) }
+  }
+}
+
+/// Lets a binding refer to a role in the same input. The user's own rights stay the stored ones.
+private struct StagedRoles: Authorizer {
+  private let stored: any Authorizer
+  private let staged: StagedStore
+
+  init(_ stored: any Authorizer, _ staged: StagedStore) {
+    (self.stored, self.staged) = (stored, staged)
+  }
+
+  func allows(_ request: AuthorizationAttributes, to user: UserInfo) -> Bool {
+    stored.allows(request, to: user)
+  }
+
+  func reason(for request: AuthorizationAttributes, of user: UserInfo) -> String {
+    stored.reason(for: request, of: user)
+  }
+
+  func rules(
+    for user: UserInfo, in namespace: String
+  ) -> (rules: [PolicyRule], resolutionError: String) {
+    stored.rules(for: user, in: namespace)
+  }
+
+  /// Returns the rules before and after the apply, because the user must hold both.
+  func rules(ofRole name: String, in namespace: String) -> [PolicyRule]? {
+    let key =
+      namespace.isEmpty
+      ? ResourceType.clusterRoles.key(namespace: nil, name: name)
+      : ResourceType.roles.key(namespace: namespace, name: name)
+    let before = stored.rules(ofRole: name, in: namespace)
+    guard let role = staged.knownRecord(key).flatMap({ StoredValue($0.value).object }) else {
+      return before
+    }
+    return (before ?? []) + PolicyRule.all(of: role)
+  }
+}

@@ -1,0 +1,46 @@
+internal import APIMachinery
+internal import Authorization
+internal import Environment
+internal import LinuxEnvironment
+internal import Manifests
+
+/// An atomic apply by a member, on behalf of a user.
+struct ServerApply: Sendable {
+  let store: MemberObjectStore
+  let user: UserInfo
+  let audit: ApplyAudit?
+  /// Throws unless the user may make a request.
+  var check: @Sendable (AuthorizationAttributes) throws(APIError) -> Void = { _ in }
+
+  /// - Parameter beforePlan: runs before the first plan and after each conflict.
+  func run(
+    _ request: AtomicRequest, _ files: [LoadedFile],
+    beforePlan: @escaping () throws(APIError) -> Void = {}
+  ) async throws(APIError) -> ApplyResult {
+    var apply = AtomicApply(
+      request, to: store, by: user.name, now: { RequestStamp.currentSeconds },
+      random: { LinuxEntropy().next() })
+    apply.admission = { staged throws(APIError) in
+      try beforePlan()
+      return try ServerAdmission(self, staged)
+    }
+    do throws(APIError) {
+      try await store.catchUp()
+      let result = try await apply.run(files)
+      if !result.errors.isEmpty, result.objects.isEmpty, let failure = store.failure {
+        throw failure
+      }
+      await audit?.finish(failure: request.isAtomic ? result.failure : nil)
+      return result
+    } catch {
+      await audit?.finish(failure: store.failure ?? error)
+      throw store.failure ?? error
+    }
+  }
+
+  func versions(of set: ApplySet) async throws(APIError) -> [ApplySetHistory.Version] {
+    try await store.catchUp()
+    let admission = try ServerAdmission(self, StagedStore(over: store))
+    return try await ApplySetHistory(of: set, in: store, for: admission).versions
+  }
+}

@@ -1,0 +1,22 @@
+internal import APIMachinery
+internal import Authorization
+internal import Requests
+
+/// Who sent a request, from where, and when.
+struct AuditOrigin: Sendable {
+  var id: String
+  var sender: UserInfo
+  var impersonated: UserInfo?
+  var addresses: [String] = []
+  var userAgent = "keelson"
+  var received = AuditLog.now
+
+  /// Returns nil if the policy does not log the request.
+  func record(_ request: RequestAttributes, target: String, _ policy: AuditPolicy) -> AuditRecord? {
+    var record = AuditRecord(
+      id, request, target: target, by: sender, from: addresses, userAgent: userAgent, at: received,
+      policy)
+    record?.impersonated = impersonated
+    return record
+  }
+}

@@ -1,0 +1,51 @@
+internal import APIMachinery
+internal import Documents
+internal import HTTPTransport
+internal import Manifests
+internal import Requests
+
+extension KubernetesCall {
+  /// Serves `AtomicRequest.path`. POST applies the body, and GET lists the versions of an apply set.
+  func serveApply() throws(APIError) {
+    let check = try authorizeEachObject()
+    guard request.method == "POST" || request.method == "GET" else {
+      throw APIError(405, "MethodNotAllowed", "use POST to apply, and GET to list versions")
+    }
+    let parsed = try AtomicRequest(query.all)
+    guard let executor = ApplyExecutor.shared else {
+      throw .unavailable("no thread can be started")
+    }
+
+    let origin = audit?.origin(of: sender, impersonating: fields.isImpersonating ? requester : nil)
+    let apply = ServerApply(
+      store: MemberObjectStore(context), user: requester,
+      audit: ApplyAudit(origin, isDryRun: parsed.options.isDryRun, logsReads: true, in: context),
+      check: check)
+    responder.onCancel = { [store = apply.store] in store.abort(with: .requestTimeout) }
+    // The barrier also verifies the credentials against the revocations of other members.
+    afterReadBarrier { [self] in
+      let isQueued = context.applies.submit(bytes: request.body.count, of: sender.name) { done in
+        Task(executorPreference: executor) {
+          defer { done() }
+          do throws(APIError) { try await self.execute(parsed, apply) } catch { self.reject(error) }
+        }
+      }
+      if !isQueued { reject(.tooManyRequests) }
+    }
+  }
+
+  private func execute(_ parsed: AtomicRequest, _ apply: ServerApply) async throws(APIError) {
+    if request.method == "GET" {
+      guard let set = parsed.applySet else { throw .badRequest("GET needs applySet") }
+      let versions = try await apply.versions(of: set).map(\.value)
+      return respond(200, ApplyResult.success.with("versions", .array(versions)).json)
+    }
+    if parsed.rollbackTo != nil, !request.body.isEmpty {
+      throw .badRequest("a rollback has no body")
+    }
+    let result = try await apply.run(
+      parsed, AtomicRequest.files(in: request.body, contentType: header("content-type")))
+    if let failure = result.failure { audit?.reject(failure) }
+    respond(result.failure?.code ?? 200, result.response.json)
+  }
+}
