@@ -83,6 +83,12 @@ kube:
     enabled: false
     # Your own Secret instead, with an EncryptionConfiguration in its entry "config.yaml". It needs no "enabled".
     existingSecret: ""
+
+# Objects to keep in Keelson's Kubernetes API. Each entry is an object, or YAML text. A change restarts no pod.
+manifests: []
+# Deletes the objects that have left "manifests". An empty list deletes nothing.
+pruneManifests: false
+
 backup:
   # The leader archives full backups and all changes here: s3://BUCKET/PREFIX, with options such as ?endpoint=URL&region=NAME.
   target: ""

@@ -114,6 +114,7 @@ tests:
       - {series: 'keelson_problem{job="keelson", instance="key_mismatch", problem="key_mismatch"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="keys_not_applied", problem="keys_not_applied"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="kms_down", problem="kms_down"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="manifests_differ", problem="manifests_differ"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="reads_fail", problem="reads_fail"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="data_corruption", problem="data_corruption"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="well", problem="kubernetes_unavailable"}', values: '0x28 1 1'}
@@ -146,6 +147,7 @@ tests:
           - {labels: '{alertname="KeelsonEncryptionKeyMismatch", instance="key_mismatch"}', value: 1}
           - {labels: '{alertname="KeelsonEncryptionKeysNotApplied", instance="keys_not_applied"}', value: 1}
           - {labels: '{alertname="KeelsonKMSPluginDown", instance="kms_down"}', value: 1}
+          - {labels: '{alertname="KeelsonManifestsOutOfSync", instance="manifests_differ"}', value: 1}
           - {labels: '{alertname="KeelsonReadsFail", instance="reads_fail"}', value: 1}
           - {labels: '{alertname="KeelsonDataCorruption", instance="data_corruption"}', value: 1}
           - {labels: '{alertname="KeelsonKubernetesRequestsFail", instance="errors"}', value: 1}

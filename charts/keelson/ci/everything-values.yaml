@@ -171,3 +171,10 @@ extraVolumeMounts:
     mountPath: /backup
 test:
   clientSecretName: store-client
+manifests:
+  - {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
+  - |
+    apiVersion: v1
+    kind: ConfigMap
+    metadata: {name: settings, namespace: shop}
+pruneManifests: true

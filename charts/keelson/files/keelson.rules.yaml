@@ -249,6 +249,14 @@ groups:
         annotations:
           summary: Keelson at {{ $labels.instance }} cannot apply its encryption configuration.
           description: The member's log says why. Correct it before you go on with a rotation, or restart the member.
+      - alert: KeelsonManifestsOutOfSync
+        expr: keelson_problem{job=~".*keelson.*", problem=~"manifests_not_applied|manifests_differ"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The manifests folder of Keelson at {{ $labels.instance }} is not applied, or differs from another member's.
+          description: The store keeps the last version that was applied. The member's log names the error.
       - alert: KeelsonKMSPluginDown
         expr: keelson_problem{job=~".*keelson.*", problem="kms_down"} == 1
         for: 1m

@@ -8,6 +8,12 @@
 {{- end -}}
 - --listen-kube-urls=https://{{ $.Values.listenAddress }}:6443
 - --kube-cert-sans={{ concat $names .certSANs | join "," }}
+{{- if $.Values.manifests }}
+- --manifests-dir=/etc/keelson/manifests
+{{- if $.Values.pruneManifests }}
+- --manifests-prune
+{{- end }}
+{{- end }}
 {{- if ne .controllers "*" }}
 - --kube-controllers={{ .controllers }}
 {{- end }}

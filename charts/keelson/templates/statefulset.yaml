@@ -231,6 +231,11 @@ spec:
               mountPath: /etc/keelson/encryption
               readOnly: true
             {{- end }}
+            {{- if .Values.manifests }}
+            - name: manifests
+              mountPath: /etc/keelson/manifests
+              readOnly: true
+            {{- end }}
             {{- with include "keelson.backupMounts" . | trim }}
             {{- . | nindent 12 }}
             {{- end }}
@@ -289,6 +294,12 @@ spec:
         - name: encryption
           secret:
             secretName: {{ . }}
+            defaultMode: 0440
+        {{- end }}
+        {{- if .Values.manifests }}
+        - name: manifests
+          secret:
+            secretName: {{ include "keelson.fullname" . }}-manifests
             defaultMode: 0440
         {{- end }}
         {{- with include "keelson.backupVolumes" . | trim }}

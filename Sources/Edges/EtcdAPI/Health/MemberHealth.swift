@@ -8,7 +8,7 @@ package final class MemberHealth: Sendable {
   /// The parts of the server that report problems.
   package enum Source: Sendable {
     case lifecycle, metrics, reads, etcdPort, certificates
-    case kubernetes, encryption, renewal, controllers
+    case kubernetes, encryption, renewal, controllers, manifests
   }
 
   private let log: @Sendable (MemberNotice) -> Void

@@ -20,12 +20,14 @@ package struct Problem: Hashable, Sendable {
     case archiveLags = "archive_lags"
     case drillFailed = "drill_failed"
     case snapshotOverdue = "snapshot_overdue"
+    case manifestsNotApplied = "manifests_not_applied"
     case shuttingDown = "shutting_down"
     case peerUnreachable = "peer_unreachable"
     case storeNearlyFull = "store_nearly_full"
     case leaderUnstable = "leader_unstable"
     case backupOverdue = "backup_overdue"
     case snapshotFailed = "snapshot_failed"
+    case manifestsDiffer = "manifests_differ"
     case certificateExpiring = "certificate_expiring"
   }
 

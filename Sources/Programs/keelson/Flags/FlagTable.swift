@@ -61,6 +61,18 @@ extension FlagDefinition {
       "kube-controllers", .list, "*", .member,
       "Kubernetes controllers to run on the leader. *,-garbagecollector runs all but that one."),
     works(
+      "manifests-dir", .text, "", .member,
+      "Directory of Kubernetes manifests that are applied atomically whenever they change."),
+    works(
+      "manifests-prune", .boolean, "false", .member,
+      "Delete the objects whose manifests have left --manifests-dir."),
+    works(
+      "manifests-exclude", .list, "", .member,
+      "Shell patterns for the files and directories to skip in --manifests-dir."),
+    works(
+      "manifests-interval", .duration, "1m", .member,
+      "Interval at which an unchanged --manifests-dir is applied again, to undo drift."),
+    works(
       "advertise-client-urls", .list, "http://localhost:2379", .member,
       "Client URLs of this member to advertise. Defaults to --listen-client-urls if that is set."),
     works("max-request-bytes", .number, "1572864", .member, "Maximum size of a request, in bytes."),

@@ -35,6 +35,7 @@ struct ServerSettings: Sendable {
   var kubernetesControllers = ControllerSelection()
   var kubernetesAccess = KubernetesAccessFlags()
   var kubernetes = KubernetesOptions()
+  var manifests: ManifestFolder?
   var advertisedAddress: String?
   /// Set if the program runs under the name `kube-apiserver`.
   var standalone: StandaloneSettings?
@@ -277,6 +278,7 @@ struct ServerSettings: Sendable {
     kubernetesNames = values.list("kube-cert-sans")
     kubernetesAccess = try KubernetesAccessFlags(values)
     kubernetes = try KubernetesOptions(values)
+    manifests = try ManifestFolder(values)
     let advertised = values.text("advertise-address")
     if !advertised.isEmpty {
       guard let address = IPAddress(advertised) else {

@@ -28,6 +28,7 @@ final class KubernetesServer: Sendable {
   private let access: KubernetesAccessFlags
   private let keys: KeyFlags
   private let options: KubernetesOptions
+  private let manifests: ManifestFolder?
   /// The value of `--advertise-address`, if it is given.
   private let advertisedAddress: String?
   private let standalone: StandaloneSettings?
@@ -69,6 +70,7 @@ final class KubernetesServer: Sendable {
     options.admission.assumesDefaultAccount = controllers.createsDefaultAccounts
     options.exposition = { registry.exposition() }
     self.options = options
+    manifests = settings.manifests
     advertisedAddress = settings.advertisedAddress
     standalone = settings.standalone
     self.auditLog = auditLog
@@ -251,6 +253,9 @@ final class KubernetesServer: Sendable {
         ])
     }
     if standalone == nil { try await startControllers(of: new, authority) }
+    ManifestSync.start(manifests, of: new, log: log) { [health] in
+      health.report($0.problems, from: .manifests)
+    }
     Task { [clients] in
       try await follow(
         authority, from: source, for: clients, of: new, as: endpoint, url: first.reachable)

@@ -108,6 +108,22 @@ class Others(Release):
         self.lose_volumes(0)
         self.expect_waiting(0)
 
+    def test_manifests(self) -> None:
+        def values(name: str) -> str:
+            return f"pruneManifests=true,manifests[0].apiVersion=v1,manifests[0].kind=Secret,manifests[0].metadata.name={name}"
+
+        def secrets() -> list[str]:
+            return re.findall(r"secret/(\S+)", self.control(0, "kube", "get", "secrets", "-o", "name"))
+
+        self.install("replicaCount=1," + values("first"))
+        until("the first manifest", lambda: secrets() == ["first"])
+        pods = self.ready_pods()
+        self.upgrade(values("second"))
+        # A change of the pod makes the kubelet update its volumes at once.
+        self.kubectl("annotate", "pod", "keelson-0", "changed=yes")
+        until("the second manifest", lambda: secrets() == ["second"])
+        self.assertEqual(self.ready_pods(), pods)
+
     def test_silent_peers_and_kubectl_scale(self) -> None:
         self.install("replicaCount=1")
         self.control(0, "put", "kept", "yes")

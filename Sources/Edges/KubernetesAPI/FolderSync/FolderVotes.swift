@@ -1,0 +1,55 @@
+internal import APIMachinery
+internal import Documents
+internal import MVCC
+internal import Manifests
+internal import Member
+internal import Primitives
+internal import Registry
+internal import ReplicaCore
+internal import Serialization
+
+/// The digest of each member's manifests folder, in format 1 (ADR 25).
+///
+/// Only what most members have is applied. The records outlive a stop or a failure of their member,
+/// so neither changes the majority.
+struct FolderVotes {
+  private static let prefix = Bytes("/keelson/kubernetes/manifests/".utf8)
+
+  private let store: MemberObjectStore
+  private var digests: [Bytes: String] = [:]
+  /// The keys of members that have left the cluster.
+  private var obsolete: [Bytes] = []
+
+  private static func key(of member: MemberID) -> Bytes { prefix + "\(member)".utf8 }
+
+  init(in store: MemberObjectStore) throws(APIError) {
+    self.store = store
+    try store.checkIsRunning()
+    let members = Set(store.context.member.members.map { Self.key(of: $0.id) })
+    for record in try store.context.store.readRecords(at: [Self.prefix]) {
+      if members.contains(record.key) {
+        digests[record.key] = (try? Value(json: record.value))?.string("digest")
+      } else {
+        obsolete.append(record.key)
+      }
+    }
+  }
+
+  var areUnanimous: Bool { Set(digests.values).count <= 1 }
+
+  func hasMajority(_ digest: String) -> Bool {
+    2 * digests.values.count { $0 == digest } > digests.count
+  }
+
+  /// Stores this member's digest, unless it is stored already. Nil removes it.
+  mutating func publish(_ digest: String?) async throws(StoreFailure) {
+    let key = Self.key(of: store.context.member.id)
+    if digests[key] == digest { return }
+    var transaction = RecordTransaction()
+    transaction.writes = obsolete.filter { $0 != key }.map { ($0, nil) }
+    transaction.writes.append(
+      (key, digest.map { Value.object(["digest": .string($0), "format": 1]).json }))
+    _ = try await store.commit(transaction)
+    digests[key] = digest
+  }
+}

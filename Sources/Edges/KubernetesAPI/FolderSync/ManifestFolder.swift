@@ -1,0 +1,53 @@
+internal import Certificates
+internal import Documents
+internal import ManifestFolders
+internal import Manifests
+internal import Primitives
+
+/// The folder of `--manifests-dir`. It is polled, because inotify misses the swap of a link above it.
+package struct ManifestFolder: Sendable {
+  struct Contents {
+    var files: [LoadedFile]
+    /// Equal on members whose files have the same contents and order.
+    var digest: String
+  }
+
+  let path: String
+  let prunes: Bool
+  /// The time between applies of an unchanged folder, which undo drift.
+  let interval: Duration
+  private var search = ManifestSearch()
+  /// What the last poll found, and what was last returned: a fingerprint, or the hash of an error.
+  private var seen: Int?
+  private var settled: Int?
+
+  package init(path: String, excluding patterns: [String], prunes: Bool, interval: Duration) {
+    (self.path, self.prunes, self.interval) = (path, prunes, interval)
+    (search.isRecursive, search.followsLinks, search.excluded) = (true, true, patterns)
+  }
+
+  private var fingerprint: Int {
+    do { return try search.fingerprint(of: path) } catch { return error.message.hashValue }
+  }
+
+  /// Returns the folder's new state, once it has stayed the same since the last poll.
+  mutating func poll() -> Result<Contents, SourceError>? {
+    let current = fingerprint
+    defer { seen = current }
+    guard current == seen, current != settled else { return nil }
+    let contents = Result { () throws(SourceError) in try read() }
+    // A link that was swapped during the read would give files of two commits.
+    guard fingerprint == current else { return nil }
+    settled = (try? contents.get()).map { _ in current }
+    return contents
+  }
+
+  private func read() throws(SourceError) -> Contents {
+    let found: [PathFile]
+    do { found = try search.files(in: path) } catch { throw SourceError(error.message) }
+    let files = try LoadedFile.all(found)
+    // Members that disagree on pruning must not take turns either.
+    let digest = sha256(files.flatMap { sha256($0.bytes) } + [prunes ? 1 : 0])
+    return Contents(files: files, digest: Base64.encoded(digest))
+  }
+}

@@ -1,0 +1,189 @@
+internal import APIMachinery
+internal import Authorization
+internal import Controllers
+internal import Documents
+internal import MVCC
+internal import Manifests
+package import Member
+internal import Primitives
+internal import Registry
+internal import Serialization
+
+/// Keeps the store in step with a folder of manifests, and deletes the versions of deleted apply sets.
+package struct ManifestSync: Sendable {
+  package struct Status: Equatable, Sendable {
+    /// Why the folder is not applied.
+    package var error: String?
+    /// Whether the members' folders differ.
+    package var differs = false
+  }
+
+  private let api: KubernetesAPI
+  private let log: @Sendable (MemberNotice) -> Void
+  private var folder: ManifestFolder?
+  /// Nil while the folder cannot be read.
+  private var contents: ManifestFolder.Contents?
+  private var status = Status()
+  private var nextApply = ContinuousClock.now
+  private var nextEvent = ContinuousClock.now
+  private var pollsWithoutAgreement = 0
+  private var warnings: [ManifestError] = []
+
+  private init(
+    api: KubernetesAPI, log: @escaping @Sendable (MemberNotice) -> Void, folder: ManifestFolder?
+  ) { (self.api, self.log, self.folder) = (api, log, folder) }
+
+  private var context: KubernetesContext { api.context }
+
+  private static let setName = "keelson-manifests"
+  private static let namespace = "kube-system"
+  private static let user = UserInfo.administrator("system:keelson:manifests")
+  private static let pollInterval = Duration.seconds(1)
+  /// Members do not notice a change at the same moment.
+  private static let pollsToAgree = 4
+  private static let retryInterval = Duration.seconds(10)
+  private static let sweepInterval = Duration.seconds(10)
+  /// Events expire after an hour, so a lasting error gets a new one.
+  private static let eventInterval = Duration.seconds(1_800)
+
+  /// Runs until the API stops, and calls `report` whenever the status changes.
+  package static func start(
+    _ folder: ManifestFolder?, of api: KubernetesAPI,
+    log: @escaping @Sendable (MemberNotice) -> Void, report: @escaping @Sendable (Status) -> Void
+  ) {
+    Task(executorPreference: ApplyExecutor.shared) {
+      var sync = ManifestSync(api: api, log: log, folder: folder)
+      while folder != nil, !api.context.streams.isClosed {
+        let before = sync.status
+        await sync.step()
+        if sync.status != before, !api.context.streams.isClosed { report(sync.status) }
+        try await Task.sleep(for: pollInterval)
+      }
+    }
+    Task(executorPreference: ApplyExecutor.shared) {
+      while !api.context.streams.isClosed {
+        // What fails now is found again by the next sweep.
+        try? await sweep(MemberObjectStore(api.context), hasFolder: folder != nil)
+        try await Task.sleep(for: sweepInterval)
+      }
+    }
+  }
+
+  private mutating func step() async {
+    switch folder?.poll() {
+    case .success(let new): (contents, nextApply) = (new, .now)
+    case .failure(let error):
+      contents = nil
+      fail(error.message, publicly: error.message)
+    case nil: break
+    }
+    guard let contents, let folder, context.member.hasLeader, !context.member.isLearner,
+      !Self.isMigrating(context)
+    else { return }
+
+    let store = MemberObjectStore(context)
+    do {
+      var votes = try FolderVotes(in: store)
+      try await votes.publish(contents.digest)
+      noteAgreement(votes.areUnanimous)
+      guard votes.hasMajority(contents.digest) else {
+        (status.error, nextApply) = (nil, .now)
+        return
+      }
+      if .now >= nextApply { try await apply(contents, of: folder, to: store) }
+    } catch {
+      let message = (store.failure ?? error as? APIError)?.message ?? "\(error)"
+      fail(message, publicly: message)
+    }
+  }
+
+  private mutating func noteAgreement(_ isUnanimous: Bool) {
+    pollsWithoutAgreement = isUnanimous ? 0 : pollsWithoutAgreement + 1
+    status.differs = pollsWithoutAgreement >= Self.pollsToAgree
+    if pollsWithoutAgreement == Self.pollsToAgree {
+      emit("Warning", "ManifestsDiffer", "The manifests folders of the members differ.")
+    }
+  }
+
+  private mutating func apply(
+    _ contents: ManifestFolder.Contents, of folder: ManifestFolder, to store: MemberObjectStore
+  ) async throws(APIError) {
+    var request = AtomicRequest()
+    request.applySet = try ApplySet("configmap/\(Self.setName)", namespace: Self.namespace)
+    request.prunesSet = folder.prunes
+    let origin = AuditOrigin(id: RequestIdentifier.make(), sender: Self.user)
+    let audit = ApplyAudit(origin, isDryRun: false, logsReads: false, in: context)
+    let result = try await ServerApply(store: store, user: Self.user, audit: audit)
+      .run(request, contents.files) { () throws(APIError) in
+        if try FolderVotes(in: store).hasMajority(contents.digest) { return }
+        throw APIError(409, "Conflict", "the folders of the other members have changed")
+      }
+
+    if let first = result.errors.first, let failure = result.failure {
+      // An error may quote a Secret, and Events are widely readable.
+      let place = first.file + (first.position.map { ":\($0)" } ?? "")
+      return fail(failure.message, publicly: "\(place) has an error, which the member's log shows")
+    }
+    for warning in result.warnings where result.warnings != warnings {
+      log(MemberNotice(.warning, "a manifest has a warning", [.init("warning", "\(warning)")]))
+    }
+    (status.error, warnings, nextApply) = (nil, result.warnings, .now + folder.interval)
+    guard result.objects.contains(where: { $0.action != .unchanged }) else { return }
+    let text = "version \(result.version ?? 0): \(result.summary.text)"
+    log(MemberNotice(.information, "applied the manifests folder", [.init("result", text)]))
+    emit("Normal", "ManifestsApplied", "Applied \(text).")
+  }
+
+  private mutating func fail(_ error: String, publicly summary: String) {
+    nextApply = .now + min(Self.retryInterval, folder?.interval ?? .zero)
+    guard error != status.error || .now >= nextEvent else { return }
+    status.error = error
+    let isStored = emit("Warning", "ManifestsNotApplied", "The folder is not applied: \(summary).")
+    nextEvent = .now + (isStored ? Self.eventInterval : Self.pollInterval)
+  }
+
+  /// Creates an Event about the apply set, and returns whether that succeeded.
+  @discardableResult
+  private func emit(_ type: Value, _ reason: Value, _ message: String) -> Bool {
+    let time = Value.string(Timestamp.text(RequestStamp.currentSeconds))
+    let subject: Value.Object = [
+      "apiVersion": "v1", "kind": "ConfigMap", "name": .string(Self.setName),
+      "namespace": .string(Self.namespace),
+    ]
+    let event: Value.Object = [
+      "apiVersion": "v1", "count": 1, "firstTimestamp": time, "involvedObject": .object(subject),
+      "kind": "Event", "lastTimestamp": time, "message": .string(message),
+      "metadata": .object(["generateName": .string(Self.setName + "-")]), "reason": reason,
+      "source": .object(["component": "keelson", "host": .string("\(context.member.id)")]),
+      "type": type,
+    ]
+    guard context.member.hasLeader, !context.streams.isClosed else { return false }
+    return
+      (try? api.perform(
+        .create(.object(event)), group: "", plural: "events", namespace: Self.namespace)) != nil
+  }
+
+  /// Whether a migration is copying objects into the store.
+  private static func isMigrating(_ context: KubernetesContext) -> Bool {
+    let key = ControllerPause.key
+    return context.member.store.get(key, in: key.indices).record.map { $0.lease != .none } ?? false
+  }
+
+  /// Withdraws the vote of a member without a folder, and deletes versions whose parent has gone.
+  private static func sweep(_ store: MemberObjectStore, hasFolder: Bool) async throws {
+    var votes = try FolderVotes(in: store)
+    if !hasFolder { try await votes.publish(nil) }
+    let member = store.context.member
+    guard member.isLeader, !isMigrating(store.context) else { return }
+
+    let keys = try MemberStoreView(kinds: .kubernetes, store: store.context.store)
+      .lastChanges(below: ApplySetKeys.prefix).map(\.key)
+    for (parent, keys) in Dictionary(grouping: keys, by: ApplySetKeys.parent)
+    where member.store.get(parent, in: parent.indices).record == nil {
+      var transaction = RecordTransaction()
+      transaction.conditions = [(parent, .changed(at: .zero))]
+      transaction.writes = keys.map { ($0, nil) }
+      _ = try await store.commit(transaction)
+    }
+  }
+}

@@ -1,0 +1,33 @@
+internal import EtcdAPI
+internal import KubernetesAPI
+internal import Member
+
+extension ManifestFolder {
+  /// Returns nil without `--manifests-dir`.
+  init?(_ values: FlagValues) throws(FlagError) {
+    let path = values.text("manifests-dir")
+    if path.isEmpty { return nil }
+    guard !values.list("listen-kube-urls").isEmpty else {
+      throw FlagError(description: "--manifests-dir needs --listen-kube-urls")
+    }
+    let interval = Duration.nanoseconds(values.nanoseconds("manifests-interval"))
+    guard interval >= .seconds(1) else {
+      throw FlagError(description: "--manifests-interval must be at least 1s")
+    }
+    self.init(
+      path: path, excluding: values.list("manifests-exclude"),
+      prunes: values.flag("manifests-prune"), interval: interval)
+  }
+}
+
+extension ManifestSync.Status {
+  var problems: [Problem?] {
+    let differences = Problem(
+      .manifestsDiffer, .warning, "the manifests folders of the members differ",
+      advice: "Only what more than half of them hold is applied.")
+    return [
+      Problem(.manifestsNotApplied, "the manifests folder is not applied", error: error),
+      differs ? differences : nil,
+    ]
+  }
+}
