@@ -1,4 +1,3 @@
-import Foundation
 import ProcessHarness
 import TestSupport
 import Testing
@@ -8,24 +7,8 @@ import Testing
   "Keelson replaces a kube-apiserver",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct ReplacementTests {
-  private static let portCount = 64
-
   private func runScript(_ name: String, wrapper: [String] = []) async throws {
-    let python = try Programs.peer("python/bin/python3")
-    let command =
-      wrapper + [python, Programs.packageRoot + "/Tests/Support/Scripts/replacement/\(name).py"]
-    let folder = try TemporaryDirectory()
-    let outcome = try await run(
-      command[0], Array(command.dropFirst()),
-      environment: [
-        "PROGRAMS": URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent().path,
-        "PEERS": String(python.dropLast("/python/bin/python3".count)),
-        "FIRST_PORT": "\(LoopbackPorts.next(consecutive: Self.portCount))", "TMPDIR": folder.path,
-        "HOME": folder.path,
-        "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "PYTHONDONTWRITEBYTECODE": "1",
-      ], seconds: 420)
-    #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
-    withExtendedLifetime(folder) {}
+    try await runPythonTests("replacement/" + name, wrapper: wrapper)
   }
 
   @Test(

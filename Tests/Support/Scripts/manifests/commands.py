@@ -1,0 +1,109 @@
+"""keelsonctl's validate, diff, apply and rollback."""
+
+import json
+import os
+import unittest
+from xml.etree import ElementTree
+
+from harness import MAPS, PEERS, Case, Member, encryption, must_run, run, until
+from support import config_map, control, manifest, text
+
+
+class Files(Case):
+    def write(self, name, content):
+        path = self.folder / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(content if isinstance(content, str) else text(content))
+        return path
+
+    def validate(self, *words, **options):
+        return control("validate", *words, cwd=self.folder, **options)
+
+    def test_exit_codes(self):
+        self.write("good.yaml", [config_map("a")])
+        self.write("bad.yaml", [config_map("A")])
+        assert self.validate("good.yaml") == "1 valid, 0 invalid, 0 skipped\n"
+        assert self.validate("-f", "bad.yaml", code=1).startswith("bad.yaml:2:")
+        for words in ["missing.yaml"], ["-f", "-"], ["--unknown"], ["-f"], ["good.yaml", "--with", "bad.yaml"]:
+            self.validate(*words, code=2)
+
+    def test_formats_keep_text_as_text(self):
+        name = 'a,b:<c> "d"%.yaml'
+        self.write(name, [config_map("good"), config_map("a") | {"<x>&\n::error::": 1}])
+        error, = json.loads(self.validate(name, "-o", "json", code=1))["errors"]
+        assert (error["file"], error["line"]) == (name, 4)
+        cases = ElementTree.fromstring(self.validate(name, "-o", "junit", code=1)).findall("*/testcase")
+        assert [(case.get("classname"), len(case)) for case in cases] == [(name, 1), (name, 0)]
+        result, = json.loads(self.validate(name, "-o", "sarif", code=1))["runs"][0]["results"]
+        assert result["locations"][0]["physicalLocation"]["artifactLocation"]["uri"] == "a%2Cb%3A%3Cc%3E%20%22d%22%25.yaml"
+        annotation, _totals = self.validate(name, "-o", "github", code=1).splitlines()
+        assert annotation.startswith('::error file=a%2Cb%3A<c> "d"%25.yaml,line=4,col=')
+
+    def test_hidden_and_excluded_files(self):
+        for name in ".a.yaml", ".git/a.yaml", "x/values.yaml", "x/tests/a.yaml", "y/old/a.yaml":
+            self.write(f"in/{name}", "[")
+        self.write("in/x/a.yaml", [config_map("a")])
+        excluded = ["--exclude=values.*", "--exclude=tests/", "--exclude=y/**"]
+        assert self.validate("-R", "in", *excluded).startswith("1 valid")
+
+    def test_kustomization(self):
+        self.write("in/base/a.yaml", [config_map("a")])
+        self.write("in/base/kustomization.yaml", "resources: [a.yaml]\nnamePrefix: new-\n")
+        assert "-k" in self.validate("-R", "in", code=2)
+        environment = os.environ | {"PATH": str(PEERS / "bin"), "KUBECONFIG": os.devnull}
+        assert "configmap/new-a" in self.validate("-k", "in/base", "-o", "junit", env=environment)
+        self.validate("-k", "in", env=environment, code=2)
+
+
+class Workflow(Case):
+    def test_through_both_apis(self):
+        keys = encryption(self.folder / "keys.json", ["secrets"], "a")
+        member = Member(self, keys).start()
+        direct, api = [f"--endpoints={member.endpoint}", keys], [f"--kubeconfig={member.kubeconfig}"]
+        words = ["-f", "-", "--applyset", "shop", "--prune"]
+        first = text([config_map("a", k="one"), manifest("Secret", "b", stringData={"k": "swordfish"})])
+        second = text([config_map("a", k="two"), config_map("c")])
+
+        assert control("apply", *words, *direct, stdin=first).endswith("0 failed; version 1\n")
+        control("snapshot", "save", self.folder / "first.db", direct[0])
+        assert b"swordfish" not in (self.folder / "first.db").read_bytes()
+        for target in direct, api, [f"--snapshot={self.folder}/first.db", keys]:
+            assert control("diff", *words, *target, stdin=first) == ""
+            diff = control("diff", *words, *target, stdin=second, code=1)
+            assert "-  k: one\n+  k: two\n" in diff
+            assert "-  k: '*** (" in diff
+        control("diff", *words, *api, stdin=second + "---\n[", code=2)
+        assert "nothing was written" in control("apply", *words, *api, stdin=second + "---\n[", code=1)
+        assert "secret/b pruned" in control("apply", *words, "--diff", *api, stdin=second)
+
+        control("compact", member.get(MAPS)["metadata"]["resourceVersion"], direct[0])
+        rollback = ["rollback", "--applyset", "shop"]
+        assert "+  k: one" in control(*rollback, *api, stdin="n\n", code=1)
+        assert member.status(f"{MAPS}/c") == 200
+        control(*rollback, *api, stdin="y\n")
+        control("diff", *words, *api, stdin=first)
+        control(*rollback, "--to", "2", "--yes", *direct)
+        control("diff", *words, *api, stdin=second)
+        assert control(*rollback, "--list", *api).splitlines()[4].endswith("rollback to 2")
+
+        member.must("DELETE", "/api/v1/namespaces/default/secrets/shop")
+        versions = ["get", "/keelson/kubernetes/applysets/", "--prefix", "--keys-only", direct[0]]
+        until(lambda: not control(*versions), "the versions to be deleted", interval=1)
+
+    def test_sets_follow_the_convention_of_kubectl(self):
+        member = Member(self).start()
+        file, parent = self.folder / "a.yaml", "/api/v1/namespaces/default/secrets/shop"
+        file.write_text(text([config_map("a"), manifest("Role", "b")]))
+        words = ["apply", "-f", file, "-n", "default", "--applyset", "shop", "--prune", f"--kubeconfig={member.kubeconfig}"]
+        kubectl = ["env", "KUBECTL_APPLYSET=true", PEERS / "bin/kubectl", *words, "--validate=false"]
+        control(*words)
+        assert 'managed by tooling "keelson"' in run(*kubectl).stderr
+
+        member.must("PATCH", parent, {"metadata": {"annotations": {"applyset.kubernetes.io/tooling": "kubectl/v1"}}})
+        assert "belongs to" in control(*words, code=1)
+        file.write_text(text([config_map("a")]))
+        assert "role.rbac.authorization.k8s.io/b pruned" in must_run(*kubectl)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,87 @@
+"""Members with --manifests-dir."""
+
+import re
+import tempfile
+import unittest
+from pathlib import Path
+
+from harness import MAPS, Case, Member, until
+from support import APPLY, config_map, control, is_leader, start_cluster, text
+
+
+def publish(folder, **files):
+    """Replaces all files at once, as the kubelet does in a ConfigMap volume."""
+    folder.mkdir(exist_ok=True)
+    data = Path(tempfile.mkdtemp(prefix="..", dir=folder))
+    (data / "app").mkdir()
+    for name, objects in files.items():
+        (data / f"app/{name}.yaml").write_text(text(objects))
+    (folder / "..new").symlink_to(data.name)
+    (folder / "..new").replace(folder / "..data")
+    if not (folder / "app").is_symlink():
+        (folder / "app").symlink_to("..data/app")
+
+
+def value(member, name):
+    return member.call("GET", f"{MAPS}/{name}")[1].get("data", {}).get("k")
+
+
+def problems(member):
+    return re.findall(r'keelson_problem{problem="(manifests_\w+)"} 1', member.get("/metrics"))
+
+
+def wait(condition, what):
+    return until(condition, what, interval=0.3)
+
+
+class Folder(Case):
+    def test_one_member(self):
+        folder = self.folder / "manifests"
+        member = Member(self, f"--manifests-dir={folder}", "--manifests-interval=1s").start()
+        wait(lambda: problems(member) == ["manifests_not_applied"], "the missing folder to be reported")
+        publish(folder, a=[config_map("a", k="1")], b=[config_map("b", k="1")])
+        wait(lambda: value(member, "b") and not problems(member), "the first version")
+        member.must("DELETE", f"{MAPS}/a")
+        wait(lambda: value(member, "a"), "drift to be undone")
+
+        publish(folder, a=[config_map("a", k="2")])
+        wait(lambda: value(member, "a") == "2", "the second version")
+        assert value(member, "b") == "1"
+        member.restart("--manifests-prune")
+        wait(lambda: not value(member, "b"), "pruning")
+
+        broken = {"a": [config_map("a", k="3")], "z": [config_map("INVALID")]}
+        for files, sign in (broken, "z.yaml:2"), ({"a": []}, "hold no objects"), ({}, "no file in the folder"):
+            publish(folder, **files)
+            wait(lambda sign=sign: sign in member.process.log.read_text(), sign)
+            assert sign in str(member.get("/api/v1/namespaces/kube-system/events"))
+            assert problems(member) == ["manifests_not_applied"]
+            assert value(member, "a") == "2"
+
+    def test_members_whose_folders_differ(self):
+        folders = [self.folder / f"manifests{index}" for index in range(3)]
+        for folder in folders:
+            publish(folder, a=[config_map("a", k="old")])
+        members = start_cluster(self, lambda index: [f"--manifests-dir={folders[index]}", "--manifests-interval=1s"])
+        votes = ["get", "/keelson/kubernetes/manifests/", "--prefix", f"--endpoints={members[0].endpoint}"]
+        wait(lambda: len(re.findall(r'\n{"digest":"\S{44}","format":1}', control(*votes))) == 3, "all members to vote")
+        wait(lambda: value(members[0], "a") == "old", "the first version")
+
+        leader = next(filter(is_leader, members))
+        stale = next(member for member in members if member is not leader)
+        for member, folder in zip(members, folders, strict=True):
+            if member is not stale:
+                publish(folder, a=[config_map("a", k="new")])
+        wait(lambda: value(stale, "a") == "new", "the majority's version")
+        stale_id = control("endpoint", "status", f"--endpoints={stale.endpoint}").split(", ")[1]
+        control("move-leader", stale_id, f"--endpoints={leader.endpoint}")
+        leader.process.kill()
+
+        wait(lambda: problems(stale) == ["manifests_differ"], "the difference to be reported")
+        stale.must("DELETE", f"{MAPS}/a")
+        assert wait(lambda: value(stale, "a"), "drift to be undone") == "new"
+        assert len(stale.get(f"{APPLY}?applySet=configmap/keelson-manifests&namespace=kube-system")["versions"]) == 2
+
+
+if __name__ == "__main__":
+    unittest.main()

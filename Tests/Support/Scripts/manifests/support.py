@@ -1,0 +1,77 @@
+"""Manifests and commands for the tests in this folder."""
+
+import json
+import subprocess
+
+from harness import PROGRAMS, TIMEOUT_SECONDS, Member
+
+APPLY = "/apis/keelson.dev/v1/apply"
+RBAC_GROUP = "rbac.authorization.k8s.io"
+GROUPS = {
+    "Order": "example.test", "CustomResourceDefinition": "apiextensions.k8s.io",
+    **dict.fromkeys(["Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"], RBAC_GROUP)}
+
+
+def manifest(kind, name, namespace=None, **fields):
+    metadata = {"name": name} | ({"namespace": namespace} if namespace else {})
+    return {"apiVersion": f"{GROUPS[kind]}/v1" if kind in GROUPS else "v1", "kind": kind, "metadata": metadata, **fields}
+
+
+def config_map(name, namespace="default", **data):
+    return manifest("ConfigMap", name, namespace, data=data)
+
+
+def binding(name, namespace, role, user, role_kind="Role"):
+    return manifest("RoleBinding", name, namespace, roleRef={"apiGroup": RBAC_GROUP, "kind": role_kind, "name": role},
+                    subjects=[{"apiGroup": RBAC_GROUP, "kind": "User", "name": user}])
+
+
+ORDERS = manifest("CustomResourceDefinition", "orders.example.test", spec={
+    "group": "example.test", "scope": "Namespaced", "names": {"plural": "orders", "kind": "Order"},
+    "versions": [{"name": "v1", "served": True, "storage": True,
+                  "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}]})
+
+
+def collection(kind, namespace=None):
+    root = f"/apis/{GROUPS[kind]}/v1" if kind in GROUPS else "/api/v1"
+    return root + (f"/namespaces/{namespace}" if namespace else "") + f"/{kind.lower()}s"
+
+
+def text(objects):
+    return "".join(f"---\n{json.dumps(item)}\n" for item in objects)
+
+
+def apply(client, objects, query="", user=None):
+    """Sends the request, and returns the status and the response."""
+    headers = {"Content-Type": "application/yaml"} | ({"Impersonate-User": user} if user else {})
+    return client.call("POST", f"{APPLY}?{query}", text(objects), headers)
+
+
+def must_apply(client, objects, query="", user=None):
+    status, response = apply(client, objects, query, user)
+    assert status == 200, response
+    return response
+
+
+def control(*words, stdin="", code=0, **options):
+    """Runs keelsonctl, checks its exit code, and returns all that it has printed."""
+    result = subprocess.run(
+        [PROGRAMS / "keelsonctl", *words], input=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+        timeout=TIMEOUT_SECONDS, check=False, **options)
+    assert result.returncode == code, f"{words}: exit code {result.returncode}: {result.stdout}"
+    return result.stdout
+
+
+def start_cluster(case, flags_of=lambda _index: []):
+    members = [Member(case, *flags_of(index), name=f"m{index}") for index in range(3)]
+    peers = ",".join(f"m{index}={member.peer}" for index, member in enumerate(members))
+    for member in members:
+        member.flags += [f"--initial-cluster={peers}", f"--initial-advertise-peer-urls={member.peer}"]
+        member.launch()
+    for member in members:
+        member.wait()
+    return members
+
+
+def is_leader(member):
+    return "\netcd_server_is_leader 1" in member.get("/metrics")

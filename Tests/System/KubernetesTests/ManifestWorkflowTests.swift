@@ -1,0 +1,33 @@
+import ProcessHarness
+import TestSupport
+import Testing
+
+/// Runs the scripts in `Tests/Support/Scripts/manifests`, which start their own servers.
+@Suite(
+  "The workflow for manifests",
+  .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+struct ManifestWorkflowTests {
+  private func runSeeded(_ name: String, _ arguments: [String] = [], seed: UInt64) async throws {
+    try await runPythonTests(
+      "manifests/" + name, arguments,
+      environment: ["SEED": "\(seed)", "ROUNDS": TestSettings.size("12", long: "100")],
+      replay: TestSettings.replay(seed: seed, filter: "ManifestWorkflowTests"))
+  }
+
+  @Test("keelsonctl validates, compares, applies and rolls back")
+  func commands() async throws { try await runPythonTests("manifests/commands") }
+
+  @Test("members follow a folder")
+  func folder() async throws { try await runPythonTests("manifests/folder") }
+
+  @Test("every object passes RBAC, admission and audit", arguments: TestSettings.seeds(1, long: 3))
+  func access(seed: UInt64) async throws { try await runSeeded("access", seed: seed) }
+
+  @Test(
+    "applies are all or nothing beside other writers and killed leaders", .release,
+    arguments: TestSettings.seeds(1, long: 3))
+  func model(seed: UInt64) async throws { try await runSeeded("model", ["Model"], seed: seed) }
+
+  @Test("2,000 objects and 16 MiB fit, and too much is refused whole", .release)
+  func limits() async throws { try await runPythonTests("manifests/model", ["Limits"]) }
+}

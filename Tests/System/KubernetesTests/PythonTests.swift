@@ -1,0 +1,26 @@
+import Foundation
+import ProcessHarness
+import Testing
+
+/// Runs a script below `Tests/Support/Scripts` that uses `replacement/harness.py`.
+func runPythonTests(
+  _ name: String, _ arguments: [String] = [], wrapper: [String] = [],
+  environment: [String: String] = [:], replay: String = ""
+) async throws {
+  let python = try Programs.peer("python/bin/python3")
+  let scripts = Programs.packageRoot + "/Tests/Support/Scripts"
+  let command = wrapper + [python, "\(scripts)/\(name).py"] + arguments
+  let folder = try TemporaryDirectory()
+  let common = [
+    "PROGRAMS": URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent().path,
+    "PEERS": String(python.dropLast("/python/bin/python3".count)),
+    "FIRST_PORT": "\(LoopbackPorts.next(consecutive: 64))", "TMPDIR": folder.path,
+    "HOME": folder.path, "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "PYTHONDONTWRITEBYTECODE": "1",
+    "PYTHONPATH": "\(scripts)/replacement:\(scripts)",
+  ]
+  let outcome = try await run(
+    command[0], Array(command.dropFirst()), environment: common.merging(environment) { $1 },
+    seconds: 420)
+  #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)\(replay)")
+  withExtendedLifetime(folder) {}
+}
