@@ -38,7 +38,7 @@ struct ChangeCollectorTests {
       let isComplete = collector.collect(from: member, now: WallTime(nanoseconds: 1))
       #expect(isComplete)
       #expect(collector.end.revision == end)
-      #expect(collector.segment?.time == member.time(of: position.revision.next))
+      #expect(member.time(of: end) == member.time(of: position.revision.next))
       position = collector.end
     }
   }

@@ -50,7 +50,7 @@ struct BatchTests {
     }
   }
 
-  @Test("are never seen in part by a read, a snapshot or a flushed engine")
+  @Test("are never seen in part by a read or a snapshot")
   func isolation() async throws {
     let cluster = try TestCluster(["a"])
     defer { cluster.stopAll() }

@@ -7,7 +7,7 @@ import unittest
 from typing import Any
 
 import websocket
-from harness import CRDS, MAPS, RBAC, TIMEOUT_SECONDS, Case, Client, Member, must_run, named, until
+from harness import CRDS, MAPS, PEERS, RBAC, TIMEOUT_SECONDS, Case, Client, Member, must_run, named, run, until
 
 API_SERVICES = "/apis/apiregistration.k8s.io/v1/apiservices"
 
@@ -137,11 +137,15 @@ class Writes(Case):
         apply = "/apis/keelson.dev/v1/apply"
         for path, size, code in [(MAPS, 4 << 20, 413), (apply, 48 << 20, 401), (apply, (48 << 20) + 1, 413)]:
             body.write_bytes(b" " * size)
-            for version in ["--http1.1", "--http2"]:
-                response = must_run(
-                    "curl", "-sk", version, "--noproxy", "*", "-H", "Authorization: Bearer wrong", "--data-binary", f"@{body}",
-                    f"https://127.0.0.1:{member.port}{path}")
-                self.assertEqual(json.loads(response)["code"], code)
+            response = must_run(
+                "curl", "-sk", "--http1.1", "--expect100-timeout", "60", "--noproxy", "*", "-H", "Authorization: Bearer wrong",
+                "--data-binary", f"@{body}", f"https://127.0.0.1:{member.port}{path}")
+            self.assertEqual(json.loads(response)["code"], code)
+            # kubectl uses HTTP/2, and declares no length.
+            result = run(
+                PEERS / "bin/kubectl", "--kubeconfig=/dev/null", f"--server=https://127.0.0.1:{member.port}", "--token=wrong",
+                "--insecure-skip-tls-verify", "create", "--raw", path, "-f", body)
+            self.assertIn("Unauthorized" if code == 401 else "RequestEntityTooLarge", result.stderr)
 
 
 if __name__ == "__main__":
