@@ -104,6 +104,7 @@ public struct DocumentReader {
   private func open(_ source: any DocumentSource) throws(SyntaxError) -> State {
     let source = UnicodeSource(source)
     var ahead: Bytes = []
+    var marks: Bytes = []
     while true {
       let part: Bytes
       do throws(SourceError) {
@@ -113,7 +114,8 @@ public struct DocumentReader {
       }
       ahead += part
       // JSON starts with a brace and a quoted key. Only YAML allows unquoted keys.
-      let marks = ahead.lazy.filter { ![0x20, 0x09, 0x0a, 0x0d].contains($0) }.prefix(2)
+      let visible = part.lazy.filter { $0 != 0x20 && $0 != 0x09 && $0 != 0x0a && $0 != 0x0d }
+      marks += Bytes(visible.prefix(2 - marks.count))
       let isDecided = part.isEmpty || marks.count == 2 || marks.first ?? 0x7b != 0x7b
       guard isDecided else {
         guard ahead.count <= limits.bytes else {
