@@ -145,6 +145,37 @@ struct HarmlessImportTests {
     #expect(try await target.lines(dump) == titles.map { $0 + " unchanged" })
   }
 
+  @Test("the owner of an object in the input is not pruned")
+  func ownerOfInput() async throws {
+    try await target.apply(map)
+    let uid = try #require(try target.object("configmaps/default/a")).string("metadata", "uid")
+    let dependent = owned("Secret", "b", by: "a").replacing("old", with: "'\(uid)'")
+    #expect(try await target.apply(dependent, prune).summary.pruned == 0)
+  }
+
+  @Test("a selector prunes no part of an apply set, nor the Namespace that holds it")
+  func otherSets() async throws {
+    try await target.apply(map + manifest("Namespace", "team"))
+    try await target.apply(
+      manifest("Secret", "b") + manifest("ServiceAccount", "default, namespace: team"),
+      "applySet=other")
+    #expect(try await target.apply(map, "prune=true&labelSelector=!x").summary.pruned == 0)
+  }
+
+  @Test("a stored custom resource may keep a value that its CRD no longer allows")
+  func ratcheting() async throws {
+    func failures(_ metadata: String, size: Int) async throws -> Int {
+      try await target.apply(manifest("Cake", metadata, "size: \(size)", in: "example.test/v1"))
+        .summary.failed
+    }
+    try await target.apply(crd("Cake"))
+    #expect(try await failures("a", size: 50) == 0)
+    try await target.apply(crd("Cake", size: "maximum: 5"))
+    #expect(try await failures("a, annotations: {k: v}", size: 50) == 0)
+    #expect(try await failures("a", size: 51) == 1)
+    #expect(try await failures("b", size: 50) == 1)
+  }
+
   @Test("a missing owner gets a warning, and a cycle an error")
   func missingOwners() async throws {
     #expect(try await target.apply(owned("Secret", "s", by: "gone")).warnings.count == 1)
@@ -253,6 +284,11 @@ struct AtomicApplyTests {
     #expect(try target.object("configmaps/default/a")?["data"]?.object?.count == 1)
   }
 
+  @Test("refuses an object that occurs twice in a set")
+  func repeated() async throws {
+    #expect(try await target.apply(map("a") + map("a", "k: v"), set).summary.failed == 1)
+  }
+
   @Test("does not roll back to an object that is still being deleted")
   func terminating() async throws {
     try await target.apply(map("a, finalizers: [example.test/hold]"), set)
@@ -278,10 +314,10 @@ struct AtomicApplyTests {
       {"format":1,"uid":"\(uid)","versions":[{"chunks":2,"objects":1,"restores":3,\
       "time":"2026-01-01T00:00:00Z","user":"ann","version":7}]}
       """)
-    target.set(prefix + "7.0", #"{"key":"/registry/configmaps/default/b","manifest":{"apiVersion""#)
+    target.set(prefix + "7.0", "\"/registry/configmaps/default/b\"\n{\"apiVersion\"")
     target.set(
       prefix + "7.1",
-      #":"v1","kind":"ConfigMap","metadata":{"name":"b","namespace":"default"}}}"# + "\n")
+      #":"v1","kind":"ConfigMap","metadata":{"name":"b","namespace":"default"}}"# + "\n")
     #expect(try await target.lines("", "applySet=shop&rollbackTo=7") == ["configmap/b created"])
   }
 }

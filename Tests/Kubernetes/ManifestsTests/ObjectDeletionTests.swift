@@ -80,7 +80,10 @@ struct ObjectDeletionTests {
     #expect(refused.lines.count == 1)
     #expect(refused.lines[0].contains(#"metadata.finalizers: Forbidden: no new finalizers"#))
     #expect(refused.lines[0].contains(#"{"x/z"}"#))
-    #expect(try await importing(map("x/y"), into: store).lines == ["configmap/b unchanged"])
+    let warning =
+      "Warning: test.yaml:1:1: configmap/b: it is being deleted; repeat this when it has gone"
+    #expect(
+      try await importing(map("x/y"), into: store).lines == [warning, "configmap/b unchanged"])
   }
 
   @Test("a running pod gets its grace period, unless deletion is forced or the pod has terminated")

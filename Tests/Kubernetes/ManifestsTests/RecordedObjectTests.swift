@@ -109,7 +109,7 @@ struct RecordedObjectTests {
     for recording in try Self.recordings() {
       let difference = try await Self.difference(of: recording)
       if Self.differences.contains(recording.name) {
-        #expect(difference != nil, "\(recording.name) is as recorded now: docs/import.md counts it")
+        #expect(difference != nil, "\(recording.name) is as recorded now")
       } else {
         #expect(difference == nil, "\(recording.name)")
         count += 1
@@ -134,7 +134,10 @@ struct RecordedObjectTests {
   }
 
   /// These name an object that validation assumes, or an address outside the cluster's ranges.
-  private static let refusedByClusterState: [String] = []
+  private static let refusedByClusterState = [
+    "Pod with classes/runtime class unknown", "Pod/priority class unknown",
+    "Pod/service account unknown", "Service/cluster ip outside", "Service/node port out of range",
+  ]
 
   /// Returns how the outcome for a manifest differs from the recorded one; nil if it does not.
   private static func difference(of recording: Recording) async throws -> String? {

@@ -31,12 +31,12 @@ package struct ApplySet: Sendable {
     return "applyset-\(String(decoding: digest, as: UTF8.self))-v1"
   }
 
-  var selector: LabelSelector? { try? LabelSelector("\(ImportOptions.Membership.label)=\(id)") }
+  var selector: LabelSelector? { try? LabelSelector("\(ApplySetLabel.member)=\(id)") }
 
   /// Throws unless a stored object is this set's parent. Tools must leave each other's sets alone.
   func check(parent object: Value) throws(APIError) {
     let tooling = object.string("metadata", "annotations", Self.prefix + "tooling")
-    guard object.string("metadata", "labels", Self.prefix + "id") == id else {
+    guard object.string("metadata", "labels", ApplySetLabel.parent) == id else {
       throw APIError(409, "Conflict", "\(parent.title) exists, and is not an apply set")
     }
     guard tooling.hasPrefix(Self.tool + "/") else {
@@ -60,7 +60,7 @@ package struct ApplySet: Sendable {
       "keelson.dev/version": .string("\(version)"),
     ]
     let metadata: Value.Object = [
-      "annotations": .object(annotations), "labels": .object([Self.prefix + "id": .string(id)]),
+      "annotations": .object(annotations), "labels": .object([ApplySetLabel.parent: .string(id)]),
       "name": .string(parent.name), "namespace": .string(parent.namespace ?? ""),
     ]
     return Manifest(

@@ -21,6 +21,7 @@ package struct ApplySetHistory: Sendable {
   }
 
   private static let format: Value = 1
+  private static let newline = UInt8(ascii: "\n")
   /// Each value must fit in one request, so that it can be re-encrypted and copied.
   private static let chunkBytes = 1 << 20
 
@@ -68,11 +69,10 @@ package struct ApplySetHistory: Sendable {
     var text = Bytes()
     for key in keys(of: version) { text += try await read(key) ?? [] }
     var manifests: [Bytes: Value] = [:]
-    for line in text.split(separator: UInt8(ascii: "\n")) {
-      guard let entry = try? Value(json: Bytes(line)),
-        entry[path: "manifest", "metadata"]?.object != nil
-      else { throw unreadable(text) }
-      manifests[Bytes(entry.string("key").utf8)] = entry["manifest"]
+    var lines = text.split(separator: Self.newline).map { try? Value(json: Bytes($0)) }[...]
+    while let key = lines.popFirst()??.string, case let manifest?? = lines.popFirst() {
+      guard manifest["metadata"]?.object != nil else { break }
+      manifests[Bytes(key.utf8)] = manifest
     }
     guard Int64(manifests.count) == version.objects else { throw unreadable(text) }
     return manifests
@@ -85,7 +85,7 @@ package struct ApplySetHistory: Sendable {
     var text = Bytes()
     for (key, manifest) in manifests.sorted(by: { isOrdered($0.key, before: $1.key) }) {
       let name = Value.string(String(decoding: key, as: UTF8.self))
-      text += Value.object(["key": name, "manifest": manifest]).json + [UInt8(ascii: "\n")]
+      for line in [name, manifest] { text += line.json + [Self.newline] }
     }
     let chunks = stride(from: 0, to: text.count, by: Self.chunkBytes).map {
       Bytes(text[$0...].prefix(Self.chunkBytes))

@@ -52,7 +52,10 @@ package struct AtomicApply {
       let stored = try await ApplySetHistory(of: set, in: staged, for: admission)
       options.membership = try await membership(in: set, stored)
       options.prune = request.prunesSet ? set.selector : nil
-      if let number = request.rollbackTo { files = [try await file(ofVersion: number, stored)] }
+      if request.prunesSet { try Self.checkReading(options.membership?.previous ?? [:], admission) }
+      if let number = request.rollbackTo {
+        files = try await self.files(ofVersion: number, stored, admission)
+      }
       history = stored
     }
 
@@ -112,16 +115,41 @@ package struct AtomicApply {
     return membership
   }
 
-  private func file(
-    ofVersion number: Int64, _ history: ApplySetHistory
-  ) async throws(APIError) -> LoadedFile {
+  private func files(
+    ofVersion number: Int64, _ history: ApplySetHistory, _ admission: any WriteAdmission
+  ) async throws(APIError) -> [LoadedFile] {
     guard let version = history.versions.first(where: { $0.number == number }) else {
       throw .badRequest("the apply set has no version \(number)")
     }
     let manifests = try await history.manifests(of: version)
-      .sorted { isOrdered($0.key, before: $1.key) }.map(\.value)
-    let list = Value.object(["apiVersion": "v1", "items": .array(manifests), "kind": "List"])
-    return LoadedFile(name: "version \(number)", bytes: list.json)
+    try Self.checkReading(manifests, admission)
+    return manifests.sorted { isOrdered($0.key, before: $1.key) }.map { _, manifest in
+      let title = manifest.string("kind") + " " + manifest.string("metadata", "name")
+      return LoadedFile(
+        name: "version \(number), \(TerminalText.printable(title))", bytes: manifest.json)
+    }
+  }
+
+  /// Throws unless the user may read all members of a version, whose errors would quote them.
+  private static func checkReading(
+    _ manifests: [Bytes: Value], _ admission: any WriteAdmission
+  ) throws(APIError) {
+    for (key, manifest) in manifests {
+      let (apiVersion, kind) = (manifest.string("apiVersion"), manifest.string("kind"))
+      let namespace = manifest[path: "metadata", "namespace"]?.string
+      // The CRD may have gone, but the key is /registry/GROUP/PLURAL/….
+      let plural = key.split(separator: UInt8(ascii: "/")).dropFirst(2).first ?? []
+      let type =
+        ResourceTable.kubernetes.type(apiVersion: apiVersion, kind: kind)
+        ?? ResourceType(
+          virtual: String(decoding: plural, as: UTF8.self),
+          GroupVersionKind(apiVersion: apiVersion, kind: kind), isNamespaced: namespace != nil)
+      let member = ObjectReference(
+        type, namespace: namespace, name: manifest.string("metadata", "name"))
+      guard (try? admission.authorize("get", member)) != nil else {
+        throw APIError(403, "Forbidden", "the apply set has objects that this user cannot get")
+      }
+    }
   }
 
   /// Stages the set's parent, and a new version unless the manifests equal the last ones.

@@ -30,6 +30,8 @@ public struct Manifest: Hashable, Sendable {
   public var applied: Value?
   /// The parsed document with source positions.
   public var root: Node?
+  /// Violations of a CRD's schema. A stored object may keep those that it has (ratcheting).
+  var errorsIfNew: [ManifestError] = []
   var purpose = Purpose.input
 
   var key: Bytes { type.key(namespace: namespace, name: name) }

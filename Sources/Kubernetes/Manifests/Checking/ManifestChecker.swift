@@ -11,6 +11,8 @@ public struct ManifestChecker: Sendable {
   var mode = ValidationMode.strict
   /// Whether `keelsonctl export` wrote the file that is being checked.
   var isExport = false
+  /// Whether the caller handles `Manifest.errorsIfNew`.
+  var allowsRatcheting = false
 
   public enum Outcome {
     case manifest(Manifest, warnings: [ManifestError])

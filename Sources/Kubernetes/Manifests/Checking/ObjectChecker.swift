@@ -46,6 +46,7 @@ struct ObjectChecker {
     }
     let name = checkedName(metadata)
     let namespace = checkedNamespace(metadata)
+    let hasIdentity = findings.isEmpty
     var fields = SchemaChecker(
       bytesHint: type.isA(.secrets)
         ? "; text as it is belongs into stringData" : "")
@@ -59,7 +60,8 @@ struct ObjectChecker {
       !findings.contains { $0.position == finding.position }
     }
     guard let name else { return outcome(nil) }
-    guard findings.allSatisfy(\.isStrictOnly) else {
+    let isRatcheted = hasIdentity && hasOnlySchemaViolations(metadata)
+    guard isRatcheted || findings.allSatisfy(\.isStrictOnly) else {
       // Report name errors now, because full validation is skipped for this object.
       for text in NameRules.errorMessages(name: name, rule: type.strategy.nameRule) {
         report(metadata["name"]?.position ?? root.position, "metadata.name \"\(name)\": \(text)")
@@ -67,12 +69,26 @@ struct ObjectChecker {
       return outcome(nil)
     }
     let (object, applied) = storable(namespace: namespace)
-    let manifest = Manifest(
+    var manifest = Manifest(
       file: file, position: root.position, type: type, schema: schema, namespace: namespace,
       namespacePosition: metadata["namespace"]?.position ?? root.position, name: name,
       object: object, applied: applied, root: root, purpose: rules.isExport ? .export : .input)
+    if isRatcheted {
+      manifest.errorsIfNew = errors
+      return .manifest(manifest, warnings: [])
+    }
     if findings.isEmpty || rules.mode != .strict { return outcome(manifest) }
     return .errors(errors, of: manifest)
+  }
+
+  /// Whether there are findings, and all concern values that a CRD's schema constrains.
+  private func hasOnlySchemaViolations(_ metadata: Node) -> Bool {
+    guard rules.allowsRatcheting, type.isCustom, !findings.isEmpty,
+      !findings.contains(where: \.isStrictOnly)
+    else { return false }
+    var fields = SchemaChecker(bytesHint: "")
+    fields.check(metadata, as: Self.metadataType, at: "metadata")
+    return fields.diagnostics.isEmpty
   }
 
   private var errors: [ManifestError] {

@@ -2,7 +2,7 @@ public enum ApplyLimits {
   /// The maximum number of objects in an atomic apply. With more, nothing is written.
   public static let appliedObjects = 10_000
   /// The maximum size of the files that a member applies, from a request or from its folder.
-  public static let manifestBytes = 32 * 1024 * 1024
+  public static let appliedFileBytes = 32 * 1024 * 1024
   /// The number of versions that an apply set keeps.
   public static let applySetVersions = 10
   /// The maximum number of errors, and of warnings, that an atomic apply lists.

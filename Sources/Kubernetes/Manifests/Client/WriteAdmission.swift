@@ -26,13 +26,6 @@ package struct ObjectReference: Hashable, Sendable {
   package var authorizationScope: String { type.isA(.namespaces) ? name : namespace ?? "" }
 }
 
-extension Manifest {
-  var reference: ObjectReference {
-    let version = ResourceTable.groupAndVersion(object.string("apiVersion")).version
-    return ObjectReference(type, version: version, namespace: namespace, name: name)
-  }
-}
-
 /// A write that is about to be admitted.
 package struct ObjectWrite: Sendable {
   package var request: WriteRequest

@@ -21,7 +21,6 @@ package enum ManifestExport {
       metadata = metadata.with(name, object[path: "metadata", name])
     }
     metadata = metadata.with(path: ["annotations", LastApplied.annotation], nil)
-      .with(path: ["labels", "applyset.kubernetes.io/part-of"], nil)
     var manifest = object.with("metadata", metadata)
 
     let version = ResourceTable.groupAndVersion(object.string("apiVersion")).version
@@ -30,7 +29,10 @@ package enum ManifestExport {
     }
     // An apply would remove a field that the last one had, so those stay.
     let applied = LastApplied.configuration(of: object)
-    let common = [["status"], ["metadata", "finalizers"], ["metadata", "generateName"]]
+    let common = [
+      ["status"], ["metadata", "finalizers"], ["metadata", "generateName"],
+      ["metadata", "labels", ApplySetLabel.member],
+    ]
     for path in common + assignedFields(of: object, type) where applied?.value(at: path) == nil {
       manifest = manifest.with(path: path[...], nil)
     }
@@ -46,7 +48,7 @@ package enum ManifestExport {
     if jobRecords.contains(type.qualifiedName) { return "the record of a backup job" }
     if !object.list("metadata", "ownerReferences").isEmpty { return "owned by another object" }
     if !object.string("metadata", "deletionTimestamp").isEmpty { return "being deleted" }
-    if object[path: "metadata", "labels", "applyset.kubernetes.io/id"] != nil {
+    if object[path: "metadata", "labels", ApplySetLabel.parent] != nil {
       return "the record of an apply set"
     }
     let annotations = object[path: "metadata", "annotations"] ?? .emptyObject

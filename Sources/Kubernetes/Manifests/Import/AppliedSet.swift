@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Documents
 internal import Primitives
 
 /// The objects in the input of an import, as 16-byte digests of their keys.
@@ -10,6 +11,8 @@ struct AppliedSet: Sendable {
 
   private var digests: Set<Digest> = []
   private(set) var namespaces: Set<String> = []
+  /// The UIDs in the objects' owner references.
+  private(set) var owners: Set<String> = []
 
   /// Combines two hashes with a per-process seed, so that collisions cannot be crafted.
   private static func digest(_ key: Bytes) -> Digest {
@@ -24,6 +27,7 @@ struct AppliedSet: Sendable {
 
   mutating func insert(_ manifest: Manifest) {
     digests.insert(Self.digest(manifest.key))
+    for owner in manifest.owners { owners.insert(owner.string("uid")) }
     if let namespace = manifest.namespace { namespaces.insert(namespace) }
   }
 

@@ -5,8 +5,6 @@ internal import Primitives
 package struct ImportOptions: Sendable {
   /// The apply set that the imported objects join.
   struct Membership: Sendable {
-    static let label = "applyset.kubernetes.io/part-of"
-
     var id: String
     var parent: ObjectReference
     /// The manifests of the set's last version, by key. Only these objects can be pruned.

@@ -29,9 +29,9 @@ package struct LoadedFile: ManifestFile {
 
   package func open() -> any DocumentSource { MemorySource(bytes) }
 
-  /// Reads files into memory, up to `ApplyLimits.manifestBytes` in all.
+  /// Reads files into memory, up to `ApplyLimits.appliedFileBytes` in all.
   package static func all(_ files: [any ManifestFile]) throws(SourceError) -> [LoadedFile] {
-    var room = ApplyLimits.manifestBytes
+    var room = ApplyLimits.appliedFileBytes
     return try files.map { file throws(SourceError) in
       var bytes = Bytes()
       do throws(SourceError) {
@@ -42,7 +42,7 @@ package struct LoadedFile: ManifestFile {
       } catch { throw SourceError("\(file.name): \(error.message)") }
       room -= bytes.count
       guard room >= 0 else {
-        throw SourceError("the files have more than \(ApplyLimits.manifestBytes >> 20) MiB")
+        throw SourceError("the files have more than \(ApplyLimits.appliedFileBytes >> 20) MiB")
       }
       return LoadedFile(name: file.name, bytes: bytes)
     }

@@ -47,6 +47,7 @@ package struct ManifestImport {
     checker = ManifestChecker(
       table: .kubernetes, defaultNamespace: options.namespace ?? options.defaultNamespace,
       requiresNamespace: options.namespace != nil, mode: options.validation)
+    checker.allowsRatcheting = true
     recordCache = ImportRecordCache(store, policies: admission.policies, now: now)
     queue = ImportQueue(objects, concurrency: 1)
   }
@@ -106,6 +107,10 @@ package struct ManifestImport {
   {
     var reader: DocumentReader
     do throws(SourceError) {
+      if options.membership != nil, options.prune != nil, try file.open().read(upTo: 1).isEmpty {
+        // A failed `render > file` leaves this, and all its objects would be pruned.
+        throw SourceError("the file is empty; to prune its objects, remove it")
+      }
       checker.isExport = try file.isExport()
       reader = DocumentReader(
         try file.open(), limits: options.limits, splitsLists: true, mentioning: pass.keywords)
@@ -171,7 +176,15 @@ package struct ManifestImport {
     case .manifest(var manifest, let warnings):
       guard ImportPass(of: manifest) == pass else { return }
       queue.add(warnings: warnings)
+      if options.isOffline || options.membership != nil, applied.contains(manifest.key) {
+        let notice = [manifest.errorMessage("it occurs more than once in the input")]
+        guard options.isOffline else { return queue.add(.rejected(notice)) }
+        queue.add(warnings: notice)
+      }
       applied.insert(manifest)
+      if !manifest.errorsIfNew.isEmpty, (try? await objects.uid(of: manifest.reference)) == nil {
+        return reject(manifest.errorsIfNew)
+      }
       if let notice = await objects.noticeIfForeign(manifest) { return queue.add(.skipped(notice)) }
       if !manifest.owners.isEmpty {
         owners.postpone(manifest)
@@ -317,7 +330,9 @@ package struct ManifestImport {
       report(.warned(notice))
     }
     summary.add(1, to: result.action)
-    if !result.isTracked, options.membership == nil { report(.warned(manifest.untracked)) }
+    if !result.isTracked, options.membership == nil, !options.isOffline {
+      report(.warned(manifest.untracked))
+    }
     for warning in result.warnings { report(.warned(manifest.warning(warning))) }
     let difference =
       result.after.map { ObjectDifference.text(manifest.reference, result.before, $0) } ?? ""

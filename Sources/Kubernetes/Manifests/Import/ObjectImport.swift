@@ -75,11 +75,11 @@ final class ObjectImport: Sendable {
         if manifest.key == membership.parent.key {
           throw .badRequest("it is the parent of the apply set; give the set another name")
         }
-        // The label is not recorded as applied, so that an apply without the set leaves it.
+        // The annotation records the manifest as it was written, without the label.
         manifest.applied = manifest.applied ?? manifest.object
         manifest.object = manifest.object.withMetadata { metadata in
           var labels = metadata["labels"]?.object ?? Value.Object()
-          labels[ImportOptions.Membership.label] = .string(membership.id)
+          labels[ApplySetLabel.member] = .string(membership.id)
           metadata["labels"] = .object(labels)
         }
       }
@@ -114,7 +114,7 @@ final class ObjectImport: Sendable {
           + "metadata.resourceVersion to overwrite the change")
     }
 
-    let label = ImportOptions.Membership.label
+    let label = ApplySetLabel.member
     if let id = options.membership?.id {
       if live.string("labels", label, or: id) == id { return true }
       throw .conflict(

@@ -80,6 +80,10 @@ struct ObjectPruning {
         ManifestError(reference, "nothing is pruned, because it cannot be read: \(stored.problem)"))
     }
     guard Self.isPrunable(object, at: record.key, options) else { return }
+    if applied.owners.contains(object.string("metadata", "uid")) {
+      return found.warnings.append(
+        ManifestError(reference, "not pruned, because it owns objects of the input"))
+    }
     found.objects.append(reference)
     found.uids.insert(object.string("metadata", "uid"))
   }
@@ -87,6 +91,7 @@ struct ObjectPruning {
   /// Whether an apply wrote an object, and it still has the labels that the import prunes by.
   static func isPrunable(_ object: Value, at key: Bytes, _ options: ImportOptions) -> Bool {
     guard options.prune?.matches(object) == true, !object.isTerminating,
+      options.membership != nil || !ApplySetLabel.isOn(object),
       let manifest = options.membership?.previous[key] ?? LastApplied.configuration(of: object)
     else { return false }
     func hasController(_ value: Value) -> Bool {
@@ -125,7 +130,10 @@ struct ObjectPruning {
         let isAutomatic =
           RuntimeState.reason(object, type) != nil
           || type.isA(.serviceAccounts) && object.string("metadata", "name") == "default"
-        if isAutomatic || object.isTerminating || pruned.contains(uid) { return }
+        if isAutomatic && !LastApplied.isIn(object) || object.isTerminating || pruned.contains(uid)
+        {
+          return
+        }
         others.append((type, object.list("metadata", "ownerReferences").map { $0.string("uid") }))
       }
     }

@@ -21,7 +21,7 @@ struct OwnerLinks {
 
   mutating func postpone(_ manifest: Manifest) { waiting.insert(manifest.key) }
 
-  /// Returns whether dependents remain. The last round takes all, also those in a cycle.
+  /// Returns whether dependents remain. The last round takes all, and a cycle of new objects fails.
   mutating func beginRound() -> Bool {
     if isLastRound { return false }
     isLastRound = round == Self.roundsMax || round > 0 && started.isEmpty

@@ -9,11 +9,17 @@ extension WriteRequest {
   public init(
     applying manifest: Manifest, options: WriteOptions, kinds: ResourceTable, at stamp: RequestStamp
   ) throws(APIError) {
-    let apiVersion = manifest.object["apiVersion"]?.string ?? ""
     try self.init(
-      .configure, type: manifest.type, version: ResourceTable.groupAndVersion(apiVersion).version,
+      .configure, type: manifest.type, version: manifest.reference.version,
       namespace: manifest.namespace, name: manifest.name, body: manifest.object, options: options,
       kinds: kinds, at: stamp)
     applied = manifest.applied
+  }
+}
+
+extension Manifest {
+  var reference: ObjectReference {
+    let version = ResourceTable.groupAndVersion(object.string("apiVersion")).version
+    return ObjectReference(type, version: version, namespace: namespace, name: name)
   }
 }

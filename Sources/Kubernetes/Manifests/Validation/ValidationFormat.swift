@@ -66,10 +66,8 @@ package enum ValidationFormat: String, CaseIterable, Sendable {
   /// The Static Analysis Results Interchange Format, version 2.1.0.
   private static func sarif(_ errors: [ManifestError], _ warnings: [ManifestError]) -> Value {
     func result(_ message: ManifestError, _ level: Value) -> Value {
-      let path = message.file.utf8.split(
-        separator: UInt8(ascii: "/"), omittingEmptySubsequences: false
-      )
-      .map { PercentEncoding.encoded(Bytes($0)) }.joined(separator: "/")
+      let path = escaped(
+        PercentEncoding.encoded(Bytes(message.file.utf8)), [":": "%3A", "?": "%3F"])
       let position = message.position ?? .start
       let location: Value.Object = [
         "artifactLocation": .object(["uri": .string(path.hasPrefix("/") ? "file://" + path : path)]

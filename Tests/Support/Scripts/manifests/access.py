@@ -82,11 +82,11 @@ class Access(Case):
         in_set = "applySet=configmap/shop&prune=true"
         must_apply(member, [config_map("a"), config_map("b")], in_set, user="ann")
         assert "cannot delete" in apply(member, [config_map("a")], in_set, user="ann")[1]["message"]
-        must_apply(member, [config_map("private", "kube-system", k="swordfish")], in_set)
+        must_apply(member, [config_map("private", "kube-system")], in_set)
         must_apply(member, [config_map("a")], in_set)
         status, response = apply(member, [], f"{in_set}&rollbackTo=2&diff=true&dryRun=All", user="ann")
         assert status == 403
-        assert "swordfish" not in str(response)
+        assert "private" not in str(response)
         assert member.call("GET", f"{APPLY}?{in_set}", headers={"Impersonate-User": "eve"})[0] == 403
 
     def test_quotas_are_summed(self):

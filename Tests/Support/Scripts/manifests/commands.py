@@ -35,7 +35,7 @@ class Files(Case):
         cases = ElementTree.fromstring(self.validate(name, "-o", "junit", code=1)).findall("*/testcase")
         assert [(case.get("classname"), len(case)) for case in cases] == [(name, 1), (name, 0)]
         result, = json.loads(self.validate(name, "-o", "sarif", code=1))["runs"][0]["results"]
-        assert result["locations"][0]["physicalLocation"]["artifactLocation"]["uri"] == "a%2Cb%3A%3Cc%3E%20%22d%22%25.yaml"
+        assert result["locations"][0]["physicalLocation"]["artifactLocation"]["uri"] == "a,b%3A%3Cc%3E%20%22d%22%25.yaml"
         annotation, _totals = self.validate(name, "-o", "github", code=1).splitlines()
         assert annotation.startswith('::error file=a%2Cb%3A<c> "d"%25.yaml,line=4,col=')
 
@@ -76,7 +76,7 @@ class Workflow(Case):
         assert "nothing was written" in control("apply", *words, *api, stdin=second + "---\n[", code=1)
         assert "secret/b pruned" in control("apply", *words, "--diff", *api, stdin=second)
 
-        control("compact", member.get(MAPS)["metadata"]["resourceVersion"], direct[0])
+        control("compaction", member.get(MAPS)["metadata"]["resourceVersion"], direct[0])
         rollback = ["rollback", "--applyset", "shop"]
         assert "+  k: one" in control(*rollback, *api, stdin="n\n", code=1)
         assert member.status(f"{MAPS}/c") == 200

@@ -51,7 +51,7 @@ class Folder(Case):
         wait(lambda: not value(member, "b"), "pruning")
 
         broken = {"a": [config_map("a", k="3")], "z": [config_map("INVALID")]}
-        for files, sign in (broken, "z.yaml:2"), ({"a": []}, "hold no objects"), ({}, "no file in the folder"):
+        for files, sign in (broken, "z.yaml:2"), ({"a": [], "b": [config_map("b")]}, "a.yaml"), ({}, "no file in the folder"):
             publish(folder, **files)
             wait(lambda sign=sign: sign in member.process.log.read_text(), sign)
             assert sign in str(member.get("/api/v1/namespaces/kube-system/events"))

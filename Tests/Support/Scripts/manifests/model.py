@@ -154,7 +154,8 @@ class Model(Case):
 
         api = f"--kubeconfig={first.kubeconfig}"
         control("export", "-A", "-o", self.folder / "export", api)
-        assert "\n0 created, 0 configured" in control("apply", "-R", "-f", self.folder / "export", api)
+        output = control("apply", "--diff", "-R", "-f", self.folder / "export", api)
+        assert "\n0 created, 0 configured" in output, output
         print(dict(self.counts), len(self.seen), "reads")
 
 
