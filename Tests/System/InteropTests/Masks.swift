@@ -26,7 +26,7 @@ struct Masks: Sendable {
 
   private static let patterns: [(NSRegularExpression, String)] = [
     // The client library's own log lines, whose order varies.
-    (#"(?m)^(INFO|WARNING): \d{4}/.*\n"#, ""),
+    (#"(?m)^(INFO|WARNING): \d{4}/.*\n?"#, ""),
     (#""ts":("[^"]*"|[0-9.]+)"#, #""ts":T"#),
     (#"0x[0-9a-f]{6,}"#, "POINTER"),
     (#""caller":"[^"]*""#, #""caller":C"#),
