@@ -19,9 +19,9 @@ struct KubectlHintTests {
       ("kube --endpoints=a:1 scale deployment x --replicas 2", "keelsonctl apply -f FILE"),
       ("kube create -f x.yaml", "keelsonctl apply -f FILE"),
       ("kube apply -f x.yaml", "keelsonctl apply -f FILE"),
-      ("kube diff -f x.yaml", "--dry-run --diff"),
+      ("kube diff -f x.yaml", "keelsonctl diff"),
       ("kube wait pod x --for=delete", "keelsonctl kube get KIND NAME --watch"),
-      ("--user a:b apply -k folder", "kubectl kustomize FOLDER | keelsonctl apply -f -"),
+      ("--user a:b kube delete -k folder", "kubectl kustomize FOLDER | keelsonctl"),
       ("kube delete -k folder", "kubectl kustomize FOLDER | keelsonctl kube delete -f -"),
     ])
   func hints(line: String, instead: String) throws {

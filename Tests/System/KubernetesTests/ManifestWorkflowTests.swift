@@ -28,6 +28,9 @@ struct ManifestWorkflowTests {
     arguments: TestSettings.seeds(1, long: 3))
   func model(seed: UInt64) async throws { try await runSeeded("model", ["Model"], seed: seed) }
 
+  @Test("a restore to a time has no part of an apply", .release)
+  func restores() async throws { try await runPythonTests("manifests/model", ["Restores"]) }
+
   @Test("2,000 objects and 16 MiB fit, and too much is refused whole", .release)
   func limits() async throws { try await runPythonTests("manifests/model", ["Limits"]) }
 }

@@ -19,7 +19,7 @@ struct Diff: AsyncParsableCommand {
       with kubectl, the exit code is 0 without differences, 1 with some, and 2 after an error.
 
       Example:
-        keelsonctl diff -R -f manifests/ --applyset shop --prune --kubeconfig ~/.kube/config
+        keelsonctl diff -R -f manifests/ --applyset shop --prune
         keelsonctl diff -f shop.yaml --snapshot yesterday.db
       """)
 

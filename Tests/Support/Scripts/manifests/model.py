@@ -5,14 +5,16 @@ import http.client
 import json
 import os
 import random
+import re
 import threading
 import time
 import unittest
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime
 
-from harness import TIMEOUT_SECONDS, Case, Member, until
-from support import APPLY, ORDERS, apply, collection, config_map, control, is_leader, manifest, must_apply, start_cluster
+from harness import PROGRAMS, TIMEOUT_SECONDS, Case, Member, run, until
+from support import APPLY, ORDERS, apply, collection, config_map, control, is_leader, manifest, must_apply, start_cluster, text
 
 KINDS = ["ConfigMap", "Order"]
 SLOTS = [(kind, namespace, f"o{number}") for kind in KINDS for namespace in ("default", "team") for number in range(5)]
@@ -159,9 +161,34 @@ class Model(Case):
         print(dict(self.counts), len(self.seen), "reads")
 
 
+class Restores(Case):
+    def test_every_moment_has_one_whole_version(self):
+        target, moments = self.folder / "backups", []
+        target.mkdir()
+        member = Member(self, f"--backup-target=file://{target}").start()
+        until(lambda: run(PROGRAMS / "keelsonctl", "backup", "export", f"--target=file://{target}", self.folder / "first").returncode == 0,
+              "the first backup", interval=0.5)
+        for version in range(6):
+            must_apply(member, [config_map(f"m{number}", k=f"version-{version}") for number in range(300)])
+            moments.append(datetime.now(UTC))
+            time.sleep(0.2)
+        member.process.stop()
+
+        counts = set()
+        for step in range(16):
+            moment, file = moments[0] + (moments[-2] - moments[0]) * step / 15, self.folder / f"{step}.db"
+            control("backup", "export", f"--target=file://{target}", f"--to-time={moment:%FT%T.%fZ}", file)
+            diff = control("diff", "-f", "-", f"--snapshot={file}", stdin=text(config_map(f"m{n}", k="") for n in range(300)), code=1)
+            counts |= set(Counter(re.findall(r"version-\d", diff)).items())
+        assert len(counts) > 1
+        assert {count for _, count in counts} == {300}
+
+
 class Limits(Case):
     def test_sizes(self):
-        follower = next(member for member in start_cluster(self) if not is_leader(member))
+        # The members share their processors, and each copies and syncs an entry of 50 MB.
+        members = start_cluster(self, lambda _index: ["--election-timeout=8000"])
+        follower = next(member for member in members if not is_leader(member))
         for letter in "ab":
             objects = [config_map(f"m{number}", k=letter * 8400) for number in range(2000)]
             assert len(must_apply(follower, objects, SET)["objects"]) == 2000
