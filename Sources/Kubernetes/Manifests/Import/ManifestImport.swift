@@ -220,6 +220,11 @@ package struct ManifestImport {
       let records = try await admissionRecords(for: &write)
       if write.request.needsAllocator, case .some(.some) = services {
         queue.start(manifest, .init(write: write, others: records), &group)
+      } else if options.isOffline {
+        // Nothing waits for I/O, and a second thread would add half to the CPU time.
+        let result = try await objects.apply(write, among: records)
+        queue.add(.done(manifest, .success(result)))
+        settleNext(report)
       } else {
         queue.start(manifest, write, among: records, &group)
       }

@@ -128,6 +128,14 @@ final class ObjectImport: Sendable {
     return states[0] != states[1]
   }
 
+  func apply(
+    _ write: ObjectWrite, among others: [Bytes: StoredRecord]
+  ) async throws(WriteFailure) -> ImportResult {
+    let current = try await record(write.request.key)
+    let done = try await writer.execute(write, replacing: .record(current), among: others)
+    return result(of: done, write)
+  }
+
   /// Executes the writes in order.
   /// - Parameter areExpected: whether the objects probably exist, in which case they are read first
   ///   in one batch. Otherwise a create is tried, and a conflict returns the existing record.
