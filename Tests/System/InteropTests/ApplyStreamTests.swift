@@ -28,7 +28,7 @@ struct ApplyStreamTests {
     let spool = try TemporaryDirectory()
     let child = try ChildProcess(
       Programs.ours("keelsonctl"),
-      ["--endpoints", server.endpoint, "apply", "-f", "-", "--dry-run"], input: text,
+      ["--endpoints", server.endpoint, "apply", "-f", "-", "--concurrency", "2"], input: text,
       environment: ["TMPDIR": spool.path], in: server.folder.path)
     var peak = 0
     _ = try await child.wait(seconds: 120) {
@@ -46,8 +46,8 @@ struct ApplyStreamTests {
       // The small import runs long enough for a sample after its memory has levelled off.
       let small = try await Self.spool(server, Self.manifests(400, bytes: 20_000))
       let large = try await Self.spool(server, Self.manifests(2_000, bytes: 20_000))
-      #expect(small.outcome == "400 created, 0 configured, 0 unchanged, 0 failed (dry run)")
-      #expect(large.outcome == "2000 created, 0 configured, 0 unchanged, 0 failed (dry run)")
+      #expect(small.outcome == "400 created, 0 configured, 0 unchanged, 0 failed")
+      #expect(large.outcome == "1600 created, 0 configured, 400 unchanged, 0 failed")
       #expect(small.left == 0 && large.left == 0)
       #expect(small.peak > 0 && large.peak > 0)
       // The input is 32 MB larger. The allowance is for the allocator.
