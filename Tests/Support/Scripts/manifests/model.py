@@ -144,12 +144,12 @@ class Model(Case):
         with ThreadPoolExecutor() as pool:
             writer = pool.submit(self.interfere, random.Random(self.rng.random()))
             try:
+                until(lambda: self.counts["patches"], "the other writer to start")
                 for number in range(int(os.environ["ROUNDS"])):
                     self.step(pool, kills=number % 5 == 3)
             finally:
                 self.is_done.set()
             writer.result()
-        assert self.counts["patches"]
         assert [state for state in self.seen if state is not None and state not in self.versions] == []
         assert {name: first.get(f"{maps}/{name}") for name in bystanders} == bystanders
         self.check_resumed_watches(start)
