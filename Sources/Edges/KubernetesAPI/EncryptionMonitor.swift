@@ -57,11 +57,13 @@ public final class EncryptionMonitor: @unchecked Sendable {
   package func poll() async -> Failures {
     await withCheckedContinuation { continuation in
       queue.async {
-        if self.reloads, let path = self.encryption.path { self.reload(path) }
+        let notice = self.reloads ? self.encryption.path.flatMap(self.reload) : nil
         self.encryption.refresh()
         let outages = self.encryption.keys?.outages.map(\.description).joined(separator: "; ")
         self.failures.kms = outages == "" ? nil : outages
         self.reconcile(self.encryption.keys ?? .none)
+        // Operators wait for this line before `kube reencrypt`, which checks the cluster's record.
+        if let notice { self.log(notice) }
         continuation.resume(returning: self.failures)
       }
     }
@@ -77,13 +79,14 @@ public final class EncryptionMonitor: @unchecked Sendable {
 
   // MARK: Reloading
 
-  private func reload(_ path: String) {
+  /// Returns the line to log if new keys have taken effect.
+  private func reload(_ path: String) -> MemberNotice? {
     do throws(EncryptionError) {
       let new = try EncryptionKeys.text(of: path)
       // A file that is still being written differs between two polls.
       defer { text.polled = new }
       if new == text.loaded { failures.reload = nil }
-      guard new != text.loaded, new == text.polled else { return }
+      guard new != text.loaded, new == text.polled else { return nil }
       let current = encryption.keys ?? .none
       let keys = try EncryptionKeys(new, path: path, replacing: current)
       keys.refresh()
@@ -93,11 +96,13 @@ public final class EncryptionMonitor: @unchecked Sendable {
       encryption.replace(with: keys)
       logWarnings()
       (text.loaded, failures.reload) = (new, nil)
-      log(
-        MemberNotice(
-          .information, "the encryption configuration is reloaded",
-          [.init("file", path), .init("writing", keys.writers.text)]))
-    } catch { failures.reload = error.description }
+      return MemberNotice(
+        .information, "the encryption configuration is reloaded",
+        [.init("file", path), .init("writing", keys.writers.text)])
+    } catch {
+      failures.reload = error.description
+      return nil
+    }
   }
 
   /// Throws unless `keys` read what the cluster writes, and its credentials.
@@ -138,7 +143,8 @@ public final class EncryptionMonitor: @unchecked Sendable {
     (failures.mismatch, failures.write) = (nil, nil)
     do {
       if encryption.path != nil {
-        try publish(keys, among: inputs.members)
+        // A write can conflict with that of each other member that reloads at the same time.
+        for _ in inputs.members where try publish(keys, among: inputs.members) { break }
         for key in ResourcePattern.credentialKeys where keys.encrypts(key) {
           try encryptCredential(at: key, keys)
         }
@@ -148,17 +154,17 @@ public final class EncryptionMonitor: @unchecked Sendable {
   }
 
   /// Records this member's write keys if they have changed, or a member has left. Members that differ during a rotation do not
-  /// overwrite each other.
-  private func publish(_ keys: EncryptionKeys, among current: Set<String>) throws {
+  /// overwrite each other. Returns false after a conflict.
+  private func publish(_ keys: EncryptionKeys, among current: Set<String>) throws -> Bool {
     let (stored, id) = (try read(EncryptionRecord.key), member.id.description)
     let old = try stored.map { try EncryptionRecord($0.value) }
     var record = EncryptionRecord(keys)
     record.members = old?.members.filter { current.contains($0.key) } ?? [:]
     record.members[id] = record.writers
-    if old?.members == record.members { return }
+    if old?.members == record.members { return true }
     // The record may have changed since it was checked.
     try old?.checkReading(with: keys)
-    try write(record.encoded, at: EncryptionRecord.key, replacing: stored)
+    return try write(record.encoded, at: EncryptionRecord.key, replacing: stored)
   }
 
   /// Encrypts a credential that is in clear text. Only `kube reencrypt` changes its key or decrypts it.
@@ -179,7 +185,6 @@ public final class EncryptionMonitor: @unchecked Sendable {
   }
 
   /// Writes a key unless it has changed, and returns whether it did. After a conflict, the next poll sees a new revision.
-  @discardableResult
   private func write(_ value: Bytes, at key: Bytes, replacing old: Record?) throws(ProposalError)
     -> Bool
   {

@@ -167,7 +167,6 @@ def new_encryption_key(site: Site) -> None:
 
     use("key1", "key2")
     use("key2", "key1")
-    until("all members to record their new key", lambda: site.kube("reencrypt", "--dry-run"))
     revision = re.findall(r"compacted to revision (\d+)", site.kube("reencrypt"))[0]
     site.cluster.leader().control("compaction", revision)
     report = site.kube("reencrypt")
@@ -219,8 +218,9 @@ def main() -> None:
             for member in cluster.members:
                 until(f"{member.name} to report no problem", lambda member=member: not metrics(member, "keelson_problem.* 1$"))
             note("done")
-    except (AssertionError, OSError) as error:
-        error.add_note(log_tails())
+    except Exception:
+        # The error comes last, because a report shows only the end of the output.
+        note(log_tails())
         raise
 
 
