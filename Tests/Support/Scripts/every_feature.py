@@ -30,6 +30,9 @@ ROOT_USER = "root:secret"
 NAME = "allow-everything"
 ADMISSION = "/apis/admissionregistration.k8s.io/v1"
 TIMEOUT_SECONDS = 120
+# On a busy machine a process stalls for seconds. An election fails the writes in flight.
+ELECTION_FLAG = "--election-timeout=4000"
+CLIENT_TIMEOUTS = {"KEELSONCTL_DIAL_TIMEOUT": "30s", "KEELSONCTL_COMMAND_TIMEOUT": "60s"}
 
 Found = TypeVar("Found")
 JSON = dict[str, Any]
@@ -44,7 +47,8 @@ def until(what: str, condition: Callable[[], Found | None]) -> Found:
 
 
 def run(*words: str | Path) -> str:
-    result = subprocess.run(words, input="", capture_output=True, text=True, timeout=TIMEOUT_SECONDS, check=False)
+    result = subprocess.run(
+        words, input="", capture_output=True, text=True, timeout=TIMEOUT_SECONDS, check=False, env=os.environ | CLIENT_TIMEOUTS)
     assert result.returncode == 0, f"{words}: {result.stdout}{result.stderr}"
     return result.stdout
 
@@ -145,7 +149,7 @@ class Member:
 
     def wait(self) -> None:
         def is_ready() -> bool:
-            assert self.is_running, self.log.read_text()[-3000:]
+            assert self.is_running, f"{self.log.read_text()[-3000:]}{self.name} exited before it was ready"
             return b"ready to serve client requests" in self.log.read_bytes()[self.log_offset:]
 
         until(f"{self.name} to be ready", is_ready)
@@ -157,7 +161,8 @@ class Member:
     def stop(self) -> None:
         assert self.process
         self.process.terminate()
-        assert self.process.wait(TIMEOUT_SECONDS) == 0, self.log.read_text()[-3000:]
+        code = self.process.wait(TIMEOUT_SECONDS)
+        assert code == 0, f"{self.log.read_text()[-3000:]}{self.name} exited with {code}"
 
     def kill(self) -> None:
         if self.process:
@@ -213,7 +218,7 @@ class Cluster:
         self.backup_flags = [f"--target=file://{target}", f"--key-file={key}"]
         self.flags = [
             f"--encryption-provider-config={self.encryption_file}", f"--audit-policy-file={audit_policy}", "--bcrypt-cost=4",
-            f"--backup-target=file://{target}", f"--backup-key-file={key}", *flags]
+            f"--backup-target=file://{target}", f"--backup-key-file={key}", ELECTION_FLAG, *flags]
 
     def __enter__(self) -> Self:
         try:

@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 
 from harness import MAPS, Case, Member, until
-from support import APPLY, config_map, control, is_leader, start_cluster, text
+from support import APPLY, config_map, control, leader_of, start_cluster, text
 
 
 def publish(folder, **files):
@@ -67,7 +67,7 @@ class Folder(Case):
         wait(lambda: len(re.findall(r'\n{"digest":"\S{44}","format":1}', control(*votes))) == 3, "all members to vote")
         wait(lambda: value(members[0], "a") == "old", "the first version")
 
-        leader = next(filter(is_leader, members))
+        leader = leader_of(members)
         stale = next(member for member in members if member is not leader)
         for member, folder in zip(members, folders, strict=True):
             if member is not stale:

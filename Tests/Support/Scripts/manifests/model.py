@@ -14,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
 
 from harness import PROGRAMS, TIMEOUT_SECONDS, Case, Member, run, until
-from support import APPLY, ORDERS, apply, collection, config_map, control, is_leader, manifest, must_apply, start_cluster, text
+from support import APPLY, ORDERS, apply, collection, config_map, control, is_leader, leader_of, manifest, must_apply, start_cluster, text
 
 KINDS = ["ConfigMap", "Order"]
 SLOTS = [(kind, namespace, f"o{number}") for kind in KINDS for namespace in ("default", "team") for number in range(5)]
@@ -99,7 +99,7 @@ class Model(Case):
         assert read(member) == before
 
         if kills:
-            leader = next(filter(is_leader, self.members))
+            leader = leader_of(self.members)
             request = pool.submit(apply, member, objects, query)
             time.sleep(self.rng.uniform(0.5, 1.5) * seconds)
             leader.process.kill()

@@ -1,9 +1,11 @@
 """Manifests and commands for the tests in this folder."""
 
 import json
+import os
 import subprocess
 
-from harness import PROGRAMS, TIMEOUT_SECONDS, Member
+from every_feature import CLIENT_TIMEOUTS, ELECTION_FLAG
+from harness import PROGRAMS, TIMEOUT_SECONDS, Member, until
 
 APPLY = "/apis/keelson.dev/v1/apply"
 RBAC_GROUP = "rbac.authorization.k8s.io"
@@ -53,17 +55,17 @@ def must_apply(client, objects, query="", user=None):
     return response
 
 
-def control(*words, stdin="", code=0, **options):
+def control(*words, stdin="", code=0, env=os.environ, **options):
     """Runs keelsonctl, checks its exit code, and returns all that it has printed."""
     result = subprocess.run(
         [PROGRAMS / "keelsonctl", *words], input=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-        timeout=TIMEOUT_SECONDS, check=False, **options)
+        timeout=TIMEOUT_SECONDS, check=False, env=env | CLIENT_TIMEOUTS, **options)
     assert result.returncode == code, f"{words}: exit code {result.returncode}: {result.stdout}"
     return result.stdout
 
 
 def start_cluster(case, flags_of=lambda _index: []):
-    members = [Member(case, *flags_of(index), name=f"m{index}") for index in range(3)]
+    members = [Member(case, ELECTION_FLAG, *flags_of(index), name=f"m{index}") for index in range(3)]
     peers = ",".join(f"m{index}={member.peer}" for index, member in enumerate(members))
     for member in members:
         member.flags += [f"--initial-cluster={peers}", f"--initial-advertise-peer-urls={member.peer}"]
@@ -75,3 +77,7 @@ def start_cluster(case, flags_of=lambda _index: []):
 
 def is_leader(member):
     return "\netcd_server_is_leader 1" in member.get("/metrics")
+
+
+def leader_of(members):
+    return until(lambda: next(filter(is_leader, members), None), "a leader")

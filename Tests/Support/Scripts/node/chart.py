@@ -27,12 +27,17 @@ def setUpModule() -> None:
         images.load_keelson(BUILD_COMMAND, kubeadm.BUILD_COMMAND)
         kubeadm.init(node)
         node.add_volumes(80)
-    except AssertionError as error:
-        error.add_note(log_tails() + log_tails("pods/*/*/*.log"))
+    except Exception:
+        note(log_tails() + log_tails("pods/*/*/*.log"))
         raise
 
 
 class Essentials(Release):
+    def setUp(self) -> None:
+        super().setUp()
+        # On a busy machine a process stalls for seconds. An election fails the writes in flight.
+        write(self.folder / "values.json", VALUES | {"extraArgs": ["--election-timeout=4000"]})
+
     def test_every_recipe_has_a_test(self) -> None:
         calls = re.findall(r'self\.recipe\("([^"]+)"(?:, (\d))?', Path(__file__).read_text())
         blocks = {(heading, index) for heading, codes in RECIPES.items() for index in range(len(codes))}

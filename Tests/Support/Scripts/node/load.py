@@ -39,9 +39,10 @@ class Load(threading.Thread):
     def __enter__(self) -> None:
         self.start()
 
-    def __exit__(self, *_: object) -> None:
+    def __exit__(self, error_type: object, *_: object) -> None:
         self.stopping.set()
         self.join()
         summary = f"{self.address}: {self.successes} writes, {len(self.failures)} failures {self.failures[:5]}"
         note(summary)
-        assert self.successes and not self.failures, summary
+        if error_type is None:
+            assert self.successes and not self.failures, summary

@@ -1,5 +1,6 @@
 """Commands, daemons and waiting, for tests on a node."""
 
+import http.client
 import json
 import signal
 import subprocess
@@ -32,13 +33,13 @@ def run(*words: object, stdin: str = "", seconds: float = 300, **options: Any) -
 
 
 def until(what: str, condition: Callable[[], Value], seconds: float = 180) -> Value:
-    """Returns the first true result of `condition`. A failed command or a missing file counts as false."""
+    """Returns the first true result of `condition`. A failed command or request, or a missing file, counts as false."""
     deadline, pause = time.monotonic() + seconds, 0.1
     while True:
         try:
             if last := condition():
                 return last
-        except (CommandError, OSError) as error:
+        except (CommandError, OSError, http.client.HTTPException) as error:
             last = error
         if time.monotonic() > deadline:
             raise AssertionError(f"waited {seconds} s for {what}; the last result: {last}")

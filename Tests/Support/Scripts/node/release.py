@@ -11,7 +11,7 @@ from typing import Any
 
 from manual import code_blocks
 from node import VOLUMES
-from processes import CHECKOUT, create, get, kubectl, log_tails, note, run, until, write
+from processes import CHECKOUT, CommandError, create, get, kubectl, log_tails, note, run, until, write
 
 CHART = CHECKOUT / "charts/keelson"
 RECIPES = code_blocks("charts/keelson/README.md")
@@ -23,6 +23,7 @@ VALUES = {
     "startupProbe": {"periodSeconds": 1, "failureThreshold": 300}, "readinessProbe": {"periodSeconds": 1, "failureThreshold": 15}}
 PRELUDE = """
 trap 'jobs -p | xargs -r kill' EXIT
+export KEELSONCTL_DIAL_TIMEOUT=30s KEELSONCTL_COMMAND_TIMEOUT=60s
 docker() { :; }
 helm() { if [ $1 = install ]; then command helm "$@" --values values.json; else command helm "$@"; fi; }
 """
@@ -38,9 +39,16 @@ class Release(unittest.TestCase):
     def run(self, result: Any = None) -> None:
         before = len(result.failures + result.errors)
         super().run(result)
-        if len(result.failures + result.errors) > before:
-            note(self.kubectl("get", "pods,pvc,events") + log_tails(f"pods/{self.namespace}_*/*/*.log", lines=20))
-        kubectl("delete", "namespace", self.namespace, "--wait=false", "--ignore-not-found")
+        try:
+            if len(result.failures + result.errors) > before:
+                note(self.kubectl("get", "pods,pvc,events"))
+                note(log_tails(f"pods/{self.namespace}_*/*/*.log", lines=20))
+            kubectl("delete", "namespace", self.namespace, "--wait=false", "--ignore-not-found")
+        except (CommandError, OSError) as error:
+            # An exception would keep unittest from printing the failures that it has collected.
+            if result.wasSuccessful():
+                raise
+            note(str(error))
 
     def recipe(self, heading: str, index: int = 0, replacing: dict[str, str] | None = None) -> str:
         """Executes a code block of the README. The image is already on the node."""

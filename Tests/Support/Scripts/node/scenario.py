@@ -138,7 +138,10 @@ def new_ca(site: Site) -> None:
     daemons["kubelet"].start()
     until("the kubelet's certificate", certificate.exists)
 
-    until("both CAs in the pod", lambda: fetch(site.workload.resident, "account/ca.crt") == site.api.ca_file.read_text())
+    both = site.api.ca_file.read_text()
+    bundles = ["configmaps", "--all-namespaces", "--field-selector=metadata.name=kube-root-ca.crt"]
+    until("both CAs in every namespace", lambda: {item["data"]["ca.crt"] for item in get(*bundles)["items"]} == {both})
+    until("both CAs in the pod", lambda: fetch(site.workload.resident, "account/ca.crt") == both)
     site.kube("rotate-ca", "--finish")
     assert all(old not in member.ca_file.read_text() for member in site.cluster.members)
 
@@ -180,9 +183,10 @@ def restore(site: Site) -> None:
     until("the pods of earlier steps to go", lambda: len(get("pods")["items"]) == 1)
     revision = int(site.cluster.leader().call("GET", "/api/v1/namespaces")["metadata"]["resourceVersion"])
     address = site.workload.start("undone")
-    leader = site.cluster.leader()
-    until("the backup", lambda: int(metrics(leader, r"keelson_archive_restorable_revision (\d+)")[0]) >= revision)
-    timeline = metrics(leader, r'keelson_timeline_info{timeline="(\w+)"')[0]
+    # Only the current leader reports it.
+    restorable = r"keelson_archive_restorable_revision (\d+)"
+    until("the backup", lambda: any(int(metrics(member, restorable)[0]) >= revision for member in site.cluster.members))
+    timeline = metrics(site.cluster.leader(), r'keelson_timeline_info{timeline="(\w+)"')[0]
 
     controllers = [site.node.daemons[program] for program in ("kube-controller-manager", "kube-scheduler")]
     for daemon in controllers:

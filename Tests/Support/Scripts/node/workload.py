@@ -92,7 +92,8 @@ class Workload:
 
         def send() -> None:
             while not done.wait(0.2):
-                assert secret_from_api(self.resident) if with_api else fetch(self.resident, "secret/name")
+                # httpd measures a file before it opens it, so it may truncate a Secret that changes.
+                assert secret_from_api(self.resident) if with_api else fetch(self.resident, "volume/starts")
 
         with ThreadPoolExecutor() as pool:
             traffic = pool.submit(send)
