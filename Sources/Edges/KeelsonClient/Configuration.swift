@@ -33,7 +33,7 @@ public struct Configuration: Sendable {
   }
 
   /// The user name and password for authentication.
-  public struct Credentials: Sendable, Hashable {
+  public struct Credentials: Sendable, Hashable, CustomReflectable {
     /// The user's name.
     public var user: String
     /// The user's password.
@@ -43,6 +43,11 @@ public struct Configuration: Sendable {
     public init(user: String, password: String) {
       self.user = user
       self.password = password
+    }
+
+    /// Hides the password from `print`, `dump` and string interpolation.
+    public var customMirror: Mirror {
+      Mirror(self, children: ["user": user, "password": "<redacted>"], displayStyle: .struct)
     }
   }
 

@@ -5,9 +5,10 @@ internal import SwiftProtobuf
 
 /// A client of a Keelson or etcd cluster.
 ///
-/// It connects on the first call, and sticks to one endpoint. It fails over when the connection breaks, when the server
-/// has no leader, or when a silent server does not acknowledge a ping within half of a call's timeout. Reads are then
-/// retried. Writes are only retried if they were certainly not applied; see `KeelsonError.outcome`. Calls are safe from
+/// It connects on the first call, and sticks to one endpoint. It fails over when the connection
+/// breaks, when the server has no leader, is a learner or is overloaded, or when a silent server
+/// does not acknowledge a ping within half of a call's timeout. Reads are then retried. Writes are
+/// only retried if they were certainly not applied; see `KeelsonError.outcome`. Calls are safe from
 /// any task, and concurrent calls share one connection.
 ///
 /// ```swift
@@ -136,7 +137,7 @@ public final class StoreClient: Sendable {
         let failure = KeelsonError(
           error, endpoint: slot.address.text, changes: repetition != .always)
         if failure.outcome == .unknown { past.mayBeApplied = true }
-        if failure.isTransient, failure.message.hasPrefix("etcdserver:") {
+        if pool.isTransient(failure), failure.message.hasPrefix("etcdserver:") {
           past.refusal = failure.message
         }
         if Task.isCancelled { throw .cancelled(outcome: failure.outcome) }
@@ -146,15 +147,17 @@ public final class StoreClient: Sendable {
           continue
         }
         // Fail over, so that the next attempt starts with another endpoint.
-        if failure.isTransient || failure.code == .deadlineExceeded {
+        if pool.isTransient(failure) || failure.code == .deadlineExceeded {
           pool.reportFailure(of: slot)
         }
         attempts += 1
-        guard failure.isTransient, repetition != .unsent || failure.outcome == .notApplied,
+        guard pool.isTransient(failure), repetition != .unsent || failure.outcome == .notApplied,
           !deadline.hasPassed, deadline.instant != nil || attempts < Self.attemptsMax
         else { throw failure }
+        try await deadline.sleep(.milliseconds(25 << min(attempts, 4)))
+        // Callers tell a lasting overload or a learner from a timeout by the error's code.
+        if deadline.hasPassed, failure.code != .unavailable { throw failure }
       }
-      try await deadline.sleep(.milliseconds(25 << min(attempts, 4)))
     }
   }
 
@@ -183,7 +186,7 @@ public final class StoreClient: Sendable {
         // Concurrent callers may have used up the connection's stream limit, so get another connection.
         if !connection.hasRoom { continue }
         let failure = KeelsonError(error, endpoint: slot.address.text)
-        if failure.isTransient { pool.reportFailure(of: slot) }
+        if pool.isTransient(failure) { pool.reportFailure(of: slot) }
         throw failure
       }
     }

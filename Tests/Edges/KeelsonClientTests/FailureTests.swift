@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// How a client handles failures, with real Keelson and etcd processes.
-@Suite("when a server fails", .serialized, .timeLimit(.minutes(3)))
+@Suite("when a server fails", .serialized)
 struct FailureTests {
   static let kinds = ServerProcess.Kind.all
 

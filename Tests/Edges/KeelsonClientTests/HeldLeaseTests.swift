@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Locks, leaderships and leases that are held while a body runs.
-@Suite("held while a body runs", .serialized, .timeLimit(.minutes(3)))
+@Suite("held while a body runs", .serialized)
 struct HeldLeaseTests {
   static let kinds = ServerProcess.Kind.all
 

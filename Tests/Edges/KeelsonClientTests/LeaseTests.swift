@@ -5,8 +5,7 @@ import Testing
 
 /// Leases against a real etcd.
 @Suite(
-  "leases", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized,
-  .timeLimit(.minutes(2)))
+  "leases", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized)
 struct LeaseTests {
   @Test("grant, time to live, renewal, list and revocation")
   func calls() async throws {

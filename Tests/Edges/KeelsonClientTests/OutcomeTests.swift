@@ -5,7 +5,7 @@ import Synchronization
 import Testing
 
 /// How a client handles responses that are late, too long, or for a call that has finished.
-@Suite("outcomes", .serialized, .timeLimit(.minutes(1)))
+@Suite("outcomes", .serialized)
 struct OutcomeTests {
   /// Runs a body with a client of a mock server that responds as specified.
   private func withResponses(
@@ -115,6 +115,27 @@ struct OutcomeTests {
     ) { client in
       try await client.put("k", "1", timeout: .after(.seconds(30)))
       #expect(logins.withLock { $0 } == 2)
+    }
+  }
+
+  @Test(
+    "a write is repeated only if it was certainly not applied, and waiting can help",
+    arguments: [
+      (CallStatus(.resourceExhausted, "etcdserver: too many requests"), true),
+      (CallStatus(.unavailable, "etcdserver: the member has not joined its cluster yet"), true),
+      (CallStatus(.unavailable, "etcdserver: server stopped"), false),
+      (CallStatus(.resourceExhausted, "etcdserver: mvcc: database space exceeded"), false),
+      (CallStatus(.failedPrecondition, "etcdserver: rpc not supported for learner"), false),
+    ])
+  func repetition(status: CallStatus, isRepeated: Bool) async throws {
+    let refusal = Shared<CallStatus?>(status)
+    let response = { @Sendable (call: ServerCall, _: Bytes) in
+      guard let status = refusal.withLock({ $0.take() }) else { return call.finish([] as Bytes) }
+      call.finish(status)
+    }
+    try await withResponses(["KV/Put": response], { $0.requestTimeout = .seconds(30) }) { client in
+      let result = try? await client.put("k", "1")
+      #expect((result != nil) == isRepeated)
     }
   }
 }

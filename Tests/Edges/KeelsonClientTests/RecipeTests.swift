@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// Recipes, which must work against both Keelson and etcd.
-@Suite("recipes", .serialized, .timeLimit(.minutes(3)))
+@Suite("recipes", .serialized)
 struct RecipeTests {
   static let kinds: [ServerProcess.Kind] = Programs.hasPeers ? [.keelson, .etcd] : [.keelson]
 

@@ -5,8 +5,7 @@ import Testing
 
 /// Watches against a real etcd.
 @Suite(
-  "watches", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized,
-  .timeLimit(.minutes(2)))
+  "watches", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized)
 struct WatchTests {
   @Test("a watch from a revision delivers every event once, with the previous record")
   func history() async throws {

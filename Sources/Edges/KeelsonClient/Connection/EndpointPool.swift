@@ -31,6 +31,7 @@ final class EndpointPool: Sendable {
   }
 
   var first: EndpointSlot { slots[0] }
+  var count: Int { slots.count }
 
   private static func settings(
     _ configuration: Configuration, for address: ServerAddress
@@ -98,6 +99,13 @@ final class EndpointPool: Sendable {
       let wakeUp = slots.compactMap(\.backoffUntil).min() ?? .now
       try await deadline.sleep(max(.milliseconds(10), wakeUp - .now))
     }
+  }
+
+  /// Returns whether a retry, possibly on another endpoint, may succeed.
+  func isTransient(_ error: KeelsonError) -> Bool {
+    if error.code == .unavailable || error.code == .connectionFailed { return true }
+    // As in etcd's client, a call does not wait for the promotion of its only endpoint.
+    return error.message == KeelsonError.learnerRefusal ? count > 1 : error.isRefusal
   }
 
   /// Fails over from an endpoint on which a call failed.

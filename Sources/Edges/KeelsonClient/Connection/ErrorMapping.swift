@@ -43,7 +43,7 @@ extension KeelsonError {
   /// - Parameter changes: whether the call is a write.
   init(_ failure: CallFailure, endpoint: String, changes: Bool) {
     self.init(failure.status, endpoint: endpoint)
-    if !changes || !failure.isSent || Self.refusals.contains(failure.status.message) {
+    if !changes || !failure.isSent || isRefusal {
       outcome = .notApplied
     } else if code == .resourceExhausted, !failure.status.message.hasPrefix("etcdserver:") {
       // This is a message size limit of either transport, so the write may have succeeded with a response that is too
@@ -54,8 +54,11 @@ extension KeelsonError {
 
   /// The messages with which a member rejects a request before executing it, so that another member can be tried.
   private static let refusals: Set<String> = [
-    "etcdserver: no leader", "etcdserver: rpc not supported for learner",
+    "etcdserver: no leader", "etcdserver: too many requests", learnerRefusal,
+    "etcdserver: the member has not joined its cluster yet",
+    "etcdserver: the RBAC rules for these keys are being loaded",
   ]
+  static let learnerRefusal = "etcdserver: rpc not supported for learner"
 
   /// Creates the error for a message that the server put into a watch or lease response.
   init(serverText text: String, otherwise code: Code, compactRevision: Revision = .zero) {
@@ -71,6 +74,6 @@ extension KeelsonError {
     }
   }
 
-  /// Whether a retry, possibly on another endpoint, may succeed.
-  var isTransient: Bool { code == .unavailable || code == .connectionFailed }
+  /// Whether a member rejected the request because of its own state, without executing it.
+  var isRefusal: Bool { Self.refusals.contains(message) }
 }

@@ -3,10 +3,13 @@ internal import SwiftProtobuf
 
 /// The responses of a server-streaming call. The call starts when iteration begins.
 ///
-/// It is not retried: after an error, the caller decides where to resume. A consumer that stops reading applies
-/// backpressure to the server.
+/// If a member refuses to start the call, the other endpoints are tried. After any other error, the
+/// caller decides where to resume. A consumer that stops reading applies backpressure.
 public struct MessageStream<Element: Sendable>: AsyncSequence, Sendable {
-  private let start: @Sendable () async throws(KeelsonError) -> Source
+  /// Starts the call, and waits for its first message.
+  typealias Start = @Sendable () async throws(KeelsonError) -> (Source, first: Element?)
+
+  private let start: Start
 
   init<Response: Message>(
     client: StoreClient, path: String, timeout: Timeout, request: some Message,
@@ -14,10 +17,22 @@ public struct MessageStream<Element: Sendable>: AsyncSequence, Sendable {
   ) {
     start = { () async throws(KeelsonError) in
       let deadline = Deadline(after: timeout.limit(client.configuration.requestTimeout))
-      let (stream, slot) = try await client.open(
-        path, first: request, closing: true, within: deadline)
-      return Source(stream: stream, endpoint: slot.address.text) { bytes throws(CallStatus) in
-        transform(try StoreClient.decoded(bytes))
+      var attemptsLeft = client.pool.count
+      while true {
+        attemptsLeft -= 1
+        var opened: EndpointSlot?
+        do throws(KeelsonError) {
+          let (stream, slot) = try await client.open(
+            path, first: request, closing: true, within: deadline)
+          opened = slot
+          let source = Source(stream: stream, endpoint: slot.address.text) {
+            bytes throws(CallStatus) in transform(try StoreClient.decoded(bytes))
+          }
+          return (source, try await source.next())
+        } catch {
+          guard error.isRefusal, attemptsLeft > 0 else { throw error }
+          if let opened { client.pool.reportFailure(of: opened) }
+        }
       }
     }
   }
@@ -27,20 +42,25 @@ public struct MessageStream<Element: Sendable>: AsyncSequence, Sendable {
 
   /// An iterator over the responses.
   public struct Iterator: AsyncIteratorProtocol {
-    let start: @Sendable () async throws(KeelsonError) -> Source
+    let start: Start
     var source: Source?
     var isDone = false
 
-    init(start: @escaping @Sendable () async throws(KeelsonError) -> Source) { self.start = start }
+    init(start: @escaping Start) { self.start = start }
 
     /// Returns the next message; nil at the end of the stream.
     public mutating func next() async throws(KeelsonError) -> Element? {
       if isDone { return nil }
       do throws(KeelsonError) {
-        if source == nil { source = try await start() }
-        if let element = try await source?.next() { return element }
-        isDone = true
-        return nil
+        let element: Element?
+        if let source {
+          element = try await source.next()
+        } else {
+          let (started, first) = try await start()
+          (source, element) = (started, first)
+        }
+        isDone = element == nil
+        return element
       } catch {
         isDone = true
         throw error

@@ -54,7 +54,7 @@ actor TokenCache {
             outcome: .notApplied))
       } catch {
         // The login timed out or failed transiently. Retry if this call still has time.
-        guard error.isTransient || error.code == .deadlineExceeded, waitsForConnection,
+        guard pool.isTransient(error) || error.code == .deadlineExceeded, waitsForConnection,
           deadline.instant != nil, !deadline.hasPassed
         else { throw error.code == .deadlineExceeded ? reason ?? error : error }
         reason = error
@@ -102,10 +102,10 @@ actor TokenCache {
         var failure = KeelsonError(error, endpoint: slot.address.text, changes: false)
         // With authentication disabled, calls need no token.
         if failure.message == "etcdserver: authentication is not enabled" { return [] }
-        if failure.isTransient || failure.code == .deadlineExceeded {
+        if pool.isTransient(failure) || failure.code == .deadlineExceeded {
           pool.reportFailure(of: slot)
         }
-        if failure.isTransient, !deadline.hasPassed {
+        if pool.isTransient(failure), !deadline.hasPassed {
           try await deadline.sleep(.milliseconds(50))
           continue
         }

@@ -6,6 +6,10 @@ internal import Synchronization
 
 /// The state of one watch across reconnections.
 final class WatchSession: Sendable {
+  /// The state of the caller's last progress request. Servers coalesce and drop such requests, so
+  /// a response cannot be matched to one. The caller gets all until the watch is quiet again.
+  private enum CallerProgress { case unwanted, requested, answered }
+
   private struct State {
     var stream: ClientStream?
     var slot: EndpointSlot?
@@ -23,7 +27,17 @@ final class WatchSession: Sendable {
     var isFinished = false
     /// Whether a task waits for the next response.
     var hasReader = false
+    /// Whether the caller has received no response since `progressTimer` last fired.
+    var isQuiet = true
+    var callerProgress = CallerProgress.unwanted
+    var progressTimer: Task<Void, Never>?
   }
+
+  /// How often a quiet watch requests progress, so that the revision from which it would resume
+  /// stays ahead of compactions. By default, a server's own notifications are ten minutes apart.
+  private static let progressInterval = Duration.seconds(5)
+  /// The watch ID in the response to a progress request.
+  private static let progressWatchID: Int64 = -1
 
   /// The maximum size of a reassembled response. Beyond it, the watch fails.
   private static let fragmentBytesMax = 1 << 30
@@ -38,9 +52,33 @@ final class WatchSession: Sendable {
     state = Mutex(State(nextRevision: request.startRevision))
   }
 
-  deinit { state.withLock { $0.stream }?.cancel() }
+  deinit { end() }
 
   func requestProgress() async {
+    state.withLock { if $0.isEstablished { $0.callerProgress = .requested } }
+    await sendProgressRequest()
+  }
+
+  private func startProgressTimer() -> Task<Void, Never> {
+    Task { [weak self] in
+      while (try? await Task.sleep(for: Self.progressInterval)) != nil {
+        await self?.requestProgressIfQuiet()
+      }
+    }
+  }
+
+  private func requestProgressIfQuiet() async {
+    let isDue = state.withLock { state in
+      defer { state.isQuiet = true }
+      // Without a reader, the responses would pile up.
+      guard state.isQuiet, state.hasReader, state.fragments.isEmpty else { return false }
+      if state.callerProgress == .answered { state.callerProgress = .unwanted }
+      return true
+    }
+    if isDue { await sendProgressRequest() }
+  }
+
+  private func sendProgressRequest() async {
     let stream = state.withLock { $0.isEstablished ? $0.stream : nil }
     var message = Etcdserverpb_WatchRequest()
     message.progressRequest = Etcdserverpb_WatchProgressRequest()
@@ -123,6 +161,7 @@ final class WatchSession: Sendable {
         state.isEstablished = true
         state.hasLoggedInAgain = false
         state.slot?.reportSuccess()
+        if state.progressTimer == nil { state.progressTimer = startProgressTimer() }
         if state.nextRevision == .zero {
           state.nextRevision = Revision(message.header.revision).next
         }
@@ -146,6 +185,11 @@ final class WatchSession: Sendable {
       let last = whole.events.last.map { Revision($0.kv.modRevision) }
       let delivered = last ?? Revision(message.header.revision)
       if delivered >= state.nextRevision { state.nextRevision = delivered.next }
+      if last == nil, message.watchID == Self.progressWatchID {
+        if state.callerProgress == .unwanted { return .success(nil) }
+        state.callerProgress = .answered
+      }
+      state.isQuiet = false
       return .success(WatchResponse(whole))
     }
     return try outcome.get()
@@ -173,11 +217,11 @@ final class WatchSession: Sendable {
   }
 
   private func end() {
-    let stream = state.withLock { state in
+    let (stream, timer) = state.withLock { state in
       state.isFinished = true
-      defer { state.stream = nil }
-      return state.stream
+      return (state.stream.take(), state.progressTimer.take())
     }
+    timer?.cancel()
     stream?.cancel()
   }
 
@@ -196,11 +240,10 @@ final class WatchSession: Sendable {
   /// established.
   private func shouldResume(_ error: KeelsonError) -> Bool {
     switch error.code {
-    case .unavailable: true
     // The stream has no deadline, so `deadlineExceeded` comes from a login.
     case .connectionFailed, .deadlineExceeded: state.withLock { $0.hasAnnounced }
     case .protocolViolation: error.serverStatus != nil
-    default: false
+    default: client.pool.isTransient(error)
     }
   }
 }
