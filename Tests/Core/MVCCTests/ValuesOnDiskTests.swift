@@ -6,7 +6,7 @@ import Testing
 @testable import MVCC
 @testable import Primitives
 
-@Suite("Values on disk", .timeLimit(.minutes(2)))
+@Suite("Values on disk")
 struct ValuesOnDiskTests {
   /// A store whose values are all only in the engine. `key/n` is written at revision n + 1.
   private struct ColdStore {

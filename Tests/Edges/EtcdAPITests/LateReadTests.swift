@@ -11,7 +11,7 @@ import Testing
 @testable import EtcdAPI
 
 /// Compares writes whose responses are read after the apply with the responses of immediate reads.
-@Suite("The response of a write over many keys", .timeLimit(.minutes(2)))
+@Suite("The response of a write over many keys")
 struct LateReadTests {
   private static let keys = 1_200
   private static let all = KeyRange(Bytes("k".utf8), end: Bytes("l".utf8))

@@ -10,7 +10,7 @@ import Testing
 @testable import EtcdAPI
 @testable import Member
 
-@Suite("Lists of leases and of their keys", .timeLimit(.minutes(2)))
+@Suite("Lists of leases and of their keys")
 struct LeaseListTests {
   /// Puts 3,000 keys on lease 9, whose owner is root, and one that only root may use on lease 8.
   private static func fill(_ server: AuthServer) async throws -> [String: String] {

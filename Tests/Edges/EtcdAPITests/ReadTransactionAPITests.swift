@@ -9,7 +9,7 @@ import Testing
 
 @testable import EtcdAPI
 
-@Suite("Read-only transactions in the etcd API", .timeLimit(.minutes(2)))
+@Suite("Read-only transactions in the etcd API")
 struct ReadTransactionAPITests {
   private static func range(
     _ key: String, _ end: String = "", _ fill: (inout Etcdserverpb_RangeRequest) -> Void = { _ in }

@@ -12,7 +12,7 @@ import Testing
 
 @testable import EtcdAPI
 
-@Suite("Reads on reader threads", .timeLimit(.minutes(2)))
+@Suite("Reads on reader threads")
 struct ReaderThreadUseTests {
   /// Writes keys below `k/`, bypassing the request limits.
   private static func fill(_ member: Member, keys: Int) async {

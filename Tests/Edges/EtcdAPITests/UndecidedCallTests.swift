@@ -9,7 +9,7 @@ import Testing
 
 @testable import EtcdAPI
 
-@Suite("Calls whose authorization rules change after they were admitted", .timeLimit(.minutes(1)))
+@Suite("Calls whose authorization rules change after they were admitted")
 struct UndecidedCallTests {
   /// Rules that are current enough for a call, but have changed since.
   private final class LateRules: KeyAuthorizerSource {

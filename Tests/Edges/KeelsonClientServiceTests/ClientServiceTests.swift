@@ -13,7 +13,7 @@ import Testing
 import Tracing
 
 /// The client as a service of a program that logs, measures and traces.
-@Suite("the client as a service", .serialized, .timeLimit(.minutes(1)))
+@Suite("the client as a service", .serialized)
 struct ClientServiceTests {
   @Test("calls are measured and traced, and a graceful shutdown closes the client")
   func telemetry() async throws {

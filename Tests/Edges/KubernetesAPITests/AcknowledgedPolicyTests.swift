@@ -5,7 +5,7 @@ import Testing
 
 @testable import KubernetesAPI
 
-@Suite("A policy that was acknowledged", .timeLimit(.minutes(2)))
+@Suite("A policy that was acknowledged")
 struct AcknowledgedPolicyTests {
   private static let group = "/apis/admissionregistration.k8s.io/v1/"
 

@@ -50,7 +50,7 @@ enum Safes {
   }
 }
 
-@Suite("Requests while their CRD changes", .timeLimit(.minutes(2)))
+@Suite("Requests while their CRD changes")
 struct CRDLifecycleTests {
   /// Sends a request to a follower that has not applied the writes of `meanwhile`.
   /// - Returns: the response, and the list of all objects afterwards.

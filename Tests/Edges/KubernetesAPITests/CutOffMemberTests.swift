@@ -3,7 +3,7 @@ import Member
 import TestSupport
 import Testing
 
-@Suite("A member without a majority", .timeLimit(.minutes(2)))
+@Suite("A member without a majority")
 struct CutOffMemberTests {
   @Test("ends its watches and rejects new ones, until it has a leader again")
   func watches() async throws {

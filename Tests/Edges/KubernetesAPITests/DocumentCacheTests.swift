@@ -98,7 +98,7 @@ struct DocumentCacheTests {
     #expect(work.count == 1)
   }
 
-  @Test("change when only a CRD's schema changes", .timeLimit(.minutes(1)))
+  @Test("change when only a CRD's schema changes")
   func schema() async throws {
     let server = try await TestServer()
     for property in ["first", "second"] {

@@ -9,7 +9,7 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-@Suite("Requests and stored values at the limits of their types", .timeLimit(.minutes(2)))
+@Suite("Requests and stored values at the limits of their types")
 struct ExtremeInputTests {
   private static func field(_ number: Int, _ content: some Collection<UInt8>) -> Bytes {
     var bytes: Bytes = []

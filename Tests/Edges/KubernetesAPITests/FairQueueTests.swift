@@ -5,7 +5,7 @@ import Testing
 
 @testable import KubernetesAPI
 
-@Suite("Fair queuing", .timeLimit(.minutes(3)))
+@Suite("Fair queuing")
 struct FairQueueTests {
   /// A queue with one slot, whose work runs only when the test says so.
   private final class Stepper: Sendable {

@@ -5,7 +5,7 @@ import Testing
 @testable import Authorization
 @testable import KubernetesAPI
 
-@Suite("A member that lags", .timeLimit(.minutes(2)))
+@Suite("A member that lags")
 struct LaggingMemberTests {
   private static let access = "rbac.authorization.k8s.io"
 

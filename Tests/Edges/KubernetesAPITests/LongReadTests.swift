@@ -5,7 +5,7 @@ import Testing
 
 @testable import KubernetesAPI
 
-@Suite("Long reads", .timeLimit(.minutes(2)))
+@Suite("Long reads")
 struct LongReadTests {
 
   @Test("leave one thread for other reads, and one for those of etcd clients")

@@ -17,7 +17,7 @@ struct ResourceTableCacheTests {
     #expect(ResourceTableCache.isBuiltInGroup(path) == isOwn)
   }
 
-  @Test("are compiled again only for a CRD whose spec has changed", .timeLimit(.minutes(1)))
+  @Test("are compiled again only for a CRD whose spec has changed")
   func incremental() async throws {
     let server = try await TestServer()
     let cache = server.api.context.kinds

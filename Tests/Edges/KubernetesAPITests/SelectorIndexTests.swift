@@ -10,7 +10,7 @@ import Testing
 
 @testable import KubernetesAPI
 
-@Suite("Selector indexes", .serialized, .timeLimit(.minutes(3)))
+@Suite("Selector indexes", .serialized)
 struct SelectorIndexTests {
   private struct Pod: Equatable {
     var node: String

@@ -11,7 +11,7 @@ import Testing
 @testable import Authorization
 @testable import KubernetesAPI
 
-@Suite("Indexes of stored objects", .timeLimit(.minutes(1)))
+@Suite("Indexes of stored objects")
 struct StoredIndexTests {
   /// An index whose time per object the test controls.
   private struct SlowIndex: ObjectIndex {

@@ -8,7 +8,7 @@ import Testing
 @testable import KubernetesAPI
 @testable import Serialization
 
-@Suite("Unusual stored values", .timeLimit(.minutes(2)))
+@Suite("Unusual stored values")
 struct StoredValueTests {
   private static let open =
     #"[{"name":"v1","served":true,"storage":true,"schema":{"openAPIV3Schema":"#

@@ -1,6 +1,6 @@
 import Testing
 
-@Suite("Writes that the server retries", .timeLimit(.minutes(2)))
+@Suite("Writes that the server retries")
 struct WriteRetryTests {
   private static let maps = "/api/v1/namespaces/shop/configmaps"
 

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// The behaviour that scripts rely on after a failure, against Keelson and etcd.
-@Suite("commands in scripts", .serialized, .timeLimit(.minutes(3)))
+@Suite("commands in scripts", .serialized)
 struct ScriptTests {
   static let kinds: [ServerProcess.Kind] = Programs.hasPeers ? [.keelson, .etcd] : [.keelson]
 

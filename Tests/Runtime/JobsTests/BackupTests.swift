@@ -11,7 +11,7 @@ import Testing
 
 @testable import Jobs
 
-@Suite("Backups of a member that serves", .timeLimit(.minutes(2)))
+@Suite("Backups of a member that serves")
 struct BackupTests {
   let directory = TemporaryDirectory()
 

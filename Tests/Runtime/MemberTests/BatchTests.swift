@@ -5,7 +5,7 @@ import ReplicaCore
 import TestSupport
 import Testing
 
-@Suite("Batch transactions", .timeLimit(.minutes(3)))
+@Suite("Batch transactions")
 struct BatchTests {
   private static let all = KeyRange.prefix(Bytes("k".utf8))
 

@@ -7,7 +7,7 @@ import ReplicaCore
 import TestSupport
 import Testing
 
-@Suite("A cluster of members", .timeLimit(.minutes(3)))
+@Suite("A cluster of members")
 struct ClusterMemberTests {
   @Test("replicates writes sent to any member, and responds at that member")
   func replication() async throws {

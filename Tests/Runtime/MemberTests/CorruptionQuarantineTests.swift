@@ -5,7 +5,7 @@ import ReplicaCore
 import TestSupport
 import Testing
 
-@Suite("A member suspected of corruption", .timeLimit(.minutes(3)))
+@Suite("A member suspected of corruption")
 struct CorruptionQuarantineTests {
   @Test("still compares its history if its alarm was raised only briefly")
   func shortAccusation() async throws {

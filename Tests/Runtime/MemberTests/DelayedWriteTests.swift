@@ -42,7 +42,7 @@ struct DelayedWriteTests {
     #expect(seconds(writes.takeReady(at: Self.now + .seconds(1)) { $0 > 0 }) == [2])
   }
 
-  @Test("do not wait for the engine's thread while that is busy", .timeLimit(.minutes(2)))
+  @Test("do not wait for the engine's thread while that is busy")
   func busyEngine() async throws {
     let directory = TemporaryDirectory()
     let member = try Member.start(

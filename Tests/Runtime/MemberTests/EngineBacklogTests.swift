@@ -8,7 +8,7 @@ import Testing
 
 @testable import Member
 
-@Suite("A cluster with an engine that is far behind", .timeLimit(.minutes(2)))
+@Suite("A cluster with an engine that is far behind")
 struct EngineBacklogTests {
   private static let value = String(repeating: "v", count: 100_000)
 

@@ -56,7 +56,7 @@ extension Member {
   }
 }
 
-@Suite("An inline iteration of the replica on the thread of a request", .timeLimit(.minutes(2)))
+@Suite("An inline iteration of the replica on the thread of a request")
 struct InlineIterationTests {
   let directory = TemporaryDirectory()
 

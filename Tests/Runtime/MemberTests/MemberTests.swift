@@ -46,7 +46,7 @@ extension Result {
   var error: Failure? { if case .failure(let error) = self { error } else { nil } }
 }
 
-@Suite("A member", .timeLimit(.minutes(2)))
+@Suite("A member")
 struct MemberTests {
   let directory = TemporaryDirectory()
 

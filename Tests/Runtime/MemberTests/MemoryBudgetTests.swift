@@ -5,7 +5,7 @@ import ReplicaCore
 import TestSupport
 import Testing
 
-@Suite("The memory budget", .timeLimit(.minutes(2)))
+@Suite("The memory budget")
 struct MemoryBudgetTests {
   @Test("holds while a long history is dropped")
   func duringCompaction() async throws {

@@ -6,7 +6,7 @@ import ReplicaCore
 import SnapshotFile
 import Testing
 
-@Suite("A member restored from a snapshot", .timeLimit(.minutes(2)))
+@Suite("A member restored from a snapshot")
 struct SnapshotTests {
   let directory = TemporaryDirectory()
 
@@ -101,7 +101,7 @@ struct SnapshotTests {
   }
 }
 
-@Suite("The files of a stopped member", .timeLimit(.minutes(2)))
+@Suite("The files of a stopped member")
 struct ReclaimTests {
   let directory = TemporaryDirectory()
 

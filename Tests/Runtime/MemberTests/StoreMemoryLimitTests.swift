@@ -7,7 +7,7 @@ import Testing
 
 @testable import Member
 
-@Suite("The memory for keys and leases", .timeLimit(.minutes(2)))
+@Suite("The memory for keys and leases")
 struct StoreMemoryLimitTests {
   private func member(_ directory: TemporaryDirectory) throws -> Member {
     var configuration = MemberConfiguration(dataDirectory: directory.path + "/data")

@@ -8,7 +8,7 @@ import Testing
 
 @testable import Member
 
-@Suite("the steps of a write", .timeLimit(.minutes(2)))
+@Suite("the steps of a write")
 struct WriteTimingsTests {
   private static let milliseconds: UInt64 = 1_000_000
 

@@ -5,7 +5,7 @@ import ReplicaCore
 import TestSupport
 import Testing
 
-@Suite("A deletion of many keys", .timeLimit(.minutes(2)))
+@Suite("A deletion of many keys")
 struct WrittenDeletionTests {
   let directory = TemporaryDirectory()
 

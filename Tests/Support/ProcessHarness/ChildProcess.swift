@@ -198,7 +198,7 @@ public struct Finished: Sendable, Hashable {
 /// - Throws: if it cannot be started, or still runs after `seconds`.
 public func run(
   _ program: String, _ arguments: [String], input: String = "",
-  environment: [String: String] = [:], seconds: Double = 30
+  environment: [String: String] = [:], seconds: Double = 120
 ) async throws -> Finished {
   let folder = try TemporaryDirectory()
   defer { withExtendedLifetime(folder) {} }

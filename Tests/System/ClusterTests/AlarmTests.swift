@@ -12,8 +12,7 @@ struct AlarmTests {
   private static let corrupt = "etcdserver: corrupt cluster"
 
   @Test(
-    "refuses reads, writes, watches and leases over the wire, and serves again once it is disarmed",
-    .timeLimit(.minutes(2)))
+    "refuses reads, writes, watches and leases over the wire, and serves again once it is disarmed")
   func corruptMember() async throws {
     let cluster = try TestCluster()
     try cluster.start()

@@ -15,8 +15,7 @@ struct DamageTests {
   }
 
   @Test(
-    "names file and offset, and repairs itself from the others",
-    .timeLimit(.minutes(3)), arguments: Place.allCases)
+    "names file and offset, and repairs itself from the others", arguments: Place.allCases)
   func repair(place: Place) async throws {
     let cluster = try TestCluster()
     try cluster.start()

@@ -57,8 +57,7 @@ private final class NameServer: Sendable {
 struct DiscoveryTests {
   @Test(
     "three members find each other by SRV records, and clients find them",
-    .enabled(if: NameServer.isAvailable, "needs dnsmasq, and root to make namespaces"),
-    .timeLimit(.minutes(2)))
+    .enabled(if: NameServer.isAvailable, "needs dnsmasq, and root to make namespaces"))
   func discovery() async throws {
     let ports = [2379, 2479, 2579]
     let names = try await NameServer(

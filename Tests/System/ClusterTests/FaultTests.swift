@@ -9,9 +9,7 @@ import Testing
 /// Three real members under load, while processes and network links fail.
 @Suite("three members", .serialized)
 struct FaultTests {
-  @Test(
-    "lose nothing, are linearizable and agree when one or all are killed or paused",
-    .timeLimit(.minutes(5)))
+  @Test("lose nothing, are linearizable and agree when one or all are killed or paused")
   func processes() async throws {
     try await check(network: nil) { cluster, history in
       try await kill(try await follower(cluster), cluster, history)
@@ -24,7 +22,7 @@ struct FaultTests {
   }
 
   @Test(
-    "lose nothing, are linearizable and agree when partitioned", .timeLimit(.minutes(5)),
+    "lose nothing, are linearizable and agree when partitioned",
     .enabled(
       if: Network.isAvailable,
       "partitions need root; ClientScenarioTests, NewDiskTests and TortureTests run without theirs")

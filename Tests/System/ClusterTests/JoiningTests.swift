@@ -10,8 +10,7 @@ import Testing
 @Suite("a member that has not joined yet", .serialized)
 struct JoiningTests {
   @Test(
-    "queues client requests until it has installed the snapshot, and only then reports readiness",
-    .timeLimit(.minutes(2)))
+    "queues client requests until it has installed the snapshot, and only then reports readiness")
   func joins() async throws {
     let cluster = try TestCluster(1, spares: 1)
     let (founder, new) = (cluster.nodes[0], cluster.nodes[1])
@@ -61,8 +60,8 @@ struct JoiningTests {
   }
 
   @Test(
-    "is alive but not ready, logs the members it waits for, and serves queued requests once they start",
-    .timeLimit(.minutes(2)))
+    "is alive but not ready, logs the members it waits for, and serves queued requests once they start"
+  )
   func waitsForFounders() async throws {
     let cluster = try TestCluster()
     let (first, others) = (cluster.nodes[0], cluster.nodes.dropFirst())

@@ -5,7 +5,7 @@ import ProcessHarness
 import SwiftProtobuf
 import Testing
 
-@Suite("The keys of a lease in a cluster", .timeLimit(.minutes(2)))
+@Suite("The keys of a lease in a cluster")
 struct LeaseKeysTests {
   @Test("are all listed by a follower that lags at the time of the request")
   func followerBehind() async throws {

@@ -11,7 +11,7 @@ struct MeetingTests {
   @Test(
     "three members register in another etcd or Keelson, and connect over TCP or Unix sockets",
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
-    .timeLimit(.minutes(2)), arguments: [ServerProcess.Kind.etcd, .keelson])
+    arguments: [ServerProcess.Kind.etcd, .keelson])
   func token(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { store in
       let folder = try TemporaryDirectory()

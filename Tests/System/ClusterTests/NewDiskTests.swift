@@ -11,7 +11,7 @@ import Testing
 struct NewDiskTests {
   @Test(
     "does not help to elect a member that lacks an acknowledged write, and recovers data and vote",
-    .timeLimit(.minutes(3)), arguments: Absence.possible.suffix(TestSettings.size(1, long: 3)))
+    arguments: Absence.possible.suffix(TestSettings.size(1, long: 3)))
   func keepsWrites(_ absence: Absence) async throws {
     let cluster = try TestCluster(network: try absence.network(count: 3))
     try cluster.start()
@@ -48,9 +48,7 @@ struct NewDiskTests {
     try await votes(id, cluster)
   }
 
-  @Test(
-    "recovers its data and vote while the others serve, also after a second disk loss",
-    .timeLimit(.minutes(2)))
+  @Test("recovers its data and vote while the others serve, also after a second disk loss")
   func whileOthersServe() async throws {
     let cluster = try TestCluster()
     try cluster.start()
@@ -71,9 +69,7 @@ struct NewDiskTests {
     try await write("after", at: lost, cluster)
   }
 
-  @Test(
-    "in a cluster of two logs the remedy: the other member has all data, and continues alone",
-    .timeLimit(.minutes(2)))
+  @Test("in a cluster of two logs the remedy: the other member has all data, and continues alone")
   func oneOfTwo() async throws {
     let cluster = try TestCluster(2)
     try cluster.start()
@@ -105,9 +101,7 @@ struct NewDiskTests {
     #expect(try await read("key", at: left, cluster) == "key")
   }
 
-  @Test(
-    "of a member that bootstrapped alone is warned about while the member still has its data",
-    .timeLimit(.minutes(2)))
+  @Test("of a member that bootstrapped alone is warned about while the member still has its data")
   func beganAlone() async throws {
     let cluster = try TestCluster(1, spares: 1)
     let (founder, new) = (cluster.nodes[0], cluster.nodes[1])

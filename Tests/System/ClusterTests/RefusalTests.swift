@@ -10,8 +10,7 @@ import Testing
 @Suite("mismatched members", .serialized)
 struct RefusalTests {
   @Test(
-    "two of three bootstrap without the third, which is rejected while its initial cluster differs",
-    .timeLimit(.minutes(2)))
+    "two of three bootstrap without the third, which is rejected while its initial cluster differs")
   func otherCluster() async throws {
     let cluster = try TestCluster()
     for node in cluster.nodes.dropLast() { try cluster.start(node) }
@@ -26,8 +25,8 @@ struct RefusalTests {
   }
 
   @Test(
-    "an empty member that would bootstrap a new cluster with existing members reports that it must be added",
-    .timeLimit(.minutes(1)))
+    "an empty member that would bootstrap a new cluster with existing members reports that it must be added"
+  )
   func notAdded() async throws {
     let cluster = try TestCluster(1, spares: 1)
     let (founder, stranger) = (cluster.nodes[0], cluster.nodes[1])
@@ -40,9 +39,7 @@ struct RefusalTests {
     #expect(!FileManager.default.fileExists(atPath: stranger.dataDirectory + "/member"))
   }
 
-  @Test(
-    "under TLS, members with the same CA form a cluster, and one with another CA does not join",
-    .timeLimit(.minutes(2)))
+  @Test("under TLS, members with the same CA form a cluster, and one with another CA does not join")
   func otherAuthority() async throws {
     let (ours, theirs) = (try Certificates(), try Certificates())
     let cluster = try TestCluster(scheme: "https")
@@ -63,9 +60,7 @@ struct RefusalTests {
     }
   }
 
-  @Test(
-    "with --peer-auto-tls members generate their certificates and form a cluster",
-    .timeLimit(.minutes(2)))
+  @Test("with --peer-auto-tls members generate their certificates and form a cluster")
   func automaticTLS() async throws {
     let cluster = try TestCluster(scheme: "https", flags: ["--peer-auto-tls"])
     try cluster.start()

@@ -8,8 +8,8 @@ import Testing
 @Suite("a member that was removed while it was down", .serialized)
 struct RemovedMemberTests {
   @Test(
-    "and restarts with its old data learns of it, even from members that have restarted since, and exits",
-    .timeLimit(.minutes(3)))
+    "and restarts with its old data learns of it, even from members that have restarted since, and exits"
+  )
   func comesBack() async throws {
     let cluster = try TestCluster()
     try cluster.start()

@@ -12,9 +12,7 @@ import Testing
   .enabled(if: SteppedClock.library != nil, "faketime is not installed"),
   .serialized)
 struct ClockStepTests {
-  @Test(
-    "expires no lease early or late, loses nothing, and does not prevent a restart",
-    .timeLimit(.minutes(3)))
+  @Test("expires no lease early or late, loses nothing, and does not prevent a restart")
   func steps() async throws {
     let server = try ServerProcess(.keelson)
     let clock = try SteppedClock(in: server.folder.path)

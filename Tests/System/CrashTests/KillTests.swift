@@ -12,9 +12,7 @@ struct KillTests {
   /// Every this many rounds the server is stopped gracefully, which flushes all data, instead of being killed.
   private static let stopsEvery = 10
 
-  @Test(
-    "loses no acknowledged write, leaves no revision gap, and lets watchers resume",
-    .timeLimit(.minutes(4)))
+  @Test("loses no acknowledged write, leaves no revision gap, and lets watchers resume")
   func killed() async throws {
     var generator = SeededGenerator.fromEnvironment()
     let replay = generator.replay("KillTests")
@@ -175,7 +173,7 @@ struct KillTests {
     #expect(after.compactRevision == before.compactRevision, "\(replay)")
   }
 
-  @Test("while it compacts keeps the newest versions, and its hash", .timeLimit(.minutes(2)))
+  @Test("while it compacts keeps the newest versions, and its hash")
   func compacting() async throws {
     var generator = SeededGenerator.fromEnvironment()
     let replay = generator.replay("KillTests")

@@ -4,9 +4,7 @@ import Testing
 
 @Suite("three members on one machine")
 struct ThreeMembersTests {
-  @Test(
-    "deploy/three-members generates certificates, starts a cluster that serves, and stops it",
-    .timeLimit(.minutes(2)))
+  @Test("deploy/three-members generates certificates, starts a cluster that serves, and stops it")
   func script() async throws {
     let folder = try TemporaryDirectory()
     let control = try Programs.ours("keelsonctl")

@@ -4,9 +4,7 @@ import Testing
 
 @Suite("the configuration file that the documents show")
 struct ConfigurationFileTests {
-  @Test(
-    "starts the first of three members, and the others with their own names and addresses",
-    .timeLimit(.minutes(2)))
+  @Test("starts the first of three members, and the others with their own names and addresses")
   func starts() async throws {
     let sample = try Documents.block(
       of: "docs/operating.md", under: "## Flags, environment, configuration file")

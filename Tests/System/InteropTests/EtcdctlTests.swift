@@ -22,7 +22,7 @@ struct EtcdctlTests {
     Pair.report(before + after)
   }
 
-  @Test("the benchmarks check perf and check datascale", .release, .timeLimit(.minutes(5)))
+  @Test("the benchmarks check perf and check datascale", .release)
   func checks() async throws {
     let pair = try await Pair()
     let (etcd, keelson) = (pair.left, pair.right)

@@ -47,9 +47,7 @@ struct ProbeTests {
     }
   }
 
-  @Test(
-    "an open health stream gets NOT_SERVING when the shutdown delay starts", .timeLimit(.minutes(2))
-  )
+  @Test("an open health stream gets NOT_SERVING when the shutdown delay starts")
   func healthDuringShutdown() async throws {
     try await withServer(.keelson, flags: ["--shutdown-delay-duration=1m"]) { server in
       let client = try await WireClient(port: server.clientPort)

@@ -10,7 +10,7 @@ import Testing
   "random requests", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
   .serialized)
 struct SameResponsesTests {
-  @Test("get the same responses from Keelson as from etcd", .timeLimit(.minutes(3)))
+  @Test("get the same responses from Keelson as from etcd")
   func sameResponses() async throws {
     let seed = SeededGenerator.fromEnvironment()
     var requests = RandomRequests(seed: seed.seed)

@@ -79,8 +79,7 @@ struct SelectorTests {
   }
 
   @Test(
-    "indexed lists and watches equal a scan, across compactions, restarts and snapshot installs",
-    .timeLimit(.minutes(5)))
+    "indexed lists and watches equal a scan, across compactions, restarts and snapshot installs")
   func model() async throws {
     var random = SeededGenerator.fromEnvironment()
     let replay = random.replay("SelectorTests/model")

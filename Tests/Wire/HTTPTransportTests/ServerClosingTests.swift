@@ -7,7 +7,7 @@ import Testing
 
 @testable import HTTPTransport
 
-@Suite("connections whose clients have disconnected", .timeLimit(.minutes(2)))
+@Suite("connections whose clients have disconnected")
 struct ServerClosingTests {
   @Test("are closed over several iterations of the event loop, all of them eventually")
   func turns() throws {

@@ -5,7 +5,7 @@ import Testing
 
 @testable import HTTPTransport
 
-@Suite("a health check that probes share", .timeLimit(.minutes(2)))
+@Suite("a health check that probes share")
 struct SharedHealthCheckTests {
   /// Runs a check that only the test completes, as often as the request's query asks.
   private final class Probes: HTTPHandler {

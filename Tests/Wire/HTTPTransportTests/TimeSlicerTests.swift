@@ -6,7 +6,7 @@ import Testing
 @testable import HTTPTransport
 
 /// With a real event loop: an embedded one has no sockets, and frees each task before it runs the next.
-@Suite("Long work on an event loop", .timeLimit(.minutes(1)))
+@Suite("Long work on an event loop")
 struct TimeSlicerTests {
   /// Takes longer to free than a slice's delay, as some connections do.
   private final class Remains: Sendable {

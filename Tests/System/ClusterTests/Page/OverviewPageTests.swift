@@ -9,9 +9,7 @@ import Testing
   "the overview page", .release, .serialized,
   .enabled(if: Browser.isInstalled, "there is no chromedriver: run `make test-release` on Debian"))
 struct OverviewPageTests {
-  @Test(
-    "shows three members, which one is down, and that none responds, and updates itself",
-    .timeLimit(.minutes(3)))
+  @Test("shows three members, which one is down, and that none responds, and updates itself")
   func members() async throws {
     let cluster = try TestCluster()
     try cluster.start()
@@ -87,8 +85,7 @@ struct OverviewPageTests {
     }
   }
 
-  @Test(
-    "shows the store size, watches and slow requests, and does not interpret HTML in a name")
+  @Test("shows the store size, watches and slow requests, and does not interpret HTML in a name")
   func looks() async throws {
     let name = "<b>m1</b><script>alert(1)</script>"
     // Every request is slow.

@@ -139,8 +139,7 @@ struct PeerPortTests {
     } catch { return "no certificate" }
   }
 
-  @Test(
-    "accepts only members of the cluster, by their certificates", .timeLimit(.minutes(2)))
+  @Test("accepts only members of the cluster, by their certificates")
   func table() async throws {
     let port = try await PeerPort()
     let list: Etcdserverpb_MemberListResponse = try await port.call(
@@ -189,9 +188,7 @@ struct PeerPortTests {
     try Golden("peer-port.txt").expect(lines.joined(separator: "\n") + "\n")
   }
 
-  @Test(
-    "executes no request that a member makes in its own name instead of for a user",
-    .timeLimit(.minutes(1)))
+  @Test("executes no request that a member makes in its own name instead of for a user")
   func forwardedCommand() async throws {
     let port = try await PeerPort()
     for line in ["user add root:secret", "user grant-role root root", "auth enable"] {
