@@ -142,8 +142,10 @@ def new_ca(site: Site) -> None:
     bundles = ["configmaps", "--all-namespaces", "--field-selector=metadata.name=kube-root-ca.crt"]
     until("both CAs in every namespace", lambda: {item["data"]["ca.crt"] for item in get(*bundles)["items"]} == {both})
     until("both CAs in the pod", lambda: fetch(site.workload.resident, "account/ca.crt") == both)
+    # A busy member may have rewritten its kubeconfig only after the first copy.
+    site.copy_credentials()
     site.kube("rotate-ca", "--finish")
-    assert all(old not in member.ca_file.read_text() for member in site.cluster.members)
+    until("the old CA to go", lambda: all(old not in member.ca_file.read_text() for member in site.cluster.members))
 
 
 @step()
