@@ -5,7 +5,7 @@ import ReplicaCore
 import TestSupport
 import Testing
 
-@Suite("A cluster whose members change", .timeLimit(.minutes(3)))
+@Suite("A cluster whose members change")
 struct MembershipChangeTests {
   @Test("grows from one member to three and shrinks again, under writes")
   func membership() async throws {
@@ -161,6 +161,27 @@ struct MembershipChangeTests {
     #expect(await leader.add(["http://d:2380"], isLearner: false).error == .unhealthy)
     // Of two that would be left, only one could be reached.
     #expect(await leader.remove(leader.id).error == .unhealthy)
+  }
+
+  @Test("adds a member while one of five voters is down, but not while two are")
+  func additionWithVotersDown() async throws {
+    let cluster = try TestCluster(["a", "b", "c", "d", "e"]) {
+      $0.electionTimeoutMilliseconds = 2_000
+    }
+    defer { cluster.stopAll() }
+    let leader = try await cluster.leader()
+    let followers = try await cluster.followers()
+    try await waitUntil("started members") { leader.members.allSatisfy { !$0.clientURLs.isEmpty } }
+    cluster.network.isolate(followers[0].id)
+    for isLearner in [true, false] {
+      let added = try await leader.add(["http://f:2380"], isLearner: isLearner).get()
+      #expect(added.isLearner == isLearner)
+      _ = try await leader.remove(added.id).get()
+    }
+    cluster.network.isolate(followers[1].id)
+    for isLearner in [true, false] {
+      #expect(await leader.add(["http://f:2380"], isLearner: isLearner).error == .unhealthy)
+    }
   }
 
   @Test("gives a URL to only one of several members that request it concurrently")

@@ -42,7 +42,7 @@ struct MissedChangeTests {
     try await absent.control("put", "key", "value")
   }
 
-  @Test("is not left behind by default: no learner is added while a voter is down")
+  @Test("is not left behind by default: no learner is added while one of three voters is down")
   func strictCheck() async throws {
     let cluster = try await TestCluster.withData(3)
     let leader = try await cluster.leader()

@@ -163,8 +163,8 @@ struct MembershipChanges: Sendable {
     if !member.isLearner, !isFirst, started < (voters.count + 1) / 2 + 1 {
       return .notEnoughStarted
     }
-    // With a voter down, a new voter that fails to start could break the quorum. As in etcd, learners are rejected too.
-    return reachable(voters) == voters.count ? nil : .unhealthy
+    // The new member may fail to start. As in etcd 3.7, a learner counts like a voter here.
+    return wouldNeedNewVoter ? .unhealthy : nil
   }
 
   private func refusal(toRemove id: MemberID) -> ProposalError? {
