@@ -3,6 +3,7 @@ import Environment
 import MVCC
 import Primitives
 import ReplicaCore
+import Synchronization
 import Testing
 
 @testable import Member
@@ -12,6 +13,7 @@ struct AutoCompactorTests {
   /// A store, its revision times and a compactor, on a simulated clock.
   private final class Leader {
     let store: Store
+    let memory = StoreMemoryLimit()
     var compactor: AutoCompactor
     var second: Int64 = 0
     private(set) var compactions: [(second: Int64, revision: Int64)] = []
@@ -19,8 +21,10 @@ struct AutoCompactorTests {
     private var index = LogIndex.zero
 
     init(_ mode: AutoCompaction, quotaBytes: Int64 = 1 << 30) throws {
-      store = try Store(engine: MemoryEngine())
-      compactor = AutoCompactor(mode, quotaBytes: quotaBytes)
+      var configuration = StoreConfiguration()
+      configuration.memoryBytes = 100_000
+      store = try Store(engine: MemoryEngine(), configuration: configuration)
+      compactor = AutoCompactor(mode, quotaBytes: quotaBytes, memory: memory)
     }
 
     var historyBytes: Int64 { store.logicalBytes - store.liveBytes }
@@ -32,6 +36,10 @@ struct AutoCompactorTests {
       var unused = EngineBatch()
       times.mark(wallTime, after: store.currentRevision, into: &unused)
       try apply(.put(PutOperation(key: Bytes(key.utf8), value: Bytes(repeating: 0, count: bytes))))
+    }
+
+    func deleteAll() throws {
+      try apply(.deleteRange(DeleteRangeOperation(KeyRange([0], end: [0]))))
     }
 
     /// Advances time, and runs the compaction that is due.
@@ -91,7 +99,7 @@ struct AutoCompactorTests {
   func restarts(mode: AutoCompaction) throws {
     let leader = try Leader(mode)
     for _ in 0..<20 {
-      leader.compactor = AutoCompactor(mode, quotaBytes: 1 << 30)
+      leader.compactor = AutoCompactor(mode, quotaBytes: 1 << 30, memory: leader.memory)
       try leader.run(seconds: 100)
     }
     let kept = leader.store.currentRevision.rawValue - leader.store.compactedRevision.rawValue
@@ -133,5 +141,43 @@ struct AutoCompactorTests {
     for _ in 0..<10 { try leader.put(bytes: 100_000) }
     for _ in 0..<10 { try leader.advance() }
     #expect((1...400_000).contains(leader.historyBytes))
+  }
+
+  @Test("by memory bounds deleted keys far below the quota", arguments: [10, 2_000])
+  func deletedKeys(keyBytes: Int) throws {
+    let leader = try Leader(.adaptive(seconds: 3_600))
+    leader.memory.memoryBytes.store(800_000, ordering: .relaxed)
+    for number in 0..<1_500 {
+      try leader.put(String(repeating: "k", count: keyBytes) + "\(number)")
+      try leader.deleteAll()
+      try leader.advance()
+    }
+    let sizes = leader.store.statistics
+    #expect((20_000...100_000).contains(sizes.memoryBytes - sizes.indexBytes))
+  }
+
+  @Test("by memory drops the tombstones of one large deletion")
+  func largeDeletion() throws {
+    let leader = try Leader(.adaptive(seconds: 3_600))
+    leader.memory.memoryBytes.store(800_000, ordering: .relaxed)
+    for number in 0..<100 { try leader.put(String(repeating: "k", count: 2_000) + "\(number)") }
+    try leader.deleteAll()
+    try leader.put()
+    for _ in 0..<3 { try leader.advance() }
+    #expect(leader.historyBytes == 0)
+  }
+
+  @Test("by memory keeps old values, which are on disk, until writes are refused")
+  func oldValues() throws {
+    let leader = try Leader(.adaptive(seconds: 3_600))
+    leader.memory.memoryBytes.store(800_000, ordering: .relaxed)
+    try leader.put("live", bytes: 300_000)
+    for _ in 0..<100 { try leader.put(bytes: 5_000) }
+    try leader.advance()
+    #expect(leader.compactions.isEmpty)
+
+    #expect(leader.memory.look(leader.store, residentBytes: 700_000) == true)
+    try leader.advance()
+    #expect((1...25_000).contains(leader.historyBytes))
   }
 }

@@ -1,6 +1,7 @@
 internal import Environment
 internal import MVCC
 internal import Primitives
+internal import Synchronization
 
 /// Decides when the leader compacts, and up to which revision.
 ///
@@ -8,17 +9,21 @@ internal import Primitives
 struct AutoCompactor {
   /// How long to wait for a size-triggered compaction to be applied before proposing it again.
   private static let retryInterval = Duration.seconds(1)
+  /// The approximate memory for the bookkeeping of one live key or one old version.
+  private static let overheadBytes = 128
 
   private let mode: AutoCompaction
   private let quotaBytes: Int64
+  private let memory: StoreMemoryLimit
   /// The earliest time for the next compaction by age or by revision count.
   private var nextScheduled = MonotonicTime(nanoseconds: 0)
   private var proposedBySize: (revision: Revision, retry: MonotonicTime)?
   private var lastPolicy: AutoCompaction?
 
-  init(_ mode: AutoCompaction, quotaBytes: Int64) {
+  init(_ mode: AutoCompaction, quotaBytes: Int64, memory: StoreMemoryLimit) {
     self.mode = mode
     self.quotaBytes = quotaBytes
+    self.memory = memory
   }
 
   /// Returns the revision to compact now, or nil.
@@ -47,20 +52,40 @@ struct AutoCompactor {
     return mode.quotaCountsHistory ? nil : dueBySize(now: now, store: store)
   }
 
-  /// Returns the revision to compact if old versions exceed their size limit: the quota that live data leaves unused,
-  /// but at most a quarter of the quota. The limit is at least a sixteenth, because watches and paginated lists fail
-  /// without history.
+  /// Returns the revision to compact if history exceeds its share of the quota or of the memory.
   private mutating func dueBySize(now: MonotonicTime, store: Store) -> Revision? {
     let floor = store.compactedRevision
     // The sizes are out of date until the last compaction has finished.
     if store.finishedCompactRevision < floor { return nil }
     if let last = proposedBySize, last.revision > floor, now < last.retry { return nil }
     let live = store.liveBytes
+    let sizes = store.statistics
+    let history = sizes.logicalBytes - live
+    // History always gets some of the quota, because watches and paginated lists fail without it.
     let budget = min(quotaBytes / 4, max(quotaBytes / 16, quotaBytes - live))
-    guard store.logicalBytes - live > budget,
-      let revision = store.compactionRevision(keepingHistoryBytes: budget / 4 * 3), revision > floor
-    else { return nil }
+    let usage = max(Double(history) / Double(max(1, budget)), memoryUsage(sizes, live: live))
+    guard usage > 1 else { return nil }
+
+    // Without old versions, the history consists of the tombstones at the compacted revision.
+    let kept = Int64(Double(history) / usage * 0.75)
+    let revision = store.compactionRevision(keepingHistoryBytes: kept) ?? floor.next
+    guard revision > max(floor, .zero), revision <= store.currentRevision else { return nil }
     proposedBySize = (revision, now + Self.retryInterval)
     return revision
+  }
+
+  /// Estimates the memory of history, as a fraction of its budget. Old values are only on disk, but
+  /// each old version has bookkeeping, and deleted keys stay in the index.
+  private func memoryUsage(_ sizes: StoreStatistics, live: Int64) -> Double {
+    let available = Double(memory.memoryBytes.load(ordering: .relaxed))
+    let versions = sizes.olderVersions * Self.overheadBytes
+    // Evicted values hide deleted keys from the estimate below. So while writes are refused,
+    // assume that all history is in memory.
+    if memory.isReached {
+      return Double(versions + Int(sizes.logicalBytes - live)) / (available / 32)
+    }
+    let liveRecords = Int(live) + sizes.keys * Self.overheadBytes
+    let deletedKeys = max(0, sizes.memoryBytes - sizes.indexBytes - liveRecords)
+    return Double(versions + deletedKeys) / (available / 8)
   }
 }

@@ -42,7 +42,8 @@ final class EngineThread: @unchecked Sendable {
     self.clock = clock
     self.propose = propose
     compactor = AutoCompactor(
-      shared.configuration.autoCompaction, quotaBytes: shared.configuration.quotaBytes)
+      shared.configuration.autoCompaction, quotaBytes: shared.configuration.quotaBytes,
+      memory: shared.delayedWrites.memory)
   }
 
   /// Runs until `EngineWork.stop`, and then flushes all applied changes if the disk allows.
