@@ -1,6 +1,6 @@
 internal import Engine
 internal import Environment
-internal import Primitives
+package import Primitives
 public import ReplicaCore
 
 /// Recovering from a corrupt log or engine when other members have the data.
@@ -46,6 +46,19 @@ extension DataDirectory {
   /// Marks the directory to be reinitialized at the next start.
   public func noteReinitialization(_ cluster: ClusterState) throws(StorageError) {
     try write(cluster, to: Self.reinitializationName)
+  }
+
+  /// Makes a member without data join under another identity at its next start.
+  ///
+  /// After a crash between the two steps it waits under its old identity, and is corrected again.
+  package func rejoin(_ cluster: ClusterState, as member: MemberID) throws(StorageError) {
+    try noteReinitialization(cluster)
+    let version = Identity(cluster: cluster.cluster, member: member).text
+    do throws(FileError) {
+      try files.replace(memberPath, "version", with: Bytes(version.utf8))
+    } catch {
+      throw .file(reason: "\(error)")
+    }
   }
 
   /// Performs a pending reinitialization, if there is one.

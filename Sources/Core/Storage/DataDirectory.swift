@@ -16,7 +16,7 @@ public struct DataDirectory: Sendable {
 
   /// The operator advice for a member that cannot repair itself.
   static let replacementAdvice =
-    "if the other members have a quorum, delete this member's data and start it again; if not, restore it from a "
+    "if the other members have a quorum, move this member's data aside and start it again; if not, restore it from a "
     + "snapshot (keelsonctl snapshot restore)"
 
   /// The member that a directory belongs to, as stored in `member/version`.

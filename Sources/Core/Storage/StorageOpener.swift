@@ -3,7 +3,7 @@ public import Environment
 public import MVCC
 public import Primitives
 public import Raft
-internal import ReplicaCore
+package import ReplicaCore
 public import WriteAheadLog
 
 public struct OpenedStorage {
@@ -78,8 +78,8 @@ public struct StorageOpener {
 
   private let directory: DataDirectory
   private let member: MemberID
-  /// Whether corrupt data may be recovered from other members.
-  public var canRecoverFromPeers = true
+  /// Decides whether corrupt data is recovered from other members. Nil if none can be reached.
+  package var joining: JoinStateMachine? = JoinStateMachine()
   public var logFiles: any FileSystem
   public var storeConfiguration: (any Engine) -> StoreConfiguration = { _ in StoreConfiguration() }
   /// Runs the log scan while the engine is being opened.
@@ -107,7 +107,7 @@ public struct StorageOpener {
   private func openOrRepair() throws(StorageError) -> (Store, WriteAheadLog) {
     do throws(Failure) { return try attempt() } catch {
       guard let damage = error.damage else { throw error.refusal }
-      try reinitialize(damage, error.refusal, error.cluster ?? directory.savedCluster())
+      try reinitialize(damage, error.refusal, flushed: error.cluster)
     }
     do throws(Failure) { return try attempt() } catch { throw error.refusal }
   }
@@ -213,16 +213,16 @@ public struct StorageOpener {
 
   /// Reinitializes the member if other members have the data. Otherwise throws an error with advice.
   private func reinitialize(
-    _ damage: Damage, _ refusal: StorageError, _ cluster: ClusterState?
+    _ damage: Damage, _ refusal: StorageError, flushed: ClusterState?
   ) throws(StorageError) {
-    // A member that is alone, or is being forced into a new cluster, cannot recover from others.
-    let isAlone = cluster.map { $0.members.map(\.id) == [member] } ?? false
-    if !canRecoverFromPeers || isAlone { throw refusal }
-    switch DamageRepair.repair(for: member, in: cluster) {
-    case .refuse(let advice): throw .damaged(reason: "\(refusal); \(advice)")
-    case .recoverFromPeers: break
+    guard let joining, case .damaged(let reason) = refusal else { throw refusal }
+    let cluster: ClusterState
+    do throws(JoinAdvice) {
+      cluster = try joining.repair(member, saved: directory.savedCluster(), flushed: flushed)
+    } catch {
+      // The reason already advises a restore.
+      throw error == .noCopy ? refusal : .damaged(reason: "\(reason); \(error)")
     }
-    guard let cluster else { throw refusal }
     notify(.reinitializing(damage, kept: directory.damagedPath))
     try directory.reinitialize(cluster)
   }

@@ -77,7 +77,10 @@ final class PeerService: Sendable {
     let identity = StreamIdentity(
       cluster: hello.cluster, from: hello.from, to: hello.to,
       protocolNumber: PeerProtocol.common(hello.protocols) ?? 0)
-    if let refusal = mismatch(of: identity) { return refusal }
+    if let refusal = mismatch(of: identity) {
+      peerHandler.noteMisaddressed(hello.introduction)
+      return refusal
+    }
     if PeerProtocol.common(hello.protocols) == nil {
       return .incompatible(
         theirs: "\(hello.protocols.lowerBound) to \(hello.protocols.upperBound)")
@@ -221,10 +224,7 @@ final class PeerService: Sendable {
 }
 
 extension PeerRefusal {
-  static let removed = PeerRefusal(
-    .removed,
-    "the member has been permanently removed from the cluster; add it again, and start it with an"
-      + " empty data directory and --initial-cluster-state=existing")
+  static let removed = PeerRefusal(.removed, JoinAdvice.removed.description)
 
   /// Creates the rejection for a handshake verdict, or returns nil if the member is accepted.
   init?(_ verdict: PeerVerdict, of member: MemberID) {

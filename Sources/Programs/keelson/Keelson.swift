@@ -6,6 +6,7 @@ internal import Logging
 internal import Member
 internal import NIOCore
 internal import Primitives
+internal import Synchronization
 internal import Telemetry
 
 /// The server's entry point: parses the flags, and runs a member until a signal stops it.
@@ -120,6 +121,7 @@ struct Keelson {
       }
     }
     let signal = signals.wait()
+    ProcessRestart.isStopping.store(true, ordering: .sequentiallyConsistent)
     logger.info("stopping", metadata: ["signal": "\(signal)"])
     // Stop extending systemd's timeout, and cancel a startup that is waiting for peers.
     timeoutExtension?.cancel()

@@ -54,6 +54,10 @@ struct RunningServer: Sendable {
       _exit(0)
     }
     let discovery = ClusterDiscovery(settings: settings, logger: logger)
+    configuration.fetchMemberLists = { await discovery.memberLists(at: $0).lists }
+    configuration.onRestart = { ProcessRestart.perform() }
+    let record = settings.bootstrapRecord
+    if record?.allowsBootstrap == false { configuration.allowsBootstrap = false }
     if !Keelson.hasMember(configuration.dataDirectory) {
       try await discovery.complete(&configuration)
       // A cancelled probe may have missed a peer that would have reported this member's data as lost.
@@ -62,6 +66,7 @@ struct RunningServer: Sendable {
     let authenticator = try Authenticator(settings.authentication)
     let peers = PeerServer(settings.peers, log: configuration.log)
     configuration.sharesCAWithClients = TLSWarnings.sharesCAWithClients(settings)
+    configuration.authenticatesPeers = settings.peers.requiresCertificates
     configuration.connect = { peers.connect($0) }
     let member = try Member.start(configuration: configuration)
     discovery.warn(of: member.members)
@@ -119,6 +124,7 @@ struct RunningServer: Sendable {
     }
     member.observeJoining { [weak member] hasJoined in
       guard let member, hasJoined else { return }
+      record?.write(member.cluster, logger)
       exposure.start()
       if keyAuthorizer != nil, !member.access.isEnabled {
         logger.warning(

@@ -37,9 +37,7 @@ extension MemberError: CustomStringConvertible {
         + "'keelsonctl snapshot restore \(directory) --data-dir NEW', or 'keelsonctl migrate-from' while etcd runs"
     case .damaged(let reason): reason
     case .file(let reason): reason
-    case .removed:
-      "the member has been permanently removed from the cluster; to have it join again, remove its data and add "
-        + "it as a new member"
+    case .removed: JoinAdvice.removed.description
     case .tooOld(let level, let cluster): ReplicaError.describe(tooOld: level, cluster: cluster)
     case .noThread(let number): "no thread can be started (errno \(number)); raise the limits"
     }

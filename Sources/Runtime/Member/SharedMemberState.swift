@@ -50,6 +50,9 @@ final class SharedMemberState: Sendable {
   let messenger = Mutex<(any PeerMessenger)?>(nil)
   /// The reader threads. Nil until startup has finished.
   let readers = Mutex<ReaderPool?>(nil)
+  let joining: Mutex<JoinStateMachine>
+  /// Whether Raft messages must pass through `joining`.
+  let isProposing: Atomic<Bool>
   /// Which peers are accepted, and where they are reached.
   let peerDirectory: Mutex<PeerDirectory>
   /// Serializes updates of the transport's peer URLs. The `peerDirectory` lock cannot, because the transport takes it.
@@ -96,8 +99,10 @@ final class SharedMemberState: Sendable {
     configuration: MemberConfiguration, id: MemberID, instance: MemberInstance, store: Store,
     watches: WatchHub,
     cluster: ClusterState, contacts: [ClusterMember] = [],
-    access: AccessStore, history: StoreHistory, trimming: HeapTrimming
+    access: AccessStore, history: StoreHistory, trimming: HeapTrimming, joining: JoinStateMachine
   ) {
+    self.joining = Mutex(joining)
+    isProposing = Atomic(joining.awaited != nil)
     self.configuration = configuration
     engineWork = EngineWork(backlogBytes: configuration.engineBacklogBytes)
     self.id = id

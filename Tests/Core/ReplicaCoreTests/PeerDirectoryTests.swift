@@ -86,17 +86,15 @@ struct PeerDirectoryTests {
     #expect(stale.routes.map(\.peerURLs) == [["m1"], ["m2", "new"], ["m3"]])
   }
 
-  @Test("any member with data stops a bootstrap, and other new members do not")
-  func veto() {
+  @Test("a new member accepts any member with data")
+  func newMember() {
     var founder = Self.blank(1)
     for peer in [
       Self.directory(of: 2).introduction, Self.directory(of: 4, among: [1, 2, 4]).introduction,
       Self.directory(of: 2, timeline: nil).introduction, PeerIntroduction(member: MemberID(5)),
     ] {
       #expect(founder.admit(peer, hasLeader: false) == .accepted)
-      #expect(founder.bootstrapVeto(from: peer)?.content == .hasBegun)
     }
-    #expect(founder.bootstrapVeto(from: Self.blank(2).introduction) == nil)
   }
 
   @Test(
@@ -112,14 +110,12 @@ struct PeerDirectoryTests {
     #expect(survivor.conflicts.isEmpty)
   }
 
-  @Test("a removal counts after --force-new-cluster, but not in another history")
-  func removals() {
-    let survivor = Self.directory(of: 3).introduction
-    for (base, verdict) in [(100, .removed), (200, .otherHistory)] as [(UInt64, PeerVerdict)] {
-      let other = Self.directory(
-        of: 1, among: [1], removed: [2, 3], base: base, timeline: Self.otherTimeline)
-      #expect(other.verdict(on: survivor) == verdict)
-    }
+  @Test("a removal counts only in its own history", arguments: [timeline, nil], [100, 200])
+  func removals(survivorTimeline: TimelineID?, base: UInt64) {
+    let survivor = Self.directory(of: 3, timeline: survivorTimeline).introduction
+    let other = Self.directory(
+      of: 1, among: [1], removed: [2, 3], base: base, timeline: Self.otherTimeline)
+    #expect(other.verdict(on: survivor) == .otherHistory)
   }
 
   @Test("a new member keeps to its member list if clients have certificates of the same CA")
@@ -128,7 +124,6 @@ struct PeerDirectoryTests {
     founder.sharesCAWithClients = true
     let newcomer = Self.directory(of: 4, among: [1, 2, 4]).introduction
     #expect(founder.admit(newcomer, hasLeader: false) == .unknownMember)
-    #expect(founder.bootstrapVeto(from: newcomer) != nil)
     let moved = Self.directory(of: 2, advertising: ["new"]).introduction
     #expect(founder.certificateURLs(of: moved, hasLeader: false) == ["m2"])
   }

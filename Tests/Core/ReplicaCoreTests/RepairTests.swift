@@ -17,7 +17,7 @@ struct RepairTests {
   }
 
   private func queriesPeers(_ member: UInt64, in cluster: ClusterState?) -> Bool {
-    DamageRepair.repair(for: MemberID(member), in: cluster) == .recoverFromPeers
+    (try? JoinStateMachine().repair(MemberID(member), saved: cluster)) != nil
   }
 
   @Test("recovers from the others only if they have a majority without it")
@@ -26,16 +26,9 @@ struct RepairTests {
     #expect(queriesPeers(2, in: cluster(1, learners: [2])))
     #expect(!queriesPeers(1, in: cluster(1)) && !queriesPeers(1, in: cluster(2)))
     #expect(!queriesPeers(1, in: nil) && !queriesPeers(9, in: cluster(3)))
-    guard case .refuse(let reason) = DamageRepair.repair(for: MemberID(1), in: cluster(1)) else {
-      Issue.record("a member that is alone asks others")
-      return
+    for (voters, advice) in [(1, .noCopy), (2, .noMajority)] as [(UInt64, JoinAdvice)] {
+      #expect(throws: advice) { try JoinStateMachine().repair(MemberID(1), saved: cluster(voters)) }
     }
-    #expect(reason.contains("keelsonctl snapshot restore"))
-    // In a cluster of two, both members have acknowledged every commit.
-    guard case .refuse(let advice) = DamageRepair.repair(for: MemberID(1), in: cluster(2)) else {
-      return
-    }
-    #expect(advice.contains("--force-new-cluster"))
   }
 
   @Test("loses its vote temporarily, and its former role is recorded")

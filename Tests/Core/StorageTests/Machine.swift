@@ -51,7 +51,7 @@ final class Machine {
     if lock == nil { lock = try directory.lock() }
     if try directory.identity() == nil { try directory.begin(Self.cluster, as: Self.member) }
     var opening = StorageOpener(directory, member: Self.member)
-    opening.canRecoverFromPeers = canRecoverFromPeers
+    if !canRecoverFromPeers { opening.joining = nil }
     opening.notify = { [unowned self] in notices.append($0) }
     let stored = try opening.open()
     var configuration = ReplicaConfiguration(member: Self.member, seed: 1)

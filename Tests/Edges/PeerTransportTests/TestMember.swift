@@ -37,6 +37,8 @@ final class RecordingInbox: PeerHandler {
 
   func admit(_ peer: PeerIntroduction) -> PeerVerdict { verdict(on: peer) }
 
+  func noteMisaddressed(_ peer: PeerIntroduction) {}
+
   func verdict(on peer: PeerIntroduction) -> PeerVerdict {
     state.withLock { state in
       if state.removed.contains(peer.member) { return .removed }

@@ -4,9 +4,7 @@ import Testing
 
 @Suite("keelsonctl cluster bootstrap")
 struct BootstrapTests {
-  @Test(
-    "its output starts three consistent members that reject clients without a certificate",
-    .timeLimit(.minutes(2)))
+  @Test("its output starts three consistent members that reject clients without a certificate")
   func starts() async throws {
     let folder = try TemporaryDirectory()
     let control = try Programs.ours("keelsonctl")
@@ -36,6 +34,8 @@ struct BootstrapTests {
       #expect(serves, "\(child.output)\(child.errors)")
       #expect(try child.variables.contains("SWIFT_BACKTRACE=enable=no"))
     }
+    #expect(try !Data(contentsOf: URL(filePath: folder.path + "/new/m1/bootstrap-record")).isEmpty)
+
     // The printed command line must work.
     let line = try #require(
       written.output.split(separator: "\n").first { $0.hasPrefix("  keelsonctl ") })

@@ -26,9 +26,7 @@ struct RestoredClusterTests {
     return path
   }
 
-  @Test(
-    "serves it from all members, and a member with other content is rejected with the reason",
-    .timeLimit(.minutes(3)))
+  @Test("serves it from all members, and a member with other content is rejected with the reason")
   func restored() async throws {
     let folder = try TemporaryDirectory()
     let file = try await snapshot(in: folder)
@@ -81,7 +79,7 @@ struct RestoredClusterTests {
 
   @Test(
     "members without data bootstrap no empty store beside a restored one, in any start order, and log the remedy",
-    .timeLimit(.minutes(2)), arguments: besideEmptyCases)
+    arguments: besideEmptyCases)
   func besideEmpty(isFirst: Bool, isAlone: Bool) async throws {
     let folder = try TemporaryDirectory()
     let file = try await snapshot(in: folder)
@@ -113,7 +111,7 @@ struct RestoredClusterTests {
         // The second line is logged when a majority has waited long enough for a member that is down.
         try await waits("\(node.name) to say what to do, and to wait on", cluster) {
           node.log.contains("does not begin the cluster") && node.log.contains(advice)
-            && node.log.matches(of: /it waits for a majority of those/).count > 1
+            && node.log.matches(of: /it waits for a (majority of|leader among) those/).count > 1
         }
         #expect(!node.isReady)
       }

@@ -79,7 +79,7 @@ struct DamageRemedyTests {
 
     cluster.victim.kill()
     try files.removeItem(atPath: log)
-    try await expectRefusal("delete this member's data and start it again")
+    try await expectRefusal("move this member's data aside and start it again")
     try files.removeItem(atPath: cluster.victim.dataDirectory)
     try await cluster.victim.start(seconds: 60)
     try await cluster.expectData()

@@ -109,6 +109,7 @@ struct SystemdTests {
 
     server.kill()
     try FileManager.default.removeItem(atPath: home + "/data")
+    try FileManager.default.removeItem(atPath: home + "/bootstrap-record")
     _ = try copy(name, daysAgo: 30)
     let ofLostStore = try files()
     server = try await start()

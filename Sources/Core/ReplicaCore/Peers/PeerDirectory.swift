@@ -5,7 +5,7 @@ public import Raft
 ///
 /// The member list alone cannot decide this. It is out of date on a member that was down or has a new disk, and it is
 /// the same in two clusters that were bootstrapped with the same flags.
-public struct PeerDirectory: Sendable {
+public struct PeerDirectory: Hashable, Sendable {
   /// The maximum size of a message between members, which is gRPC's framing limit. It must not depend on a flag: a
   /// follower that rejects one of the leader's entries never gets the later ones.
   public static let messageBytesMax = Int(UInt32.max)
@@ -29,6 +29,7 @@ public struct PeerDirectory: Sendable {
   #if DEBUG || PLANTED_BUGS
     /// A deliberate bug that tests must detect.
     package var plantedBug: PlantedBug?
+    package var joinBug: JoinBug?
   #endif
 
   /// - Parameter advertisedURLs: the peer URLs in this member's flags, which may be newer than its member list.
@@ -76,11 +77,15 @@ public struct PeerDirectory: Sendable {
   /// Decides whether to accept further traffic from a peer. Cost: a search of the member list.
   public func verdict(on peer: PeerIntroduction) -> PeerVerdict {
     let isVerified = sharesHistory(with: peer)
-    let isForeign = !isVerified && peer.hasHistory
-    // Report a removal only to a peer whose data has the same origin. After `--force-new-cluster` the timeline IDs
-    // differ, but a shared data directory ID still proves that origin.
-    if removed.contains(peer.member), !isForeign || sharesInstance(with: peer) { return .removed }
-    if isForeign { return .otherHistory }
+    if removed.contains(peer.member) {
+      #if DEBUG || PLANTED_BUGS
+        if joinBug == .foreignRemoval { return .removed }
+      #endif
+      // After `--force-new-cluster`, the members that it removed may have writes that this one lacks.
+      let isSameHistory = isVerified && peer.timeline == introduction.timeline
+      return isSameHistory || !peer.hasHistory ? .removed : .otherHistory
+    }
+    if !isVerified, peer.hasHistory { return .otherHistory }
     guard isListed(peer.member) || introduced.contains(where: { $0.member == peer.member }) else {
       return .unknownMember
     }
@@ -91,14 +96,6 @@ public struct PeerDirectory: Sendable {
   public mutating func noteConflict(with member: MemberID) {
     if conflicts.contains(member) || conflicts.count >= ReplicaLimits.introducedPeers { return }
     conflicts.append(member)
-  }
-
-  /// Returns the message that stops this member's bootstrap, if a peer shows that the cluster already exists.
-  public func bootstrapVeto(from peer: PeerIntroduction) -> Message? {
-    guard isNew, peer.hasHistory || !isListed(peer.member) else { return nil }
-    return Message(
-      from: peer.member, to: introduction.member, term: .zero, content: .hasBegun,
-      instance: peer.instance)
   }
 
   /// Returns the URLs, one of which the peer's certificate must match. Empty if the peer is unknown.

@@ -1,35 +1,5 @@
-public import Primitives
+internal import Primitives
 internal import Raft
-
-/// How a member can respond to a corrupt log or engine.
-public enum DamageRepair: Hashable, Sendable {
-  /// A quorum of other members has the data. The member restarts with an empty log and an engine initialized by
-  /// `ClusterTable.bootstrap(joining:as:into:)`, and receives a snapshot.
-  case recoverFromPeers
-  /// The other members may not have the data. The member must not start, and an operator must intervene.
-  case refuse(String)
-
-  /// Chooses the repair for a member. `cluster` is nil if the member list is unreadable too.
-  public static func repair(for member: MemberID, in cluster: ClusterState?) -> DamageRepair {
-    guard let cluster, cluster.member(member) != nil else {
-      return .refuse(
-        "the member list is unreadable. If other members have a majority, remove "
-          + "this one there and let it join again with an empty data directory; if not, restore from "
-          + "a snapshot (keelsonctl snapshot restore)")
-    }
-    let voters = cluster.voters
-    let others = voters.count { $0 != member }
-    if others >= voters.count / 2 + 1 { return .recoverFromPeers }
-    if others == 1 {
-      return .refuse(
-        "no majority is left without this member. The other member has all acknowledged writes: start it once with "
-          + "--force-new-cluster, and add this one again (keelsonctl member add)")
-    }
-    return .refuse(
-      "no other member has the lost data. Check the disk, then restore from a snapshot (keelsonctl snapshot restore)"
-    )
-  }
-}
 
 /// The leader's handling of members that may have lost their state. A member that has never voted or acknowledged
 /// entries may vote at once. Any other is demoted, receives a snapshot, and is promoted again once it has caught up.

@@ -161,6 +161,20 @@ public struct ClusterState: Hashable, Sendable {
     return nil
   }
 
+  /// Returns the state in which a member is the only one, or nil if it is not listed.
+  func reduced(to id: MemberID, instance: MemberInstance) -> ClusterState? {
+    guard var only = member(id) else { return nil }
+    (only.isLearner, only.isAutoPromoted, only.recoveringInstance) = (false, false, nil)
+    // The member's own vote must count, even if another data directory is recorded for it.
+    if only.instance != .unknown { only.instance = instance }
+    // The removed members may have kept the level low, and this member will not republish its own.
+    var reduced = ClusterState(
+      cluster: cluster, members: [only], alarms: alarms, level: max(level, .newest),
+      removed: removed)
+    reduced.noteRemoved(members.map(\.id).filter { $0 != id })
+    return reduced
+  }
+
   /// Adds member IDs to the list of removed members.
   mutating func noteRemoved(_ gone: [MemberID]) {
     removed = (removed + gone).suffix(ReplicaLimits.removedMembers)

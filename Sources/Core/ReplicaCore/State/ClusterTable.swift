@@ -77,21 +77,12 @@ public enum ClusterTable {
   public static func reduce(
     _ engine: any Engine, to member: MemberID, instance: MemberInstance, lastIndex: LogIndex
   ) throws(ReplicaError) {
-    let state = try load(engine).state
-    guard var only = state.member(member) else { throw .notAMember(member) }
-    only.isLearner = false
-    only.recoveringInstance = nil
-    only.isAutoPromoted = false
-    // The member's own vote must count, even if another data directory is recorded for it.
-    if only.instance != .unknown { only.instance = instance }
+    guard let reduced = try load(engine).state.reduced(to: member, instance: instance) else {
+      throw .notAMember(member)
+    }
     var batch = EngineBatch()
-    // Raise the feature level here: the removed members may have kept it low, and this member will not republish its
-    // own.
-    var reduced = ClusterState(
-      cluster: state.cluster, members: [only], alarms: state.alarms,
-      level: max(state.level, .newest), removed: state.removed)
-    reduced.noteRemoved(state.members.map(\.id).filter { $0 != member })
     put(reduced, into: &batch)
+    forgetBootstrap(&batch)
     Timeline.fork(after: lastIndex, into: &batch)
     do throws(EngineError) { try engine.apply(batch) } catch { throw .engine("\(error)") }
   }

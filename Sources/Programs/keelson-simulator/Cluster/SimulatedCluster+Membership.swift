@@ -238,7 +238,7 @@ extension SimulatedCluster {
     return cluster.members.allSatisfy {
       $0.isParticipating && $0.instance == member($0.id).instance
     }
-      && DamageRepair.repair(for: victim.id, in: cluster) == .recoverFromPeers
+      && (try? JoinStateMachine().repair(victim.id, saved: cluster)) != nil
   }
 
   /// Damages a machine's storage, if the cluster can tolerate that.

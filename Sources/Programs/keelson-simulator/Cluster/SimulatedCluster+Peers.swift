@@ -9,15 +9,15 @@ import Simulation
 /// A running member's peer state. It uses the server's own logic, without sockets.
 struct SimulatedPeers {
   var directory: PeerDirectory
-  let gate: BootstrapGate
+  private var joining: JoinStateMachine
   /// The routes of the `PeerDirectory`, cached because every message needs them.
   private(set) var routes: [ClusterMember]
   /// The handshake that each other member sent on its open connection.
   private(set) var connections: [MemberID: PeerIntroduction] = [:]
 
-  init(_ directory: PeerDirectory, gate: BootstrapGate) {
+  init(_ directory: PeerDirectory, joining: JoinStateMachine) {
     self.directory = directory
-    self.gate = gate
+    self.joining = joining
     routes = directory.routes
   }
 
@@ -27,7 +27,7 @@ struct SimulatedPeers {
   }
 
   /// Decides whether to accept a peer's traffic. A changed handshake is treated as a new connection.
-  mutating func decide(on peer: PeerIntroduction, hasLeader: Bool) -> (PeerVerdict, veto: Message?)
+  mutating func decide(on peer: PeerIntroduction, hasLeader: Bool) -> (PeerVerdict, veto: [Message])
   {
     let isNew = connections[peer.member] != peer
     let verdict = isNew ? directory.admit(peer, hasLeader: hasLeader) : directory.verdict(on: peer)
@@ -36,9 +36,16 @@ struct SimulatedPeers {
     } else if isNew {
       connections[peer.member] = peer
       routes = directory.routes
-      return (verdict, directory.bootstrapVeto(from: peer))
+      return (verdict, step(.handshake(peer, isMisaddressed: false)))
     }
-    return (verdict, nil)
+    return (verdict, [])
+  }
+
+  /// Returns the messages for Raft. All simulated members have the same cluster ID.
+  mutating func step(_ event: JoinStateMachine.Event) -> [Message] {
+    joining.step(event).flatMap {
+      if case .deliver(let messages) = $0 { messages } else { [Message]() }
+    }
   }
 }
 
@@ -53,10 +60,13 @@ extension SimulatedCluster {
       directory.plantedBug = plantedBug
     #endif
     let timeout = settings.electionMilliseconds
-    let gate = BootstrapGate(
-      awaiting: replica.awaited ?? [], delay: .milliseconds(2 * timeout),
-      missingMemberTimeout: .milliseconds(5 * timeout))
-    member.peers = SimulatedPeers(directory, gate: gate)
+    var flags = JoinSettings()
+    flags.delay = .milliseconds(2 * timeout)
+    flags.missingMemberTimeout = .milliseconds(5 * timeout)
+    var joining = JoinStateMachine(flags)
+    _ = try? joining.open(
+      .init(cluster: Self.id, member: member.id), in: .init(of: replica), holding: .nothing)
+    member.peers = SimulatedPeers(directory, joining: joining)
   }
 
   /// Returns the arrival times of a message sent now: none if it is lost, two if it is duplicated.
@@ -98,9 +108,9 @@ extension SimulatedCluster {
       let (verdict, veto) = member.peers?.decide(on: peer, hasLeader: replica.leader != .none)
     else { return }
     note(verdict, of: peer, at: replica)
-    var messages = veto.map { [$0] } ?? []
+    var messages = veto
     if let message, verdict.allows(message), fits(message, member) { messages.append(message) }
-    messages = member.peers?.gate.pass(messages, at: now) ?? []
+    messages = member.peers?.step(.messages(messages, at: now)) ?? []
     if !messages.isEmpty { step(member, .messages(messages, member.time(now))) }
   }
 

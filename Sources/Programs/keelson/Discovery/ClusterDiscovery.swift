@@ -22,35 +22,28 @@ struct ClusterDiscovery: Sendable {
       configuration.initialMembers = try await registry.members(
         with: own, as: configuration.initialMember, logger)
     }
-    let others = configuration.initialMembers
-      .filter { Set($0.peerURLs) != Set(configuration.peerURLs) }.flatMap(\.peerURLs)
-    // SRV records only locate the peers. An existing cluster reports its own membership.
-    if settings.discovery.records != nil, !configuration.allowsBootstrap {
-      configuration.initialMembers = []
-    }
-    if configuration.allowsBootstrap {
-      for response in await responses(of: others) {
-        guard try configuration.rejoin(response) else { continue }
-        return logger.warning(
-          "this member has no data: it starts without a vote, and gets a snapshot from the others",
-          metadata: ["data-dir": "\(configuration.dataDirectory)"])
-      }
-      return
-    }
-    guard !others.isEmpty else {
+    configuration.listsAllMembers = settings.discovery.records == nil
+    if configuration.joinSettings.otherURLs.isEmpty, !settings.member.allowsBootstrap {
       throw FlagError(
         description:
           "--initial-cluster-state=existing needs --initial-cluster with the members of the cluster,"
           + " as \"keelsonctl member add\" prints it, or --discovery-srv")
     }
-    try await join(&configuration, others)
+
+    configuration.joining = try await findCluster(JoinStateMachine(configuration.joinSettings))
+    guard let cluster = configuration.joining?.cluster else { return }
+    logger.log(
+      level: configuration.allowsBootstrap ? .warning : .info,
+      "this member has no data: it starts without a vote, and gets a snapshot from the others",
+      metadata: ["cluster": "\(cluster)", "data-dir": "\(configuration.dataDirectory)"])
   }
 
   /// Warns if this member would bootstrap a second cluster after losing its disk.
   func warn(of members: [ClusterMember]) {
     let configuration = settings.member
     guard members.count > 1, configuration.allowsBootstrap, configuration.initialMembers.count < 2,
-      settings.discovery.records == nil, settings.discovery.registry == nil
+      settings.discovery.records == nil, settings.discovery.registry == nil,
+      settings.bootstrapRecord == nil
     else { return }
     let names = members.flatMap { member in
       member.peerURLs.map { "\(member.name.isEmpty ? "\(member.id)" : member.name)=\($0)" }
@@ -87,37 +80,55 @@ struct ClusterDiscovery: Sendable {
     }
   }
 
-  /// Joins an existing cluster, with retries: some peers may not have applied the addition of this member yet.
-  private func join(_ configuration: inout MemberConfiguration, _ others: [String]) async throws {
-    var problem: any Error = FlagError(description: "no peer was contacted")
-    for attempt in 1...Self.attempts {
-      for url in others {
-        do {
-          try configuration.join(try await fetchCluster(url))
-          return logger.info("joining a cluster", metadata: ["peer": "\(url)"])
-        } catch {
-          problem = error
+  /// Returns the cluster to join, or nil if this member proposes a new one.
+  private func findCluster(_ machine: JoinStateMachine) async throws -> ClusterState? {
+    let urls = machine.settings.otherURLs
+    var (refusals, waits) = (0, 0)
+    while true {
+      let (lists, failures) = await memberLists(at: urls)
+      do throws(JoinAdvice) {
+        switch try machine.create(lists: lists) {
+        case .propose: return nil
+        case .join(let membership): return membership.list
+        case .wait:
+          if waits.isMultiple(of: Self.attempts) {
+            logger.info("this member has no data, and waits for the others to begin the cluster")
+          }
+          waits += 1
+        }
+      } catch {
+        if machine.settings.allowsBootstrap || urls.isEmpty { throw error }
+        // The peers may not have applied the addition of this member yet.
+        refusals += 1
+        if refusals == Self.attempts {
+          let reasons = (lists.isEmpty ? failures : []) + [error.description]
+          throw FlagError(
+            description: "cannot fetch cluster info from peer urls \(urls.joined(separator: ",")): "
+              + reasons.joined(separator: "; "))
         }
       }
-      if attempt < Self.attempts { try await Task.sleep(for: .milliseconds(250)) }
+      try await Task.sleep(for: .milliseconds(250))
     }
-    throw FlagError(
-      description:
-        "cannot fetch cluster info from peer urls \(others.joined(separator: ",")): \(problem)")
   }
 
-  /// Returns the responses of the reachable peers. Unreachable peers are skipped, because a member without data waits
-  /// for them later.
-  private func responses(of urls: [String]) async -> [Bytes] {
-    await withTaskGroup(of: Bytes?.self) { group in
-      for url in urls { group.addTask { try? await fetchCluster(url) } }
-      return await group.reduce(into: []) { responses, response in
-        if let response { responses.append(response) }
+  /// Asks all peers at once.
+  func memberLists(at urls: [String]) async -> (lists: [ClusterState], failures: [String]) {
+    await withThrowingTaskGroup(of: ClusterState.self) { group in
+      for url in urls { group.addTask { try await memberList(at: url) } }
+      var (lists, failures): ([ClusterState], [String]) = ([], [])
+      while let result = await group.nextResult() {
+        do { lists.append(try result.get()) } catch { failures.append("\(error)") }
       }
+      return (lists, failures)
     }
   }
 
-  private func fetchCluster(_ url: String) async throws -> Bytes {
-    try await ClusterProbe.cluster(at: url, tls: settings.peers.clientTLS, timeout: Self.timeout)
+  private func memberList(at url: String) async throws -> ClusterState {
+    let response = try await ClusterProbe.cluster(
+      at: url, tls: settings.peers.clientTLS, timeout: Self.timeout)
+    guard let list = try? ClusterState.decode(response) else {
+      throw FlagError(description: "the server at \(url) is not a cluster member of this release")
+    }
+    return list
   }
 }

@@ -101,6 +101,10 @@ extension FlagDefinition {
       "initial-cluster-token", .text, "etcd-cluster", .clustering,
       "Token that identifies the cluster during bootstrap. Use a different one for each cluster."),
     works(
+      "bootstrap-record", .text, "", .clustering,
+      "File outside the data directory in which the member records that its cluster exists. An empty"
+        + " cluster then bootstraps only if all initial members run, and none has such a record."),
+    works(
       "discovery-srv", .text, "", .clustering,
       "DNS domain for discovering the initial members. The SRV records are"
         + " _etcd-server-ssl._tcp.DOMAIN for https, and _etcd-server._tcp.DOMAIN for http."),

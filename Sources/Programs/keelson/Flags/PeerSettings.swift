@@ -17,6 +17,10 @@ struct PeerSettings: Sendable {
   /// Whether a peer's certificate must also match a host of its peer URLs. An allowlist of names replaces this check.
   private(set) var checksMember = false
 
+  var requiresCertificates: Bool {
+    serverTLS?.authorityFile != nil && listenURLs.allSatisfy(\.isSecure)
+  }
+
   /// Parses the peer flags. `dataDirectory` is where a self-signed certificate is stored.
   init(_ values: FlagValues, dataDirectory: String) throws(FlagError) {
     isListenGiven = values.isGiven("listen-peer-urls")

@@ -61,6 +61,7 @@ struct ServerSettings: Sendable {
   var maxConcurrentStreams: UInt32 = TransportLimits.concurrentStreams
   /// An error in the bootstrap flags. It is only reported if the data directory has no member yet.
   private(set) var bootstrapProblem: FlagError?
+  private(set) var bootstrapRecord: BootstrapRecordFile?
   /// How the initial members are discovered if `member` does not list them.
   private(set) var discovery: DiscoveryFlags
   /// Feature gates that were set but have no effect.
@@ -122,6 +123,10 @@ struct ServerSettings: Sendable {
     case let other:
       throw FlagError(
         description: "--initial-cluster-state is \"\(other)\"; \"new\" or \"existing\" is expected")
+    }
+    if case let path = values.text("bootstrap-record"), !path.isEmpty {
+      bootstrapRecord = BootstrapRecordFile(path: path)
+      member.bootstrapNeedsAllMembers = true
     }
     let heartbeat = values.number("heartbeat-interval")
     let election = values.number("election-timeout")

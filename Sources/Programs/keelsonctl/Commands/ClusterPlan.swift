@@ -129,6 +129,7 @@ struct ClusterPlan {
       try write(clients.certificate, to: "\(member.name)/ca.crt", 0o644)
       try write(peers.certificate, to: "\(member.name)/peer-ca.crt", 0o644)
       try write(Bytes(settings(of: member).utf8), to: "\(member.name)/keelson.env", 0o644)
+      try write([], to: "\(member.name)/bootstrap-record", 0o644)
       try write(Bytes(Self.script.utf8), to: "\(member.name)/start", 0o755)
     }
     try CertificateDirectory("\(folder)/client").write(
@@ -200,6 +201,7 @@ struct ClusterPlan {
       ("INITIAL_ADVERTISE_PEER_URLS", member.peerURL),
       ("INITIAL_CLUSTER", members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ",")),
       ("INITIAL_CLUSTER_TOKEN", token), ("INITIAL_CLUSTER_STATE", "new"),
+      ("BOOTSTRAP_RECORD", "\(place)/bootstrap-record"),
       ("CERT_FILE", "\(place)/server.crt"), ("KEY_FILE", "\(place)/server.key"),
       ("TRUSTED_CA_FILE", "\(place)/ca.crt"), ("CLIENT_CERT_AUTH", "true"),
       ("PEER_CERT_FILE", "\(place)/peer.crt"), ("PEER_KEY_FILE", "\(place)/peer.key"),

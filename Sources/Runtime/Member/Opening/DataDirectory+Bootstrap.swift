@@ -1,12 +1,32 @@
+internal import MVCC
 internal import Primitives
-internal import Raft
 internal import ReplicaCore
 internal import Storage
 
-/// Derives the identity of a member that bootstraps or joins a cluster.
 extension DataDirectory {
-  /// Bootstraps a cluster. All initial members derive the same cluster state independently.
-  func bootstrap(_ configuration: MemberConfiguration) throws(MemberError) -> Identity {
+  /// Creates the directory of a member without data, as `machine` decides.
+  func create(_ configuration: MemberConfiguration, _ machine: JoinStateMachine)
+    throws(MemberError) -> Identity
+  {
+    let creation: JoinStateMachine.Creation
+    do throws(JoinAdvice) {
+      if let list = configuration.joining {
+        creation = .join(try machine.membership(in: list))
+      } else {
+        creation = try machine.create(lists: [])
+      }
+    } catch { throw .file(reason: "\(path) holds no member: \(error)") }
+
+    guard case .join(let membership) = creation else { return try propose(configuration) }
+    let member = membership.identity.member
+    do throws(StorageError) { try join(membership.list, as: member) } catch {
+      throw MemberError(error)
+    }
+    return Identity(cluster: membership.list.cluster, member: member)
+  }
+
+  /// All initial members derive the same cluster state independently.
+  private func propose(_ configuration: MemberConfiguration) throws(MemberError) -> Identity {
     try checkNoInterruptedRestore()
     let initial = try InitialCluster(
       InitialMember(name: configuration.name, peerURLs: configuration.peerURLs),
@@ -19,39 +39,14 @@ extension DataDirectory {
     return identity
   }
 
-  /// Joins a cluster to which this member was added. The member is identified by its peer URLs.
-  func join(
-    _ cluster: ClusterState, _ configuration: MemberConfiguration
-  ) throws(MemberError) -> Identity {
-    let own = try cluster.joiner(configuration)
-    do throws(StorageError) { try join(cluster, as: own.id) } catch { throw MemberError(error) }
-    return Identity(cluster: cluster.cluster, member: own.id)
+  /// Returns what the directory holds, if its member has not been admitted.
+  func content(of replica: Replica) -> JoinStateMachine.Content {
+    let list = replica.cluster
+    if list.members.isEmpty { return savedCluster()?.hasRun == true ? .damagedData : .nothing }
+    // The ID of a restored cluster also depends on its data.
+    let isEmpty =
+      list.cluster == DerivedIdentifiers.cluster(members: list.members.map(\.id))
+      && replica.store.currentRevision <= Revision(1)
+    return isEmpty ? .nothing : .restoredData
   }
-}
-
-extension ClusterState {
-  /// Finds a joining member in the member list: a newly added one, or one that has run before and lost its data.
-  ///
-  /// - Throws: if the member is not in the cluster, or the other members have no quorum to restore its data.
-  func joiner(_ configuration: MemberConfiguration) throws(MemberError) -> ClusterMember {
-    let urls = configuration.peerURLs.sorted()
-    guard let own = members.first(where: { $0.peerURLs.sorted() == urls }) else {
-      let known = members.map { $0.peerURLs.joined(separator: ",") }
-      throw .file(
-        reason: "error validating peerURLs: no member of cluster \(cluster) has "
-          + "\(urls.joined(separator: ",")), they have \(known.joined(separator: " and ")); "
-          + "add this one first (keelsonctl member add)")
-    }
-    if own.hasRun, case .refuse(let advice) = DamageRepair.repair(for: own.id, in: self) {
-      throw .damaged(
-        reason: "member \(own.id) has already been bootstrapped, and its data is missing; \(advice)"
-      )
-    }
-    return own
-  }
-}
-
-extension ClusterMember {
-  /// Whether the cluster has seen the member run, so that it may have voted or acknowledged entries.
-  var hasRun: Bool { !clientURLs.isEmpty || isParticipating }
 }

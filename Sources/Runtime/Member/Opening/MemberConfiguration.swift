@@ -97,6 +97,17 @@ public struct MemberConfiguration: Sendable {
   /// Whether an empty data directory bootstraps a new cluster. If false, starting with one is an error
   /// (`--initial-cluster-state existing`).
   public var allowsBootstrap = true
+  /// Whether an empty cluster needs all initial members, instead of a majority (`--bootstrap-record`).
+  package var bootstrapNeedsAllMembers = false
+  /// Whether `initialMembers` must equal the members of the cluster that a new member joins.
+  package var listsAllMembers = true
+  /// Returns the member lists of those peers at the URLs that respond.
+  package var fetchMemberLists: @Sendable ([String]) async -> [ClusterState] = { _ in [] }
+  /// Starts the process again, after the cluster has given this member another identity. If it
+  /// returns, the member fails.
+  package var onRestart: @Sendable () -> Void = {}
+  /// Whether every peer must present a certificate.
+  package var authenticatesPeers = false
   /// Whether client certificates are issued by the same CA as peer certificates.
   public var sharesCAWithClients = false
   /// How long initial members without data wait before a bootstrap. Running members of an existing cluster reconnect

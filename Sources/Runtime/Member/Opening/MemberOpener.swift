@@ -38,17 +38,8 @@ struct MemberOpener {
     } catch {
       throw MemberError(error)
     }
-    if let known {
-      identity = known
-    } else if let cluster = configuration.joining {
-      identity = try directory.join(cluster, configuration)
-    } else if configuration.allowsBootstrap {
-      identity = try directory.bootstrap(configuration)
-    } else {
-      throw .file(
-        reason: "\(configuration.dataDirectory) holds no member, and this one may not begin a "
-          + "cluster of its own; check the path, or start it with --initial-cluster-state=new")
-    }
+    var joining = JoinStateMachine(configuration.joinSettings)
+    identity = if let known { known } else { try directory.create(configuration, joining) }
 
     let stored: OpenedStorage
     let trimming = HeapTrimming(clock)
@@ -74,13 +65,27 @@ struct MemberOpener {
     settings.quotaCountsHistory = configuration.autoCompaction.quotaCountsHistory
     // This limit for followers exceeds the one for client writes, so that the leader applies backpressure first.
     settings.unwrittenBytes = 3 * configuration.engineBacklogBytes
+    let found: Replica
     let contacts: [ClusterMember]
     do throws(ReplicaError) {
-      if configuration.forcesNewCluster {
-        try Self.forceNewCluster(settings, log, store, now: clock.now())
+      found = try Replica(configuration: settings, log: log, store: store, engine: store.engine)
+      contacts = found.cluster.members.isEmpty ? try ClusterTable.contacts(store.engine) : []
+    } catch { throw Self.explain(error, directory) }
+
+    let opening: JoinStateMachine.Opening
+    do throws(JoinAdvice) {
+      opening = try joining.open(
+        .init(cluster: identity.cluster, member: identity.member), in: .init(of: found),
+        holding: directory.content(of: found), contacts: contacts)
+    } catch { throw .file(reason: error.description) }
+
+    do throws(ReplicaError) {
+      switch opening {
+      case .run: replica = found
+      case .forceNewCluster:
+        try Replica.forceNewCluster(settings, log, store, now: clock.now())
+        replica = try Replica(configuration: settings, log: log, store: store, engine: store.engine)
       }
-      replica = try Replica(configuration: settings, log: log, store: store, engine: store.engine)
-      contacts = replica.cluster.members.isEmpty ? try ClusterTable.contacts(store.engine) : []
     } catch {
       throw Self.explain(error, directory)
     }
@@ -97,7 +102,7 @@ struct MemberOpener {
       configuration: configuration, id: identity.member, instance: stored.instance, store: store,
       watches: watches,
       cluster: replica.cluster, contacts: contacts, access: replica.access,
-      history: replica.history, trimming: trimming)
+      history: replica.history, trimming: trimming, joining: joining)
   }
 
   /// Converts an error from creating the replica to one for the operator.
@@ -114,8 +119,7 @@ struct MemberOpener {
   /// Creates the peer transport, if one is configured.
   func connect() throws(MemberError) {
     guard let connect = shared.configuration.connect else { return }
-    let peerHandler = MemberPeerHandler(
-      shared: shared, directory: directory, clock: clock, initialMembers: replica.awaited ?? [])
+    let peerHandler = MemberPeerHandler(shared: shared, directory: directory, clock: clock)
     do {
       let messenger = try connect(
         PeerSetup(
@@ -133,7 +137,8 @@ struct MemberOpener {
     clock: any Clock, member: MemberID, trimming: HeapTrimming
   ) -> StorageOpener {
     var opening = StorageOpener(directory, member: member)
-    opening.canRecoverFromPeers = configuration.connect != nil && !configuration.forcesNewCluster
+    opening.joining =
+      configuration.connect == nil ? nil : JoinStateMachine(configuration.joinSettings)
     opening.logFiles = TimedLogFileSystem(
       directory.files, clock: clock, durations: durations, syncs: configuration.syncsLog)
     opening.storeConfiguration = { engine in
@@ -151,23 +156,6 @@ struct MemberOpener {
     opening.readLog = { BackgroundLogRead($0) }
     opening.notify = { configuration.log(MemberNotice($0)) }
     return opening
-  }
-
-  /// Implements `--force-new-cluster`: treats the whole log as committed, removes the other members, and flushes the
-  /// result before anything else runs.
-  private static func forceNewCluster(
-    _ settings: ReplicaConfiguration, _ log: WriteAheadLog, _ store: Store, now: MonotonicTime
-  ) throws(ReplicaError) {
-    var settings = settings
-    settings.ignoresMembership = true
-    try ClusterTable.reduce(
-      store.engine, to: settings.member, instance: settings.instance, lastIndex: log.lastIndex)
-    let replica = try Replica(
-      configuration: settings, log: log, store: store, engine: store.engine)
-    var effects: [ReplicaEffect] = []
-    replica.step(.start(now), into: &effects)
-    for case .fatal(let line) in effects { throw .engine(line) }
-    do throws(StoreError) { _ = try store.flush() } catch { throw .engine("\(error)") }
   }
 }
 

@@ -13,15 +13,8 @@ final class MemberPeerHandler: PeerHandler {
   private let directory: DataDirectory
   private let clock: any Clock
   private let membership: MembershipChanges
-  private let bootstrapGate: BootstrapGate
 
-  /// - Parameter initialMembers: the peers with which this member bootstraps a cluster.
-  init(
-    shared: SharedMemberState, directory: DataDirectory, clock: any Clock,
-    initialMembers: [MemberID]
-  ) {
-    bootstrapGate = BootstrapGate(
-      awaiting: initialMembers, delay: shared.configuration.bootstrapDelay)
+  init(shared: SharedMemberState, directory: DataDirectory, clock: any Clock) {
     self.shared = shared
     self.directory = directory
     self.clock = clock
@@ -29,7 +22,11 @@ final class MemberPeerHandler: PeerHandler {
   }
 
   func receive(_ messages: [Message]) {
-    let own = bootstrapGate.pass(messages.filter { $0.to == shared.id }, at: clock.now())
+    let own = messages.filter { $0.to == shared.id }
+    if shared.isProposing.load(ordering: .acquiring) {
+      shared.stepJoining(.messages(own, at: clock.now()))
+      return
+    }
     let canRunInline = own.allSatisfy(\.isAboutReads)
     shared.queue.add(own)
     if !canRunInline || !shared.inlineRunner.runIteration(.messages) { shared.queue.signal() }
@@ -38,28 +35,36 @@ final class MemberPeerHandler: PeerHandler {
   func unreachable(_ member: MemberID) { shared.queue.add(.unreachable(member)) }
 
   func refused(by member: MemberID, _ refusal: PeerRefusal) {
-    if refusal.code == .removed { shared.queue.add(.removed(by: member)) }
     if refusal.code == .otherHistory { changeDirectory { $0.noteConflict(with: member) } }
-    guard refusal.code == .clusterMismatch, bootstrapGate.noteClusterMismatch(of: member) else {
-      return
-    }
-    shared.configuration.log(
-      MemberNotice(
-        .error,
-        "this member does not begin the cluster, because one of its members belongs to another",
-        [.init("member", "\(member)"), .init("error", refusal.message)]))
+    let kind: JoinStateMachine.Refusal =
+      switch refusal.code {
+      case .clusterMismatch: .otherCluster
+      case .removed: .removed
+      default: .other
+      }
+    shared.stepJoining(.refused(by: member, kind))
   }
 
-  var members: [ClusterMember] { shared.cluster.withLock { $0.members } }
+  /// Whether callers may neither learn nor change anything: the member has no peers, its clients
+  /// must log in, and the peer port asks for no certificate. Adding a member opens the port.
+  private var isClosed: Bool {
+    shared.access.isEnabled && !shared.configuration.authenticatesPeers
+      && shared.cluster.withLock { $0.members.count == 1 && $0.members[0].id == shared.id }
+  }
+
+  var members: [ClusterMember] { isClosed ? [] : shared.cluster.withLock { $0.members } }
 
   var introduction: PeerIntroduction { shared.peerDirectory.withLock { $0.introduction } }
 
   func admit(_ peer: PeerIntroduction) -> PeerVerdict {
-    let (verdict, veto) = changeDirectory {
-      ($0.admit(peer, hasLeader: hasLeader), $0.bootstrapVeto(from: peer))
-    }
-    if let veto { receive([veto]) }
+    if isClosed { return verdict(on: peer) }
+    let verdict = changeDirectory { $0.admit(peer, hasLeader: hasLeader) }
+    shared.stepJoining(.handshake(peer, isMisaddressed: false))
     return verdict
+  }
+
+  func noteMisaddressed(_ peer: PeerIntroduction) {
+    shared.stepJoining(.handshake(peer, isMisaddressed: true))
   }
 
   func verdict(on peer: PeerIntroduction) -> PeerVerdict {
@@ -115,6 +120,9 @@ final class MemberPeerHandler: PeerHandler {
     reply: @escaping @Sendable (Result<Bytes, PeerRefusal>) -> Void
   ) {
     switch method {
+    case .members where isClosed:
+      let reason = "this member has no peers; add the new one first (keelsonctl member add)"
+      return reply(.failure(PeerRefusal(.forbidden, reason)))
     case .members: return reply(.success(shared.cluster.withLock { $0.withoutInstances.encoded() }))
     case .hash: return hash(payload, reply)
     default: break

@@ -59,6 +59,9 @@ public protocol PeerHandler: AnyObject, Sendable {
   /// Decides whether to accept a peer that connects or repeats its handshake. See `PeerDirectory.admit`.
   func admit(_ peer: PeerIntroduction) -> PeerVerdict
 
+  /// Reports a handshake that was refused because it is for another cluster or member.
+  func noteMisaddressed(_ peer: PeerIntroduction)
+
   /// Decides whether to accept further traffic from a peer.
   func verdict(on peer: PeerIntroduction) -> PeerVerdict
 
@@ -151,11 +154,7 @@ public struct PeerRefusal: Error, Hashable, Sendable, CustomStringConvertible {
   public var description: String { message }
 
   /// The rejection of a member whose data comes from another bootstrap or restore.
-  public static let otherHistory = PeerRefusal(
-    .otherHistory,
-    "two members have different histories under one cluster ID, and exchange no data. Members that lost their disks"
-      + " have probably bootstrapped a new cluster. Stop the members of the unwanted history, and delete their data."
-      + " If the others are not a majority, start one of them once with --force-new-cluster")
+  public static let otherHistory = PeerRefusal(.otherHistory, JoinAdvice.twoHistories.description)
 }
 
 public enum PeerCallError: Error, Hashable, Sendable {

@@ -1,6 +1,7 @@
 internal import Environment
 internal import Primitives
 internal import ReplicaCore
+internal import Storage
 internal import Synchronization
 
 /// Determines when a started member can serve clients, and logs what it waits for until then.
@@ -26,6 +27,7 @@ extension ReplicaThread {
   /// Starts a linearizable read to test whether the member has joined, and periodically logs what it waits for.
   func continueJoining(_ now: MonotonicTime) {
     if shared.hasJoined.load(ordering: .relaxed) { return }
+    noteAdmission()
     if replica.servesReadsLocally { return noteJoined() }
     if replica.canServe, !awaitsVote, !shared.queue.hasReads, !replica.awaitsReads {
       if shared.queue.add(read: { _ in }) == nil { shared.queue.signal() }
@@ -39,10 +41,38 @@ extension ReplicaThread {
   /// Marks the member as joined, after a successful linearizable read.
   func noteJoined() {
     if shared.hasJoined.load(ordering: .relaxed) { return }
+    noteAdmission()
     shared.hasData.store(true, ordering: .releasing)
     shared.hasJoined.store(true, ordering: .releasing)
     shared.publishPosition(of: replica)
     shared.notifyJoiningObserver(true)
+  }
+
+  private func noteAdmission() {
+    if !replica.isRecovering { shared.stepJoining(.admitted) }
+  }
+
+  /// Handles the member lists of peers. On this thread, no leader can admit the member meanwhile.
+  func follow(_ lists: [ClusterState]) {
+    noteAdmission()
+    // A failed replica may be about to install a snapshot.
+    guard let found = shared.stepJoining(.memberLists(replica.hasFailed ? [] : lists)) else {
+      return
+    }
+    do throws(StorageError) {
+      try directory.rejoin(found.list, as: found.identity.member)
+    } catch { return shared.fail("\(MemberError(error))") }
+
+    let event = "this member has no data, and takes the identity that its cluster has for it"
+    shared.configuration.log(
+      MemberNotice(
+        .warning, event,
+        [
+          .init("cluster", "\(found.list.cluster)"), .init("member", "\(found.identity.member)"),
+          .init("peers", found.list.members.flatMap(\.peerURLs).joined(separator: ",")),
+        ]))
+    shared.configuration.onRestart()
+    shared.fail("\(event); start it again")
   }
 
   /// Whether the member is a learner that will be promoted automatically. Its clients wait for the promotion, because a
@@ -56,9 +86,11 @@ extension ReplicaThread {
 
   private var waitingNotice: MemberNotice {
     let prefix = "this member does not serve yet: it waits for "
-    if let initialMembers = replica.awaited, !initialMembers.isEmpty {
+    let joining = shared.joining.withLock { $0 }
+    if let initialMembers = joining.awaited {
+      let needed = joining.needsAllMembers ? "all" : "a majority"
       return MemberNotice(
-        .information, prefix + "a majority of those that begin the cluster",
+        .information, prefix + "\(needed) of those that begin the cluster",
         [.init("not-heard", describe(initialMembers))])
     }
     if replica.leader != .none {
@@ -75,11 +107,7 @@ extension ReplicaThread {
       return MemberNotice(.information, prefix + "a leader", details + [lastEntryDetail])
     }
     return MemberNotice(
-      .warning,
-      prefix
-        + "a leader among those that have data. That takes a majority with its data: if that is lost for good,"
-        + " start the member with the newest data once with --force-new-cluster, and add the others as new members."
-        + " To bootstrap an empty cluster instead, stop all members and delete their data",
+      .warning, prefix + "a leader among those that have data. \(JoinAdvice.noLeader)",
       details)
   }
 

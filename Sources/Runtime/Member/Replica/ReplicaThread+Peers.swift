@@ -96,6 +96,7 @@ extension ReplicaThread {
       case .snapshotArrived(let incomingSnapshot): snapshotArrived(incomingSnapshot, now)
       case .transferLeadership(let member):
         replica.step(.transferLeadership(to: member), into: &effects)
+      case .memberLists(let lists): follow(lists)
       case .removed(let member):
         replica.step(.removalKnown(by: member), into: &effects)
         noteRemoval(now)
@@ -231,10 +232,10 @@ extension ReplicaThread {
   /// Stops a member that has lost votes or acknowledged entries. If the peers can send a snapshot, its next start
   /// reinitializes it.
   func reinitialize(_ reason: String) {
-    let cluster = shared.cluster.withLock { $0 }
-    if case .refuse(let advice) = DamageRepair.repair(for: shared.id, in: cluster) {
-      return shared.fail("\(reason); \(advice)")
-    }
+    let cluster: ClusterState
+    do throws(JoinAdvice) {
+      cluster = try JoinStateMachine().repair(shared.id, saved: shared.cluster.withLock { $0 })
+    } catch { return shared.fail("\(reason); \(error)") }
     do throws(StorageError) { try directory.noteReinitialization(cluster) } catch {
       return shared.fail("\(reason); recording that failed: \(MemberError(error))")
     }

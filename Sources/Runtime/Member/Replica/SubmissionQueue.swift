@@ -16,6 +16,8 @@ enum PeerEvent: Sendable {
   case transferLeadership(to: MemberID)
   /// A peer reports that this member was removed.
   case removed(by: MemberID)
+  /// The member lists that the `JoinStateMachine` has asked for.
+  case memberLists([ClusterState])
 }
 
 /// The replica thread's input queue, with many producers and one consumer that drains it.
