@@ -104,7 +104,7 @@ final class StatusPages: HTTPHandler {
     if query.first("serializable") == "true" {
       return respond(unhealthy: readFailure().map { "RANGE ERROR:\($0)" }, responder)
     }
-    if member.status.leader == .none { return respond(unhealthy: "RAFT NO LEADER", responder) }
+    if !member.hasLeader { return respond(unhealthy: "RAFT NO LEADER", responder) }
     if member.isQuarantined, !excluded.contains("CORRUPT") {
       return respond(unhealthy: "RANGE ERROR:\(CallStatus.corrupt.message)", responder)
     }

@@ -18,7 +18,7 @@ enum KeelsonSimulator {
       --seeds K      How many clusters to simulate, one for each seed from N on. Default: 1.
       --seconds S    Simulated seconds with load and faults. Default: 60.
       --plant NAME   Switches on a bug that must be found. Only in test builds. NAME is one of
-                     \(SimulatorPlants.all.map(\.rawValue).joined(separator: ", "))
+                     \(SimulatorPlants.names.joined(separator: ", "))
 
     If you press Ctrl-C, the simulator finishes the present cluster, and prints its report.
 
@@ -52,8 +52,9 @@ enum KeelsonSimulator {
       if isInterrupted.load(ordering: .relaxed) { break }
       // Print the replay command first, because a failed invariant terminates the process.
       let replay = options.replay(seed)
-      if options.seeds > 1 || options.plantedBug != nil { note("running: \(replay)") }
-      let cluster = SimulatedCluster(seed: seed, plantedBug: options.plantedBug)
+      if options.seeds > 1 || options.plant != nil { note("running: \(replay)") }
+      let cluster = SimulatedCluster(
+        seed: seed, plantedBug: options.plantedBug, joinBug: options.joinBug)
       total.add(cluster.run(seconds: options.seconds))
       if let violation = cluster.violation {
         complain("seed \(seed): \(violation)\nreplay with: \(replay)")

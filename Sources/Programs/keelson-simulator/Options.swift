@@ -1,4 +1,5 @@
 import Primitives
+import ReplicaCore
 
 /// A command-line error. The text is empty for `--help`.
 struct UsageError: Error {
@@ -8,13 +9,20 @@ struct UsageError: Error {
 /// The deliberate bugs that `--plant` can enable, to verify that the checkers detect them.
 enum SimulatorPlants {
   static let all = PlantedBug.allCases
+  static let promotionByDistance = "promotion-by-distance"
+  static let names = all.map(\.rawValue) + [promotionByDistance]
 }
 
 struct Options {
   var seed: UInt64 = 1
   var seeds: UInt64 = 1
   var seconds = 60
-  var plantedBug: PlantedBug?
+  var plant: String?
+
+  var plantedBug: PlantedBug? { plant.flatMap { PlantedBug(rawValue: $0) } }
+  var joinBug: JoinBug? {
+    plant == SimulatorPlants.promotionByDistance ? .promotionByDistance : nil
+  }
 
   init(_ arguments: [String]) throws(UsageError) {
     var rest = arguments[...]
@@ -26,13 +34,13 @@ struct Options {
       case "--seeds": seeds = try Self.number(flag, value, in: 1...1 << 40)
       case "--seconds": seconds = Int(try Self.number(flag, value, in: 1...86_400))
       case "--plant":
-        guard let bug = SimulatorPlants.all.first(where: { $0.rawValue == value }) else {
+        guard SimulatorPlants.names.contains(value) else {
           throw UsageError(text: "there is no fault called \(value)")
         }
         guard PlantedBug.isPossible else {
           throw UsageError(text: "this build holds no faults to plant; use a test build")
         }
-        plantedBug = bug
+        plant = value
       default: throw UsageError(text: "unknown flag \(flag)")
       }
     }
@@ -40,7 +48,7 @@ struct Options {
 
   /// The command that runs one seed again.
   func replay(_ seed: UInt64) -> String {
-    let plant = plantedBug.map { " --plant \($0.rawValue)" } ?? ""
+    let plant = plant.map { " --plant \($0)" } ?? ""
     return "keelson-simulator --seed \(seed) --seconds \(seconds)\(plant)"
   }
 

@@ -1,5 +1,8 @@
 /// Coverage points on rare code paths. A set of runs that never reaches a point has not tested that path.
 enum Mark: String, CaseIterable {
+  case restored = "a member was restored from a snapshot"
+  case forced = "a member was forced into a new cluster"
+  case distantMembers = "a cluster had slow links"
   case leaderCrash = "a leader crashed"
   case tornTail = "a torn write was truncated from the log"
   case failedDisk = "a disk failed under a member"
@@ -46,7 +49,8 @@ enum Mark: String, CaseIterable {
   case unknownOutcome = "a client never learned the outcome of its request"
   case guardRefused = "a conditional write failed"
   case forwardedWrite = "a follower forwarded a write to the leader"
-  case lostForward = "a follower never learned whether the leader got what it forwarded"
+  case lostForward = "a forwarded write or its rejection was lost"
+  case earlierRelease = "a leader could not bind a forwarded write to its term"
   case followerRead = "a follower served a linearizable read"
   case leaseExpired = "a lease expired or was revoked"
   case watchMoved = "a watch resumed at another member"

@@ -92,6 +92,9 @@ extension Member {
   /// Whether the member considers itself the leader. Cost: one atomic load.
   public var isLeader: Bool { shared.isLeading }
 
+  /// Whether the member is the leader, and has applied the entries of all earlier terms.
+  package var isServingLeader: Bool { shared.isServingLeader.load(ordering: .acquiring) }
+
   public var isLearner: Bool {
     isRestricted && shared.cluster.withLock { $0.member(id)?.isLearner ?? false }
   }

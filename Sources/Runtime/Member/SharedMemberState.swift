@@ -92,8 +92,11 @@ final class SharedMemberState: Sendable {
   let isInstallingSnapshot = Atomic<Bool>(false)
   /// Whether `Member.stop` has been called.
   let isStopping = Atomic<Bool>(false)
-  /// Whether requests can be served, locally or through the leader.
+  /// Whether requests can be served, locally or through the leader. A leadership transfer only
+  /// delays them.
   let serves = Atomic<Bool>(false)
+  /// Whether this member is the leader, and has applied the entries of all earlier terms.
+  let isServingLeader = Atomic<Bool>(false)
 
   init(
     configuration: MemberConfiguration, id: MemberID, instance: MemberInstance, store: Store,
@@ -140,7 +143,8 @@ final class SharedMemberState: Sendable {
     flushedIndex.store(replica.flushedIndex.rawValue, ordering: .relaxed)
     counters.expiredLeases.store(replica.expiredLeases, ordering: .relaxed)
     servesReads.store(replica.servesReadsLocally, ordering: .releasing)
-    serves.store(replica.canServe, ordering: .releasing)
+    serves.store(replica.isAvailable, ordering: .releasing)
+    isServingLeader.store(replica.isServing, ordering: .releasing)
     isRestricted.store(
       replica.leader == .none || !replica.isVoter || replica.isRecovering
         || !hasData.load(ordering: .relaxed) || isQuarantined.load(ordering: .acquiring),

@@ -16,6 +16,8 @@ final class ReplicaGroup {
     let instance: MemberInstance
     var replica: Replica?
     var responses: [RequestID: Result<ReplicaResponse, ProposalError>] = [:]
+    /// The proposals that the replica has forwarded. A test delivers them itself.
+    var forwarded: [ForwardedProposal] = []
     /// The reason why the replica has halted, if it has.
     var end: String?
     /// How often the replica has written its sync mark.
@@ -119,6 +121,7 @@ final class ReplicaGroup {
       case .send(let messages): mail += messages.filter { !loses($0) }
       case .respond(let id, let result): machine.responses[id] = result
       case .fatal(let line), .reinitialize(let line): machine.end = line
+      case .forward(_, let proposals): machine.forwarded += proposals
       case .retired: machine.hasRetired = true
       case .prepareLog(let work):
         work.run()

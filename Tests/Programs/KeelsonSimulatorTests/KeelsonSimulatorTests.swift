@@ -1,6 +1,9 @@
+import ClientHistory
 import Environment
 import Foundation
 import Primitives
+import Raft
+import ReplicaCore
 import Storage
 import Synchronization
 import TestSupport
@@ -46,7 +49,9 @@ struct KeelsonSimulatorTests {
   }
 
   /// Seeds that together take every rare path. `keelson-simulator --seed N --seconds 10` lists the paths of one.
-  private static let rarePathSeeds: [UInt64] = [3, 7, 9, 11, 17, 19, 21, 22, 23, 27, 32, 34, 39]
+  private static let rarePathSeeds: [UInt64] = [
+    2, 3, 4, 6, 7, 8, 9, 11, 17, 19, 21, 22, 23, 24, 27, 32, 34, 39, 52, 55,
+  ]
 
   @Test(
     "takes every rare path", .release,
@@ -87,7 +92,7 @@ struct KeelsonSimulatorTests {
     let cluster = SimulatedCluster(seed: 5)
     cluster.heal()
     cluster.run(until: cluster.now + .seconds(3))
-    let leader = try #require(cluster.leader)
+    let leader = try #require(cluster.members.first { $0.replica?.role == .leader })
     let victim = try #require(cluster.members.first { $0.id != leader.id })
     for _ in 0..<2 {
       cluster.crash(victim, losingPower: true, downMilliseconds: 1)
@@ -103,6 +108,21 @@ struct KeelsonSimulatorTests {
     #expect(cluster.report.marks[.regainedVote] == 1)
   }
 
+  @Test(
+    "finds that a distant member stays a learner if promotion depends on its distance in entries",
+    .release)
+  func distantLearner() throws {
+    for seed in 10...1_000 as ClosedRange<UInt64> where Scenario(seed: seed).hasDistantMembers {
+      let cluster = SimulatedCluster(seed: seed, joinBug: .promotionByDistance)
+      _ = cluster.run(seconds: 10)
+      guard let violation = cluster.violation else { continue }
+      #expect(violation.property == .progress)
+      try Self.simulate(seed: seed)
+      return
+    }
+    Issue.record("no seed finds the bug")
+  }
+
   @Test("behaves the same for the same seed")
   func determinism() {
     let reports = (0..<2).map { _ in SimulatedCluster(seed: 3).run(seconds: 5) }
@@ -116,20 +136,19 @@ struct KeelsonSimulatorTests {
   /// the new one.
   private static func seed(for bug: PlantedBug) -> UInt64 {
     switch bug {
-    case .newDiskVoter: 2
+    case .newDiskVoter, .earlyCut, .forgetfulVoter: 2
     case .uncheckedAppend, .earlyMark: 3
+    case .clientLimitForPeers, .trustedHeader: 4
     case .oldLeaseClock: 5
-    case .clientLimitForPeers: 11
-    case .trustedHeader: 14
     case .refusedNewcomer: 15
-    case .unconfirmedRead: 16
     case .forgottenVote: 18
-    case .blindBootstrap: 21
+    case .blindBootstrap: 47
     case .oldTermCommit: 51
     case .unalignedPieces: 53
-    case .unnotedRemainder: 60
     case .saltlessLog: 71
-    case .hastyDeparture: 129
+    case .unnotedRemainder: 89
+    case .unconfirmedRead: 104
+    case .hastyDeparture: 132
     default: 1
     }
   }

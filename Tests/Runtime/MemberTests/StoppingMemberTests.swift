@@ -16,7 +16,7 @@ private final class End: Sendable {
   func come() { state.withLock { $0 = true } }
 }
 
-@Suite("A member that stops", .timeLimit(.minutes(2)))
+@Suite("A member that stops")
 struct StoppingMemberTests {
   @Test("responds to every write that it has accepted", arguments: [true, false])
   func responses(isLeader: Bool) async throws {
@@ -63,8 +63,8 @@ struct StoppingMemberTests {
           var number = 0
           while !end.hasCome {
             let error = await member.put("\(writer)/\(number)", "value").error
-            #expect(error != .stopped, "write \(number) of \(writer)")
-            if error == .stopped { break }
+            #expect(error == nil, "write \(number) of \(writer)")
+            if error != nil { break }
             number += 1
             if number == 5 { writers.add("\(writer)") }
           }

@@ -48,8 +48,8 @@ def update(members: list[client.CoreV1Api], number: int, name: str, text: str) -
             members[(number + repeated) % len(members)].replace_namespaced_config_map(name, NAMESPACE, body)
             return repeated
         except (urllib3.exceptions.HTTPError, ApiException) as error:
-            # A leader that hands over responds with 429 and Retry-After, which clients of Kubernetes follow.
-            is_refusal = isinstance(error, ApiException) and error.status not in (0, 429, 503, 504)
+            # The member may be stopping or starting, and the election after a kill may outlast a request.
+            is_refusal = isinstance(error, ApiException) and error.status not in (0, 503, 504)
             if is_refusal or time.monotonic() > deadline:
                 sys.exit(f"update {number} was refused: {error}")
             repeated += 1

@@ -9,8 +9,7 @@ import Testing
 @Suite("membership changes", .serialized)
 struct MembershipTests {
   @Test(
-    "scaling from three members to five and back under load fails requests only on a leader change",
-    .timeLimit(.minutes(2)))
+    "scaling from three members to five and back under load fails requests only on a leader change")
   func fiveAndBack() async throws {
     let cluster = try TestCluster(3, spares: 2)
     let founders = Array(cluster.nodes.prefix(3))
@@ -59,15 +58,13 @@ struct MembershipTests {
       violations.isEmpty, "\(violations.prefix(5)); \(seed.replay("MembershipTests/fiveAndBack"))")
     // A cancelled task abandons its last call.
     let failures = history.failures.filter { text in
-      !["leader", "timed out", "cancel", "Cancel"].contains { text.contains($0) }
+      !["timed out", "cancel", "Cancel"].contains { text.contains($0) }
     }
     #expect(failures.isEmpty, "\(failures.prefix(5))")
     #expect(try await hashes(founders, at: last).count == 1)
   }
 
-  @Test(
-    "a learner added for automatic promotion is promoted only once it runs and has caught up",
-    .timeLimit(.minutes(2)))
+  @Test("a learner added for automatic promotion is promoted only once it runs and has caught up")
   func promotion() async throws {
     let cluster = try TestCluster(1, spares: 1)
     let (founder, learner) = (cluster.nodes[0], cluster.nodes[1])

@@ -78,7 +78,7 @@ extension Replica {
   ) -> LogIndex {
     var index = first
     let term = node.currentTerm
-    setAppliedTerm(term)
+    setAppliedTerm(term, into: &effects)
     while index <= last, let entry = nextPending {
       invariant(entry.index == index, "entry \(entry.index) waits where \(index) is applied")
       pendingHead += 1
@@ -105,7 +105,7 @@ extension Replica {
     do throws(LogError) {
       for entry in try entriesToApply(from: first, through: last) {
         invariant(entry.index == index, "the log gave entry \(entry.index) for \(index)")
-        setAppliedTerm(entry.term)
+        setAppliedTerm(entry.term, into: &effects)
         bytesSinceFlush += entry.payload.count + 32
         switch entry.kind {
         case .empty: break
@@ -118,7 +118,7 @@ extension Replica {
           }
           let result = execute(
             command, by: author, at: index, term: entry.term, into: &effects)
-          if !hasFailed { respond(entry.payload, result, into: &effects) }
+          if !hasFailed { respond(entry, result, into: &effects) }
         }
         if hasFailed { return index }
         index = index.next
@@ -281,10 +281,11 @@ extension Replica {
     }
   }
 
-  private func setAppliedTerm(_ term: Term) {
+  private func setAppliedTerm(_ term: Term, into effects: inout [ReplicaEffect]) {
     guard term != appliedTerm else { return }
     appliedTerm = term
     ClusterTable.put(term, into: &batch)
+    failUndecided(before: term, into: &effects)
   }
 
   private func clusterChanged(into effects: inout [ReplicaEffect]) {

@@ -8,7 +8,7 @@ internal import Synchronization
 /// Assigning an ID to the store's history, and logging the times of its revisions (ADR 17).
 extension Replica {
   /// The revision bump after a restore if the wall clock is implausible.
-  private static let fallbackJump: Int64 = 1_000_000_000
+  package static let fallbackJump: Int64 = 1_000_000_000
   /// September 2020 in microseconds of Unix time. A clock that shows an earlier time is assumed to be unset.
   private static let plausibleTimeMin: Int64 = 1_600_000_000_000_000
 

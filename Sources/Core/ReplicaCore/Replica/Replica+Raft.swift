@@ -18,7 +18,7 @@ extension Replica {
     raftEffects.removeAll(keepingCapacity: true)
     if !hasFailed { raiseCommitIndexForSelfRemoval(in: &effects) }
     if (node.role, node.leader) != before {
-      forgetForwarded(into: &effects)
+      if has(.deniedForward) { failUndecided(before: term.next, into: &effects) }
       effects.append(.statusChanged)
     }
     if !isServing, !hasFailed, let first = node.servedTermStart, first <= node.lastApplied {
@@ -42,7 +42,10 @@ extension Replica {
   /// Passes an event to Raft, and queues its effects in `raftEffects`.
   func stepNode(_ event: Raft.Event, into effects: inout [ReplicaEffect]) {
     let wasLeader = node.role == .leader
+    let (hadLeader, term) = (node.leader != .none, node.currentTerm)
     node.step(event, into: &raftEffects)
+    // A failed leader is given up within its term, before the pre-vote. A transfer skips that.
+    if hadLeader, node.currentTerm != term { successionTicks = configuration.raft.electionTicks }
     if wasLeader, node.role != .leader { endServing(into: &effects) }
   }
 
@@ -189,11 +192,12 @@ extension Replica {
     stepRaft(.transfer(to: next), into: &effects)
   }
 
-  /// Fails the pending proposals, which the next leader may still commit, and discards the lease timers.
+  /// Leaves the pending proposals to the next leader, and discards the leader's state.
   private func endServing(into effects: inout [ReplicaEffect]) {
     isServing = false
     snapshotsInFlight = [:]
     recorded = []
+    catchUpRound = nil
     renewsAtOnce = false
     if has(.oldLeaseClock) { leases.setRenewsAtOnce(false) } else { leases.reset() }
     hasQuotaProposal = false
@@ -202,8 +206,9 @@ extension Replica {
     lastTimeMark = nil
     for entry in pending[pendingHead...] {
       switch entry.origin {
-      case .client(let id), .renewal(let id, _):
-        effects.append(.respond(id, .failure(.leaderChanged)))
+      case .client(let id): awaitNextLeader(for: entry, id, into: &effects)
+      // A renewal is safe to repeat.
+      case .renewal(let id, _): effects.append(.respond(id, .failure(.noLeader)))
       case .own: break
       }
     }

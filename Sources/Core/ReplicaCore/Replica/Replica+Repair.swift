@@ -5,7 +5,8 @@ internal import Raft
 /// entries may vote at once. Any other is demoted, receives a snapshot, and is promoted again once it has caught up.
 /// Learners that were added for automatic promotion are promoted in the same way.
 extension Replica {
-  /// A member within this many entries of the leader's commit index counts as caught up.
+  /// A member within this many entries of the leader's commit index is promoted without waiting for
+  /// the end of a `CatchUpRound`.
   private static let caughtUpEntries: UInt64 = 16
 
   /// Records a member that may have lost its log. Its repair is proposed in this step or on a later tick.
@@ -39,12 +40,40 @@ extension Replica {
       }
       if hasFailed || !isServing { return }
     }
-    // A new member must publish its name before promotion. From then on, it cannot rejoin without its data.
-    let ready = cluster.members.first {
-      $0.isAutoPromoted && !$0.name.isEmpty && hasCaughtUp($0.id)
+    let commit = node.commitIndex.rawValue
+    promoteLearner(into: &effects) { matchIndex, isActive in
+      isActive && matchIndex > .zero && matchIndex.rawValue + Self.caughtUpEntries >= commit
     }
-    guard let member = ready else { return }
-    proposeRepair(.promote(member.id), into: &effects)
+  }
+
+  /// Counts a tick. At the end of a round, promotes a learner that has kept up.
+  func advanceCatchUpRound(into effects: inout [ReplicaEffect]) {
+    #if DEBUG || PLANTED_BUGS
+      if joinBug == .promotionByDistance { return }
+    #endif
+    guard isServing else { return }
+    catchUpRound?.ticksLeft -= 1
+    if let catchUpRound, catchUpRound.ticksLeft > 0 { return }
+
+    let finished = catchUpRound
+    catchUpRound = CatchUpRound(
+      target: node.lastIndex.next, ticksLeft: configuration.raft.electionTicks)
+    guard let finished else { return }
+    promoteLearner(into: &effects) { matchIndex, _ in matchIndex >= finished.target }
+  }
+
+  private func promoteLearner(
+    into effects: inout [ReplicaEffect],
+    hasCaughtUp: (_ matchIndex: LogIndex, _ isActive: Bool) -> Bool
+  ) {
+    // A new member must publish its name before promotion. From then on, it cannot rejoin without its data.
+    let ready = cluster.members.first { member in
+      member.isAutoPromoted && !member.name.isEmpty
+        && node.followers.contains {
+          $0.member == member.id && hasCaughtUp($0.matchIndex, $0.isActive)
+        }
+    }
+    if let ready { proposeRepair(.promote(ready.id), into: &effects) }
   }
 
   /// Lets the second of two voters vote if it has never participated, because no leader can be elected without it.
@@ -93,13 +122,14 @@ extension Replica {
     let updates = wanted.filter { !recorded.contains($0) }
     if !updates.isEmpty, propose(updates.map(\.command), into: &effects) { recorded += updates }
   }
+}
 
-  private func hasCaughtUp(_ member: MemberID) -> Bool {
-    node.followers.contains {
-      $0.member == member && $0.isActive && $0.matchIndex > .zero
-        && $0.matchIndex.rawValue + Self.caughtUpEntries >= node.commitIndex.rawValue
-    }
-  }
+/// One election timeout, in which a learner must replicate the log (section 4.2.1 of Ongaro's
+/// dissertation). Under load, a distant learner keeps up although it is always many entries behind.
+struct CatchUpRound {
+  /// The first entry appended in the round, so a learner that has it was also running.
+  var target: LogIndex
+  var ticksLeft: Int
 }
 
 /// A proposal by this leader to record a member's data directory ID.

@@ -70,6 +70,8 @@ extension Replica {
       }
       switch request {
       case .read: break
+      case .propose(let proposal) where isTransferring || !proposal.isValid(in: appliedTerm):
+        effects.append(.respond(proposal.id, .failure(.noLeader)))
       case .propose(let proposal)
       where !takesCommands || !canPropose(proposal, after: admission):
         effects.append(.respond(proposal.id, .failure(.tooManyRequests)))
@@ -312,7 +314,7 @@ extension Replica {
     for (origin, proposal) in admission.origins {
       index = index.next
       bytes += proposal.payload.count + 32
-      pending.append(Pending(index: index, origin: origin, proposal: proposal))
+      pending.append(Pending(index: index, origin: origin, proposal: proposal, proposedAt: now))
     }
     bytesSinceFlush += bytes
     stepRaft(.propose(admission.entries), into: &effects)

@@ -26,6 +26,7 @@ public final class Replica {
     var index: LogIndex
     var origin: Origin
     var proposal: Proposal
+    var proposedAt: MonotonicTime
   }
 
   /// The active alarms, cached because every command is checked against them.
@@ -72,7 +73,14 @@ public final class Replica {
   /// Whether leases may be renewed without the replica.
   var renewsAtOnce = false
   var node: RaftNode
-  var forwarded: ForwardedRequests
+  var undecided: UndecidedWrites
+  /// The last term of a `leaderIgnoresTerms` event.
+  var uncheckedTerm = Term.zero
+  /// Whether this leader accepts no proposals because it is transferring leadership.
+  private(set) var isTransferring = false
+  /// For how many more ticks the successor of a live leader is expected to take over.
+  var successionTicks = 0
+  var catchUpRound: CatchUpRound?
   var reads = PendingReads()
   /// Entries that have been proposed and not applied, in order, from `pendingHead` on.
   var pending: [Pending] = []
@@ -84,10 +92,10 @@ public final class Replica {
   /// The last target of a leadership transfer that this member started because it could not serve.
   var lastSuccessor = MemberID.none
   /// The term of the last applied entry, which is also written to the engine.
-  var appliedTerm: Term
+  package internal(set) var appliedTerm: Term
   var now = MonotonicTime(nanoseconds: 0)
   /// Whether this leader has applied the first entry of its term, so that it runs lease timers and accepts requests.
-  var isServing = false
+  package internal(set) var isServing = false
   /// Changes to members, alarms and the term, written to the engine with the current batch.
   var batch = EngineBatch()
   var isFlushing = false
@@ -128,6 +136,7 @@ public final class Replica {
         log.plantedBug = plantedBug
       }
     }
+    package var joinBug: JoinBug?
   #endif
   /// The members that are receiving a snapshot, each with an index that its snapshot covers. Later entries are kept in
   /// the log, or the receiver would immediately need another snapshot.
@@ -199,7 +208,7 @@ public final class Replica {
     self.history = history
     self.timeline = timeline
     hasReplicatedTimes = !times.spans.isEmpty
-    forwarded = ForwardedRequests(seed: configuration.seed)
+    undecided = UndecidedWrites(seed: configuration.seed)
     replayEnd = log.lastIndex
     self.appliedTerm = appliedTerm
     flushedIndex = store.appliedIndex
@@ -270,6 +279,8 @@ public final class Replica {
     if hasFailed || isRecovering { return false }
     return isServing || node.leader != .none && node.leader != configuration.member
   }
+  /// Whether this member can accept requests, or will as soon as a leadership transfer completes.
+  package var isAvailable: Bool { canServe || successionTicks > 0 && !hasFailed && !isRecovering }
   /// The replication progress of each other member, while this member is the leader.
   public var followers: [(member: MemberID, matchIndex: LogIndex, isActive: Bool)] {
     node.followers
@@ -314,12 +325,15 @@ public final class Replica {
     case .deletionsWritten: effects.append(.publish(store.completeRevision))
     case .tick(let now):
       advance(to: now)
+      if successionTicks == 1 { effects.append(.statusChanged) }
+      successionTicks = max(0, successionTicks - 1)
       stepRaft(.tick, into: &effects)
-      expireForwarded(into: &effects)
+      expireUndecided(into: &effects)
       expireReads(into: &effects)
       if !hasFailed { transferLeadershipIfBehind(into: &effects) }
       if !hasFailed { offerToNext(into: &effects) }
       if !hasFailed { repairMembers(into: &effects) }
+      if !hasFailed { advanceCatchUpRound(into: &effects) }
       if !hasFailed { depart(into: &effects) }
     case .messages(let messages, let now):
       advance(to: now)
@@ -333,6 +347,7 @@ public final class Replica {
       snapshotsInFlight[member] = last
       stepRaft(.snapshotSent(to: member, last: last), into: &effects)
     case .forwardRefused(let refusals): refuse(refusals, into: &effects)
+    case .leaderIgnoresTerms(let term): uncheckedTerm = max(uncheckedTerm, term)
     case .unreachable(let member): stepRaft(.unreachable(member), into: &effects)
     case .removalKnown(let member): stepRaft(.removalKnown(by: member), into: &effects)
     case .transferLeadership(let member):
@@ -340,6 +355,7 @@ public final class Replica {
         untriedVoters = node.configuration.voters.filter { $0 != member }
         offerTicks = 0
       }
+      isTransferring = true
       stepRaft(.transfer(to: member), into: &effects)
     case .prepareStop(let now):
       advance(to: now)
@@ -350,6 +366,7 @@ public final class Replica {
       proposeRemainders(into: &effects)
       markLog(atOnce: true, into: &effects)
     }
+    if isTransferring { isTransferring = node.role == .leader && !node.acceptsProposals }
     proposeTimeline(into: &effects)
     if (servesReadsLocally && !isStopping) != renewsAtOnce {
       renewsAtOnce.toggle()
@@ -370,6 +387,7 @@ public final class Replica {
     guard let position = untriedVoters.firstIndex(where: { ready.contains($0) }) else { return }
     offerTicks = 0
     let next = untriedVoters.remove(at: position)
+    isTransferring = true
     stepRaft(.transfer(to: next), into: &effects)
   }
 

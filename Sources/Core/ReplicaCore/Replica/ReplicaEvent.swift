@@ -19,6 +19,12 @@ public struct Proposal: Sendable {
   /// The encoded command, with the identity of its proposer.
   public var payload: Bytes { content.payload }
 
+  /// Whether a follower has forwarded the proposal to this member.
+  package var isForwarded: Bool { payload.first == Envelope.version }
+
+  /// Returns whether the leader of a term may append the proposal.
+  package func isValid(in term: Term) -> Bool { content.term ?? term == term }
+
   var changesMembership: Bool { content.changesMembership }
   /// Whether the command may increase the store's size.
   var mayGrow: Bool { content.mayGrow }
@@ -28,13 +34,15 @@ public struct Proposal: Sendable {
     let command: Command
     let author: CommandAuthor
     let payload: Bytes
+    let term: Term?
     let changesMembership: Bool
     let mayGrow: Bool
 
-    init(_ command: Command, _ author: CommandAuthor, _ payload: Bytes) {
+    init(_ command: Command, _ author: CommandAuthor, _ payload: Bytes, _ term: Term?) {
       self.command = command
       self.author = author
       self.payload = payload
+      self.term = term
       changesMembership = if case .membership = command { true } else { false }
       mayGrow = command.mayGrow
     }
@@ -43,11 +51,13 @@ public struct Proposal: Sendable {
   private let content: Content
 
   /// Creates a proposal. Encode the payload on the requesting thread, not on the replica thread.
+  /// - Parameter term: that of the `ForwardedProposal`.
   public init(
-    id: RequestID, command: Command, by author: CommandAuthor = .unknown, payload: Bytes
+    id: RequestID, command: Command, by author: CommandAuthor = .unknown, payload: Bytes,
+    term: Term? = nil
   ) {
     self.id = id
-    content = Content(command, author, payload)
+    content = Content(command, author, payload, term)
   }
 }
 
@@ -98,8 +108,10 @@ public enum ReplicaEvent: Sendable {
   case unreachable(MemberID)
   /// Another member rejects this member's messages, because this member was removed from the cluster.
   case removalKnown(by: MemberID)
-  /// The leader rejected forwarded proposals, or their outcome will never be known.
+  /// The leader rejected forwarded proposals, or they were certainly not sent.
   case forwardRefused([(number: UInt64, error: ProposalError)])
+  /// The leader of this term runs a release that cannot bind forwarded proposals to a term.
+  case leaderIgnoresTerms(Term)
   /// Transfer leadership to another member, if this one is the leader.
   case transferLeadership(to: MemberID)
   /// The member is about to stop, so checkpoint the remaining lease TTLs.
@@ -122,7 +134,7 @@ public enum ReplicaEffect: Sendable {
   case prepareLog(LogMaintenance)
   /// Send these to other members. Any state that they depend on is already durable.
   case send([Message])
-  /// Forward these proposals to the leader. Report those that are rejected or possibly lost with `forwardRefused`. The
+  /// Forward these proposals to the leader. Report those that are rejected or not sent with `forwardRefused`. The
   /// others complete when they are applied here.
   case forward(to: MemberID, [ForwardedProposal])
   /// Send a member a snapshot (`Store.snapshotView`, chunked by `RaftSnapshotReader`), and report with `snapshotSent`.
@@ -185,7 +197,8 @@ public struct ReplicaConfiguration: Sendable {
   public var raft: RaftSettings
   /// A random seed, unique to this member and this start. It randomizes election timeouts.
   public var seed: UInt64
-  /// The timeout of forwarded proposals. If nil, a follower rejects proposals instead of forwarding them.
+  /// How long a proposal waits for another leader to commit it. If nil, a member that is not the
+  /// leader fails its proposals at once.
   public var forwardTimeout: Duration?
   /// Leases with a longer TTL than this are checkpointed at this interval, so that a new leader does not reset them to
   /// their full TTL.

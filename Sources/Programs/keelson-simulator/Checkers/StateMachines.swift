@@ -7,10 +7,12 @@ import ReplicaCore
 /// Checks that members that have applied the same entries have the same revisions, history, leases, membership and
 /// alarms.
 struct StateMachines {
-  private(set) var history = RevisionHistory()
+  private(set) var history: RevisionHistory
   private var states: [LogIndex: Int] = [:]
   private var hashes: [[Int64]: UInt32] = [:]
   private(set) var compared = 0
+
+  init(after base: Revision = Revision(1)) { history = RevisionHistory(after: base) }
 
   /// Compares a member's changes from `revision` on with those of the other members.
   mutating func compareHistory(

@@ -71,8 +71,9 @@ extension SimulatedCluster {
   private func giveNewDisk(to victim: SimulatedMember, downMilliseconds: Int) {
     let known = victim.replica?.cluster ?? initialState
     crash(victim, losingPower: true, downMilliseconds: downMilliseconds)
-    // A member that bootstrapped alone must join, because its original flags would bootstrap a second cluster.
-    let isInitialMember = initialState.members.count > 1 && initialState.member(victim.id) != nil
+    // A member that started its cluster alone must join, or it would bootstrap a second one.
+    let hadPeers = initialState.members.count > 1 && scenario.origin != .forced
+    let isInitialMember = hadPeers && initialState.member(victim.id) != nil
     victim.replaceDisk(isInitialMember ? initialState : known, joins: !isInitialMember)
     victim.health = .recovering
     membership.weakened.append((victim.id, now))

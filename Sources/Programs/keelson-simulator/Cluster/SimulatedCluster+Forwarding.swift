@@ -5,7 +5,7 @@ import ReplicaCore
 import Simulation
 
 /// The calls that forward proposals from followers to the leader. As in the server, they are not retried: if the
-/// network loses a call or its response, the follower eventually gets an error.
+/// network loses a call or its response, the follower waits for its log or its timeout.
 struct ForwardedCalls {
   /// One proposal of a forwarded call.
   struct Pending {
@@ -33,14 +33,20 @@ extension SimulatedCluster {
       from: member.id, incarnation: member.incarnation, to: leader, proposals: proposals)
     let arrivals = arrivals(from: member.id, to: leader)
     // A connection never duplicates a call.
-    guard let arrival = arrivals.first else { return lose(call) }
+    guard let arrival = arrivals.first else { return mark(.lostForward) }
     queue.plan(.forwarded(call), at: arrival)
   }
 
   /// Delivers a call to the member that was leader when it was sent.
   func take(_ call: ForwardedCalls.Call) {
     let leader = member(call.to)
-    guard leader.isUp else { return lose(call) }
+    guard leader.isUp else { return mark(.lostForward) }
+    // The leader of every fifth term acts like a release that cannot bind proposals to a term.
+    if let term = call.proposals[0].term, term.rawValue.isMultiple(of: 5) {
+      mark(.earlierRelease)
+      respond(to: call, .leaderIgnoresTerms(term))
+      return respond(to: call, .forwardRefused(call.proposals.map { ($0.number, .noLeader) }))
+    }
     mark(.forwardedWrite)
     var requests: [ReplicaRequest] = []
     for proposal in call.proposals {
@@ -51,7 +57,9 @@ extension SimulatedCluster {
       let id = RequestID(rawValue: nextRequest)
       forwardedCalls.proposals[id] = .init(call: call, number: proposal.number)
       requests.append(
-        .propose(Proposal(id: id, command: command, by: author, payload: proposal.payload)))
+        .propose(
+          Proposal(
+            id: id, command: command, by: author, payload: proposal.payload, term: proposal.term)))
     }
     step(leader, .requests(requests, leader.time(now)))
   }
@@ -62,26 +70,17 @@ extension SimulatedCluster {
     _ id: RequestID, _ result: Result<ReplicaResponse, ProposalError>
   ) -> Bool {
     guard let pending = forwardedCalls.proposals.removeValue(forKey: id) else { return false }
-    let call = pending.call
-    let back = SimulatedNetwork.Link(from: call.to, to: call.from)
-    guard case .failure(let error) = result, error.isRefusal else { return true }
-    guard let arrival = network.arrivals(on: back, now: now).first else {
-      lose(call)
-      return true
+    if case .failure(let error) = result, error.isRefusal {
+      respond(to: pending.call, .forwardRefused([(pending.number, error)]))
     }
-    queue.plan(
-      .forwardRefused([(pending.number, error)], call.from, incarnation: call.incarnation),
-      at: arrival)
     return true
   }
 
-  /// Reports a lost connection to the forwarding member, which never learns whether its proposals arrived.
-  private func lose(_ call: ForwardedCalls.Call) {
-    mark(.lostForward)
-    let refusals = call.proposals.map { ($0.number, ProposalError.connectionLost) }
-    queue.plan(
-      .forwardRefused(refusals, call.from, incarnation: call.incarnation),
-      at: now + .milliseconds(1 + below(3_000)))
+  private func respond(to call: ForwardedCalls.Call, _ response: ReplicaEvent) {
+    let back = SimulatedNetwork.Link(from: call.to, to: call.from)
+    let arrivals = network.arrivals(on: back, now: now + scenario.delay(to: call.from))
+    guard let arrival = arrivals.first else { return mark(.lostForward) }
+    queue.plan(.forwardResponse(response, call.from, incarnation: call.incarnation), at: arrival)
   }
 }
 

@@ -27,13 +27,15 @@ extension SimulatedCluster {
   func finish() {
     let before = report.operations - report.refusals
     run(until: now + .seconds(3))
-    for _ in 0..<24 where violation == nil && recoveryProblem() != nil {
+    var hasResponses: Bool { report.operations - report.refusals >= before + 50 }
+    let deadline = now + .seconds(scenario.hasDistantMembers ? 22 : 12)
+    while now < deadline, violation == nil, recoveryProblem() != nil || !hasResponses {
       run(until: now + .milliseconds(500))
     }
     if let recoveryProblem = recoveryProblem(excusingSlowEngines: true) {
       return fail(.progress, "\(recoveryProblem): \(recoveryStatus)")
     }
-    if report.operations - report.refusals < before + 50 {
+    if !hasResponses {
       return fail(.progress, "clients get no responses")
     }
     isQuiet = true
@@ -64,7 +66,8 @@ extension SimulatedCluster {
       }
       let isSlow = other.hasWaitingEntries && other.configuration.unappliedLogBytes == 0
       if isSlow, excusingSlowEngines { continue }
-      if other.appliedIndex.rawValue + 50 < replica.appliedIndex.rawValue {
+      if other.appliedIndex.rawValue + 50 + scenario.entriesInFlight < replica.appliedIndex.rawValue
+      {
         return "\(known.id) is at \(other.appliedIndex) of \(replica.appliedIndex)"
       }
     }

@@ -124,7 +124,7 @@ extension SimulatedCluster {
     if let learner = voting.first(where: { $0.isLearner && !$0.isAutoPromoted }) {
       // Do not promote a learner that has not caught up: with two voters, the cluster could never elect a leader again.
       guard let own = member(learner.id).replica, !own.isRecovering, own.appliedIndex > .zero,
-        own.appliedIndex.rawValue + 20 >= replica.appliedIndex.rawValue
+        own.appliedIndex.rawValue + 20 + scenario.entriesInFlight >= replica.appliedIndex.rawValue
       else { return nil }
       mark(.memberPromoted)
       return .promote(learner.id)

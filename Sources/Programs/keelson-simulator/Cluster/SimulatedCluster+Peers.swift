@@ -75,7 +75,8 @@ extension SimulatedCluster {
       let route = member(sender).peers?.routes.first(where: { $0.id == receiver }),
       route.peerURLs.contains(member(receiver).address)
     else { return [] }
-    return network.arrivals(on: SimulatedNetwork.Link(from: sender, to: receiver), now: now)
+    let link = SimulatedNetwork.Link(from: sender, to: receiver)
+    return network.arrivals(on: link, now: now + scenario.delay(to: receiver))
   }
 
   func send(_ messages: [Message], from member: SimulatedMember) {

@@ -61,7 +61,8 @@ extension SimulatedCluster {
       queue.plan(.chunk(sent, transfer), at: time)
     }
     queue.plan(
-      .chunkOverdue(transfer, number: chunk.number, attempt: attempt), at: now + .milliseconds(120))
+      .chunkOverdue(transfer, number: chunk.number, attempt: attempt),
+      at: now + .milliseconds(120) + scenario.linkDelay)
   }
 
   func chunkOverdue(_ transfer: SnapshotTransfers.Transfer, number: UInt32, attempt: Int) {

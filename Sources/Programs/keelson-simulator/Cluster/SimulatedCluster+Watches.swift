@@ -10,11 +10,11 @@ struct Watcher {
   var connection: (stream: WatchStream, member: MemberID, incarnation: Int)?
 
   /// Creates a watcher of all keys, or of a narrow range.
-  init(isNarrow: Bool = false) {
+  init(after revision: Revision, isNarrow: Bool) {
     let from = Bytes((isNarrow ? "/registry/pods/default/p1" : "/").utf8)
     let end = Bytes((isNarrow ? "/registry/pods/default/p3" : "0").utf8)
     range = KeyRange(from, end: end)
-    checker = WatchChecker(after: Revision(1), from: from, end: end)
+    checker = WatchChecker(after: revision, from: from, end: end)
   }
 }
 

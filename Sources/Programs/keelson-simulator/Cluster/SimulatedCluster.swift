@@ -30,7 +30,7 @@ final class SimulatedCluster {
     case request(ReplicaRequest, MemberID, incarnation: Int)
     case overdue(RequestID)
     case forwarded(ForwardedCalls.Call)
-    case forwardRefused([(number: UInt64, error: ProposalError)], MemberID, incarnation: Int)
+    case forwardResponse(ReplicaEvent, MemberID, incarnation: Int)
     case watch
     case fault
     case operate
@@ -42,6 +42,7 @@ final class SimulatedCluster {
   let seed: UInt64
   let entropy: SeededEntropy
   let plantedBug: PlantedBug?
+  let scenario: Scenario
   let settings: SimulatedSettings
   /// Whether clients write values that mimic WAL records. Only the log's random salt distinguishes them from real ones.
   let hasForgers: Bool
@@ -81,27 +82,34 @@ final class SimulatedCluster {
   /// Initial members with new disks that could bootstrap a cluster together, until a member with data has reached them.
   var unwarnedFounders: [MemberID] = []
 
-  init(seed: UInt64, plantedBug: PlantedBug? = nil) {
+  init(seed: UInt64, plantedBug: PlantedBug? = nil, joinBug: JoinBug? = nil) {
     self.seed = seed
     self.plantedBug = plantedBug
     entropy = SeededEntropy(seed: seed)
     network = SimulatedNetwork(entropy: entropy)
     hasForgers = seed % 8 == 7
-    var settings = SimulatedSettings(entropy, forwards: seed % 4 == 1)
+    scenario = Scenario(seed: seed)
+    let isPlain = scenario == Scenario()
+    var settings = SimulatedSettings(entropy, forwards: seed % 4 == 1 || !isPlain)
+    settings.joinBug = joinBug
+    if scenario.hasDistantMembers { settings.tuneForDistance() }
     // The values that mimic WAL records target the log's first segment, so make that segment large.
     if hasForgers { (settings.segmentBytes, settings.directIO) = (1 << 20, DirectIOLayout()) }
     self.settings = settings
     plan = FaultPlan(entropy)
     membership = Membership(voters: settings.voters, learners: settings.learners)
-    let voters = (1...membership.voters).map {
+    let founders = scenario.origin == .forced ? 3 : settings.voters
+    let voters = (1...founders).map {
       Self.description(MemberID(UInt64($0)), isLearner: false)
     }
     initialState = ClusterState(cluster: Self.id, members: voters, level: .newest)
     for voter in voters { addMachine(voter.id, initialState) }
-    for number in 0..<6 { queue.plan(.client(number), at: now) }
+    if scenario.origin == .forced { forceNewCluster() }
+    if scenario.hasDistantMembers { mark(.distantMembers) }
+    for number in 0..<scenario.clients { queue.plan(.client(number), at: now) }
     queue.plan(.fault, at: now + .milliseconds(500))
     queue.plan(.operate, at: now + .milliseconds(700))
-    watchers = [Watcher(), Watcher(), Watcher(isNarrow: true)]
+    watchers = [false, false, true].map { Watcher(after: machines.history.base, isNarrow: $0) }
     queue.plan(.watch, at: now)
   }
 
@@ -122,6 +130,7 @@ final class SimulatedCluster {
       plantedBug: plantedBug)
     invariant(Int(id.rawValue) == members.count + 1, "machine \(id) after \(members.count)")
     members.append(member)
+    if scenario.origin == .restored, !joins { restore(member) }
     if plantedBug == .skippedSync { member.disk.setSkipsSyncs(true) }
     start(member)
   }
@@ -231,9 +240,9 @@ final class SimulatedCluster {
     case .overdue(let id): timeOut(id)
     case .forwarded(let call):
       if !wait(call.to, event) { take(call) }
-    case .forwardRefused(let refusals, let id, let incarnation):
+    case .forwardResponse(let response, let id, let incarnation):
       if wait(id, event) { return }
-      if member(id).incarnation == incarnation { step(member(id), .forwardRefused(refusals)) }
+      if member(id).incarnation == incarnation { step(member(id), response) }
     case .watch:
       for watcher in watchers.indices { pull(watcher) }
       queue.plan(.watch, at: now + .milliseconds(5 + below(60)))

@@ -77,6 +77,7 @@ final class SimulatedMember {
   /// The cluster to bootstrap or join while the member has no data.
   var cluster: ClusterState
   var joins: Bool
+  var forcesNewCluster = false
   private var lock: (any DirectoryLock)?
   /// The images of the disk and engines at the last two shutdowns. None is taken of an unhealthy member, or of a sole
   /// voter, which would elect itself from the stale image before any peer could detect the rollback.
@@ -180,6 +181,9 @@ final class SimulatedMember {
       let stored = try opening.open()
       var configuration = settings.replica(id, seed: entropy.next())
       configuration.instance = stored.instance
+      if forcesNewCluster {
+        try Replica.forceNewCluster(configuration, stored.log, stored.store, now: clockAtStart)
+      }
       let replica = try Replica(
         configuration: configuration, log: stored.log, store: stored.store,
         engine: stored.store.engine)
@@ -205,6 +209,7 @@ final class SimulatedMember {
   func resume(with replica: Replica, plantedBug: PlantedBug?) {
     #if DEBUG || PLANTED_BUGS
       replica.plantedBug = plantedBug
+      replica.joinBug = settings.joinBug
     #endif
     self.replica = replica
   }

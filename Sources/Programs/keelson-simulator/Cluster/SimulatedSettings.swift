@@ -26,6 +26,9 @@ struct SimulatedSettings {
   var forwards: Bool
   /// Whether a member gets new random limits and timeouts at each start.
   var hasSkewedFlags: Bool
+  /// Whether some members throttle applying when their engine falls behind.
+  var hasSlowEngines = true
+  var joinBug: JoinBug?
 
   init(_ entropy: SeededEntropy, forwards: Bool) {
     self.forwards = forwards
@@ -56,6 +59,14 @@ struct SimulatedSettings {
     hasSkewedFlags = draw([false, true])
   }
 
+  /// Sets timeouts and windows with which a member can keep up over a slow link.
+  mutating func tuneForDistance() {
+    tick = .milliseconds(50)
+    raft = RaftSettings(electionTicks: 12, heartbeatTicks: 1)
+    chunkBytes = ReplicaLimits.stateChunkBytes
+    hasSlowEngines = false
+  }
+
   /// Draws the number of voters, most often three.
   static func drawVoters(_ entropy: SeededEntropy) -> Int {
     [1, 2, 3, 3, 3, 4, 5, 5, 6, 7][Int(entropy.next(below: 10))]
@@ -72,8 +83,7 @@ struct SimulatedSettings {
       catchUpEntries: catchUpEntries, catchUpBytes: catchUpBytes, raft: raft, seed: seed,
       forwardTimeout: forwards ? .milliseconds(1_500) : nil)
     configuration.leaseCheckpointInterval = leaseCheckpointInterval
-    // Some members throttle applying when their engine falls behind.
-    configuration.unwrittenBytes = [Int.max, 20_000, 5_000][Int(seed % 3)]
+    if hasSlowEngines { configuration.unwrittenBytes = [Int.max, 20_000, 5_000][Int(seed % 3)] }
     configuration.unappliedLogBytes = [Int.max, 0][Int(seed / 3 % 2)]
     if hasSkewedFlags {
       configuration.raft.electionTicks *= [1, 1, 2][Int(seed >> 8) % 3]

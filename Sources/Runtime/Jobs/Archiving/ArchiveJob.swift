@@ -148,7 +148,7 @@ public final class ArchiveJob: Sendable {
   var leadingTerm: Term? {
     let isReady =
       isServerReady.load(ordering: .acquiring) && member.isReady && !member.isQuarantined
-    return isReady && member.isLeader ? member.term : nil
+    return isReady && member.isServingLeader ? member.term : nil
   }
 
   /// Returns the archive with the current contents of the key file.

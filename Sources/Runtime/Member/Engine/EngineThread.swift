@@ -104,7 +104,9 @@ final class EngineThread: @unchecked Sendable {
 
   /// Proposes an automatic compaction if one is due. Only the leader does, because a compaction applies to all members.
   private func proposeCompaction(_ now: MonotonicTime) {
-    guard shared.isLeading, shared.serves.load(ordering: .acquiring) else { return }
+    guard shared.isServingLeader.load(ordering: .acquiring),
+      shared.serves.load(ordering: .acquiring)
+    else { return }
     let policy = shared.configuration.compactionPolicy(shared.store)
     let revision = compactor.due(now: now, store: shared.store, policy: policy) { [shared, clock] in
       shared.revision(olderThan: $0, by: clock)

@@ -130,7 +130,9 @@ final class MemberPeerHandler: PeerHandler {
     guard shared.isLeading else {
       return reply(.failure(PeerRefusal(.notLeader, "member \(shared.id) does not lead")))
     }
-    if method == .propose { return propose(payload, from: member, reply) }
+    if method == .propose || method == .proposeInTerm {
+      return propose(payload, hasTerm: method == .proposeInTerm, from: member, reply)
+    }
     guard let numbers = try? PeerCallCodec.decodeNumbers(payload) else {
       return reply(.failure(Self.malformed))
     }
@@ -167,10 +169,10 @@ final class MemberPeerHandler: PeerHandler {
   /// Proposes the writes that a follower has forwarded. The follower learns each result by applying the entry, so the
   /// response lists only the proposals that were rejected before they entered the log.
   private func propose(
-    _ payload: Bytes, from member: MemberID,
+    _ payload: Bytes, hasTerm: Bool, from member: MemberID,
     _ reply: @escaping @Sendable (Result<Bytes, PeerRefusal>) -> Void
   ) {
-    guard let payloads = try? PeerCallCodec.decodePayloads(payload) else {
+    guard let (payloads, term) = try? PeerCallCodec.decodePayloads(payload, hasTerm: hasTerm) else {
       return reply(.failure(Self.malformed))
     }
     let outcome = ForwardOutcome(count: payloads.count) {
@@ -190,7 +192,7 @@ final class MemberPeerHandler: PeerHandler {
         continue
       }
       let proposal = Proposal(
-        id: RequestID(rawValue: 0), command: command, by: author, payload: payload)
+        id: RequestID(rawValue: 0), command: command, by: author, payload: payload, term: term)
       let submission = Submission(
         kind: .propose(proposal) { result, _ in outcome.note(index, result.refusal) },
         arrived: now, deadline: deadline)

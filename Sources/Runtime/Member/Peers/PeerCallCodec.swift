@@ -8,8 +8,10 @@ enum PeerCallCodec {
   // MARK: Proposals
 
   /// Encodes a batch of forwarded proposals, whose payloads already identify the forwarding member.
-  static func encode(_ payloads: some Collection<Bytes>) -> Bytes {
-    var writer = ByteWriter(capacity: payloads.reduce(10) { $0 + $1.count + 10 })
+  /// - Parameter term: present in a call of `proposeInTerm`.
+  static func encode(_ payloads: some Collection<Bytes>, term: Term? = nil) -> Bytes {
+    var writer = ByteWriter(capacity: payloads.reduce(20) { $0 + $1.count + 10 })
+    if let term { writer.appendVarint(term.rawValue) }
     writer.appendVarint(UInt64(payloads.count))
     for payload in payloads {
       writer.appendVarint(UInt64(payload.count))
@@ -18,8 +20,11 @@ enum PeerCallCodec {
     return writer.bytes
   }
 
-  static func decodePayloads(_ bytes: Bytes) throws(DecodingError) -> [Bytes] {
+  static func decodePayloads(_ bytes: Bytes, hasTerm: Bool) throws(DecodingError) -> (
+    payloads: [Bytes], term: Term?
+  ) {
     var reader = ByteReader(bytes)
+    let term = hasTerm ? Term(try reader.readVarint()) : nil
     let count = Int(clamping: try reader.readVarint())
     guard count <= reader.remaining else { throw .truncated }
     var payloads: [Bytes] = []
@@ -28,7 +33,7 @@ enum PeerCallCodec {
       payloads.append(try reader.readBytes(Int(clamping: try reader.readVarint())))
     }
     guard reader.isAtEnd else { throw .malformed }
-    return payloads
+    return (payloads, term)
   }
 
   /// Encodes the index and the error of each rejected proposal of a call.

@@ -100,7 +100,7 @@ public struct PeerMethod: RawRepresentable, Hashable, Sendable {
 
   public init(rawValue: UInt8) { self.rawValue = rawValue }
 
-  /// Forwards proposals to the leader.
+  /// Forwards proposals to a leader that does not know `proposeInTerm`.
   public static let propose = PeerMethod(rawValue: 1)
   /// Renews a lease on the leader.
   public static let renewLease = PeerMethod(rawValue: 2)
@@ -115,6 +115,8 @@ public struct PeerMethod: RawRepresentable, Hashable, Sendable {
   public static let promote = PeerMethod(rawValue: 7)
   /// Gets the cluster ID and the member list. The caller needs no member ID yet.
   public static let members = PeerMethod(rawValue: 8)
+  /// Forwards proposals that the leader may append only in the given term.
+  public static let proposeInTerm = PeerMethod(rawValue: 9)
 }
 
 /// A peer's rejection of a connection or a request.

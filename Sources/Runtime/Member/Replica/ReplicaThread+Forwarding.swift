@@ -2,6 +2,7 @@ internal import Environment
 internal import MVCC
 internal import Primitives
 internal import ReplicaCore
+internal import Synchronization
 
 /// Forwards the requests of a follower's clients to the leader.
 extension ReplicaThread {
@@ -29,22 +30,24 @@ extension ReplicaThread {
     let numbers = proposals.map(\.number)
     let queue = shared.queue
     guard let messenger = shared.peers else { return }
-    let payload = PeerCallCodec.encode(proposals.lazy.map(\.payload))
-    messenger.call(leader, .propose, payload, timeout: shared.configuration.requestTimeout) {
+    let term = proposals[0].term
+    let method: PeerMethod = term == nil ? .propose : .proposeInTerm
+    let payload = PeerCallCodec.encode(proposals.lazy.map(\.payload), term: term)
+    messenger.call(leader, method, payload, timeout: shared.configuration.requestTimeout) {
       result in
       switch result {
       case .success(let bytes):
-        guard let refusals = try? PeerCallCodec.decodeRefusals(bytes) else {
-          return queue.add(.forwardRefused(numbers.map { ($0, .connectionLost) }))
-        }
+        let refusals = (try? PeerCallCodec.decodeRefusals(bytes)) ?? []
         let known = refusals.filter { numbers.indices.contains($0.index) }
         // Accepted proposals are completed when this member applies them.
         if !known.isEmpty {
           queue.add(.forwardRefused(known.map { (numbers[$0.index], $0.error) }))
         }
       case .failure(let error):
-        let error = ProposalError(error)
-        queue.add(.forwardRefused(numbers.map { ($0, error) }))
+        // If the call may have arrived, the log will show its outcome.
+        guard ProposalError(error) == .noLeader else { return }
+        if let term, error.isUnknownMethod { queue.add(.leaderIgnoresTerms(term)) }
+        queue.add(.forwardRefused(numbers.map { ($0, .noLeader) }))
       }
     }
   }
@@ -61,18 +64,35 @@ extension ReplicaThread {
     case .leases: (method, payload) = (.leases, [])
     case .propose, .reads: return
     }
-    let queue = shared.queue
+    let term = replica.term
     let left = submission.deadline - clock.now()
-    messenger.call(leader, method, payload, timeout: left) { result in
+    messenger.call(leader, method, payload, timeout: left) { [shared] result in
       let numbers: Result<[Int64], ProposalError>
       switch result {
       case .success(let bytes):
         numbers = (try? PeerCallCodec.decodeResult(bytes)) ?? .failure(.connectionLost)
       case .failure(let error): numbers = .failure(ProposalError(error))
       }
-      if case .failure(.noLeader) = numbers { return queue.add(.again(submission)) }
-      submission.complete(numbers: numbers)
+      switch numbers {
+      // Lease requests are idempotent, so they are repeated until their deadline.
+      case .failure(.noLeader), .failure(.leaderChanged), .failure(.connectionLost),
+        .failure(.timeout):
+        if shared.term.load(ordering: .relaxed) == term.rawValue {
+          shared.queue.add(.again(submission))
+        } else if let refusal = shared.queue.add(submission) {
+          submission.refuse(refusal)
+        }
+      default: submission.complete(numbers: numbers)
+      }
     }
+  }
+}
+
+extension PeerCallError {
+  /// Whether the peer does not know the method. It may have tried to decode the request first.
+  fileprivate var isUnknownMethod: Bool {
+    guard case .refused(let refusal) = self else { return false }
+    return refusal.code == .unknownMethod || refusal.code == .malformed
   }
 }
 

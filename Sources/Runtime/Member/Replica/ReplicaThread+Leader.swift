@@ -13,7 +13,7 @@ extension ReplicaThread {
   }
 
   /// The voters that this member is not connected with.
-  private var disconnectedVoters: [ClusterMember] {
+  var disconnectedVoters: [ClusterMember] {
     let connected = Set((shared.peers?.peers ?? []).filter(\.isConnected).map(\.member))
     return replica.cluster.members.filter {
       !$0.isLearner && $0.id != shared.id && !connected.contains($0.id)

@@ -91,6 +91,7 @@ extension ReplicaThread {
       case .again(let submission): park(submission)
       case .forwardRefused(let refusals):
         replica.step(.forwardRefused(refusals), into: &effects)
+      case .leaderIgnoresTerms(let term): replica.step(.leaderIgnoresTerms(term), into: &effects)
       case .snapshotSent(let member, let last):
         replica.step(.snapshotSent(to: member, last: last), into: &effects)
       case .snapshotArrived(let incomingSnapshot): snapshotArrived(incomingSnapshot, now)
@@ -113,7 +114,7 @@ extension ReplicaThread {
     }
     executeEffects()
     // Retry the requests that waited for a leader, if these messages have revealed one.
-    if replica.canServe, !parked.isEmpty, contents.peerEvents.isEmpty { admitParked(at: now) }
+    if replica.canServe, !parked.isEmpty, !contents.messages.isEmpty { admitParked(at: now) }
   }
 
   private func snapshotArrived(_ incomingSnapshot: IncomingRaftSnapshot, _ now: MonotonicTime) {

@@ -174,22 +174,31 @@ final class ReplicaThread: @unchecked Sendable {
     // The remaining members may be unable to elect a leader until they learn of the removal. The replica eventually
     // gives up.
     if replica.isAnnouncingRemoval { return hasRetired }
-    let isAwaited = waiting.count > free.count
+    // A successor may need this member's vote, and its acknowledgement of the term's first entry.
+    let isInTransfer = replica.isAvailable && replica.appliedTerm < replica.term
+    let isAwaited = waiting.count > free.count || isInTransfer
     if replica.role != .leader, !isAwaited { return true }
     if let stopDeadline { return now >= stopDeadline }
     if replica.role != .leader {
       stopDeadline = now + .milliseconds(shared.configuration.electionTimeoutMilliseconds)
       return false
     }
-    let candidates = replica.followers.filter {
-      $0.isActive && replica.cluster.member($0.member)?.isLearner == false
-    }
-    guard let successor = candidates.max(by: { $0.matchIndex < $1.matchIndex }) else { return true }
+    guard let successor else { return true }
     stopDeadline = now + .milliseconds(shared.configuration.electionTimeoutMilliseconds)
     replica.step(.prepareStop(now), into: &effects)
-    replica.step(.transferLeadership(to: successor.member), into: &effects)
+    replica.step(.transferLeadership(to: successor), into: &effects)
     executeEffects()
     return false
+  }
+
+  /// The voter that can take over soonest. `isActive` alone does not show which voters run: each
+  /// quorum check resets it, and until then it holds for a member that has stopped.
+  private var successor: MemberID? {
+    let disconnected = disconnectedVoters.map(\.id)
+    let voters = replica.followers.filter { replica.cluster.member($0.member)?.isLearner == false }
+    let connected = voters.filter { !disconnected.contains($0.member) }
+    let active = (connected.isEmpty ? voters : connected).filter(\.isActive)
+    return (active.isEmpty ? connected : active).max { $0.matchIndex < $1.matchIndex }?.member
   }
 
   private func finish() {
@@ -262,6 +271,12 @@ final class ReplicaThread: @unchecked Sendable {
 
   /// Holds a request until there is a leader or it times out.
   func park(_ submission: Submission) {
+    // A follower's write goes back to that follower, unless this member can still append it.
+    if case .propose(let proposal, _) = submission.kind, proposal.isForwarded,
+      replica.role != .leader || !proposal.isValid(in: replica.term)
+    {
+      return submission.refuse(.noLeader)
+    }
     guard parked.count < ReplicaLimits.queuedProposals else {
       return submission.refuse(.tooManyRequests)
     }

@@ -142,7 +142,7 @@ private final class HeldLink: PeerMessenger {
     guard let handler = network.handler(of: receiver) else {
       return completion(.failure(.unreachable))
     }
-    if method == .propose { network.noteRequest(from: member) }
+    if method == .proposeInTerm { network.noteRequest(from: member) }
     handler.serve(method, from: member, payload) { result in
       completion(result.mapError { .refused($0) })
     }

@@ -36,11 +36,13 @@ final class ConfigMapAPI: Sendable {
   static let token = "torture"
 
   private let hosts: [String]
+  private let timeoutSeconds: Double
   private let ports: [Int]
   private let serverTrust = Mutex<ServerTrust?>(nil)
   private let connections = HTTP1ConnectionPool(countMax: 16, idleSeconds: 30)
 
-  init(hosts: [String]) {
+  init(hosts: [String], timeoutSeconds: Double = 4) {
+    self.timeoutSeconds = timeoutSeconds
     self.hosts = hosts
     ports = hosts.map { _ in LoopbackPorts.next() }
   }
@@ -88,7 +90,7 @@ final class ConfigMapAPI: Sendable {
     let trust = serverTrust.withLock { $0 }
     let response = try await withCheckedContinuation { continuation in
       request.send(
-        to: .tcp(host: hosts[index], port: ports[index]), trusting: trust, seconds: 4,
+        to: .tcp(host: hosts[index], port: ports[index]), trusting: trust, seconds: timeoutSeconds,
         limit: 1 << 24, over: connections
       ) { continuation.resume(returning: $0) }
     }.get()
