@@ -12,20 +12,29 @@ enum TortureStep: CaseIterable {
 /// The shape of one round. Each round stresses some kinds of steps and omits others (swarm testing, Groce et al. 2012): with equal
 /// weights, a long sequence such as the replacement of a member would rarely finish before another fault undoes it.
 struct TortureProfile {
+  enum Origin { case bootstrapped, restored, forced }
+
+  let origin: Origin
+  /// The delay of peer traffic to every third machine.
+  let linkDelayMilliseconds: Int
   let founderCount: Int
   /// The number of voters around which additions and removals keep the cluster.
   let voterCount: Int
   let stepCount: Int
-  /// Whether the round starts with the previous release, if its programs are given.
+  /// Whether the round starts with the previous release.
   let upgrades: Bool
   private let processes, network, membership, disks, maintenance, largePuts, repairs: Int
 
-  init(using random: inout SeededGenerator) {
+  init(seed: UInt64, using random: inout SeededGenerator) {
     func draw(_ values: Int...) -> Int { values.randomElement(using: &random)! }
-    founderCount = draw(1, 3, 3, 3, 3, 3, 3, 5)
+    let founders = draw(1, 3, 3, 3, 3, 3, 3, 5)
     voterCount = draw(2, 3, 3, 5, 5, 5, 5, 5)
     stepCount = draw(15, 20, 30)
-    upgrades = draw(0, 1) == 1
+    upgrades = draw(0, 1) == 1 && TortureSettings.previous != nil
+    // The previous release has known defects after a restore, and with distant learners.
+    origin = upgrades ? .bootstrapped : [.restored, .bootstrapped, .forced][Int(seed % 3)]
+    linkDelayMilliseconds = upgrades ? 0 : [150, 0, 0, 80, 20][Int(seed % 5)]
+    founderCount = origin == .forced ? 1 : founders
     processes = draw(0, 1, 1, 2)
     network = draw(0, 0, 1, 2)
     membership = draw(1, 2, 3)

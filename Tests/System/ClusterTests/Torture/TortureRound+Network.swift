@@ -1,3 +1,4 @@
+import Foundation
 import ProcessHarness
 
 /// Partitions between members. Clients reach both sides, so an isolated leader gets requests that it must not serve.
@@ -26,6 +27,22 @@ extension TortureRound {
     note("heal the network")
     try setBrokenLinks([])
     return true
+  }
+
+  /// Returns the URL on which a machine listens for peers. On a distant machine, it starts a relay
+  /// from the advertised URL: unlike netem, that works with every kernel and without root.
+  func listenURL(of index: Int) throws -> String {
+    let (advertised, delay) = (model[index].peerURL, profile.linkDelayMilliseconds)
+    guard delay > 0, index % 3 == 2, let port = URL(string: advertised)?.port else {
+      return advertised
+    }
+    let (host, target) = (cluster.nodes[index].host, LoopbackPorts.next())
+    let script = Programs.packageRoot + "/Tests/Support/Scripts/slow_link.py"
+    let command = ["/usr/bin/python3", script, host, "\(port)", "\(target)", "\(delay)"]
+    let words = (cluster.network?.wrapper(index) ?? []) + command
+    relays[index]?.kill()
+    relays[index] = try ChildProcess(words[0], Array(words.dropFirst()), in: folder.path)
+    return "http://\(host):\(target)"
   }
 
   private func setBrokenLinks(_ links: Set<Set<Int>>) throws {

@@ -74,8 +74,9 @@ extension TortureRound {
       if value != values[0] { drawn.append("--\(flag)=\(value)") }
     }
     var flags = [
-      "--listen-peer-urls", machine.peerURL, "--initial-advertise-peer-urls", machine.peerURL,
-      "--listen-kube-urls", workload.configMaps.url(of: index),
+      "--listen-peer-urls", try listenURL(of: index), "--initial-advertise-peer-urls",
+      machine.peerURL,
+      "--listen-kube-urls", workload.configMaps.url(of: index), "--token-auth-file", tokenFile,
     ]
     if !machine.isFounder {
       let list = Set(model.members + [index]).sorted().map { "\(name($0))=\(model[$0].peerURL)" }

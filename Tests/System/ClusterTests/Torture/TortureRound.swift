@@ -15,9 +15,12 @@ final class TortureRound {
   let workload: Workload
   /// Holds the token file and the disk images.
   let folder: TemporaryDirectory
+  let tokenFile: String
   var model: ClusterModel
   var random: SeededGenerator
   var stepNumber = 0
+  /// The processes that delay the peer traffic to distant machines.
+  var relays: [Int: ChildProcess] = [:]
   /// The member whose removal has been requested, while the result is unknown.
   var leaving: Int?
   /// The highest revision that a liveness check has written.
@@ -31,15 +34,14 @@ final class TortureRound {
   init(seed: UInt64) throws {
     self.seed = seed
     random = SeededGenerator(seed: seed)
-    profile = TortureProfile(using: &random)
+    profile = TortureProfile(seed: seed, using: &random)
     folder = try TemporaryDirectory()
-    let tokenFile = folder.path + "/tokens.csv"
+    tokenFile = folder.path + "/tokens.csv"
     try Data("\(ConfigMapAPI.token),torture,1,system:masters\n".utf8)
       .write(to: URL(filePath: tokenFile))
     cluster = try TestCluster(
       profile.founderCount, spares: Self.machineCount - profile.founderCount,
-      network: Network.isAvailable ? try Network(count: Self.machineCount) : nil,
-      flags: ["--token-auth-file", tokenFile])
+      network: Network.isAvailable ? try Network(count: Self.machineCount) : nil)
     workload = Workload(cluster: cluster, seed: random.next())
     model = ClusterModel(
       peerURLs: cluster.nodes.map { $0.peerURL("http") }, founderCount: profile.founderCount)
@@ -49,8 +51,10 @@ final class TortureRound {
   func run() async throws {
     defer {
       workload.cancel()
+      for relay in relays.values { relay.kill() }
       for node in cluster.nodes { node.process?.kill() }
     }
+    try await prepareFounders()
     try await bootstrap()
     // Each step has its own generator, so that a different outcome of one step does not shift the draws of all later ones.
     var seeds = SeededGenerator(seed: ~seed)
@@ -73,7 +77,7 @@ final class TortureRound {
   private func bootstrap() async throws {
     note("\(profile.founderCount) founders, aiming at \(profile.voterCount) voters")
     for index in model.members {
-      model[index].runsPreviousRelease = profile.upgrades && TortureSettings.previous != nil
+      model[index].runsPreviousRelease = profile.upgrades
       try start(index)
     }
     if chance(30) { _ = try await interruptStart() }
@@ -82,10 +86,15 @@ final class TortureRound {
     try await retry("the cluster does not bootstrap") {
       try workload.configMaps.trust(Array(Data(contentsOf: authority)))
     }
+    if profile.origin != .bootstrapped {
+      let base = try await retry("the revision cannot be read") { try await client(0).revision() }
+      workload.revisions.begin(after: base)
+    }
     workload.start()
     try await checkLiveness(of: model.members)
     // With its original flags and an empty disk, a sole founder would bootstrap again, as docs/clusters.md warns.
     if profile.founderCount == 1 { model[0].isFounder = false }
+    if profile.origin == .forced { for _ in 0..<2 { _ = try await add() } }
   }
 
   /// Returns false, and does nothing, if the step is not possible now.
@@ -191,7 +200,8 @@ final class TortureRound {
 
   var summary: String {
     let steps = TortureStep.allCases.compactMap { step in stepCounts[step].map { "\($0) \(step)" } }
-    return "\(workload.history.writes) writes, \(workload.history.reads) reads; "
+    return "\(profile.origin), \(profile.linkDelayMilliseconds) ms of delay; "
+      + "\(workload.history.writes) writes, \(workload.history.reads) reads; "
       + steps.joined(separator: ", ")
   }
 

@@ -21,10 +21,15 @@ final class WatchedRevisions: Sendable {
   /// The first violation that a watch has found.
   var violation: Violation? { state.withLock { $0.violation } }
 
+  /// Skips the revisions up to `base`, which a restore has compacted. No watch may be running.
+  func begin(after base: Int64) {
+    state.withLock { $0.history = RevisionHistory(after: Revision(base)) }
+  }
+
   /// Runs one watch until the task is cancelled.
   func watch(_ nodes: [Node], seed: UInt64) async {
     var random = SeededGenerator(seed: seed)
-    var checker = WatchChecker(after: Revision(1))
+    var checker = WatchChecker(after: history.base)
     while !Task.isCancelled {
       try? await follow(nodes.randomElement(using: &random)!, &checker)
       try? await Task.sleep(for: .milliseconds(50))
