@@ -127,6 +127,9 @@ struct PerformanceTarget: Sendable {
       id: "cluster-failover-most", what: "the same: p98 of 50 kills",
       demand: "at most 2 election timeouts plus 0.5 s", limit: .atMost(2.5)),
     PerformanceTarget(
+      id: "cluster-restart", what: "the longest pause of writes while the leader is restarted",
+      demand: "at most 100 ms", limit: .atMost(100)),
+    PerformanceTarget(
       id: "cluster-join",
       what: "p99 of puts while a member joins a cluster with 1 GB, divided by the usual p99",
       demand: "at most 2", limit: .atMost(2)),

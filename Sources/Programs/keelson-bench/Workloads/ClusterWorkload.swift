@@ -9,6 +9,7 @@ struct ClusterWorkload: Workload {
   func run(_ bench: Bench) async throws {
     try await loads(bench)
     if bench.wants("cluster-failover") { try await FailoverWorkload().run(bench) }
+    if bench.wants("cluster-restart") { try await RestartWorkload().run(bench) }
     if bench.wants("cluster-join") { try await JoinWorkload().run(bench) }
     if bench.wants("cluster-nodes") { try await NodesWorkload().run(bench) }
   }
