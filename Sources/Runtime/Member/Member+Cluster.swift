@@ -54,8 +54,8 @@ extension Member {
     membership.moveLeader(to: member, completion)
   }
 
-  /// Registers an observer that gets false after three election timeouts without a leader, and true when there is one
-  /// again. It runs on the replica thread and must not block.
+  /// Registers an observer that gets false after three election timeouts without a leader or when
+  /// the replica hangs, and true when there is a leader again. It must not block.
   public func observeLeader(_ observer: @escaping @Sendable (Bool) -> Void) {
     shared.leaderObservers.withLock { $0.append(observer) }
   }

@@ -86,8 +86,13 @@ extension Member {
   /// Whether the member's history may differ from the majority's, so that it must not be served. Cost: one atomic load.
   public var isQuarantined: Bool { shared.isQuarantined.load(ordering: .relaxed) }
 
-  /// Whether the member currently has a leader. Cost: one atomic load.
-  public var hasLeader: Bool { shared.leader.load(ordering: .relaxed) != 0 }
+  /// Whether the member has a leader, or leadership is being transferred. Cost: two atomic loads.
+  public var hasLeader: Bool {
+    shared.leader.load(ordering: .relaxed) != 0 || shared.serves.load(ordering: .acquiring)
+  }
+
+  /// Whether the replica hangs. The member then has no leader.
+  package var isHung: Bool { shared.watchdog.isHung }
 
   /// Whether the member considers itself the leader. Cost: one atomic load.
   public var isLeader: Bool { shared.isLeading }
@@ -135,6 +140,8 @@ extension Member {
       shared.counters.engineFlushNanoseconds.load(ordering: .relaxed)
     statistics.leaderChanges = shared.counters.leaderChanges.load(ordering: .relaxed)
     statistics.expiredLeases = shared.counters.expiredLeases.load(ordering: .relaxed)
+    statistics.lateHeartbeats = shared.counters.lateHeartbeats.load(ordering: .relaxed)
+    statistics.slowApplies = shared.counters.slowApplies.load(ordering: .relaxed)
     return statistics
   }
 }

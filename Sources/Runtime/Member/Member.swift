@@ -33,6 +33,7 @@ public final class Member: Sendable {
   private let engineThread: MemberThread
   private let deletionThread: MemberThread
   private let replicaThread: MemberThread
+  private let watchdogThread: MemberThread
   private let valueThread: MemberThread?
   private let closing: Mutex<Closing>
 
@@ -96,6 +97,7 @@ public final class Member: Sendable {
     let deletions = DeletionThread(shared, clock)
     deletionThread = try MemberThread("keelson-delete") { deletions.run() }
     replicaThread = try MemberThread("keelson-replica") { replica.run() }
+    watchdogThread = try MemberThread("keelson-monitor") { shared.watchdog.run(shared) }
     shared.inlineRunner.open(replica)
     periodicTasks.tick(clock.now())
     // If the thread that preloads values cannot be started, each value is loaded on demand.
@@ -318,6 +320,8 @@ public final class Member: Sendable {
     closing.withLock { closing in
       guard closing.isOpen else { return }
       closing.isOpen = false
+      shared.watchdog.interrupt()
+      watchdogThread.join()
       replicaThread.join()
       shared.inlineRunner.close()
       shared.servesReads.store(false, ordering: .releasing)

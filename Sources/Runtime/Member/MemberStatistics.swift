@@ -14,6 +14,8 @@ public struct MemberStatistics: Hashable, Sendable {
   public var engineFlushNanoseconds: UInt64 = 0
   public var leaderChanges: UInt64 = 0
   public var expiredLeases: UInt64 = 0
+  package var lateHeartbeats: UInt64 = 0
+  package var slowApplies: UInt64 = 0
 
   public init() {}
 }

@@ -23,6 +23,8 @@ final class SharedMemberState: Sendable {
     let engineFlushNanoseconds = Atomic<UInt64>(0)
     let expiredLeases = Atomic<UInt64>(0)
     let leaderChanges = Atomic<UInt64>(0)
+    let lateHeartbeats = Atomic<UInt64>(0)
+    let slowApplies = Atomic<UInt64>(0)
   }
 
   let configuration: MemberConfiguration
@@ -34,6 +36,7 @@ final class SharedMemberState: Sendable {
   let delayedWrites = DelayedWrites()
   /// Lets threads that queue work run the replica's loop themselves.
   let inlineRunner = InlineIterationRunner()
+  let watchdog: ReplicaWatchdog
   let counters = Counters()
   /// The durations of writes to the engine.
   let engineFeeds = Histogram(firstBoundMicroseconds: 1_000)
@@ -108,6 +111,8 @@ final class SharedMemberState: Sendable {
     isProposing = Atomic(joining.awaited != nil)
     self.configuration = configuration
     engineWork = EngineWork(backlogBytes: configuration.engineBacklogBytes)
+    watchdog = ReplicaWatchdog(
+      electionTimeoutMilliseconds: configuration.electionTimeoutMilliseconds)
     self.id = id
     self.store = store
     self.watches = watches

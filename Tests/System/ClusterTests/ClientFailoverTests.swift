@@ -59,9 +59,10 @@ struct ClientFailoverTests {
     try await writer.put("other", "1")
     try await writer.compact(before: writer.put("other", "2").header.revision)
     let sent = try await sentWatchResponses(of: cluster.nodes[0])
-    try await waitUntil("a progress notification", seconds: 60) {
+    // The first may have been created before the compaction.
+    try await waitUntil("two progress notifications", seconds: 60) {
       try await Task.sleep(for: .seconds(1))
-      return try await sentWatchResponses(of: cluster.nodes[0]) > sent
+      return try await sentWatchResponses(of: cluster.nodes[0]) >= sent + 2
     }
     try await cluster.nodes[0].terminate()
     try await cluster.nodes[1].control("put", "quiet", "news")

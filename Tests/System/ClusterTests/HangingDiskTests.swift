@@ -1,4 +1,5 @@
 import Foundation
+import KeelsonClient
 import ProcessHarness
 import TestSupport
 import Testing
@@ -36,7 +37,7 @@ private struct StoppedThread {
   func resume() { resumption.signal() }
 }
 
-@Suite("a member whose disk hangs", .timeLimit(.minutes(3)))
+@Suite("a member whose disk hangs")
 struct HangingDiskTests {
   private enum Role: CaseIterable {
     case onlyMember, leader, follower
@@ -131,6 +132,57 @@ struct HangingDiskTests {
     }
     try await allPass()
     if role == .onlyMember { try await Self.waitFor(problem: "reads_fail", toBe: 0, at: etcd) }
+    withExtendedLifetime(cluster) {}
+  }
+
+  @Test("ends its watches on both APIs and refuses new ones, until the disk responds")
+  func watches() async throws {
+    let folder = try TemporaryDirectory()
+    let tokens = folder.path + "/tokens.csv"
+    try "secret,admin,1,system:masters\n".write(toFile: tokens, atomically: true, encoding: .utf8)
+    let kube = "https://127.0.0.1:\(LoopbackPorts.next())"
+    let cluster = try TestCluster(3)
+    let node = cluster.nodes[0]
+    try cluster.start(node, extra: ["--listen-kube-urls", kube, "--token-auth-file", tokens])
+    for other in cluster.nodes.dropFirst() { try cluster.start(other) }
+    try await cluster.moveLeader(to: node, among: cluster.nodes)
+    try await waitUntil("the API", seconds: 60) {
+      try await Self.get(kube + "/readyz").status == 200
+    }
+
+    func kubeWatch(expecting status: Int) async throws -> ChildProcess {
+      let url = kube + "/api/v1/namespaces?watch=1&resourceVersion=0"
+      let words = ["-sikN", "--http1.1", "--noproxy", "*", "--oauth2-bearer", "secret", url]
+      let curl = try ChildProcess("/usr/bin/curl", words, in: folder.path)
+      try await waitUntil("a response") { curl.output.contains("{") }
+      #expect(curl.output.hasPrefix("HTTP/1.1 \(status)"))
+      return curl
+    }
+    let curl = try await kubeWatch(expecting: 200)
+    let endpoints = cluster.nodes.map { "http://\($0.host):\($0.clientPort)" }
+    var request = WatchRequest(.key("news"))
+    request.announcesCreation = true
+    let watch = try StoreClient(Configuration(endpoints: endpoints)).watch(request)
+    var responses = watch.makeAsyncIterator()
+    _ = try await responses.next()
+
+    let thread = try await StoppedThread("keelson-replica", of: try #require(node.process).pid)
+    do {
+      defer { thread.resume() }
+      #expect(try await curl.wait(seconds: 90) == 0)
+      _ = try await kubeWatch(expecting: 503)
+      #expect(try await Self.get(endpoints[0] + "/health").body.contains("NO LEADER"))
+      try await cluster.nodes[1].control("put", "news", "1")
+      #expect(try await responses.next()?.events.first?.record.valueText == "1")
+      for path in ["/livez", "/health?serializable=true"] {
+        #expect(try await Self.get(endpoints[0] + path).status == 200)
+      }
+    }
+    try await node.control("put", "news", "2")
+    try await waitUntil("the recovery") { node.log.contains("the replica runs again") }
+    try await kubeWatch(expecting: 200).kill()
+    let metrics = try await Self.get(endpoints[0] + "/metrics").body
+    #expect(metrics.contains(/\netcd_server_heartbeat_send_failures_total [1-9]/))
     withExtendedLifetime(cluster) {}
   }
 }

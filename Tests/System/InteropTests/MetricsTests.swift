@@ -95,6 +95,16 @@ struct MetricsTests {
     }
   }
 
+  @Test("slow applies are counted", arguments: [("1ns", true), ("1h", false)])
+  func slowApplies(threshold: String, isSlow: Bool) async throws {
+    try await withServer(.keelson, flags: ["--warning-unary-request-duration", threshold]) {
+      server in
+      try await exercise(server)
+      let metrics = try await page(server)
+      #expect(metrics.contains("\netcd_server_slow_apply_total 0\n") != isSlow)
+    }
+  }
+
   /// The metrics that the etcd community's alerts and dashboards query, with the labels that they select or group by.
   /// Peer traffic metrics have samples only if there are peers.
   private static let mixin: [(name: String, labels: [String])] = [

@@ -29,7 +29,7 @@ final class HealthSampler: Sendable {
   }
 
   private func checkReads() -> Problem? {
-    guard member.hasLeader, !member.isLearner, !member.isQuarantined else {
+    guard member.hasLeader || member.isHung, !member.isLearner, !member.isQuarantined else {
       samplesWithoutRead.store(0, ordering: .relaxed)
       return nil
     }

@@ -56,7 +56,10 @@ package final class MemberHealth: Sendable {
     var found: [Problem] = []
     let alarms = member.alarms.map(\.kind)
     if !member.hasLeader {
-      let advice = "Writes and most reads wait until a majority of the members is connected."
+      let advice =
+        member.isHung
+        ? "This member hangs. Check its disk."
+        : "Writes and most reads wait until a majority of the members is connected."
       found.append(Problem(.noLeader, .error, "there is no leader", advice: advice))
     }
     if alarms.contains(.corrupt) {

@@ -50,6 +50,10 @@ struct ServerMetrics {
       isCounter: true
     ) { Double(member.statistics.leaderChanges) }
     registry.computed(
+      "etcd_server_heartbeat_send_failures_total",
+      help: "Heartbeats that the leader sent more than one interval late.", isCounter: true
+    ) { Double(member.statistics.lateHeartbeats) }
+    registry.computed(
       "etcd_server_version", help: "The API level that is served.",
       labels: [("server_version", Version.etcdAPI)]
     ) { 1 }
@@ -88,6 +92,11 @@ struct ServerMetrics {
       help: "Proposals that were refused before they reached the log.",
       isCounter: true
     ) { Double(member.statistics.refusedProposals) }
+    registry.computed(
+      "etcd_server_slow_apply_total",
+      help: "Batches of writes that took longer to apply than --warning-unary-request-duration.",
+      isCounter: true
+    ) { Double(member.statistics.slowApplies) }
     registry.computed("etcd_server_quota_backend_bytes", help: "The quota, in bytes.") {
       Double(member.status.quotaBytes)
     }

@@ -22,6 +22,7 @@ extension ReplicaThread {
   /// Advances Raft by one heartbeat interval. Missed ticks are skipped, so that a paused member does not mistake its
   /// own pause for a failed leader.
   func tick(_ now: MonotonicTime) {
+    countLateHeartbeats(now)
     let keepsTicking = needsTicks || !parked.isEmpty || removalDeadline != nil
     nextTick = keepsTicking ? now + shared.configuration.tickInterval : nil
     replica.step(.tick(now), into: &effects)
@@ -49,6 +50,12 @@ extension ReplicaThread {
   /// Notifies the observer after three election timeouts without a leader, as etcd does.
   private func watchLeader() {
     let timeoutTicks = 3 * shared.configuration.raftSettings.electionTicks
+    if shared.watchdog.noteTick(expectsNext: nextTick != nil) {
+      // The watchdog has told the other threads and the observers that there is no leader.
+      leaderlessTicks = timeoutTicks
+      shared.publishPosition(of: replica)
+      shared.configuration.log(MemberNotice(.information, "the replica runs again"))
+    }
     if replica.leader == .none {
       leaderlessTicks += 1
       if leaderlessTicks == timeoutTicks {

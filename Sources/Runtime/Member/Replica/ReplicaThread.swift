@@ -369,6 +369,7 @@ final class ReplicaThread: @unchecked Sendable {
 
   /// Notifies the engine and deletion threads of unwritten changes.
   private func noteUnwritten() {
+    countSlowApply(from: logged, to: marks.applied ?? clock.now())
     shared.engineWork.noteUnwritten(by: shared.store)
     // A flush or a hash may have written the tombstones of a range deletion since the replica last checked. The
     // deletion thread then has nothing to do, and would not trigger the watches.
