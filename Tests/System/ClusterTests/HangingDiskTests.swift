@@ -4,39 +4,6 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Stops one thread of a member, as disk I/O that never returns does. The others keep running.
-private struct StoppedThread {
-  private let resumption = DispatchSemaphore(value: 0)
-
-  init(_ name: String, of pid: pid_t) async throws {
-    let tasks = "/proc/\(pid)/task"
-    @Sendable func stat(_ task: String) -> String {
-      (try? String(contentsOfFile: "\(tasks)/\(task)/stat", encoding: .utf8)) ?? ""
-    }
-    // A sleeping thread holds no lock that the others need.
-    let thread = try await eventually("\(name) to sleep") {
-      try FileManager.default.contentsOfDirectory(atPath: tasks)
-        .first { stat($0).contains("(\(name)) S") }.flatMap { Int($0) }
-    }
-    let error: Int32 = await withCheckedContinuation { [resumption] continuation in
-      // The kernel resumes a tracee when the tracing thread exits.
-      Thread.detachNewThread {
-        // Swift does not import variadic C functions.
-        typealias Ptrace = @convention(c) (Int, Int, Int, Int) -> Int
-        let ptrace = unsafeBitCast(dlsym(nil, "ptrace"), to: Ptrace.self)
-        let (seize, interrupt) = (0x4206, 0x4207)
-        let isStopped = ptrace(seize, thread, 0, 0) == 0 && ptrace(interrupt, thread, 0, 0) == 0
-        continuation.resume(returning: isStopped ? 0 : errno)
-        if isStopped { resumption.wait() }
-      }
-    }
-    guard error == 0 else { throw HarnessError("ptrace failed with errno \(error)") }
-    try await waitUntil("\(name) to stop") { stat("\(thread)").contains(") t ") }
-  }
-
-  func resume() { resumption.signal() }
-}
-
 @Suite("a member whose disk hangs")
 struct HangingDiskTests {
   private enum Role: CaseIterable {
