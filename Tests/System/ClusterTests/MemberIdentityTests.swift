@@ -2,6 +2,7 @@ import EtcdProtocol
 import Foundation
 import HTTPTransport
 import ProcessHarness
+import SwiftProtobuf
 import TestSupport
 import Testing
 
@@ -9,14 +10,17 @@ import Testing
 @Suite("a member's place in a restored, grown or forced cluster", .serialized)
 struct MemberIdentityTests {
   /// Returns a cluster whose initial members are restored, and not started yet.
-  private func restored(_ count: Int, spares: Int = 0) async throws -> TestCluster {
+  private func restored(_ count: Int, spares: Int = 0, scheme: String = "http") async throws
+    -> TestCluster
+  {
     let source = try await TestCluster.withData(1)
     defer { withExtendedLifetime(source) {} }
     let file = source.nodes[0].dataDirectory + ".db"
     try await source.nodes[0].control("snapshot", "save", file)
-    let cluster = try TestCluster(count, spares: spares)
+    let cluster = try TestCluster(count, spares: spares, scheme: scheme)
     for node in cluster.nodes.prefix(count) {
-      try #require(try await cluster.restore(node, from: file).code == 0)
+      let url = ["--initial-advertise-peer-urls", node.peerURL(scheme)]
+      try #require(try await cluster.restore(node, from: file, url).code == 0)
     }
     return cluster
   }
@@ -42,6 +46,49 @@ struct MemberIdentityTests {
     try await waits("the new identity", cluster) { founders[0].log.contains("takes the identity") }
     try cluster.start(founders[1])
     try await cluster.servesData()
+  }
+
+  @Test("a member that takes another identity serves with TLS, encryption and the Kubernetes API")
+  func newIdentityWithAllFeatures() async throws {
+    let folder = try TemporaryDirectory()
+    let (keys, tokens) = (folder.path + "/keys.yaml", folder.path + "/tokens.csv")
+    try "secret,admin,1,system:masters\n".write(toFile: tokens, atomically: true, encoding: .utf8)
+    try """
+    apiVersion: apiserver.config.k8s.io/v1
+    kind: EncryptionConfiguration
+    resources:
+    - resources: [secrets]
+      providers:
+      - aesgcm: {keys: [{name: one, secret: "\(Data(1...32).base64EncodedString())"}]}
+    """.write(toFile: keys, atomically: true, encoding: .utf8)
+    let kube = "https://127.0.0.1:\(LoopbackPorts.next())"
+    let flags = ["--peer-auto-tls", "--encryption-provider-config", keys]
+    let serving = flags + ["--listen-kube-urls", kube, "--token-auth-file", tokens]
+    func request(_ path: String, _ options: String...) async throws -> Finished {
+      let words = ["-sk", "--fail-with-body", "--noproxy", "*", "--oauth2-bearer", "secret"]
+      return try await run("/usr/bin/curl", words + options + [kube + path])
+    }
+
+    let cluster = try await restored(3, scheme: "https")
+    let (replaced, others) = (cluster.nodes[0], cluster.nodes.dropFirst())
+    try replaced.wipe()
+    try cluster.start(replaced, extra: serving)
+    let provisional = try await eventually("a status") { await replaced.status() }.header.clusterID
+    for node in others { try cluster.start(node, extra: flags) }
+    try await waits("the new identity", cluster) { replaced.log.contains("takes the identity") }
+    try await cluster.servesData()
+    #expect(try #require(await replaced.status()).header.clusterID != provisional)
+
+    // Only the leader runs the controllers that create the namespaces.
+    try await cluster.moveLeader(to: replaced, among: cluster.nodes)
+    let namespace = "/api/v1/namespaces/default"
+    try await waitUntil("the namespace", seconds: 60) { try await request(namespace).code == 0 }
+    let created = try await request(namespace + "/secrets", "--json", #"{"metadata":{"name":"s"}}"#)
+    #expect(created.code == 0, "\(created.output)")
+    let stored = try await replaced.client().range(
+      .with { $0.key = Data("/registry/secrets/default/s".utf8) })
+    #expect(stored.kvs.first?.value.starts(with: "k8s:enc:aesgcm:v1:one:".utf8) == true)
+    withExtendedLifetime((cluster, folder)) {}
   }
 
   @Test("a restored member continues alone with --force-new-cluster, and an empty one does not")
