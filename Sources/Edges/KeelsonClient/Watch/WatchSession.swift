@@ -30,6 +30,8 @@ final class WatchSession: Sendable {
     /// Whether the caller has received no response since `progressTimer` last fired.
     var isQuiet = true
     var callerProgress = CallerProgress.unwanted
+    /// That of the current stream's server; nil until the first progress request.
+    var progressOrdering: ProgressOrdering?
     var progressTimer: Task<Void, Never>?
   }
 
@@ -79,10 +81,17 @@ final class WatchSession: Sendable {
   }
 
   private func sendProgressRequest() async {
-    let stream = state.withLock { $0.isEstablished ? $0.stream : nil }
+    let (stream, slot, ordering) = state.withLock {
+      ($0.isEstablished ? $0.stream : nil, $0.slot, $0.progressOrdering)
+    }
+    guard let stream, let slot else { return }
+    if ordering == nil, let found = await client.progressOrdering(at: slot) {
+      state.withLock { if $0.stream === stream { $0.progressOrdering = found } }
+    }
+
     var message = Etcdserverpb_WatchRequest()
     message.progressRequest = Etcdserverpb_WatchProgressRequest()
-    guard let stream, let bytes: Bytes = try? message.serializedBytes() else { return }
+    guard let bytes: Bytes = try? message.serializedBytes() else { return }
     try? await stream.send(bytes)
   }
 
@@ -126,6 +135,7 @@ final class WatchSession: Sendable {
       $0.stream = stream
       $0.slot = slot
       $0.isEstablished = false
+      $0.progressOrdering = nil
       $0.fragments = []
       $0.fragmentBytes = 0
     }
@@ -184,8 +194,11 @@ final class WatchSession: Sendable {
       }
       let last = whole.events.last.map { Revision($0.kv.modRevision) }
       let delivered = last ?? Revision(message.header.revision)
-      if delivered >= state.nextRevision { state.nextRevision = delivered.next }
-      if last == nil, message.watchID == Self.progressWatchID {
+      let isRequestedProgress = last == nil && message.watchID == Self.progressWatchID
+      if !isRequestedProgress || state.progressOrdering == .afterEvents {
+        state.nextRevision = max(state.nextRevision, delivered.next)
+      }
+      if isRequestedProgress {
         if state.callerProgress == .unwanted { return .success(nil) }
         state.callerProgress = .answered
       }
