@@ -1,18 +1,23 @@
+import Foundation
 import Testing
-import XCTest
 
-/// Where all tests begin. Without this file SwiftPM looks for tests of XCTest, of which there are none, in an index of all
-/// code, and making that takes a third of the time of a build.
+/// The entry point of the test bundle. Without this file, SwiftPM would search an index of all code
+/// for XCTest cases, of which there are none, and indexing takes a third of a build's time.
 @main
 struct TestProgram {
   static func main() async {
-    // `swift test` asks for each library of tests by itself.
     if CommandLine.arguments.contains("swift-testing") {
       await Testing.__swiftPMEntryPoint() as Never
     }
-    if !CommandLine.arguments.contains("--dump-tests-json") {
-      print("There are no tests of XCTest. To run the others: swift test --enable-swift-testing")
-    }
-    XCTMain([]) as Never
+
+    // `swift test` runs a custom entry point as XCTest. The runner of `make test` takes over, which
+    // isolates the suites and starts no more servers than the machine can run.
+    let runner = URL(filePath: #filePath).appending(path: "../../scripts/run-tests").standardized
+      .path
+    let argument = CommandLine.arguments.dropFirst().first ?? ""
+    let words = [runner, Bundle.main.bundlePath, "--xctest=" + argument]
+    execv(runner, words.map { strdup($0) } + [nil])
+    perror(runner)
+    exit(1)
   }
 }
