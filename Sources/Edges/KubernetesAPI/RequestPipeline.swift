@@ -60,6 +60,7 @@ struct RequestPipeline: Sendable {
     call.assertOnLoop()
     var pipeline = RequestPipeline(call: call)
     pipeline.run(from: .checkTimeout)
+    call.logIfLoopWasBlocked(since: call.arrival)
   }
 
   /// Serves an authenticated request again, because the CRDs with which it was resolved may be outdated.
@@ -76,17 +77,24 @@ struct RequestPipeline: Sendable {
     while let stage = next {
       next = Stage(rawValue: stage.rawValue + 1)
       let outcome: StageOutcome
-      do throws(APIError) { outcome = try perform(stage) } catch { return call.reject(error) }
+      do throws(APIError) { outcome = try perform(stage) } catch {
+        guard error == .needsReader else { return call.reject(error) }
+        return call.onReaderThread { [self] in resume(from: stage) }
+      }
       switch outcome {
       case .proceed: continue
       case .finished: return
       case .suspend(let wait):
-        return wait(call) { [self, next] in
-          var pipeline = self
-          pipeline.run(from: next)
-        }
+        return wait(call) { [self, next] in resume(from: next) }
       }
     }
+  }
+
+  private func resume(from stage: Stage?) {
+    let startTime = RequestTimes.now
+    var pipeline = self
+    pipeline.run(from: stage)
+    call.logIfLoopWasBlocked(since: startTime)
   }
 
   private mutating func perform(_ stage: Stage) throws(APIError) -> StageOutcome {
@@ -251,8 +259,12 @@ struct RequestPipeline: Sendable {
       verb == .create || verb == .update || verb == .patch || verb == .delete,
       let type = path.resource.type, path.subresource != "token", !call.isNodeProxy(path)
     else { return .proceed }
-    do throws(APIError) { write = try WriteHandler(call, verb, path, type) } catch {
-      if call.crd == nil { throw error }
+    do throws(APIError) {
+      write = try call.responder.withWorkBudget { [call] () throws(APIError) in
+        try WriteHandler(call, verb, path, type)
+      }
+    } catch {
+      if call.crd == nil || error == .needsReader { throw error }
       // A newer CRD, which this member has not applied yet, may allow the body.
       return .suspend { call, _ in
         call.afterReadBarrier {

@@ -98,6 +98,11 @@ struct RunningServer: Sendable {
       requestBytes: min(TransportLimits.heldRequestBytes, memory / 16),
       wholeResponseBytes: memory * 3 / 16,
       metrics: transport)
+    let lag = Histogram()
+    metrics.histogram(
+      "keelson_event_loop_lag_seconds",
+      help: "Time that a timer waited for an event loop, sampled twice a second on each.", lag)
+    server.sampleLag { lag.observe(nanoseconds: $0) }
     let backups = try BackgroundJobs(
       settings.backups, of: member, metrics: metrics, log: configuration.log)
     let kubernetes = KubernetesServer(

@@ -68,7 +68,7 @@ public final class Member: Sendable {
     closing = Mutex(Closing(lock: opening.lock))
     membership = MembershipChanges(shared: shared, clock: clock)
 
-    let readers = try ReaderPool(threads: 4)
+    let readers = try ReaderPool(threads: ReaderPool.memberThreads)
     self.readers = readers
     shared.readers.withLock { $0 = readers }
     try opening.connect()

@@ -1,17 +1,17 @@
-internal import DequeModule
 internal import Synchronization
 
 /// The thread pool for reads that may block or be slow, so that they delay neither the event loops nor the apply path.
 ///
-/// Each API has one queue for each `Lane`. The queues are served round-robin, so a get does not wait behind a hundred
-/// lists or watch chunks. Long reads never occupy all threads, and neither do the other reads of the Kubernetes API.
+/// Each API has a `FairQueue` for each `Lane`. The queues are served round-robin, so a get does not
+/// wait behind a hundred lists. Running work cannot be preempted, so `mayStart` keeps any one user,
+/// and any one kind of work, from holding all threads.
 package final class ReaderPool: Sendable {
   package enum Lane: Int, CaseIterable, Sendable {
     /// A few keys, authentication or authorization.
     case short
-    /// Thousands of keys, the start of a list or a watch, or a very large request body.
+    /// Thousands of keys, a chunk of a list, or a very large request body.
     case bulk
-    /// The later chunks of lists and watches.
+    /// The later parts of a response, and the events of a watch that catches up.
     case stream
     /// A read that may take seconds.
     case long
@@ -23,18 +23,26 @@ package final class ReaderPool: Sendable {
     case kubernetes
   }
 
+  /// The number of reader threads of a member.
+  package static let memberThreads = 5
+
   private struct Queue {
     let api: API
-    let isLong: Bool
-    var waiting = Deque<@Sendable () -> Void>()
-    var running = 0
+    let lane: Lane
+    var waiting = FairQueue()
+  }
+
+  /// What a busy thread works on.
+  private struct Slot: Equatable {
+    let api: API
+    let lane: Lane
+    let flow: FairQueue.Flow
   }
 
   private struct State {
     let threadCount: Int
-    var queues = API.allCases.flatMap { api in
-      Lane.allCases.map { Queue(api: api, isLong: $0 == .long) }
-    }
+    var queues = API.allCases.flatMap { api in Lane.allCases.map { Queue(api: api, lane: $0) } }
+    var running: [Slot] = []
     /// The indexes of the queues that were served last, among those of long reads and among the others.
     var lastServed = (long: 0, other: 0)
     /// Idle threads that have not been woken yet. The list shares the lock with the queues. Otherwise a read could wake
@@ -42,33 +50,64 @@ package final class ReaderPool: Sendable {
     var idle: [FutexSignal] = []
     var isClosed = false
 
-    func running(isLong: Bool, of api: API? = nil) -> Int {
-      queues.reduce(0) { $1.isLong == isLong && $1.api == api ?? $1.api ? $0 + $1.running : $0 }
-    }
-
-    /// Whether a read of the queue may start. The Kubernetes API leaves one slot for a long read to lagging followers.
-    func mayStart(_ index: Int) -> Bool {
-      let (api, isLong) = (queues[index].api, queues[index].isLong)
-      if isClosed { return true }
-      if isLong, running(isLong: true) >= threadCount - 1 { return false }
-      return api == .etcd || running(isLong: isLong, of: api) < threadCount - (isLong ? 2 : 1)
-    }
-
-    private func nextQueue(isLong: Bool) -> Int? {
-      let last = isLong ? lastServed.long : lastServed.other
-      return (last + 1...last + queues.count).lazy.map { $0 % queues.count }.first {
-        queues[$0].isLong == isLong && !queues[$0].waiting.isEmpty && mayStart($0)
+    /// Returns whether work may start beside the work that is running.
+    private func mayStart(_ new: Slot) -> Bool {
+      if isClosed || running.isEmpty { return true }
+      func has(_ limit: Int, _ isCounted: (Slot) -> Bool) -> Bool {
+        isCounted(new) && running.count(where: isCounted) >= limit
       }
+      let longMax = min(3, threadCount - 1)
+      if has(longMax, { $0.lane == .long }) { return false }
+      if new.api == .etcd { return true }
+
+      // The Kubernetes API leaves room for a lagging follower, for the etcd API, and for its gets.
+      if has(longMax - 1, { $0.api == new.api && $0.lane == .long }) { return false }
+      if has(threadCount - 1, { $0.api == new.api && $0.lane != .long }) { return false }
+      if has(threadCount - 2, { $0.api == new.api && ($0.lane == .bulk || $0.lane == .stream) }) {
+        return false
+      }
+      if new.flow == .shared { return true }
+
+      // One user stays a thread below each of these limits.
+      if has(longMax - 2, { $0.flow == new.flow && $0.lane == .long }) { return false }
+      if has(threadCount - 2, { $0.flow == new.flow }) { return false }
+      return !has(threadCount - 3, { $0.flow == new.flow && $0.lane != .short })
     }
 
-    /// Dequeues the next read. Long reads go last, except that one always runs, because they could otherwise starve.
-    mutating func take() -> (body: @Sendable () -> Void, queue: Int)? {
-      let long = nextQueue(isLong: true)
-      let isLongDue = long != nil && running(isLong: true) == 0
-      guard let index = isLongDue ? long : nextQueue(isLong: false) ?? long else { return nil }
-      if index == long { lastServed.long = index } else { lastServed.other = index }
-      queues[index].running += 1
-      return (queues[index].waiting.removeFirst(), index)
+    private func next(isLong: Bool) -> (queue: Int, turn: Int)? {
+      let last = isLong ? lastServed.long : lastServed.other
+      for offset in 1...queues.count {
+        let index = (last + offset) % queues.count
+        let (api, lane) = (queues[index].api, queues[index].lane)
+        // If the lane has room, only users who hold threads are passed over, so the search is short.
+        guard (lane == .long) == isLong, queues[index].waiting.count > 0,
+          mayStart(Slot(api: api, lane: lane, flow: .shared)),
+          let turn = queues[index].waiting.nextTurn(where: {
+            mayStart(Slot(api: api, lane: lane, flow: $0))
+          })
+        else { continue }
+        return (index, turn)
+      }
+      return nil
+    }
+
+    /// Dequeues the next read. Long reads go last, but one always runs, or they could starve.
+    mutating func take() -> (body: @Sendable () -> Void, slot: Slot)? {
+      let long = next(isLong: true)
+      let isLongDue = long != nil && !running.contains { $0.lane == .long }
+      guard let (index, turn) = isLongDue ? long : next(isLong: false) ?? long else { return nil }
+      if index == long?.queue { lastServed.long = index } else { lastServed.other = index }
+
+      let (flow, body) = queues[index].waiting.take(turn: turn)
+      let slot = Slot(api: queues[index].api, lane: queues[index].lane, flow: flow)
+      running.append(slot)
+      return (body, slot)
+    }
+
+    /// Returns an idle thread to wake, if any work may start.
+    mutating func threadToWake() -> FutexSignal? {
+      if idle.isEmpty || (next(isLong: false) ?? next(isLong: true)) == nil { return nil }
+      return idle.popLast()
     }
   }
 
@@ -86,16 +125,21 @@ package final class ReaderPool: Sendable {
     }
   }
 
-  /// Queues `body`. Returns false if `queuedMax` reads wait in its queue, or the pool is closed.
+  /// The number of reads that wait for a thread.
+  package var waitingCount: Int { state.withLock { $0.queues.reduce(0) { $0 + $1.waiting.count } } }
+
+  /// Queues `body`. Returns false if its queue rejects it, or the pool is closed.
   package func run(
-    in lane: Lane = .short, for api: API = .etcd, queuedMax: Int = MemberLimits.waitingReads,
+    in lane: Lane = .short, for api: API = .etcd, of flow: FairQueue.Flow = .shared,
+    step: FairQueue.Step = .single, queuedMax: Int = MemberLimits.waitingReads,
     _ body: @escaping @Sendable () -> Void
   ) -> Bool {
     let index = api.rawValue * Lane.allCases.count + lane.rawValue
     let (isAccepted, idle) = state.withLock { state -> (Bool, FutexSignal?) in
-      if state.isClosed || state.queues[index].waiting.count >= queuedMax { return (false, nil) }
-      state.queues[index].waiting.append(body)
-      return (true, state.mayStart(index) ? state.idle.popLast() : nil)
+      guard !state.isClosed,
+        state.queues[index].waiting.append(step, of: flow, countMax: queuedMax, body)
+      else { return (false, nil) }
+      return (true, state.threadToWake())
     }
     idle?.signal()
     return isAccepted
@@ -109,17 +153,21 @@ package final class ReaderPool: Sendable {
   }
 
   private func work(_ signal: FutexSignal) {
-    var finished: Int?
+    var finished: Slot?
     while true {
-      let (next, isClosed) = state.withLock { state in
-        if let finished { state.queues[finished].running -= 1 }
+      let (next, other, isClosed) = state.withLock { state in
+        if let index = state.running.firstIndex(where: { $0 == finished }) {
+          state.running.remove(at: index)
+        }
         let next = state.take()
         // A wake-up may be spurious, so this thread may still be in the list.
         state.idle.removeAll { $0 === signal }
         if next == nil { state.idle.append(signal) }
-        return (next, state.isClosed)
+        // The finished work may have held back two reads: one of its user, and one of its lane.
+        return (next, next == nil ? nil : state.threadToWake(), state.isClosed)
       }
-      finished = next?.queue
+      other?.signal()
+      finished = next?.slot
       if let next {
         next.body()
       } else if isClosed {

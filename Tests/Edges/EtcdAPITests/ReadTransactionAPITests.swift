@@ -100,7 +100,7 @@ struct ReadTransactionAPITests {
     try await Self.fill(server, keys: 1_100)
     let store = server.member.store
     let hasGone = DispatchSemaphore(value: 0)
-    for _ in 0..<4 {
+    for _ in 0..<ReaderPool.memberThreads {
       #expect(server.member.runRead { _ = hasGone.wait(timeout: .now() + 20) })
     }
     let stream = try await server.open("KV/Txn", [:])
@@ -114,7 +114,7 @@ struct ReadTransactionAPITests {
     #expect(
       await server.call("KV/Put", AuthorizationTests.encoded(AuthorizationTests.put("a"))) == .ok)
     let ranges = store.statistics.ranges
-    for _ in 0..<4 { hasGone.signal() }
+    for _ in 0..<ReaderPool.memberThreads { hasGone.signal() }
     // Stopping first drains the queued work.
     await server.stop()
     #expect(store.statistics.ranges == ranges)

@@ -34,14 +34,16 @@ struct ReaderThreadUseTests {
   /// signalled once for each.
   static func takeReaders(of member: Member, all: Bool = false) -> DispatchSemaphore {
     let (begun, end) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
-    for number in 0..<(all ? 4 : 3) {
+    for number in 0..<(all ? ReaderPool.memberThreads : 3) {
       let read: @Sendable () -> Void = {
         begun.signal()
         _ = end.wait(timeout: .now() + 600)
       }
       #expect(number < 3 ? member.runLongRead(read) : member.runRead(read))
     }
-    for _ in 0..<(all ? 4 : 3) { #expect(begun.wait(timeout: .now() + 60) == .success) }
+    for _ in 0..<(all ? ReaderPool.memberThreads : 3) {
+      #expect(begun.wait(timeout: .now() + 60) == .success)
+    }
     return end
   }
 
@@ -127,7 +129,7 @@ struct ReaderThreadUseTests {
     await Self.put(server, "b")
     let keys = KeyRange(Bytes("k".utf8), end: Bytes("l".utf8))
     #expect(try member.store.range(RangeOperation(keys)).count == 1_101)
-    for _ in 0..<3 { end.signal() }
+    for _ in 1..<ReaderPool.memberThreads { end.signal() }
     await server.stop()
   }
 
@@ -154,7 +156,7 @@ struct ReaderThreadUseTests {
     }
     await Self.put(server, "a")
     server.services.endStreams()
-    for _ in 0..<4 { end.signal() }
+    for _ in 0..<ReaderPool.memberThreads { end.signal() }
     for stream in streams {
       await #expect(throws: CallStatus.stopped) { try await stream.receive() }
     }

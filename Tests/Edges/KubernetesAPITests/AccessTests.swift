@@ -173,11 +173,11 @@ struct AccessTests {
     await server.stop()
   }
 
-  /// Blocks all three threads that can read roles.
+  /// Blocks all four threads that can read roles.
   private static func holdReaders(of server: TestServer) async throws -> HeldThreads {
     let held = HeldThreads()
-    for _ in 0..<3 { #expect(server.api.context.readers.submit { held.hold() }) }
-    try await held.wait(for: 3)
+    for _ in 0..<4 { #expect(server.api.context.readers.submit { held.hold() }) }
+    try await held.wait(for: 4)
     return held
   }
 
@@ -204,7 +204,7 @@ struct AccessTests {
     try await Self.changeRolesAndObject(on: server)
     // The watch times out while no thread is free to read the roles.
     try await Task.sleep(for: .seconds(3))
-    held.release(3)
+    held.release(4)
     #expect(try await watch.textToEnd().contains(#""type":"MODIFIED""#))
     await server.stop()
   }
@@ -220,7 +220,7 @@ struct AccessTests {
     try await Self.changeRolesAndObject(on: server)
     // Nothing shows that the watch has found the queue full. If it comes later, the result is the same.
     try await Task.sleep(for: .milliseconds(300))
-    held.release(3)
+    held.release(4)
     let told = try await watch.text(through: "MODIFIED")
     #expect(told.contains(#""type":"MODIFIED""#) && !told.contains("ERROR"), "\(told)")
     await server.stop()

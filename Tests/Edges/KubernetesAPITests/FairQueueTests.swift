@@ -1,5 +1,7 @@
 import Foundation
-import Synchronization
+import HTTPTransport
+import Member
+import Telemetry
 import TestSupport
 import Testing
 
@@ -7,86 +9,120 @@ import Testing
 
 @Suite("Fair queuing")
 struct FairQueueTests {
-  /// A queue with one slot, whose work runs only when the test says so.
-  private final class Stepper: Sendable {
-    let done = Notices()
-    let pending = Mutex<[FairQueue.Work]>([])
-    let isOpen = Mutex(true)
+  private static let maps = "/api/v1/namespaces/shop/configmaps"
+  private static let reviews = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
 
-    func makeQueue() -> FairQueue {
-      FairQueue(slots: 1) { [self] work in
-        guard isOpen.withLock({ $0 }) else { return false }
-        pending.withLock { $0.append(work) }
-        return true
-      }
-    }
-
-    func drain() { while let work = pending.withLock({ $0.popLast() }) { work() } }
+  private static func start() async throws -> TestServer {
+    let server = try await TestServer()
+    try await server.allowEverything(to: "User", "ann")
+    _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+    return server
   }
 
-  @Test("users take turns, however much each has queued", arguments: [true, false])
-  func turns(staysOpen: Bool) {
-    let stepper = Stepper()
-    let queue = stepper.makeQueue()
-    for user in "aaaaabcb".map(String.init) {
-      #expect(queue.submit(.first, of: user) { stepper.done.append(user) })
+  /// Blocks all threads that a user may have: two for long work, and one more.
+  private static func holdThreads(of user: String, on server: TestServer) async throws
+    -> HeldThreads
+  {
+    let held = HeldThreads()
+    for lane in [ReaderPool.Lane.bulk, .bulk, .short] {
+      #expect(server.member.readers.submit(in: lane, of: .init(user: user)) { held.hold() })
     }
-    // Work that was accepted also runs if the thread pool closes.
-    stepper.isOpen.withLock { $0 = staysOpen }
-    stepper.drain()
-    #expect(stepper.done.all.joined() == "aabcabaa")
-    #expect(queue.submit(.first, of: "a") {} == staysOpen)
-  }
-
-  @Test("busy users cannot fill the queue for a new one")
-  func bounds() {
-    let stepper = Stepper()
-    let queue = stepper.makeQueue()
-    func accepted(_ count: Int, of user: (Int) -> String) -> Int {
-      (0..<count).count { queue.submit(.first, of: user($0)) {} }
-    }
-    let (perUser, total) = (
-      KubernetesLimits.waitingListsOfOneUser, KubernetesLimits.waitingObjectReads
-    )
-    #expect(accepted(2 * perUser) { _ in "one" } == 1 + perUser)
-    #expect(accepted(2 * total) { "busy\($0 % 100)" } == total - perUser)
-    #expect(accepted(2 * total) { "new\($0)" } == total)
-    stepper.drain()
-    #expect(queue.submit(.first, of: "one") {})
+    try await held.wait(for: 3)
+    return held
   }
 
   @Test(
-    "a user with many large lists gets 429, while that user's writes and other users' lists are served"
-  )
+    "a user with many large lists gets 429, while that user's writes and others' lists are served")
   func flood() async throws {
-    let server = try await TestServer()
-    try await server.allowEverything(to: "User", "ann")
-    let (queue, gate) = (server.api.context.lists, DispatchSemaphore(value: 0))
-    // Two steps occupy the slots, and the others wait.
-    let count = KubernetesLimits.largeListsOfOneUser + 2
-    for _ in 0..<count { #expect(queue.submit(.later, of: "ann") { gate.wait() }) }
-    for query in ["", "?watch=1"] {
-      let rejected = try await server.sendRequest("GET", "/api/v1/pods" + query, as: "ann")
+    let server = try await Self.start()
+    let (held, count) = (HeldThreads(), KubernetesLimits.largeListsOfOneUser + 2)
+    for _ in 0..<count {
       #expect(
-        rejected.status == 429 && rejected.head.lowercased().contains("retry-after: 1"),
-        "\(rejected.head)")
+        server.member.readers.submit(in: .bulk, of: .init(user: "ann"), step: .later) {
+          held.hold()
+        })
     }
-    let created = try await server.sendRequest(
-      "POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#, as: "ann")
-    #expect(created.status == 201)
-    #expect(
-      try await server.text(
-        "GET", "/api/v1/namespaces?fieldSelector=metadata.name%3Dshop", as: "ann"
-      ).contains("shop"))
+    try await held.wait(for: 2)
+    for query in ["", "?watch=1"] {
+      let rejected = try await server.sendRequest("GET", Self.maps + query, as: "ann")
+      #expect(rejected.status == 429)
+      #expect(rejected.head.lowercased().contains("retry-after: 1"))
+    }
 
-    async let other = server.sendRequest("GET", "/api/v1/namespaces")
-    try await waitUntil("the other user's list") { server.api.context.lists.waitingUsers == 2 }
-    for _ in 0..<2 { gate.signal() }
-    #expect(try await other.text.contains("shop"))
-    for _ in 2..<count { gate.signal() }
-    try await waitUntil("the end of the flood") {
-      try await server.sendRequest("GET", "/api/v1/pods", as: "ann").status == 200
+    let padding = String(repeating: " ", count: SizeThreshold.inlineWrite)
+    let object = #"{"metadata":{"name":"cups"}}"# + padding
+    #expect(try await server.sendRequest("POST", Self.maps, object, as: "ann").status == 201)
+    let named = Self.maps + "?fieldSelector=metadata.name%3Dcups"
+    #expect(try await server.text("GET", named, as: "ann").contains("cups"))
+    #expect(try await server.text("GET", Self.maps).contains("cups"))
+
+    held.release(count)
+    try await held.wait(for: count)
+    #expect(try await server.sendRequest("GET", Self.maps, as: "ann").status == 200)
+    await server.stop()
+  }
+
+  @Test(
+    "large reviews and a watch that catches up wait for their user's threads, and others do not")
+  func longWork() async throws {
+    let server = try await Self.start()
+    let first = try await server.create("first")
+    for number in 0..<8 {
+      try await server.create("c\(number)", data: String(repeating: "x", count: 4_000))
     }
+    let held = try await Self.holdThreads(of: "ann", on: server)
+
+    let watch = try await server.watch(
+      Self.maps + "?watch=1&labelSelector=l&resourceVersion=\(first)", as: "ann")
+    let review = #"{"spec":{"resourceAttributes":{"verb":"get"}}}"#
+    let large = [("application/json", 2_000), ("application/yaml", 70_000)].map { type, size in
+      let body = review + String(repeating: " ", count: size)
+      return Task {
+        try await server.sendRequest("POST", Self.reviews, body, as: "ann", type: type)
+      }
+    }
+    try await waitUntil("three waiting steps") { server.member.readers.waitingCount == 3 }
+    #expect(try await server.text("GET", Self.maps).contains("first"))
+    #expect(try await server.sendRequest("POST", Self.reviews, review, as: "ann").status == 201)
+    try await waitUntil("the same three steps") { server.member.readers.waitingCount == 3 }
+
+    held.release(3)
+    for request in large { #expect(try await request.value.status == 201) }
+    #expect(try await watch.text(through: #""name":"c7""#).split(separator: "\n").count == 8)
+    await server.stop()
+  }
+
+  @Test("a small request with much work moves from the event loop to its user's queue")
+  func expansion() async throws {
+    let server = try await Self.start()
+    try await server.create("m")
+    let held = try await Self.holdThreads(of: "admin", on: server)
+    // Each copy doubles the array.
+    let copies = String(repeating: #"{"op":"copy","from":"/x","path":"/x/-"},"#, count: 10)
+    let text = String(repeating: "x", count: 800)
+    let patch =
+      #"[{"op":"add","path":"/x","value":["\#(text)"]},\#(copies){"op":"remove","path":"/x"}]"#
+    try #require(patch.utf8.count <= SizeThreshold.inlineWrite)
+    async let response = server.sendRequest(
+      "PATCH", Self.maps + "/m", patch, type: "application/json-patch+json")
+    try await waitUntil("the waiting patch") { server.member.readers.waitingCount == 1 }
+    held.release(3)
+    #expect(try await response.status == 200)
+    await server.stop()
+  }
+
+  @Test("a list is dropped when its client has left")
+  func abandoned() async throws {
+    let server = try await Self.start()
+    let registry = MetricRegistry()
+    server.api.context.metrics.register(in: registry)
+    let held = try await Self.holdThreads(of: "admin", on: server)
+    let connection = try server.begin("GET", Self.maps)
+    try await waitUntil("the waiting list") { server.member.readers.waitingCount == 1 }
+    try connection.close()
+    try await waitUntil("the cancellation") { server.lastResponder?.isCancelled == true }
+    held.release(3)
+    try await waitUntil("the dropped list") { registry.exposition().contains(#"code="504"} 1"#) }
     await server.stop()
   }
 }

@@ -8,7 +8,7 @@ import Testing
 @Suite("Long reads")
 struct LongReadTests {
 
-  @Test("leave one thread for other reads, and one for those of etcd clients")
+  @Test("leave threads for other reads, and one for those of etcd clients")
   func threads() async throws {
     let server = try await TestServer()
     let readers = server.member.readers
@@ -33,8 +33,8 @@ struct LongReadTests {
     let (held, other) = (HeldThreads(), HeldThreads())
     #expect(server.member.runRead { other.hold() })
     try await other.wait(for: 1)
-    for _ in 0..<3 { #expect(readers.submit { held.hold() }) }
-    try await held.wait(for: 3)
+    for _ in 0..<4 { #expect(readers.submit { held.hold() }) }
+    try await held.wait(for: 4)
     let done = Notices()
     for (line, count) in [(ReaderPool.Lane.stream, 4), (.bulk, 2), (.short, 1)] {
       for number in 1...count {
@@ -49,7 +49,7 @@ struct LongReadTests {
       done.all == ["bulk 1", "stream 1", "short 1", "bulk 2", "stream 2", "stream 3", "stream 4"])
     last.release(1)
     other.release(1)
-    held.release(2)
+    held.release(3)
     await server.stop()
   }
 

@@ -63,14 +63,22 @@ final class Notices: Sendable {
   }
 }
 
-/// Serves as if each connection had presented a verified client certificate.
-private struct CertifiedClients: HTTPHandler {
+/// Passes requests to the API, as if their connections had presented `certificate`, if there is one.
+private final class TestHandler: HTTPHandler {
   let api: KubernetesAPI
-  let certificate: Bytes
+  let certificate: Bytes?
+  let lastResponder = Mutex<HTTPResponder?>(nil)
+
+  init(api: KubernetesAPI, certificate: Bytes?) {
+    (self.api, self.certificate) = (api, certificate)
+  }
 
   func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     var request = request
-    request.peer = PeerIdentity(remoteAddress: "", certificates: [certificate])
+    if let certificate {
+      request.peer = PeerIdentity(remoteAddress: "", certificates: [certificate])
+    }
+    lastResponder.withLock { $0 = responder }
     api.handle(request, responder: responder)
   }
 }
@@ -86,6 +94,7 @@ final class TestServer: Sendable {
   private let transport = TransportMetrics()
   private let server = HTTPServer(eventLoops: 2)
   private let folder: TemporaryDirectory
+  private let handler: TestHandler
   let port: Int
   static let token = "a-token"
   private static let users =
@@ -126,16 +135,15 @@ final class TestServer: Sendable {
     ) { log.append($0) }
     var configuration = ServerConfiguration()
     configuration.metrics = transport
-    if let certificate {
-      configuration.http = CertifiedClients(api: api, certificate: certificate)
-    } else {
-      configuration.http = api
-    }
+    handler = TestHandler(api: api, certificate: certificate)
+    configuration.http = handler
     let endpoint = try await server.bind(
       to: .tcp(host: "127.0.0.1", port: 0), configuration: configuration)
     guard case .tcp(_, let port) = endpoint else { throw HarnessError("\(endpoint) has no port") }
     self.port = port
   }
+
+  var lastResponder: HTTPResponder? { handler.lastResponder.withLock { $0 } }
 
   func stop() async {
     api.endWatches()

@@ -2,13 +2,14 @@ internal import Dispatch
 internal import Member
 internal import Synchronization
 
-/// The thread on which a member plans applies. Plans block on disk reads and need a deep stack,
-/// and with one thread they leave the other processors to ordinary requests.
+/// The threads on which a member plans applies, apart from the readers: a plan can take minutes.
+/// There are two, because `ApplyQueue` lets each user hold only one.
 final class ApplyExecutor: TaskExecutor {
-  /// Nil if the thread cannot be started.
+  /// Nil if no thread can be started.
   static let shared: ApplyExecutor? = {
     let executor = ApplyExecutor()
-    return (try? MemberThread("keelson-apply") { executor.run() }).map { _ in executor }
+    let threads = (0..<2).compactMap { _ in try? MemberThread("keelson-apply") { executor.run() } }
+    return threads.isEmpty ? nil : executor
   }()
 
   private let jobs = Mutex<[UnownedJob]>([])

@@ -183,7 +183,7 @@ extension KubernetesCall {
       return completion(error)
     }
     let startTime = RequestTimes.now
-    let isAccepted = context.readers.submit {
+    let isAccepted = submit(in: .short) {
       self.times.add(.queue, since: startTime)
       do throws(APIError) {
         // Shutdown waits for the queue to drain, so queued work fails fast.

@@ -47,9 +47,10 @@ extension KubernetesCall {
     audit?.note(response: body, in: form.encoding)
     if body.count >= SizeThreshold.compression, acceptsGzip {
       let plain = all
-      let isAccepted = context.readers.submit(
+      let isAccepted = submit(
         in: .bulk, isLong: body.count >= Self.longCompressedBytes
       ) {
+        if self.responder.isCancelled { return self.send(status, plain) }
         var fields = plain
         fields.append(Self.compressionHeaders)
         self.send(status, fields, GzipStream().compress(body, isLast: true))

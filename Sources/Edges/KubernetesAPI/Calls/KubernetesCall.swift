@@ -31,10 +31,12 @@ final class KubernetesCall: @unchecked Sendable {
   var rerunCount = 0
   /// The resource's deprecation warning, which error responses carry too.
   var deprecation: String?
-  private let arrival: MonotonicTime
+  let arrival: MonotonicTime
   var subject: RequestSubject?
   /// Whether the response has not started yet.
   private var isInFlight = true
+  /// Whether the request was logged for blocking its event loop. Confined to that loop.
+  private var hasBlockedLoop = false
   let times = RequestTimes()
   var authorization = AuthorizationState()
   /// The continue token for a 410 response, with which a list resumes at the newest revision.
@@ -49,9 +51,6 @@ final class KubernetesCall: @unchecked Sendable {
   let audit: AuditedRequest?
 
   var kinds: ResourceTable { served.table }
-
-  /// The body size in bytes above which a request queues with lists, because it takes far longer than a typical write.
-  private static let bulkBytes = 65_536
 
   init(
     _ context: KubernetesContext, _ request: HTTPRequest, _ responder: HTTPResponder,
@@ -100,12 +99,25 @@ final class KubernetesCall: @unchecked Sendable {
 
   private func logIfSlow(after nanoseconds: Int64) {
     guard context.slowRequests.includes(nanoseconds: nanoseconds, times) else { return }
-    context.slowRequests.note(
-      .init(
-        verb: RequestMetrics.verb(of: request, subject?.verb),
-        resource: subject?.resource.name ?? "",
-        target: request.path + (request.query.map { "?\($0)" } ?? ""), user: sender.name,
-        remoteAddress: request.peer.remoteAddress), nanoseconds: nanoseconds, times)
+    context.slowRequests.note(logged, nanoseconds: nanoseconds, times)
+  }
+
+  /// Logs the request, once, if it has run on its event loop for too long since `start`.
+  func logIfLoopWasBlocked(since start: MonotonicTime) {
+    let nanoseconds = context.metrics.nanoseconds(since: start)
+    guard nanoseconds > context.slowRequests.nanosecondsMax, responder.loop.isCurrent,
+      !hasBlockedLoop
+    else { return }
+    hasBlockedLoop = true
+    context.slowRequests.noteBlockedLoop(by: logged, nanoseconds: nanoseconds)
+  }
+
+  /// Reads only what the event loop alone writes, because a reader thread may have the request.
+  private var logged: SlowRequestLog.Request {
+    SlowRequestLog.Request(
+      verb: RequestMetrics.verb(of: request, subject?.verb), resource: subject?.resource.name ?? "",
+      target: request.path + (request.query.map { "?\($0)" } ?? ""), user: sender.name,
+      remoteAddress: request.peer.remoteAddress)
   }
 
   /// Runs `body`, and responds with the error if it throws.
@@ -127,6 +139,8 @@ final class KubernetesCall: @unchecked Sendable {
       let revision = self.context.member.store.currentRevision
       self.responder.execute {
         self.times.add(.majority, since: startTime)
+        let resumeTime = RequestTimes.now
+        defer { self.logIfLoopWasBlocked(since: resumeTime) }
         switch result {
         case .success: self.reauthorize(through: revision, then: body)
         case .failure(.tooManyRequests): self.reject(.tooManyRequests)
@@ -145,50 +159,9 @@ final class KubernetesCall: @unchecked Sendable {
     afterReadBarrier(body)
   }
 
-  var readerLane: ReaderPool.Lane { request.body.count > Self.bulkBytes ? .bulk : .short }
-
-  /// Runs `body` on a reader thread, which may block on disk I/O. Responds with 429 if the queue is full.
-  /// - Parameter lane: the queue to wait in. By default, the size of the request body selects it.
-  func onReaderThread(
-    in lane: ReaderPool.Lane? = nil, isLong: Bool = false,
-    _ body: @escaping @Sendable () -> Void
-  ) {
-    let isAccepted = context.readers.submit(in: lane ?? readerLane, isLong: isLong, queued(body))
-    if !isAccepted { reject(.tooManyRequests) }
-  }
-
-  /// Runs the first step of a list on a reader thread, in turn with other users. Responds with 429 if this user has too
-  /// many lists waiting.
-  func inListQueue(isLong: Bool = false, _ body: @escaping @Sendable () -> Void) {
-    if !listQueue(isLong: isLong).submit(.first, of: requester.name, queued(body)) {
-      reject(.tooManyRequests)
-    }
-  }
-
-  func listQueue(isLong: Bool) -> FairQueue { isLong ? context.longLists : context.lists }
-
-  /// Wraps work that is about to wait in a queue.
-  private func queued(_ body: @escaping @Sendable () -> Void) -> @Sendable () -> Void {
-    let startTime = RequestTimes.now
-    return {
-      self.times.add(.queue, since: startTime)
-      // Shutdown waits for the queue to drain, so queued work fails fast.
-      self.context.streams.isClosed ? self.reject(.stopping) : body()
-    }
-  }
-
   /// The request's attributes, derived from its method, path and query without the resource table.
   var attributes: RequestAttributes {
     RequestAttributes(method: request.method, path: request.path, query)
-  }
-}
-
-extension KubernetesCall {
-  /// The threads on which this request's writes run.
-  var threads: ObjectTransaction.Threads {
-    ObjectTransaction.Threads(
-      execute: { [responder] in responder.execute($0) },
-      read: { [readers = context.readers, readerLane] in readers.submit(in: readerLane, $0) })
   }
 }
 

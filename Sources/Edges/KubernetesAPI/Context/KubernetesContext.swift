@@ -53,9 +53,6 @@ final class KubernetesContext: Sendable {
     }
   }
   let readers: ReaderPool
-  /// The queues in which lists wait for `readers`. The second is for steps that may take seconds.
-  let lists: FairQueue
-  let longLists: FairQueue
   let selectorIndexes: SelectorIndexes
   let journals = ChangeJournals()
   let services: ServiceIndex
@@ -126,12 +123,6 @@ final class KubernetesContext: Sendable {
     kinds = ResourceTableCache(store, options.runtimeConfig)
     let readers = member.readers
     self.readers = readers
-    // The Kubernetes API has three reader threads, and two for long reads. One stays free for single objects and index builds.
-    // The slots bound what these add to the pool's queues.
-    lists = FairQueue(slots: 2) { readers.run(in: .bulk, for: .kubernetes, queuedMax: .max, $0) }
-    longLists = FairQueue(slots: 1) {
-      readers.run(in: .long, for: .kubernetes, queuedMax: .max, $0)
-    }
     self.authenticator = RequestAuthenticator(
       clients, member, store, readers, metrics.authentication, log: log)
     discovery = DocumentCache(serverAddress: serverAddress) { [streams] in

@@ -8,7 +8,6 @@ internal import Primitives
 internal import Registry
 internal import Requests
 internal import Serialization
-internal import Synchronization
 
 /// Serves `deletecollection`: deletes the matching objects one at a time, and responds with a list of them.
 ///
@@ -25,7 +24,6 @@ final class DeleteCollectionHandler: @unchecked Sendable {
   /// The revision at which `records` was read.
   private var revision = Revision.zero
   private var next = 0
-  private let isAbandoned = Atomic<Bool>(false)
 
   init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType) throws(APIError) {
     self.call = call
@@ -35,7 +33,9 @@ final class DeleteCollectionHandler: @unchecked Sendable {
     selector = try ListOptions(call.query, type, version: version).selector
     try call.negotiateFormat(for: .list, isCustom: type.isCustom)
     writer = ResponseEncoder(type, version: version, form: call.form)
-    options = try call.deletionOptions(call.writeOptions(.deleteCollection))
+    options = try call.responder.withWorkBudget { () throws(APIError) in
+      try call.deletionOptions(call.writeOptions(.deleteCollection))
+    }
     if options.ignoresReadError {
       let error = FieldError.invalid(
         WriteOptions.ignoreReadError, true,
@@ -46,7 +46,6 @@ final class DeleteCollectionHandler: @unchecked Sendable {
 
   func start() {
     call.afterReadBarrier {
-      self.call.responder.onCancel = { self.isAbandoned.store(true, ordering: .relaxed) }
       self.call.inListQueue(isLong: self.isLong) { self.read() }
     }
   }
@@ -59,10 +58,12 @@ final class DeleteCollectionHandler: @unchecked Sendable {
 
   private func read() {
     find { outcome in
-      if self.isAbandoned.load(ordering: .relaxed) { return }
+      if self.call.responder.isCancelled { return }
       self.call.rejectingErrors { () throws(APIError) in
         try self.call.checkCRD()
-        self.records = try outcome.get().filter { self.selector.matches(StoredRecord($0)) }
+        self.records = try outcome.get().filter {
+          !self.call.responder.isCancelled && self.selector.matches(StoredRecord($0))
+        }
         self.call.responder.execute { self.deleteNext() }
       }
     }
@@ -83,7 +84,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
       return completion(.success(records))
     }
     converter.convert(
-      records, while: { !self.isAbandoned.load(ordering: .relaxed) }, completion: completion)
+      records, while: { !self.call.responder.isCancelled }, completion: completion)
   }
 
   private func deleteNext() {

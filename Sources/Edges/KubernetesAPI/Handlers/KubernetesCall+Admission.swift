@@ -7,6 +7,17 @@ internal import Registry
 internal import Requests
 
 extension KubernetesCall {
+  /// Decodes the body of a request that stores nothing.
+  func decode(_ body: Bytes, for path: ObjectPath, _ options: WriteOptions) throws(APIError)
+    -> ObjectBody
+  {
+    try responder.withWorkBudget { () throws(APIError) in
+      try ObjectBody(
+        body, ObjectEncoding(contentType: header("content-type")), as: path.resource.kind,
+        kinds: kinds, validation: options.fieldValidation)
+    }
+  }
+
   /// Passes a request that stores nothing through admission.
   /// - Parameter body: gets the admitted object and the warnings, unless the request is denied.
   func admit(

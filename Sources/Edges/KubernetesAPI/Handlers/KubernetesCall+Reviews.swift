@@ -17,10 +17,7 @@ extension KubernetesCall {
     try negotiateFormatWithoutTable()
     let options = try writeOptions(.create)
     let legacy = LegacyReview(request.body, for: path.resource)
-    let decoded = try ObjectBody(
-      legacy?.request ?? request.body, ObjectEncoding(contentType: header("content-type")),
-      as: path.resource.kind,
-      kinds: kinds, validation: options.fieldValidation)
+    let decoded = try decode(legacy?.request ?? request.body, for: path, options)
     audit?.note(decoded.object)
     let review = Review(
       path.resource, namespace: path.namespace, options: options, authorizer: context.authorizer,
@@ -42,12 +39,13 @@ extension KubernetesCall {
   ) throws(APIError) {
     guard let token = review.token(in: object, context.authenticator.rules) else {
       return try withCurrentAuthorizers(for: review.subject(of: object)) {
-        respond(review.response(to: object))
+        self.offloadingIfLarge { respond(review.response(to: object)) }
       }
     }
     context.authenticator.reviewToken(token.text, for: token.audiences) { result in
       self.rejectingErrors { () throws(APIError) in
-        respond(review.response(to: object, about: try result.get()))
+        let verdict = try result.get()
+        self.offloadingIfLarge { respond(review.response(to: object, about: verdict)) }
       }
     }
   }

@@ -14,9 +14,7 @@ extension KubernetesCall {
   func issueToken(_ path: ObjectPath) throws(APIError) {
     try negotiateFormatWithoutTable()
     let options = try writeOptions(.create)
-    let decoded = try ObjectBody(
-      request.body, ObjectEncoding(contentType: header("content-type")), as: path.resource.kind,
-      kinds: kinds, validation: options.fieldValidation)
+    let decoded = try decode(request.body, for: path, options)
     let tokenRequest = TokenRequest(
       path.name ?? "", in: path.namespace ?? "", options: options,
       rules: context.authenticator.rules,

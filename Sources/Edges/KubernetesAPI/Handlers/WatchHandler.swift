@@ -26,6 +26,8 @@ final class WatchHandler: @unchecked Sendable {
   private var revision = Revision.zero
   /// The events up to `revision` that a resumed watch has missed. They are sent first.
   private var backlog: [WatchEvent] = []
+  /// The stored size of the events that were encoded since the watch was last up to date.
+  private var burstBytes = 0
   private var isReading = false
   private var isPumping = false
   /// Whether an event batch awaits authorization, conversion or encoding. A reader thread may own `changes` meanwhile.
@@ -60,6 +62,8 @@ final class WatchHandler: @unchecked Sendable {
   /// The maximum stored size in bytes of one batch, and the maximum number of events encoded on the event loop.
   private static let batchBytes = 65_536
   private static let batchEvents = 256
+  /// The same size for a watch with a selector, which decodes each object for itself.
+  private static let selectedBytes = 16_384
 
   init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType) throws(APIError) {
     self.call = call
@@ -252,6 +256,7 @@ final class WatchHandler: @unchecked Sendable {
       let isDrained = lastRevision.map { call.context.member.watches.published >= $0 }
       switch stream.next(maxBytes: Self.batchBytes, isLast: &isLast) {
       case .none:
+        if !isReading { burstBytes = 0 }
         guard let isDrained, !isReading else { return }
         if isDrained { return end() }
         return call.responder.schedule(afterSeconds: ChunkLimits.retrySeconds) { [weak self] in
@@ -262,6 +267,7 @@ final class WatchHandler: @unchecked Sendable {
         self.isFragment = isFragment
         if !isFragment { self.revision = revision }
         deliver(events, revision)
+        if isLast { burstBytes = 0 }
         if isLast, !needsRecheck, lastRevision == nil { return }
       case .progress(_, let revision):
         self.revision = max(self.revision, revision)
@@ -289,7 +295,7 @@ final class WatchHandler: @unchecked Sendable {
   }
 
   private func continueHistory(_ stream: WatchStream, mayTakeLong: Bool) {
-    let isAccepted = call.context.readers.submit(in: .stream, isLong: mayTakeLong) {
+    let isAccepted = call.submit(in: .stream, isLong: mayTakeLong) {
       let isDone = stream.readHistory(mayTakeLong: mayTakeLong)
       self.call.responder.execute {
         if isDone { self.resume() } else { self.continueHistory(stream, mayTakeLong: true) }
@@ -374,7 +380,7 @@ final class WatchHandler: @unchecked Sendable {
       return send(events)
     }
     (isEncoding, isConverting) = (true, true)
-    let isAccepted = call.context.readers.submit(in: .stream) {
+    let isAccepted = call.submit(in: .stream) {
       self.call.context.convertedRecords.convert(visible.records, by: converter) { outcome in
         self.call.responder.execute {
           if self.stream == nil { return }
@@ -398,7 +404,7 @@ final class WatchHandler: @unchecked Sendable {
     then body: @escaping @Sendable () -> Void
   ) {
     isEncoding = true
-    let isAccepted = call.context.readers.submit {
+    let isAccepted = call.submit {
       let outcome = Result(catching: work)
       self.call.responder.execute {
         self.isEncoding = false
@@ -410,27 +416,30 @@ final class WatchHandler: @unchecked Sendable {
     if !isAccepted { retryLater(body) }
   }
 
-  /// Encodes and writes events. A large batch is encoded on a reader thread, unless the queue is full.
+  /// Encodes and writes events. Only the first few of a burst are encoded on the event loop, so a
+  /// watch that catches up does so in its user's turns.
   private func send(_ events: [WatchEvent]) {
-    let isLong =
-      events.count > Self.batchEvents
-      || events.contains {
-        max($0.record.valueCount, $0.previous?.valueCount ?? 0) > Self.batchBytes
-      }
-    if isLong {
-      isEncoding = true
-      let isAccepted = call.context.readers.submit(in: .stream) {
-        let chunks = Result { () throws(APIError) in try self.changes.chunks(events) }
-        self.call.responder.execute {
-          self.isEncoding = false
-          self.write(chunks.get)
-          if self.endsAfterBatch { self.end() } else { self.pump() }
-        }
-      }
-      if isAccepted { return }
-      isEncoding = false
+    for event in events {
+      burstBytes += max(event.record.valueCount, event.previous?.valueCount ?? 0)
     }
-    write { () throws(APIError) in try changes.chunks(events) }
+    let inlineBytes = options.selector.selectsAll ? Self.batchBytes : Self.selectedBytes
+    if events.isEmpty || events.count <= Self.batchEvents && burstBytes <= inlineBytes {
+      let startTime = RequestTimes.now
+      write { () throws(APIError) in try changes.chunks(events) }
+      return call.logIfLoopWasBlocked(since: startTime)
+    }
+
+    isEncoding = true
+    let isAccepted = call.submit(in: .stream) {
+      if self.call.responder.isCancelled { return }
+      let chunks = Result { () throws(APIError) in try self.changes.chunks(events) }
+      self.call.responder.execute {
+        self.isEncoding = false
+        self.write(chunks.get)
+        if self.endsAfterBatch { self.end() } else { self.pump() }
+      }
+    }
+    if !isAccepted { retryLater { self.send(events) } }
   }
 
   private func write(_ chunks: () throws(APIError) -> [Bytes]) {

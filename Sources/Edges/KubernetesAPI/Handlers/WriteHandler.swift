@@ -3,6 +3,7 @@ internal import Documents
 internal import Encoding
 internal import FieldManager
 internal import HTTPTransport
+internal import Member
 internal import Primitives
 internal import Registry
 internal import Requests
@@ -76,7 +77,7 @@ struct WriteHandler {
       transaction.commit {
         // A committed write must get its response, so it is encoded inline if the reader queue is full.
         let isLong = (try? transaction.outcome.get())?.plan.isLong == true
-        if !isLong || !call.context.readers.submit(resume) { resume() }
+        if !isLong || !call.submit(in: .short, resume) { resume() }
       }
     }
   }

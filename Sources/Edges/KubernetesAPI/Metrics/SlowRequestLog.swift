@@ -13,9 +13,11 @@ final class SlowRequestLog: Sendable {
     var remoteAddress: String
   }
 
-  private let nanosecondsMax: Int64
+  let nanosecondsMax: Int64
   private let log: @Sendable (MemberNotice) -> Void
   private let allowance = LogRateLimiter()
+  /// A blocked loop makes many requests slow, whose lines must not crowd out that of the cause.
+  private let blockedLoopAllowance = LogRateLimiter()
 
   /// The maximum number of bytes logged of a client-supplied string.
   private static let textMax = 256
@@ -32,12 +34,7 @@ final class SlowRequestLog: Sendable {
 
   func note(_ request: Request, nanoseconds: Int64, _ times: RequestTimes) {
     guard let suppressed = allowance.take() else { return }
-    var details = [
-      MemberNotice.Detail("verb", request.verb), .init("request", Self.quoted(request.target)),
-      .init("user", Self.quoted(request.user)), .init("remote", request.remoteAddress),
-      .init("took-ms", "\(nanoseconds / 1_000_000)"),
-    ]
-    if !request.resource.isEmpty { details.append(.init("resource", request.resource)) }
+    var details = Self.details(of: request, nanoseconds: nanoseconds)
     var parts = RequestTimes.Part.allCases.map { ("\($0)", times[$0]) }
     // The time that was not spent waiting went into decoding, validation and encoding.
     parts.append(("work", nanoseconds - parts.reduce(0) { $0 + $1.1 }))
@@ -47,6 +44,22 @@ final class SlowRequestLog: Sendable {
     if let longest = parts.max(by: { $0.1 < $1.1 }) { details.append(.init("longest", longest.0)) }
     if suppressed > 0 { details.append(.init("others", "\(suppressed)")) }
     log(MemberNotice(.warning, "a request took long", details))
+  }
+
+  func noteBlockedLoop(by request: Request, nanoseconds: Int64) {
+    guard blockedLoopAllowance.take() != nil else { return }
+    let details = Self.details(of: request, nanoseconds: nanoseconds)
+    log(MemberNotice(.warning, "a request blocked its event loop", details))
+  }
+
+  private static func details(of request: Request, nanoseconds: Int64) -> [MemberNotice.Detail] {
+    var details = [
+      MemberNotice.Detail("verb", request.verb), .init("request", quoted(request.target)),
+      .init("user", quoted(request.user)), .init("remote", request.remoteAddress),
+      .init("took-ms", "\(nanoseconds / 1_000_000)"),
+    ]
+    if !request.resource.isEmpty { details.append(.init("resource", request.resource)) }
+    return details
   }
 
   /// Quotes, escapes and truncates a client-supplied string.

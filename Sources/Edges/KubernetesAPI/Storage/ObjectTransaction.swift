@@ -2,6 +2,7 @@ internal import Admission
 internal import Encryption
 internal import APIMachinery
 internal import Authorization
+internal import HTTPTransport
 internal import MVCC
 internal import Member
 internal import Primitives
@@ -25,6 +26,8 @@ final class ObjectTransaction: @unchecked Sendable {
     var execute: @Sendable (@escaping @Sendable () -> Void) -> Void
     /// Runs a closure that may block. Returns false if the queue is full.
     var read: @Sendable (@escaping @Sendable () -> Void) -> Bool
+    /// Nil for a write of the server's own.
+    var client: HTTPResponder?
   }
 
   private enum Current {
@@ -40,7 +43,7 @@ final class ObjectTransaction: @unchecked Sendable {
   private var write: WriteRequest
   private var attempts = 0
   /// Whether planning may block or take long, regardless of the stored object's size.
-  private let needsReader: Bool
+  private var needsReader: Bool
   /// Whether the write may allocate a ClusterIP or NodePort.
   private let needsAllocator: Bool
   private let threads: Threads
@@ -225,10 +228,14 @@ final class ObjectTransaction: @unchecked Sendable {
   /// Runs `body` on a thread that may block. Returns false if the queue is full.
   private func onReader(_ body: @escaping @Sendable () -> Void) -> Bool {
     let startTime = RequestTimes.now
-    return threads.read {
+    let work: @Sendable () -> Void = {
       self.times?.add(.queue, since: startTime)
+      if self.threads.client?.isCancelled == true { return self.end(.failure(.requestTimeout)) }
       body()
     }
+    // All users' Services wait for this lock, so its holder must not wait behind its user's work.
+    if holdsServiceLock, threads.client != nil { return context.readers.submit(work) }
+    return threads.read(work)
   }
 
   // MARK: Reading
@@ -316,7 +323,13 @@ final class ObjectTransaction: @unchecked Sendable {
       }
       // Copy once, because each access to the property would copy the whole request.
       let request = write
-      var plan = try request.plan(current, others, allocator: allocator)
+      func makePlan() throws(APIError) -> WritePlan {
+        try request.plan(current, others, allocator: allocator)
+      }
+      var plan =
+        if let client = threads.client { try client.withWorkBudget(makePlan) } else {
+          try makePlan()
+        }
       if !plan.calls.isEmpty || plan.conversion != nil { return invoke(plan) }
       if isStale, plan.change == .none, request.reencrypts, let current {
         plan.change = .write(current.value)
@@ -326,6 +339,10 @@ final class ObjectTransaction: @unchecked Sendable {
       admitted = (plan, current)
       resume.take()?()
     } catch {
+      if error == .needsReader {
+        needsReader = true
+        return attempt(.unread)
+      }
       attempts += 1
       // Retry if a name from `generateName` already exists.
       if error.reason == "AlreadyExists", attempts < Self.attemptsMax, write.rename(at: .now) {

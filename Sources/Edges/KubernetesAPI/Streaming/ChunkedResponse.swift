@@ -71,7 +71,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
 
   /// Queues the encoding of the next chunk for a reader thread. Returns false if the queue is full.
   private func scheduleChunk() -> Bool {
-    call.listQueue(isLong: isLong).submit(.later, of: call.requester.name) { self.makeChunk() }
+    call.submit(in: .bulk, isLong: isLong, step: .later) { self.makeChunk() }
   }
 
   private func makeChunk() {
@@ -81,7 +81,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
     var progress = ResponseProgress.pending
     do throws(APIError) {
       while progress == .pending {
-        if call.context.streams.isClosed { throw .stopping }
+        try call.checkIsWanted()
         progress = try chunks.appendNext(to: &chunk)
         if progress == .unconverted {
           unfinished = chunk

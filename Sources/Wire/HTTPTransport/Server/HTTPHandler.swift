@@ -39,7 +39,7 @@ public protocol HTTPHandler: Sendable {
 /// Call either `respond`, or `begin`, any number of `write`s and `end`. They do nothing after the client has
 /// disconnected.
 ///
-/// `@unchecked Sendable`: confined to the connection's event loop, except for `execute` and `perform`.
+/// `@unchecked Sendable`: confined to the connection's event loop, unless a member says otherwise.
 public final class HTTPResponder: @unchecked Sendable {
   /// The response's destination: an HTTP/1.1 connection or an HTTP/2 stream.
   private var sink: (any HTTPResponseSink)?
@@ -58,6 +58,7 @@ public final class HTTPResponder: @unchecked Sendable {
   public var commonHeaders: Headers = []
 
   let requests: RequestBudget
+  private let isLost = Atomic(false)
 
   init(sink: any HTTPResponseSink, mailbox: EventLoopMailbox, requests: RequestBudget) {
     self.requests = requests
@@ -67,6 +68,9 @@ public final class HTTPResponder: @unchecked Sendable {
 
   /// Whether the response is complete, or the client has disconnected.
   public var isFinished: Bool { sink == nil }
+
+  /// Whether the client has disconnected or reset the stream. Thread-safe.
+  package var isCancelled: Bool { isLost.load(ordering: .relaxed) }
 
   /// Whether more may be written; bytes that are written regardless are buffered.
   public var isWritable: Bool { sink?.isWritable ?? true }
@@ -153,7 +157,10 @@ public final class HTTPResponder: @unchecked Sendable {
 
   func peerLost() {
     let (action, room) = (onCancel, allowance)
-    if finish() != nil { action?() }
+    if finish() != nil {
+      isLost.store(true, ordering: .relaxed)
+      action?()
+    }
     // Keep the memory reservation, because the request may still be executing.
     allowance = room
   }

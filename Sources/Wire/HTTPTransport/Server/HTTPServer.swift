@@ -106,6 +106,20 @@ public final class HTTPServer: Sendable {
     }
   }
 
+  /// Reports how late a timer fires on each event loop, twice a second until the server shuts down.
+  package func sampleLag(_ report: @escaping @Sendable (_ nanoseconds: Int64) -> Void) {
+    for loop in group.makeIterator() { sampleLag(of: loop, report) }
+  }
+
+  private func sampleLag(of loop: any EventLoop, _ report: @escaping @Sendable (Int64) -> Void) {
+    let due = NIODeadline.now() + .milliseconds(500)
+    loop.scheduleTask(deadline: due) { [self] in
+      if isClosed.load(ordering: .relaxed) { return }
+      report((.now() - due).nanoseconds)
+      sampleLag(of: loop, report)
+    }
+  }
+
   /// Rejects stalled uploads once a second, for as long as other requests wait for memory.
   private static func endStalledRequests(
     _ budget: RequestBudget, _ connections: ConnectionRegistry, _ loop: any EventLoop
