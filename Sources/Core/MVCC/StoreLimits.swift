@@ -15,6 +15,10 @@ public enum StoreLimits {
   public static let droppedVersions = 1_000_000
   /// The number of records that a read collects before it yields to the writer.
   public static let rangeSliceRecords = 1_000
+  /// The maximum number of open reads that outlive a compaction. It ends further ones.
+  public static let retainedReads = 256
+  /// The memory for the compacted versions that those reads need, reduced on low-memory hosts.
+  public static let retainedReadBytes = 128 * 1024 * 1024
   /// The maximum number of keys that a command deletes eagerly. Larger deletions write tombstones in the background.
   public static let keysDeletedAtOnce = 1_000
 }

@@ -1,6 +1,8 @@
 import Foundation
 import MVCC
+import Member
 import Primitives
+import TestSupport
 import Testing
 
 @testable import KubernetesAPI
@@ -100,6 +102,28 @@ struct ListTests {
       let reply = try await server.sendRequest("GET", path, isAnonymous: true)
       #expect(reply.head.hasPrefix("HTTP/1.1 200 "), "\(path): \(reply.text)")
     }
+    await server.stop()
+  }
+
+  @Test("that have begun are complete, although their objects are deleted and compacted")
+  func compaction() async throws {
+    let server = try await TestServer()
+    // More data than the buffers between server and client hold.
+    let (count, data) = (40, String(repeating: "x", count: 300_000))
+    for number in 0..<count {
+      try await server.put(
+        "/registry/configmaps/shop/c\(number)",
+        #"{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c\#(number)"},"data":{"k":"\#(data)"}}"#
+      )
+    }
+    let list = try await server.watch(Self.path, pausingAfter: "items")
+    try await server.delete(prefix: "/registry/configmaps/shop/")
+    let store = server.member.store
+    try await server.applyCommand(.compact(store.currentRevision))
+    try await waitUntil("the compaction") { store.finishedCompactRevision > .zero }
+    list.resume()
+    let body = try JSONSerialization.jsonObject(with: Data(try await list.textToEnd().utf8))
+    #expect(((body as? [String: Any])?["items"] as? [Any])?.count == count)
     await server.stop()
   }
 }

@@ -28,10 +28,18 @@ extension Store {
   public func compactSlice() -> Bool {
     // Write pending tombstones first: index slots must not move until then.
     if writeTombstones() { return true }
-    return state.withLockForSlice(pause: configuration.pause) { state in
+    var unsaved: (read: RetainedVersions, floor: Int64)?
+    let hasMore = state.withLockForSlice(pause: configuration.pause) { state in
       if !state.deletions.isEmpty { return true }
-      let floor = state.sealedFloor
-      if state.finishedFloor >= floor { return false }
+      if state.finishedFloor >= state.sealedFloor { return false }
+      // Each new target scans the retained reads again, so one that kept moving might never be reached.
+      if state.retained.isEmpty || state.finishedFloor >= state.targetFloor {
+        state.targetFloor = state.sealedFloor
+      }
+      let floor = state.targetFloor
+      unsaved = state.retained.first { $0.floor < floor }.map { ($0, floor) }
+      if unsaved != nil { return true }
+
       var left = configuration.compactionSliceVersions
       var isDone = false
       while left > 0, !isDone {
@@ -49,8 +57,10 @@ extension Store {
         }
       }
       if isDone { state.finishedFloor = floor }
-      return !isDone
+      return state.finishedFloor < state.sealedFloor
     }
+    if let unsaved { save(unsaved.read, beforeCompacting: unsaved.floor) }
+    return hasMore
   }
 }
 

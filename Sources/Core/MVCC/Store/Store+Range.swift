@@ -357,7 +357,7 @@ extension RangeSlice {
 }
 
 extension Record {
-  fileprivate func hasKey(before other: Record) -> Bool {
+  func hasKey(before other: Record) -> Bool {
     unsafe withKey { key in unsafe other.withKey { unsafe compare(key, $0) < 0 } }
   }
 }

@@ -36,6 +36,10 @@ struct StoreState: ~Copyable {
   var floor: Int64 = -1
   /// The compacted revision as of the last sealed batch. Background compaction may drop versions up to it.
   var sealedFloor: Int64 = -1
+  /// The revision up to which the running compaction drops versions.
+  var targetFloor: Int64 = -1
+  /// The reads that outlive a compaction.
+  var retained: [RetainedVersions] = []
   /// The revision up to which compaction has finished.
   var finishedFloor: Int64 = -1
   /// The applied index as of the last sealed batch.

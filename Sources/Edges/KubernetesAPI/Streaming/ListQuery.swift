@@ -47,12 +47,14 @@ struct ListQuery: Sendable {
     case .waiting: return nil
     case .candidates(let found):
       let sorted = found.filter(keys.contains).sorted { isOrdered($0, before: $1) }
-      return (.keys(sorted[...], at: indexed, store), sorted.count)
+      let read = RetainedRead(of: sorted.map { KeyRange($0) }, at: indexed, in: store.raw)
+      return (.keys(sorted[...], read, store), sorted.count)
     case .unavailable:
       var operation = RangeOperation(keys)
       operation.revision = revision
       do throws(StoreError) {
-        let cursor = try store.raw.cursor(operation)
+        var cursor = try store.raw.cursor(operation)
+        cursor.retain()
         return (.store(cursor, store.covering(prefix)), cursor.count)
       } catch { throw APIError(reading: error, isContinuation: isContinuation) }
     }

@@ -7,14 +7,15 @@ enum ListSource: Sendable {
   /// The store at one revision. The second value decrypts the records, if their resource may be encrypted.
   case store(RangeCursor, DecryptingStore?)
   /// The candidates from an index, in key order. Some may not exist at the revision.
-  case keys(ArraySlice<Bytes>, at: Revision, DecryptingStore)
+  case keys(ArraySlice<Bytes>, RetainedRead, DecryptingStore)
   /// Records that were already read, and the revision that the list reports.
   case records(ArraySlice<Record>, at: Revision)
 
   var revision: Revision {
     switch self {
     case .store(let cursor, _): cursor.revision
-    case .keys(_, let revision, _), .records(_, let revision): revision
+    case .keys(_, let read, _): read.revision
+    case .records(_, let revision): revision
     }
   }
 
@@ -25,19 +26,19 @@ enum ListSource: Sendable {
       let batch = try cursor.next(isContinuation: isContinuation)
       self = .store(cursor, store)
       return (try store?.decrypted(batch.records) ?? batch.records, batch.summary != nil)
-    case .keys(var keys, let revision, let store):
+    case .keys(var keys, let read, let store):
       var records: [Record] = []
       var byteCount = 0
       while records.count < ChunkLimits.records, byteCount < ChunkLimits.bytes,
         let key = keys.popFirst()
       {
         do throws(StoreError) {
-          guard let record = try store.raw.record(key, at: revision) else { continue }
+          guard let record = try read.record(key) else { continue }
           records.append(record)
           byteCount += record.byteCount
         } catch { throw APIError(reading: error, isContinuation: isContinuation) }
       }
-      self = .keys(keys, at: revision, store)
+      self = .keys(keys, read, store)
       return (try store.decrypted(records), keys.isEmpty)
     case .records(let records, let revision):
       let rest = records.dropFirst(ChunkLimits.records)

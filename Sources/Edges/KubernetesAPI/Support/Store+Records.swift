@@ -15,18 +15,6 @@ extension Store {
 
   /// Returns whether no key has the prefix, and false if the store cannot be read.
   func hasNoKeys(below prefix: Bytes) -> Bool { count(below: prefix) == 0 }
-
-  /// Returns a key's record at a revision. May block on disk I/O.
-  func record(_ key: Bytes, at revision: Revision) throws(StoreError) -> Record? {
-    if let current = get(key, in: 0..<key.count).record, current.revision.main <= revision,
-      !current.lacksValue
-    {
-      return current
-    }
-    var operation = RangeOperation(KeyRange(key))
-    operation.revision = revision
-    return try range(operation).records.first
-  }
 }
 
 extension Record {

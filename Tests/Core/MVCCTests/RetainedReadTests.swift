@@ -1,0 +1,62 @@
+import MVCC
+import Primitives
+import Testing
+
+@Suite("Reads that outlive a compaction") struct RetainedReadTests {
+  private let all = SteppedStore.range("k", end: "l")
+
+  private func compact(_ step: SteppedStore) throws {
+    try step.apply(.compact(Revision(step.revision)))
+    try step.compactAll()
+    try step.store.purgeAll()
+  }
+
+  @Test("return their revision, whatever changes and however far compaction is", arguments: 1...20)
+  func random(seed: Int) throws {
+    var configuration = StoreConfiguration()
+    (configuration.rangeSliceRecords, configuration.compactionSliceVersions) = (4, 2)
+    let step = try SteppedStore(configuration)
+    var generator = SplitMix64(seed: UInt64(seed))
+    func below(_ count: Int) -> Int { Int(generator.next() % UInt64(count)) }
+    for _ in 0..<60 { try step.put("k\(below(50))", "old") }
+    let expected = try step.store.range(all).records.map { SeenRecord($0) }
+    var cursor = try step.store.cursor(all)
+    cursor.retain()
+
+    var found: [SeenRecord] = []
+    while true {
+      try step.delete("k\(below(50))", end: below(8) == 0 ? "l" : "")
+      for _ in 0..<3 { try step.put("k\(below(50))", "new") }
+      try step.apply(.compact(Revision(step.revision)))
+      for _ in 0..<below(12) { _ = step.store.compactSlice() }
+      try step.store.purgeAll()
+
+      let chunk = try cursor.read(maxRecords: 3, maxBytes: 1 + below(100))
+      #expect(chunk.records.count <= 3)
+      found += chunk.records.map { SeenRecord($0) }
+      if chunk.summary != nil { break }
+    }
+    #expect(found == expected)
+    try step.compactAll()
+    #expect(step.store.finishedCompactRevision.rawValue == step.revision)
+    #expect(step.store.logicalBytes == step.store.liveBytes)
+  }
+
+  @Test("fail beyond the memory limit, which a released read frees")
+  func memory() throws {
+    var configuration = StoreConfiguration()
+    configuration.responseMemoryBytes = 1_500
+    let step = try SteppedStore(configuration)
+    let (key, value) = (bytes("k"), String(repeating: "x", count: 1_000))
+    for _ in 0..<2 {
+      try step.put("k", value)
+      let reads = (0..<2).map { _ in
+        RetainedRead(of: [KeyRange(key)], at: Revision(step.revision), in: step.store)
+      }
+      try step.put("k", "new")
+      try compact(step)
+      #expect(try reads[0].record(key)?.value == bytes(value))
+      #expect(throws: StoreError.compacted) { try reads[1].record(key) }
+    }
+  }
+}
