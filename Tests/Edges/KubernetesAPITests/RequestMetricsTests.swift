@@ -92,4 +92,20 @@ struct RequestMetricsTests {
     }
     #expect(lines.count <= 4_097)
   }
+
+  @Test("and cached documents of a CRD are dropped with it")
+  func deletedCRD() async throws {
+    let server = try await TestServer(metrics: metrics)
+    try await Safes.install(on: server)
+    #expect(try await server.sendRequest("GET", "/openapi/v3/apis/example.org/v1").status == 200)
+    #expect(registry.exposition().contains("safes"))
+    #expect(server.api.context.openAPI.byteCount > 0)
+
+    try await server.delete(prefix: Safes.key)
+    #expect(try await server.sendRequest("GET", Safes.path).status == 404)
+    #expect(!registry.exposition().contains("safes"))
+    #expect(registry.exposition().contains("customresourcedefinitions"))
+    #expect(server.api.context.openAPI.byteCount == 0)
+    await server.stop()
+  }
 }

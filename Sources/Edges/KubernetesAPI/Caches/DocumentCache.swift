@@ -99,6 +99,12 @@ final class DocumentCache: Sendable {
     }
   }
 
+  /// Frees the documents and schemas of deleted CRDs now, because no request may follow.
+  func removeResources(notIn kinds: ResourceTable) {
+    state.withLock { $0.reset(kinds) }
+    fragments.removeFragments(notIn: kinds)
+  }
+
   /// Schedules the first pending build. If the reader queue is full, all waiting requests get 429.
   private func scheduleNext() {
     if run({ self.buildFirst() }) { return }

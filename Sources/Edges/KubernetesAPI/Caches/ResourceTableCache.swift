@@ -48,8 +48,14 @@ final class ResourceTableCache: Sendable {
 
   let cache: PrefixCache<Version>
   private let store: DecryptingStore
+  private let onRemoval: @Sendable (ResourceTable) -> Void
 
-  init(_ store: DecryptingStore, _ runtimeConfig: RuntimeConfig = RuntimeConfig()) {
+  /// - Parameter onRemoval: gets each new table that may lack resources of the previous one.
+  init(
+    _ store: DecryptingStore, _ runtimeConfig: RuntimeConfig = RuntimeConfig(),
+    onRemoval: @escaping @Sendable (ResourceTable) -> Void = { _ in }
+  ) {
+    self.onRemoval = onRemoval
     self.store = store
     var builtIn = ResourceTable.kubernetes
     builtIn.runtimeConfig = runtimeConfig
@@ -83,6 +89,7 @@ final class ResourceTableCache: Sendable {
       if needsRebuild {
         table = ResourceTable(adding: crds.values.sorted { $0.rank < $1.rank }.compactMap(\.type))
         table.runtimeConfig = last.table.runtimeConfig
+        onRemoval(table)
       }
       return Version(table, crds, at: changes.revision)
     }

@@ -120,7 +120,6 @@ final class KubernetesContext: Sendable {
       return (authorizer.allows(request, to: user), authorizer.reason(for: request, of: user))
     }
     self.serverAddress = serverAddress
-    kinds = ResourceTableCache(store, options.runtimeConfig)
     let readers = member.readers
     self.readers = readers
     self.authenticator = RequestAuthenticator(
@@ -130,6 +129,11 @@ final class KubernetesContext: Sendable {
     }
     openAPI = DocumentCache(serverAddress: serverAddress) { [streams] in
       !streams.isClosed && readers.submit(isLong: true, $0)
+    }
+    kinds = ResourceTableCache(store, options.runtimeConfig) { [discovery, openAPI] table in
+      metrics.removeResources(notIn: table)
+      discovery.removeResources(notIn: table)
+      openAPI.removeResources(notIn: table)
     }
     selectorIndexes = SelectorIndexes(store, readers) { [streams] in streams.isClosed }
     services = ServiceIndex(store, options.serviceRanges)

@@ -1,3 +1,4 @@
+internal import APIMachinery
 internal import Synchronization
 internal import Telemetry
 
@@ -20,6 +21,14 @@ final class DecodeErrorMetrics: Sendable {
     counts.withLock { counts in
       let hasRoom = counts.count < Self.resourcesMax || counts[resource] != nil
       counts[hasRoom ? resource : Resource(), default: 0] += 1
+    }
+  }
+
+  func removeResources(notIn table: ResourceTable) {
+    counts.withLock { counts in
+      counts = counts.filter {
+        $0.key.group.isEmpty || table.type(group: $0.key.group, plural: $0.key.name) != nil
+      }
     }
   }
 

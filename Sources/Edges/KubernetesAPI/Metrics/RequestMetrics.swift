@@ -1,3 +1,4 @@
+internal import APIMachinery
 internal import Environment
 internal import HTTPTransport
 internal import LinuxEnvironment
@@ -16,6 +17,8 @@ public final class RequestMetrics: Sendable {
     var version = ""
     /// The resource, with its subresource.
     var resource = ""
+    /// The plural of a custom resource.
+    var customPlural: String?
 
     /// Hashes only the resource and the verb, because few series share both.
     func hash(into hasher: inout Hasher) {
@@ -113,15 +116,27 @@ public final class RequestMetrics: Sendable {
     if let resource = subject?.resource {
       (series.group, series.version, series.resource) =
         (resource.group, resource.version, resource.name)
+      if resource.type?.isCustom == true { series.customPlural = resource.type?.plural }
     }
     if let cached = state.counts[series] { return cached }
     if state.counts.count >= seriesMax {
-      (series.group, series.version, series.resource) = ("", "", "")
+      series = Series(verb: series.verb, scope: series.scope)
       if let cached = state.counts[series] { return cached }
     }
     let new = SeriesCounts()
     state.counts[series] = new
     return new
+  }
+
+  /// Drops the series of deleted CRDs.
+  func removeResources(notIn table: ResourceTable) {
+    state.withLock { state in
+      state.last = nil
+      state.counts = state.counts.filter { series, _ in
+        series.customPlural.map { table.type(group: series.group, plural: $0) != nil } ?? true
+      }
+    }
+    decodeErrors.removeResources(notIn: table)
   }
 
   /// A snapshot of all series.

@@ -1,4 +1,4 @@
-internal import APIMachinery
+package import APIMachinery
 internal import Documents
 internal import Primitives
 internal import Synchronization
@@ -104,7 +104,7 @@ public final class OpenAPIFragmentCache: Sendable {
   }
 
   /// Removes the fragments of CRDs that have been changed or deleted.
-  func removeFragments(notIn table: ResourceTable) {
+  package func removeFragments(notIn table: ResourceTable) {
     let digests = Set(table.types.map(\.specDigest))
     state.withLock { state in
       for key in state.fragments.keys.filter({ !digests.contains($0.specDigest) }) {
