@@ -10,6 +10,9 @@ struct MembershipChanges: Sendable {
   let shared: SharedMemberState
   let clock: any Clock
 
+  /// How many entries a connected learner may lack at its promotion, even in a short log.
+  private static let entriesInFlight: UInt64 = 16
+
   private var cluster: ClusterState { shared.cluster.withLock { $0 } }
   private var isStrict: Bool { shared.configuration.checksReconfiguration }
 
@@ -185,8 +188,10 @@ struct MembershipChanges: Sendable {
     let followers = shared.followers.withLock { $0 }
     let reached = followers.first { $0.member == id }?.matchIndex.rawValue ?? 0
     let own = shared.commitIndex.load(ordering: .relaxed)
-    // As in etcd, the learner must have replicated at least 90% of the leader's log.
-    if Double(reached) < Double(own) * 0.9 { return .learnerNotReady }
+    // As in etcd, the learner must have replicated at least 90% of the leader's log. In a new
+    // cluster, the entries in flight to a running learner can be more than the rest.
+    let isClose = reached > 0 && reached + Self.entriesInFlight >= own && isReachable(member)
+    if Double(reached) < Double(own) * 0.9, !isClose { return .learnerNotReady }
     guard isStrict else { return nil }
     // A learner that has caught up is running, even if it has not published its name yet.
     let started = voters.count(where: \.hasStarted) + 1
