@@ -8,14 +8,12 @@ import Testing
 
 @Suite("membership changes", .serialized)
 struct MembershipTests {
-  @Test(
-    "scaling from three members to five and back under load fails requests only on a leader change")
+  @Test("scaling from three members to five and back under load fails no request")
   func fiveAndBack() async throws {
     let cluster = try TestCluster(3, spares: 2)
     let founders = Array(cluster.nodes.prefix(3))
     let spares = Array(cluster.nodes.suffix(2))
-    for node in founders { try cluster.start(node) }
-    _ = try await cluster.leader(of: founders)
+    try await cluster.bootstrap(founders)
     let history = History()
     let watcher = FollowingWatcher(founders[0])
     let seed = SeededGenerator.fromEnvironment()
@@ -46,6 +44,8 @@ struct MembershipTests {
       #expect(node.process?.exitCode == 0, "\(node.log.suffix(1_000))")
       try await progress(history, cluster)
     }
+    // Cancelling a client fails its last call.
+    let failures = history.failures
     for task in load { task.cancel() }
     for task in load { await task.value }
 
@@ -56,10 +56,6 @@ struct MembershipTests {
     let violations = history.violations(watcher.events)
     #expect(
       violations.isEmpty, "\(violations.prefix(5)); \(seed.replay("MembershipTests/fiveAndBack"))")
-    // A cancelled task abandons its last call.
-    let failures = history.failures.filter { text in
-      !["timed out", "cancel", "Cancel"].contains { text.contains($0) }
-    }
     #expect(failures.isEmpty, "\(failures.prefix(5))")
     #expect(try await hashes(founders, at: last).count == 1)
   }

@@ -35,14 +35,31 @@ extension Node {
 }
 
 extension TestCluster {
+  /// Starts the initial members, and waits until each is ready and knows that the others have
+  /// started. A majority may elect a leader earlier, but cannot lose or remove a member then.
+  func bootstrap(_ founders: [Node]? = nil) async throws {
+    let founders = founders ?? nodes
+    for node in founders { try start(node) }
+    try await waits("all members to be ready", self) { founders.allSatisfy(\.isReady) }
+
+    for node in founders {
+      let client = try await node.client()
+      try await waitUntil("\(node.name) to know all client URLs") {
+        let list: Etcdserverpb_MemberListResponse = try await client.call(
+          "Cluster/MemberList", Etcdserverpb_MemberListRequest())
+        return list.members.allSatisfy { !$0.clientUrls.isEmpty }
+      }
+      await client.connection.close()
+    }
+  }
+
   /// Starts a cluster, and writes the key that `servesData` expects.
   static func withData(
     _ count: Int, spares: Int = 0, flags: [String] = []
   ) async throws -> TestCluster {
     let cluster = try TestCluster(count, spares: spares, flags: flags)
     let founders = Array(cluster.nodes.prefix(count))
-    for node in founders { try cluster.start(node) }
-    try await waits("all members to be ready", cluster) { founders.allSatisfy(\.isReady) }
+    try await cluster.bootstrap(founders)
     try await founders[0].control("put", "key", "value")
     return cluster
   }

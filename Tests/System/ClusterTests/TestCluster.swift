@@ -108,20 +108,22 @@ final class TestCluster: Sendable {
 
   /// Adds an empty node as a voter, and starts it.
   /// - Returns: its member ID.
-  func join(_ node: Node, by requested: Node) async throws -> UInt64 {
+  func join(_ node: Node, by requested: Node, extra: [String] = []) async throws -> UInt64 {
     let client = try await requested.client()
     let request = Etcdserverpb_MemberAddRequest.with { $0.peerUrls = [node.peerURL(scheme)] }
     let response: Etcdserverpb_MemberAddResponse = try await Self.change(
       "MemberAdd", request, client)
     await client.connection.close()
     let names = response.members.map { member in
-      "\(member.name.isEmpty ? node.name : member.name)=\(member.peerUrls.first ?? "")"
+      // The member that joined before may not have published its name yet.
+      let url = member.peerUrls.first ?? ""
+      return "\(nodes.first { $0.peerURL(scheme) == url }?.name ?? member.name)=\(url)"
     }
     try start(
       node,
       extra: [
         "--initial-cluster", names.joined(separator: ","), "--initial-cluster-state", "existing",
-      ])
+      ] + extra)
     return response.member.id
   }
 

@@ -21,8 +21,16 @@ struct CompactionTests {
     let cluster = try await KubernetesCluster(
       members: 3, flags: ["--quota-backend-bytes", "\(quota)"])
     let ports = cluster.kubePorts.map(String.init)
+    var events = ""
+    @discardableResult
+    func announce(_ event: String) throws -> String {
+      let path = cluster.folder.path + "/events"
+      events += event + "\n"
+      try events.write(toFile: path, atomically: true, encoding: .utf8)
+      return path
+    }
     let client = try cluster.startPython(
-      "kubernetes_soak.py", ["\(bytes)", "\(quota / 160)"] + ports)
+      "kubernetes_soak.py", [announce("ready"), "\(bytes)", "\(quota / 160)"] + ports)
     defer { client.kill() }
     var sizes: [Int] = []
     for tenth in 1...10 {
@@ -33,7 +41,10 @@ struct CompactionTests {
       let usage = try await run("/usr/bin/du", ["-sb", cluster.folder.path + "/m0/member"])
       sizes.append(try #require(Int(usage.output.prefix { $0.isNumber })))
       guard [2, 4, 7].contains(tenth) else { continue }
-      try await cluster.restart(by: tenth == 4 ? SIGTERM : SIGKILL, member: cluster.leader())
+      let (leader, isPlanned) = (try await cluster.leader(), tenth == 4)
+      try announce("\(isPlanned ? "stop" : "kill") \(ports[leader])")
+      try await cluster.restart(by: isPlanned ? SIGTERM : SIGKILL, member: leader)
+      try announce(tenth == 7 ? "done" : "ready")
     }
     #expect(try await client.wait(seconds: 120) == 0, "\(client.errors)")
     if TestSettings.isLong {
@@ -112,11 +123,12 @@ struct CompactionTests {
     }
     let rest = try await cluster.kubectl(["get", "--raw", "\(secrets)?limit=1&continue=\(token)"])
     #expect(rest.errors.contains("continue parameter is too old"))
-    let watch = "?watch=1&timeoutSeconds=1&resourceVersion=\(old)"
+    let watch = "?watch=1&resourceVersion=\(old)"
     let told = try await cluster.mustKubectl("get", "--raw", secrets + watch)
     #expect(told.contains(#""code":410"#) && !told.contains("Zm9ybWVy"), "\(told)")
     #expect(
-      try await cluster.mustKubectl("get", "--raw", secrets + watch + "&labelSelector=a") == "")
+      try await cluster.mustKubectl(
+        "get", "--raw", secrets + watch + "&labelSelector=a&timeoutSeconds=1") == "")
     let quiet = try cluster.start([
       "get", "--raw", "/api/v1/namespaces/default/configmaps?watch=1&resourceVersion=\(old)",
     ])
