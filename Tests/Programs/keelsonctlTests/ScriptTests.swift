@@ -110,7 +110,7 @@ struct ScriptTests {
         func mirror(_ more: String...) throws -> ChildProcess {
           try ChildProcess(
             try Programs.ours("keelsonctl"),
-            ["--endpoints", source.endpoint, "--command-timeout", "1s", "make-mirror"] + arguments
+            ["--endpoints", source.endpoint, "make-mirror"] + arguments
               + more + [destination.endpoint], in: source.folder.path)
         }
         func copy(_ keys: String) async throws {

@@ -1,4 +1,5 @@
 public import Foundation
+import ProcessHarness
 import TestSupport
 
 /// Runs programs from tests, whose threads may have signals blocked that the programs need.
@@ -46,7 +47,7 @@ public enum Tool {
     }
     var words = arguments.map { strdup($0) }
     words.append(nil)
-    let all = ProcessInfo.processInfo.environment.merging(environment) { $1 }
+    let all = Programs.environment.merging(environment) { $1 }
     var variables = all.map { strdup("\($0.key)=\($0.value)") }
     variables.append(nil)
     defer { for text in words + variables { free(text) } }

@@ -9,6 +9,8 @@ struct ClientFailoverTests {
   private func client(_ nodes: [Node], logsIn: Bool = false) throws -> StoreClient {
     var configuration = Configuration(endpoints: nodes.map { "\($0.host):\($0.clientPort)" })
     configuration.requestTimeout = .seconds(30)
+    // The tests rely on a connection to the first endpoint.
+    configuration.dialTimeout = .seconds(30)
     if logsIn { configuration.credentials = .init(user: "ann", password: "secret") }
     return try StoreClient(configuration)
   }

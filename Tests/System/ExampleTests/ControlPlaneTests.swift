@@ -97,7 +97,7 @@ struct ControlPlaneTests {
     for (credentials, isIn) in [(known, true), (words, false), (stranger, false)] {
       let response = try await run(
         try Programs.peer("bin/etcdctl"),
-        credentials + ["--dial-timeout=1s", "--command-timeout=2s", "put", key, "x"],
+        credentials + ["--command-timeout=\(isIn ? 30 : 2)s", "put", key, "x"],
         environment: ["ETCDCTL_API": "3"])
       #expect((response.code == 0) == isIn, "\(response.output)\(response.errors)")
     }

@@ -98,14 +98,15 @@ struct BothAPIsTests {
       return statuses
     }
     #expect(try await statuses() == ["200", "200", "200"])
-    let endpoint = ["--endpoints", "127.0.0.1:\(cluster.clientPorts[try await cluster.leader()])"]
+    let leader = try await cluster.leader()
+    let endpoint = ["--endpoints", "127.0.0.1:\(cluster.clientPorts[leader])"]
     #expect(try await control(endpoint + ["del", "/keelson/kubernetes/authority"]).output == "1\n")
     #expect(try await control(endpoint + ["kube", "revoke", "kubernetes-admin"]).code == 0)
     #expect(try await statuses() == ["401", "401", "401"])
 
-    let follower = (try await cluster.leader() + 1) % 3
+    let follower = (leader + 1) % 3
     cluster.kill(member: follower)
-    let result = try await control(endpoint + ["kube", "revoke", "ann", "--dial-timeout=1s"])
+    let result = try await control(endpoint + ["kube", "revoke", "ann"])
     #expect(
       result.code == 1 && result.errors.contains("not confirmed by m\(follower).")
         && result.output.isEmpty, "\(result)")

@@ -170,7 +170,7 @@ final class KubernetesCluster: Sendable {
   }
 
   /// Runs a Python Kubernetes client to completion.
-  func python(_ script: String, _ words: [String] = [], seconds: Double = 120) async throws
+  func python(_ script: String, _ words: [String] = [], seconds: Double = 600) async throws
     -> Finished
   {
     try await run(

@@ -67,7 +67,7 @@ struct TimelineTests {
       let outcome = try await run(
         try Programs.ours("keelsonctl"),
         [
-          "--endpoints", endpoints, "--dial-timeout=200ms", "snapshot", "save", "--backup-dir",
+          "--endpoints", endpoints, "snapshot", "save", "--backup-dir",
           folder.path, "--backup-retention", "1",
         ])
       #expect(outcome.code == 0, "\(outcome.errors)")

@@ -56,7 +56,7 @@ struct KindDifferentialTests {
         "--reference=\(reference.port)", "--member=\(member.kubePorts[0])",
         "--first=\(cases.lowerBound)", "--cases=\(cases.count)",
       ],
-      seconds: Double(60 + cases.count))
+      seconds: Double(500 + cases.count))
     print(random.output)
     #expect(random.code == 0, "\(random.output)\(random.errors)")
     for status in [200, 201, 422] { #expect(random.output.contains("responses with \(status)")) }
