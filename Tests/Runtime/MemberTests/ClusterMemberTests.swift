@@ -207,7 +207,8 @@ struct ClusterMemberTests {
 
   @Test("transfers its leadership, on demand and when the leader stops")
   func transfer() async throws {
-    let cluster = try TestCluster(["a", "b", "c"])
+    // A transfer fails after this time.
+    let cluster = try TestCluster(["a", "b", "c"]) { $0.electionTimeoutMilliseconds = 4_000 }
     defer { cluster.stopAll() }
     let leader = try await cluster.leader()
     let successor = try #require(try await cluster.followers().first)

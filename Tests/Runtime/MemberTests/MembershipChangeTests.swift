@@ -197,6 +197,7 @@ struct MembershipChangeTests {
       async let second = other.update(other.id, peerURLs: urls)
       let errors = await [first.error, second.error].compactMap(\.self)
       #expect(errors == [.peerURLExists])
+      try await waitUntil("the leader's list") { leader.members.contains { $0.peerURLs == urls } }
       #expect(leader.members.count { $0.peerURLs == urls } == 1)
     }
   }

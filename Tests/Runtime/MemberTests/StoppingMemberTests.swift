@@ -20,7 +20,8 @@ private final class End: Sendable {
 struct StoppingMemberTests {
   @Test("responds to every write that it has accepted", arguments: [true, false])
   func responses(isLeader: Bool) async throws {
-    let cluster = try TestCluster(["a", "b", "c"])
+    // A member that stops waits for its writes for one election timeout.
+    let cluster = try TestCluster(["a", "b", "c"]) { $0.electionTimeoutMilliseconds = 4_000 }
     defer { cluster.stopAll() }
     let leader = try await cluster.leader()
     let member = isLeader ? leader : try #require(try await cluster.followers().first)

@@ -15,11 +15,7 @@ struct AlarmTests {
     "refuses reads, writes, watches and leases over the wire, and serves again once it is disarmed")
   func corruptMember() async throws {
     let cluster = try TestCluster()
-    try cluster.start()
-    _ = try await cluster.leader()
-    try await waits("all to have joined", cluster) {
-      cluster.nodes.allSatisfy { $0.log.contains("ready to serve client requests") }
-    }
+    try await cluster.bootstrap()
     let (sound, doubted) = (cluster.nodes[0], cluster.nodes[2])
     let (client, other) = (try await sound.client(), try await doubted.client())
     _ = try await client.put("key", "value")

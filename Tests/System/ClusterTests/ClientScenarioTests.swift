@@ -21,8 +21,7 @@ struct ClientScenarioTests {
     let seconds = TestSettings.size(2.5, long: 12)
     let network = Network.isAvailable ? try Network(count: 3) : nil
     let cluster = try TestCluster(network: network)
-    try cluster.start()
-    _ = try await cluster.leader()
+    try await cluster.bootstrap()
     let record = ScenarioRecord()
     let endpoints = cluster.nodes.map { "http://\($0.host):\($0.clientPort)" }
     let clients = try (0..<6).map { number in

@@ -18,7 +18,7 @@ struct DamageTests {
     "names file and offset, and repairs itself from the others", arguments: Place.allCases)
   func repair(place: Place) async throws {
     let cluster = try TestCluster()
-    try cluster.start()
+    try await cluster.bootstrap()
     let leader = try await cluster.leader()
     let victim = try #require(cluster.nodes.first { $0.name != leader.name })
     let client = try await leader.client()

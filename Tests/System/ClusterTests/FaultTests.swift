@@ -18,6 +18,7 @@ struct FaultTests {
       for node in cluster.nodes { node.process?.kill() }
       try cluster.start()
       try await progress(history, cluster, "after all were killed")
+      for node in cluster.nodes { try await catchUp(node, cluster) }
     }
   }
 
@@ -41,8 +42,7 @@ struct FaultTests {
     let cluster = try TestCluster(network: network)
     let history = History()
     let seed = SeededGenerator.fromEnvironment()
-    try cluster.start()
-    _ = try await cluster.leader()
+    try await cluster.bootstrap()
     let watchers = cluster.nodes.map { FollowingWatcher($0) }
     let load = (0..<6).map { number in
       Task {
@@ -60,16 +60,17 @@ struct FaultTests {
 
     for task in load { task.cancel() }
     for task in load { await task.value }
-    // Writes of disconnected clients may still be pending in a member that was partitioned. Wait until two consecutive
-    // checks see no write between them.
-    var (before, last) = (Int64(0), try await settle(cluster))
-    while last != before + 1 { (before, last) = (last, try await settle(cluster)) }
+    let last = try await settle(cluster)
     try await waits("the watches to see revision \(last)", cluster) {
       watchers.allSatisfy { ($0.events.last?.revision ?? 0) >= last }
     }
-    let events = watchers[0].events
+    // TCP can still deliver an abandoned write to a member that was partitioned.
+    func seen(by watcher: FollowingWatcher) -> [History.Event] {
+      watcher.events.filter { $0.revision <= last }
+    }
+    let events = seen(by: watchers[0])
     #expect(events.map(\.revision) == Array(2...last), "a watch has a gap or a duplicate")
-    for watcher in watchers { #expect(watcher.events == events, "\(watcher.node.name)'s watch") }
+    for watcher in watchers { #expect(seen(by: watcher) == events, "\(watcher.node.name)'s watch") }
     let violations = history.violations(events)
     #expect(violations.isEmpty, "\(violations.prefix(5)); \(seed.replay("FaultTests"))")
   }

@@ -12,44 +12,28 @@ struct JoiningTests {
   @Test(
     "queues client requests until it has installed the snapshot, and only then reports readiness")
   func joins() async throws {
-    let cluster = try TestCluster(1, spares: 1)
+    // The timeout of requests grows with that of elections.
+    let cluster = try await TestCluster.withData(1, spares: 1, flags: ["--election-timeout=20000"])
     let (founder, new) = (cluster.nodes[0], cluster.nodes[1])
-    try cluster.start(founder)
-    _ = try await cluster.leader(of: [founder])
-    let client = try await founder.client()
-    let value = String(repeating: "v", count: 1_000_000)
-    for number in 0..<60 { _ = try await client.put("k\(100 + number)", value) }
-    _ = try await cluster.join(new, by: founder)
+    // The leader cannot send its snapshot until a relay listens at the advertised port.
+    let port = LoopbackPorts.next()
+    _ = try await cluster.join(
+      new, by: founder, extra: ["--listen-peer-urls", "http://\(new.host):\(port)"])
+    #expect(try await !new.isReady("/readyz"))
 
-    var counts: Set<Int64> = []
-    var early = 0
-    while !counts.contains(60) {
-      let client = try await eventually("the new member to listen: \(new.log)") {
-        try? await new.client()
-      }
-      let hadJoined = new.isReady
-      let isReady = try await new.isReady("/readyz")
-      if !hadJoined, !isReady { early += 1 }
-      // Both were sent before the snapshot was installed: a serializable read, and a write.
-      async let count = client.range(
-        Etcdserverpb_RangeRequest.with {
-          $0.key = Data("k".utf8)
-          $0.rangeEnd = Data("l".utf8)
-          $0.countOnly = true
-          $0.serializable = true
-        }
-      ).count
-      async let put = client.put("new", "1")
-      do {
-        counts.insert(try await count)
-        _ = try await put
-      } catch let status as CallStatus where status.message == "etcdserver: request timed out" {
-        // On a busy machine the transfer outlasts a request.
-      }
-      await client.connection.close()
-    }
-    #expect(counts == [60])
-    #expect(early > 0, "the state was there before anybody could ask")
+    let client = try await new.client()
+    async let read = client.range(.with { ($0.key, $0.serializable) = (Data("key".utf8), true) })
+    async let put = client.put("new", "1")
+    #expect(!new.isReady)
+
+    let folder = try TemporaryDirectory()
+    let script = Programs.packageRoot + "/Tests/Support/Scripts/slow_link.py"
+    let relay = try ChildProcess(
+      "/usr/bin/python3", [script, new.host, "\(new.peerPort)", "\(port)", "0"], in: folder.path)
+    defer { relay.kill() }
+    #expect(try await read.kvs.map(\.value) == [Data("value".utf8)])
+    _ = try await put
+
     try await waits("the new member to be ready", cluster) { new.isReady }
     let lines = new.log.split(separator: "\n")
     let state = try #require(
@@ -65,7 +49,8 @@ struct JoiningTests {
   func waitsForFounders() async throws {
     let cluster = try TestCluster()
     let (first, others) = (cluster.nodes[0], cluster.nodes.dropFirst())
-    try cluster.start(first)
+    // The timeout of requests grows with this one, and must outlast the start of the others.
+    try cluster.start(first, extra: ["--election-timeout=8000"])
     try await waits("a line about the others", cluster) {
       first.log.contains("it waits for a majority of those that begin the cluster")
     }

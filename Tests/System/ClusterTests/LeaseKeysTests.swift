@@ -11,7 +11,7 @@ struct LeaseKeysTests {
   func followerBehind() async throws {
     // No election while the follower is paused.
     let cluster = try TestCluster(flags: ["--election-timeout", "3000"])
-    try cluster.start()
+    try await cluster.bootstrap()
     let leader = try await cluster.leader()
     let follower = try #require(cluster.nodes.first { $0 !== leader })
     let (writer, reader) = (try await leader.client(), try await follower.client())

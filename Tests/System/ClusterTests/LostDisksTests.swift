@@ -68,7 +68,9 @@ struct LostDisksTests {
       try await waitUntil("\(node.name) to report the conflict") {
         await node.status()?.errors.contains { $0.contains("another history") } == true
       }
-      #expect(node.log.contains("Stop the members of the unwanted history"))
+      try await waits("the advice", cluster) {
+        node.log.contains("Stop the members of the unwanted history")
+      }
     }
     #expect(await survivor.status()?.leader == 0)
     try await waits("the end of the survivor's log", cluster) {

@@ -14,10 +14,7 @@ struct NewDiskTests {
     arguments: Absence.possible.suffix(TestSettings.size(1, long: 3)))
   func keepsWrites(_ absence: Absence) async throws {
     let cluster = try TestCluster(network: try absence.network(count: 3))
-    try cluster.start()
-    for node in cluster.nodes {
-      try await waits("\(node.name) to be ready", cluster) { node.isReady }
-    }
+    try await cluster.bootstrap()
     // The lagging member misses the write that the other two acknowledge.
     let (lost, late, witness) = (0, 1, 2)
     let id = try #require(await cluster.nodes[lost].status()).header.memberID
@@ -51,8 +48,7 @@ struct NewDiskTests {
   @Test("recovers its data and vote while the others serve, also after a second disk loss")
   func whileOthersServe() async throws {
     let cluster = try TestCluster()
-    try cluster.start()
-    _ = try await cluster.leader()
+    try await cluster.bootstrap()
     let lost = cluster.nodes[2]
     try await write("before", at: lost, cluster)
     let id = try #require(await lost.status()).header.memberID
@@ -72,10 +68,7 @@ struct NewDiskTests {
   @Test("in a cluster of two logs the remedy: the other member has all data, and continues alone")
   func oneOfTwo() async throws {
     let cluster = try TestCluster(2)
-    try cluster.start()
-    for node in cluster.nodes {
-      try await waits("\(node.name) to be ready", cluster) { node.isReady }
-    }
+    try await cluster.bootstrap()
     let (lost, left) = (cluster.nodes[0], cluster.nodes[1])
     try await write("key", at: left, cluster)
     lost.process?.kill()

@@ -13,11 +13,12 @@ struct QuorumLossTests {
   )
   func leaderAlone() async throws {
     let cluster = try TestCluster()
-    try cluster.start()
+    try await cluster.bootstrap()
     let leader = try await cluster.leader()
     let client = try await leader.client()
     _ = try await client.put("key", "value")
-    #expect(try await number("etcd_server_slow_read_indexes_total", of: leader) == 0)
+    // The read with which the member has joined may have been slow.
+    let slowReads = try #require(await number("etcd_server_slow_read_indexes_total", of: leader))
     let others = cluster.nodes.filter { $0.name != leader.name }
     for node in others { try await node.pause() }
 
@@ -33,7 +34,7 @@ struct QuorumLossTests {
     let reading = Etcdserverpb_TxnRequest.with { $0.success = [.with { $0.requestRange = stale }] }
     let found = try await client.commit(reading).responses.first?.responseRange
     #expect(found?.kvs.first?.value == Data("value".utf8))
-    #expect(try await number("etcd_server_slow_read_indexes_total", of: leader) == 1)
+    #expect(try await number("etcd_server_slow_read_indexes_total", of: leader) == slowReads + 1)
     #expect(try await number("etcd_server_read_indexes_failed_total", of: leader) == 1)
     #expect(try await number("etcd_server_has_leader", of: leader) == 0)
 
@@ -52,10 +53,8 @@ struct QuorumLossTests {
   )
   func told() async throws {
     let cluster = try TestCluster()
-    try cluster.start()
+    try await cluster.bootstrap()
     let leader = try await cluster.leader()
-    // Until a member has served once, it responds to no request, not even for the member list.
-    _ = try await leader.client().put("key", "first")
     let others = cluster.nodes.filter { $0.name != leader.name }
     for node in others { node.process?.kill() }
     try await waits("the leader to say that it leads no longer", cluster) {

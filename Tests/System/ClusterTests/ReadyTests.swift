@@ -28,6 +28,8 @@ private struct SecureCluster {
       "--listen-peer-urls", peerURL(place), "--initial-advertise-peer-urls", peerURL(place),
       "--initial-cluster", (0..<count).map { "m\($0 + 1)=\(peerURL($0))" }.joined(separator: ","),
       "--initial-cluster-state", state, "--strict-reconfig-check=false",
+      // A transfer of the leadership fails after this time.
+      "--election-timeout=4000",
     ]
     for prefix in ["--", "--peer-"] {
       words += [

@@ -63,8 +63,7 @@ struct RefusalTests {
   @Test("with --peer-auto-tls members generate their certificates and form a cluster")
   func automaticTLS() async throws {
     let cluster = try TestCluster(scheme: "https", flags: ["--peer-auto-tls"])
-    try cluster.start()
-    _ = try await cluster.leader()
+    try await cluster.bootstrap()
     for node in cluster.nodes {
       let file = node.dataDirectory + "/fixtures/peer/cert.pem"
       #expect(FileManager.default.fileExists(atPath: file), "\(node.name)")

@@ -12,7 +12,7 @@ struct RemovedMemberTests {
   )
   func comesBack() async throws {
     let cluster = try TestCluster()
-    try cluster.start()
+    try await cluster.bootstrap()
     let leader = try await cluster.leader()
     let gone = try #require(cluster.nodes.first { $0.name != leader.name })
     let id = try #require(await gone.status()).header.memberID

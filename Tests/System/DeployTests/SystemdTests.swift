@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import ProcessHarness
 import Testing
@@ -198,8 +199,11 @@ struct SystemdTests {
         $0.errors.contains("ready to serve client requests")
       }
       #expect(isReady, "\(child.errors)")
-      let members = try await server.control(["member", "list"], program: control)
-      #expect(members.output.contains(", started, m4, \(peer), "), "\(members)")
+      // A member may serve before it has published its name.
+      try await waitUntil("m4 in the member list") {
+        try await server.control(["member", "list"], program: control).output
+          .contains(", started, m4, \(peer), ")
+      }
     }
   }
 

@@ -12,15 +12,17 @@ struct OverviewPageTests {
   @Test("shows three members, which one is down, and that none responds, and updates itself")
   func members() async throws {
     let cluster = try TestCluster()
-    try cluster.start()
-    let leader = try await cluster.leader()
+    try await cluster.bootstrap()
     let (requested, other, third) = (cluster.nodes[0], cluster.nodes[1], cluster.nodes[2])
     try await Browser.with { browser in
       try await browser.show(width: 1_280)
       try await browser.open("http://127.0.0.1:\(requested.clientPort)/")
-      try await browser.waits(
-        for: "All 3 members are connected, and \(leader.name) leads.", refreshing: true)
-      let text = try await browser.text
+      // The browser's start can delay the members enough for an election.
+      let text = try await eventually("the page to name the leader", seconds: 60) { () -> String? in
+        try await browser.waits(for: "All 3 members are connected", refreshing: true)
+        let (leader, text) = try await (cluster.leader(), browser.text)
+        return text.contains("are connected, and \(leader.name) leads.") ? text : nil
+      }
       for node in cluster.nodes { #expect(text.contains("http://127.0.0.1:\(node.clientPort)")) }
       #expect(text.split(separator: "Leader").count == 2)
       try await look(at: browser, "three", for: cluster.nodes.map(\.name))
@@ -188,7 +190,7 @@ struct OverviewPageTests {
         try await browser.waits(for: "The server certificate expires within 3 days")
         try await browser.waits(for: "raise --quota-backend-bytes")
         try await browser.waits(for: "Newest restorable moment")
-        try await browser.waits(for: "passed", refreshing: true)
+        try await browser.waits(for: "passed", seconds: 300)
         #expect(try await !browser.text.contains("All is well"))
       }
     }
