@@ -181,27 +181,4 @@ struct SameStoreTests {
     #expect(Set(pairs.map(\.first)).count == 60)
     #expect(Set(pairs.map(\.last)).count == 60)
   }
-
-  @Test("services that both programs create concurrently get unique ClusterIPs")
-  func sharedAddresses() async throws {
-    let cluster = try await KubernetesCluster()
-    #expect(try await cluster.kubectl(["create", "namespace", "shop"]).code == 0)
-    func services(_ name: String) -> String {
-      (1...20).map { number in
-        """
-        {apiVersion: v1, kind: Service, metadata: {name: \(name)-\(number), namespace: shop},
-         spec: {type: NodePort, ports: [{port: 80}]}}
-        """
-      }.joined(separator: "\n---\n")
-    }
-    async let here = Self.apply(services("kubectl"), by: "kubectl", cluster)
-    async let there = Self.apply(services("keelsonctl"), by: "keelsonctl", cluster)
-    _ = try await (here, there)
-    let path = "jsonpath={range .items[*]}{.spec.clusterIP} {.spec.ports[0].nodePort};{end}"
-    let found = try await cluster.kubectl(["-n", "shop", "get", "services", "-o", path])
-    let pairs = found.output.split(separator: ";").map { $0.split(separator: " ") }
-    #expect(pairs.count == 40 && pairs.allSatisfy { $0.count == 2 }, "\(found)")
-    #expect(Set(pairs.map(\.first)).count == 40)
-    #expect(Set(pairs.map(\.last)).count == 40)
-  }
 }

@@ -23,7 +23,8 @@ struct SharedEncryptionTests {
             versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}
     """
 
-  @Test("read each other's objects", arguments: ["aescbc", "aesgcm", "secretbox", "kms"])
+  /// `ReplacementTests` covers aescbc and aesgcm.
+  @Test("read each other's objects", arguments: ["secretbox", "kms"])
   func shared(provider: String) async throws {
     let folder = try TemporaryDirectory()
     let plugin = try await KMSPluginMock(path: folder.path + "/kms")
