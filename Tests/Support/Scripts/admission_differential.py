@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 from admission_cases import CLAIMS, POLICIES, SAMPLES, named, pod, random_pod
 from crd_cases import JSON
 from crd_differential import Server
+from every_feature import until
 
 NAMESPACES = "/api/v1/namespaces"
 SECURITY = "pod-security.kubernetes.io/"
@@ -85,11 +86,14 @@ def pod_updates(client: Client) -> Iterator[Any]:
     path = client.namespace("later")
     for name in ("a", "b", "c"):
         client.must("POST", path + "/pods", pod(name, securityContext={"privileged": True}))
-    time.sleep(1)
+    enforcing = {"metadata": {"labels": {SECURITY + "enforce": "baseline"}}}
+    until("all pods in the cache", lambda: "2 other pods" in str(client.send("PATCH", path + "?dryRun=All", enforcing).warnings))
     for label, value in [("enforce-version", "1.30"), ("enforce", "baseline"), ("warn", "baseline"), ("enforce-version", "v1.30")]:
         yield client.send("PATCH", path, {"metadata": {"labels": {SECURITY + label: value}}})
     container = client.must("GET", path + "/pods/a")["spec"]["containers"][0]
-    yield client.eventually(403, "PATCH", path + "/pods/a?dryRun=All", {"spec": {"containers": [container | {"image": "new"}]}})
+    update = ("PATCH", path + "/pods/a?dryRun=All", {"spec": {"containers": [container | {"image": "new"}]}})
+    until("the last label in the cache", lambda: "v1.30" in client.send(*update).message)
+    yield client.send(*update)
     yield client.send("PATCH", path + "/pods/a", {"metadata": {"labels": {"a": "b"}}, "spec": {"priority": None, "activeDeadlineSeconds": 9}})
     yield client.send("PATCH", path + "/pods/a/ephemeralcontainers", {"spec": {"ephemeralContainers": [{"name": "e", "image": "i"}]}})
     for subresource in ("", "/status"):

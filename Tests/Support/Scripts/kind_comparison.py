@@ -93,7 +93,8 @@ class Aliases:
                 theirs, ours = (f'"{path.rpartition(".")[2]}": "{value}"' for value in values)
                 self.times[theirs] = ours
             texts = [value if isinstance(value, str) else f'Port": {value}' for value in values]
-            is_new = not any(text in requested or text in self.pairs or text in self.pairs.values() for text in texts)
+            # One server may pick the NodePort that the other has picked for another port.
+            is_new = not any(text in requested for text in texts) and texts[0] not in self.pairs and texts[1] not in self.pairs.values()
             if ALLOCATED.fullmatch(path) and is_new and all(isinstance(value, (str, int)) and value not in (ABSENT, "None") for value in values):
                 self.pairs[texts[0]] = texts[1]
 

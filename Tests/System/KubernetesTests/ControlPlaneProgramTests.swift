@@ -35,8 +35,10 @@ struct ControlPlaneProgramTests {
         let file = try await kubeconfig("system:" + program)
         let files = ["", "authentication-", "authorization-"].map { "--\($0)kubeconfig=\(file)" }
         let port = ["--bind-address=127.0.0.1", "--secure-port=\(LoopbackPorts.next())"]
+        // The program exits unless it can renew its Lease, by default within ten seconds.
+        let lease = ["--leader-elect-lease-duration=5m", "--leader-elect-renew-deadline=4m"]
         return try ChildProcess(
-          try Programs.peer("kubernetes/bin/" + program), files + port + flags,
+          try Programs.peer("kubernetes/bin/" + program), files + port + lease + flags,
           in: cluster.folder.path)
       }
       var nodes: [String] = []
@@ -72,7 +74,9 @@ struct ControlPlaneProgramTests {
     /// normal.
     var complaints: [Substring] {
       [manager, scheduler].flatMap { $0.errors.split(separator: "\n") }.filter { line in
-        ["forbidden", "Failed to watch", "missing content", "unknown field"].contains {
+        // Their only member is down during its restart.
+        if line.contains("connection refused") { return false }
+        return ["forbidden", "Failed to watch", "missing content", "unknown field"].contains {
           line.contains($0)
         }
       }
@@ -182,6 +186,10 @@ struct ControlPlaneProgramTests {
     try await site.kubectl("scale deployment web --replicas=5")
     try await site.kubectl("set image deployment web main=registry.example/web:2")
     try await site.kubectl("rollout status deployment web --timeout=50s")
+    // A rollout does not wait for terminating pods.
+    try await site.cluster.eventually("the old pods to go") {
+      try await site.pods("app=web").count == 5
+    }
     let pods = try await site.pods("app=web")
     #expect(pods.count == 5 && Set(pods.map { $0[0] }).isDisjoint(with: former.map { $0[0] }))
     // State that is derived from the pods follows a moment later.
@@ -202,6 +210,8 @@ struct ControlPlaneProgramTests {
     #expect(!site.manager.hasEnded && !site.scheduler.hasEnded && !site.kubelets.hasEnded)
 
     site.manager.kill()
+    try await site.kubectl(
+      #"patch lease kube-controller-manager -n kube-system -p {"spec":{"leaseDurationSeconds":3}}"#)
     try await site.kubectl("wait --for=create serviceaccount/default -n left --timeout=50s")
   }
 }

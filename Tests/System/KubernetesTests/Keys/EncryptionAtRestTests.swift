@@ -1,3 +1,4 @@
+import HTTPTransport
 import Documents
 import Encryption
 import Foundation
@@ -36,7 +37,8 @@ struct EncryptionAtRestTests {
     let (first, second) = (try TemporaryDirectory(), try TemporaryDirectory())
     defer { withExtendedLifetime((first, second)) {} }
     let target = "file://" + first.path
-    let cluster = try await KubernetesCluster(flags: file.flags + ["--backup-target", target])
+    let cluster = try await KubernetesCluster(
+      flags: file.flags + ["--backup-target", target, "--backup-upload-interval=200ms"])
     let marker = "marker-\(UUID().uuidString)"
     try await cluster.createSecret("db", marker).succeeded()
     let manifest =
@@ -56,6 +58,17 @@ struct EncryptionAtRestTests {
     let folder = cluster.folder.path
     try await cluster.keelsonctl("snapshot save \(folder)/snapshot.db").succeeded()
     try await cluster.keelsonctl("backup create --target file://\(second.path)").succeeded()
+    // A shutdown cancels the first full backup, and gives the last uploads only two seconds.
+    let revision = try await cluster.currentRevision()
+    try await waitUntil("revision \(revision) in the archive", seconds: 300) {
+      let page = try await HTTPResponse.fetch(
+        "/metrics", from: .tcp(host: "127.0.0.1", port: cluster.clientPorts[0]), seconds: 30)
+      let match = String(decoding: page.body, as: UTF8.self)
+        .firstMatch(of: /\nkeelson_archive_restorable_revision (\d+)/)
+      if match.flatMap({ Int64($0.1) }) ?? 0 >= revision { return true }
+      try await Task.sleep(for: .milliseconds(300))
+      return false
+    }
     // Backups are compressed, so they are searched as snapshots.
     try await cluster.restart(by: SIGTERM) {
       for (name, url) in [("continuous", target), ("full", "file://\(second.path)")] {
@@ -63,6 +76,10 @@ struct EncryptionAtRestTests {
           .succeeded()
       }
     }
+    #expect(try await cluster.secret("applied") == marker)
+
+    // grep fails if a running member deletes a file meanwhile.
+    cluster.kill(member: 0)
     for place in ["m0", "snapshot.db", "continuous.db", "full.db"] {
       for secret in secrets + (place == "m0" ? [] : [record.string("token")]) {
         let found = try await run(
@@ -70,7 +87,6 @@ struct EncryptionAtRestTests {
         #expect(found.code == (encrypts ? 1 : 0), "\(place): \(found)")
       }
     }
-    #expect(try await cluster.secret("applied") == marker)
   }
 
   @Test("a key is rotated without a restart, and reencrypt says when the old one can go")

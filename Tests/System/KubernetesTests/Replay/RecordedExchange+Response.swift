@@ -38,7 +38,7 @@ extension RecordedExchange {
   }
 
   /// Drops bookmarks, which depend on timing, except the one that ends the initial events.
-  private static func withoutLaterBookmarks(_ events: [OrderedValue]) -> OrderedValue {
+  static func withoutLaterBookmarks(_ events: [OrderedValue]) -> OrderedValue {
     let kept = events.enumerated().filter { place, event in
       let metadata = event["object"]?["metadata"]
       return event["type"]?.text != "BOOKMARK" || metadata?["annotations"] != nil || place == 0

@@ -161,11 +161,15 @@ struct SessionReplay {
   private mutating func watched(
     _ exchange: RecordedExchange, _ call: HTTPCall, _ plan: ReplayPlan
   ) async throws -> HTTPCall.Response {
-    let events = (exchange.line["events"]?.elements ?? []).map(\.value)
+    _ = try await call.wait(seconds: 30) { $0.status != 0 }
+    let events = exchange.line["events"]?.elements ?? []
     for (place, event) in events.enumerated() {
-      if let revision = event["object"]?.revision { _ = try await advance(to: revision, plan) }
+      if let revision = event.value["object"]?.revision {
+        _ = try await advance(to: revision, plan)
+      }
+      let count = RecordedExchange.withoutLaterBookmarks(Array(events[...place])).elements?.count
       _ = try await call.wait(seconds: 30) { response in
-        response.body.count { $0 == UInt8(ascii: "\n") } > place
+        exchange.compared(response.body)?.elements?.count ?? 0 >= count ?? 0
       }
     }
     let seconds = Double(exchange.parameter("timeoutSeconds") ?? "") ?? 60
