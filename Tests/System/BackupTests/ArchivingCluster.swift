@@ -7,6 +7,9 @@ import TestSupport
 
 /// Members as processes, with credentials for `ObjectStorage`.
 final class ArchivingCluster {
+  /// Full backups and drills have the lowest priority, and get under 1 % of a busy processor.
+  static let backupSeconds = 400.0
+
   let folder: TemporaryDirectory
   let client: StoreClient
   private let ports: [(client: Int, peer: Int, kube: Int)]
@@ -21,7 +24,9 @@ final class ArchivingCluster {
       (LoopbackPorts.next(), LoopbackPorts.next(), LoopbackPorts.next())
     }
     (self.flags, servesKubernetes) = (flags, kubernetes)
-    client = try StoreClient(.init(endpoints: ports.map { "127.0.0.1:\($0.client)" }))
+    var configuration = Configuration(endpoints: ports.map { "127.0.0.1:\($0.client)" })
+    configuration.requestTimeout = .seconds(30)
+    client = try StoreClient(configuration)
   }
 
   /// Starts members that archive to a target, and waits for the first full backup and its drill.
@@ -95,7 +100,9 @@ final class ArchivingCluster {
   func count(_ line: String) -> Int { log.ranges(of: line).count }
 
   func waitForLog(_ line: String, count wanted: Int = 1) async throws {
-    try await waitUntil("\(wanted) times \"\(line)\" in \(log.suffix(4_000))", seconds: 120) {
+    try await waitUntil(
+      "\(wanted) times \"\(line)\" in \(log.suffix(4_000))", seconds: Self.backupSeconds
+    ) {
       count(line) >= wanted
     }
   }
@@ -127,7 +134,9 @@ final class ArchivingCluster {
     let revision = try await eventually("a write") {
       try? await client.put(key, value).header.revision.rawValue
     }
-    try await waitUntil("revision \(revision) in the archive: \(log.suffix(4_000))", seconds: 120) {
+    try await waitUntil(
+      "revision \(revision) in the archive: \(log.suffix(4_000))", seconds: Self.backupSeconds
+    ) {
       try await metric("keelson_archive_restorable_revision").values.contains {
         $0 >= Double(revision)
       }
@@ -153,7 +162,8 @@ final class ArchivingCluster {
   func waitFor(_ text: String, in line: String) async throws {
     var output = ""
     try await waitUntil(
-      "\"\(text)\" from kubectl \(line): \(output)\n\(log.suffix(2_000))", seconds: 90
+      "\"\(text)\" from kubectl \(line): \(output)\n\(log.suffix(2_000))",
+      seconds: Self.backupSeconds
     ) {
       do { output = try await kubectl(line) } catch { output = "\(error)" }
       if output.contains(text) { return true }

@@ -64,7 +64,7 @@ struct JobObjectTests {
     try await cluster.waitFor("\(listed[3].id).data does not exist", in: "get restoredrill broken")
     try await cluster.waitFor("DrillFailed", in: "get events")
     try FileManager.default.moveItem(atPath: folder.path + "/away", toPath: data)
-    try await waitUntil("a new full backup") {
+    try await waitUntil("a new full backup", seconds: ArchivingCluster.backupSeconds) {
       try await ListedTimeline.all(flags).first?.backups.count == listed.count + 1
     }
     try await cluster.archive()

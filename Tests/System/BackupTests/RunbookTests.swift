@@ -42,7 +42,7 @@ struct RunbookTests {
       ) { " \(root.path)\($0.1)" }
       let prelude = """
         chown() { :; }
-        await() { for _ in $(seq 600); do if grep -q "$1" "$ROOT/log"; then return; fi; sleep 0.1; done; cat "$ROOT/log"; false; }
+        await() { for _ in $(seq 4000); do if grep -q "$1" "$ROOT/log"; then return; fi; sleep 0.1; done; cat "$ROOT/log"; false; }
         trap 'kill -9 "$(cat "$ROOT/pid")"' EXIT
 
         """
@@ -59,7 +59,7 @@ struct RunbookTests {
       let command = wrapper + ["/bin/bash", "-euc", prelude + text]
       let result = try await ProcessHarness.run(
         command[0], Array(command.dropFirst()),
-        environment: ObjectStorage.environment.merging(variables) { $1 }, seconds: 240)
+        environment: ObjectStorage.environment.merging(variables) { $1 }, seconds: 840)
       #expect(result.code == 0, "\(result.output)\(result.errors)")
       return result.output
     }

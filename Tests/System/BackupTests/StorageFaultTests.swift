@@ -133,7 +133,9 @@ struct StorageFaultTests {
     try await fill(cluster)
     try await storage.inject("hang")
     try storage.addKey()
-    try await waitUntil("the second part", seconds: 90) { try await storage.strikes() > 0 }
+    try await waitUntil("the second part", seconds: ArchivingCluster.backupSeconds) {
+      try await storage.strikes() > 0
+    }
     // Changes are uploaded meanwhile.
     try await cluster.archive("step", "during")
     cluster.kill(try await cluster.leader())

@@ -172,6 +172,10 @@ class Restores(Case):
             must_apply(member, [config_map(f"m{number}", k=f"version-{version}") for number in range(300)])
             moments.append(datetime.now(UTC))
             time.sleep(0.2)
+        # A shutdown gives the last uploads only two seconds.
+        revision = int(member.get(collection("ConfigMap", "default") + "/m0")["metadata"]["resourceVersion"])
+        restorable = r"\nkeelson_archive_restorable_revision (\d+)"
+        until(lambda: int(re.findall(restorable, member.get("/metrics"))[0]) >= revision, "the last upload", interval=0.5)
         member.process.stop()
 
         counts = set()
