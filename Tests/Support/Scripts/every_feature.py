@@ -252,7 +252,7 @@ class Cluster:
         """Configures a cluster of one member, and backs it up."""
         member = self.original
         try:
-            member.start(f"--initial-cluster={member.name}={member.peer_url}")
+            member.start(f"--initial-cluster={member.name}={member.peer_url}", "--shutdown-delay-duration=0s")
             for resource, body in admission_objects(self.webhook).items():
                 member.call("POST", f"{ADMISSION}/{resource}", {"metadata": {"name": NAME}} | body)
             self.keelsonctl(f"--endpoints={member.endpoint}", "user", "add", ROOT_USER)

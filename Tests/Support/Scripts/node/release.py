@@ -22,7 +22,7 @@ VALUES = {
     "resources": {"requests": {"cpu": "10m", "memory": "32Mi"}},
     "startupProbe": {"periodSeconds": 1, "failureThreshold": 300}, "readinessProbe": {"periodSeconds": 1, "failureThreshold": 15}}
 PRELUDE = """
-trap 'jobs -p | xargs -r kill' EXIT
+trap 'jobs -p | xargs -r kill || true' EXIT
 export KEELSONCTL_DIAL_TIMEOUT=30s KEELSONCTL_COMMAND_TIMEOUT=60s
 docker() { :; }
 helm() { if [ $1 = install ]; then command helm "$@" --values values.json; else command helm "$@"; fi; }

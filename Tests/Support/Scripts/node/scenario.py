@@ -23,7 +23,8 @@ from workload import Workload, fetch
 
 HOSTS = ["198.51.100.11", "198.51.100.12", "198.51.100.13"]
 URL = f"https://{sandbox.ADDRESS}:6443"
-MEMBER_FLAGS = ["--enable-bootstrap-token-auth", f"--kube-cert-sans={sandbox.ADDRESS}", "--shutdown-delay-duration=5s"]
+# Within the delay, the leader must update the endpoints, and kube-proxy its rules. Each can take a second even on an idle machine.
+MEMBER_FLAGS = ["--enable-bootstrap-token-auth", f"--kube-cert-sans={sandbox.ADDRESS}", "--shutdown-delay-duration=9s"]
 # Members recognise a controller manager by its Lease. It exits if it loses that, and nothing here would restart it.
 MANAGER_FLAGS = ["--leader-elect=true", "--leader-elect-lease-duration=5m", "--leader-elect-renew-deadline=4m"]
 
@@ -122,6 +123,7 @@ def new_ca(site: Site) -> None:
     """docs/certificates.md, "Replacing the CA of the Kubernetes API"."""
     old = site.api.ca_file.read_text()
     site.kube("rotate-ca")
+    until("the new CA", lambda: all(member.ca_file.read_text() != old for member in site.cluster.members))
     site.copy_credentials()
 
     daemons = site.node.daemons
