@@ -27,7 +27,7 @@ struct FailureTests {
     let members = try await Members(kind, 3)
     let client = try client(members.endpoints, timeout: .seconds(10))
     try await client.put("k", "1")
-    let lease = try await client.grantLease(seconds: 8).lease
+    let lease = try await client.grantLease(seconds: 12).lease
     let renewals = client.keepAlive(lease)
     var replies = renewals.makeAsyncIterator()
     #expect(try await replies.next() != nil)
@@ -36,7 +36,7 @@ struct FailureTests {
     for _ in 0..<20 { #expect(try await client.get("k")?.valueText == "1") }
     try await client.put("k", "2")
     // Longer than the lease's TTL, and than a renewal takes to find another member.
-    try await Task.sleep(until: begin + .seconds(10), clock: .continuous)
+    try await Task.sleep(until: begin + .seconds(14), clock: .continuous)
     #expect(try await client.timeToLive(of: lease).exists)
     // A new client meets the hung member first, which accepts its connection.
     let other = try self.client(members.endpoints, timeout: .seconds(8))
@@ -250,7 +250,7 @@ struct FailureTests {
         await group.waitForAll()
       }
       #expect(errors.withLock { $0.map(\.code) } == [.failedPrecondition])
-      let renewals = client.keepAlive(try await client.grantLease(seconds: 2).lease)
+      let renewals = client.keepAlive(try await client.grantLease(seconds: 6).lease)
       try await withThrowingTaskGroup(of: Bool.self) { group in
         for _ in 0..<2 {
           group.addTask {

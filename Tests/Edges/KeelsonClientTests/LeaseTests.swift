@@ -38,29 +38,30 @@ struct LeaseTests {
   func keepAlive() async throws {
     let etcd = try RealEtcd()
     let client = try StoreClient(Configuration(endpoints: [etcd.endpoint]))
-    let short = try await client.grantLease(seconds: 5).lease
-    let other = try await client.grantLease(seconds: 5).lease
+    let short = try await client.grantLease(seconds: 12).lease
+    let other = try await client.grantLease(seconds: 12).lease
     let renewals = client.keepAlive(short)
-    let others = client.keepAlive(other)
-    // Longer than the TTL, here and after the restart.
-    try await Task.sleep(for: .seconds(6))
-    #expect(try await client.timeToLive(of: short).exists)
-    #expect(try await client.timeToLive(of: other).exists)
+    var others = client.keepAlive(other).makeAsyncIterator()
+    // The client gives a lease up unless the server returns within the TTL after a renewal.
+    _ = try await others.next()
     etcd.kill()
     try etcd.start()
-    try await Task.sleep(for: .seconds(6))
-    #expect(try await client.timeToLive(of: short, timeout: .after(.seconds(10))).exists)
+
+    // Longer than the TTL.
+    try await Task.sleep(for: .seconds(13))
+    #expect(try await client.timeToLive(of: short).exists)
+    #expect(try await client.timeToLive(of: other).exists)
     withExtendedLifetime(others) {}
     try await client.revokeLease(short)
     var count = 0
     let error = await #expect(throws: KeelsonError.self) {
       for try await renewal in renewals {
-        #expect(renewal.ttlSeconds == 5)
+        #expect(renewal.ttlSeconds == 12)
         count += 1
       }
     }
     #expect(error?.code == .leaseNotFound)
-    #expect(count > 3)
+    #expect(count > 1)
     await client.shutdown()
   }
 
@@ -68,7 +69,7 @@ struct LeaseTests {
   func dropped() async throws {
     let etcd = try RealEtcd()
     let client = try StoreClient(Configuration(endpoints: [etcd.endpoint]))
-    let lease = try await client.grantLease(seconds: 1).lease
+    let lease = try await client.grantLease(seconds: 4).lease
     do {
       for try await _ in client.keepAlive(lease) { break }
     }

@@ -30,7 +30,6 @@ final class Members: Sendable {
           "--advertise-client-urls", "http://" + clients[place],
           "--listen-peer-urls", peers[place], "--initial-advertise-peer-urls", peers[place],
           "--initial-cluster", cluster, "--initial-cluster-token", folder.path,
-          "--heartbeat-interval", "50", "--election-timeout", "500",
         ], in: folder.path)
     }
     endpoints = clients

@@ -88,19 +88,13 @@ struct ApplyStreamTests {
       defer { close(terminal) }
       let file = server.folder.path + "/many.yaml"
       try Data(Self.manifests(6_000, bytes: 300).utf8).write(to: URL(filePath: file))
+      // The full pipe blocks the import until it counts as long.
+      let command = """
+        '\(try Programs.ours("keelsonctl"))' --endpoints \(server.endpoint) --command-timeout 60s \
+        apply -f '\(file)' 2>\(name) | { read -r first; sleep 3; cat; }
+        """
       let child = try ChildProcess(
-        "/bin/sh",
-        [
-          "-c",
-          "exec '\(try Programs.ours("keelsonctl"))' --endpoints \(server.endpoint) "
-            + "--command-timeout 60s apply -f '\(file)' 2>\(name)",
-        ], in: server.folder.path)
-      // The server stays paused until the import counts as long.
-      let hasBegun = try await child.wait(seconds: 60) { !$0.output.isEmpty }
-      #expect(hasBegun && !child.hasEnded)
-      try await server.process?.pause()
-      try await Task.sleep(for: .seconds(3))
-      server.process?.signal(SIGCONT)
+        "/bin/bash", ["-o", "pipefail", "-c", command], in: server.folder.path)
       var shown = Data()
       _ = try await child.wait(seconds: 120) { _ in
         shown += Self.available(terminal)

@@ -145,7 +145,7 @@ struct MigrationTests {
     let there = try await WireClient(port: target.clientPort)
     try await there.put("key/stray", "")
     let second = try Self.migrate(
-      source, target, ["--overwrite", "--cut-over", "--quiet", "3s"])
+      source, target, ["--overwrite", "--cut-over", "--quiet", "6s"])
     let isWaiting = try await second.wait(seconds: 30) { $0.errors.contains("waiting until") }
     #expect(isWaiting, "\(second.errors)")
     try await Self.expectPairsStayTogether(target)

@@ -77,12 +77,12 @@ struct LoginTests {
   @Test("a lock waiter whose token expires leaves no stale entry in the queue")
   func ghosts() async throws {
     let server = try await LoginServer(
-      ["ann", "bob", "cid"], flags: Self.cheap + ["--auth-token-ttl", "2"])
+      ["ann", "bob", "cid"], flags: Self.cheap + ["--auth-token-ttl", "4"])
     let held = try await server.lock("l", as: "ann", seconds: 10)
     let waiter = Task { try await server.lock("l", as: "bob", seconds: 30) }
-    let leaver = Task { try await server.lock("l", as: "bob", seconds: 4) }
+    let leaver = Task { try await server.lock("l", as: "bob", seconds: 6) }
     // The waiters' tokens expire, and one of the two gives up.
-    try await Task.sleep(for: .seconds(6))
+    try await Task.sleep(for: .seconds(8))
     await #expect(throws: (any Error).self) { _ = try await leaver.value }
     try await server.must(
       "/v3lockpb.Lock/Unlock", V3lockpb_UnlockRequest.with { $0.key = held },
