@@ -111,6 +111,7 @@ tests:
     input_series:
       - {series: 'keelson_problem{job="keelson", instance="kubernetes_unavailable", problem="kubernetes_unavailable"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="controllers_stalled", problem="controllers_stalled"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="objects_skipped", problem="objects_skipped"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="key_mismatch", problem="key_mismatch"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="keys_not_applied", problem="keys_not_applied"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="kms_down", problem="kms_down"}', values: '1x30'}
@@ -144,6 +145,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="KeelsonKubernetesAPIDown", instance="kubernetes_unavailable"}', value: 1}
           - {labels: '{alertname="KeelsonControllersStalled", instance="controllers_stalled"}', value: 1}
+          - {labels: '{alertname="KeelsonObjectsSkipped", instance="objects_skipped"}', value: 1}
           - {labels: '{alertname="KeelsonEncryptionKeyMismatch", instance="key_mismatch"}', value: 1}
           - {labels: '{alertname="KeelsonEncryptionKeysNotApplied", instance="keys_not_applied"}', value: 1}
           - {labels: '{alertname="KeelsonKMSPluginDown", instance="kms_down"}', value: 1}

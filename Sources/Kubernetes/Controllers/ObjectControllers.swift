@@ -26,6 +26,7 @@ public struct ObjectControllers: Sendable {
     }
   }
 
+  package var keyGuard: any KeyGuard = NoKeyGuard()
   private var entries: [Entry]
   private var scan = StoreScan()
   private var kinds = StoredKinds()
@@ -85,7 +86,9 @@ public struct ObjectControllers: Sendable {
     let record = value().map { StoredRecord(key: key, value: $0, modRevision: .zero) }
     let object = ObservedObject(
       type: found.type, key: key, record: record, kinds: kinds)
-    return found.subscribers.contains { entries[$0].controller.isAffected(by: object) }
+    return keyGuard.run(for: key) {
+      found.subscribers.contains { entries[$0].controller.isAffected(by: object) }
+    } ?? false
   }
 
   private func subscription(of key: Bytes) -> (type: ResourceType, subscribers: [Int])? {
@@ -121,6 +124,10 @@ public struct ObjectControllers: Sendable {
   }
 
   private mutating func notify(_ key: Bytes, _ record: StoredRecord?, at seconds: Int64?) {
+    _ = keyGuard.run(for: key) { observe(key, record, at: seconds) }
+  }
+
+  private mutating func observe(_ key: Bytes, _ record: StoredRecord?, at seconds: Int64?) {
     guard let found = subscription(of: key) else { return }
     if found.type.isA(.customResourceDefinitions), let change = kinds.update(key, record) {
       scan.add(change.prefix)
@@ -157,7 +164,9 @@ public struct ObjectControllers: Sendable {
     while pass.room > 0, let key = entries[index].queue.next(at: stamp.seconds) {
       let count = pass.writes.count
       pass.spend(1)
-      try entries[index].controller.reconcile(key, in: view, &pass)
+      _ = try keyGuard.run(for: key) { () throws(StoreFailure) in
+        try entries[index].controller.reconcile(key, in: view, &pass)
+      }
       for other in pass.takeEnqueued() { entries[index].queue.add(other) }
       finished.append((key, pass.writes.count > count, pass.takeRequeueDelay()))
     }

@@ -233,6 +233,14 @@ groups:
         annotations:
           summary: The Kubernetes controllers do not run on the leader at {{ $labels.instance }}.
           description: Deleted namespaces stay, and CRDs are not established. The leader's log says why.
+      - alert: KeelsonObjectsSkipped
+        expr: keelson_problem{job=~".*keelson.*", problem="objects_skipped"} == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Keelson at {{ $labels.instance }} skips objects that have crashed it twice.
+          description: The member's log names them, and the remedy.
       - alert: KeelsonEncryptionKeyMismatch
         expr: keelson_problem{job=~".*keelson.*", problem="key_mismatch"} == 1
         for: 1m

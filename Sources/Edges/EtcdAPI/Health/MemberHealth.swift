@@ -8,7 +8,7 @@ package final class MemberHealth: Sendable {
   /// The parts of the server that report problems.
   package enum Source: Sendable {
     case lifecycle, metrics, reads, etcdPort, certificates
-    case kubernetes, encryption, renewal, controllers, manifests
+    case kubernetes, encryption, renewal, controllers, manifests, crashes
   }
 
   private let log: @Sendable (MemberNotice) -> Void

@@ -13,6 +13,7 @@ package struct Problem: Hashable, Sendable {
     case keyMismatch = "key_mismatch"
     case kmsDown = "kms_down"
     case controllersStalled = "controllers_stalled"
+    case objectsSkipped = "objects_skipped"
     case etcdUnauthenticated = "etcd_unauthenticated"
     case certificateExpired = "certificate_expired"
     case certificateNotRenewed = "certificate_not_renewed"

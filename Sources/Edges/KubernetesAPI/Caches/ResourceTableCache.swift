@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Controllers
 internal import Documents
 internal import Glibc
 internal import Kinds
@@ -48,14 +49,16 @@ final class ResourceTableCache: Sendable {
 
   let cache: PrefixCache<Version>
   private let store: DecryptingStore
+  private let keyGuard: any KeyGuard
   private let onRemoval: @Sendable (ResourceTable) -> Void
 
   /// - Parameter onRemoval: gets each new table that may lack resources of the previous one.
   init(
     _ store: DecryptingStore, _ runtimeConfig: RuntimeConfig = RuntimeConfig(),
+    keyGuard: any KeyGuard = NoKeyGuard(),
     onRemoval: @escaping @Sendable (ResourceTable) -> Void = { _ in }
   ) {
-    self.onRemoval = onRemoval
+    (self.keyGuard, self.onRemoval) = (keyGuard, onRemoval)
     self.store = store
     var builtIn = ResourceTable.kubernetes
     builtIn.runtimeConfig = runtimeConfig
@@ -121,8 +124,16 @@ final class ResourceTableCache: Sendable {
     guard let record = try store.range(RangeOperation(KeyRange(key))).records.first else {
       return nil
     }
+    // The suffix keeps a CRD served that has only crashed a controller.
+    return keyGuard.run(for: key + " (schema)".utf8) { Self.compile(record, replacing: old) }
+      ?? Entry(modRevision: record.revision.main)
+  }
+
+  private static func compile(_ record: Record, replacing old: Entry?) -> Entry {
     var entry = Entry(modRevision: record.revision.main)
-    guard let crd = StoredCRDs.served(StoredValue(record.value), at: key) else { return entry }
+    guard let crd = StoredCRDs.served(StoredValue(record.value), at: record.key) else {
+      return entry
+    }
     let isSame =
       old?.type?.specDigest == ResourceType.specDigest(of: crd)
       && old?.type?.isTerminating == (crd[path: "metadata", "deletionTimestamp"] != nil)

@@ -130,7 +130,8 @@ final class KubernetesContext: Sendable {
     openAPI = DocumentCache(serverAddress: serverAddress) { [streams] in
       !streams.isClosed && readers.submit(isLong: true, $0)
     }
-    kinds = ResourceTableCache(store, options.runtimeConfig) { [discovery, openAPI] table in
+    kinds = ResourceTableCache(store, options.runtimeConfig, keyGuard: options.keyGuard) {
+      [discovery, openAPI] table in
       metrics.removeResources(notIn: table)
       discovery.removeResources(notIn: table)
       openAPI.removeResources(notIn: table)

@@ -14,6 +14,8 @@ public struct KubernetesOptions: Sendable {
   public var exposition: @Sendable () -> String = { "" }
   /// Returns whether the member has been asked to stop. It may still serve for a while.
   package var isShuttingDown: @Sendable () -> Bool = { false }
+  /// Guards what the server does by itself, and so would repeat after a crash.
+  package var keyGuard: any KeyGuard = NoKeyGuard()
 
   public init() {}
 }

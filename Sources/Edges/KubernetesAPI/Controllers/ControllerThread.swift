@@ -167,6 +167,7 @@ final class ControllerThread: Sendable {
     } audit: { [context] in
       context.auditLog?.recordCertificate($0) ?? true
     }
+    controllers.keyGuard = context.options.keyGuard
     if controllers.isEmpty {
       changes.close()
       signalReady()
@@ -293,9 +294,11 @@ final class ControllerThread: Sendable {
     }
   }
 
-  /// Logs a failed write, unless it lost a race, which the next reconcile step resolves.
+  /// Logs a failed write, unless it lost a race or its key is skipped.
   private func report(_ error: APIError, _ write: ControllerWrite) {
-    if ["AlreadyExists", "Conflict", "NotFound"].contains(error.reason) { return }
+    if ["AlreadyExists", "Conflict", "NotFound"].contains(error.reason) || error == .skippedKey {
+      return
+    }
     context.metrics.controllerWriteFailures.add(1, ordering: .relaxed)
     log(
       MemberNotice(

@@ -1,4 +1,5 @@
 internal import Admission
+internal import Controllers
 internal import Encryption
 internal import APIMachinery
 internal import Authorization
@@ -326,10 +327,11 @@ final class ObjectTransaction: @unchecked Sendable {
       func makePlan() throws(APIError) -> WritePlan {
         try request.plan(current, others, allocator: allocator)
       }
-      var plan =
-        if let client = threads.client { try client.withWorkBudget(makePlan) } else {
-          try makePlan()
+      let planned =
+        if let client = threads.client { try Optional(client.withWorkBudget(makePlan)) } else {
+          try context.options.keyGuard.run(for: request.key, makePlan)
         }
+      guard var plan = planned else { throw .skippedKey }
       if !plan.calls.isEmpty || plan.conversion != nil { return invoke(plan) }
       if isStale, plan.change == .none, request.reencrypts, let current {
         plan.change = .write(current.value)

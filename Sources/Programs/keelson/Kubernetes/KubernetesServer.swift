@@ -69,6 +69,11 @@ final class KubernetesServer: Sendable {
     options.isShuttingDown = { health.isReported(.shuttingDown) }
     options.admission.assumesDefaultAccount = controllers.createsDefaultAccounts
     options.exposition = { registry.exposition() }
+    if !settings.kubernetesURLs.isEmpty {
+      let crashes = CrashGuard.start(dataDirectory: settings.member.dataDirectory)
+      options.keyGuard = crashes
+      health.report([crashes.problem], from: .crashes)
+    }
     self.options = options
     manifests = settings.manifests
     advertisedAddress = settings.advertisedAddress
