@@ -87,7 +87,7 @@ public final class LogFile: Sendable {
   }
 
   private static func open(_ path: String, _ mode: mode_t) -> State? {
-    let descriptor = unsafe Glibc.open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, mode)
+    let descriptor = FileModes.open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, mode)
     return descriptor < 0 ? nil : state(of: descriptor)
   }
 

@@ -1,3 +1,4 @@
+internal import Descriptors
 internal import EtcdAPI
 internal import Glibc
 internal import HTTPTransport
@@ -87,6 +88,7 @@ struct Keelson {
   static func serve(
     _ settings: ServerSettings, _ logger: Logger, until signals: StopSignals
   ) {
+    FileModes.restrict()
     raiseFileLimit()
     growDescriptorTable()
     logger.info(

@@ -1,3 +1,4 @@
+internal import Descriptors
 internal import Glibc
 internal import Synchronization
 
@@ -15,6 +16,7 @@ enum ProcessRestart {
     }
     // The process keeps its name only if the link is resolved.
     guard let path = unsafe realpath("/proc/self/exe", nil) else { return }
+    FileModes.restore()
     unsafe execv(path, CommandLine.unsafeArgv)
   }
 }

@@ -63,7 +63,8 @@ public struct CertificateDirectory: Sendable {
   ) throws(CertificateError) {
     let full = path + "/" + file
     // O_EXCL prevents overwriting a file that was created since the existence check.
-    let descriptor = unsafe open(full, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode)
+    let descriptor = FileModes.open(
+      full, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode)
     guard descriptor >= 0 else { throw Self.failure("make", full) }
     defer { close(descriptor) }
     if let former, !share(descriptor, as: path + "/" + former) {

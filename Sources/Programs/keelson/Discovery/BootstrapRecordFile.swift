@@ -18,7 +18,7 @@ struct BootstrapRecordFile: Sendable {
   /// Writes the file in place, because a service may not write to the folder of its settings.
   func write(_ cluster: ClusterID, _ logger: Logger) {
     guard allowsBootstrap else { return }
-    let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_SYNC | O_CLOEXEC, 0o644)
+    let descriptor = FileModes.open(path, O_WRONLY | O_CREAT | O_SYNC | O_CLOEXEC, 0o644)
     defer { if descriptor >= 0 { close(descriptor) } }
     let line = Bytes("keelson-bootstrap 1 \(cluster)\n".utf8)
     if descriptor >= 0, Descriptor.write(line, to: descriptor) { return }

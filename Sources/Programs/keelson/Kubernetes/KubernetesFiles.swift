@@ -182,7 +182,7 @@ struct KubernetesFiles: Sendable {
     let path = folder + "/" + name
     let new = path + ".new"
     _ = unsafe unlink(new)
-    let descriptor = unsafe open(new, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode)
+    let descriptor = FileModes.open(new, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode)
     guard descriptor >= 0 else { throw failure(new) }
     defer { close(descriptor) }
     guard Descriptor.write(bytes, to: descriptor), fsync(descriptor) == 0,

@@ -1,5 +1,6 @@
 internal import Archive
 internal import ArgumentParser
+internal import Descriptors
 internal import Environment
 internal import Member
 internal import Primitives
@@ -39,6 +40,7 @@ struct BackupRestore: AsyncParsableCommand {
     let result: RestoreResult
     do {
       defer { meter.clear() }
+      FileModes.restrict()
       result = try reader.restore(to: member.directory, options: options)
     } catch  where TerminationSignals.hasArrived {
       throw TerminationSignals.interruption

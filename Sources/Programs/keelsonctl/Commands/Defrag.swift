@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Descriptors
 internal import KeelsonClient
 internal import Member
 
@@ -58,6 +59,7 @@ struct Defrag: AsyncParsableCommand {
   private func rewrite(_ directory: String) throws(Failure) {
     let begin = ContinuousClock.now
     do throws(MemberError) {
+      FileModes.restrict()
       let sizes = try DataDirectory.reclaim(at: directory)
       Output.write(
         "Finished defragmenting directory \(directory). took \(GoSyntax.text(ContinuousClock.now - begin)), "

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Descriptors
 internal import EtcdReplay
 internal import Member
 internal import Primitives
@@ -63,6 +64,7 @@ struct SnapshotRestore: AsyncParsableCommand {
     let directory = member.directory
     let result: RestoreResult
     do {
+      FileModes.restrict()
       result = try DataDirectory.create(at: directory, from: source(), options: options)
     } catch let error as SnapshotError {
       var hint = ""

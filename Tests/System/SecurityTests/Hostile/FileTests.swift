@@ -62,4 +62,26 @@ struct FileTests {
       }
     }
   }
+
+  @Test("only certificates are readable by others, also in a restored data directory")
+  func modes() async throws {
+    let server = try ServerProcess(
+      .keelson, flags: ["--listen-kube-urls", "https://127.0.0.1:\(LoopbackPorts.next())"])
+    defer { server.kill() }
+    try await server.start(
+      wrapper: ["/bin/sh", "-c", #"umask 022 && exec "$0" "$@""#], seconds: 120)
+    let (snapshot, restored) = (server.folder.path + "/s.db", server.folder.path + "/restored")
+    for words in [["save", snapshot], ["restore", snapshot, "--data-dir", restored]] {
+      let done = try await server.control(
+        ["snapshot"] + words, program: try Programs.ours("keelsonctl"), seconds: 120)
+      try #require(done.code == 0, "\(done)")
+    }
+    try await server.stop(seconds: 120)
+
+    let found = try await run(
+      "/usr/bin/find", [server.dataDirectory, restored, "-type", "f", "-perm", "/044"])
+    let readable = found.output.split(separator: "\n")
+    #expect(readable.contains { $0.hasSuffix("/kube/ca.crt") })
+    #expect(readable.filter { !$0.hasSuffix(".crt") } == [])
+  }
 }
