@@ -113,4 +113,18 @@ struct ExtremeInputTests {
       + #"[{"type":"Complete","status":"True","lastTransitionTime":"1970-01-01T00:00:10Z"}]}}"#
     #expect(FinishedJobExpiry.expiry(of: try Value(json: Bytes(job.utf8))) == Int64(Int32.max) + 10)
   }
+
+  @Test("a long run of combining marks is refused before authentication", arguments: [128, 129])
+  func marks(count: Int) async throws {
+    let server = try await TestServer()
+    let (raw, encoded) = (
+      String(repeating: "\u{301}", count: count), String(repeating: "%cc%81", count: count)
+    )
+    for (query, headers) in [("", "User-Agent: a\(raw)\r\n"), ("?a=%&b=" + encoded, "")] {
+      let response = try await server.sendRequest(
+        "GET", "/livez" + query, isAnonymous: true, headers: headers)
+      #expect(response.status == (count > 128 ? 400 : 200))
+    }
+    await server.stop()
+  }
 }

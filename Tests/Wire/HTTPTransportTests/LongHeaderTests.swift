@@ -92,4 +92,11 @@ struct LongHeaderTests {
     #expect(frames.map(\.type) == [3] && frames.first?.payload == [0, 0, 0, 2])
     #expect(raw.server.openStreams == 0 && raw.server.bufferedBytes == 0)
   }
+
+  @Test("a request with a long run of combining marks is reset", arguments: ["\u{301}", "\u{f73}"])
+  func marks(mark: String) {
+    let longest = String(repeating: mark, count: TransportLimits.combiningMarks)
+    #expect(status(headers: [("a", longest + "b" + longest)]) { $0.finish() } == .ok)
+    #expect(status(headers: [("a", longest + mark)]) { $0.finish() }?.code == .internalError)
+  }
 }

@@ -169,6 +169,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadConsumer {
     guard end <= Self.headBytes, unsafe Self.has(Self.version, in: bytes, at: end) else {
       return nil
     }
+    if unsafe CombiningMarks.exceedLimit(in: bytes[start..<end]) { return nil }
     let fieldStart = end + Self.version.utf8CodeUnitCount
     guard
       let fieldCount = unsafe readFields(UnsafeRawBufferPointer(rebasing: bytes[fieldStart...]))

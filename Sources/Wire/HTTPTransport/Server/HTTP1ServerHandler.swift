@@ -219,11 +219,16 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   private func begin(_ head: HTTPRequestHead) {
+    lacksBody = head.method == .HEAD
+    version = head.version
+    if ([head.uri] + head.headers.map(\.value)).contains(where: {
+      CombiningMarks.exceedLimit(in: $0.utf8)
+    }) {
+      return refuse(400, Bytes("the request has too many consecutive combining marks\n".utf8))
+    }
     // SwiftNIO's parser stops after an Upgrade request, which Java's client sends, and after CONNECT.
     keepsAlive =
       head.isKeepAlive && head.method != .CONNECT && !head.headers.contains(name: "upgrade")
-    lacksBody = head.method == .HEAD
-    version = head.version
     let (server, target) = head.target
     var headers = Headers()
     headers.reserve(512)

@@ -47,10 +47,11 @@ struct RequestHeaderRules {
     return wanted.filter { $0 != " " && $0 != "\t" } == "trailers"
   }
 
-  /// Returns whether a value has no control characters.
+  /// Returns whether a value has no control characters, and no long run of combining marks.
   static func allows(value: UnsafeRawBufferPointer) -> Bool {
     unsafe nghttp2_check_header_value(
       value.baseAddress?.assumingMemoryBound(to: UInt8.self), value.count) != 0
+      && !CombiningMarks.exceedLimit(in: value)
   }
 
   /// Parses a `content-length` value: digits with optional surrounding whitespace.
