@@ -1,3 +1,5 @@
+internal import Documents
+
 /// A compiled expression of the Common Expression Language (CEL), which can be evaluated many times.
 ///
 /// Source: https://github.com/google/cel-spec/blob/master/doc/langdef.md, with the functions of Kubernetes 1.36
@@ -56,10 +58,18 @@ public struct Expression: Sendable {
   public func evaluate(
     _ inputs: [ExpressionValue?] = [], budget: inout CostBudget, timeZones: TimeZoneSource? = nil
   ) throws(EvaluationError) -> ExpressionValue {
+    // Evaluations nest when the variables of a policy refer to each other.
+    let levels = height + 10
+    guard WorkBudget.spend(steps: 30), WorkBudget.descend(levels) else { throw .overBudget }
+    defer { WorkBudget.ascend(levels) }
+
     var frame = Frame(
       locals: locals, inputs: inputs, zones: timeZones,
       allowance: min(budget.units, ExpressionLimits.callCost))
-    defer { budget.spend(frame.cost) }
+    defer {
+      budget.spend(frame.cost)
+      _ = frame.settle()
+    }
     do {
       let value = try code(&frame)
       // A predicate such as `isIP` may have swallowed the cost limit error, so check the budget again.

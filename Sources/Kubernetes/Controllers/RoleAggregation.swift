@@ -43,14 +43,18 @@ struct RoleAggregation: ObjectController {
     // Aggregating before the scan has seen all ClusterRoles would briefly remove rules.
     guard pass.scan.hasSeen(Self.type) else { return pass.requeue(after: 0) }
     var rules: [PolicyRule] = []
+    var (seenRoles, seenRules) = (Set<Bytes>(), Set<PolicyRule>())
     for selector in role.list("aggregationRule", "clusterRoleSelectors") {
       let others = labels.filter { $0.key != key && ObjectRules.selects(selector, $0.value) }.keys
-      for other in others.sorted(by: { isOrdered($0, before: $1) }) {
+      for other in others.sorted(by: { isOrdered($0, before: $1) })
+      where seenRoles.insert(other).inserted {
         pass.spend(1)
         guard let found = try view.record(other).flatMap({ StoredValue($0.value).object }) else {
           continue
         }
-        for rule in PolicyRule.all(of: found) where !rules.contains(rule) { rules.append(rule) }
+        for rule in PolicyRule.all(of: found) where seenRules.insert(rule).inserted {
+          rules.append(rule)
+        }
       }
     }
     if rules == PolicyRule.all(of: role) { return }

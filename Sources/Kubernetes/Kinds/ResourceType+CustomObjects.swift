@@ -8,7 +8,8 @@ extension ResourceType {
   /// Returns a decoded custom resource, pruned and defaulted in its own version.
   public func normalized(stored object: Value) -> Value {
     guard let schema = storedSchema(object.string("apiVersion")) else { return object }
-    return EmbeddedResources.normalized(schema.defaulted(schema.pruned(object)), schema)
+    let defaulted = WorkBudget.presenting { schema.defaulted(schema.pruned(object)) }
+    return EmbeddedResources.normalized(defaulted, schema)
   }
 
   /// Converts a custom resource without a webhook: it changes the `apiVersion`, and prunes what that version lacks.

@@ -33,6 +33,7 @@ extension RuleChecker {
       check(value, object, type, rules)
     case (.list(let element), .array(let elements)):
       for (index, value) in elements.enumerated() {
+        guard WorkBudget.spend(steps: 20) else { return }
         path.push(.element(index))
         check(value, element)
         path.pop()

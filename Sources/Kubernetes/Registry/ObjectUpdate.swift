@@ -46,7 +46,7 @@ struct ObjectUpdate: Sendable {
     let unavailable =
       try allocator?.complete(&new, replacing: old, requested: proposed.object, target) ?? []
     new = withGeneration(new, old, requested: proposed.object)
-    var errors = errors(from: old, to: new)
+    var errors = onlyRemovesFinalizers(new, old) ? [] : errors(from: old, to: new)
     if subresource == nil { errors += strategy.validateEmptyLists(in: proposed.object) }
     if subresource != "status", subresource != "scale" {
       errors += admission.privilegeErrors(in: new)
@@ -278,6 +278,17 @@ struct ObjectUpdate: Sendable {
     // kube-apiserver validates metadata updates twice, and reports each error twice.
     let finalizers = errors.filter { $0.field == "metadata.finalizers" && $0.reason == .forbidden }
     return metadata + finalizers + metadata + errors
+  }
+
+  /// Whether an update only removes finalizers from a terminating object. It has nothing new to
+  /// validate, and must succeed even if validating the stored content would exceed the budget.
+  private func onlyRemovesFinalizers(_ new: Value, _ old: Value) -> Bool {
+    guard old[path: "metadata", "deletionTimestamp"] != nil else { return false }
+    func rest(_ object: Value) -> Value {
+      object.withMetadata { $0.set(("finalizers", nil), ("managedFields", nil)) }
+    }
+    return Set(new.list("metadata", "finalizers")).isStrictSubset(
+      of: old.list("metadata", "finalizers")) && rest(new) == rest(old)
   }
 
   private func hasSameMetadata(_ new: Value, _ old: Value) -> Bool {

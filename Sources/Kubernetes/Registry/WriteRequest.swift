@@ -79,6 +79,10 @@ public struct WriteRequest: Sendable {
     options: WriteOptions = WriteOptions(),
     kinds: ResourceTable, at stamp: RequestStamp
   ) throws(APIError) {
+    // The server's own writes assume a scope, which a CRD that was created again may not have.
+    if type.isNamespaced, namespace == nil {
+      throw .badRequest("\(type.qualifiedName) is namespaced, but the request has no namespace")
+    }
     self.verb = verb
     self.subresource = subresource
     target = WriteTarget(
@@ -228,7 +232,8 @@ public struct WriteRequest: Sendable {
 
   public mutating func addReply(_ reply: ConversionReply) { conversions.append(reply) }
 
-  /// Plans the write, or throws the error to return to the client.
+  /// Plans the write, or throws the error to return to the client. It uses the current
+  /// `WorkBudget`, or else one of its own.
   /// - Parameter current: the record at `key`, if it exists.
   /// - Parameter records: the records at `requiredKeys`.
   /// - Parameter allocator: if nil, a Service gets only the ClusterIPs and NodePorts that it specifies.
@@ -236,12 +241,14 @@ public struct WriteRequest: Sendable {
     _ current: StoredRecord?, _ records: [Bytes: StoredRecord] = [:],
     allocator: ServiceAllocator? = nil
   ) throws(APIError) -> WritePlan {
-    if RawExtensions.occur(in: target.type) {
-      var write = self
-      write.target.rawExtensions.add(from: current?.value ?? [], target.type.storageSchema)
-      return try write.convertedPlan(current, records, allocator)
+    try WorkBudget.run { () throws(APIError) in
+      if RawExtensions.occur(in: target.type) {
+        var write = self
+        write.target.rawExtensions.add(from: current?.value ?? [], target.type.storageSchema)
+        return try write.convertedPlan(current, records, allocator)
+      }
+      return try convertedPlan(current, records, allocator)
     }
-    return try convertedPlan(current, records, allocator)
   }
 
   private func convertedPlan(

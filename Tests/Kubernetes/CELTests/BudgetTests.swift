@@ -1,5 +1,6 @@
-import CEL
 import Testing
+
+@testable import CEL
 
 /// Lists that hold the same list ten times, so that few values look like very many.
 private func sharedLists(depth: Int) -> String {
@@ -66,6 +67,13 @@ struct BudgetTests {
       try expression.evaluate([value], budget: &budget)
     }
     #expect(error?.isOverBudget == true, "\(error?.message ?? "")")
+  }
+
+  @Test("a search prepares no more of a separator than the text is long")
+  func longSeparator() {
+    #expect(SubstringSearch(String(repeating: "a", count: 1_000), inTextOf: 2).count == 3)
+    #expect(outcome("'aa'.split('aaaaa') == ['aa'] && 'aa'.replace('aaaaa', '') == 'aa'") == "true")
+    #expect(outcome("'aa'.lastIndexOf('aaaaa') + ''.indexOf('aa')") == "-2")
   }
 
   @Test("one evaluation takes no more than its own share of an object's budget")

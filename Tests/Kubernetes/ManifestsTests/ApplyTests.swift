@@ -65,6 +65,17 @@ struct HarmlessImportTests {
   private let map = manifest("ConfigMap", "a")
   private let prune = "prune=true&labelSelector=app%3Dshop"
 
+  @Test("what aliases repeat is limited for all documents together")
+  func aliases() async throws {
+    var options = ImportOptions()
+    options.parsingStepsMax = 1_000_000
+    let document = "---\na: &a \(Array(0..<100))\nb: [\(String(repeating: "*a, ", count: 100))]\n"
+    _ = try await importing(document, into: FakeStore(), options: options)
+    await #expect(throws: StoreFailure.tooManyValues) {
+      try await importing(document, document, into: FakeStore(), options: options)
+    }
+  }
+
   @Test(
     "an object that only inherited the last-applied annotation is not pruned",
     arguments: ["name", "namespace", "ownerReferences"])

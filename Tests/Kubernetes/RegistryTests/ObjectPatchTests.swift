@@ -124,7 +124,7 @@ struct ObjectPatchTests {
     let long = "{\"a\":[\(Array(repeating: "0", count: 100_000).joined(separator: ","))]}"
     #expect(
       try patched(.json, long, steps(step, 10_000))
-        == "413 Request entity is too large: the patch shifts or moves more than 100000000 values")
+        == "413 Request entity is too large: the request \(WorkBudget.Limit.steps.predicate)")
   }
 
   @Test(

@@ -44,6 +44,9 @@ public struct FieldError: Error, Hashable, Sendable, CustomStringConvertible {
   public init(
     reason: Reason, field: String, message: String, hint: String = "", badValue: String? = nil
   ) {
+    // `countMax` bounds the memory of short errors, and many of them are discarded again.
+    let size = field.utf8.count + message.utf8.count
+    WorkBudget.charge(steps: 200 + size, bytes: size > 2_048 ? size : 0)
     self.reason = reason
     self.field = field
     self.message = message
@@ -56,6 +59,13 @@ public struct FieldError: Error, Hashable, Sendable, CustomStringConvertible {
   }
 
   public var description: String { field.isEmpty ? message : "\(field): \(message)" }
+}
+
+extension [FieldError] {
+  /// Adds an error, and formats it only if the list and the request's budget have room for it.
+  package mutating func report(_ error: @autoclosure () -> FieldError) {
+    if count < FieldError.countMax, !WorkBudget.isExceeded { append(error()) }
+  }
 }
 
 extension FieldError {
@@ -133,7 +143,7 @@ extension FieldError {
   /// Formats a value for an error message. A long value is truncated so that it does not hide the explanation.
   public static func text(_ value: Value?) -> String {
     if case .string(let text)? = value, text.utf8.count <= 1000 { return GoText.quoted(text) }
-    return shortened((value ?? .null).json)
+    return WorkBudget.isExceeded ? "" : shortened((value ?? .null).json)
   }
 
   /// Truncates a formatted value to 1024 bytes.

@@ -160,8 +160,8 @@ public struct ResourceType: Hashable, Sendable {
   /// Returns an object's storage key. `namespace` is ignored for cluster-scoped resources.
   public func key(namespace: String?, name: String) -> Bytes {
     guard isNamespaced else { return key(nil, name) }
-    guard let namespace else { fatalError("a \(kind) has no key without a namespace") }
-    return key(namespace, name)
+    // A stored CRD decides the scope, so a missing namespace must not trap. No object has this key.
+    return key(namespace ?? "", name)
   }
 
   private func key(_ namespace: String?, _ name: String) -> Bytes {

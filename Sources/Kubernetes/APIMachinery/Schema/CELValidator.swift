@@ -28,7 +28,7 @@ public final class CELValidator: Hashable, Sendable {
     compiled.withLock { compiled in
       if let compiled { return compiled }
       let rules = SchemaRules(schema: ExpressionNode(schema))
-      compiled = rules
+      if !WorkBudget.isExceeded { compiled = rules }
       return rules
     }
   }
@@ -39,7 +39,7 @@ public final class CELValidator: Hashable, Sendable {
     return rules.violations(
       of: ExpressionNode(object), replacing: existing.map(ExpressionNode.init), budget: &budget,
       timeZones: ZoneFiles.file
-    ).filter { !$0.isUnchanged }.map { FieldError($0, in: object) }
+    ).filter { !$0.isUnchanged }.reduce(into: []) { $0.report(FieldError($1, in: object)) }
   }
 
   public static func == (left: CELValidator, right: CELValidator) -> Bool {
@@ -59,7 +59,7 @@ extension SchemaRules {
     var found = violations(of: node, replacing: node, budget: &budget, timeZones: ZoneFiles.file)
     if found.isEmpty { found = violations(of: node, budget: &second, timeZones: ZoneFiles.file) }
     if second.units < budget.units { budget = second }
-    return found.prefix(FieldError.countMax).map { FieldError($0, in: value, at: field) }
+    return found.reduce(into: []) { $0.report(FieldError($1, in: value, at: field)) }
   }
 }
 
@@ -98,19 +98,21 @@ extension Value {
 
 /// Caches the compiled regular expressions of the `pattern` constraints in CRDs.
 public enum PatternCache {
-  /// The cache's capacity. A full cache is cleared.
-  private static let patternsMax = 1_000
-  private static let compiled = Mutex<[String: RegularExpression]>([:])
+  /// The cache's capacity, in instructions and bytes of patterns. A full cache is cleared.
+  private static let sizeMax = 500_000
+  private static let compiled = Mutex((expressions: [String: RegularExpression](), size: 0))
 
   /// Returns whether the pattern matches anywhere in the string. An invalid pattern, which kube-apiserver would not
   /// have stored, matches everything.
   public static func matches(_ pattern: String, _ text: String) -> Bool {
-    let cached = compiled.withLock { $0[pattern] }
+    guard WorkBudget.spend(steps: pattern.utf8.count / 4) else { return false }
+    let cached = compiled.withLock { $0.expressions[pattern] }
     guard let expression = cached ?? (try? RegularExpression(pattern)) else { return true }
     if cached == nil {
       compiled.withLock { compiled in
-        if compiled.count >= patternsMax { compiled.removeAll() }
-        compiled[pattern] = expression
+        if compiled.size >= sizeMax { compiled = ([:], 0) }
+        compiled.expressions[pattern] = expression
+        compiled.size += expression.size + pattern.utf8.count
       }
     }
     return expression.matches(text)

@@ -69,11 +69,13 @@ struct CustomSchema {
   }
 
   private func fields(of schema: Value, isResource: Bool) -> [SchemaField] {
-    let required = (schema["required"]?.elements ?? []).compactMap(\.string)
+    let required = Set(schema.list("required"))
     var fields: [SchemaField] = []
     for member in schema["properties"]?.object?.members ?? [] {
-      var field = CustomSchema(name: "\(name).\(member.name)").field(member.name, member.value)
-      field.isRequired = required.contains { isSame($0, member.name) }
+      // Each nested type repeats the names above it.
+      let inner = FieldError.shortened("\(name).\(member.name)".utf8)
+      var field = CustomSchema(name: inner).field(member.name, member.value)
+      field.isRequired = required.contains(.string(member.name))
       fields.append(field)
     }
     if isResource {

@@ -11,14 +11,8 @@ extension StructuralSchema {
   }
 
   /// Applies the defaults to absent members and to nulls that are not nullable, also inside other defaults.
-  public func defaulted(_ value: Value) -> Value {
-    var budget = Self.defaultBytesMax
-    return withDefaults(value, &budget) ?? value
-  }
-
-  /// The size of added defaults at which defaulting stops. Defaults multiply in lists and inside other defaults, so a small
-  /// object could otherwise fill the memory. The result is too large to be stored anyway.
-  private static let defaultBytesMax = 16 * 1024 * 1024
+  /// Defaults multiply in lists and inside each other, so those beyond the budget are omitted.
+  public func defaulted(_ value: Value) -> Value { withDefaults(value) ?? value }
 
   /// Returns the value with each embedded resource replaced by the result of `change`.
   public func mapEmbeddedResources(
@@ -70,26 +64,27 @@ extension StructuralSchema {
   }
 
   /// Returns the value that replaces an absent one. It is pruned, because earlier releases accepted unknown fields in defaults.
-  private func completeDefault(_ budget: inout Int) -> Value? {
-    guard let defaultValue, budget > 0 else { return nil }
-    budget -= defaultBytes
+  private func completeDefault() -> Value? {
+    guard let defaultValue, WorkBudget.spend(steps: 50, bytes: defaultBytes) else { return nil }
     let value = pruned(defaultValue)
-    return withDefaults(value, &budget) ?? value
+    return withDefaults(value) ?? value
   }
 
-  private func withDefaults(_ value: Value, _ budget: inout Int) -> Value? {
-    if value.isNull { return isNullable ? nil : completeDefault(&budget) }
-    guard hasDefaults, budget > 0 else { return nil }
+  private func withDefaults(_ value: Value) -> Value? {
+    if value.isNull { return isNullable ? nil : completeDefault() }
+    guard hasDefaults, WorkBudget.spend(steps: 1 + properties.count / 2) else { return nil }
     if let elements = value.elements {
-      return Self.changed(elements) { items?.withDefaults($1, &budget) }
+      return Self.changed(elements) { items?.withDefaults($1) }
     }
     guard let object = value.object else { return nil }
-    var result = Self.changed(object) { child($0)?.schema.withDefaults($0.value, &budget) }
+    var result = Self.changed(object) { child($0)?.schema.withDefaults($0.value) }
     for property in properties
     where property.schema.defaultValue != nil && object[property.name] == nil {
       if result == nil { result = object }
-      budget -= property.name.utf8.count + 4
-      result?[property.name] = property.schema.completeDefault(&budget)
+      guard WorkBudget.spend(steps: object.count / 4, bytes: property.name.utf8.count + 4) else {
+        break
+      }
+      result?[property.name] = property.schema.completeDefault()
     }
     return result.map(Value.object)
   }

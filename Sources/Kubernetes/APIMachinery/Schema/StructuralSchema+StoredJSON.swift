@@ -33,7 +33,9 @@ extension StructuralSchema {
     member name: Range<Int>, _ scanner: inout JSONScanner, _ bytes: Bytes, _ own: UnknownFields,
     _ defaults: inout Int
   ) -> Bool {
-    let declared = property(StringKey(bytes.span, in: name)) { isSame($0, bytes.span, name) }
+    let declared = property(
+      StringKey(bytes.span, in: name), hasName: { isSame($0, bytes.span, name) },
+      precedes: { $0.utf8.lexicographicallyPrecedes(bytes[name]) })
     if declared?.defaultValue != nil { defaults += 1 }
     if isResource {
       if isSame("apiVersion", bytes.span, name) || isSame("kind", bytes.span, name) {

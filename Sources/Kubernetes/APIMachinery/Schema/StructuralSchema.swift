@@ -73,6 +73,7 @@ public final class StructuralSchema: Sendable {
     func node(_ value: Value?) -> StructuralSchema? {
       value?.object.map { StructuralSchema(.object($0)) }
     }
+    WorkBudget.charge(steps: 200)
     source = schema
     let type = schema["type"]?.string ?? ""
     types =
@@ -118,26 +119,34 @@ public final class StructuralSchema: Sendable {
 
   /// Returns the schema of a declared member. Cost: O(log properties).
   public func property(_ name: String) -> StructuralSchema? {
-    property(StringKey(name)) { isSame($0, name) }
+    property(StringKey(name), named: name)
   }
 
-  /// Looks up a property by its key. `hasName` distinguishes long names, which can share a key.
-  func property(_ key: StringKey, hasName: (String) -> Bool) -> StructuralSchema? {
+  private func property(_ key: StringKey, named name: String) -> StructuralSchema? {
+    property(key, hasName: { isSame($0, name) }, precedes: { isOrdered($0, before: name) })
+  }
+
+  /// Looks up a property by its key. Long names can share a key, so `hasName` and `precedes`
+  /// compare a property's name with the wanted one.
+  func property(_ key: StringKey, hasName: (String) -> Bool, precedes: (String) -> Bool)
+    -> StructuralSchema?
+  {
     var (low, high) = (0, properties.count)
     while low < high {
       let middle = (low + high) / 2
-      if properties[middle].key < key { low = middle + 1 } else { high = middle }
-    }
-    while low < properties.count, properties[low].key == key {
-      if key.isComplete || hasName(properties[low].name) { return properties[low].schema }
-      low += 1
+      var isBefore = properties[middle].key < key
+      if properties[middle].key == key {
+        if key.isComplete || hasName(properties[middle].name) { return properties[middle].schema }
+        isBefore = precedes(properties[middle].name)
+      }
+      if isBefore { low = middle + 1 } else { high = middle }
     }
     return nil
   }
 
   /// Returns the schema of a member, and the step to it; nil if the member is unknown.
   func child(_ member: Value.Object.Member) -> (schema: StructuralSchema, step: FieldPath.Step)? {
-    if let schema = property(member.key, hasName: { isSame($0, member.name) }) {
+    if let schema = property(member.key, named: member.name) {
       return (schema, .field(member.name))
     }
     return additionalProperties.map { ($0, .key(member.name)) }

@@ -6,7 +6,9 @@ extension SchemaChecker {
     if case .scalar(let value) = node.content {
       let violations = OpenAPIViolation.all(inScalar: value, rules)
       report(value.string == nil ? violations.reversed() : violations, node, unit: "characters")
-      if value.string == nil, let allowed = rules["enum"]?.elements, !allowed.contains(value) {
+      if value.string == nil, let allowed = rules["enum"]?.elements,
+        WorkBudget.spend(steps: allowed.count), !allowed.contains(value)
+      {
         let texts = allowed.map(\.jsonText)
         report(
           .notSupported, node.position,

@@ -27,6 +27,7 @@ public struct SchemaChecker {
   }
 
   mutating func report(_ position: Position, _ message: String, isStrictOnly: Bool = false) {
+    WorkBudget.charge(bytes: 100 + message.utf8.count)
     diagnostics.append(Diagnostic(position: position, message: message, isStrictOnly: isStrictOnly))
   }
 
@@ -49,7 +50,7 @@ public struct SchemaChecker {
     }
     let contents = type.contents
     let isCustom = type.builtInIndex == nil
-    for member in members {
+    for member in members where WorkBudget.spend(steps: 20) {
       guard let fieldIndex = contents.fieldIndex(of: member.name) else {
         if !contents.keepsUnknownFields { reportUnknown(member, type) }
         continue
@@ -63,8 +64,8 @@ public struct SchemaChecker {
       }
       path.pop()
     }
-    guard isCustom, !path.isInStatus else { return }
-    for field in contents.fields where field.isRequired {
+    guard isCustom, !path.isInStatus, WorkBudget.spend(steps: contents.fields.count) else { return }
+    for field in contents.fields where field.isRequired && WorkBudget.spend(steps: members.count) {
       if let node = node[field.name], !node.isNull { continue }
       report(
         .required, node.position, "\(title(type)) has no \(field.name), which is required",
@@ -85,6 +86,7 @@ public struct SchemaChecker {
   }
 
   private mutating func check(_ node: Node, _ type: FieldType) {
+    guard WorkBudget.spend(steps: 20) else { return }
     if isCustomResource, node.isNull { return }
     switch type {
     case .any: break
@@ -102,7 +104,7 @@ public struct SchemaChecker {
       guard let members = node.members else {
         return report(node.position, "\(path.text) must be a map, not \(node.kindName)")
       }
-      for member in members { checkEntry(member, value) }
+      for member in members where !WorkBudget.isExceeded { checkEntry(member, value) }
     case .either(let first, let second):
       check(node, node.members == nil ? second : first)
     default: checkScalar(node, type)
@@ -204,6 +206,7 @@ public struct SchemaChecker {
   }
 
   private mutating func checkAllowed(_ text: String, at position: Position, _ allowed: [String]) {
+    guard WorkBudget.spend(steps: allowed.count) else { return }
     // The API treats an empty string as an absent field.
     if text.isEmpty || allowed.contains(where: { isSame($0, text) }) { return }
     let near = EditDistance.nearest(text, among: allowed)
@@ -216,7 +219,7 @@ public struct SchemaChecker {
   private mutating func checkKeys(_ elements: [Node], _ keys: [String], _ type: FieldType) {
     guard elements.count > 1 else { return }
     var seen: Set<[Value?]> = []
-    for (index, element) in elements.enumerated() {
+    for (index, element) in elements.enumerated() where WorkBudget.spend(steps: 20 * keys.count) {
       let key = ListKeys.key(of: keys, type) { name in
         guard case .scalar(let value)? = element[name]?.content else { return nil }
         return value
@@ -235,7 +238,7 @@ public struct SchemaChecker {
 
   private mutating func checkSet(_ elements: [Node]) {
     var seen: Set<Value> = []
-    for (index, element) in elements.enumerated() {
+    for (index, element) in elements.enumerated() where !WorkBudget.isExceeded {
       guard case .scalar(let value) = element.content, !seen.insert(value).inserted else {
         continue
       }

@@ -11,6 +11,15 @@ extension StructuralSchema {
     var seen: Set<FieldError> = []
     return validator.check(value, self, replacing: old).errors.filter { seen.insert($0).inserted }
   }
+
+  /// The work of checking a value against this node, without its children and its pattern.
+  fileprivate func validationSteps(for value: Value) -> Int {
+    switch value {
+    case .string(let text): 40 + text.utf8.count
+    case .object(let object): 40 + 5 * (object.count + source.list("required").count)
+    default: 40
+    }
+  }
 }
 
 /// Checks values against OpenAPI schemas, with kube-apiserver's messages. The schema's depth bounds the recursion.
@@ -20,9 +29,7 @@ private struct SchemaValidator {
     /// How many checks applied, weighted as in kube-apiserver, which reports the failed alternative with the most.
     var score = 0
 
-    mutating func add(_ error: FieldError) {
-      if errors.count < FieldError.countMax { errors.append(error) }
-    }
+    mutating func add(_ error: @autoclosure () -> FieldError) { errors.report(error()) }
 
     mutating func add(_ other: Outcome) {
       for error in other.errors { add(error) }
@@ -39,6 +46,7 @@ private struct SchemaValidator {
     -> Outcome
   {
     var outcome = Outcome()
+    guard WorkBudget.spend(steps: schema.validationSteps(for: value)) else { return outcome }
     if value.isNull {
       if schema.types.isEmpty || schema.isNullable {
         outcome.score += 1
@@ -69,11 +77,11 @@ private struct SchemaValidator {
 
   /// The current path as messages name it, without the base. A key of a top-level map starts with a dot.
   private var name: String {
-    path.steps.reduce("") { name, step in
+    path.steps.reduce(into: "") { name, step in
       switch step {
-      case .field(let field): name.isEmpty ? field : "\(name).\(field)"
-      case .key(let key): "\(name).\(key)"
-      case .element(let index): "\(name)[\(index)]"
+      case .field(let field): name += name.isEmpty ? field : ".\(field)"
+      case .key(let key): name += ".\(key)"
+      case .element(let index): name += "[\(index)]"
       }
     }
   }
@@ -135,8 +143,8 @@ private struct SchemaValidator {
       if case .number(let number) = value { Value.canonical(number.rounded(.towardZero)) } else {
         nil
       }
-    if !value.isNull, allowed.contains(where: { $0 == value || $0 == whole }) {
-      return
+    if !value.isNull, let index = allowed.firstIndex(where: { $0 == value || $0 == whole }) {
+      return WorkBudget.charge(steps: 2 * index)
     }
     let texts = allowed.map { GoText.quoted($0.string ?? $0.causeJSON) }.joined(separator: ", ")
     outcome.add(
@@ -251,7 +259,8 @@ private struct SchemaValidator {
     outcome.score += 2
     if let items = schema.items {
       let counterparts = schema.counterparts(of: elements, in: old)
-      for (index, element) in elements.enumerated() {
+      for (index, element) in elements.enumerated() where outcome.errors.count < FieldError.countMax
+      {
         path.push(.element(index))
         outcome.add(check(element, items, replacing: counterparts?[index]))
         path.pop()
@@ -280,7 +289,7 @@ private struct SchemaValidator {
       guard let (inner, step) = schema.child(member) else { continue }
       if inner === StructuralSchema.unspecified {
         if source["additionalProperties"] == false {
-          let rule = "\(name).\(member.name) in body is a forbidden property"
+          var rule: String { "\(name).\(member.name) in body is a forbidden property" }
           outcome.add(.invalid(field, .string(member.name), rule))
         }
         continue

@@ -7,7 +7,9 @@ extension StructuralSchema {
     var errors: [FieldError] = []
     var path = FieldPath()
     visit(value, at: &path, where: \.hasUniqueLists) { schema, value, path in
-      guard let elements = value.elements, errors.count < FieldError.countMax else { return }
+      guard let elements = value.elements, errors.count < FieldError.countMax,
+        !WorkBudget.isExceeded
+      else { return }
       errors += schema.duplicates(in: elements, at: path).prefix(FieldError.countMax - errors.count)
     }
     return errors
@@ -24,16 +26,22 @@ extension StructuralSchema {
         let message = "Invalid value: \(elements[index].causeText): \(rule)"
         return [FieldError(.invalid, "\(path.text)[\(index)]", message)]
       }
+      guard WorkBudget.spend(steps: elements.count * names.count * (10 + names.count)) else {
+        return []
+      }
       keys = elements.map { element in names.reduce(.emptyObject) { $0.with($1, element[$1]) } }
     }
     if keys.count < 2 { return [] }
     var counts: [Bytes: Int] = [:]
-    return keys.enumerated().compactMap { index, key in
+    var errors: [FieldError] = []
+    for (index, key) in keys.enumerated() {
       let json = key.json
       counts[json, default: 0] += 1
       // Only the second occurrence of a value is reported.
-      guard counts[json] == 2 else { return nil }
-      return FieldError(.duplicate, "\(path.text)[\(index)]", "Duplicate value: \(key.causeText)")
+      guard counts[json] == 2 else { continue }
+      errors.report(
+        FieldError(.duplicate, "\(path.text)[\(index)]", "Duplicate value: \(key.causeText)"))
     }
+    return errors
   }
 }

@@ -7,6 +7,7 @@ extension StructuralSchema {
   /// Returns whether an update leaves a value unchanged. The order of a list of type `map` does not count. As in
   /// kube-apiserver, an object with a member that has no schema always counts as changed.
   func isUnchanged(_ value: Value, from old: Value) -> Bool {
+    guard WorkBudget.spend(steps: 10) else { return false }
     switch (value, old) {
     case (.object(let object), .object(let former)):
       return object.count == former.count
@@ -30,7 +31,9 @@ extension StructuralSchema {
 
   /// Returns the old element with the same keys for each element; nil unless this is a list of type `map`.
   func counterparts(of elements: [Value], in old: Value?) -> [Value?]? {
-    guard case .map(let names) = listType, let former = old?.elements else { return nil }
+    guard case .map(let names) = listType, let former = old?.elements,
+      WorkBudget.spend(steps: 10 * names.count * (elements.count + former.count))
+    else { return nil }
     func key(_ element: Value) -> Bytes? {
       let parts = names.compactMap { element[$0] }
         .filter { !$0.isNull && $0.object == nil && $0.elements == nil }

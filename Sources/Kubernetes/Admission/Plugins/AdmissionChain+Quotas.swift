@@ -35,6 +35,9 @@ extension AdmissionChain {
     let type = target.type
     let new = CountedObject(object, type)
     let matching = quotas.quotas.filter { $0.concerns(new, type) }
+    let containers =
+      object.list("spec", "containers").count + object.list("spec", "initContainers").count
+    try WorkBudget.require(steps: matching.count * (1_000 + 500 * containers))
     for quota in matching { try check(object, quota) }
     let former = old.map { CountedObject($0, type) }
     var related: [RelatedRecord] = []
@@ -77,7 +80,7 @@ extension AdmissionChain {
       return used.billionths > hard.billionths
     }
     if enforcesLimit, !exceeded.isEmpty {
-      let texts = [added, quota.used, quota.hard].map { $0.filter(exceeded.contains).text }
+      let texts = [added, quota.used, quota.hard].map { $0.filter(Set(exceeded).contains).text }
       throw forbidden(
         "exceeded quota: \(quota.name), requested: \(texts[0]), used: \(texts[1]), limited: "
           + texts[2])

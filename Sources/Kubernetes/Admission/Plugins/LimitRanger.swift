@@ -33,13 +33,16 @@ enum LimitRanger {
           ("requests", "defaultRequest", "request"), ("limits", "default", "limit"),
         ] {
           var amounts = resources[field]?.object ?? Value.Object()
+          let count = item[source]?.object?.count ?? 0
+          guard WorkBudget.spend(steps: 50 + count * (100 + amounts.count / 4)) else { return pod }
           let added = (item[source]?.object?.members ?? []).filter { amounts[$0.name] == nil }
           if added.isEmpty { continue }
           for member in added { amounts[member.name] = member.value }
           resources[field] = .object(amounts)
-          notes.append(
+          let note =
             added.map(\.name).joined(separator: ", ") + " \(word) for \(title) "
-              + container.string("name"))
+            + container.string("name")
+          if WorkBudget.spend(bytes: note.utf8.count) { notes.append(note) }
         }
         completed.append(container.with("resources", .object(resources)))
       }
@@ -87,11 +90,13 @@ enum LimitRanger {
     case .pods:
       let main = object.list("spec", "containers").map { Amounts($0["resources"]) }
       let first = object.list("spec", "initContainers").map { Amounts($0["resources"]) }
+      let total = Amounts(ofPod: main, first)
       return items.flatMap { item -> [String] in
+        if WorkBudget.isExceeded { return [] }
         switch item["type"] {
         case "Container":
           return (main + first).flatMap { errorMessages($0, item, "Container") }
-        case "Pod": return errorMessages(Amounts(ofPod: main, first), item, "Pod")
+        case "Pod": return errorMessages(total, item, "Pod")
         default: return []
         }
       }
@@ -107,7 +112,10 @@ enum LimitRanger {
   private static func errorMessages(
     _ amounts: Amounts, _ item: Value, _ title: String
   ) -> [String] {
+    let bounds = item.object?.members.reduce(1) { $0 + ($1.value.object?.count ?? 0) } ?? 1
+    guard WorkBudget.spend(steps: 100 * bounds) else { return [] }
     var errorMessages: [String] = []
+    defer { WorkBudget.charge(bytes: errorMessages.reduce(0) { $0 + $1.utf8.count }) }
     for member in item["min"]?.object?.members ?? [] {
       guard let bound = Quantity(member.value.string ?? "") else { continue }
       let start = "minimum \(member.name) usage per \(title) is \(bound.canonical)"

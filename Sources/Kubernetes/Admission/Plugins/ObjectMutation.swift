@@ -102,6 +102,7 @@ public struct ObjectMutation {
     var failures = PolicyFailures()
     for invocation in invocations(&failures)
     where !isReinvocation || toReinvoke.contains(invocation.identity) {
+      try WorkBudget.require(steps: 100)
       do throws(PolicyError) {
         for mutation in try mutations(of: invocation) {
           guard let object = request.object else { break }
@@ -204,6 +205,7 @@ private struct PolicyFailures {
     reason: String = "Invalid"
   ) {
     if policy.ignoresFailures { return }
+    WorkBudget.charge(bytes: problem.message.utf8.count)
     if messages.isEmpty { self.reason = reason }
     messages.append(
       "policy '\(policy.name)' with binding '\(binding.name)' denied request: \(problem.message)")

@@ -43,7 +43,8 @@ struct RuntimeClassPlugin: AdmissionPlugin {
         spec["nodeSelector"] = .object(selector)
       }
       let tolerations = spec["tolerations"]?.elements ?? []
-      let added = runtime.list("scheduling", "tolerations").filter { !tolerations.contains($0) }
+      let known = Set(tolerations)
+      let added = runtime.list("scheduling", "tolerations").filter { !known.contains($0) }
       if !added.isEmpty { spec["tolerations"] = .array(tolerations + added) }
     }
   }

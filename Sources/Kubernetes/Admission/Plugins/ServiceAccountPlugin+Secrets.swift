@@ -15,7 +15,7 @@ extension ServiceAccountPlugin {
     try check(
       volumes + Self.uses(in: pod, "initContainers", "init container")
         + Self.uses(in: pod, "containers", "container"), account, chain)
-    let listed = account.list("imagePullSecrets")
+    let listed = Set(account.list("imagePullSecrets"))
     for (index, secret) in pod.list("spec", "imagePullSecrets").enumerated()
     where !listed.contains(secret) {
       throw chain.forbidden(

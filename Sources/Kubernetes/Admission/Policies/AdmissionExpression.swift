@@ -24,7 +24,7 @@ struct AdmissionExpression: Sendable {
   /// Compiles an expression. `results` lists the allowed result types, and allows any type if empty.
   init(_ source: String, _ names: Names, results: [ExpressionType]) {
     self.source = source
-    let variables = Self.variables(names)
+    let variables = WorkBudget.spend(steps: 30 * names.variables.count) ? Self.variables(names) : []
     do throws(ExpressionIssues) {
       let code = try Expression(
         source, variables: variables, allowsPatchTypes: names.allowsPatchTypes)

@@ -8,19 +8,13 @@ final class AdmissionScope: @unchecked Sendable {
   private var values: [String: Result<ExpressionValue, EvaluationError>] = [:]
   private var inputs: [ExpressionValue?] = []
   private var budget = CostBudget()
-  /// The total depth of the expressions under evaluation, which nest when variables refer to variables.
-  private var height = 0
-
-  /// The maximum total depth of nested expressions, beyond which evaluation fails.
-  private static let heightMax = 4 * ExpressionLimits.height
-  /// The depth that each nested evaluation adds to that of its expression.
-  private static let startHeight = 10
 
   init(
     _ request: AdmissionAttributes, as matched: MatchedResource, in namespace: Value?,
     parameters: Value? = nil, variables: [String: AdmissionExpression] = [:]
   ) {
     self.variables = variables
+    WorkBudget.charge(steps: 1_000 + 50 * variables.count)
     func value(_ value: Value?, _ type: ExpressionType = .dyn) -> ExpressionValue {
       // Only strings can fail to convert, and these values are not strings.
       value.flatMap { try? ExpressionValue(ExpressionNode($0), as: type) } ?? .null
@@ -54,15 +48,15 @@ final class AdmissionScope: @unchecked Sendable {
       return .failure(EvaluationError("compilation error: \(expression.problem ?? "")"))
     }
     do throws(EvaluationError) { return .success(try evaluate(code)) } catch {
+      if !WorkBudget.spend(steps: expression.source.utf8.count + error.message.utf8.count) {
+        return .failure(error)
+      }
       return .failure(
         EvaluationError("expression '\(expression.source)' resulted in error: \(error.message)"))
     }
   }
 
   private func evaluate(_ code: Expression) throws(EvaluationError) -> ExpressionValue {
-    height += code.height + Self.startHeight
-    defer { height -= code.height + Self.startHeight }
-    if height > Self.heightMax { throw EvaluationError("variables are nested too deeply") }
     // Variables that the expression evaluates charge `budget` themselves, so deduct only the expression's own cost.
     let before = budget.units
     var own = budget

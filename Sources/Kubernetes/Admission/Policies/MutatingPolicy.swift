@@ -97,6 +97,8 @@ extension MutatingPolicy.Mutation {
   private static func atomicParts(
     of value: Value, _ schema: ValueSchema, at path: String
   ) -> [String] {
+    let children = value.elements?.count ?? value.object?.count ?? 0
+    guard WorkBudget.spend(bytes: children * path.utf8.count) else { return [] }
     let own = schema.parts(of: value) == .none ? [path] : []
     switch value {
     case .object(let object):
@@ -119,6 +121,11 @@ extension MutatingPolicy.Mutation {
 extension Value {
   /// Converts a CEL result. Throws if it has no JSON representation.
   init(evaluated value: ExpressionValue) throws(EvaluationError) {
+    // A CEL value can share its parts, and even contain itself through `variables`.
+    guard WorkBudget.spend(steps: 100), WorkBudget.descend() else {
+      throw EvaluationError("the result is too large")
+    }
+    defer { WorkBudget.ascend() }
     switch value {
     case .null: self = .null
     case .bool(let boolValue): self = .bool(boolValue)
@@ -130,8 +137,12 @@ extension Value {
         throw EvaluationError("a non-finite number cannot be stored in an object")
       }
       self = number
-    case .string(let text): self = .string(text)
-    case .bytes(let bytes): self = .string(Base64.encoded(bytes))
+    case .string(let text):
+      WorkBudget.charge(bytes: text.utf8.count)
+      self = .string(text)
+    case .bytes(let bytes):
+      WorkBudget.charge(bytes: bytes.count)
+      self = .string(Base64.encoded(bytes))
     case .list(let list):
       var elements: [Value] = []
       elements.reserveCapacity(list.count)
@@ -144,6 +155,7 @@ extension Value {
         guard case .string(let name) = entry.key else {
           throw EvaluationError("a \(entry.key.typeName) cannot be a field's name")
         }
+        WorkBudget.charge(bytes: name.utf8.count)
         members.append(.init(name, try Value(evaluated: entry.value)))
       }
       guard let object = Value.Object(unordered: members) else {

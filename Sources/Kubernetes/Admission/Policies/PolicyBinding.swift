@@ -87,6 +87,9 @@ struct PolicyBinding: Sendable {
   private func object(
     _ record: StoredRecord, _ type: ResourceType, _ kind: GroupVersionKind, _ target: WriteTarget
   ) throws(PolicyError) -> Value {
+    guard WorkBudget.spend(steps: 200 + record.value.count) else {
+      throw PolicyError("too many parameters")
+    }
     do throws(APIError) {
       return try record.object(type, in: kind.apiVersion, by: target.conversions)
     } catch {

@@ -35,7 +35,7 @@ struct PolicyEvaluation {
       do throws(PolicyError) {
         let parameters = try binding.parameters(
           policy.base.parameterKind, request.target, records)
-        for object in parameters {
+        for object in parameters where !WorkBudget.isExceeded {
           let scope = AdmissionScope(
             request, as: matched, in: namespace, parameters: object,
             variables: policy.base.variables)
@@ -55,6 +55,7 @@ struct PolicyEvaluation {
   private mutating func applyActions(
     _ denial: ValidatingPolicy.Denial, _ policy: ValidatingPolicy, _ binding: PolicyBinding
   ) {
+    guard WorkBudget.spend(bytes: 200 + denial.message.utf8.count) else { return }
     if binding.actions.contains("Deny") { deny(denial, policy, binding) }
     if binding.actions.contains("Audit") {
       annotations?.add(

@@ -73,7 +73,7 @@ struct ValidatingPolicy: Sendable {
     case .met: break
     }
     var denials: [Denial] = []
-    for (index, validation) in validations.enumerated() {
+    for (index, validation) in validations.enumerated() where !WorkBudget.isExceeded {
       switch scope.result(of: validation.expression) {
       case .success(.bool(true)): break
       case .success:

@@ -46,14 +46,14 @@ enum PodResources {
   /// Returns a pod's effective `requests` or `limits`: the sum over its containers, or the init peak if that is
   /// greater.
   private static func total(_ list: String, of pod: Value) -> ResourceList {
-    let statuses =
-      pod.list("status", "containerStatuses") + pod.list("status", "initContainerStatuses")
+    let all = pod.list("status", "containerStatuses") + pod.list("status", "initContainerStatuses")
+    let statuses = Dictionary(all.map { ($0["name"], $0) }) { first, _ in first }
     let isInfeasible = pod.list("status", "conditions").contains {
       $0["type"] == "PodResizePending" && $0["reason"] == "Infeasible"
     }
     func share(of container: Value) -> ResourceList {
       let wanted = ResourceList(container[path: "resources", list])
-      guard let status = statuses.first(where: { $0["name"] == container["name"] }),
+      guard let status = statuses[container["name"]],
         status["resources"] != nil
       else { return wanted }
       // During a resize, the old resources count until the node has released them.
@@ -67,15 +67,17 @@ enum PodResources {
     var initPeak = ResourceList()
     var sidecars = ResourceList()
     for container in pod.list("spec", "initContainers") {
-      var amounts = share(of: container)
-      if container["restartPolicy"] == "Always" {
-        total.add(amounts)
-        sidecars.add(amounts)
-        amounts = sidecars
-      } else {
-        amounts.add(sidecars)
+      let own = share(of: container)
+      // Only the container's own resources can reach a new peak.
+      var running = own
+      for name in own.names {
+        if let amount = sidecars[name] { running.add(ResourceList(name, amount)) }
       }
-      initPeak.raise(to: amounts)
+      initPeak.raise(to: running)
+      if container["restartPolicy"] == "Always" {
+        total.add(own)
+        sidecars.add(own)
+      }
     }
     total.raise(to: initPeak)
     let own = ResourceList(pod[path: "spec", "resources", list])

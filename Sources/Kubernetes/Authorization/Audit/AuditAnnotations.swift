@@ -10,6 +10,9 @@ public final class AuditAnnotations: @unchecked Sendable {
 
   /// Adds an annotation. Distinct values for the same name are joined with commas.
   public func add(_ name: String, _ text: String) {
+    guard WorkBudget.spend(steps: strings[name]?.utf8.count ?? 0, bytes: text.utf8.count) else {
+      return
+    }
     guard let known = strings[name] else {
       strings[name] = text
       return

@@ -10,14 +10,7 @@ struct ExactString: Hashable, Sendable {
 
   static func == (left: ExactString, right: ExactString) -> Bool { isSame(left.text, right.text) }
 
-  func hash(into hasher: inout Hasher) {
-    let isHashed: Void? = unsafe text.utf8.withContiguousStorageIfAvailable {
-      unsafe hasher.combine(bytes: UnsafeRawBufferPointer($0))
-    }
-    if isHashed == nil { for byte in text.utf8 { hasher.combine(byte) } }
-    // The terminator keeps consecutive strings from hashing like a different split of the same bytes.
-    hasher.combine(0xFF as UInt8)
-  }
+  func hash(into hasher: inout Hasher) { hasher.combine(bytesOf: text) }
 }
 
 /// An array whose elements keep their indices across insertions and removals. Free slots are reused.

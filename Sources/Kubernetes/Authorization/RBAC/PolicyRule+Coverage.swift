@@ -2,45 +2,66 @@ internal import Documents
 
 extension PolicyRule {
   /// Returns the parts of `wanted` that `held` does not cover, each with one verb and one resource or URL.
+  /// If the budget is exceeded, nothing counts as covered.
   public static func missing(_ wanted: [PolicyRule], in held: [PolicyRule]) -> [PolicyRule] {
-    wanted.flatMap(\.parts).filter { part in !held.contains { $0.covers(part) } }
-  }
-
-  /// The rule split into rules with one verb and one resource, object or URL each.
-  private var parts: [PolicyRule] {
-    var parts: [PolicyRule] = []
-    for group in apiGroups {
-      for resource in resources {
-        for verb in verbs {
-          let names = resourceNames.isEmpty ? [[]] : resourceNames.map { [$0] }
-          parts += names.map {
-            PolicyRule(verbs: [verb], apiGroups: [group], resources: [resource], resourceNames: $0)
-          }
+    var missing: [PolicyRule] = []
+    // Binding a large role that one holds needs no comparison of each rule with each other.
+    guard WorkBudget.spend(steps: 200 * held.count) else { return wanted }
+    let same = Set(held)
+    for rule in wanted where !same.contains(rule) {
+      rule.forEachUncoveredPart(held) { part in
+        let strings =
+          part.verbs + part.apiGroups + part.resources + part.resourceNames + part.nonResourceURLs
+        if WorkBudget.spend(bytes: strings.reduce(0) { $0 + 64 + $1.utf8.count }) {
+          missing.append(part)
         }
       }
     }
-    for path in nonResourceURLs {
-      parts += verbs.map { PolicyRule(verbs: [$0], nonResourceURLs: [path]) }
-    }
-    return parts
+    return WorkBudget.isExceeded ? wanted : missing
   }
 
-  /// Whether this rule allows everything that `part` allows.
-  private func covers(_ part: PolicyRule) -> Bool {
-    func hasAll(_ strings: [String], _ wanted: [String]) -> Bool {
-      containsExact(strings, "*") || wanted.allSatisfy { containsExact(strings, $0) }
-    }
-    return hasAll(verbs, part.verbs) && hasAll(apiGroups, part.apiGroups)
-      && part.resources.allSatisfy(coversResource)
-      && part.nonResourceURLs.allSatisfy { path in
-        nonResourceURLs.contains { Self.covers($0, path: path) }
+  /// Visits the combinations of this rule's lists that no held rule allows. Each loop narrows the
+  /// held rules, so covered combinations are never built.
+  private func forEachUncoveredPart(_ held: [PolicyRule], _ body: (PolicyRule) -> Void) {
+    narrow(held, by: \.apiGroups, Self.matches) { group, held in
+      narrow(held, by: \.resources, Self.coversResource) { resource, held in
+        narrow(held, by: \.verbs, Self.matches) { verb, held in
+          if held.contains(where: \.resourceNames.isEmpty) { return }
+          func part(_ names: [String]) -> PolicyRule {
+            PolicyRule(
+              verbs: [verb], apiGroups: [group], resources: [resource], resourceNames: names)
+          }
+          if resourceNames.isEmpty { body(part([])) }
+          narrow(held, by: \.resourceNames, containsExact) { if $1.isEmpty { body(part([$0])) } }
+        }
       }
-      && (resourceNames.isEmpty
-        || !part.resourceNames.isEmpty
-          && part.resourceNames.allSatisfy { containsExact(resourceNames, $0) })
+    }
+    narrow(held, by: \.nonResourceURLs, Self.coversPath) { path, held in
+      narrow(held, by: \.verbs, Self.matches) { verb, held in
+        if held.contains(where: \.resourceNames.isEmpty) { return }
+        body(PolicyRule(verbs: [verb], nonResourceURLs: [path]))
+      }
+    }
   }
 
-  private func coversResource(_ resource: String) -> Bool {
+  /// Calls `body` for each string in one of this rule's lists, with the held rules that cover it.
+  private func narrow(
+    _ held: [PolicyRule], by list: (PolicyRule) -> [String], _ covers: ([String], String) -> Bool,
+    _ body: (String, [PolicyRule]) -> Void
+  ) {
+    if list(self).isEmpty || WorkBudget.isExceeded { return }
+    let comparisons = held.reduce(10) { $0 + 5 + list($1).count }
+    for text in list(self) {
+      guard WorkBudget.spend(steps: comparisons * (2 + text.utf8.count / 64)) else { return }
+      body(text, held.filter { covers(list($0), text) })
+    }
+  }
+
+  private static func coversPath(_ patterns: [String], _ path: String) -> Bool {
+    patterns.contains { covers($0, path: path) }
+  }
+
+  private static func coversResource(_ resources: [String], _ resource: String) -> Bool {
     if containsExact(resources, "*") || containsExact(resources, resource) { return true }
     guard let slash = resource.utf8.firstIndex(of: UInt8(ascii: "/")) else { return false }
     return containsExact(resources, "*" + String(decoding: resource.utf8[slash...], as: UTF8.self))
@@ -63,6 +84,7 @@ extension PolicyRule {
         continue
       }
       let existing = compacted[index]
+      guard WorkBudget.spend(steps: 5 * existing.verbs.count * rule.verbs.count) else { break }
       compacted[index] = PolicyRule(
         verbs: existing.verbs + rule.verbs.filter { !containsExact(existing.verbs, $0) },
         apiGroups: rule.apiGroups, resources: rule.resources, resourceNames: rule.resourceNames)

@@ -40,6 +40,8 @@ public struct PolicyRule: Hashable, Sendable {
     zip(left.fields, right.fields).allSatisfy { $0.value.elementsEqual($1.value, by: isSame) }
   }
 
+  public func hash(into hasher: inout Hasher) { hasher.combine(value) }
+
   public static func all(of role: Value) -> [PolicyRule] { role.list("rules").map(PolicyRule.init) }
 
   public var value: Value {
@@ -97,7 +99,7 @@ public struct PolicyRule: Hashable, Sendable {
       && resource.utf8.dropFirst(2).elementsEqual(part.utf8)
   }
 
-  private static func matches(_ strings: [String], _ text: String) -> Bool {
+  static func matches(_ strings: [String], _ text: String) -> Bool {
     strings.contains { $0 == "*" || isSame($0, text) }
   }
 

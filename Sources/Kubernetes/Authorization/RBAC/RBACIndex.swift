@@ -248,13 +248,14 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   /// Names the missing roles that the user's bindings refer to; empty if there are none.
   private func resolutionError(of user: UserInfo, in namespace: String) -> String {
     var missing: [String] = []
+    var seen: Set<Int> = []
     for grant in grants(of: user, in: namespace) {
       let role = roles[grant.role]
-      if role.exists { continue }
+      if role.exists || !seen.insert(grant.role).inserted { continue }
       let kind = role.name.namespace.text.isEmpty ? "clusterrole" : "role"
       let text =
         "\(kind).\(Self.clusterRoles.group) \(GoText.quoted(role.name.name.text)) not found"
-      if !missing.contains(text) { missing.append(text) }
+      missing.append(text)
     }
     return missing.count > 1 ? "[\(missing.joined(separator: ", "))]" : missing.first ?? ""
   }
@@ -263,7 +264,10 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     for user: UserInfo, in namespace: String
   ) -> (rules: [PolicyRule], resolutionError: String) {
     let grants = grants(of: user, in: namespace).sorted { $0.binding < $1.binding }
-    return (grants.flatMap { permissions[$0.role].rules }, resolutionError(of: user, in: namespace))
+    // Each role counts once, because many bindings would otherwise multiply its rules.
+    var seen: Set<Int> = []
+    let roles = grants.map(\.role).filter { seen.insert($0).inserted }
+    return (roles.flatMap { permissions[$0].rules }, resolutionError(of: user, in: namespace))
   }
 
   public func rules(ofRole name: String, in namespace: String) -> [PolicyRule]? {

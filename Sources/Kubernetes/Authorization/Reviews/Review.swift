@@ -147,7 +147,9 @@ public struct Review: Sendable {
     var user = UserInfo()
     user.name = review.string("spec", "user")
     // No groups are implied, because the review may be about an anonymous user.
-    user.groups = review.list("spec", "groups").compactMap(\.string)
+    var seen: Set<Value> = []
+    user.groups = review.list("spec", "groups").filter { seen.insert($0).inserted }.compactMap(
+      \.string)
     return user
   }
 

@@ -69,10 +69,13 @@ extension Compiler {
     _ name: String, _ arguments: [Part], at offset: Int
   ) -> RegularExpression? {
     guard PatternFunctions.names.contains(name), arguments.count > 1,
-      case .string(let text)? = arguments[1].constant
+      case .string(let text)? = arguments[1].constant, !WorkBudget.isExceeded
     else { return nil }
     do throws(RegularExpressionError) {
-      return try RegularExpression(text)
+      let expression = try RegularExpression(text)
+      // The compiled expression keeps the instructions in memory.
+      WorkBudget.charge(steps: 50 * expression.size)
+      return expression
     } catch {
       report("invalid matches argument: \(error.message)", at: offset)
       return nil

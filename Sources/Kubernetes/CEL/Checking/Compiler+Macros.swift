@@ -56,6 +56,7 @@ extension Compiler {
     }
     let (code, body) = (value.code, result.code)
     return Part(result.type) { frame in
+      try frame.work(1)
       frame.locals[slot] = try code(&frame)
       return try body(&frame)
     }

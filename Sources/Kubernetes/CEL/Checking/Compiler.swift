@@ -139,6 +139,7 @@ struct Compiler {
     if !isBool || type == nil { mismatch("_?_:_", [condition, first, second], at: offset) }
     let (condition, first, second) = (condition.code, first.code, second.code)
     return Part(type ?? .dyn) { frame in
+      try frame.work(1)
       guard case .bool(let boolValue) = try condition(&frame) else {
         throw EvaluationError.noOverload
       }

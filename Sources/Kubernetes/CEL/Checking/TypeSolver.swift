@@ -1,3 +1,5 @@
+internal import Documents
+
 /// Infers type parameters by unification, such as the T in `list<T> + list<T>`.
 struct TypeSolver {
   private var known: [ExpressionType?] = []
@@ -31,7 +33,9 @@ struct TypeSolver {
     switch shape(type) {
     case .parameter where isFinal: return .dyn
     case .list(let element): return .list(inner(element))
-    case .map(let key, let value): return .map(inner(key), inner(value))
+    // A map type can double in size with each level.
+    case .map(let key, let value):
+      return WorkBudget.spend(steps: 100) ? .map(inner(key), inner(value)) : .dyn
     case .optional(let value): return .optional(inner(value))
     case let other: return other
     }
@@ -113,7 +117,7 @@ struct TypeSolver {
     case (.list(let actual), .list(let expected)): return fit(actual, expected)
     case (.optional(let actual), .optional(let expected)): return fit(actual, expected)
     case (.map(let key, let value), .map(let expectedKey, let expectedValue)):
-      return fit(key, expectedKey) && fit(value, expectedValue)
+      return WorkBudget.spend(steps: 20) && fit(key, expectedKey) && fit(value, expectedValue)
     default: return actual == expected
     }
   }
@@ -150,7 +154,8 @@ struct TypeSolver {
     case (.list(let first), .list(let second)), (.optional(let first), .optional(let second)):
       isAsGeneral(first, as: second)
     case (.map(let key, let value), .map(let secondKey, let secondValue)):
-      isAsGeneral(key, as: secondKey) && isAsGeneral(value, as: secondValue)
+      WorkBudget.spend(steps: 20) && isAsGeneral(key, as: secondKey)
+        && isAsGeneral(value, as: secondValue)
     case (let first, let second): first == second
     }
   }

@@ -25,6 +25,8 @@ enum Comparison {
     case (.map(let left), .map(let right)): return try areEqual(left, right, &frame)
     case (.optional(let left), .optional(let right)):
       guard let left, let right else { return left == nil && right == nil }
+      guard WorkBudget.descend() else { throw EvaluationError.overBudget }
+      defer { WorkBudget.ascend() }
       return try areEqual(left, right, &frame)
     case (.extended(let left), .extended(let right)):
       try frame.traverse(min(left.partCount, right.partCount))
@@ -37,6 +39,8 @@ enum Comparison {
     _ left: ListValue, _ right: ListValue, _ frame: inout Frame
   ) throws -> Bool {
     if left.count != right.count { return false }
+    guard WorkBudget.descend() else { throw EvaluationError.overBudget }
+    defer { WorkBudget.ascend() }
     if left.identity != .position { return try ElementSet(left, &frame).isEqual(to: right, &frame) }
     if right.identity != .position {
       return try ElementSet(right, &frame).isEqual(to: left, &frame)
@@ -52,9 +56,12 @@ enum Comparison {
     _ left: MapValue, _ right: MapValue, _ frame: inout Frame
   ) throws -> Bool {
     if left.count != right.count { return false }
+    guard WorkBudget.descend() else { throw EvaluationError.overBudget }
+    defer { WorkBudget.ascend() }
     for index in 0..<left.count {
       try frame.traverse(1)
       let entry = try left.entry(at: index)
+      if case .string(let key) = entry.key { try frame.work(Frame.lookupCost(key)) }
       guard let other = try right.value(for: entry.key), try areEqual(entry.value, other, &frame)
       else { return false }
     }

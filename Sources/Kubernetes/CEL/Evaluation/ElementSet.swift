@@ -11,7 +11,15 @@ struct ElementSet {
     identity = list.identity
     elements = try list.elements(&frame)
     try frame.traverse(elements.count)
-    for (index, element) in elements.enumerated() { positions[try key(element)] = index }
+    for (index, element) in elements.enumerated() { positions[try key(element, &frame)] = index }
+  }
+
+  /// Returns an element's key, and charges for hashing it.
+  private func key(_ element: ExpressionValue, _ frame: inout Frame) throws -> [MapKey?] {
+    let key = try key(element)
+    try frame.work(20 * key.count)
+    for case .string(let text)? in key { try frame.work(Frame.lookupCost(text)) }
+    return key
   }
 
   private func key(_ element: ExpressionValue) throws -> [MapKey?] {
@@ -31,7 +39,7 @@ struct ElementSet {
   func isEqual(to other: ListValue, _ frame: inout Frame) throws -> Bool {
     for element in try other.elements(&frame) {
       try frame.traverse(1)
-      guard let index = positions[try key(element)],
+      guard let index = positions[try key(element, &frame)],
         try Comparison.areEqual(elements[index], element, &frame)
       else { return false }
     }
@@ -42,7 +50,7 @@ struct ElementSet {
   mutating func merge(_ other: ListValue, _ frame: inout Frame) throws -> ListValue {
     for element in try other.elements(&frame) {
       try frame.traverse(1)
-      let key = try key(element)
+      let key = try key(element, &frame)
       if let index = positions[key] {
         elements[index] = element
       } else {

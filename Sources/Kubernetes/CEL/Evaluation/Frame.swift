@@ -1,3 +1,5 @@
+internal import Documents
+
 /// The state of one evaluation of an expression: its variables and its remaining cost budget.
 struct Frame {
   /// The variables that macros bind, indexed by their compiler-assigned slots.
@@ -8,6 +10,8 @@ struct Frame {
   /// The remaining budget, in tenths of a cost unit.
   private var rest: Int
   private let allowance: Int
+  /// The steps that have not been charged to the request's `WorkBudget` yet.
+  private var unsettledSteps = 0
 
   init(
     locals: Int, inputs: [ExpressionValue?], zones: TimeZoneSource?, allowance: Int
@@ -27,8 +31,28 @@ struct Frame {
 
   /// Charges 0.1 units for each character or element that is about to be traversed.
   mutating func traverse(_ count: Int) throws {
-    rest = rest.subtractingClamped(count)
+    try deduct(count)
+    try work(count)
+  }
+
+  /// Charges cost units that Kubernetes sets far above the work, in order to limit a call's use.
+  mutating func charge(nominal units: Int) throws { try deduct(units * 10) }
+
+  private mutating func deduct(_ tenths: Int) throws {
+    rest = rest.subtractingClamped(tenths)
     if rest < 0 { throw EvaluationError.overBudget }
+  }
+
+  /// Charges only the request, for work that has no cost in Kubernetes.
+  mutating func work(_ steps: Int) throws {
+    unsettledSteps += steps
+    if unsettledSteps > 1_000, !settle() { throw EvaluationError.overBudget }
+  }
+
+  /// Charges the work so far to the request, and returns whether evaluation may continue.
+  mutating func settle() -> Bool {
+    defer { unsettledSteps = 0 }
+    return WorkBudget.spend(steps: unsettledSteps)
   }
 }
 

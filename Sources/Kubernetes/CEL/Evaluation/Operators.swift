@@ -60,6 +60,7 @@ enum Operators {
     { frame in
       var failure: EvaluationError?
       for term in terms {
+        try frame.work(1)
         do {
           guard case .bool(let boolValue) = try term(&frame) else {
             throw EvaluationError.noOverload

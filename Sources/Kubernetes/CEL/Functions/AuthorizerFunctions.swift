@@ -43,7 +43,10 @@ enum AuthorizerFunctions {
     _ body: @escaping @Sendable (inout AccessCheck, String) throws -> Void
   ) -> Function {
     Function("(\(stage.rawValue)).\(name)(string) -> \(next.rawValue)") { values, frame in
-      if next == .decision { try frame.charge(checkCost) }
+      if next == .decision {
+        try frame.charge(nominal: checkCost)
+        try frame.work(10_000)
+      }
       var check = try receiver(values)
       try body(&check, values.string(1))
       check.stage = next

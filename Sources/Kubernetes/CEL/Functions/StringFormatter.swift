@@ -1,3 +1,5 @@
+internal import Documents
+
 /// Implements the `format` method of strings: `"%s has %d".format([…])`.
 ///
 /// Source: "Format" in https://pkg.go.dev/github.com/google/cel-go/ext#Strings.
@@ -149,6 +151,8 @@ enum StringFormatter {
   /// Formats a value for `%s`. Map entries are sorted by the string form of their keys.
   private static func string(_ value: ExpressionValue, _ frame: inout Frame) throws -> String {
     try frame.traverse(1)
+    guard WorkBudget.descend() else { throw EvaluationError.overBudget }
+    defer { WorkBudget.ascend() }
     switch value {
     case .null: return "null"
     case .type(let name): return name
@@ -156,26 +160,25 @@ enum StringFormatter {
       return number.isFinite ? Decimal(shortest: number).fixed() : name(number)
     case .list(let list):
       var parts: [String] = []
-      for element in try list.elements(&frame) { parts.append(try string(element, &frame)) }
-      return try joined(parts, "[", "]", &frame)
+      for element in try list.elements(&frame) {
+        let part = try string(element, &frame)
+        try frame.traverse(part.utf8.count)
+        parts.append(part)
+      }
+      return "[" + parts.joined(separator: ", ") + "]"
     case .map(let map):
       var entries: [(key: String, text: String)] = []
       for entry in try map.entries() {
         let key = try string(entry.key, &frame)
-        entries.append((key, "\(key): \(try string(entry.value, &frame))"))
+        let text = "\(key): \(try string(entry.value, &frame))"
+        try frame.traverse(text.utf8.count)
+        entries.append((key, text))
       }
       entries.sort { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
-      return try joined(entries.map(\.text), "{", "}", &frame)
+      return "{" + entries.map(\.text).joined(separator: ", ") + "}"
     case .optional, .extended:
       throw failure("s", given: value.typeName)
     default: return try StringConversion.text(value)
     }
-  }
-
-  private static func joined(
-    _ parts: [String], _ start: String, _ end: String, _ frame: inout Frame
-  ) throws -> String {
-    try frame.traverse(parts.reduce(0) { $0 + $1.utf8.count })
-    return start + parts.joined(separator: ", ") + end
   }
 }

@@ -18,7 +18,9 @@ enum StringFunctions {
       try frame.traverse(text.utf8.count + part.utf8.count)
       if text.utf8.count < part.utf8.count { return .bool(false) }
       return .bool(
-        !SubstringSearch(part).positions(in: Array(text.unicodeScalars), limit: 1).isEmpty)
+        !SubstringSearch(part, inTextOf: text.utf8.count).positions(
+          in: Array(text.unicodeScalars), limit: 1
+        ).isEmpty)
     },
     Function("(string).charAt(int) -> string") { values, frame in
       let text = try scalars(values, &frame)
@@ -106,7 +108,7 @@ enum StringFunctions {
     let text = try scalars(values, &frame)
     let part = try values.string(1)
     try frame.traverse(part.utf8.count)
-    let search = SubstringSearch(part)
+    let search = SubstringSearch(part, inTextOf: text.count)
     let bound = values.count > 2 ? try checkedIndex(values.int(2), in: 0...text.count) : nil
     if isLast {
       let last = min(bound ?? text.count, text.count - search.count)
@@ -123,7 +125,7 @@ enum StringFunctions {
     let text = try scalars(values, &frame)
     let (part, other) = (try values.string(1), try values.string(2))
     let limit = values.count > 3 ? Int(clamping: try values.int(3)) : -1
-    let search = SubstringSearch(part)
+    let search = SubstringSearch(part, inTextOf: text.count)
     let positions = search.positions(in: text, limit: limit < 0 ? .max : limit)
     let (added, overflows) = positions.count.multipliedReportingOverflow(by: other.utf8.count)
     try frame.traverse(overflows ? .max : added)
@@ -145,7 +147,7 @@ enum StringFunctions {
     let separator = try values.string(1)
     let limit = values.count > 2 ? Int(clamping: try values.int(2)) : -1
     if limit == 0 { return .list(ListValue([])) }
-    let search = SubstringSearch(separator)
+    let search = SubstringSearch(separator, inTextOf: text.count)
     var positions = search.positions(in: text, limit: limit < 0 ? .max : limit)
     if separator.isEmpty {
       // An empty separator splits between characters, but not at the start or the end.

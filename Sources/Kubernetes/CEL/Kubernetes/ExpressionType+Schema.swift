@@ -1,3 +1,5 @@
+internal import Documents
+
 extension ExpressionType {
   /// Derives the CEL type of a CRD schema. Returns nil for data that rules cannot access, such as preserved unknown
   /// fields.
@@ -7,6 +9,7 @@ extension ExpressionType {
   /// - Parameter isResource: whether to add `apiVersion`, `kind`, `metadata.name` and `metadata.generateName`.
   ///   An embedded resource always has them.
   public init?(schema: any DataNode, isResource: Bool = false) {
+    guard WorkBudget.spend(steps: 50) else { return nil }
     if schema["x-kubernetes-int-or-string"]?.boolValue == true {
       self = .dyn
       return

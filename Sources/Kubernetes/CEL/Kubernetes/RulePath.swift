@@ -51,7 +51,7 @@ public struct RulePath: Hashable, Sendable {
       case let other: throw RulePathError(message: "expected [ or . but got: \(other)")
       }
       let properties = schema["properties"]
-      let isField = properties?.members.isEmpty == false
+      let isField = if case .map(1...)? = properties?.form { true } else { false }
       guard let next = isField ? properties?[name] : schema["additionalProperties"] else {
         throw RulePathError(message: "does not refer to a valid field")
       }

@@ -1,3 +1,5 @@
+internal import Documents
+
 /// The compiled `x-kubernetes-validations` rules of a CRD schema.
 ///
 /// Source: "Validation rules" in
@@ -40,7 +42,10 @@ public final class SchemaRules: Sendable {
       let rules = SchemaRules(schema: schema, isRoot: false)
       return rules.isEmpty ? nil : rules
     }
-    let type = ExpressionType(schema: schema, isResource: isRoot) ?? .dyn
+    // Deriving a type visits the whole subtree, and only rules and list keys need it.
+    let needsType =
+      schema["x-kubernetes-validations"] != nil || schema["x-kubernetes-list-map-keys"] != nil
+    let type = (needsType ? ExpressionType(schema: schema, isResource: isRoot) : nil) ?? .dyn
     self.type = type
     typeName = schema["type"]?.string ?? ""
     rules = (schema["x-kubernetes-validations"]?.elements ?? []).compactMap {
@@ -86,8 +91,9 @@ public final class SchemaRules: Sendable {
       _ schema: SchemaRules, _ node: any DataNode, _ old: (any DataNode)?, at path: RulePath,
       _ around: UnchangedCheck
     ) {
+      let steps = 30 + 5 * (path.parts.count + schema.properties.count + schema.rules.count)
+      guard !isFinished, WorkBudget.spend(steps: steps) else { return }
       // Rules do not run on null values. The parent's rules can check for presence.
-      if isFinished { return }
       if case .null = node.form { return }
       let unchanged = UnchangedCheck(old, node, in: around)
       evaluate(schema, node, old, at: path, unchanged)
@@ -117,6 +123,7 @@ public final class SchemaRules: Sendable {
     ) {
       if schema.rules.isEmpty { return }
       func add(_ failure: ValidationRule.Failure, _ rule: ValidationRule?) {
+        WorkBudget.charge(steps: 300 + 30 * path.parts.count + 2 * failure.message.utf8.count)
         let rule = failure.isViolation ? rule : nil
         violations.append(
           Violation(
@@ -154,7 +161,8 @@ private struct KeyedElements {
   }
 
   private func key(_ element: any DataNode) -> [MapKey?] {
-    names.map { name in
+    guard WorkBudget.spend(steps: 20 * names.count) else { return [] }
+    return names.map { name in
       element[name].flatMap { try? ExpressionValue($0) }.flatMap { MapKey($0) }
     }
   }

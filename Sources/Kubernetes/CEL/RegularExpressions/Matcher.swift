@@ -1,3 +1,5 @@
+internal import Documents
+
 /// Runs a regular expression as a Pike VM, which advances all threads in lockstep and never backtracks.
 struct Matcher {
   private struct Thread {
@@ -44,7 +46,10 @@ struct Matcher {
           follow(thread.step + 1, from: thread.start, at: offset + 1, into: &next)
         case .match:
           found = thread.start..<offset
-          if !wantsEnd { return found }
+          if !wantsEnd {
+            WorkBudget.charge(steps: work)
+            return found
+          }
         default: continue
         }
         // The remaining threads have lower priority than this match.

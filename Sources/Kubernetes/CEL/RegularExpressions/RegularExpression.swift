@@ -1,3 +1,5 @@
+internal import Documents
+
 /// A regular expression in RE2 syntax. Matching takes time linear in the length of the input.
 public struct RegularExpression: Sendable {
   /// An instruction of the virtual machine (Russ Cox, "Regular Expression Matching: the Virtual Machine Approach").
@@ -11,9 +13,15 @@ public struct RegularExpression: Sendable {
   }
 
   private(set) var steps: [Step] = []
+  /// The number of subpatterns that were compiled, counting each repetition.
+  private var expansions = 0
+
+  /// The number of instructions.
+  package var size: Int { steps.count }
 
   /// Compiles a pattern. Counted repetitions are expanded, up to `ExpressionLimits.patternStates` instructions.
   public init(_ pattern: String) throws(RegularExpressionError) {
+    WorkBudget.charge(steps: 20 * pattern.utf8.count)
     try add(try PatternParser.parse(pattern))
     try append(.match)
   }
@@ -49,8 +57,12 @@ public struct RegularExpression: Sendable {
 
   /// Returns whether any substring matches. Cost: O(input length × steps).
   public func matches(_ text: String) -> Bool {
+    guard WorkBudget.spend(steps: text.utf8.count + size / 8) else { return false }
     var matcher = Matcher(self, text)
-    return matcher.search(from: 0, wantsEnd: false) { _ in } != nil
+    let match = try? matcher.search(from: 0, wantsEnd: false) {
+      if !WorkBudget.spend(steps: $0) { throw EvaluationError.overBudget }
+    }
+    return match != nil
   }
 
   private mutating func append(_ step: Step) throws(RegularExpressionError) {
@@ -61,6 +73,11 @@ public struct RegularExpression: Sendable {
   }
 
   private mutating func add(_ pattern: Pattern) throws(RegularExpressionError) {
+    // Small patterns never fail, because constants are compiled on first use, under any budget.
+    expansions += 1
+    if !WorkBudget.spend(steps: 5), expansions > 1_000 {
+      throw RegularExpressionError("expression too large", isUnsupported: true)
+    }
     switch pattern {
     case .set(let set): try append(.take(set))
     case .assertion(let assertion): try append(.check(assertion))

@@ -1,3 +1,5 @@
+internal import Documents
+
 /// A recursive descent parser for CEL.
 struct Parser {
   private var lexer: Lexer
@@ -9,6 +11,9 @@ struct Parser {
     lexer = Lexer(text)
     guard lexer.source.count <= ExpressionLimits.sourceBytes else {
       throw SyntaxError("longer than \(ExpressionLimits.sourceBytes) bytes", at: 0)
+    }
+    guard WorkBudget.spend(steps: 500 + 50 * lexer.source.count) else {
+      throw SyntaxError("too many expressions", at: 0)
     }
     try advance()
   }

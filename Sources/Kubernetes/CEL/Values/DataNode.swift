@@ -65,6 +65,12 @@ extension ExpressionValue {
   private static func value(
     of text: String, as type: ExpressionType
   ) throws(EvaluationError) -> ExpressionValue {
+    // These types are parsed again at each access.
+    if text.utf8.count > 64, [.timestamp, .duration, .bytes].contains(type),
+      !WorkBudget.spend(steps: text.utf8.count / 2)
+    {
+      throw .overBudget
+    }
     switch type {
     case .timestamp:
       guard let timestamp = Timestamp(dateTime: text) ?? Timestamp(date: text) else {

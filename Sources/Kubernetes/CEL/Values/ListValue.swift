@@ -1,3 +1,5 @@
+internal import Documents
+
 /// A CEL list, either built by an expression or backed by input data.
 public final class ListValue: Sendable {
   enum Storage: Sendable {
@@ -12,20 +14,17 @@ public final class ListValue: Sendable {
   public let count: Int
 
   /// Creates a list from evaluated elements. Cost: O(n).
-  public init(_ values: [ExpressionValue]) {
+  public convenience init(_ values: [ExpressionValue]) { self.init(values, identity: .position) }
+
+  init(_ values: [ExpressionValue], identity: ElementIdentity) {
+    // The cost limits alone would allow lists of gigabytes.
+    WorkBudget.charge(steps: values.count * MemoryLayout<ExpressionValue>.stride)
     storage = .values(values)
-    identity = .position
+    self.identity = identity
     count = values.count
     var deepest = 0
     for value in values { deepest = max(deepest, value.depth) }
     depth = deepest + 1
-  }
-
-  init(_ values: [ExpressionValue], identity: ElementIdentity) {
-    storage = .values(values)
-    self.identity = identity
-    count = values.count
-    depth = 1
   }
 
   init(_ node: any DataNode, count: Int, as type: ExpressionType) {

@@ -4,8 +4,10 @@ struct SubstringSearch {
   /// The failure function: for each prefix, the length of its longest proper prefix that is also a suffix.
   private var shorter: [Int]
 
-  init(_ part: String) {
-    self.part = Array(part.unicodeScalars)
+  /// Prepares a search in a text of `textLength` code points. A longer part cannot match, so only enough
+  /// of it is kept to stay longer. Cost: O(textLength).
+  init(_ part: String, inTextOf textLength: Int) {
+    self.part = Array(part.unicodeScalars.prefix(textLength + 1))
     shorter = Array(repeating: 0, count: self.part.count)
     var length = 0
     for index in self.part.indices.dropFirst() {

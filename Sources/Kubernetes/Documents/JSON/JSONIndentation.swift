@@ -10,8 +10,13 @@ public struct JSONIndentation {
 
   public init(depth: Int = 0) { self.depth = depth }
 
-  /// Appends a chunk of compact JSON. The state carries over to the next chunk.
+  /// Appends a chunk of compact JSON. The state carries over to the next chunk. Indentation grows
+  /// with depth times length, so the part that exceeds the budget stays on one line.
   public mutating func append(_ json: ArraySlice<UInt8>, to output: inout Bytes) {
+    WorkBudget.presenting { indent(json, to: &output) }
+  }
+
+  private mutating func indent(_ json: ArraySlice<UInt8>, to output: inout Bytes) {
     for byte in json {
       if isInText {
         output.append(byte)
@@ -40,6 +45,7 @@ public struct JSONIndentation {
   }
 
   private func breakLine(_ output: inout Bytes) {
+    guard WorkBudget.spend(bytes: 2 * depth) else { return }
     output.append(UInt8(ascii: "\n"))
     output.append(contentsOf: repeatElement(UInt8(ascii: " "), count: 2 * depth))
   }

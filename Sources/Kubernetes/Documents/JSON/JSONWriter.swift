@@ -5,6 +5,7 @@ extension Value {
   public var json: Bytes {
     var writer = JSONWriter()
     writer.write(self)
+    WorkBudget.charge(steps: writer.bytes.count)
     return writer.bytes
   }
 
@@ -14,6 +15,7 @@ extension Value {
   public var goJSON: Bytes {
     var writer = JSONWriter(escapesMarkup: true)
     writer.write(self)
+    WorkBudget.charge(steps: writer.bytes.count)
     return writer.bytes
   }
 

@@ -34,7 +34,7 @@ public struct JSONPath: Hashable, Sendable {
     try self.init("{." + path + "}")
   }
 
-  /// Renders the template for a value. Evaluation fails after 16 million steps.
+  /// Renders the template for a value.
   public func render(_ value: Value) throws(SelectionError) -> Bytes {
     var bytes: Bytes = []
     for results in try find(value) {
@@ -58,9 +58,11 @@ public struct JSONPath: Hashable, Sendable {
 
   /// Returns the results of each node of the template.
   public func find(_ value: Value) throws(SelectionError) -> [[Value]] {
-    var evaluation = JSONPathEvaluation()
     do throws(SelectionError) {
-      return try evaluation.find(nodes, in: value)
+      let failure = { (limit: WorkBudget.Limit) in SelectionError("the path \(limit.predicate)") }
+      return try WorkBudget.run(or: failure) { () throws(SelectionError) in
+        try JSONPathEvaluation().find(nodes, in: value)
+      }
     } catch {
       throw SelectionError("error executing jsonpath \"\(text)\": \(error.message)")
     }

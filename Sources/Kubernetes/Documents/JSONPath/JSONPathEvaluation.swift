@@ -1,13 +1,15 @@
 struct JSONPathEvaluation {
-  /// The maximum number of visited values. A bound is needed because `..` inside `range` multiplies them.
-  private static let stepsMax = 16_000_000
+
   /// The maximum nesting depth of `range` blocks.
   private static let depthMax = 64
 
-  private var steps = 0
+  /// Charges for visiting values, which `..`, unions and `range` multiply.
+  private func visit(_ count: Int) throws(SelectionError) {
+    guard WorkBudget.spend(steps: 7 * count) else { throw SelectionError("too many values") }
+  }
 
   /// Returns the results of each node, with `range` blocks unrolled.
-  mutating func find(_ nodes: [JSONPathNode], in value: Value) throws(SelectionError) -> [[Value]] {
+  func find(_ nodes: [JSONPathNode], in value: Value) throws(SelectionError) -> [[Value]] {
     var found: [[Value]] = []
     _ = try find(nodes[...], in: value, depth: 0, into: &found)
     return found
@@ -15,7 +17,7 @@ struct JSONPathEvaluation {
 
   /// Evaluates nodes up to the `{end}` that closes the current range, and returns its index, or `nodes.endIndex`.
   /// - Parameter value: nil inside an empty `range`, whose nodes are skipped.
-  private mutating func find(
+  private func find(
     _ nodes: ArraySlice<JSONPathNode>, in value: Value?, depth: Int, into found: inout [[Value]]
   ) throws(SelectionError) -> Int {
     guard depth <= Self.depthMax else { throw SelectionError("ranges are nested too deeply") }
@@ -50,35 +52,38 @@ struct JSONPathEvaluation {
     if case .list(let nodes) = node { nodes.contains(mark) } else { false }
   }
 
-  private mutating func walk(
+  private func walk(
     _ nodes: [JSONPathNode], from values: [Value]
   ) throws(SelectionError) -> [Value] {
     var values = values
     for node in nodes {
-      steps += values.count + 1
-      guard steps <= Self.stepsMax else {
-        throw SelectionError("the path finds more than \(Self.stepsMax) values")
-      }
+      try visit(values.count + 1)
       values = try step(node, from: values)
     }
     return values
   }
 
-  private mutating func step(
+  private func step(
     _ node: JSONPathNode, from values: [Value]
   ) throws(SelectionError) -> [Value] {
     switch node {
     case .text(let text): return [.string(text)]
     case .list(let nodes): return try walk(nodes, from: values)
     case .field(let name): return values.compactMap { $0[name] }
-    case .wildcard: return values.flatMap(Self.children)
+    case .wildcard:
+      try visit(values.reduce(0) { $0 + ($1.elements?.count ?? $1.object?.count ?? 0) })
+      return values.flatMap(Self.children)
     case .descent:
       var all: [Value] = []
       for value in values { try descend(value, into: &all) }
       return all
     case .slice(let slice):
       var all: [Value] = []
-      for value in values where value != .null { all += try Self.slice(slice, of: value) }
+      for value in values where value != .null {
+        let part = try Self.slice(slice, of: value)
+        try visit(part.count)
+        all += part
+      }
       return all
     case .union(let paths):
       var all: [Value] = []
@@ -103,11 +108,8 @@ struct JSONPathEvaluation {
   }
 
   /// Collects the value and its descendants for `..`. Only non-empty strings, arrays and objects are included.
-  private mutating func descend(_ value: Value, into all: inout [Value]) throws(SelectionError) {
-    steps += 1
-    guard steps <= Self.stepsMax else {
-      throw SelectionError("the path finds more than \(Self.stepsMax) values")
-    }
+  private func descend(_ value: Value, into all: inout [Value]) throws(SelectionError) {
+    try visit(1)
     if case .string(let text) = value {
       if !text.isEmpty { all.append(value) }
       return
@@ -144,7 +146,7 @@ struct JSONPathEvaluation {
     return stride(from: start, to: end, by: step).map { elements[$0] }
   }
 
-  private mutating func filter(
+  private func filter(
     _ values: [Value], _ left: [JSONPathNode], _ operation: String, _ right: [JSONPathNode]
   ) throws(SelectionError) -> [Value] {
     var found: [Value] = []
@@ -152,6 +154,7 @@ struct JSONPathEvaluation {
       guard case .array(let elements) = value else {
         throw SelectionError("\(GoText.text(value)) is not array or slice and cannot be filtered")
       }
+      try visit(elements.count)
       for element in elements {
         if operation == "exists" {
           // In an existence test, an error means that the path does not exist.

@@ -102,6 +102,16 @@ public func isSame(_ string: String, _ bytes: Span<UInt8>, _ range: Range<Int>) 
   }
 }
 
+extension Hasher {
+  /// Hashes a string as `isSame` compares it, without Unicode normalization.
+  package mutating func combine(bytesOf text: String) {
+    var text = text
+    text.withUTF8 { unsafe combine(bytes: UnsafeRawBufferPointer($0)) }
+    // The terminator keeps consecutive strings from hashing like another split of the same bytes.
+    combine(0xFF as UInt8)
+  }
+}
+
 /// Returns whether the array contains the string, compared bytewise.
 public func containsExact(_ strings: [String], _ string: String) -> Bool {
   strings.contains { isSame($0, string) }

@@ -136,7 +136,7 @@ public enum Value: Hashable, Sendable {
       }
 
       public func hash(into hasher: inout Hasher) {
-        hasher.combine(name)
+        hasher.combine(bytesOf: name)
         hasher.combine(value)
       }
     }
@@ -277,6 +277,19 @@ extension Value {
     case (.bool(let left), .bool(let right)): left == right
     case (.null, .null): true
     default: false
+    }
+  }
+
+  public func hash(into hasher: inout Hasher) {
+    hasher.combine(bytesOf: GoText.type(of: self))
+    switch self {
+    case .string(let text): hasher.combine(bytesOf: text)
+    case .array(let elements): hasher.combine(elements)
+    case .object(let object): hasher.combine(object)
+    case .integer(let number): hasher.combine(number)
+    case .number(let number): hasher.combine(number)
+    case .bool(let boolValue): hasher.combine(boolValue)
+    case .null: break
     }
   }
 }

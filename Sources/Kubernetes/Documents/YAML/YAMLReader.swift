@@ -146,6 +146,7 @@ struct YAMLReader {
     let deepestBefore = deepest
     deepest = depth
     defer { deepest = max(deepest, deepestBefore) }
+    try charge(Weight(nodes: 1), at: position)
     weight.nodes += 1
     guard weight.nodes <= limits.nodes else {
       throw SyntaxError(position, "the document has more than \(limits.nodes) parts")
@@ -180,6 +181,12 @@ struct YAMLReader {
     return node
   }
 
+  private func charge(_ weight: Weight, at position: Position) throws(SyntaxError) {
+    guard WorkBudget.spend(steps: 50 * weight.nodes + weight.bytes) else {
+      throw SyntaxError(position, "the input has too many values")
+    }
+  }
+
   private func isScalar(_ node: Node) -> Bool {
     if case .scalar = node.content { true } else { false }
   }
@@ -206,6 +213,7 @@ struct YAMLReader {
         position,
         "aliases repeat more than \(limits.repeatedNodes) parts or \(limits.repeatedBytes) bytes")
     }
+    try charge(anchor.weight, at: position)
     try reach(depth + anchor.levels, at: position)
     return anchor.node
   }

@@ -26,6 +26,7 @@ struct YAMLWriter {
   private mutating func append(_ text: String) { bytes += text.utf8 }
 
   private mutating func appendIndent(_ indent: Int) {
+    guard WorkBudget.spend(bytes: indent) else { return }
     bytes.append(contentsOf: repeatElement(UInt8(ascii: " "), count: indent))
   }
 

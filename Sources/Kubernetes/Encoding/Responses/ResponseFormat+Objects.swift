@@ -35,9 +35,15 @@ extension ResponseFormat {
     return try? OrderedValue(json: json, limits: limits).value
   }
 
-  /// Converts a JSON response to YAML. One that cannot be parsed stays JSON, which is valid YAML too.
+  /// Converts a JSON response to YAML. One that cannot be parsed, or whose indentation exceeds
+  /// the budget, stays JSON, which is valid YAML too.
   static func yaml(_ json: Bytes) -> Bytes {
-    value(json).map { Bytes($0.yaml.utf8) } ?? json + [UInt8(ascii: "\n")]
+    WorkBudget.presenting {
+      guard let text = value(json)?.yaml, !WorkBudget.isExceeded else {
+        return json + [UInt8(ascii: "\n")]
+      }
+      return Bytes(text.utf8)
+    }
   }
 
   /// Converts compact JSON to YAML or indented JSON if requested, or else appends a newline.

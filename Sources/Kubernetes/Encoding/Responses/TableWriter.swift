@@ -41,9 +41,13 @@ struct TableWriter: Sendable {
   /// Appends the cells of an object's row, and its conditions if it has any.
   func appendCells(_ object: Value, to output: inout Bytes) {
     output.append(UInt8(ascii: "["))
-    for (index, (column, cell)) in columns.enumerated() {
-      if index > 0 { output.append(UInt8(ascii: ",")) }
-      output.append(contentsOf: value(cell(object, context), column).goJSON)
+    // Each column of a CRD can repeat the whole object. Cells beyond the budget are empty.
+    WorkBudget.presenting {
+      for (index, (column, cell)) in columns.enumerated() {
+        if index > 0 { output.append(UInt8(ascii: ",")) }
+        let text = WorkBudget.spend(steps: 50) ? cell(object, context) : ""
+        output.append(contentsOf: value(text, column).goJSON)
+      }
     }
     output.append(UInt8(ascii: "]"))
     guard marksCompletedRows, let phase = object[path: "status", "phase"]?.string,

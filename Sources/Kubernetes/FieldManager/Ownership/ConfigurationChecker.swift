@@ -18,8 +18,9 @@ public struct ConfigurationChecker {
   }
 
   private mutating func report(_ message: String) {
-    if errorMessages.count == Self.errorsMax { return }
+    if errorMessages.count == Self.errorsMax || WorkBudget.isExceeded { return }
     let title = path.map(\.title).joined()
+    WorkBudget.charge(bytes: title.utf8.count + message.utf8.count)
     errorMessages.append(title.isEmpty ? message : "\(title): \(message)")
   }
 

@@ -134,6 +134,7 @@ public struct FieldSet: Sendable {
   }
 
   private func collect(into titles: inout [String], prefix path: String) {
+    guard WorkBudget.spend(bytes: branches.count * path.utf8.count) else { return }
     for branch in branches where branch.isMember { titles.append(path + branch.element.title) }
     for branch in branches where !branch.inside.isEmpty {
       branch.inside.collect(into: &titles, prefix: path + branch.element.title)

@@ -38,8 +38,10 @@ struct OwnershipConflicts {
       .map { (title: $0.manager.title, paths: $0.fields.titles) }
     var details = APIError.Details()
     details.causes = conflicts.flatMap { title, paths in
-      paths.map { FieldError(.managerConflict, $0, "conflict with \(title)") }
+      WorkBudget.spend(bytes: paths.count * title.utf8.count)
+        ? paths.map { FieldError(.managerConflict, $0, "conflict with \(title)") } : []
     }
+    if let limit = WorkBudget.exceeded { return APIError(exceeding: limit) }
     let count = details.causes.count
     let message =
       count == 1

@@ -163,7 +163,14 @@ public enum ValueSchema: Sendable {
     guard let object = element.object else { return nil }
     let schema = self.element
     var identity = Value.Object()
-    for key in keys { identity[key] = object[key] ?? schema.defaultValue(of: key) }
+    for key in keys {
+      // The identity of each element repeats the defaults of its absent keys.
+      let own = object[key]
+      let value = own ?? schema.defaultValue(of: key)
+      let added = own == nil ? key.utf8.count + (value?.string?.utf8.count ?? 0) : 0
+      guard WorkBudget.spend(steps: 10 + identity.count, bytes: added) else { return nil }
+      identity[key] = value
+    }
     return identity.isEmpty ? nil : .key(identity)
   }
 }

@@ -75,7 +75,9 @@ public struct JSONPatch: Sendable {
 
   func applied(to object: Value) throws(APIError) -> Value {
     var document = PatchedDocument(object)
-    for step in steps { try Self.take(step, in: &document) }
+    try WorkBudget.run { () throws(APIError) in
+      for step in steps { try Self.take(step, in: &document) }
+    }
     guard document.root.object != nil else { throw .patchFailed }
     return document.root
   }
@@ -124,7 +126,9 @@ public struct JSONPatch: Sendable {
 extension Value {
   /// Adds a path to a tree of nested maps.
   fileprivate func including(_ names: ArraySlice<String>) -> Value {
-    guard let name = names.first else { return self }
+    guard let name = names.first, WorkBudget.spend(steps: 20 + (object?.count ?? 0)) else {
+      return self
+    }
     return with(name, (self[name] ?? .emptyObject).including(names.dropFirst()))
   }
 }

@@ -44,10 +44,15 @@ public struct ObjectPatch: Sendable {
     guard bytes.count <= ObjectBody.bytesMax else {
       throw .tooLarge(bytesMax: ObjectBody.bytesMax)
     }
+    try WorkBudget.require(steps: bytes.count)
     var duplicates: [String] = []
-    let written = try Self.document(bytes, kind, &duplicates)
+    let written = try WorkBudget.run { () throws(APIError) in
+      let written = try Self.document(bytes, kind, &duplicates)
+      duplicates += FieldReader.repeatedFields(in: written)
+      return written
+    }
     try self.init(kind, written.value)
-    errorMessages = duplicates + FieldReader.repeatedFields(in: written)
+    errorMessages = duplicates
     if kind == .json {
       errorMessages = (errorMessages + steps.unknownMembers).map { "json patch \($0)" }
     }

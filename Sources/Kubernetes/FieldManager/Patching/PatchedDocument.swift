@@ -5,12 +5,9 @@ internal import Documents
 struct PatchedDocument {
   private(set) var root: Value
   private var copiedBytesLeft = Self.copiedBytesMax
-  private var workLeft = Self.workMax
 
   /// The maximum number of bytes that all `copy` operations may add. Copies of copies grow exponentially.
   static let copiedBytesMax = 3 * 1024 * 1024
-  /// The maximum number of values that a patch may shift or move. An insertion at the front shifts the whole list.
-  static let workMax = 100_000_000
   /// The maximum nesting depth. Repeated moves could otherwise build a document that is too deep to parse again.
   static let depthMax = DocumentLimits().depth
 
@@ -27,7 +24,7 @@ struct PatchedDocument {
     guard pointer.steps.count + extent.depth <= Self.depthMax else {
       throw .tooLarge("the patch puts more than \(Self.depthMax) maps and lists into one another")
     }
-    try spend(extent.values)
+    try WorkBudget.require(steps: extent.values)
     let shifted = try Self.change(
       &root, pointer.steps[...],
       inMap: { map, name throws(APIError) in
@@ -39,7 +36,7 @@ struct PatchedDocument {
         list.insert(value, at: position)
         return list.count - position
       })
-    try spend(shifted)
+    try WorkBudget.require(steps: shifted)
   }
 
   mutating func remove(at pointer: JSONPointer) throws(APIError) -> Value {
@@ -54,7 +51,7 @@ struct PatchedDocument {
         let position = try Self.index(name, in: list.count)
         return (list.remove(at: position), list.count - position)
       })
-    try spend(shifted)
+    try WorkBudget.require(steps: shifted)
     return value
   }
 
@@ -118,13 +115,6 @@ struct PatchedDocument {
   private static func index(_ name: String, in count: Int) throws(APIError) -> Int {
     guard let number = Int(name), (-count..<count).contains(number) else { throw .patchFailed }
     return number < 0 ? number + count : number
-  }
-
-  private mutating func spend(_ work: Int) throws(APIError) {
-    workLeft -= work
-    guard workLeft >= 0 else {
-      throw .tooLarge("the patch shifts or moves more than \(Self.workMax) values")
-    }
   }
 
   /// Calls `inMap` or `inList` with the container of the last step.

@@ -22,6 +22,7 @@ enum StrategicMergePatch {
     if let directive = patch[directive] {
       return try replaced(by: patch, directive)
     }
+    try WorkBudget.require(steps: 20 * (object.count + patch.count))
     let parts = try Parts(patch)
     var object = object
     if let names = parts.retainedNames {
@@ -42,6 +43,7 @@ enum StrategicMergePatch {
       let value = try merged(own, into: stored, order: parts.orders[name], field)
       guard let value else { continue }
       if let deleted = parts.deletions[name], let elements = value.elements {
+        try WorkBudget.require(steps: 10 * elements.count)
         let deleted = Set(deleted)
         members.append(.init(name, .array(elements.filter { !deleted.contains($0) })))
       } else {

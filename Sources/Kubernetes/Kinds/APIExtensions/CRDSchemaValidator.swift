@@ -30,14 +30,14 @@ struct CRDSchemaValidator {
   ///   accepted can still be changed.
   static func errors(in schema: Value, at field: String, replacing stored: [Value]) -> [FieldError]
   {
-    if stored.contains(schema) { return [] }
+    guard WorkBudget.spend(steps: 10 * stored.count), !stored.contains(schema) else { return [] }
     let root = SchemaNode(schema, at: field)
     var validator = CRDSchemaValidator(isExhaustive: false)
     let errors = validator.check(root)
     if errors.isEmpty || stored.isEmpty { return errors }
     // An ignored error must not hide the checks that follow it, so the schema is validated again.
     validator = CRDSchemaValidator(isExhaustive: false)
-    for old in stored {
+    for old in stored where !WorkBudget.isExceeded {
       var earlier = CRDSchemaValidator(isExhaustive: true)
       validator.errors.inherited.formUnion(earlier.check(SchemaNode(old, at: field)))
     }
@@ -68,6 +68,7 @@ struct CRDSchemaValidator {
   }
 
   private mutating func check(_ node: SchemaNode, _ scope: Scope) {
+    guard WorkBudget.spend(steps: 500) else { return }
     let start = errors.count
     errors.checkKeywords(node)
     if let place = scope.placeWithoutDefaults, node.has("default") {

@@ -22,7 +22,7 @@ struct DefaultValidator {
 
   /// - Parameter resource: nil unless the node is in the `apiVersion`, `kind` or `metadata` of a resource.
   private mutating func check(_ node: SchemaNode, in resource: Enclosure?) {
-    guard budget.units > 0 else { return }
+    guard budget.units > 0, !WorkBudget.isExceeded else { return }
     let resource = node.isEmbeddedResource ? nil : resource
     if node.has("default"), let value = node.value["default"] {
       check(value, of: node, in: resource)

@@ -1,3 +1,4 @@
+internal import Documents
 internal import APIMachinery
 
 /// Collects the errors of a CRD's schema, up to `FieldError.countMax`.
@@ -9,7 +10,7 @@ struct SchemaErrors {
   var count: Int { all.count }
 
   mutating func add(_ error: @autoclosure () -> FieldError) {
-    guard all.count < FieldError.countMax else { return }
+    guard all.count < FieldError.countMax, !WorkBudget.isExceeded else { return }
     let error = error()
     if !inherited.contains(error) { all.append(error) }
   }

@@ -26,7 +26,12 @@ final class SchemaNode {
     self.key = key
   }
 
-  var path: String { (parent?.field(keyword) ?? keyword) + (key.map { "[\($0)]" } ?? "") }
+  var path: String {
+    if WorkBudget.isExceeded { return "" }
+    let path = (parent?.field(keyword) ?? keyword) + (key.map { "[\($0)]" } ?? "")
+    WorkBudget.charge(steps: path.utf8.count / 8)
+    return path
+  }
   func field(_ keyword: String) -> String { "\(path).\(keyword)" }
 
   var isRoot: Bool { parent == nil }
@@ -98,6 +103,7 @@ final class SchemaNode {
 
   /// This node and those below it, parents first.
   var subtree: [SchemaNode] {
+    guard WorkBudget.spend(steps: 100) else { return [] }
     let single = [child("additionalProperties")].compactMap(\.self)
     let children = (child("items").map { [$0] } ?? []) + junctors + properties.map(\.node) + single
     return [self] + children.flatMap(\.subtree)

@@ -54,12 +54,14 @@ public enum StoredCRDs {
   /// Returns why a CRD's schema is not structural. New CRDs are rejected for that, but stored ones may be older.
   public static func structureErrors(in crd: Value) -> [FieldError] {
     let preserves = crd[path: "spec", "preserveUnknownFields"] == true
-    return (preserves ? [.invalid("spec.preserveUnknownFields", true, "must be false")] : [])
-      + crd.list("spec", "versions").enumerated().flatMap { index, version in
-        version[path: "schema", "openAPIV3Schema"].map {
-          SchemaErrors.structure(
-            of: SchemaNode($0, at: "spec.versions[\(index)].schema.openAPIV3Schema"))
-        } ?? []
-      }
+    return WorkBudget.presenting {
+      (preserves ? [.invalid("spec.preserveUnknownFields", true, "must be false")] : [])
+        + crd.list("spec", "versions").enumerated().flatMap { index, version in
+          version[path: "schema", "openAPIV3Schema"].map {
+            SchemaErrors.structure(
+              of: SchemaNode($0, at: "spec.versions[\(index)].schema.openAPIV3Schema"))
+          } ?? []
+        }
+    }
   }
 }

@@ -164,6 +164,7 @@ extension RuleChecker {
   private mutating func checkExitCodes(_ codes: Value, of spec: Value) {
     requireListedChoice("operator", of: codes, ["In", "NotIn"])
     let containers = ["containers", "initContainers"].flatMap { spec.list("template", "spec", $0) }
+    guard WorkBudget.spend(steps: 5 * containers.count) else { return }
     if let name = codes["containerName"], !containers.contains(where: { $0["name"] == name }) {
       invalid(
         "containerName", name,

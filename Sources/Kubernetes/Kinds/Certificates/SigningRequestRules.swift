@@ -44,7 +44,8 @@ enum SigningRequestRules {
       if Value.isMissing(condition["lastUpdateTime"]) {
         withTimestamps = withTimestamps.with("lastUpdateTime", now)
       }
-      if Value.isMissing(condition["lastTransitionTime"]) {
+      if Value.isMissing(condition["lastTransitionTime"]), WorkBudget.spend(steps: 5 * before.count)
+      {
         let same = before.first {
           $0["type"] == condition["type"] && $0["status"] == condition["status"]
         }

@@ -55,15 +55,18 @@ extension Cells {
   static func endpoints(_ object: Value) -> String {
     let subsets = object.list("subsets")
     if subsets.isEmpty { return none }
-    var all: [String] = []
+    let shownMax = 3
+    var (first, total) = ([String](), 0)
     for subset in subsets {
-      let addresses = subset.list("addresses").map { $0.string("ip") }
-      let ports = subset.list("ports").map { String($0.number("port")) }
-      if ports.isEmpty { all += addresses }
-      for port in ports {
-        all += addresses.map { $0.contains(":") ? "[\($0)]:\(port)" : "\($0):\(port)" }
+      let ports = subset.list("ports")
+      total += subset.list("addresses").count * max(1, ports.count)
+      if first.count >= shownMax { continue }
+      let addresses = subset.list("addresses").prefix(shownMax).map { $0.string("ip") }
+      if ports.isEmpty { first += addresses }
+      for port in ports.prefix(shownMax).map({ $0.number("port") }) {
+        first += addresses.map { $0.contains(":") ? "[\($0)]:\(port)" : "\($0):\(port)" }
       }
     }
-    return list(all, atMost: 3, empty: "")
+    return list(first, atMost: shownMax, of: total, empty: "")
   }
 }

@@ -39,10 +39,14 @@ public enum Cells {
   }
 
   /// Joins the first items, and appends the number of further items.
-  static func list(_ items: [String], atMost count: Int, empty: String) -> String {
+  /// - Parameter total: the number of all items, if `items` has only the first ones.
+  static func list(_ items: [String], atMost count: Int, of total: Int? = nil, empty: String)
+    -> String
+  {
     if items.isEmpty { return empty }
     let text = items.prefix(count).joined(separator: ",")
-    return items.count > count ? "\(text) + \(items.count - count) more..." : text
+    let more = (total ?? items.count) - count
+    return more > 0 ? "\(text) + \(more) more..." : text
   }
 
   /// Formats labels as comma-separated `key=value` pairs, or `<none>`.

@@ -55,6 +55,7 @@ public struct RuleChecker {
     _ field: String, of value: Value, _ body: (inout RuleChecker, Int, Value) -> Void
   ) {
     for (index, element) in (value[field]?.elements ?? []).enumerated() {
+      guard WorkBudget.spend(steps: 20) else { return }
       inside(.field(field), .element(index)) { body(&$0, index, element) }
     }
   }
@@ -66,7 +67,7 @@ public struct RuleChecker {
     _ reason: FieldError.Reason, _ field: String, _ message: String, hint: String = "",
     badValue: Value? = nil
   ) {
-    if errors.count == FieldError.countMax { return }
+    if errors.count == FieldError.countMax || WorkBudget.isExceeded { return }
     let base = path.text
     let isJoined = base.isEmpty || field.isEmpty || field.hasPrefix("[")
     errors.append(

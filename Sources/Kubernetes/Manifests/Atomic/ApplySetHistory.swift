@@ -157,7 +157,7 @@ extension ApplySetHistory.Version {
 extension APIError {
   init(_ failure: StoreFailure) {
     self =
-      failure == .tooLarge
+      failure == .tooLarge || failure == .tooManyValues
       ? APIError(413, "RequestEntityTooLarge", failure.message)
       : APIError(503, "ServiceUnavailable", failure.message)
   }

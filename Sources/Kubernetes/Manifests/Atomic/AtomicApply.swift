@@ -47,6 +47,7 @@ package struct AtomicApply {
     let admission = try admission(staged)
     var (options, files) = (request.options, files)
     options.objectsMax = ApplyLimits.appliedObjects
+    options.parsingStepsMax = ApplyLimits.applyParsingSteps
     var history: ApplySetHistory?
     if let set = request.applySet {
       let stored = try await ApplySetHistory(of: set, in: staged, for: admission)

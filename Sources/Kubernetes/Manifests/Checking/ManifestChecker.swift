@@ -99,6 +99,10 @@ public struct ManifestChecker: Sendable {
     var object = ObjectChecker(
       file: file, type: type, schema: StorageVersion.schema(of: type, apiVersion, in: table.schema),
       apiVersion: apiVersion, root: node, rules: self)
-    return [object.checked()]
+    do throws(WorkBudget.Limit) {
+      return try WorkBudget.run(or: \.self) { () throws(WorkBudget.Limit) in [object.checked()] }
+    } catch {
+      return [.errors([failure(node.position, "the object \(error.predicate)")], of: nil)]
+    }
   }
 }

@@ -3,6 +3,8 @@ public enum ApplyLimits {
   public static let appliedObjects = 10_000
   /// The maximum size of the files that a member applies, from a request or from its folder.
   public static let appliedFileBytes = 32 * 1024 * 1024
+  /// The steps for parsing these files once. Each document can repeat much through aliases.
+  public static let applyParsingSteps = 480_000_000
   /// The number of versions that an apply set keeps.
   public static let applySetVersions = 10
   /// The maximum number of errors, and of warnings, that an atomic apply lists.

@@ -246,4 +246,9 @@ extension StoreFailure {
     "nothing was written, because one transaction holds at most \(ApplyLimits.appliedObjects) "
       + "objects and \(BatchLimits.bytesMax >> 20) MiB as they are stored: split the input",
     isFinal: true)
+
+  static let tooManyValues = StoreFailure(
+    "nothing was written, because parsing needs more than \(ApplyLimits.applyParsingSteps) steps "
+      + "of work (applyParsingSteps): split the input",
+    isFinal: true)
 }

@@ -31,6 +31,7 @@ package struct ImportOptions: Sendable {
 
   var membership: Membership?
   var objectsMax = Int.max
+  var parsingStepsMax = Int.max
   /// Whether there is no cluster, so that the objects which the input refers to are assumed.
   var isOffline = false
 

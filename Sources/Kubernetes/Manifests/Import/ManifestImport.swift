@@ -31,6 +31,8 @@ package struct ManifestImport {
   private var hasLoadedCRDs = false
   private var hasImportedCRDs = false
   private var bytesRead = 0
+  /// The budget for parsing all files in the current pass.
+  private var parsing = WorkBudget()
   private var failure: StoreFailure?
 
   private var store: any WritableObjectStore { objects.store }
@@ -85,6 +87,7 @@ package struct ManifestImport {
     _ pass: ImportPass, _ report: Report, _ body: (inout Self, inout Group) async -> Void
   ) async throws(StoreFailure) {
     self.pass = pass
+    parsing = WorkBudget(.init(steps: options.parsingStepsMax, bytes: .max))
     recordCache.beginPass()
     // Of two CRDs that claim the same kind, the first must win.
     queue = ImportQueue(objects, concurrency: pass == .namespacesAndCRDs ? 1 : options.concurrency)
@@ -121,7 +124,7 @@ package struct ManifestImport {
     let before = bytesRead
     while failure == nil {
       do throws(SyntaxError) {
-        guard let part = try reader.nextPart() else { break }
+        guard let part = try nextPart(of: &reader) else { break }
         for outcome in await outcomes(of: part, in: file) where failure == nil {
           await take(outcome, &group, report)
         }
@@ -134,6 +137,17 @@ package struct ManifestImport {
       }
       bytesRead = before + reader.bytesRead
     }
+  }
+
+  private mutating func nextPart(of reader: inout DocumentReader) throws(SyntaxError)
+    -> DocumentPart?
+  {
+    let part = try? parsing.run(or: \.self) { () throws(WorkBudget.Limit) in
+      WorkBudget.charge(steps: 1_000)
+      return Result { () throws(SyntaxError) in try reader.nextPart() }
+    }
+    if part == nil { failure = .tooManyValues }
+    return try part?.get()
   }
 
   /// Reports errors in the input, in the one pass that reads all of it.

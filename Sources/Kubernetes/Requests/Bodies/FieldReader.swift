@@ -47,6 +47,7 @@ public struct FieldReader {
   }
 
   private mutating func findRepeated(in written: OrderedValue) {
+    guard WorkBudget.spend(steps: 10) else { return }
     switch written {
     case .scalar: break
     case .array(let elements):
@@ -93,7 +94,9 @@ public struct FieldReader {
     let metadata = try Self.metadata(of: object, at: "", unknown: &unknown)
     reportUnknown(&unknown)
     object = schema.pruned(object.with("metadata", nil)) { path in
-      if unknown.count < Self.strictErrorsMax { unknown.append(path.text) }
+      guard unknown.count < Self.strictErrorsMax, !WorkBudget.isExceeded else { return }
+      let text = path.text
+      if WorkBudget.spend(bytes: text.utf8.count) { unknown.append(text) }
     }
     reportUnknown(&unknown)
     var failure: String?
@@ -121,14 +124,17 @@ public struct FieldReader {
 
   /// Decodes a resource's metadata, if it has any, and appends the paths of its unknown fields to `unknown`.
   private static func metadata(
-    of resource: Value, at prefix: String, unknown: inout [String]
+    of resource: Value, at prefix: @autoclosure () -> String, unknown: inout [String]
   ) throws(Failure) -> Value? {
     guard let metadata = resource["metadata"] else { return nil }
     if metadata.isNull { return .emptyObject }
     if let plain = metadata.read(fastPath: EmbeddedResources.metadataType) { return plain }
     var reader = FieldReader()
     let value = try reader.read(OrderedValue(metadata), as: EmbeddedResources.metadataType)
-    unknown += reader.unknownPaths.map { "\(prefix)metadata.\($0)" }
+    for path in reader.unknownPaths where !WorkBudget.isExceeded {
+      let text = "\(prefix())metadata.\(path)"
+      if WorkBudget.spend(bytes: text.utf8.count) { unknown.append(text) }
+    }
     return value
   }
 
@@ -213,6 +219,7 @@ public struct FieldReader {
   private mutating func read(
     _ written: OrderedValue, _ type: FieldType
   ) throws(Failure) -> Value {
+    guard WorkBudget.spend(steps: 20) else { throw Failure(message: "too many values") }
     switch (type, written) {
     case (.any, _): return written.value
     case (.structure(let type), .object): return try readStructure(written, type)
@@ -371,7 +378,7 @@ public struct FieldReader {
   }
 
   private mutating func reportStrict(_ what: String, _ last: Step? = nil) {
-    guard strictMessages.count < Self.strictErrorsMax else { return }
+    guard strictMessages.count < Self.strictErrorsMax, !WorkBudget.isExceeded else { return }
     var path = ""
     for step in steps + (last.map { [$0] } ?? []) {
       switch step {
@@ -379,6 +386,7 @@ public struct FieldReader {
       case .element(let index): path += "[\(index)]"
       }
     }
+    WorkBudget.charge(bytes: path.utf8.count)
     if what == "unknown" { unknownPaths.append(path) }
     strictMessages.append("\(what) field \"\(path)\"")
   }

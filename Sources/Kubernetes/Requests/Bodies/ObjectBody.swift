@@ -29,6 +29,7 @@ public struct ObjectBody: Hashable, Sendable {
     kinds: ResourceTable, validation: ValidationMode = .warn
   ) throws(APIError) {
     guard bytes.count <= Self.bytesMax else { throw .tooLarge(bytesMax: Self.bytesMax) }
+    try WorkBudget.require(steps: bytes.count)
     let plain: Value? =
       switch encoding {
       case .json: Self.plain(bytes, as: kind, kinds)
@@ -38,7 +39,9 @@ public struct ObjectBody: Hashable, Sendable {
     if let plain {
       object = plain
     } else {
-      self = try ObjectBody(validating: bytes, encoding, as: kind, kinds: kinds, validation)
+      self = try WorkBudget.run { () throws(APIError) in
+        try ObjectBody(validating: bytes, encoding, as: kind, kinds: kinds, validation)
+      }
     }
   }
 
