@@ -17,21 +17,21 @@ import Testing
     (configuration.rangeSliceRecords, configuration.compactionSliceVersions) = (4, 2)
     let step = try SteppedStore(configuration)
     var generator = SplitMix64(seed: UInt64(seed))
-    func below(_ count: Int) -> Int { Int(generator.next() % UInt64(count)) }
-    for _ in 0..<60 { try step.put("k\(below(50))", "old") }
+    for _ in 0..<60 { try step.put("k\(generator.next(below: 50))", "old") }
     let expected = try step.store.range(all).records.map { SeenRecord($0) }
     var cursor = try step.store.cursor(all)
     cursor.retain()
 
     var found: [SeenRecord] = []
     while true {
-      try step.delete("k\(below(50))", end: below(8) == 0 ? "l" : "")
-      for _ in 0..<3 { try step.put("k\(below(50))", "new") }
+      try step.delete(
+        "k\(generator.next(below: 50))", end: generator.next(below: 8) == 0 ? "l" : "")
+      for _ in 0..<3 { try step.put("k\(generator.next(below: 50))", "new") }
       try step.apply(.compact(Revision(step.revision)))
-      for _ in 0..<below(12) { _ = step.store.compactSlice() }
+      for _ in 0..<generator.next(below: 12) { _ = step.store.compactSlice() }
       try step.store.purgeAll()
 
-      let chunk = try cursor.read(maxRecords: 3, maxBytes: 1 + below(100))
+      let chunk = try cursor.read(maxRecords: 3, maxBytes: 1 + generator.next(below: 100))
       #expect(chunk.records.count <= 3)
       found += chunk.records.map { SeenRecord($0) }
       if chunk.summary != nil { break }
