@@ -4,7 +4,7 @@ import TestSupport
 
 /// Stops one thread of a member, as disk I/O that never returns does. The others keep running.
 struct StoppedThread {
-  private let resumption = DispatchSemaphore(value: 0)
+  private var resumption = DispatchSemaphore(value: 0)
 
   /// Stops the thread while it waits for work, because it then holds no lock that the others need.
   init(_ name: String, of pid: pid_t) async throws {
