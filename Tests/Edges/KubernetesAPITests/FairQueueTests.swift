@@ -125,4 +125,18 @@ struct FairQueueTests {
     try await waitUntil("the dropped list") { registry.exposition().contains(#"code="504"} 1"#) }
     await server.stop()
   }
+
+  @Test("an apply with many tasks leaves a thread for another one")
+  func applies() async throws {
+    let (held, done) = (HeldThreads(), Notices())
+    ApplyExecutor.submit {
+      await withDiscardingTaskGroup { group in
+        for _ in 0..<2 { group.addTask { held.hold() } }
+      }
+    }
+    defer { held.release(2) }
+    try await held.wait(for: 1)
+    ApplyExecutor.submit { done.append("other") }
+    try await done.wait(for: "other")
+  }
 }

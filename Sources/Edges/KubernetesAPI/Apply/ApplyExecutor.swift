@@ -2,15 +2,34 @@ internal import Dispatch
 internal import Member
 internal import Synchronization
 
-/// The threads on which a member plans applies, apart from the readers: a plan can take minutes.
-/// There are two, because `ApplyQueue` lets each user hold only one.
+/// A thread on which a member plans applies, apart from the readers: a plan can take minutes.
+///
+/// There are two. All tasks of an apply stay on one, and `ApplyQueue` runs one apply for each user,
+/// so no user holds both.
 final class ApplyExecutor: TaskExecutor {
-  /// Nil if no thread can be started.
-  static let shared: ApplyExecutor? = {
+  /// Nil if the thread cannot be started.
+  static let shared = start()
+  private static let spare = start()
+  /// The number of clients' applies on `shared`, minus that on `spare`.
+  private static let imbalance = Mutex(0)
+
+  private static func start() -> ApplyExecutor? {
     let executor = ApplyExecutor()
-    let threads = (0..<2).compactMap { _ in try? MemberThread("keelson-apply") { executor.run() } }
-    return threads.isEmpty ? nil : executor
-  }()
+    return (try? MemberThread("keelson-apply") { executor.run() }).map { _ in executor }
+  }
+
+  /// Runs a client's apply on the thread that has fewer.
+  static func submit(_ body: @escaping @Sendable () async -> Void) {
+    let weight = imbalance.withLock { imbalance in
+      let weight = imbalance > 0 ? -1 : 1
+      imbalance += weight
+      return weight
+    }
+    Task(executorPreference: weight > 0 ? shared : spare ?? shared) {
+      await body()
+      imbalance.withLock { $0 -= weight }
+    }
+  }
 
   private let jobs = Mutex<[UnownedJob]>([])
   private let wake = DispatchSemaphore(value: 0)

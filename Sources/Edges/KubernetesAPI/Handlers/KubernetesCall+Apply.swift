@@ -12,7 +12,7 @@ extension KubernetesCall {
       throw APIError(405, "MethodNotAllowed", "use POST to apply, and GET to list versions")
     }
     let parsed = try AtomicRequest(query.all)
-    guard let executor = ApplyExecutor.shared else {
+    guard ApplyExecutor.shared != nil else {
       throw .unavailable("no thread can be started")
     }
 
@@ -25,7 +25,7 @@ extension KubernetesCall {
     // The barrier also verifies the credentials against the revocations of other members.
     afterReadBarrier { [self] in
       let isQueued = context.applies.submit(bytes: request.body.count, of: sender.name) { done in
-        Task(executorPreference: executor) {
+        ApplyExecutor.submit {
           defer { done() }
           do throws(APIError) { try await self.execute(parsed, apply) } catch { self.reject(error) }
         }
