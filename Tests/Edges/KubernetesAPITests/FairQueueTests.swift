@@ -98,16 +98,19 @@ struct FairQueueTests {
     try await server.create("m")
     let held = try await Self.holdThreads(of: "admin", on: server)
     // Each copy doubles the array.
-    let copies = String(repeating: #"{"op":"copy","from":"/x","path":"/x/-"},"#, count: 10)
-    let text = String(repeating: "x", count: 800)
+    let copies = String(repeating: #"{"op":"copy","from":"/x","path":"/x/-"},"#, count: 18)
     let patch =
-      #"[{"op":"add","path":"/x","value":["\#(text)"]},\#(copies){"op":"remove","path":"/x"}]"#
+      #"[{"op":"add","path":"/x","value":[0]},\#(copies){"op":"remove","path":"/x"}]"#
     try #require(patch.utf8.count <= SizeThreshold.inlineWrite)
     async let response = server.sendRequest(
       "PATCH", Self.maps + "/m", patch, type: "application/json-patch+json")
-    try await waitUntil("the waiting patch") { server.member.readers.waitingCount == 1 }
+    let aliases = (1...13).map { "x\($0): &x\($0) [*x\($0 - 1), *x\($0 - 1)]\n" }.joined()
+    async let created = server.sendRequest(
+      "POST", Self.maps, "metadata: {name: cups}\nx0: &x0 0\n" + aliases, type: "application/yaml")
+    try await waitUntil("a plan and a decoding") { server.member.readers.waitingCount == 2 }
     held.release(3)
     #expect(try await response.status == 200)
+    #expect(try await created.status == 201)
     await server.stop()
   }
 

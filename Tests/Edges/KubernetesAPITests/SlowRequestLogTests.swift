@@ -15,8 +15,8 @@ struct SlowRequestLogTests {
     _ = try await server.text("GET", path + "?limit=5")
     _ = try await server.sendRequest("GET", path, as: "ann")
     await server.stop()
-    let blocked = #"a request blocked its event loop: LIST "\#(path)" "ann" "#
-    #expect(server.notices.all.count { $0.hasPrefix(blocked) } == 1)
+    let blocked = server.notices.all.filter { $0.hasPrefix("a request blocked its event loop") }
+    #expect(blocked.count { $0.contains(#""\#(path)" "ann" "#) } == 1)
     let lines = server.notices.all.filter { $0.contains("configmaps") && !$0.contains("blocked") }
     for (place, start) in [
       #"POST "\#(path)" "admin" 127.0.0.1:"#, #"LIST "\#(path)?limit=5" "admin" 127.0.0.1:"#,
