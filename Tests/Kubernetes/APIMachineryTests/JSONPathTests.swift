@@ -126,7 +126,7 @@ struct JSONPathTests {
     var value: Value = 1
     for _ in 0..<60 { value = .array([value, value]) }
     let error = #expect(throws: SelectionError.self) { try JSONPath("{..}").render(value) }
-    #expect(error?.message.contains("more than 16000000 values") == true)
+    #expect(error?.message.contains("(workSteps)") == true)
     let ranges = String(repeating: "{range @[*]}", count: 200)
     #expect(throws: SelectionError.self) { try JSONPath(ranges).render(value) }
     let nested = String(repeating: "[?(", count: 200) + "a" + String(repeating: ")]", count: 200)
