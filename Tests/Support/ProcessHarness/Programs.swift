@@ -4,9 +4,10 @@ import Foundation
 public enum Programs {
   private static let variables = ProcessInfo.processInfo.environment
 
-  /// The environment of the programs that tests start. By default, etcdctl and keelsonctl give up
-  /// connecting after two seconds, for which a process on a busy machine can stall.
-  package static let environment = variables.merging(["ETCDCTL_DIAL_TIMEOUT": "10s"]) { $1 }
+  /// The environment of the programs that tests start. By default, keelsonctl gives up connecting
+  /// after two seconds, for which a process on a busy machine can stall. etcdctl needs the flag
+  /// instead, because some of its commands fail if a variable is set.
+  package static let environment = variables.merging(["KEELSONCTL_DIAL_TIMEOUT": "10s"]) { $1 }
 
   /// Whether the peers are installed. If not, the tests that need them are disabled.
   public static let hasPeers = variables["KEELSON_PEERS"] != nil

@@ -102,8 +102,9 @@ public final class ServerProcess: Sendable {
   public func control(
     _ arguments: [String], program: String? = nil, input: String = "", seconds: Double = 30
   ) async throws -> Finished {
-    try await run(
-      try program ?? Programs.peer("bin/etcdctl"), ["--endpoints", endpoint] + arguments,
+    let dial = program == nil ? ["--dial-timeout=10s"] : []
+    return try await run(
+      try program ?? Programs.peer("bin/etcdctl"), ["--endpoints", endpoint] + dial + arguments,
       input: input, environment: ["ETCDCTL_API": "3"], seconds: seconds)
   }
 }

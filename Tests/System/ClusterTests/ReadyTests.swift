@@ -55,7 +55,7 @@ private struct SecureCluster {
     [
       "--endpoints", places.map(clientURL).joined(separator: ","),
       "--cacert", certificates.path("ca.pem"), "--cert", certificates.path("client.pem"), "--key",
-      certificates.path("client.key"),
+      certificates.path("client.key"), "--dial-timeout=10s",
     ] + command
   }
 

@@ -187,9 +187,10 @@ final class KubernetesCluster: Sendable {
     var environment = ["ETCDCTL_API": "3"]
     environment["ETCDCTL_USER"] = rootPassword.map { "root:" + $0 }
     environment["KEELSONCTL_ENCRYPTION_PROVIDER_CONFIG"] = encryptionFile
+    let dial = program == "etcdctl" ? ["--dial-timeout=10s"] : []
     return try await run(
       program == "etcdctl" ? try Programs.peer("bin/etcdctl") : try Programs.ours(program),
-      ["--endpoints", "127.0.0.1:\(clientPorts[member])"] + words, input: input,
+      ["--endpoints", "127.0.0.1:\(clientPorts[member])"] + dial + words, input: input,
       environment: environment, seconds: 60)
   }
 
