@@ -10,6 +10,7 @@ public struct ObjectDefaults {
   private var skipsDefaults = false
   /// Whether Quantities are rewritten as integer billionths.
   private var isForComparison = false
+  private var isCharged = false
   private var roundsResources = true
   private let types = KubernetesSchema.shared.types
   private let flatTypes = FlatFieldTypes.kubernetes
@@ -32,7 +33,11 @@ public struct ObjectDefaults {
   }
 
   /// Defaults and normalizes an object. A custom resource is pruned first.
-  public static func defaulted(_ object: Value, _ type: SchemaType) -> Value {
+  /// - Parameter isCharged: whether built-in defaults count against the `WorkBudget`. They must not
+  ///   for a stored object.
+  public static func defaulted(_ object: Value, _ type: SchemaType, isCharged: Bool = false)
+    -> Value
+  {
     if type.isCustom, let schema = type.structural {
       let defaulted = schema.defaulted(schema.pruned(object))
       return normalized(EmbeddedResources.normalized(defaulted, schema), type)
@@ -43,7 +48,9 @@ public struct ObjectDefaults {
       case jobType: .job
       default: .other
       }
-    return ObjectDefaults(root: root).defaulted(object, as: type)
+    var defaults = ObjectDefaults(root: root)
+    defaults.isCharged = isCharged
+    return defaults.defaulted(object, as: type)
   }
 
   private static let podType = KubernetesSchema.typeIndex(of: "core.v1.Pod")
@@ -95,6 +102,8 @@ public struct ObjectDefaults {
     var result: [Value]?
     for index in elements.indices {
       guard let value = changed(elements[index], element) else { continue }
+      // Defaults can make an element a hundred times as large, for all later stages too.
+      if isCharged, !WorkBudget.spend(steps: 1_000) { return nil }
       if result == nil { result = elements }
       result?[index] = value
     }

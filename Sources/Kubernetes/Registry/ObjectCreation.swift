@@ -83,6 +83,7 @@ struct ObjectCreation: Sendable {
     }
     object = strategy.defaultMetadata(of: object)
     object = target.completed(object)
+    try WorkBudget.require()
     var fields: Bytes?
     if !admission.needsSlowAdmission(.create), let created = target.created(object, proposed) {
       (object, fields) = (created.object, created.fields)

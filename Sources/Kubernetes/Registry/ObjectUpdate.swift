@@ -101,6 +101,7 @@ struct ObjectUpdate: Sendable {
       if let special { completed(special, old) } else {
         completed(try merged(object, into: old), old)
       }
+    try WorkBudget.require()
     let (before, after): (Value, Value)
     if subresource == "scale", let paths = target.type.scalePaths(in: target.version) {
       // A `Scale` without managers is not tracked.

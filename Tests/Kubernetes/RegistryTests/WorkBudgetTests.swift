@@ -121,6 +121,19 @@ struct WorkBudgetTests {
     #expect(status("DELETE") == 404)
   }
 
+  @Test("built-in defaults are charged to a new object, but not to a stored one")
+  func builtInDefaults() throws {
+    let pod = json(Samples.pod).withMetadata { $0["namespace"] = "default" }
+      .with("spec", .object(["containers": .array(Array(repeating: .emptyObject, count: 600))]))
+    let path = "/api/v1/namespaces/default/pods"
+    var (server, budget) = (ObjectServer(), Self.small)
+    #expect(server.handle(.init(method: "POST", path: path, body: pod.json), &budget).status == 413)
+
+    try server.put(pod)
+    budget = Self.small
+    #expect(server.handle(.init(method: "DELETE", path: path + "/p"), &budget).status == 200)
+  }
+
   @Test("a write without the namespace that its CRD requires is an error")
   func scope() {
     let error = #expect(throws: APIError.self) {

@@ -123,15 +123,16 @@ public struct WriteTarget: Sendable {
     guard object["apiVersion"]?.string == apiVersion else {
       throw .internalError("the stored object has no form in the version \(apiVersion)")
     }
-    return completed(object)
+    return completed(object, isStored: true)
   }
 
   /// Defaults and normalizes an object of a built-in kind. Of a custom resource, which is defaulted only when it is
   /// decoded, it normalizes the metadata.
-  public func completed(_ object: Value) -> Value {
+  public func completed(_ object: Value, isStored: Bool = false) -> Value {
     guard let schema else { return object }
     return schema.isCustom
-      ? ObjectDefaults.normalized(object, schema) : ObjectDefaults.defaulted(object, schema)
+      ? ObjectDefaults.normalized(object, schema)
+      : ObjectDefaults.defaulted(object, schema, isCharged: !isStored)
   }
 
   /// Prunes and defaults a custom resource that a client or a webhook has sent. Other objects are unchanged.
@@ -190,7 +191,7 @@ public struct WriteTarget: Sendable {
   /// Returns whether an object equals the already defaulted `other`, before or after defaulting.
   public func isSame(_ object: Value, _ other: Value) -> Bool {
     if object == other { return true }
-    return schema.map { ObjectDefaults.defaulted(object, $0) == other } ?? false
+    return schema.map { ObjectDefaults.defaulted(object, $0, isCharged: true) == other } ?? false
   }
 
   // MARK: Responses
