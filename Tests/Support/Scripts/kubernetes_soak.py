@@ -27,6 +27,8 @@ PATIENCE_SECONDS = 60
 def connect(port: str) -> client.CoreV1Api:
     configuration = client.Configuration()
     config.load_kube_config(client_configuration=configuration)
+    # The hook would reload the kubeconfig, and with it the first member's address.
+    configuration.refresh_api_key_hook = None
     configuration.host = f"https://127.0.0.1:{port}"
     configuration.retries = False
     return client.CoreV1Api(client.ApiClient(configuration))
