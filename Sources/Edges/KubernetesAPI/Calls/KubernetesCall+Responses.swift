@@ -105,6 +105,8 @@ extension KubernetesCall {
   /// Responds with an error `Status`, or restarts a request that used an outdated CRD. Callable from any thread.
   func reject(_ error: APIError) {
     if let rerun, error == .crdChanged { return responder.execute { rerun(self) } }
+    // The queues of a member that stops accept nothing, although they are not full.
+    if error == .tooManyRequests, context.streams.isClosed { return reject(.stopping) }
     context.noteIfUndecodable(error)
     audit?.reject(error)
     var headers: Headers = []
