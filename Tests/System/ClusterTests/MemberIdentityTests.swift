@@ -62,8 +62,9 @@ struct MemberIdentityTests {
       - aesgcm: {keys: [{name: one, secret: "\(Data(1...32).base64EncodedString())"}]}
     """.write(toFile: keys, atomically: true, encoding: .utf8)
     let kube = "https://127.0.0.1:\(LoopbackPorts.next())"
-    let flags = ["--peer-auto-tls", "--encryption-provider-config", keys]
-    let serving = flags + ["--listen-kube-urls", kube, "--token-auth-file", tokens]
+    let flags = [
+      "--peer-auto-tls", "--encryption-provider-config", keys, "--token-auth-file", tokens,
+    ]
     func request(_ path: String, _ options: String...) async throws -> Finished {
       let words = ["-sk", "--fail-with-body", "--noproxy", "*", "--oauth2-bearer", "secret"]
       return try await run("/usr/bin/curl", words + options + [kube + path])
@@ -71,16 +72,20 @@ struct MemberIdentityTests {
 
     let cluster = try await restored(3, scheme: "https")
     let (replaced, others) = (cluster.nodes[0], cluster.nodes.dropFirst())
+    for node in cluster.nodes { try cluster.start(node, extra: ["--peer-auto-tls"]) }
+    try await cluster.servesData()
+    for node in others { node.process?.kill() }
     try replaced.wipe()
-    try cluster.start(replaced, extra: serving)
+    try cluster.start(replaced, extra: flags + ["--listen-kube-urls", kube])
     let provisional = try await eventually("a status") { await replaced.status() }.header.clusterID
-    for node in others { try cluster.start(node, extra: flags) }
+    for node in others {
+      let url = "https://127.0.0.1:\(LoopbackPorts.next())"
+      try cluster.start(node, extra: flags + ["--listen-kube-urls", url])
+    }
     try await waits("the new identity", cluster) { replaced.log.contains("takes the identity") }
     try await cluster.servesData()
     #expect(try #require(await replaced.status()).header.clusterID != provisional)
 
-    // Only the leader runs the controllers that create the namespaces.
-    try await cluster.moveLeader(to: replaced, among: cluster.nodes)
     let namespace = "/api/v1/namespaces/default"
     try await waitUntil("the namespace", seconds: 60) { try await request(namespace).code == 0 }
     let created = try await request(namespace + "/secrets", "--json", #"{"metadata":{"name":"s"}}"#)
