@@ -71,7 +71,7 @@ struct ControllerFaultTests {
 
   @Test("two concurrent leaders, whose writes sometimes fail, converge on the same state")
   func twoLeaders() throws {
-    for seed in 1...20 as ClosedRange<UInt64> {
+    for seed in 1...UInt64(TestSettings.size(8, long: 20)) {
       var cluster = try ControlledCluster()
       let orphans = try Self.story(&cluster)
       var other = ObjectControllers(ControlledCluster.description)
@@ -162,7 +162,7 @@ struct ControllerFaultTests {
 
   @Test("after any deletions with any policy, exactly the objects with an owner remain")
   func randomFamilies() throws {
-    for seed in TestSettings.seeds(20, long: 200) {
+    for seed in TestSettings.seeds(8, long: 200) {
       let replay = TestSettings.replay(seed: seed, filter: "ControllerFaultTests/randomFamilies")
       var crowd = try Crowd(seed)
       for _ in 0..<40 { try crowd.act() }

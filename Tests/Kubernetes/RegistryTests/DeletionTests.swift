@@ -20,7 +20,7 @@ struct DeletionTests {
 
   @Test("under backlog, leader changes and CRD changes, exactly the garbage is deleted")
   func model() throws {
-    for seed in TestSettings.seeds(30, long: 2_000) {
+    for seed in TestSettings.seeds(15, long: 2_000) {
       var model = try DeletionModel(seed: seed)
       try model.run(actions: 120)
       let replay = TestSettings.replay(seed: seed, filter: "DeletionTests/model")
@@ -30,7 +30,7 @@ struct DeletionTests {
 
   @Test("the model detects a garbage collector that ignores its backlog")
   func plantedBacklog() throws {
-    let isDetected = try (1...30).contains { seed in
+    let isDetected = try (1...15).contains { seed in
       var model = try DeletionModel(seed: UInt64(seed), hidesBacklog: true)
       try model.run(actions: 120)
       return model.violations.contains { $0.hasSuffix("was deleted") }

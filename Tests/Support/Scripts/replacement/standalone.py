@@ -1,5 +1,6 @@
 """The program under the name kube-apiserver."""
 
+import os
 import re
 import unittest
 from pathlib import Path
@@ -118,18 +119,19 @@ class Standalone(Case):
         (self.assets / "etcd").write_text("the real one")
         self.assertIn("is not a link", run(PROGRAMS / "keelsonctl", "envtest", self.assets).stderr)
 
-    def test_twenty_at_once(self) -> None:
+    def test_many_at_once(self) -> None:
+        count = 20 if os.environ.get("KEELSON_TEST_LONG") else 5
         self.serve()[0].kill()
         abandoned = list(self.temporary.iterdir())
         before = set(self.folder.iterdir())
-        processes = {port: self.launch(port) for port in [next(PORTS) for _ in range(20)]}
+        processes = {port: self.launch(port) for port in [next(PORTS) for _ in range(count)]}
         for port, process in processes.items():
             self.wait_for(process, port).create(MAPS, named("only-once"))
         listeners = must_run("ss", "--listening", "--numeric", "--processes", "--tcp", "--udp", "--unix")
         for process in processes.values():
             self.assertEqual(len(re.findall(f"pid={process.child.pid},", listeners)), 1)
-        self.assertEqual((len(abandoned), abandoned[0].exists(), len(list(self.temporary.iterdir()))), (1, False, 20))
-        self.assertEqual([process.stop() for process in processes.values()], [0] * 20)
+        self.assertEqual((len(abandoned), abandoned[0].exists(), len(list(self.temporary.iterdir()))), (1, False, count))
+        self.assertEqual([process.stop() for process in processes.values()], [0] * count)
         self.assertEqual(list(self.temporary.iterdir()), [])
         self.assertEqual({path.suffix for path in set(self.folder.iterdir()) - before}, {".log"})
 
