@@ -119,7 +119,7 @@ test-build:
 	@$(QUICK_BUILD) --build-tests
 
 # The tests come from the quick build, and start the release's programs.
-release-test-build: test-build build
+release-test-build: test-build $(if $(RELEASE_IS_CURRENT),,build)
 	@scripts/install-host-packages --release-tests
 	@scripts/require-release $(RELEASE)/release
 
