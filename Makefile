@@ -98,9 +98,12 @@ check:
 test: $(if $(FILTER),,lint) test-build
 	@KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier quick
 
+# The instruction counts hardly depend on load, so they use the time in which the tests wait.
 test-release: release-test-build
-	@[ -n "$$FILTER" ] || scripts/check-instructions $(RELEASE)/release $(QUICK)/release/keelson-bench
-	@$(WITH_RELEASE) KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier release
+	@{ [ -n "$$FILTER" ] || exec scripts/check-instructions $(RELEASE)/release $(QUICK)/release/keelson-bench; } & counts=$$!; \
+	  trap 'kill $$counts 2> /dev/null; exit 130' INT TERM; \
+	  $(WITH_RELEASE) KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier release; status=$$?; \
+	  wait $$counts || { echo "FAILED: the instruction counts; repeat them with: make check-instructions"; exit 1; }; exit $$status
 
 test-long: release-test-build
 	@seed=$(or $(SEED),$$(date +%s)); \
