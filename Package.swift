@@ -236,6 +236,7 @@ let package = Package(
         "Primitives", "Certificates", "CNGHTTP2", "CZlib",
         .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOTLS", package: "swift-nio"),
+        .product(name: "NIOWebSocket", package: "swift-nio"),
         .product(name: "NIOSSL", package: "swift-nio-ssl"),
       ]),
     .target(
@@ -292,13 +293,19 @@ let package = Package(
       ]),
     module("Edges/ManifestFolders", ["Primitives", "Documents", "Manifests"]),
     module(
+      "Edges/Proxy",
+      [
+        "Primitives", "Certificates", "ServiceRecords", "Documents", "APIMachinery",
+        "Serialization", "Requests", "Encoding", "Authorization", "Controllers", "HTTPTransport",
+      ]),
+    module(
       "Edges/KubernetesAPI",
       [
         "Primitives", "Environment", "LinuxEnvironment", "Access", "MVCC", "ReplicaCore", "Member",
         "Identity", "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents",
         "APIMachinery", "Serialization", "Requests", "FieldManager", "Encoding", "Authorization",
         "Admission", "Controllers", "Kinds", "Certificates", "Ciphers", "Encryption", "Manifests",
-        "ManifestFolders", deque,
+        "ManifestFolders", "Proxy", deque,
       ]),
     module(
       "Edges/S3",
@@ -334,7 +341,7 @@ let package = Package(
       nio + [
         "Primitives", "MVCC", "Member", "EtcdAPI", "HTTPTransport", "PeerTransport", "Telemetry",
         "Jobs", "JobObjects", "Archive", "S3", "Identity", "Certificates", "ServiceRecords",
-        "KeelsonClient", "KubernetesAPI", "Encryption",
+        "KeelsonClient", "KubernetesAPI", "Encryption", "Proxy",
         "Access", "Descriptors", "LinuxEnvironment", "ReplicaCore", "Documents", "Authorization",
         "Controllers", "APIMachinery", "Admission", "Registry", "Requests", "Storage",
         .product(name: "Logging", package: "swift-log"),
@@ -568,6 +575,7 @@ let package = Package(
         "Encryption", "Ciphers", "KMSPluginMock", "Authorization", "Documents", "Primitives",
         "ProcessHarness",
       ]),
+    tests("Edges/Proxy", ["Proxy", "Documents", "Certificates", "Authorization"]),
     tests("Edges/S3", ["S3", "Archive", "HTTPTransport", "Primitives"]),
     tests(
       "Edges/JobObjects", ["JobObjects", "Jobs", "Archive", "Documents", "Member", "Primitives"]),

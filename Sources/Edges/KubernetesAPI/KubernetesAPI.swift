@@ -6,6 +6,7 @@ internal import Encoding
 public import HTTPTransport
 public import Member
 public import Primitives
+internal import Proxy
 internal import Requests
 
 /// The Kubernetes API of a member: typed objects over HTTP, for kubectl and other Kubernetes clients.
@@ -76,16 +77,24 @@ public struct KubernetesAPI: HTTPHandler {
 
   /// Starts the controllers, which run while this member is the leader. Call it once. It does nothing after
   /// `stopControllers`.
-  /// - Parameter proxyCertificates: the front proxy CA certificates to publish, in PEM. May be empty.
   /// - Parameter onReady: called once, when the default objects exist or this member is not going to create them.
   public func startControllers(
     _ selection: ControllerSelection, authorities: CABundle?,
-    proxyCertificates: Bytes = [], log: @escaping @Sendable (MemberNotice) -> Void,
+    log: @escaping @Sendable (MemberNotice) -> Void,
     onReady: @escaping @Sendable () -> Void
   ) throws(MemberError) {
     var cluster = ClusterDescription()
-    if let authorities { cluster.use(authorities) }
-    cluster.proxyCertificates = String(decoding: proxyCertificates, as: UTF8.self)
+    if let authorities {
+      cluster.use(authorities)
+      context.proxy.credentials.use(authorities)
+    }
+    cluster.frontProxy = context.options.proxy.frontProxy
+    Task { [weak context] in
+      while context?.streams.isClosed == false {
+        context?.aggregator?.poll()
+        try await Task.sleep(for: .seconds(1))
+      }
+    }
     cluster.serviceRanges = context.options.serviceRanges
     if let endpoint = context.options.endpoint {
       (cluster.serverAddresses, cluster.serverPort) = ([endpoint.address], endpoint.port)
@@ -97,6 +106,7 @@ public struct KubernetesAPI: HTTPHandler {
 
   /// Lets the controllers publish and sign with other CAs from now on. Thread-safe.
   public func replaceAuthorities(_ authorities: CABundle) {
+    context.proxy.credentials.use(authorities)
     controllers.thread?.replaceAuthorities(authorities)
   }
 

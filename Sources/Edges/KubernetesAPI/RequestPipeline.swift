@@ -295,7 +295,7 @@ struct RequestPipeline: Sendable {
       if let document = IssuerDocument(path: call.request.path), call.request.method == "GET" {
         call.serve(document)
       } else {
-        call.respondPageNotFound()
+        call.serveExtension()
       }
     }
     return .finished
@@ -309,7 +309,7 @@ struct RequestPipeline: Sendable {
       default: return try call.review(path)
       }
     }
-    if call.isNodeProxy(path) { return try call.rejectNodeProxy(path, type) }
+    if call.isNodeProxy(path) { return try call.proxyToNode(path, type) }
     switch verb {
     case .list: try ListHandler(call, path, type).start()
     case .watch: try WatchHandler(call, path, type).start()

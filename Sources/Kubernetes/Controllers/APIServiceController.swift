@@ -5,23 +5,13 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Keeps a local APIService for each served group version, and marks aggregated APIs as unavailable.
+/// Keeps a local APIService for each served group version, and reports the availability of the others.
 struct APIServiceController: ObjectController {
   static let names = ["apiservices"]
   static let isPartOfAPIServer = true
 
   private static let type = ResourceType.builtIn("apiservices")
   private static let label = "kube-aggregator.kubernetes.io/automanaged"
-  /// kube-apiserver's `groupPriorityMinimum` of each built-in group. Those of CRDs have 1000.
-  private static let priorities: [String: Int64] = [
-    "": 18_000, "apps": 17_800, "events.k8s.io": 17_750, "authentication.k8s.io": 17_700,
-    "authorization.k8s.io": 17_600, "autoscaling": 17_500, "batch": 17_400,
-    "certificates.k8s.io": 17_300, "networking.k8s.io": 17_200, "policy": 17_100,
-    "rbac.authorization.k8s.io": 17_000, "storage.k8s.io": 16_800,
-    "admissionregistration.k8s.io": 16_700, "apiextensions.k8s.io": 16_700,
-    "scheduling.k8s.io": 16_600, "coordination.k8s.io": 16_500, "node.k8s.io": 16_300,
-    "discovery.k8s.io": 16_200, "resource.k8s.io": 16_200, "flowcontrol.apiserver.k8s.io": 16_100,
-  ]
   /// The `versionPriority` of the built-in versions for which it is not 15.
   private static let versionPriorities: [String: Int64] = [
     "v1.": 1, "v2.autoscaling": 30, "v1.resource.k8s.io": 21, "v1.flowcontrol.apiserver.k8s.io": 21,
@@ -77,10 +67,16 @@ struct APIServiceController: ObjectController {
     }
     guard let object = try? record.object(Self.type, in: Self.type.storageVersion) else { return }
     if object[path: "spec", "service"] != nil {
+      var state = ExtensionAvailability.notProxied
+      if let extensions = pass.extensions {
+        pass.requeue(after: 1)
+        guard let known = extensions.availability(ofAPIService: "\(version).\(group)") else {
+          return
+        }
+        state = known
+      }
       var conditions = StatusConditions(of: object, time: pass.time)
-      conditions.set(
-        "Available", false, "NotProxied",
-        "Keelson does not proxy requests to aggregated API servers")
+      conditions.set("Available", state == .passed, state.reason, state.message)
       let described = conditions.applied(to: object)
       if described != object { pass.replace("status", Self.type, described) }
     } else if !isServed, object[path: "metadata", "labels", Self.label] != nil {
@@ -92,7 +88,8 @@ struct APIServiceController: ObjectController {
     let name = "\(version).\(group)"
     let isBuiltIn = !ResourceTable.kubernetes.served(group: group, version: version).isEmpty
     var spec: Value.Object = [
-      "groupPriorityMinimum": .integer(isBuiltIn ? priorities[group] ?? 1_000 : 1_000),
+      "groupPriorityMinimum": .integer(
+        isBuiltIn ? ResourceTable.groupPriorities[group] ?? 1_000 : 1_000),
       "version": .string(version),
       "versionPriority": .integer(isBuiltIn ? versionPriorities[name] ?? 15 : 100),
     ]

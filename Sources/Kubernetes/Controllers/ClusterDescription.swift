@@ -1,3 +1,4 @@
+package import Authorization
 public import Registry
 public import Certificates
 
@@ -11,6 +12,7 @@ public struct ClusterDescription: Hashable, Sendable {
   public var signer: CertifiedKey?
   /// The PEM front-proxy CA bundle (`requestheader-client-ca-file`). If empty, none is published.
   public var proxyCertificates = ""
+  package var frontProxy = FrontProxy()
   public var serviceRanges = ServiceRanges.Flags()
   /// The addresses that the `kubernetes` Service lists besides those in `ServerRecord`s.
   public var serverAddresses: [String] = []

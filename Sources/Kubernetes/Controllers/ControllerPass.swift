@@ -19,6 +19,7 @@ struct ControllerPass: ReadBudget {
   let scan: StoreScan
   /// The revision up to which the controllers have observed all changes; nil if the store has no later ones.
   let observedRevision: Revision?
+  var extensions: (any ExtensionAPIs)?
   private(set) var writes: [(type: ResourceType, write: WriteRequest)] = []
   /// Additional keys to enqueue.
   private(set) var others: [Bytes] = []

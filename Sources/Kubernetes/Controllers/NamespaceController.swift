@@ -48,21 +48,28 @@ struct NamespaceController: ObjectController {
     guard barrier.admits(record, metadata, &pass) else { return }
     let isAtEnd = try removals[key, default: ContentDeleter()].advance(
       pass.storedKinds.types.filter(\.isNamespaced), in: name, of: view, &pass)
-    if isAtEnd, let removal = removals[key], removal.deletions == 0 {
-      finish(namespace, removal, &pass)
+    guard isAtEnd, let removal = removals[key], removal.deletions == 0 else { return }
+
+    var sweep: ExtensionSweep? = ExtensionSweep()
+    // Like all other objects, those of extensions outlive the pods.
+    if let extensions = pass.extensions, removal.remaining["pods."] == nil {
+      sweep = extensions.sweep(namespace: name, uid: metadata.uid)
     }
+    if sweep != ExtensionSweep() { pass.requeue(after: 1) }
+    if let sweep { finish(namespace, removal, sweep, &pass) }
   }
 
   /// Reports the remaining content in the namespace's conditions, or finalizes the namespace if it is empty.
   private func finish(
-    _ namespace: Value, _ removal: ContentDeleter, _ pass: inout ControllerPass
+    _ namespace: Value, _ removal: ContentDeleter, _ sweep: ExtensionSweep,
+    _ pass: inout ControllerPass
   ) {
     var conditions = StatusConditions(of: namespace, time: pass.time)
-    removal.describe(in: &conditions)
+    removal.describe(with: sweep, in: &conditions)
     if conditions.conditions != namespace.list("status", "conditions") {
       // The status update triggers another reconciliation.
       pass.replace("status", .namespaces, conditions.applied(to: namespace))
-    } else if removal.isEmpty {
+    } else if removal.isEmpty, sweep == ExtensionSweep() {
       let finalizers = namespace.list("spec", "finalizers").filter { $0 != Self.finalizer }
       pass.replace(
         "finalize", .namespaces,
@@ -74,14 +81,23 @@ struct NamespaceController: ObjectController {
 
 extension ContentDeleter {
   /// Sets the namespace's deletion conditions from the results of the last attempt to delete its contents.
-  fileprivate func describe(in conditions: inout StatusConditions) {
+  fileprivate func describe(with sweep: ExtensionSweep, in conditions: inout StatusConditions) {
+    let failures = failures + sweep.failures
+    let remaining = remaining.merging(sweep.remaining, uniquingKeysWith: +)
     func list(_ counts: [String: Int], _ words: String) -> String {
       counts.map { "\($0.key) \(words) \($0.value) resource instances" }.sorted()
         .joined(separator: ", ")
     }
-    conditions.set(
-      "NamespaceDeletionDiscoveryFailure", false, "ResourcesDiscovered",
-      "All resources successfully discovered")
+    if sweep.undiscovered.isEmpty {
+      conditions.set(
+        "NamespaceDeletionDiscoveryFailure", false, "ResourcesDiscovered",
+        "All resources successfully discovered")
+    } else {
+      conditions.set(
+        "NamespaceDeletionDiscoveryFailure", true, "DiscoveryFailed",
+        "Discovery failed for some groups, \(sweep.undiscovered.count) failing: "
+          + sweep.undiscovered.joined(separator: ", "))
+    }
     conditions.set(
       "NamespaceDeletionGroupVersionParsingFailure", false, "ParsedGroupVersions",
       "All legacy kube types successfully parsed")

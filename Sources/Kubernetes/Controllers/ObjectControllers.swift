@@ -27,6 +27,8 @@ public struct ObjectControllers: Sendable {
   }
 
   package var keyGuard: any KeyGuard = NoKeyGuard()
+  /// Nil if requests are not proxied.
+  package var extensions: (any ExtensionAPIs)?
   private var entries: [Entry]
   private var scan = StoreScan()
   private var kinds = StoredKinds()
@@ -160,6 +162,7 @@ public struct ObjectControllers: Sendable {
     var pass = ControllerPass(
       stamp, view.kinds, kind.isPartOfAPIServer ? ControllerPass.server : "kube-controller-manager",
       scan, kinds, observed: revision)
+    pass.extensions = extensions
     var finished: [(key: Bytes, isWritten: Bool, pause: Int64?)] = []
     while pass.room > 0, let key = entries[index].queue.next(at: stamp.seconds) {
       let count = pass.writes.count

@@ -29,8 +29,8 @@ struct SystemObjects: ObjectController {
 
   init(_ cluster: ClusterDescription) {
     self.cluster = cluster
-    items = Self.always + Self.clientCA(cluster)
-    keys = Set(items.map(\.key) + Self.serviceKeys)
+    items = Self.always
+    keys = Set(items.map(\.key) + [Self.authenticationKey] + Self.serviceKeys)
   }
 
   private static func serviceKey(_ resource: String) -> Bytes {
@@ -40,7 +40,7 @@ struct SystemObjects: ObjectController {
   func watches(_ type: ResourceType) -> Bool { keys.contains { $0.starts(with: type.prefix()) } }
 
   func begin(_ queue: inout WorkQueue) {
-    for key in items.map(\.key) + Self.serviceKeys { queue.add(key) }
+    for key in items.map(\.key) + [Self.authenticationKey] + Self.serviceKeys { queue.add(key) }
   }
 
   func isAffected(by object: ObservedObject) -> Bool { keys.contains(object.key) }
@@ -52,7 +52,8 @@ struct SystemObjects: ObjectController {
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
-    let items = Self.serviceKeys.contains(key) ? try service(in: view) : items
+    var items = Self.serviceKeys.contains(key) ? try service(in: view) : items
+    if key == Self.authenticationKey { items = Self.authentication(cluster, try view.record(key)) }
     guard let item = items.first(where: { $0.key == key }) else { return }
     guard let record = try view.record(key) else {
       return pass.create(item.type, in: item.namespace, item.object)
@@ -157,28 +158,6 @@ struct SystemObjects: ObjectController {
         "endpointslices", labels: ["kubernetes.io/service-name": "kubernetes"],
         .object(["endpoints": .array(endpoints), "ports": .array([.object(port)])]),
         ["addressType": isVersion6 ? "IPv6" : "IPv4"]),
-    ]
-  }
-
-  /// Returns the ConfigMap from which components such as kube-scheduler read the client CA. Users may add front-proxy
-  /// settings to it.
-  private static func clientCA(_ cluster: ClusterDescription) -> [Item] {
-    if cluster.rootCertificates.isEmpty { return [] }
-    let enforced: Value.Object = [
-      "client-ca-file": .string(
-        cluster.clientCAs ?? cluster.rootCertificates)
-    ]
-    var data = enforced
-    if !cluster.proxyCertificates.isEmpty {
-      data["requestheader-client-ca-file"] = .string(cluster.proxyCertificates)
-    }
-    let complete = Value.object(["data": .object(data)]).withMetadata {
-      $0["name"] = "extension-apiserver-authentication"
-    }
-    return [
-      Item(
-        type: .builtIn("configmaps"), namespace: "kube-system", object: complete,
-        enforced: .object(["data": .object(enforced)]))
     ]
   }
 

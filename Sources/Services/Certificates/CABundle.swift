@@ -13,6 +13,8 @@ public struct CABundle: Hashable, Sendable {
   public var clientCAs: Bytes
   /// Further CAs that verify clients, whose keys the server does not have.
   public var otherClientCAs: Bytes = []
+  /// The CAs of other front proxies, which are only published.
+  package var frontProxyCAs: Bytes = []
   /// The intermediate certificates that the server sends after its own.
   public private(set) var chain: Bytes = []
 

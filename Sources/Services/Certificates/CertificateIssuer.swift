@@ -13,7 +13,33 @@ public enum CertificateIssuer {
     let description = CertificateDescription(
       commonName: commonName, organization: organization, usage: [], validSeconds: validSeconds)
     let key = try PrivateKey()
+    return try signCA(Certificate(describing: description, key: key, issuer: nil), key)
+  }
+
+  /// Derives an independent root CA from another CA's key, with the same validity.
+  ///
+  /// Ed25519 signs deterministically, so every holder of `parent` gets the same bytes.
+  package static func deriveCA(named name: String, from parent: CertifiedKey)
+    throws(CertificateError) -> CertifiedKey
+  {
+    let (original, originalKey) = try signer(parent)
+    let key = try PrivateKey(seed: sha256(sha256(name.utf8 + originalKey.pem)))
+    // Some clients select a CA by its name alone.
+    let description = CertificateDescription(
+      commonName: "\(name)@\(original.begin ?? 0)", usage: [], validSeconds: 1)
     let certificate = try Certificate(describing: description, key: key, issuer: nil)
+    guard
+      unsafe X509_set_serialNumber(certificate.pointer, X509_get_serialNumber(original.pointer))
+        == 1,
+      unsafe X509_set1_notBefore(certificate.pointer, X509_get0_notBefore(original.pointer)) == 1,
+      unsafe X509_set1_notAfter(certificate.pointer, X509_get0_notAfter(original.pointer)) == 1
+    else { throw CertificateError("no certificate can be made: \(LibraryError.last)") }
+    return try signCA(certificate, key)
+  }
+
+  private static func signCA(_ certificate: Certificate, _ key: PrivateKey) throws(CertificateError)
+    -> CertifiedKey
+  {
     try certificate.add(NID_basic_constraints, "critical,CA:TRUE,pathlen:0", issuer: certificate)
     try certificate.add(NID_key_usage, "critical,keyCertSign,cRLSign", issuer: certificate)
     try certificate.add(NID_subject_key_identifier, "hash", issuer: certificate)

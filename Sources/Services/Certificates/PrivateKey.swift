@@ -18,6 +18,15 @@ final class PrivateKey {
     unsafe pointer = key
   }
 
+  /// Creates the Ed25519 key of 32 secret bytes.
+  init(seed: Bytes) throws(CertificateError) {
+    guard let key = unsafe EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, nil, seed, seed.count)
+    else {
+      throw CertificateError("no key can be made: \(LibraryError.last)")
+    }
+    unsafe pointer = key
+  }
+
   init(pem: Bytes) throws(CertificateError) {
     let key = unsafe PEMText.read(pem) { bio in
       // Without this callback, libcrypto would prompt for a passphrase on the terminal.

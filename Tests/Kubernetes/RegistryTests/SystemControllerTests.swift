@@ -72,19 +72,14 @@ struct SystemControllerTests {
     let map = try #require(
       try cluster.get("v1", "ConfigMap", "extension-apiserver-authentication", in: "kube-system"))
     let certificates = Value.string(ControlledCluster.description.rootCertificates)
-    #expect(
-      map["data"]
-        == .object([
-          "client-ca-file": certificates,
-          "requestheader-client-ca-file": .string(ControlledCluster.description.proxyCertificates),
-        ]))
-    // Entries that other servers have added stay.
+    #expect(map[path: "data", "client-ca-file"] == certificates)
+    #expect(map[path: "data", "requestheader-allowed-names"] == "[]")
+
     try cluster.patch(
-      map, #"{"data": {"client-ca-file": "", "requestheader-client-ca-file": "another"}}"#)
+      map, #"{"data": {"client-ca-file": "", "requestheader-allowed-names": "[\"a\"]"}}"#)
     try cluster.settle()
-    #expect(
-      try cluster.get(map)?["data"]
-        == .object(["client-ca-file": certificates, "requestheader-client-ca-file": "another"]))
+    let merged = map["data"]?.with("requestheader-allowed-names", #"["a","front-proxy-client"]"#)
+    #expect(try cluster.get(map)?["data"] == merged)
   }
 
   @Test(

@@ -18,9 +18,7 @@ public struct AuthenticationOptions: Sendable {
   public var anonymous = Anonymous.restricted
   /// Token keys from files. A private key signs in place of the stored ones, and the others only verify.
   public var tokenKeys: [TokenKey] = []
-  /// The headers in which a front proxy names users, in lowercase. They are not supported, so such requests get 401
-  /// instead of the proxy's own permissions.
-  public var proxyUserHeaders: [String] = []
+  package var frontProxy: FrontProxyAuthenticator?
   public var tokenRules = TokenRules()
   /// The trusted OIDC issuer, if any.
   public var openID: OpenIDConfiguration?

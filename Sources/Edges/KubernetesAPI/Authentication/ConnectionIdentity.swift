@@ -19,8 +19,9 @@ final class ConnectionIdentity: Sendable {
 
   private init(_ peer: PeerIdentity) {
     let certificate = peer.certificates.first
-    user = certificate.flatMap(CertificateSubject.user).map {
-      UserInfo($0.name, groups: $0.groups)
+    user = certificate.flatMap(CertificateSubject.user).flatMap {
+      // A Node's address may lead back here, as through a load balancer (CVE-2022-3294).
+      $0.name == KubeletClient.name ? nil : UserInfo($0.name, groups: $0.groups)
     }
     lifetime = certificate.flatMap(CertificateLifetime.init)
   }

@@ -69,12 +69,7 @@ final class RequestAuthenticator: Sendable {
     at seconds: Int64? = nil
   ) throws(APIError) -> UserInfo? {
     var errorMessage = request.peer.refusal
-    if let user = client.user {
-      for header in configuration.proxyUserHeaders where request.headers.first(named: header) != nil
-      {
-        throw unauthorized(
-          of: request, certificate: "authentication by the header \(header) is not supported")
-      }
+    if let user = configuration.frontProxy?.user(of: request) ?? client.user {
       guard certificates.isUpToDate else { return nil }
       errorMessage = certificates.errorMessage(about: client, at: seconds ?? Int64(time(nil)))
       if errorMessage == nil {
@@ -105,7 +100,7 @@ final class RequestAuthenticator: Sendable {
     of request: HTTPRequest,
     completion: @escaping @Sendable (Result<UserInfo, APIError>) -> Void
   ) {
-    if !request.peer.certificates.isEmpty, !certificates.isUpToDate {
+    if !request.peer.certificates.isEmpty || request.peer.refusal != nil, !certificates.isUpToDate {
       let isAccepted = readers.submit {
         do throws(APIError) {
           try self.certificates.refresh()
@@ -171,7 +166,7 @@ final class RequestAuthenticator: Sendable {
     }
     let client = ConnectionIdentity.at(request.peer)
     var errorMessage: String?
-    if let user = client.user, isSender(user) {
+    if let user = configuration.frontProxy?.user(of: request) ?? client.user, isSender(user) {
       if isFinalAttempt {
         try certificates.refresh()
       } else if !certificates.isUpToDate {
@@ -188,7 +183,7 @@ final class RequestAuthenticator: Sendable {
       case .user?: break
       case nil: return false
       }
-    } else if errorMessage == nil {
+    } else if errorMessage == nil, sender.isAnonymous {
       // An anonymous client has no credential that could expire.
       return true
     }

@@ -24,6 +24,7 @@ final class DocumentCache: Sendable {
   private struct Key: Hashable {
     var document: APIDocument
     var form: String
+    var extensions: [ExtensionVersion]
   }
 
   /// A pending build, and the requests that wait for it.
@@ -74,9 +75,10 @@ final class DocumentCache: Sendable {
   /// thread, because comparing resource tables can be slow.
   func get(
     _ document: APIDocument, accept: String, _ kinds: ResourceTable,
+    extensions: [ExtensionVersion] = [],
     _ completion: @escaping Completion
   ) {
-    let key = Key(document: document, form: document.form(accept: accept))
+    let key = Key(document: document, form: document.form(accept: accept), extensions: extensions)
     let lookup = state.withLock { state -> Lookup in
       if state.kinds != kinds { state.reset(kinds) }
       if let cached = state.documents[key] { return .ready(.success(cached)) }
@@ -129,11 +131,12 @@ final class DocumentCache: Sendable {
   }
 
   private func document(_ key: Key, _ kinds: ResourceTable) throws(APIError) -> Document {
-    let documents = APIDocuments(
+    var documents = APIDocuments(
       kinds, serverAddress: serverAddress,
       otherPaths: ["/healthz", "/livez", "/metrics", "/metrics/slis", "/readyz"]
         + IssuerDocument.allCases.map(\.rawValue),
       fragments: fragments)
+    documents.extensions = key.extensions
     let response = try documents.response(key.document, accept: key.form)
     let isLong = response.body.count >= SizeThreshold.compression
     return Document(
@@ -143,6 +146,9 @@ final class DocumentCache: Sendable {
 
   private static func insert(_ document: Document, as key: Key, in state: inout State) {
     if state.byteCount > bytesMax { state.reset(state.kinds) }
+    if !key.extensions.isEmpty {
+      state.documents = state.documents.filter { [[], key.extensions].contains($0.key.extensions) }
+    }
     state.documents[key] = document
     // Count the cache key too, because it comes from the client's `Accept` header and may be long.
     state.byteCount +=

@@ -6,7 +6,7 @@ internal import Requests
 
 /// Watches over WebSocket, in which each event is one message.
 extension KubernetesCall {
-  /// Makes the watch use a WebSocket, if the client asks for one.
+  /// Makes a watch or a log use a WebSocket, if the client asks for one.
   func negotiateWebSocket() throws(APIError) {
     guard let socket = WebSocket(request.headers) else { return }
     // The token must not be echoed.
@@ -23,10 +23,10 @@ extension KubernetesCall {
   /// Sends a part of a streamed response. For a watch, it must consist of whole events.
   func write(_ chunk: Bytes) {
     guard upgradeHeaders != nil else { return responder.write(chunk) }
-    var messages: Bytes = []
+    var messages: [ArraySlice<UInt8>] = []
     var rest = chunk[...]
+    let isText = form.encoding != .protobuf
     while !rest.isEmpty {
-      let isText = form.encoding != .protobuf
       let end: Int
       if isText {
         end = rest.firstIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? rest.endIndex
@@ -36,16 +36,14 @@ extension KubernetesCall {
         rest = rest.dropFirst(4)
         end = rest.startIndex + length
       }
-      WebSocket.appendMessage(rest[..<end], isText: isText, to: &messages)
+      messages.append(rest[..<end])
       rest = rest[end...]
     }
-    responder.write(messages)
+    responder.write(messages: messages, isText: isText)
   }
 }
 
 extension WebSocket {
-  fileprivate static let tokenPrefix = "base64url.bearer.authorization.k8s.io."
-
   /// The bearer token that a browser sends as a subprotocol, because it cannot set headers. A malformed one is empty.
   var token: String? {
     protocols.first { $0.hasPrefix(Self.tokenPrefix) }.map {

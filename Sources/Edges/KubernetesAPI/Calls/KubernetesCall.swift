@@ -41,7 +41,7 @@ final class KubernetesCall: @unchecked Sendable {
   var authorization = AuthorizationState()
   /// The continue token for a 410 response, with which a list resumes at the newest revision.
   var restart: ContinueToken?
-  /// The headers that accept a WebSocket; nil unless this is a watch over one.
+  /// The headers that accept a WebSocket; nil unless this is a watch or a log over one.
   var upgradeHeaders: Headers?
   /// The result of a get.
   var object: ReadObject?

@@ -6,6 +6,7 @@ internal import HTTPTransport
 internal import MVCC
 internal import Member
 internal import Primitives
+internal import Proxy
 internal import Serialization
 internal import Synchronization
 
@@ -59,6 +60,9 @@ final class KubernetesContext: Sendable {
   let policies: AdmissionPolicyCache
   let quotas: QuotaIndex
   let admissionRecords: AdmissionRecordCache
+  let proxy: ReverseProxy
+  /// Nil if requests are not proxied.
+  let aggregator: Aggregator?
   let webhooks: WebhookClient
   /// Calls conversion webhooks for reads. It has its own limits, so that reads cannot starve writes.
   let readWebhooks: WebhookClient
@@ -141,6 +145,8 @@ final class KubernetesContext: Sendable {
     policies = AdmissionPolicyCache(store, options.admission)
     quotas = QuotaIndex(member.store)
     admissionRecords = AdmissionRecordCache(store)
+    proxy = ReverseProxy(options.proxy, member, auditLog)
+    aggregator = options.proxy.isEnabled ? Aggregator(proxy, store, kinds) : nil
     webhooks = WebhookClient(store, metrics.webhooks, readers)
     readWebhooks = WebhookClient(store, metrics.webhooks, readers)
     // Without a leader, a watch would get no events, and its informer would serve stale objects.

@@ -1,6 +1,7 @@
 public import APIMachinery
 public import Admission
 public import Controllers
+package import Proxy
 public import Registry
 
 /// The settings that kube-apiserver has flags for, other than those of authentication.
@@ -8,6 +9,7 @@ public struct KubernetesOptions: Sendable {
   public var admission = AdmissionSettings()
   public var runtimeConfig = RuntimeConfig()
   public var serviceRanges = ServiceRanges.Flags()
+  package var proxy = ProxyOptions()
   /// This member's endpoint in the `kubernetes` Service; nil if other machines cannot reach it.
   public var endpoint: ServerRecord?
   /// Returns the text of `/metrics`.

@@ -1,3 +1,4 @@
+internal import Authorization
 internal import Encryption
 internal import Certificates
 internal import APIMachinery
@@ -8,6 +9,7 @@ internal import LinuxEnvironment
 internal import MVCC
 internal import Member
 internal import Primitives
+internal import Proxy
 internal import Registry
 internal import Serialization
 internal import Synchronization
@@ -168,6 +170,7 @@ final class ControllerThread: Sendable {
       context.auditLog?.recordCertificate($0) ?? true
     }
     controllers.keyGuard = context.options.keyGuard
+    controllers.extensions = context.aggregator
     if controllers.isEmpty {
       changes.close()
       signalReady()
@@ -339,6 +342,7 @@ extension ClusterDescription {
     rootCertificates = String(decoding: authorities.published, as: UTF8.self)
     clientCAs = String(decoding: authorities.otherClientCAs + authorities.clientCAs, as: UTF8.self)
     signer = authorities.clientSigner
+    proxyCertificates = String(decoding: FrontProxy.certificates(of: authorities), as: UTF8.self)
   }
 }
 

@@ -1,14 +1,25 @@
 internal import APIMachinery
 internal import Encoding
 internal import HTTPTransport
+internal import Proxy
 internal import Requests
 
 extension KubernetesCall {
   func serve(_ document: APIDocument) {
     let cache = document.isOpenAPI ? context.openAPI : context.discovery
-    onReaderThread {
-      cache.get(document, accept: self.header("accept"), self.kinds) { result in
-        self.rejectingErrors { () throws(APIError) in try self.respond(result.get()) }
+    onReaderThread { [self] in
+      rejectingErrors { () throws(APIError) in
+        var extensions: [ExtensionVersion] = []
+        switch document {
+        case .openAPIv3(let path): if try relayToExtension("/" + path) { return }
+        case .paths, .groups, .group, .openAPIv3Paths:
+          // An APIService that cannot be decrypted must not break the discovery of all groups.
+          extensions = (try? context.aggregator?.versions(besides: kinds)) ?? []
+        default: break
+        }
+        cache.get(document, accept: header("accept"), kinds, extensions: extensions) { result in
+          self.rejectingErrors { () throws(APIError) in try self.respond(result.get()) }
+        }
       }
     }
   }

@@ -1,13 +1,16 @@
 internal import APIMachinery
+internal import Authorization
 internal import Documents
+internal import HTTPTransport
 internal import MVCC
 internal import Member
 internal import Primitives
+internal import Proxy
 internal import Registry
 internal import Requests
 internal import Serialization
 
-/// The subresources that kube-apiserver proxies to a node, which this server does not do.
+/// The subresources that are proxied to a kubelet or a pod.
 extension KubernetesCall {
   private static let nodeProxySubresources: Set<String> = [
     "attach", "exec", "log", "portforward", "proxy",
@@ -17,13 +20,22 @@ extension KubernetesCall {
     path.subresource.map(Self.nodeProxySubresources.contains) ?? false
   }
 
-  /// Rejects the request. Admission decides first, so that a rule against CONNECT shows its own message.
-  func rejectNodeProxy(_ path: ObjectPath, _ type: ResourceType) throws(APIError) {
-    if path.subresource == "log" { return afterReadBarrier { self.rejectAdmitted(path, type, []) } }
+  func proxyToNode(_ path: ObjectPath, _ type: ResourceType) throws(APIError) {
+    if path.subresource == "log" {
+      try negotiateWebSocket()
+      return afterReadBarrier { self.route(path, .null, warnings: []) }
+    }
+
+    // A WebSocket starts with GET, but the right to read must not run commands.
+    let runsCommands = path.subresource != "proxy" || !type.isNamespaced && request.isUpgrade
+    if runsCommands, request.method != "POST" {
+      try authorize(AuthorizationAttributes(.create, path, query))
+    }
+
     var options = WriteOptions()
     options.requester = requester
-    try admit(.connect, connectOptions(path), path, options: options, prepare: nil) { _, warnings in
-      self.rejectAdmitted(path, type, warnings)
+    try admit(.connect, connectOptions(path), path, options: options, prepare: nil) {
+      self.route(path, $0, warnings: $1)
     }
   }
 
@@ -51,28 +63,37 @@ extension KubernetesCall {
     return .object(options)
   }
 
-  private func rejectAdmitted(_ path: ObjectPath, _ type: ResourceType, _ warnings: [String]) {
-    let name = path.name ?? ""
+  private func route(_ path: ObjectPath, _ options: Value, warnings: [String]) {
     onReaderThread {
       do throws(APIError) {
-        guard
-          let record = try self.context.store.readRecord(
-            type.key(namespace: path.namespace, name: name))
-        else {
-          throw .notFound(type, name)
-        }
-        if type.plural == "pods", StoredValue(record.value).object?[path: "spec", "nodeName"] == nil
+        guard let route = try self.findRoute(path, options) else { return self.send(204, []) }
+        let request = self.request
+        // Relative links work only below the slash.
+        if path.subresource == "proxy", path.proxiedPath.isEmpty, !request.path.hasSuffix("/"),
+          ["GET", "HEAD"].contains(request.method), !request.isUpgrade
         {
-          throw .badRequest("pod \(name) does not have a host assigned")
+          return self.send(301, [("location", request.path + "/" + request.querySuffix)])
         }
-        throw APIError(
-          501, "NotImplemented",
-          "\(path.resource.name) is not served here: this server does not reach nodes")
+        self.relay(route, warnings: warnings)
       } catch {
         var error = error
         error.warnings = warnings
         self.reject(error)
       }
+    }
+  }
+
+  private func findRoute(_ path: ObjectPath, _ options: Value) throws(APIError) -> ProxyRoute? {
+    guard context.proxy.options.isEnabled else {
+      throw APIError(
+        501, "NotImplemented",
+        "\(path.resource.name) is not served: this server runs with --enable-proxying=false")
+    }
+    let router = SubresourceRouter(path, context.proxy.options, read: context.store.readRecord)
+    return switch path.subresource {
+    case "log": try router.log(query)
+    case "proxy": try router.proxy(request)
+    default: try router.session(options)
     }
   }
 }

@@ -32,11 +32,13 @@ public struct NodeAuthorizer<Roles: Authorizer, Nodes: NodeGraph>: Authorizer {
     }
   }
 
-  /// Returns the Node authorizer's decision, or nil if the user is not a kubelet.
+  /// Returns the Node authorizer's decision, or nil if it has no rule for the user.
   func verdict(
     _ request: AuthorizationAttributes, _ user: UserInfo
   ) -> NodeRules.Verdict? {
-    guard let node = user.node else { return nil }
+    guard let node = user.node else {
+      return KubeletClient.allows(request, to: user) ? .allowed : nil
+    }
     return NodeRules(request, of: node).verdict(
       isRelated: request.key.map { nodes.isReferenced($0, by: node) } ?? false)
   }

@@ -103,9 +103,15 @@ extension APIDocuments {
         digests["apis/" + type.apiVersion(version), default: []] += type.specDigest
       }
     }
-    let paths = digests.map { path, digest in
-      let hash = DocumentResponse.hash("\(Version.keelson) \(Schema.release) \(path)".utf8 + digest)
-      return Value.Object.Member(
+    let own = digests.map { path, digest in
+      (path, DocumentResponse.hash("\(Version.keelson) \(Schema.release) \(path)".utf8 + digest))
+    }
+    var hashes = Dictionary(uniqueKeysWithValues: own)
+    for served in extensions {
+      hashes["apis/\(served.group)/\(served.version)"] = served.openAPIHash
+    }
+    let paths = hashes.map { path, hash in
+      Value.Object.Member(
         path, .object(["serverRelativeURL": .string("/openapi/v3/\(path)?hash=\(hash)")]))
     }
     return .object(["paths": .object(Value.Object(unordered: paths) ?? Value.Object())])

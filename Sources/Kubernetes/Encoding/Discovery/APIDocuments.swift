@@ -8,6 +8,7 @@ internal import Serialization
 public struct APIDocuments: Sendable {
   let table: ResourceTable
   let fragments: OpenAPIFragmentCache
+  package var extensions: [ExtensionVersion] = []
   private let serverAddress: String
   private let otherPaths: [String]
 
@@ -29,7 +30,8 @@ public struct APIDocuments: Sendable {
   public func response(
     _ document: APIDocument, accept: String = ""
   ) throws(APIError) -> DocumentResponse {
-    let documents = DiscoveryDocuments(table: table, serverAddress: serverAddress)
+    let documents = DiscoveryDocuments(
+      table: table, serverAddress: serverAddress, extensions: extensions)
     switch document {
     case .paths: return plain(.members([("paths", .texts(paths) ?? .array([]))]))
     case .version: return plain(Self.version)
@@ -93,7 +95,7 @@ public struct APIDocuments: Sendable {
     var paths = [
       "/api", "/api/v1", "/apis", "/apis/", "/openapi/v2", "/openapi/v3", "/openapi/v3/",
     ]
-    for group in table.servedGroups {
+    for group in table.servedGroups(with: extensions) {
       paths.append("/apis/\(group.name)")
       paths += group.versions.map { "/apis/\(group.name)/\($0)" }
     }

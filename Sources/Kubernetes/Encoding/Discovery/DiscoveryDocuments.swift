@@ -11,6 +11,7 @@ struct DiscoveryDocuments {
   let table: ResourceTable
   /// The server's address for clients, as `HOST:PORT`.
   let serverAddress: String
+  var extensions: [ExtensionVersion] = []
 
   private var servesCore: Bool { table.serves(group: "") }
 
@@ -33,13 +34,17 @@ struct DiscoveryDocuments {
   var groups: OrderedValue {
     .members([
       ("kind", "APIGroupList"), ("apiVersion", "v1"),
-      ("groups", .array(table.servedGroups.map { .members(Self.group($0.name, $0.versions)) })),
+      (
+        "groups",
+        .array(
+          table.servedGroups(with: extensions).map { .members(Self.group($0.name, $0.versions)) })
+      ),
     ])
   }
 
   /// Returns the document at `/apis/GROUP`, or nil if there is no such group.
   func group(_ name: String) -> OrderedValue? {
-    table.servedGroups.first { $0.name == name }.map {
+    table.servedGroups(with: extensions).first { $0.name == name }.map {
       .members([("kind", "APIGroup"), ("apiVersion", "v1")] + Self.group($0.name, $0.versions))
     }
   }
@@ -97,7 +102,9 @@ struct DiscoveryDocuments {
   /// The aggregated discovery document for `/api` or `/apis`.
   /// - Parameter apiVersion: the version of `APIGroupDiscoveryList`.
   func aggregated(isCore: Bool, apiVersion: String) -> OrderedValue {
-    let groups = !isCore ? table.servedGroups : servesCore ? [(name: "", versions: ["v1"])] : []
+    let groups =
+      !isCore
+      ? table.servedGroups(with: extensions) : servesCore ? [(name: "", versions: ["v1"])] : []
     return .members([
       ("kind", "APIGroupDiscoveryList"), ("apiVersion", .scalar(.string(apiVersion))),
       ("metadata", .members([])),
@@ -118,6 +125,9 @@ struct DiscoveryDocuments {
   }
 
   private func version(_ group: String, _ version: String) -> OrderedValue {
+    if let served = extensions.first(where: { $0.group == group && $0.version == version }) {
+      return served.discovery
+    }
     let all = table.served(group: group, version: version)
     let resources = all.filter { !$0.name.contains("/") }.map { resource in
       let parts = (resource.type?.served(in: version) ?? []).dropFirst().sorted {

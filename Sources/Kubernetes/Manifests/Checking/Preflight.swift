@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Certificates
 internal import Documents
 public import Primitives
 internal import Registry
@@ -25,15 +26,17 @@ public struct Preflight: Sendable {
 
   /// What is found, in the order of the report.
   private enum Topic: CaseIterable {
-    case encrypted, kmsV1, undecodable, unknownFields, unservedResources, aggregatedAPIs
-    case kubelets, flowControl, frontProxy
+    case encrypted, kmsV1, undecodable, unknownFields, unservedResources
+    case flowControl
+    case aggregatedAPIs, kubelets, frontProxy
     case apiServerLeases, serviceWebhooks, bootstrapTokens, legacyTokens
 
     var severity: Severity {
       switch self {
-      case .encrypted, .kmsV1, .undecodable, .unknownFields, .unservedResources, .aggregatedAPIs:
+      case .encrypted, .kmsV1, .undecodable, .unknownFields, .unservedResources:
         .problem
-      case .kubelets, .flowControl, .frontProxy: .warning
+      case .flowControl: .warning
+      case .aggregatedAPIs, .kubelets, .frontProxy: .note
       case .apiServerLeases, .serviceWebhooks, .bootstrapTokens, .legacyTokens: .note
       }
     }
@@ -47,11 +50,13 @@ public struct Preflight: Sendable {
       case .undecodable: "values cannot be decoded, so lists of their resources fail"
       case .unknownFields: "objects have fields of a newer Kubernetes, so they cannot be updated"
       case .unservedResources: "resources are not served. Their objects stay in the store"
-      case .aggregatedAPIs: "aggregated APIs are not served, because requests are not proxied"
+      case .aggregatedAPIs:
+        "aggregated APIs are called at their pods' addresses, which every member must reach"
       case .kubelets:
-        "kubectl logs, exec, attach, cp, port-forward and proxy requests do not reach nodes"
+        "kubectl logs and exec need kube-apiserver's --kubelet-* flags, unless members get the kubelets' client CA as --kube-ca-file"
       case .flowControl: "FlowSchemas and their priority levels are not enforced"
-      case .frontProxy: "users that a front proxy names in request headers are not authenticated"
+      case .frontProxy:
+        "a front proxy that names users in request headers needs kube-apiserver's --requestheader-* flags"
       case .apiServerLeases:
         "after the last kube-apiserver has stopped, delete these Leases, or members leave its background work undone for an hour"
       case .serviceWebhooks:
@@ -134,7 +139,11 @@ public struct Preflight: Sendable {
       if object["type"] == "bootstrap.kubernetes.io/token" { note(.bootstrapTokens, name) }
       if object["type"] == "kubernetes.io/service-account-token" { note(.legacyTokens, name) }
     case .configMaps where name == "kube-system/extension-apiserver-authentication":
-      if object[path: "data", "requestheader-username-headers"] != nil { note(.frontProxy, name) }
+      let authorities = CABundle.entries(
+        of: Bytes(object.string("data", "requestheader-client-ca-file").utf8))
+      if authorities.contains(where: { !$0.commonName.hasPrefix("keelson-") }) {
+        note(.frontProxy, name)
+      }
     default: break
     }
   }

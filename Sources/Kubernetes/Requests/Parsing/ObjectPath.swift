@@ -85,6 +85,7 @@ public struct ObjectPath: Hashable, Sendable {
     return switch method {
     case "GET": isOne ? .get : isWatch ? .watch : .list
     case "POST": subresource != nil || !isOne && !isEverywhere ? .create : nil
+    case "HEAD", "OPTIONS": subresource == "proxy" ? .get : nil
     case "PUT": isOne ? .update : nil
     case "PATCH": isOne ? .patch : nil
     case "DELETE": isOne ? .delete : isEverywhere ? nil : .deleteCollection

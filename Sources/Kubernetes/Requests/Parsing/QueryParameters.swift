@@ -64,7 +64,7 @@ public struct QueryParameters: Hashable, Sendable {
   }
 
   /// Parses an integer parameter; nil if it is absent.
-  func number(_ name: String) throws(APIError) -> Int64? {
+  package func number(_ name: String) throws(APIError) -> Int64? {
     guard let text = self[name] else { return nil }
     return try Self.number(text)
   }

@@ -19,6 +19,17 @@ extension ResourceTable {
     return names.map { ($0, (versions[$0] ?? []).sorted(by: Self.isPreferred)) }
   }
 
+  /// kube-apiserver's `groupPriorityMinimum` of each built-in group. Those of CRDs have 1000.
+  package static let groupPriorities: [String: Int64] = [
+    "": 18_000, "apps": 17_800, "events.k8s.io": 17_750, "authentication.k8s.io": 17_700,
+    "authorization.k8s.io": 17_600, "autoscaling": 17_500, "batch": 17_400,
+    "certificates.k8s.io": 17_300, "networking.k8s.io": 17_200, "policy": 17_100,
+    "rbac.authorization.k8s.io": 17_000, "storage.k8s.io": 16_800,
+    "admissionregistration.k8s.io": 16_700, "apiextensions.k8s.io": 16_700,
+    "scheduling.k8s.io": 16_600, "coordination.k8s.io": 16_500, "node.k8s.io": 16_300,
+    "discovery.k8s.io": 16_200, "resource.k8s.io": 16_200, "flowcontrol.apiserver.k8s.io": 16_100,
+  ]
+
   private static let groupOrder = [
     "apiregistration.k8s.io", "apps", "events.k8s.io", "authentication.k8s.io",
     "authorization.k8s.io", "autoscaling", "batch", "certificates.k8s.io", "networking.k8s.io",

@@ -89,15 +89,19 @@ public struct WebhookAddress: Hashable, Sendable {
     var endpoints: [(host: String, port: Int)] = []
     for slice in records.lazy.filter({ $0.key != key }).compactMap(\.read)
     where slice[path: "metadata", "labels", "kubernetes.io/service-name"]?.string == service.name {
-      let ports = slice.list("ports").filter { $0.string("name") == entry.string("name") }
-      guard let port = ports.first?["port"]?.integerValue else { continue }
-      for endpoint in slice.list("endpoints") where endpoint["conditions"]?["ready"] != false {
-        endpoints += endpoint.list("addresses").prefix(1).compactMap(\.string)
-          .map { ($0, HTTPSAddress.port(port)) }
-      }
+      endpoints += Self.readyEndpoints(in: slice, portName: entry.string("name"))
     }
     if endpoints.isEmpty { throw WebhookFailure("no endpoints available for service \(title)") }
     return endpoints[Int(random % UInt64(endpoints.count))]
+  }
+
+  package static func readyEndpoints(in slice: Value, portName: String) -> [(
+    host: String, port: Int
+  )] {
+    let entry = slice.list("ports").first { $0.string("name") == portName }
+    guard let port = entry?["port"]?.integerValue else { return [] }
+    return slice.list("endpoints").filter { $0["conditions"]?["ready"] != false }
+      .compactMap { $0.list("addresses").first?.string }.map { ($0, HTTPSAddress.port(port)) }
   }
 }
 

@@ -32,6 +32,7 @@ struct FlagDefinition: Sendable {
     case transport = "Transport"
     case security = "Security"
     case apiServer = "Settings of a kube-apiserver"
+    case proxying = "Proxying to nodes and extensions"
     case logging = "Logging and metrics"
     case other = "Accepted or refused for compatibility"
   }
@@ -55,7 +56,7 @@ struct FlagDefinition: Sendable {
   ]
 
   /// Whether repeating the flag appends a value instead of replacing it.
-  var isRepeatable: Bool { Self.added.contains(name) }
+  var isRepeatable: Bool { Self.added.contains(name) || group == .proxying && kind == .list }
 
   /// Looks up a flag by its name or its `experimental-` alias.
   static func named(_ name: String) -> FlagDefinition? {
@@ -68,7 +69,7 @@ struct FlagDefinition: Sendable {
   var variables: [String] {
     let upper = String(name.uppercased().map { $0 == "-" ? "_" : $0 })
     // Deployments of etcd use names such as ETCD_CERT_DIR for their own scripts.
-    if group == .apiServer { return ["KEELSON_" + upper] }
+    if group == .apiServer || group == .proxying { return ["KEELSON_" + upper] }
     let older = Self.formerlyExperimental.contains(name) ? ["ETCD_EXPERIMENTAL_" + upper] : []
     return ["KEELSON_" + upper, "ETCD_" + upper] + older
   }

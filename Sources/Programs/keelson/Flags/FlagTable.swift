@@ -32,7 +32,7 @@ extension FlagDefinition {
   }
 
   static let all: [FlagDefinition] =
-    member + clustering + storage + backups + transport + security + apiServer + logging
+    member + clustering + storage + backups + transport + security + apiServer + proxying + logging
     + compatibility
 
   private static let member = [

@@ -61,6 +61,9 @@ struct FlagValues: Sendable {
       return
     }
     guard let flag = FlagDefinition.named(name) else {
+      if let hint = APIServerFlagHints.hint(for: name) {
+        throw FlagError(description: "--\(name) is a flag of kube-apiserver: \(hint)")
+      }
       let nearest = Self.nearest(to: name, among: FlagDefinition.all.map(\.name))
       throw FlagError(description: "unknown flag --\(name); did you mean --\(nearest)?")
     }

@@ -16,7 +16,6 @@ struct KubernetesAccessFlags: Sendable {
   var anonymous = AuthenticationOptions.Anonymous.restricted
   /// The keys of `--service-account-signing-key-file` and `--service-account-key-file`, in this order.
   var tokenKeys: [TokenKey] = []
-  var proxyUserHeaders: [String] = []
   /// Client CAs that are trusted in addition to the cluster's CA, and their CRLs.
   var clientCAFile: String?
   var crlFile: String?

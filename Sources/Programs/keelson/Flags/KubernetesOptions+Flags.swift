@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import Admission
 internal import Documents
 internal import KubernetesAPI
+internal import Proxy
 internal import Registry
 internal import Requests
 
@@ -9,6 +10,7 @@ internal import Requests
 extension KubernetesOptions {
   init(_ values: FlagValues) throws(FlagError) {
     self.init()
+    proxy = try ProxyOptions(values)
     admission.allowsPrivileged = values.flag("allow-privileged")
     admission.disabledPlugins = try Self.disabledPlugins(values)
     admission.enforcesOwnerPermissions = values.list("enable-admission-plugins")

@@ -1,4 +1,5 @@
 internal import Admission
+internal import Proxy
 internal import Registry
 internal import Encryption
 internal import Authorization
@@ -66,6 +67,7 @@ final class KubernetesServer: Sendable {
       && settings.keys.ownCA == nil
     self.controllers = controllers
     var options = settings.kubernetes
+    options.proxy.rules.protectListeners(of: settings)
     options.isShuttingDown = { health.isReported(.shuttingDown) }
     options.admission.assumesDefaultAccount = controllers.createsDefaultAccounts
     options.exposition = { registry.exposition() }
@@ -110,7 +112,9 @@ final class KubernetesServer: Sendable {
     if urls.isEmpty { return completion() }
     let source = ClusterCASource(
       member: member, keys: keys,
-      provided: ProvidedCertificates(serving: keys.serving, clientCAFile: access.clientCAFile))
+      provided: ProvidedCertificates(
+        serving: keys.serving, clientCAFile: access.clientCAFile,
+        frontProxyCAFile: options.proxy.frontProxyCAFile))
     let monitor = EncryptionMonitor(
       keys.encryption, of: member, reloads: keys.reloadsEncryption, log: log)
     var isDelayed = false
@@ -194,6 +198,7 @@ final class KubernetesServer: Sendable {
     tls.otherAuthorityFile = access.clientCAFile
     tls.crlFile = access.crlFile
     tls.namesClientCAs = true
+    tls.namedAuthorityFile = self.options.proxy.frontProxyCAFile
     var address = first.reachable.split(separator: "/").last.map(String.init) ?? ""
     if let host = advertisedAddress, case .tcp(_, let port) = first.address {
       address = "\(host.contains(":") ? "[\(host)]" : host):\(port)"
@@ -216,7 +221,9 @@ final class KubernetesServer: Sendable {
     clients.openID = access.openID
     clients.anonymous = access.anonymous
     clients.tokenKeys = access.tokenKeys
-    clients.proxyUserHeaders = access.proxyUserHeaders
+    clients.frontProxy = try options.proxy.frontProxyCAFile.map {
+      try FrontProxyAuthenticator(options.proxy.frontProxy, caFile: $0)
+    }
     clients.acceptsBootstrapTokens = access.acceptsBootstrapTokens
     let new = KubernetesAPI(
       member: source.member, encryption: keys.encryption, clients: clients,
@@ -268,15 +275,10 @@ final class KubernetesServer: Sendable {
   }
 
   private func startControllers(of api: KubernetesAPI, _ authority: ClusterCA) async throws {
-    // Members never proxy user requests, so the key of this front-proxy CA is discarded. The CA only exists because
-    // components with their own secure port complain without one.
-    let proxyAuthority = try CertificateIssuer.makeCA(
-      commonName: "keelson-no-proxy", validSeconds: StoredCA.validSeconds)
     try await withCheckedThrowingContinuation { continuation in
       do throws(MemberError) {
         try api.startControllers(
-          controllers, authorities: authority.bundle, proxyCertificates: proxyAuthority.certificate,
-          log: log
+          controllers, authorities: authority.bundle, log: log
         ) { continuation.resume() }
       } catch { continuation.resume(throwing: error) }
     }

@@ -103,11 +103,6 @@ struct APIServerCommandLine {
     // Segments are filled with zeros before use, which pays only for a log that is synced.
     settings.member.logSegmentBytes = 1 << 20
     if !values.isGiven("kube-controllers") { settings.kubernetesControllers = .apiServerOnly }
-    if !text("requestheader-client-ca-file").isEmpty {
-      settings.kubernetesAccess.proxyUserHeaders = list("requestheader-username-headers").map {
-        $0.lowercased()
-      }
-    }
     settings.standalone = StandaloneSettings(
       hasEndpoints: try choice(
         "endpoint-reconciler-type", ["": true, "lease": true, "none": false]),

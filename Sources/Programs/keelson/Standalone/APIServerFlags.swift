@@ -2,7 +2,7 @@
 enum APIServerFlags {
   /// The flags that a member has too, with the same meaning.
   static let shared =
-    FlagDefinition.apiServer.map(\.name)
+    (FlagDefinition.apiServer + FlagDefinition.proxying).map(\.name)
     + FlagDefinition.all.map(\.name).filter { name in
       ["oidc-", "audit-", "encryption-provider-config"].contains(where: name.hasPrefix)
     } + [
@@ -38,31 +38,14 @@ enum APIServerFlags {
           "watch-cache", "watch-cache-sizes",
         ]
       ),
-      (
-        "no request is proxied to kubelets or aggregated API servers",
-        [
-          "enable-aggregator-routing", "kubelet-certificate-authority",
-          "kubelet-client-certificate",
-          "kubelet-client-key", "kubelet-preferred-address-types", "kubelet-timeout",
-          "proxy-client-cert-file", "proxy-client-key-file",
-        ]
-      ),
-      (
-        "there is no front-proxy authentication, and a request that relies on it gets 401",
-        [
-          "requestheader-allowed-names", "requestheader-client-ca-file",
-          "requestheader-extra-headers-prefix",
-          "requestheader-group-headers", "requestheader-uid-headers",
-          "requestheader-username-headers",
-        ]
-      ),
     ].flatMap { reason, names in names.map { ($0, reason) } })
 
   /// kube-apiserver's defaults, where they differ from a member's.
   static let defaults = [
     "allow-privileged": "false", "anonymous-auth": "true", "authorization-mode": "AlwaysAllow",
     "bind-address": "0.0.0.0", "etcd-prefix": "/registry", "secure-port": "6443",
-    "service-cluster-ip-range": "10.0.0.0/24",
+    "service-cluster-ip-range": "10.0.0.0/24", "enable-aggregator-routing": "false",
+    "kubelet-preferred-address-types": "Hostname,InternalDNS,InternalIP,ExternalDNS,ExternalIP",
   ]
 
   static let all = shared + translated + fixed.keys + idle.keys
@@ -71,8 +54,7 @@ enum APIServerFlags {
   static func isBoolean(_ name: String) -> Bool {
     if shared.contains(name), case .boolean? = FlagDefinition.named(name)?.kind { return true }
     return ["true", "false"].contains(fixed[name])
-      || ["profiling", "contention-profiling", "watch-cache", "enable-aggregator-routing"].contains(
-        name)
+      || ["profiling", "contention-profiling", "watch-cache"].contains(name)
   }
 
   /// Returns whether repeating a flag appends to its value.
@@ -80,7 +62,7 @@ enum APIServerFlags {
     FlagDefinition.named(name)?.isRepeatable == true
       || [
         "admission-control", "authorization-mode", "etcd-servers", "feature-gates",
-        "requestheader-username-headers", "tls-cipher-suites",
+        "tls-cipher-suites",
       ].contains(name)
   }
 }

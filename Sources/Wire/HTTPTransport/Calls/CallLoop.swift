@@ -2,7 +2,7 @@ internal import Synchronization
 
 /// Identifies the event loop of a call. Equal values mean the same thread.
 public struct CallLoop: Hashable, Sendable {
-  private let mailbox: EventLoopMailbox
+  let mailbox: EventLoopMailbox
 
   fileprivate init(_ mailbox: EventLoopMailbox) { self.mailbox = mailbox }
 

@@ -10,7 +10,7 @@ extension Channel {
   func closeAtOnce() {
     guard eventLoop.inEventLoop else { return eventLoop.execute { self.closeAtOnce() } }
     // Close from the TLS handler's context, which bypasses that handler.
-    if let tls = try? pipeline.syncOperations.context(handlerType: NIOSSLServerHandler.self) {
+    if let tls = try? pipeline.syncOperations.context(handlerType: NIOSSLHandler.self) {
       tls.close(promise: nil)
     } else {
       close(promise: nil)

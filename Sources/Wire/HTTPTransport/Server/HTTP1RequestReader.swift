@@ -94,8 +94,8 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadConsumer {
 
   func take(_ bytes: inout ByteBuffer) -> Bool {
     if handler.isResponding || handler.awaitsBudget {
-      guard handler.webSocket != nil else { return false }
-      handler.take(frames: &bytes)
+      guard let upgrade = handler.upgrade else { return false }
+      upgrade.receive(exchange(&bytes, with: ByteBuffer()))
       return true
     }
     if missing > 0 {

@@ -15,7 +15,7 @@ extension HTTP1ServerHandler: HTTPResponseSink {
     head = makeHead(status, headers, bodyLength)
     if isStreamed { context.writeAndFlush(wrapOutboundOut(takeHead(0)), promise: nil) }
     if status == 101 {
-      webSocket = WebSocketReader()
+      if upgrade == nil { upgrade = WebSocketSession(on: self) }
       mailbox.execute { self.reader?.resume() }
     }
   }
@@ -165,7 +165,7 @@ extension HTTP1ServerHandler: HTTPResponseSink {
   }
 
   func end() {
-    if webSocket != nil, responder != nil { writeClose(code: 1_000) }
+    if let upgrade, responder != nil { upgrade.willEnd() }
     guard let context else { return }
     responder = nil
     hasEnded = true

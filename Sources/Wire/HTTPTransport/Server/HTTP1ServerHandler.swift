@@ -38,8 +38,8 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   /// The memory reservation of a large request, possibly still pending, and later that of its response.
   var allowance: RequestAllowance?
   var responder: HTTPResponder?
-  /// Parses all input after a 101 response, which always starts a WebSocket.
-  var webSocket: WebSocketReader?
+  /// Takes all input after a 101 response.
+  var upgrade: (any UpgradedProtocol)?
   var keepsAlive = true
   /// Whether the response must have no body, because the client would parse it as the next response.
   var lacksBody = false
@@ -104,7 +104,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     output.removeAll()
     head = ByteBuffer()
     hasEnded = false
-    (body, allowance) = ([], nil)
+    (body, allowance, upgrade) = ([], nil, nil)
     state = .closing
     self.context = nil
     if let lost = responder {

@@ -42,7 +42,7 @@ public protocol HTTPHandler: Sendable {
 /// `@unchecked Sendable`: confined to the connection's event loop, unless a member says otherwise.
 public final class HTTPResponder: @unchecked Sendable {
   /// The response's destination: an HTTP/1.1 connection or an HTTP/2 stream.
-  private var sink: (any HTTPResponseSink)?
+  private(set) var sink: (any HTTPResponseSink)?
   let mailbox: EventLoopMailbox
   /// The memory reserved for a large request, held until the response starts or the responder is released.
   var allowance: RequestAllowance?

@@ -11,12 +11,15 @@ public final class PeerIdentity: Sendable {
   /// Why the client's certificate failed verification. Set only with `CertificateVerification.report`, which admits
   /// such clients.
   public let refusal: String?
+  /// The certificate that failed verification, in DER. The client has proved that it holds the key.
+  package let refusedCertificate: Bytes?
   private let kept = Mutex<(any AnyObject & Sendable)?>(nil)
 
   public init(
     remoteAddress: String, isSecure: Bool = false, certificates: [Bytes] = [],
-    refusal: String? = nil
+    refusal: String? = nil, refusedCertificate: Bytes? = nil
   ) {
+    self.refusedCertificate = refusedCertificate
     self.remoteAddress = remoteAddress
     self.isSecure = isSecure
     self.certificates = certificates

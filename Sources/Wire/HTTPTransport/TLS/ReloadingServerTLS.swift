@@ -78,7 +78,8 @@ final class ReloadingServerTLS: Sendable {
     let chain = TLSFiles.chain(of: handler)
     func client(_ certificates: [Bytes], refusal: String? = nil) -> PeerIdentity {
       PeerIdentity(
-        remoteAddress: address, isSecure: true, certificates: certificates, refusal: refusal)
+        remoteAddress: address, isSecure: true, certificates: certificates, refusal: refusal,
+        refusedCertificate: refusal == nil ? nil : chain.first)
     }
     guard handler.peerValidatedCertificateChain == nil, let verifier = current().verifier,
       !chain.isEmpty || options.verification == .require

@@ -35,6 +35,8 @@ public struct TLSConfiguration: Sendable, Hashable {
   public var otherAuthorityFile: String?
   /// Whether the handshake names the client CAs, so that a client with several certificates can choose. Servers only.
   public var namesClientCAs = false
+  /// Further CAs that the handshake names, but whose certificates only the request handler verifies.
+  package var namedAuthorityFile: String?
   /// The allowed common names of client certificates. Empty allows any. Servers only.
   public var allowedCommonNames: [String] = []
   /// The allowed host names, one of which a client certificate must match. Empty allows any. Servers only.
@@ -43,8 +45,11 @@ public struct TLSConfiguration: Sendable, Hashable {
   public var serverName: String?
 
   public var files: [String] {
-    [certificateFile, privateKeyFile, authorityFile, otherAuthorityFile, crlFile]
-      .compactMap { $0 }
+    [
+      certificateFile, privateKeyFile, authorityFile, otherAuthorityFile, namedAuthorityFile,
+      crlFile,
+    ]
+    .compactMap { $0 }
   }
 
   /// Whether client certificates must meet more conditions than a signature from `authorityFile`.

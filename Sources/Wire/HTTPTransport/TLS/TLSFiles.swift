@@ -21,10 +21,9 @@ enum TLSFiles {
       case .require: configuration.certificateVerification = .noHostnameVerification
       }
       configuration.sendCANameList = options.namesClientCAs
-      if let file = options.otherAuthorityFile {
-        configuration.additionalTrustRoots = [
-          .certificates(try NIOSSLCertificate.fromPEMFile(file))
-        ]
+      for case let file? in [options.otherAuthorityFile, options.namedAuthorityFile] {
+        configuration.additionalTrustRoots.append(
+          .certificates(try NIOSSLCertificate.fromPEMFile(file)))
       }
       if !options.cipherSuites.isEmpty {
         configuration.cipherSuiteValues = try options.cipherSuites.map {

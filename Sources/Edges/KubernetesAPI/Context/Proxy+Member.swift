@@ -1,0 +1,29 @@
+internal import APIMachinery
+internal import Member
+internal import Proxy
+internal import ReplicaCore
+internal import Serialization
+
+extension ReverseProxy {
+  convenience init(_ options: ProxyOptions, _ member: Member, _ auditLog: AuditLog?) {
+    self.init(options) {
+      member.members.flatMap { $0.clientURLs + $0.peerURLs }.compactMap {
+        guard case .host(let host, let port)? = (try? MemberURL($0))?.place else { return nil }
+        return (host, port)
+      }
+    } audit: {
+      auditLog?.recordCertificate($0) ?? true
+    }
+  }
+}
+
+extension Aggregator {
+  convenience init(_ proxy: ReverseProxy, _ store: DecryptingStore, _ kinds: ResourceTableCache) {
+    let cache = PrefixCache<[APIService]>(store, prefixes: [APIService.prefix], empty: [])
+    self.init(proxy) { () throws(APIError) in
+      try cache.refresh { $1.compactMap(APIService.init) }
+    } view: { () throws(APIError) in
+      MemberStoreView(kinds: try kinds.refresh().table, store: store)
+    }
+  }
+}
