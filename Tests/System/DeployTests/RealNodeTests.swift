@@ -22,6 +22,9 @@ struct RealNodeTests {
   @Test("pods start and serve through restarts, failures, key rotations and a restore")
   func scenario() async throws { try await run(script: "scenario.py") }
 
+  @Test("the manual leads from an empty machine to kubectl logs")
+  func joining() async throws { try await run(script: "joining.py") }
+
   @Test("kubeadm runs on Keelson, and the chart installs, upgrades, scales, restarts and restores")
   func chart() async throws { try await run(script: "chart.py", ["Essentials"]) }
 

@@ -16,6 +16,7 @@ struct Kube: AsyncParsableCommand {
       KubeResources.self, KubeDecode.self, KubeEncode.self, KubeUser.self,
       KubeRevoke.self, KubeRotateTokenKey.self, KubeRotateCA.self, KubeReencrypt.self, KubeCan.self,
       KubePreflight.self,
+      KubeInitCluster.self,
     ])
 }
 

@@ -45,27 +45,8 @@ struct KubeUser: AsyncParsableCommand {
     completion: .file())
   var out: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The members' own CA, if they have this flag.", valueName: "file"),
-    completion: .file())
-  var kubeCaFile: String?
-
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The private key for --kube-ca-file.", valueName: "file"),
-    completion: .file())
-  var kubeCaKeyFile: String?
-
   @OptionGroup var user: KubeUserArgument
-
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The CA that verifies the server, if members have --tls-cert-file.", valueName: "file"),
-    completion: .file())
-  var certificateAuthority: String?
-
+  @OptionGroup var signing: SigningOptions
   @OptionGroup var encryption: EncryptionOptions
 
   @OptionGroup(title: "Global options") var global: ConnectionOptions
@@ -79,55 +60,17 @@ struct KubeUser: AsyncParsableCommand {
     }
     let session = try Session(global)
     let store = try encryption.store(session.client)
-    let authorities = try await authorities(in: store)
-    let revocations = try await store.content(at: StoredRevocations.key, StoredRevocations.init)
-    let pair = try issue(
-      name, by: authorities.clientSigner, requested,
-      beginning: revocations?.value.minNotBefore(of: name) ?? 0)
-    let trusted = try certificateAuthority.map(CABundle.certificates) ?? authorities.published
+    let issuer = try await signing.issuer(in: store)
+    let trusted =
+      try signing.certificateAuthority.map(CABundle.certificates) ?? issuer.authorities.published
+    let pair = try await issuer.issue(name, groups: group, seconds: requested)
     let file = Kubeconfig(
       server: server ?? Self.address(of: session.settings.endpoints.first ?? ""),
       caCertificate: trusted, user: name, certificate: pair.certificate,
       privateKey: pair.privateKey)
-    // The member's audit log records this read, and a blocking log that cannot do so stops the command.
-    _ = try await session.client.get(StoredCA.issuedPrefix + pair.certificate)
     if path == "-" { return Output.write(file.text) }
     try Self.write(file.text, to: path)
     Output.write(path + "\n")
-  }
-
-  private func authorities(in store: KeelsonStore) async throws -> CABundle {
-    guard (kubeCaFile == nil) == (kubeCaKeyFile == nil) else {
-      throw Failure.badArguments("--kube-ca-file and --kube-ca-key-file must be given together")
-    }
-    if let kubeCaFile, let kubeCaKeyFile {
-      return try CABundle(certificateFile: kubeCaFile, keyFile: kubeCaKeyFile)
-    }
-    guard let stored = try await store.content(at: StoredCA.key, StoredCA.init)?.value else {
-      throw Failure(
-        .error, "the cluster has no CA for users: no member serves the Kubernetes API yet")
-    }
-    guard stored.isInUse, let bundle = CABundle(stored) else {
-      throw Failure.badArguments(
-        "this cluster's CA is not in the store: give --kube-ca-file and --kube-ca-key-file")
-    }
-    return bundle
-  }
-
-  /// Issues a user's client certificate, valid for `seconds`, or for the default period if nil.
-  private func issue(
-    _ name: String, by authority: CertifiedKey, _ seconds: Int64?, beginning earliest: Int64
-  ) throws(Failure) -> CertifiedKey {
-    do throws(CertificateError) {
-      let usual = try CertificateDays.usualSeconds(by: authority.certificate)
-      var description = CertificateDescription(
-        commonName: name, usage: [.client], validSeconds: seconds ?? usual)
-      description.organizations = group
-      description.minNotBefore = earliest
-      return try CertificateIssuer.issue(
-        description,
-        by: authority)
-    } catch { throw Failure(.badArguments, "\(error)") }
   }
 
   /// Returns the default URL of the Kubernetes API on the host of an etcd endpoint.

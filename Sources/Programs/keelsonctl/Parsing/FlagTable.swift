@@ -24,7 +24,7 @@ enum FlagTable {
     "dest-insecure-transport", "diff", "prune", "watch", "watch-only", "output-watch-events",
     "no-headers", "show-labels", "show-kind", "show-managed-fields", "ignore-not-found", "all",
     "force", "learner", "promote-when-ready", "replace", "cut-over", "overwrite", "without-users",
-    "auto-compact",
+    "auto-compact", "start",
     "auto-defrag", "yes", "allow-unencrypted", "finish", "restart", "encrypt", "include-secrets",
   ]
 
@@ -57,7 +57,7 @@ enum FlagTable {
     "dest-password", "validate", "concurrency", "dir", "out", "days", "organization", "common-name",
     "group", "server", "subresource",
     "ca", "san", "install", "participants", "instance", "source-wal-dir", "source-cacert",
-    "source-cert",
+    "source-cert", "pod-network-cidr",
     "source-key", "source-user", "source-password", "quiet", "cut-over-timeout",
     "load", "duration", "keep", "at", "backup-dir", "backup-retention", "target", "key-file",
     "timeline",

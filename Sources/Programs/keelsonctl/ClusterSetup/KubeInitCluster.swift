@@ -1,0 +1,137 @@
+internal import APIMachinery
+internal import ArgumentParser
+internal import Authorization
+internal import Certificates
+internal import Ciphers
+internal import Documents
+internal import HTTPTransport
+internal import KeelsonClient
+internal import Primitives
+internal import S3
+internal import Serialization
+
+struct KubeInitCluster: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "init-cluster",
+    abstract: "Prepares the cluster for nodes, and prints their 'kubeadm join' command.",
+    usage: "keelsonctl kube init-cluster --out <directory> [options]",
+    discussion: """
+      It writes kubeconfigs, settings and systemd units for kube-controller-manager and \
+      kube-scheduler, and creates the objects that kubeadm needs. Members must have \
+      --enable-bootstrap-token-auth and --anonymous-auth. Another run keeps your edits, and \
+      replaces only credentials that are about to expire or no longer work.
+
+      Example:
+        keelsonctl kube init-cluster --out /etc/keelson/cluster --start
+      """)
+
+  @Option(
+    parsing: .unconditional, help: ArgumentHelp("Where the files go.", valueName: "directory"),
+    completion: .directory)
+  var out: String
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "Where nodes reach the Kubernetes API (default: as in the last run, or a member's address).",
+      valueName: "url"))
+  var server: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "The range from which each node gets its pods' addresses.", valueName: "cidr"))
+  var podNetworkCidr = "10.244.0.0/16"
+
+  @Flag(help: "Enable and start the units with systemctl.")
+  var start = false
+
+  @OptionGroup var signing: SigningOptions
+  @OptionGroup var encryption: EncryptionOptions
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
+
+  func run() async throws {
+    let ranges = podNetworkCidr.split(separator: ",", omittingEmptySubsequences: false)
+    guard ranges.allSatisfy({ IPRange(String($0)) != nil }) else {
+      throw Failure.badArguments("--pod-network-cidr is \"\(podNetworkCidr)\"; a CIDR is expected")
+    }
+    let store = try encryption.store(Session(global).client)
+    let issuer = try await signing.issuer(in: store)
+    let url = try await serverURL(in: store)
+    // Kubelets verify their clients with this bundle too, so it omits the roots above the members' CA.
+    let authorities =
+      (try signing.certificateAuthority.map(CABundle.certificates) ?? [])
+      + issuer.authorities.clientCAs
+
+    let folder = try SetupFolder(out)
+    try folder.write("ca.crt", String(decoding: authorities, as: UTF8.self), replacing: true)
+    let users =
+      [("admin", StoredCA.administrator, [UserInfo.administrators])]
+      + SetupFolder.components.map { ($0, "system:\($0)", []) }
+    for (name, user, groups) in users {
+      let file = "\(name).kubeconfig"
+      if try await folder.hasUsableKubeconfig(
+        file, url: url, authorities, by: issuer.authorities.clientSigner)
+      {
+        continue
+      }
+      let pair = try await issuer.issue(user, groups: groups)
+      let content = Kubeconfig(
+        server: url, caCertificate: authorities, user: user, certificate: pair.certificate,
+        privateKey: pair.privateKey)
+      try folder.write(file, content.text, replacing: true)
+    }
+
+    let cluster = JoinableCluster(try folder.access("admin.kubeconfig"))
+    let network = try await cluster.network(pods: podNetworkCidr)
+    let objects = JoinObjects(url: url, authorities: authorities, network: network)
+    try await cluster.create(objects)
+    let token = try await cluster.token()
+    try await cluster.checkJoining(with: token.text)
+
+    try folder.write("kubeadm.yaml", objects.clusterConfiguration, replacing: false)
+    let enable = ["systemctl", "enable", "--now"] + (try folder.writeUnits(network))
+    if start {
+      _ = try Subprocess.output(of: enable, bytesMax: 1 << 20)
+    } else {
+      Output.writeError(
+        "Start the components, unless they run:\n  \(enable.joined(separator: " "))\n")
+    }
+
+    let pins = CABundle.publicKeyPins(of: authorities).map { "sha256:" + $0.hexadecimal }
+    Output.writeError("On each node, run this before \(token.expiration):\n")
+    Output.write(
+      "kubeadm join \(objects.endpoint) --token \(token.text) --discovery-token-ca-cert-hash \(pins.joined(separator: ","))\n"
+    )
+  }
+
+  private func serverURL(in store: KeelsonStore) async throws(Failure) -> String {
+    func object(_ resource: String, _ namespace: String, _ name: String) async throws(Failure)
+      -> Value?
+    {
+      let key = ResourceType.builtIn(resource).key(namespace: namespace, name: name)
+      return try await store.content(at: key) { StoredValue($0).object }?.value
+    }
+
+    if let server {
+      guard let address = HTTPAddress(server), address.isSecure, ["", "/"].contains(address.path)
+      else {
+        throw .badArguments("--server is \"\(server)\"; https://HOST:PORT is expected")
+      }
+      return "https://\(address.endpoint)"
+    }
+    if let published = try await object("configmaps", "kube-public", "cluster-info") {
+      var reader = DocumentReader(Bytes(published.string("data", "kubeconfig").utf8))
+      let cluster = (try? reader.next())?.value.list("clusters").first
+      if let last = cluster?[path: "cluster", "server"]?.string { return last }
+    }
+    let subset = try await object("endpoints", "default", "kubernetes")?.list("subsets").first
+    guard let address = subset?.list("addresses").first, let port = subset?.list("ports").first
+    else {
+      throw .badArguments(
+        "no member serves the Kubernetes API on an address that nodes can reach: give --server")
+    }
+    let host = address.string("ip")
+    return "https://\(host.contains(":") ? "[\(host)]" : host):\(port.number("port"))"
+  }
+}

@@ -1,0 +1,107 @@
+internal import Certificates
+internal import Descriptors
+internal import Environment
+internal import Glibc
+internal import LinuxEnvironment
+internal import Primitives
+internal import S3
+internal import Storage
+
+/// The files that `kube init-cluster` writes. Only their owner can read them.
+struct SetupFolder {
+  static let components = ["kube-controller-manager", "kube-scheduler"]
+  private static let renewBeforeSeconds: Int64 = 90 * 86_400
+
+  private let path: String
+
+  init(_ given: String) throws {
+    var path = given
+    if !given.hasPrefix("/") {
+      guard let current = unsafe getcwd(nil, 0) else { throw Failure.ofSystem(given) }
+      defer { unsafe free(current) }
+      path = unsafe String(cString: current) + "/" + given
+    }
+    guard path.allSatisfy({ $0.isLetter || $0.isNumber || "/._-+@".contains($0) }) else {
+      throw Failure.badArguments("--out: \(path) has characters that are special in a systemd unit")
+    }
+    self.path = "/" + path.split(separator: "/").joined(separator: "/")
+    // The controller manager would create this directory, but may write nothing.
+    try LinuxFileSystem().createDirectory(self.path + "/volume-plugins")
+  }
+
+  /// - Parameter replacing: whether other contents are replaced. Settings belong to the user.
+  func write(_ name: String, _ text: String, replacing: Bool) throws {
+    let file = "\(path)/\(name)"
+    let old = Descriptor.contents(of: file)
+    if old == Bytes(text.utf8) { return }
+    if old != nil, !replacing {
+      return Output.writeError("kept \(file), which has other settings\n")
+    }
+    try LinuxFileSystem().replace(path, name, with: Bytes(text.utf8))
+    Output.writeError(old == nil ? "wrote \(file)\n" : "replaced \(file): restart its users\n")
+  }
+
+  func access(_ name: String) throws(Failure) -> KubernetesAccess {
+    try KubernetesAccess(kubeconfig: "\(path)/\(name)", context: nil)
+  }
+
+  /// Returns whether a kubeconfig is current, and the server accepts it.
+  func hasUsableKubeconfig(
+    _ name: String, url: String, _ authorities: Bytes, by signer: CertifiedKey
+  ) async throws -> Bool {
+    let least = min(
+      Self.renewBeforeSeconds, try CertificateIssuer.secondsLeft(of: signer.certificate) / 2)
+    guard let access = try? access(name), let certificate = access.credentials.identity?.chain,
+      access.server.authority == HTTPAddress(url)?.authority, access.authorities == authorities,
+      CertificateIssuer.hasSigned(signer.certificate, certificate),
+      try CertificateIssuer.secondsLeft(of: certificate) > least
+    else { return false }
+    return try await KubernetesClient(access, timeoutSeconds: 30).send("GET", "/api").status != 401
+  }
+
+  /// Writes the components' settings and units, and returns the paths of the units.
+  func writeUnits(_ network: JoinObjects.Network) throws -> [String] {
+    let managerFlags = [
+      "--use-service-account-credentials", "--controllers=*,bootstrapsigner,tokencleaner",
+      "--root-ca-file=\(path)/ca.crt", "--flex-volume-plugin-dir=\(path)/volume-plugins",
+      "--allocate-node-cidrs", "--cluster-cidr=\(network.pods)",
+      "--service-cluster-ip-range=\(network.services)",
+    ]
+    return try zip(Self.components, [managerFlags, []]).map { name, own in
+      let flags =
+        ["", "authentication-", "authorization-"].map {
+          "--\($0)kubeconfig=\(path)/\(name).kubeconfig"
+        }
+        + ["--bind-address=127.0.0.1"] + own
+      try write(
+        "\(name).env", "FLAGS=\"\(flags.joined(separator: " \\\n  "))\"\n", replacing: false)
+      try write("\(name).service", unit(name), replacing: false)
+      return "\(path)/\(name).service"
+    }
+  }
+
+  private func unit(_ name: String) -> String {
+    """
+    [Unit]
+    Description=\(name) for Keelson
+    After=network-online.target keelson.service
+    Wants=network-online.target
+    StartLimitIntervalSec=0
+
+    [Service]
+    Type=exec
+    EnvironmentFile=\(path)/\(name).env
+    ExecStart=\(name) $FLAGS
+    # It exits when it loses its Lease.
+    Restart=always
+    RestartSec=2
+    CapabilityBoundingSet=CAP_DAC_READ_SEARCH
+    NoNewPrivileges=yes
+    ProtectSystem=strict
+
+    [Install]
+    WantedBy=multi-user.target
+
+    """
+  }
+}

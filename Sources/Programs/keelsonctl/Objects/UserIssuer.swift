@@ -1,0 +1,73 @@
+internal import ArgumentParser
+internal import Authorization
+internal import Certificates
+internal import KeelsonClient
+
+/// The flags that name the CAs for a new kubeconfig.
+struct SigningOptions: ParsableArguments {
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The members' own CA, if they have this flag.", valueName: "file"),
+    completion: .file())
+  var kubeCaFile: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The private key for --kube-ca-file.", valueName: "file"),
+    completion: .file())
+  var kubeCaKeyFile: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "The CA that verifies the server, if members have --tls-cert-file.", valueName: "file"),
+    completion: .file())
+  var certificateAuthority: String?
+
+  func issuer(in store: KeelsonStore) async throws -> UserIssuer {
+    UserIssuer(store: store, authorities: try await authorities(in: store))
+  }
+
+  private func authorities(in store: KeelsonStore) async throws -> CABundle {
+    guard (kubeCaFile == nil) == (kubeCaKeyFile == nil) else {
+      throw Failure.badArguments("--kube-ca-file and --kube-ca-key-file must be given together")
+    }
+    if let kubeCaFile, let kubeCaKeyFile {
+      return try CABundle(certificateFile: kubeCaFile, keyFile: kubeCaKeyFile)
+    }
+    guard let stored = try await store.content(at: StoredCA.key, StoredCA.init)?.value else {
+      throw Failure(
+        .error, "the cluster has no CA for users: no member serves the Kubernetes API yet")
+    }
+    guard stored.isInUse, let bundle = CABundle(stored) else {
+      throw Failure.badArguments(
+        "this cluster's CA is not in the store: give --kube-ca-file and --kube-ca-key-file")
+    }
+    return bundle
+  }
+
+}
+
+/// Issues the client certificates of users.
+struct UserIssuer {
+  let store: KeelsonStore
+  let authorities: CABundle
+
+  /// - Parameter seconds: the validity, or nil for the default.
+  func issue(_ name: String, groups: [String], seconds: Int64? = nil) async throws -> CertifiedKey {
+    let revocations = try await store.content(at: StoredRevocations.key, StoredRevocations.init)
+    let pair: CertifiedKey
+    do throws(CertificateError) {
+      let usual = try CertificateDays.usualSeconds(by: authorities.clientSigner.certificate)
+      var description = CertificateDescription(
+        commonName: name, usage: [.client], validSeconds: seconds ?? usual)
+      description.organizations = groups
+      description.minNotBefore = revocations?.value.minNotBefore(of: name) ?? 0
+      pair = try CertificateIssuer.issue(description, by: authorities.clientSigner)
+    } catch { throw Failure(.badArguments, "\(error)") }
+
+    // The member's audit log records this read, and a blocking log that cannot do so stops the command.
+    _ = try await store.client.get(StoredCA.issuedPrefix + pair.certificate)
+    return pair
+  }
+}
