@@ -19,11 +19,33 @@ struct AutoCompactor {
   private var nextScheduled = MonotonicTime(nanoseconds: 0)
   private var proposedBySize: (revision: Revision, retry: MonotonicTime)?
   private var lastPolicy: AutoCompaction?
+  /// The sizes from which the live data has shrunk since the last compaction, oldest and largest first.
+  private var peaks: [(revision: Revision, liveBytes: Int64)] = []
 
   init(_ mode: AutoCompaction, quotaBytes: Int64, memory: StoreMemoryLimit) {
     self.mode = mode
     self.quotaBytes = quotaBytes
     self.memory = memory
+  }
+
+  /// Samples the size of the live data. Followers do so too, because they may become the leader.
+  mutating func observe(_ store: Store) {
+    if mode.quotaCountsHistory { return }
+    let (revision, floor, live) = (store.currentRevision, store.compactedRevision, store.liveBytes)
+    if peaks.isEmpty {
+      // After a start, history beyond the budget is taken for deleted data.
+      peaks = [(revision, max(live, store.logicalBytes - budget(live: live)))]
+    }
+    // Steps of a thousandth of the quota bound the list.
+    let step = max(1, quotaBytes / 1_024)
+    while let last = peaks.last, last.liveBytes / step <= live / step { peaks.removeLast() }
+    while let first = peaks.first, first.revision < floor { peaks.removeFirst() }
+    peaks.append((revision, live))
+  }
+
+  /// History always gets some of the quota, because watches and paginated lists fail without it.
+  private func budget(live: Int64) -> Int64 {
+    min(quotaBytes / 4, max(quotaBytes / 16, quotaBytes - live))
   }
 
   /// Returns the revision to compact now, or nil.
@@ -61,14 +83,21 @@ struct AutoCompactor {
     let live = store.liveBytes
     let sizes = store.statistics
     let history = sizes.logicalBytes - live
-    // History always gets some of the quota, because watches and paginated lists fail without it.
-    let budget = min(quotaBytes / 4, max(quotaBytes / 16, quotaBytes - live))
-    let usage = max(Double(history) / Double(max(1, budget)), memoryUsage(sizes, live: live))
-    guard usage > 1 else { return nil }
+    // Deleted data needs no new space, so it does not count. Neither does as much again, for tombstones and for the
+    // versions with a deletionTimestamp, while the store stays within five quarters of the quota.
+    let peak = peaks.first ?? (floor, live)
+    let exempt = max(0, min(2 * (peak.liveBytes - live), quotaBytes - live))
+    let (budget, memoryUsage) = (budget(live: live), memoryUsage(sizes, live: live))
+    guard history - exempt > budget || memoryUsage > 1 else { return nil }
 
+    let kept = min(
+      Double(exempt) + Double(budget) * 0.75, Double(history) * 0.75 / max(0.75, memoryUsage))
     // Without old versions, the history consists of the tombstones at the compacted revision.
-    let kept = Int64(Double(history) / usage * 0.75)
-    let revision = store.compactionRevision(keepingHistoryBytes: kept) ?? floor.next
+    var revision = store.compactionRevision(keepingHistoryBytes: Int64(kept)) ?? floor.next
+    // That is an estimate, so first try whether the history before a large deletion is enough.
+    if exempt > budget / 4, peak.revision > max(floor, Revision(1)) {
+      revision = min(revision, peak.revision)
+    }
     guard revision > max(floor, .zero), revision <= store.currentRevision else { return nil }
     proposedBySize = (revision, now + Self.retryInterval)
     return revision
