@@ -30,7 +30,7 @@ struct ClusterCASource: Sendable {
   private static let name = String(decoding: StoredCA.key, as: UTF8.self)
 
   /// A value that changes whenever `read` may return something else, tokens may have been revoked, or the address of
-  /// the `kubernetes` Service may have changed.
+  /// the `kubernetes` Service may have changed. It starts with the revision of the stored CA.
   var version: [Int64] {
     let files =
       (keys.ownCA.map { [$0.certificateFile, $0.keyFile] } ?? []) + (provided?.files ?? [])

@@ -41,6 +41,7 @@ final class KubernetesServer: Sendable {
   private let logger: Logger
   private let health: MemberHealth
   private let metrics = RequestMetrics()
+  private let gauges: CredentialGauges
   private let auditLog: AuditLog?
   private let slowRequestNanoseconds: Int64
   private let revisionWindow: Duration?
@@ -94,6 +95,8 @@ final class KubernetesServer: Sendable {
       + [advertisedAddress, Self.machine].compactMap { $0 }
     tlsOptions = settings.tlsOptions
     self.logger = logger
+    gauges = CredentialGauges(
+      servesKubernetes: !urls.isEmpty, tokenKeys: access.tokenKeys, in: registry)
     metrics.register(in: registry)
     if !urls.isEmpty {
       let starting = Problem(.kubernetesUnavailable, .information, "the Kubernetes API is starting")
@@ -387,6 +390,7 @@ final class KubernetesServer: Sendable {
           }
           try prepareFiles(authority, hosts: hosts(source.member, endpoint), url: url)
           done = present
+          gauges.caRevision.store(present[0], ordering: .relaxed)
           health.report([], from: .renewal)
           schedule.recordCheck(from: now, to: Int64(time(nil)))
         } catch {

@@ -4,6 +4,7 @@ internal import Glibc
 internal import Jobs
 internal import KeelsonClient
 internal import Primitives
+internal import SnapshotFile
 
 struct SnapshotSave: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -70,6 +71,9 @@ struct SnapshotSave: AsyncParsableCommand {
       throw Failure(error.code == .file ? .inputOutput : .interrupted, error.message)
     }
     meter.clear()
+    do throws(SnapshotError) { _ = try SnapshotReader(FileAccess(path: path)) } catch {
+      throw Failure(.inputOutput, "\(path) was written, but cannot be restored: \(error)")
+    }
     Output.write("Snapshot saved at \(path)\n")
     if !version.isEmpty { Output.write("Server version \(version)\n") }
   }

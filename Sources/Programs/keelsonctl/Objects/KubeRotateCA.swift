@@ -47,7 +47,7 @@ struct KubeRotateCA: AsyncParsableCommand {
 
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
-  /// Members poll the CA every second.
+  /// The wait for members that do not report their CA. They poll it every second.
   private static let settleSeconds = 2
 
   func run() async throws {
@@ -58,6 +58,10 @@ struct KubeRotateCA: AsyncParsableCommand {
     let session = try Session(global)
     let store = try encryption.store(session.client)
     var (hasWritten, hasRetired) = (false, false)
+    var unconfirmed: [String] = []
+    var caveat: String {
+      unconfirmed.isEmpty ? "" : "This was not checked on \(unconfirmed.joined(separator: ", ")).\n"
+    }
     while true {
       guard let (stored, revision) = try await store.content(at: StoredCA.key, StoredCA.init) else {
         throw Failure(.error, "the cluster has no CA: no member serves the Kubernetes API yet")
@@ -67,13 +71,15 @@ struct KubeRotateCA: AsyncParsableCommand {
           .error, "this cluster's CA is not in the store: replace the files of --kube-ca-file")
       }
       // An interrupted run may not have waited for its last step.
-      if stored.successor != nil || finish { try await confirm(revision, in: session) }
+      if stored.successor != nil || finish {
+        unconfirmed = try await confirm(revision, in: session)
+      }
       if hasRetired { break }
       if finish, !ignorePods { try await requirePodsTrustSuccessor(of: stored, in: store) }
       guard let next = try step(from: stored, discards: restart && !hasWritten) else {
         return Output.write(
           (hasWritten ? "" : "A rotation is in progress already; --restart discards its CA.\n")
-            + Self.overlapText)
+            + Self.overlapText + caveat)
       }
       let outcome = try await mappingFailure { () async throws(StoreFailure) in
         try await store.commit(
@@ -85,6 +91,7 @@ struct KubeRotateCA: AsyncParsableCommand {
     try await Task.sleep(for: .seconds(Limits.certificateCheckSeconds))
     Output.write(
       "The old CA is retired. Its certificates are no longer accepted, and their connections are closed.\n"
+        + caveat
     )
   }
 
@@ -172,9 +179,13 @@ struct KubeRotateCA: AsyncParsableCommand {
     }
   }
 
-  private func confirm(_ revision: Revision, in session: Session) async throws {
-    let silent = await session.members(
-      try await session.client.members().members, notReaching: revision)
+  /// Waits until the members use a revision of the CA, and returns those that have not shown it.
+  private func confirm(_ revision: Revision, in session: Session) async throws -> [String] {
+    let members = try await session.credentials {
+      $0.revision >= revision
+        && (!$0.servesKubernetes || $0.caRevision ?? .max >= revision.rawValue)
+    }
+    let silent = members.filter { $0.credentials == nil }.map(\.name)
     if !silent.isEmpty {
       let message =
         "the last step is stored, but not confirmed by \(silent.joined(separator: ", ")). A member applies it when it has caught up"
@@ -184,6 +195,8 @@ struct KubeRotateCA: AsyncParsableCommand {
       }
       Output.writeError("warning: \(message)\n")
     }
-    try await Task.sleep(for: .seconds(Self.settleSeconds))
+    let unconfirmed = members.filter { $0.credentials?.caRevision == nil }.map(\.name)
+    if !unconfirmed.isEmpty { try await Task.sleep(for: .seconds(Self.settleSeconds)) }
+    return unconfirmed
   }
 }

@@ -13,7 +13,8 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
     usage: "keelsonctl kube rotate-token-key [options]",
     discussion: """
       All members use the new key at once. Tokens that were signed with older keys stay valid \
-      until they expire, or until their key is deleted. --keep sets how many older keys to keep.
+      until they expire, or until their key is deleted. --keep sets how many older keys to keep. \
+      Keys that members read from files stay valid, and the exit code is 1 if that defeats the rotation.
 
       Example:
         keelsonctl kube rotate-token-key
@@ -38,7 +39,8 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
       throw Failure.badArguments("kube rotate-token-key command takes no arguments")
     }
     if let keep, keep < 0 { throw Failure.badArguments("--keep is \(keep); a count is expected") }
-    let store = try encryption.store(Session(global).client)
+    let session = try Session(global)
+    let store = try encryption.store(session.client)
     let new: Bytes
     do throws(IdentityError) { new = try TokenKey.makePrivateKey() } catch {
       throw Failure(.error, "\(error)")
@@ -52,13 +54,45 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
         try await store.commit(change)
       }
       // Retry after a conflict with a concurrent write.
-      guard case .written = outcome else { continue }
-      let count = all.privateKeys.count - 1
-      let older =
-        count == 0
-        ? "Older tokens are no longer valid."
-        : "Tokens of \(count) older key\(count == 1 ? "" : "s") are still valid."
-      return Output.write("All members use the new key. \(older)\n")
+      guard case .written(let revision) = outcome else { continue }
+      return try await confirm(revision, olderKeys: all.privateKeys.count - 1, in: session)
+    }
+  }
+
+  private func confirm(_ revision: Revision, olderKeys: Int, in session: Session) async throws {
+    let members = try await session.credentials { $0.revision >= revision }
+    func names(where condition: (MemberCredentials?) -> Bool) -> String? {
+      let names = members.filter { condition($0.credentials) }.map(\.name)
+      return names.isEmpty ? nil : names.joined(separator: ", ")
+    }
+    func failure(_ reason: String) -> Failure {
+      Failure(.error, "the new key is stored, but \(reason)")
+    }
+    if names(where: { $0?.servesKubernetes != false }) == nil {
+      throw failure("no member serves the Kubernetes API. A kube-apiserver has its keys in files")
+    }
+    let remedy = "Its tokens stay valid until you replace the file or remove the flag, and restart"
+    if let names = names(where: { $0?.signsTokensWithFile == true }) {
+      throw failure(
+        "the key of --service-account-signing-key-file still signs on \(names). \(remedy)")
+    }
+    let trusting = names { $0?.hasTokenKeyFiles == true }
+    if let trusting, keep == 0 {
+      throw failure("--service-account-key-file is still trusted on \(trusting). \(remedy)")
+    }
+
+    let older =
+      olderKeys == 0
+      ? "Older tokens are no longer valid"
+      : "Tokens of \(counted(olderKeys, "older key")) are still valid"
+    if let names = names(where: { $0?.caRevision == nil }) {
+      Output.write(
+        "The new key is stored, but not confirmed by \(names). \(older) where it is in use.\n")
+    } else {
+      Output.write("All members use the new key. \(older).\n")
+    }
+    if let trusting {
+      Output.write("The keys of --service-account-key-file stay valid on \(trusting).\n")
     }
   }
 

@@ -1,0 +1,33 @@
+internal import Identity
+internal import Synchronization
+internal import Telemetry
+
+/// Shows which credentials a member uses, so that `keelsonctl` can confirm a rotation.
+final class CredentialGauges: Sendable {
+  /// The revision of the stored CA that the member's certificate files reflect.
+  let caRevision: Atomic<Int64>
+
+  /// - Parameter tokenKeys: the keys from files.
+  init(servesKubernetes: Bool, tokenKeys: [TokenKey], in registry: MetricRegistry) {
+    caRevision = Atomic(servesKubernetes ? 0 : -1)
+    registry.computed(
+      "keelson_kube_ca_revision",
+      help: "Revision of the stored CA that is in use, or -1 without the Kubernetes API.",
+      isCounter: false
+    ) {
+      [self] in Double(caRevision.load(ordering: .relaxed))
+    }
+    registry.computed(
+      "keelson_kube_token_file_keys", help: "Keys for service account tokens that come from files.",
+      isCounter: false
+    ) {
+      Double(tokenKeys.count)
+    }
+    registry.computed(
+      "keelson_kube_token_file_signs", help: "1 if a key from a file signs service account tokens.",
+      isCounter: false
+    ) {
+      tokenKeys.contains(where: \.isPrivate) ? 1 : 0
+    }
+  }
+}
