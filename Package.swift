@@ -405,7 +405,7 @@ let package = Package(
       "Runtime/Jobs",
       [
         "Jobs", "Archive", "Environment", "Access", "Member", "MVCC", "ReplicaCore", "SnapshotFile",
-        "Primitives",
+        "Primitives", "Engine", "Telemetry", "ProcessHarness",
       ]),
     tests(
       "Wire/HTTPTransport",

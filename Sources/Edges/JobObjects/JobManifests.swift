@@ -39,7 +39,8 @@ enum JobManifests {
     crd(
       "Backup", "backups",
       "A full backup in the target. Create one to take a backup now. Deleting the object does not delete the backup.",
-      status: "phase message id timeline schedule key time:time revision:integer sizeBytes:integer",
+      status:
+        "phase message id timeline schedule key time:time revision:integer sizeBytes:integer conditions",
       columns: [
         ("Phase", "string", ".status.phase"), ("Revision", "integer", ".status.revision"),
         ("Bytes", "integer", ".status.sizeBytes"), ("Schedule", "string", ".status.schedule"),
@@ -49,7 +50,7 @@ enum JobManifests {
       "RestoreDrill", "restoredrills",
       "Restores the newest state from only the target and the key, and compares it with the store. Create one to run it now.",
       status:
-        "phase message timeline backup startTime:time completionTime:time revision:integer keys:integer hash:integer",
+        "phase message timeline backup replayedFrom startTime:time completionTime:time revision:integer keys:integer hash:integer conditions",
       columns: [
         ("Phase", "string", ".status.phase"), ("Revision", "integer", ".status.revision"),
         ("Keys", "integer", ".status.keys"),

@@ -90,7 +90,10 @@ public final class JobObjectController: Sendable {
     hasher.combine(status?.backups)
     hasher.combine(status?.running)
     hasher.combine(status?.outcomes.last?.number)
-    hasher.combine([status?.problem, status?.retentionProblem])
+    hasher.combine([
+      status?.problem, status?.retentionProblem, status?.checkProblem, status?.mergeProblem,
+    ])
+    hasher.combine(status?.isListed)
     return hasher.finalize()
   }
 }

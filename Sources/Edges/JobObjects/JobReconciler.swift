@@ -37,7 +37,7 @@ struct JobReconciler {
     try reconcileSchedules()
     try reconcileCompaction()
     // Until the target has been listed, it is unknown which requests are done.
-    guard status == nil || status?.timeline != nil else { return }
+    guard status?.isListed != false else { return }
     try reconcileBackups()
     try reconcileDrills()
     for outcome in status?.outcomes ?? [] where outcome.number > reported {
@@ -75,9 +75,9 @@ struct JobReconciler {
       let (schedule, text, invalid) = defaults.resolve(object)
       let problem = invalid.map { ("InvalidSchedule", $0) } ?? problem(of: object.name)
       // A new leader knows nothing yet.
-      if problem == nil, status?.timeline == nil { continue }
+      if problem == nil, status?.isListed != true { continue }
       var new = object.value["status"] ?? .emptyObject
-      if let status, status.timeline != nil {
+      if let status, status.isListed {
         let own = status.backups.filter { $0.origin.schedule == object.name }
         new = Value.object(["backups": .integer(Int64(own.count))])
           .with("lastBackup", own.last.map { .string($0.id) }).with(
@@ -95,7 +95,7 @@ struct JobReconciler {
 
   private func problem(of schedule: String) -> (reason: String, message: String)? {
     guard let status else { return ("NoTarget", Self.noTarget) }
-    if let problem = status.problem { return ("TargetFailing", problem) }
+    if let problem = status.problem ?? status.checkProblem { return ("TargetFailing", problem) }
     switch status.outcomes.last(where: {
       $0.task == ArchiveTask(.backup, .init(schedule: schedule))
     })?.result {
@@ -106,7 +106,7 @@ struct JobReconciler {
     if status.lastDrill?.hasPassed == false {
       return ("DrillFailed", "the last restore drill failed")
     }
-    return status.retentionProblem.map { ("RetentionBlocked", $0) }
+    return (status.retentionProblem ?? status.mergeProblem).map { ("RetentionBlocked", $0) }
   }
 
   private func reconcileCompaction() throws {
@@ -158,7 +158,7 @@ struct JobReconciler {
       {
         let message =
           old.string("timeline") == "\(timeline)"
-          ? "it is no longer in the target" : "it belongs to another timeline"
+          ? "it is damaged, or no longer in the target" : "it belongs to another timeline"
         try setStatus(
           old.with("phase", "Unavailable").with("message", .string(message)), of: object, "backups")
       } else {
@@ -220,6 +220,7 @@ struct JobReconciler {
           "revision", .integer(drill.revision.rawValue)
         )
         .with("keys", .integer(Int64(drill.keyCount))).with("hash", .integer(Int64(drill.hash)))
+        .with("replayedFrom", drill.replayedFrom.map(Value.string))
       case .skipped(let message): phase("Skipped", message)
       case .failed(let message), .gap(let message): phase("Failed", message)
       }
@@ -298,6 +299,13 @@ struct JobReconciler {
   }
 
   private func setStatus(_ new: Value, of object: StoredJob, _ plural: String) throws {
+    var new = new
+    if let phase = new["phase"]?.string {
+      var conditions = StatusConditions(of: object.value, time: time(now))
+      conditions.set(
+        "Ready", ["Completed", "Passed"].contains(phase), phase, new.string("message"))
+      new = new.with("conditions", .array(conditions.conditions))
+    }
     let old = object.value["status"]
     guard old != new, !object.value.isNull else { return }
     let patch = (old?.object?.members ?? []).reduce(new) {

@@ -35,7 +35,7 @@ public struct ScheduleDefaults: Sendable {
   /// - Parameter store: nil if objects do not count.
   public func schedules(in store: DecryptingStore?) -> [ArchiveSchedule] {
     guard var objects = store.map({ try? $0.jobs("backupschedules") }) ?? [] else {
-      return [ArchiveSchedule(retention: RetentionPolicy()) { _ in nil }]
+      return [resolve(StoredJob(name: ArchiveSchedule.defaultName, value: .null)).schedule]
     }
     if !objects.contains(where: { $0.name == ArchiveSchedule.defaultName }) {
       objects.append(StoredJob.defaultSchedule)
@@ -43,8 +43,21 @@ public struct ScheduleDefaults: Sendable {
     return objects.map { resolve($0).schedule }
   }
 
-  /// Returns an object's schedule. An invalid one takes no backups, and deletes none.
+  /// Returns an object's schedule. An invalid one runs at the times of the flags, and deletes nothing.
   func resolve(_ object: StoredJob) -> (schedule: ArchiveSchedule, text: String, problem: String?) {
+    var result = parse(object)
+    result.schedule.problem = result.problem
+    if result.problem != nil, object.value[path: "spec", "suspend"] != true {
+      (result.schedule.next, result.schedule.drills) = (
+        parse(StoredJob.defaultSchedule).schedule.next, drills
+      )
+    }
+    return result
+  }
+
+  private func parse(_ object: StoredJob) -> (
+    schedule: ArchiveSchedule, text: String, problem: String?
+  ) {
     let text = object.value.string("spec", "schedule", or: schedule)
     var result = ArchiveSchedule(retention: RetentionPolicy()) { _ in nil }
     result.name = object.name
@@ -58,7 +71,7 @@ public struct ScheduleDefaults: Sendable {
       return (result, text, error.message)
     }
     let created = Timestamp.seconds(object.value.string("metadata", "creationTimestamp")) ?? 0
-    guard cron.next(after: max(0, created)) != nil else {
+    guard let first = cron.next(after: max(0, created)) else {
       return (result, text, "the schedule \(text) never occurs")
     }
     var policy = retention
@@ -75,6 +88,11 @@ public struct ScheduleDefaults: Sendable {
       (policy.hourly, policy.daily, policy.weekly) = (
         number("hourly"), number("daily"), number("weekly")
       )
+    }
+    if spec["suspend"] == true {
+      // The longest of some intervals, because a schedule may skip nights or weekends.
+      let times = Array(sequence(first: first) { cron.next(after: $0) }.prefix(8))
+      policy.suspendedPeriod = zip(times.dropFirst(), times).map { $0 - $1 }.max()
     }
     policy.utcOffset = { cron.offset(at: $0) }
     (result.retention, result.drills, result.created) = (

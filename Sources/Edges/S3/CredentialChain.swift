@@ -111,10 +111,7 @@ final class CredentialChain: Sendable {
       request, to: address, seconds: usesProxy ? 10 : 2, usesProxy: usesProxy)
     guard response.status == 200 else {
       let error = XMLElement.parse(response.body)?["Error"]
-      let reason =
-        error.map { S3Error(status: response.status, $0).description }
-        ?? "status \(response.status)"
-      throw BackupFailure(description: "\(source) refused to issue S3 credentials: \(reason)")
+      throw CredentialRefusal(source: source, response: S3Error(status: response.status, error))
     }
     return response.body
   }

@@ -25,13 +25,23 @@ struct S3Error: Error, CustomStringConvertible {
   var description: String { code.isEmpty ? "status \(status)" : "\(code): \(message)" }
 
   var isTransient: Bool {
-    [408, 429, 500, 502, 503, 504].contains(status) || status == 200 && code.isEmpty
+    // 499 comes from nginx, and 520 to 524 from Cloudflare.
+    [408, 429, 499, 500, 502, 503, 504, 520, 521, 522, 523, 524].contains(status)
+      || status == 200 && code.isEmpty
       || [
         "InternalError", "ServiceUnavailable", "SlowDown", "RequestTimeout", "IncompleteBody",
         "BadDigest",
-        "XAmzContentSHA256Mismatch", "ConditionalRequestConflict", "OperationAborted",
+        "XAmzContentSHA256Mismatch", "ConditionalRequestConflict", "OperationAborted", "Throttling",
+        "ThrottlingException", "KMS.ThrottlingException", "RequestLimitExceeded",
+        "IDPCommunicationError", "InvalidIdentityToken",
       ].contains(code)
   }
+}
+
+/// An error response of a source of credentials.
+struct CredentialRefusal: Error {
+  let source: String
+  let response: S3Error
 }
 
 /// Sends signed requests for one bucket, and repeats those that fail for a passing reason.
@@ -56,6 +66,7 @@ final class S3Client: Sendable {
     var clockSkew: Int64 = 0
     var clockCorrection: Int64 = 0
     var hasResponded = false
+    var isVersioned = false
   }
 
   private let bucket: TargetURL.Bucket
@@ -94,6 +105,14 @@ final class S3Client: Sendable {
   }
 
   var clockSkew: Int64 { state.withLock { $0.clockSkew } }
+  var isVersioned: Bool { state.withLock { $0.isVersioned } }
+
+  /// The headers of a request that creates an object.
+  var encryptionHeaders: [String: String] {
+    let name = "x-amz-server-side-encryption"
+    return [name: bucket.encryption, name + "-aws-kms-key-id": bucket.kmsKeyID].compactMapValues(
+      \.self)
+  }
 
   /// Whether a name is safe as a label of a host name.
   static func isRegion(_ name: String) -> Bool {
@@ -123,7 +142,8 @@ final class S3Client: Sendable {
         if error.renewsCredentials { chain.invalidate() }
       } catch {
         let cause = (error as? Retry)?.cause ?? error
-        let isTransient = (cause as? S3Error)?.isTransient ?? (cause is TransportError)
+        let response = cause as? S3Error ?? (cause as? CredentialRefusal)?.response
+        let isTransient = response?.isTransient ?? (cause is TransportError)
         guard isTransient,
           attempt < (hasResponded ? Self.attemptsMax.later : Self.attemptsMax.first)
         else {
@@ -167,6 +187,10 @@ final class S3Client: Sendable {
     let serverTime = response.headers.first(named: "date").flatMap(Self.seconds(ofDate:))
     state.withLock { state in
       state.hasResponded = true
+      // Unlike a request for the bucket's configuration, this needs no further permission.
+      if response.headers.first(named: "x-amz-version-id") ?? "null" != "null" {
+        state.isVersioned = true
+      }
       // The date of a long transfer is that of its start.
       if let serverTime, bytes < 1 << 20, request.method != "POST" {
         state.clockSkew = serverTime - Int64(time(nil))
@@ -207,6 +231,10 @@ final class S3Client: Sendable {
       let peer = source.isEmpty ? "the source of credentials" : endpoint?.authority ?? "S3"
       return BackupFailure(description: "\(place): \(peer) cannot be reached: \(error)\(hint)")
     }
+    if let refusal = error as? CredentialRefusal {
+      return BackupFailure(
+        description: "\(refusal.source) refused to issue S3 credentials: \(refusal.response)")
+    }
     guard let error = error as? S3Error else { return error }
     let reason =
       switch error.code {
@@ -214,14 +242,22 @@ final class S3Client: Sendable {
       case "NoSuchBucket": "the bucket \(bucket.name) does not exist"
       case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken":
         "the credentials from \(source) are wrong (\(error))"
+      case "AccessDenied"
+      where ["PUT", "POST"].contains(request.method) && bucket.encryption == nil:
+        "the credentials from \(source) may not \(request.method) it, or the bucket requires the option sse (\(error))"
       case "AccessDenied": "the credentials from \(source) may not \(request.method) it (\(error))"
       case "RequestTimeTooSkewed":
         "this machine's clock differs too much from the storage's (\(error))"
       case "" where error.status == 200: "the response is incomplete, or not from an S3 service"
       default: "\(request.method) failed with \(error)"
       }
+    let concernsObject =
+      ["AccessDenied", "InvalidObjectState", "InternalError"].contains(error.code)
+      || error.code.hasPrefix("KMS.") && !error.isTransient
+    let isUnreadable = concernsObject && request.method == "GET" && !request.key.isEmpty
     return BackupFailure(
-      description: "\(place): \(reason)", kind: error.code == "NoSuchKey" ? .notFound : .other)
+      description: "\(place): \(reason)",
+      kind: error.code == "NoSuchKey" ? .notFound : isUnreadable ? .unreadable : .other)
   }
 
   /// Parses an HTTP date, such as `Sun, 06 Nov 1994 08:49:37 GMT`.

@@ -22,6 +22,7 @@ final class S3Target: BackupTarget {
   }
 
   var clockSkew: Int64 { client.clockSkew }
+  var isVersioned: Bool { client.isVersioned }
 
   func upload(_ name: String) -> any TargetUpload {
     S3Upload(name, key: prefix + name, to: self, client)
@@ -29,7 +30,8 @@ final class S3Target: BackupTarget {
 
   /// Writes an object with one request, unless it exists.
   func create(_ name: String, _ bytes: Bytes) throws {
-    var request = S3Client.Request(method: "PUT", key: prefix + name, body: bytes)
+    var request = S3Client.Request(
+      method: "PUT", key: prefix + name, headers: client.encryptionHeaders, body: bytes)
     let isConditional = sendsConditions.load(ordering: .relaxed)
     if isConditional { request.headers["if-none-match"] = "*" }
     do { try client.send(request, handling: isConditional ? [412, 501] : []) } catch let error
@@ -59,15 +61,18 @@ final class S3Target: BackupTarget {
     } catch is S3Error { return [] }
   }
 
-  func list(_ directory: String, after start: String) throws -> [TargetObject] {
-    try list(below: "\(prefix)\(directory)/", after: start, "Contents", "Key")
+  func list(_ directory: String, after start: String, until end: String?) throws -> [TargetObject] {
+    try list(below: "\(prefix)\(directory)/", after: start, until: end, "Contents", "Key")
   }
 
   func directories() throws -> [String] {
-    try list(below: prefix, after: "", "CommonPrefixes", "Prefix").map(\.name)
+    try list(below: prefix, after: "", until: nil, "CommonPrefixes", "Prefix").map(\.name)
   }
 
-  private func list(below prefix: String, after start: String, _ element: String, _ field: String)
+  private func list(
+    below prefix: String, after start: String, until end: String?, _ element: String,
+    _ field: String
+  )
     throws -> [TargetObject]
   {
     var request = S3Client.Request(
@@ -78,13 +83,19 @@ final class S3Target: BackupTarget {
     var objects: [TargetObject] = []
     var emptyPages = 0
     while let page = try client.send(request).root {
-      let found = page.all(element).compactMap { item in
-        percentDecoded((item[field]?.text ?? "")[...]).split(separator: "/").last.map {
-          TargetObject(name: String($0), byteCount: max(0, Int64(item["Size"]?.text ?? "") ?? 0))
+      let found = page.all(element).compactMap { item -> TargetObject? in
+        let modified = Timestamp(item["LastModified"]?.text ?? "").map {
+          $0.seconds * 1_000 + Int64($0.nanoseconds) / 1_000_000
+        }
+        return percentDecoded((item[field]?.text ?? "")[...]).split(separator: "/").last.map {
+          TargetObject(
+            name: String($0), byteCount: max(0, Int64(item["Size"]?.text ?? "") ?? 0),
+            modified: modified ?? 0)
         }
       }
       objects += found
       emptyPages = found.isEmpty ? emptyPages + 1 : 0
+      if let end, let last = found.last, last.name > end { return objects }
       // A page may be short or empty, so only this flag ends a listing.
       if page["IsTruncated"]?.text != "true" { return objects }
       guard let token = page["NextContinuationToken"]?.text,

@@ -43,7 +43,8 @@ final class S3Upload: TargetUpload {
   private func sendPart() throws {
     if uploadID == nil {
       let start = S3Client.Request(
-        method: "POST", key: key, query: ["uploads": ""], root: "InitiateMultipartUploadResult")
+        method: "POST", key: key, query: ["uploads": ""], headers: client.encryptionHeaders,
+        root: "InitiateMultipartUploadResult")
       uploadID = try client.send(start).root?["UploadId"]?.text
     }
     let query = ["partNumber": "\(entityTags.count + 1)", "uploadId": uploadID ?? ""]

@@ -10,6 +10,9 @@ public struct TargetURL: Hashable, Sendable {
     var region: String?
     var usesPathStyle: Bool?
     var caFile: String?
+    /// The algorithm of server-side encryption, and its key in KMS.
+    var encryption: String?
+    var kmsKeyID: String?
   }
 
   private enum Place: Hashable {
@@ -56,11 +59,19 @@ public struct TargetURL: Hashable, Sendable {
       case "addressing" where value == "path" || value == "virtual":
         bucket.usesPathStyle = value == "path"
       case "ca-file" where !value.isEmpty: bucket.caFile = value
+      case "sse" where ["AES256", "aws:kms", "aws:kms:dsse"].contains(value):
+        bucket.encryption = value
+      case "sse-kms-key-id"
+      where !value.isEmpty && value.utf8.allSatisfy({ (0x21..<0x7f).contains($0) }):
+        bucket.kmsKeyID = value
       default:
         throw invalid(
           "the option \(pair.first ?? "") is unknown or invalid; there are endpoint=URL, region=NAME,"
-            + " addressing=path|virtual and ca-file=PATH")
+            + " addressing=path|virtual, ca-file=PATH, sse=AES256|aws:kms and sse-kms-key-id=ID")
       }
+    }
+    if bucket.kmsKeyID != nil, bucket.encryption?.hasPrefix("aws:kms") != true {
+      throw invalid("sse-kms-key-id needs sse=aws:kms")
     }
     place = .bucket(bucket)
   }

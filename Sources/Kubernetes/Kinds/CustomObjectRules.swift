@@ -23,6 +23,7 @@ public struct CustomObjectRules {
     if !content.isEmpty, let existing, rules.areInherited(content, by: object, from: existing) {
       content = []
     }
+    content += BackupScheduleRules.errors(in: object, replacing: existing, type)
     let errors = ObjectRules.errors(in: object, replacing: existing, type, schema) + content
     guard let expressions = schema.contents.rules else { return errors }
     guard errors.contains(where: { blocking.contains($0.reason) }) else {

@@ -40,10 +40,12 @@ extension Archive {
     do {
       let reader = ArchiveReader(RestorePlan(base: manifest), in: self)
       reader.progress = { _ in try checkCancelled() }
-      var found: UInt32 = 0
+      var (found, live) = (0 as UInt32, LiveHash())
       while let record = try reader.next() {
         found = CRC32C.checksum(record.stored, continuing: found)
+        live.add(record)
       }
+      manifest.liveHash = live.value
       guard found == checksum else {
         throw BackupFailure.damaged(manifest.dataName, "it is not what was uploaded")
       }

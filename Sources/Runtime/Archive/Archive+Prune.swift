@@ -6,7 +6,10 @@ public struct PrunePlan: Sendable {
   public let timeline: TimelineID
   public private(set) var backups: [BackupManifest] = []
   public private(set) var segments: [ArchiveSegment] = []
-  /// Manifests that cannot be read, and drill records. They go only with the whole timeline.
+  /// The IDs of full backups that cannot be used.
+  private var damaged: [String] = []
+  /// The new `ArchiveMark.floor`, if it changes.
+  fileprivate var floor: Revision?
   fileprivate var removesEverything = false
 
   /// The maximum number of backups that a job lets expire by time in one run, so that a clock far ahead does not
@@ -31,15 +34,43 @@ public struct PrunePlan: Sendable {
       let due =
         isGradual && policy.dependsOnTime ? Array(expired.prefix(Self.expiredAtOnce)) : expired
       backups += due
+      // The backups of a suspended schedule become single moments. Otherwise no segment would ever expire.
+      let age = (catalog.backups.last?.time.seconds ?? 0) - (group.last?.time.seconds ?? 0)
+      if policy.hasLapsed(age: age) { continue }
       starts += ([start] + [expired.dropFirst(due.count).first]).compactMap { $0?.position }
     }
-    if !starts.isEmpty {
-      segments = catalog.segments.filter { segment in starts.allSatisfy { $0.covers(segment.end) } }
+    guard let oldest = starts.map(\.revision).min() else { return }
+    segments = (catalog.segments + catalog.badSegments).filter { segment in
+      starts.allSatisfy { $0.covers(segment.end) }
     }
+    if catalog.markedFloor.map({ $0 < oldest }) ?? true {
+      floor = max(oldest, catalog.floor ?? oldest)
+    }
+
+    // A damaged backup may be repaired, so it stays as long as an older one of its schedule does.
+    let expired = Set(backups.map(\.id))
+    damaged = catalog.damaged.compactMap(\.manifest).filter { backup in
+      let kept = catalog.backups.first {
+        $0.origin.schedule == backup.origin.schedule && !expired.contains($0.id)
+      }
+      return backups.contains { $0.origin.schedule == backup.origin.schedule }
+        && backup.position.revision < min(oldest, kept?.position.revision ?? oldest)
+    }.map(\.id)
   }
 
   /// Selects one full backup. The segments stay, because an older backup may use them.
-  public init(_ backup: BackupManifest) { (timeline, backups) = (backup.timeline, [backup]) }
+  public init(backup id: String, in catalog: TimelineCatalog) {
+    (timeline, backups) = (catalog.timeline, catalog.backups.filter { $0.id == id })
+    if backups.isEmpty { damaged = [id] }
+    guard let old = catalog.floor else { return }
+    var rest = catalog
+    rest.backups.removeAll { $0.id == id }
+    let start = rest.ranges.first { $0.end.revision >= old }?.base.position.revision
+    if let start, start > old { floor = start }
+  }
+
+  /// The IDs of all full backups to delete.
+  public var backupIDs: [String] { damaged + backups.map(\.id) }
 
   /// Selects a whole timeline.
   public init(everythingIn catalog: TimelineCatalog) {
@@ -69,20 +100,51 @@ extension Archive {
 
   /// Deletes the objects of a plan. Manifests go first, so that an interruption leaves no backup that lacks its data.
   public func delete(_ plan: PrunePlan) throws {
-    func delete(_ names: [String]) throws {
-      for result in Self.concurrently(names, { [target] in try target.delete($0) }) {
-        try result.get()
-      }
+    let (timeline, full) = (plan.timeline, BackupManifest.directory(of: plan.timeline))
+    if !plan.removesEverything {
+      // A full target must remain prunable. Without the marks, the leader reports a loss.
+      try? add(
+        plan.backupIDs.map(ArchiveMark.deleted)
+          + [plan.floor.map(ArchiveMark.floor)].compactMap(\.self), to: timeline)
     }
-    try delete(plan.backups.map(\.name))
-    try delete(plan.backups.map(\.dataName) + plan.segments.map { $0.name(in: plan.timeline) })
+    try delete(plan.backupIDs.map { "\(full)/\($0).json" })
+    try delete(
+      plan.backupIDs.map { "\(full)/\($0).data" } + plan.segments.map { $0.name(in: timeline) })
     guard plan.removesEverything else { return }
     for directory in [
-      BackupManifest.directory(of: plan.timeline), DrillRecord.directory(of: plan.timeline),
+      full, ArchiveSegment.directory(of: timeline), DrillRecord.directory(of: timeline),
+      ArchiveMark.directory(of: timeline),
     ] {
-      try delete(target.list(directory, after: "").map { "\(directory)/\($0.name)" })
+      try delete(target.list(directory).map { "\(directory)/\($0.name)" })
       try target.abortUploads(in: directory, before: .max)
     }
+  }
+
+  package func delete(_ names: [String]) throws {
+    for result in concurrently(names, { [target] in try target.delete($0) }) { try result.get() }
+  }
+
+  /// Deletes the marks that no longer say anything.
+  package func deleteObsoleteMarks(in catalog: TimelineCatalog, now: WallTime) throws {
+    let (floor, losses) = (catalog.markedFloor, Set(catalog.losses.map(\.id)))
+    let obsolete = catalog.marks.filter { mark in
+      switch mark {
+      case .floor(let revision): revision != floor
+      case .deleted(let id): catalog.backupObjects[id + ".json"] == nil
+      case .bad(let name): catalog.backupObjects[name] == nil && !losses.contains(name)
+      case .loss(let id, let seconds):
+        !losses.contains(id) && seconds < now.seconds - Self.abandonedSeconds
+      case .withdrawn, .shared: false
+      }
+    }
+    try delete(obsolete.map { $0.name(in: catalog.timeline) })
+  }
+
+  /// Explains that deletions free no space, or returns nil if that is not known.
+  package var versioningWarning: String? {
+    guard target.isVersioned else { return nil }
+    return
+      "the bucket is versioned, so deletions free space only with a lifecycle rule for noncurrent versions (docs/backups.md)"
   }
 
   /// Deletes the data and the unfinished uploads of backups that were interrupted long ago.

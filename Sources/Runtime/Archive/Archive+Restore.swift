@@ -55,9 +55,7 @@ private struct NewestVersionBuffer {
   var isFull: Bool { byteCount >= Self.bytesMax }
 
   mutating func add(_ record: SnapshotRecord) {
-    // An undecodable record stays under the empty key, so that the restore reports it.
-    let key = (try? Record.decode(revision: record.revision, stored: record.stored))?.key
-    let old = records.updateValue(record, forKey: key ?? [])
+    let old = records.updateValue(record, forKey: record.storeKey)
     byteCount += record.stored.count + (old.map { -$0.stored.count } ?? 160)
   }
 
@@ -68,7 +66,7 @@ private struct NewestVersionBuffer {
 }
 
 extension Archive {
-  /// Passes a plan's state to `sink` as a snapshot file in etcd's format. It reads the objects twice.
+  /// Passes a plan's state to `sink` as a snapshot file in etcd's format, without history. It makes two passes.
   /// - Parameter progress: called with the stored bytes that have been read in both passes.
   /// - Returns: the snapshot's revision.
   public func export(
@@ -77,19 +75,30 @@ extension Archive {
   ) throws -> Revision {
     let (first, second) = (ArchiveReader(plan, in: self), ArchiveReader(plan, in: self))
     (first.progress, second.progress) = (progress, { try progress(plan.storedBytes + $0) })
-    var sizes: [(count: UInt32, isTombstone: Bool)] = []
+    typealias Entry = (revision: SubRevision, size: SnapshotRecordSize)
+    var (live, lastDeletion): ([Bytes: Entry], Entry?) = ([:], nil)
     while let record = try first.next() {
-      sizes.append((UInt32(record.stored.count), record.isTombstone))
+      let size = SnapshotRecordSize(
+        isTombstone: record.isTombstone, storedCount: record.stored.count)
+      live[record.storeKey] = record.isTombstone ? nil : (record.revision, size)
+      lastDeletion = record.isTombstone ? (record.revision, size) : nil
     }
-    var rest = sizes.makeIterator()
+    var kept = live.values.sorted { $0.revision < $1.revision }
+    // Tools take a snapshot's revision from its last record.
+    if let lastDeletion { kept.append(lastDeletion) }
+
+    var state = first.snapshotState
+    if !kept.isEmpty { state.compacted = first.revision }
+    var (sizes, records) = (kept.makeIterator(), kept.makeIterator())
     let writer = try SnapshotWriter(
-      state: first.snapshotState,
-      nextSize: {
-        rest.next().map {
-          SnapshotRecordSize(isTombstone: $0.isTombstone, storedCount: Int($0.count))
+      state: state, nextSize: { sizes.next()?.size },
+      nextRecord: {
+        guard let wanted = records.next()?.revision else { return nil }
+        while let record = try second.next() {
+          if record.revision == wanted { return record }
         }
-      },
-      nextRecord: second.next)
+        throw BackupFailure(description: "the archive changed during the export")
+      })
     try writer.write(to: sink)
     return first.revision
   }

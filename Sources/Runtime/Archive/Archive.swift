@@ -7,9 +7,9 @@ internal import Synchronization
 public struct Archive: Sendable {
   public let target: any BackupTarget
   public let keys: ArchiveKeys
-
+  package var cache: DownloadCache?
   /// The number of concurrent requests for small objects.
-  private static let parallelism = 8
+  package var parallelism = 8
 
   public init(_ target: any BackupTarget, keys: ArchiveKeys) {
     self.target = target
@@ -19,73 +19,8 @@ public struct Archive: Sendable {
   /// Makes names unique, so that no write depends on the storage's support for conditions.
   static func randomSuffix() -> String { String(UInt32.random(in: 1 << 28 ... .max), radix: 16) }
 
-  /// Returns the catalogs of all timelines that have objects, by the time of their newest data.
-  public func catalogs() throws -> [TimelineCatalog] {
-    let catalogs = try target.directories().compactMap(TimelineID.init).map { try catalog(of: $0) }
-    func time(_ catalog: TimelineCatalog) -> WallTime {
-      catalog.newestChain?.endTime ?? WallTime(nanoseconds: 0)
-    }
-    return catalogs.filter { !$0.isEmpty }.map { (time($0), $0) }.sorted { $0.0 < $1.0 }.map(\.1)
-  }
-
-  /// Lists a timeline, and reads its manifests.
-  /// - Parameter segments: which segments to list.
-  /// - Parameter known: manifests that need not be read again.
-  public func catalog(
-    of timeline: TimelineID, segments: SegmentSelection = .all, known: [BackupManifest] = []
-  ) throws -> TimelineCatalog {
-    var catalog = TimelineCatalog(timeline: timeline)
-    let directory = BackupManifest.directory(of: timeline)
-    let names = try target.list(directory, after: "").map(\.name)
-    func ids(_ ending: String) -> Set<String> {
-      Set(names.filter { $0.hasSuffix(ending) }.map { String($0.dropLast(ending.count)) })
-        .filter { BackupManifest.parse(id: $0) != nil }
-    }
-    let listed = ids(".json")
-    catalog.unfinished = ids(".data").subtracting(listed).sorted()
-    catalog.backups = known.filter { $0.timeline == timeline && listed.contains($0.id) }
-    let unread = listed.subtracting(catalog.backups.map(\.id)).sorted()
-    let contents = Self.concurrently(unread) { [target] in
-      try target.read("\(directory)/\($0).json", 0..<Int64(ArchiveLimits.manifestBytes))
-    }
-    for (id, content) in zip(unread, contents) {
-      do {
-        catalog.backups.append(try BackupManifest(content.get(), id: id, in: timeline))
-      } catch let failure as BackupFailure where failure.kind != .other {
-        // A manifest that is gone has just been pruned.
-        if failure.kind == .damaged {
-          catalog.damaged.append((BackupManifest.parse(id: id)?.revision ?? .zero, failure))
-        }
-      }
-    }
-    catalog.backups.sort {
-      ($0.position.revision, $0.position.index, $0.time) < (
-        $1.position.revision, $1.position.index, $1.time
-      )
-    }
-    catalog.drills = try target.list(DrillRecord.directory(of: timeline), after: "").compactMap(
-      DrillRecord.init
-    )
-    .sorted { $0.seconds < $1.seconds }
-    if segments == .none { return catalog }
-    let start =
-      segments == .all
-      ? nil : catalog.backups.last.map { ArchiveSegment.padded($0.position.revision) }
-    catalog.segments = try target.list(ArchiveSegment.directory(of: timeline), after: start ?? "")
-      .compactMap(ArchiveSegment.init)
-      .sorted {
-        ($0.start.revision, $0.start.index, $1.end.revision) < (
-          $1.start.revision, $1.start.index, $0.end.revision
-        )
-      }
-    return catalog
-  }
-
-  public enum SegmentSelection: Sendable {
-    case all
-    /// Those that end at or after the newest full backup.
-    case newest
-    case none
+  func read(_ name: String, _ range: Range<Int64>) throws -> Bytes {
+    try cache?.read(name, range, from: target) ?? target.read(name, range)
   }
 
   /// Plans a restore in the one timeline that has the point.
@@ -94,7 +29,20 @@ public struct Archive: Sendable {
   public func plan(
     to point: RestorePoint, in timeline: TimelineID? = nil, from backup: String? = nil
   ) throws -> RestorePlan {
+    let near = try catalogs(only: timeline, backup.map(CatalogScope.backup) ?? .near(point))
+    if let plan = try? Self.plan(to: point, among: near, from: backup) { return plan }
     let all = try catalogs(only: timeline)
+    do { return try Self.plan(to: point, among: all, from: backup) } catch {
+      // This reader may succeed where the leader failed, and it verifies every object anyway.
+      let marked = try all.map { try listing(of: $0.timeline, .all, previous: $0) }
+      guard let plan = try? Self.plan(to: point, among: marked, from: backup) else { throw error }
+      return plan
+    }
+  }
+
+  private static func plan(
+    to point: RestorePoint, among all: [TimelineCatalog], from backup: String?
+  ) throws -> RestorePlan {
     let outcomes = all.map { catalog in
       (catalog, Result { () throws(BackupFailure) in try catalog.plan(to: point, from: backup) })
     }
@@ -108,15 +56,6 @@ public struct Archive: Sendable {
     }
     throw BackupFailure(
       description: "\(reason):" + Self.describe(candidates.isEmpty ? all : candidates.map(\.0)))
-  }
-
-  /// Returns the catalog of a timeline, or of all timelines. Throws if there is none.
-  public func catalogs(only timeline: TimelineID?) throws -> [TimelineCatalog] {
-    let all = try timeline.map { [try catalog(of: $0)].filter { !$0.isEmpty } } ?? catalogs()
-    if !all.isEmpty { return all }
-    throw BackupFailure(
-      description: "\(target) has no backups\(timeline.map { " of the timeline \($0)" } ?? "")",
-      kind: .notFound)
   }
 
   /// Returns a line for each restorable range, each after a newline.
@@ -153,7 +92,7 @@ public struct Archive: Sendable {
   }
 
   /// Runs a blocking request for each item on a few threads, because the latency of object storage dominates.
-  static func concurrently<Item: Sendable, Output: Sendable>(
+  func concurrently<Item: Sendable, Output: Sendable>(
     _ items: [Item], _ body: @escaping @Sendable (Item) throws -> Output
   ) -> [Result<Output, any Error>] {
     let state = Mutex(
@@ -168,8 +107,8 @@ public struct Archive: Sendable {
         let result = Result { try body(items[index]) }
         state.withLock { state in
           state.results[index] = result
-          // After an outage or a refusal, the remaining requests would fail too.
-          guard case .failure(let error) = result, (error as? BackupFailure)?.kind != .notFound
+          // In an outage, the remaining requests would fail too.
+          guard case .failure(let error) = result, (error as? BackupFailure)?.isLoss != true
           else { return }
           for rest in items.indices.dropFirst(state.next) { state.results[rest] = result }
           state.next = items.count

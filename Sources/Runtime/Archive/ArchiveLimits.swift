@@ -8,6 +8,10 @@ public enum ArchiveLimits {
   public static let segmentBytes = 8 * 1024 * 1024
   /// The uncompressed size of a segment that a reader accepts, and of the leases, users and roles that it holds.
   public static let segmentBytesMax = 2 * 1024 * 1024 * 1024
+  /// The stored size up to which segments are merged into one.
+  public static let mergedSegmentBytes = 64 * 1024 * 1024
+  /// The number of full backups that a recovery searches for a deleted object.
+  public static let searchedBackups = 32
   public static let manifestBytes = 65_536
   /// The number of objects in one listing of a target.
   public static let listedObjects = 5_000_000

@@ -17,8 +17,7 @@ public final class ArchiveReader {
   private var object: ArchiveObjectReader
   /// The segment that `object` holds, or nil for the full backup.
   private var segment: ArchiveSegment?
-  private var unread: ArraySlice<ArchiveSegment>
-  private var fetched: ArraySlice<Result<Bytes, any Error>> = []
+  private var unread: SegmentQueue
   /// The position at the start of `object`, whose content up to there is a duplicate.
   private var position: ArchivePosition
   private var state = ArchivedState()
@@ -30,11 +29,9 @@ public final class ArchiveReader {
   private var (entryCount, recordCount, finishedBytes): (Int, Int64, Int64) = (0, 0, 0)
   private var isAtEnd = false
 
-  /// The number of segments that are fetched ahead, within the size of four chunks.
-  private static let fetchedMax = 64
-
   public init(_ plan: RestorePlan, in archive: Archive) {
-    (self.plan, self.archive, unread) = (plan, archive, plan.segments[...])
+    (self.plan, self.archive) = (plan, archive)
+    unread = SegmentQueue(plan.segments, of: plan.base.timeline, in: archive)
     let base = plan.base
     (position, revision, time) = (base.position, base.position.revision, base.time)
     object = ArchiveObjectReader(
@@ -138,31 +135,34 @@ public final class ArchiveReader {
     }
     finishedBytes += object.readBytes
     try progress(finishedBytes)
-    if fetched.isEmpty { fetchAhead() }
-    guard let next = unread.popFirst(), let start = fetched.popFirst() else {
+    if let next = try nextSegment() {
+      (segment, object) = (next.segment, next.object)
+    } else {
       isAtEnd = true
-      return
     }
-    segment = next
-    object = ArchiveObjectReader(
-      next.name(in: plan.base.timeline), byteCount: next.byteCount,
-      contentBytesMax: Int64(ArchiveLimits.segmentBytesMax), start: try start.get(), in: archive)
   }
 
-  private func fetchAhead() {
-    let chunk = ArchiveObjectReader.chunkBytes
-    var room = 4 * chunk
-    let batch = unread.prefix(Self.fetchedMax).prefix { segment in
-      room -= min(chunk, segment.byteCount)
-      return room >= 0
+  private func nextSegment() throws -> (segment: ArchiveSegment, object: ArchiveObjectReader)? {
+    do { return try unread.next() } catch let failure as BackupFailure
+      where failure.kind == .notFound
+    {
+      // The leader may have merged the segment since the plan was made.
+      let timeline = plan.base.timeline
+      var (end, rest) = (position, [ArchiveSegment]())
+      for segment in try archive.catalog(of: timeline, .backup(plan.base.id)).segments
+      where !end.covers(plan.end) {
+        guard let next = end.advanced(by: segment) else { continue }
+        rest.append(segment)
+        end = next
+      }
+      guard end.covers(plan.end) else { throw failure }
+      unread = SegmentQueue(rest, of: timeline, in: archive)
+      return try unread.next()
     }
-    fetched =
-      Archive.concurrently(Array(batch)) {
-        [target = archive.target, timeline = plan.base.timeline] in
-        $0.byteCount == 0
-          ? [] : try target.read($0.name(in: timeline), 0..<min(chunk, $0.byteCount))
-      }[...]
   }
+
+  /// The file name of the object that is being read.
+  package var fileName: String { unread.current?.fileName ?? plan.base.dataFileName }
 
   private func damaged(_ reason: String) -> BackupFailure { .damaged(object.name, reason) }
 }

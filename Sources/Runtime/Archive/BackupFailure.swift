@@ -7,11 +7,18 @@ public struct BackupFailure: Error, Hashable, Sendable, CustomStringConvertible 
     case notFound
     /// An object is truncated, altered or under another object's name.
     case damaged
+    /// The storage responds, but does not return an object.
+    case unreadable
+    /// The key file does not fit an object, which may be intact.
+    case wrongKey
     case other
   }
 
   public let description: String
   public let kind: Kind
+
+  /// Whether one object is lost, while the target works.
+  package var isLoss: Bool { kind != .other && kind != .wrongKey }
 
   public init(description: String, kind: Kind = .other) {
     self.description = description

@@ -13,6 +13,7 @@ final class MemoryTarget: BackupTarget {
   private let storage = Mutex<[String: Bytes]>([:])
   let description = "memory"
   let clockSkew: Int64 = 0
+  let isVersioned = false
 
   var objects: [String: Bytes] {
     get { storage.withLock { $0 } }
@@ -39,7 +40,7 @@ final class MemoryTarget: BackupTarget {
     return Bytes(bytes.dropFirst(Int(range.lowerBound)).prefix(range.count))
   }
 
-  func list(_ directory: String, after start: String) -> [TargetObject] {
+  func list(_ directory: String, after start: String, until end: String?) -> [TargetObject] {
     objects.filter { $0.key.hasPrefix(directory + "/") }.map {
       TargetObject(
         name: String($0.key.dropFirst(directory.count + 1)), byteCount: Int64($0.value.count))

@@ -47,6 +47,22 @@ extension RecoveryPlan {
     }
   }
 
+  /// Turns the written objects that a controller has deleted since into conflicts.
+  package mutating func confirm(in store: some WritableObjectStore) async throws(StoreFailure) {
+    let records = try await store.records(at: items.filter(\.isWritten).map(\.past.record.key))
+    let live = Dictionary(records.map { ($0.key, ObjectMetadata($0.value)) }) { first, _ in first }
+    for (index, item) in items.enumerated() where item.isWritten {
+      if let metadata = live[item.past.record.key], metadata?.uid == item.past.metadata?.uid,
+        metadata?.isDeleted != true
+      {
+        continue
+      }
+      items[index].action = .conflict(
+        "it was written, and a controller has deleted it again; restart kube-controller-manager or its operator, and repeat the command"
+      )
+    }
+  }
+
   private mutating func reread(_ batch: [Int], in store: some WritableObjectStore, givesUp: Bool)
     async throws(StoreFailure)
   {

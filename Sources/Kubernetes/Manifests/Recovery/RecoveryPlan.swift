@@ -1,6 +1,6 @@
 internal import APIMachinery
 internal import Documents
-internal import Primitives
+package import Primitives
 internal import Registry
 public import Serialization
 
@@ -42,12 +42,18 @@ public struct RecoveryPlan: Sendable {
   public internal(set) var items: [Item]
   /// What the user may have to repair by hand.
   public private(set) var notes: [String] = []
+  /// What is lost or left out, apart from the conflicts.
+  package private(set) var omissions: [String] = []
 
   private static let volumes = ResourceType.builtIn("persistentvolumes")
 
   /// Compares the objects that a search has found with the store.
   /// - Parameter overwrites: whether live objects that differ are replaced.
-  public init(_ search: RecoverySearch, in store: some WritableObjectStore, overwrites: Bool)
+  /// - Parameter membersDecrypt: whether the members are known to have the key of a value that is still encrypted.
+  public init(
+    _ search: RecoverySearch, in store: some WritableObjectStore, overwrites: Bool,
+    membersDecrypt: (StoredRecord) -> Bool
+  )
     async throws(StoreFailure)
   {
     items = search.objects.sorted { isOrdered($0.record.key, before: $1.record.key) }.map {
@@ -70,6 +76,7 @@ public struct RecoveryPlan: Sendable {
       items[index].live = live[items[index].past.record.key]
       items[index].action = Self.action(for: items[index], overwrites: overwrites)
     }
+    try await checkEncryption(search, in: store, membersDecrypt)
     checkContainers(live)
     if items.contains(where: { $0.isWritten && $0.past.type.isA(.services) }),
       var allocator = try await store.allocator()
@@ -79,11 +86,63 @@ public struct RecoveryPlan: Sendable {
       }
     }
     checkOwners(live, search.table)
-    notes =
-      volumeNotes(live)
-      + search.lostCRDs.sorted().map {
-        "the \($0) are left out, because their CRD is gone; name crd/\($0) too"
+    checkVolumes(live)
+    omissions += search.lostCRDs.sorted().map {
+      "the \($0) are left out, because their CRD is gone; name crd/\($0) too"
+    }
+  }
+
+  /// The keys of the owners that return with their UIDs, and of their dependents.
+  package var revivedOwnership: Set<Bytes> {
+    let revived = items.filter { item in
+      let live = item.live.flatMap { ObjectMetadata($0.value) }
+      return item.isWritten && live?.uid != item.past.metadata?.uid
+    }
+    let keys = Dictionary(revived.map { ($0.past.metadata?.uid ?? "", $0.past.record.key) }) {
+      first, _ in first
+    }
+    return Set(
+      items.flatMap { item -> [Bytes] in
+        let owners = (item.past.metadata?.owners ?? []).compactMap { keys[$0.uid] }
+        return owners.isEmpty ? [] : owners + [item.past.record.key]
+      })
+  }
+
+  /// Rejects values that the members could not read. One of them would fail every list of its kind.
+  private mutating func checkEncryption(
+    _ search: RecoverySearch, in store: some WritableObjectStore,
+    _ membersDecrypt: (StoredRecord) -> Bool
+  ) async throws(StoreFailure) {
+    let advice = "give an --encryption-provider-config that has its key"
+    for (index, item) in items.enumerated() where item.isWritten {
+      let record = item.past.record
+      if record.isEncrypted, case .encrypted(let key) = StoredValue(record.value),
+        !membersDecrypt(record)
+      {
+        items[index].action = .conflict("it cannot be decrypted (\(key)); \(advice)")
+        continue
       }
+      do throws(StoreFailure) { try await store.checkWriting(record.value, at: record.key) } catch {
+        if error.isFinal { throw error }
+        items[index].action = .conflict(error.message)
+      }
+    }
+    if items.contains(where: { $0.isWritten && $0.past.record.isEncrypted }) {
+      notes.append(
+        "without --encryption-provider-config, the owners and the deletionTimestamp of encrypted objects are not checked"
+      )
+    }
+
+    let undecided = search.undecided.subtracting(items.map(\.past.record.key))
+    let gone = undecided.subtracting(try await store.records(at: Array(undecided)).map(\.key))
+    for key in gone.sorted(by: { isOrdered($0, before: $1) }) {
+      guard let type = search.table.type(ofKey: key), let identity = type.identity(ofKey: key)
+      else { continue }
+      let place = identity.namespace.map { " in \($0)" } ?? ""
+      omissions.append(
+        "\(type.title(of: identity.name))\(place) is gone too and may belong here, but cannot be decrypted; \(advice)"
+      )
+    }
   }
 
   private static func action(for item: Item, overwrites: Bool) -> Action {
@@ -153,20 +212,25 @@ public struct RecoveryPlan: Sendable {
     }
   }
 
-  private func volumeNotes(_ live: [Bytes: StoredRecord]) -> [String] {
+  private mutating func checkVolumes(_ live: [Bytes: StoredRecord]) {
     let written = Set(items.filter(\.isWritten).map(\.past.record.key))
-    return items.filter(\.isWritten).compactMap { item in
-      guard let key = Self.volumeKey(of: item), !written.contains(key) else { return nil }
+    for item in items where item.isWritten {
+      guard let key = Self.volumeKey(of: item), !written.contains(key) else { continue }
       let volume =
         "\(Self.volumes.title(of: Self.volumes.identity(ofKey: key)?.name ?? "")) of \(item.title)"
       guard let object = live[key].map({ StoredValue($0.value).object ?? .emptyObject }) else {
-        return "\(volume) has been deleted, and probably its data too"
-      }
-      if object.string("spec", "claimRef", "uid") != item.past.metadata?.uid {
-        return "\(volume) is not bound to this claim"
+        omissions.append("\(volume) has been deleted, and probably its data too")
+        continue
       }
       let phase = object.string("status", "phase")
-      return phase == "Bound" ? nil : "\(volume) is \(phase); check that it is bound again"
+      if object.string("spec", "claimRef", "uid") != item.past.metadata?.uid {
+        omissions.append("\(volume) is not bound to this claim")
+      } else if phase != "Bound", object.string("spec", "persistentVolumeReclaimPolicy") != "Retain"
+      {
+        omissions.append("\(volume) is \(phase), and its reclaim policy deletes its data")
+      } else if phase != "Bound" {
+        notes.append("\(volume) is \(phase); check that it is bound again")
+      }
     }
   }
 

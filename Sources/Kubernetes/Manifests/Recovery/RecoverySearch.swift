@@ -40,6 +40,10 @@ public struct PastObject: Sendable {
   var namespace: String? { type.identity(ofKey: record.key)?.namespace }
 }
 
+extension StoredRecord {
+  var isEncrypted: Bool { value.starts(with: "k8s:enc:".utf8) }
+}
+
 /// Finds the objects to recover: those that a user selects, with their dependents and contents.
 public struct RecoverySearch {
   /// One object, or with a nil name all that match the filter.
@@ -64,6 +68,8 @@ public struct RecoverySearch {
   public private(set) var revisions: Set<Revision> = []
   /// The CRDs that no longer exist, and without which some custom resources cannot be recovered.
   private(set) var lostCRDs: Set<String> = []
+  /// The keys of encrypted objects that may match the filter, or have a recovered owner.
+  package private(set) var undecided: Set<Bytes> = []
   private(set) var table: ResourceTable
   private let filter: ((Value) -> Bool)?
   private var keys: Set<Bytes> = []
@@ -75,7 +81,7 @@ public struct RecoverySearch {
   /// Adds the missing objects as they were at a revision, or in the last state for nil.
   public mutating func addObjects(at revision: Revision?, in source: some PastStates) async throws {
     let records = try await source.records(at: missing.map(\.key), revision: revision) { _ in true }
-    let roots = records.compactMap(selected).filter { $0.metadata?.isDeleted != true }
+    let roots = records.compactMap { selected($0) }.filter { $0.metadata?.isDeleted != true }
     try await add(roots.map { ($0, revision) }, in: source)
     updateMissing()
   }
@@ -96,17 +102,19 @@ public struct RecoverySearch {
     }
     .filter { $0.object.isNamed || alive[$0.object.record.key] == nil }.sorted { $0.last < $1.last }
     let survivors =
-      source.isBackup ? alive.values.filter { deleted[$0.key] == nil }.compactMap(selected) : []
+      source.isBackup
+      ? alive.values.filter { deleted[$0.key] == nil }.compactMap { selected($0) } : []
     try await add(roots.map { ($0.object, $0.last) }, in: source)
     try await add(survivors.map { ($0, nil) }, in: source)
     updateMissing()
   }
 
-  private func selected(_ record: StoredRecord) -> PastObject? {
+  private mutating func selected(_ record: StoredRecord) -> PastObject? {
     let selection = missing.first {
       $0.name == nil ? record.key.starts(with: $0.key) : record.key == $0.key
     }
     guard let selection, selection.type.identity(ofKey: record.key) != nil else { return nil }
+    if filter != nil, record.isEncrypted { undecided.insert(record.key) }
     if let filter, StoredValue(record.value).object.map(filter) != true { return nil }
     var object = PastObject(record, of: selection.type)
     object.isNamed = selection.name != nil
@@ -157,6 +165,7 @@ public struct RecoverySearch {
       }
     }
     for root in rest { found += state.take(of: root.object) }
+    undecided.formUnion(state.encrypted)
     for object in found {
       if table.type(ofKey: object.record.key) == nil {
         lostCRDs.insert(object.type.qualifiedName)

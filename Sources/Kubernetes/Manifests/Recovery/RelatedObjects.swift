@@ -15,6 +15,8 @@ struct RelatedObjects {
   private var objects: [Bytes: PastObject] = [:]
   /// The keys that have been in each container, or had each owner's UID.
   private var members: [String: Set<Bytes>] = [:]
+  /// The objects outside the containers whose owners are unknown, because they are encrypted.
+  private(set) var encrypted: Set<Bytes> = []
 
   init(to roots: [PastObject], in table: ResourceTable) {
     let types = table.types.filter(Self.isRecovered)
@@ -45,7 +47,8 @@ struct RelatedObjects {
     else { return nil }
     let own = ["namespace/" + (identity.namespace ?? ""), "crd/" + type.qualifiedName].filter(
       containers.contains)
-    return own.isEmpty && !ObjectMetadata.mayAffectDeletion(record.value) ? nil : (type, own)
+    return own.isEmpty && !record.isEncrypted && !ObjectMetadata.mayAffectDeletion(record.value)
+      ? nil : (type, own)
   }
 
   func isCandidate(_ record: StoredRecord) -> Bool { place(of: record) != nil }
@@ -54,6 +57,11 @@ struct RelatedObjects {
   mutating func apply(_ record: StoredRecord) {
     objects[record.key] = nil
     guard let (type, containers) = place(of: record) else { return }
+    if containers.isEmpty, record.isEncrypted,
+      scope.contains(where: { record.key.starts(with: $0) })
+    {
+      encrypted.insert(record.key)
+    }
     let object = PastObject(record, of: type)
     if object.metadata?.isDeleted == true { return }
     objects[record.key] = object

@@ -40,7 +40,8 @@ struct ArchiveOptions: ParsableArguments {
     var keys = try ArchiveKeys(path: keyFile ?? environment["KEELSON_BACKUP_KEY_FILE"])
     keys.allowsUnencrypted = allowUnencrypted
     return Archive(
-      try url.open(environment: environment) { TerminationSignals.hasArrived }, keys: keys)
+      AnnouncingTarget(try url.open(environment: environment) { TerminationSignals.hasArrived }),
+      keys: keys)
   }
 
   func timelineID() throws(Failure) -> TimelineID? {
@@ -104,5 +105,12 @@ extension RestorePoint {
 }
 
 extension Archive {
+  /// The archive with a cache in TMPDIR, so that several passes download each object once.
+  var caching: Archive {
+    var archive = self
+    archive.cache = DownloadCache(directory: Session.environment["TMPDIR"] ?? "/tmp")
+    return archive
+  }
+
   func warnOfClock() { if let clockWarning { Output.writeError("warning: \(clockWarning)\n") } }
 }

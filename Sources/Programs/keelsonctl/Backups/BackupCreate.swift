@@ -32,7 +32,7 @@ struct BackupCreate: AsyncParsableCommand {
         "the store has no timeline, which all members of this release give it; use 'snapshot save'")
     }
     // Fail before the download if the target is unusable.
-    let others = try opened.catalog(of: timeline, segments: .none).backups
+    let others = try opened.catalog(of: timeline, .near(.latest)).backups
     opened.warnOfClock()
     if opened.keys.writingKeyID.isEmpty, others.last?.keyID.isEmpty == false,
       !archive.allowUnencrypted

@@ -1,6 +1,7 @@
 internal import Archive
 internal import ArgumentParser
 internal import Primitives
+internal import SnapshotFile
 
 struct BackupExport: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -8,7 +9,7 @@ struct BackupExport: AsyncParsableCommand {
     abstract: "Writes a state from a backup target to a snapshot file, which etcdutl reads.",
     usage: "keelsonctl backup export --target <url> [options] <filename>",
     discussion: """
-      The file is neither compressed nor encrypted.
+      The file has no history, and is neither compressed nor encrypted.
 
       Example:
         keelsonctl backup export --target s3://backups/prod --key-file key backup.db
@@ -38,9 +39,10 @@ struct BackupExport: AsyncParsableCommand {
         try TerminationSignals.check()
         meter.show(bytes, of: 2 &* plan.storedBytes)
       }
-      revision = try archive.export(plan, progress: progress, to: file.write)
+      revision = try archive.caching.export(plan, progress: progress, to: file.write)
     }
     try file.finish()
+    try SnapshotReader(FileAccess(path: file.partPath)).forEachRecord { _ in true }
     try file.publish(as: name)
     Output.write("Snapshot of revision \(revision) saved at \(path)\n")
   }

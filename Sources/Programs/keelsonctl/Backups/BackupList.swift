@@ -11,7 +11,8 @@ struct BackupList: AsyncParsableCommand {
     abstract: "Shows the full backups in a target, and the times that can be restored.",
     usage: "keelsonctl backup list --target <url> [options]",
     discussion: """
-      The command needs no key. A range ends with its last change: an idle store uploads nothing.
+      The command needs no key. A range ends with its last change: an idle store uploads nothing. \
+      Ranges leave out what is missing, and what the leader could not read. 'backup verify' reads everything.
 
       Example:
         keelsonctl backup list --target s3://backups/prod -w json

@@ -59,7 +59,7 @@ struct BackupPrune: AsyncParsableCommand {
     if all, archive.timeline == nil { throw Failure.badArguments("--all needs --timeline") }
     let opened = try archive.open()
     let catalogs = try opened.catalogs(only: archive.timelineID()).filter {
-      backup == nil || $0.backups.contains { $0.id == backup }
+      backup == nil || $0.backupObjects["\(backup ?? "").json"] != nil
     }
     guard let catalog = catalogs.first else {
       throw Failure(.error, "there is no full backup \(backup ?? "")")
@@ -74,27 +74,44 @@ struct BackupPrune: AsyncParsableCommand {
       if let warning = opened.clockWarning {
         throw Failure(.error, "nothing was deleted, because \(warning)")
       }
+      if catalog.drills.last?.hasPassed == false || catalog.marks.contains(.shared) {
+        let reason =
+          catalog.marks.contains(.shared)
+          ? "two stores have written this timeline" : "the last restore drill failed"
+        throw Failure(
+          .error, "nothing was deleted, because \(reason); --backup and --all still delete")
+      }
       plan = PrunePlan(catalog, policies: ["": policy], fallback: "", isGradual: false)
-    } else if let named = catalog.backups.first(where: { $0.id == backup }) {
-      guard catalog.canSpare(named) else {
+    } else if let backup {
+      if let named = catalog.backups.first(where: { $0.id == backup }), !catalog.canSpare(named) {
         throw Failure(
           .error,
           "the newest state cannot be restored without \(named.id): create another backup first, or delete the timeline with --all"
         )
       }
-      plan = PrunePlan(named)
+      plan = PrunePlan(backup: backup, in: catalog)
     }
-    for backup in plan.backups { Output.write("- \(backup.id)\n") }
+    for id in plan.backupIDs { Output.write("- \(id)\n") }
     let summary =
-      "\(counted(plan.backups.count, "full backup")) and \(counted(plan.segments.count, "segment")), \(ByteCount.text(plan.byteCount))"
+      "\(counted(plan.backupIDs.count, "full backup")) and \(counted(plan.segments.count, "segment")), \(ByteCount.text(plan.byteCount))"
     if dryRun { return Output.write("would delete \(summary)\n") }
-    if !yes, all || plan.byteCount > 0 { try Confirmation.ask("Delete \(summary)?") }
+    if !yes, policy == nil || !plan.backupIDs.isEmpty || plan.byteCount > 0 {
+      try Confirmation.ask("Delete \(summary)?")
+    }
     try opened.delete(plan)
     if policy != nil {
       try opened.deleteAbandoned(
         in: catalog, now: WallTime(nanoseconds: PastTime.now.saturatingNanoseconds))
     }
+    let rest = try opened.catalog(of: catalog.timeline, previous: catalog)
+    guard plan.backupIDs.allSatisfy({ rest.backupObjects[$0 + ".data"] == nil }),
+      Set(rest.segments).isDisjoint(with: plan.segments)
+    else {
+      throw Failure(
+        .error, "\(opened.target) accepted the deletions, but still lists some of the objects")
+    }
     Output.write("deleted \(summary)\n")
+    if let warning = opened.versioningWarning { Output.writeError("warning: \(warning)\n") }
   }
 
   private func policy() throws(Failure) -> RetentionPolicy? {

@@ -44,7 +44,7 @@ struct BackupRestore: AsyncParsableCommand {
       result = try reader.restore(to: member.directory, options: options)
     } catch  where TerminationSignals.hasArrived {
       throw TerminationSignals.interruption
-    } catch let failure as BackupFailure where failure.kind != .other {
+    } catch let failure as BackupFailure where failure.isLoss {
       // The segment that holds the current revision may have more of it.
       let isPastBackup = reader.revision > plan.base.position.revision.next
       let hint =

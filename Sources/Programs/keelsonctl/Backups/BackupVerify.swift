@@ -35,9 +35,12 @@ struct BackupVerify: AsyncParsableCommand {
       if backup == nil { catalog.problems.forEach(report) }
       for (index, base) in catalog.backups.enumerated() where backup == nil || backup == base.id {
         count += 1
-        let next = catalog.backups[index...].dropFirst().first
-        let plan = catalog.chain(from: base).stopping(
-          at: next.map { .revision($0.position.revision) } ?? .latest)
+        let plan = catalog.interval(from: index)
+        let gaps = backup == nil ? [] : catalog.losses.filter { $0.gapStart == plan.end.revision }
+        if backup != nil, let gap = catalog.gap(after: plan), plan.point == .latest || !gaps.isEmpty
+        {
+          report(gap)
+        }
         let (reader, meter) = (ArchiveReader(plan, in: opened), ProgressMeter())
         reader.progress = { meter.show($0, of: plan.storedBytes) }
         let outcome = Result { while try reader.next() != nil {} }
@@ -57,11 +60,11 @@ struct BackupVerify: AsyncParsableCommand {
       }
     }
     opened.warnOfClock()
-    if let backup, count == 0 { throw Failure(.error, "there is no full backup \(backup)") }
+    if let backup, count == 0 { throw Failure(.error, "there is no usable full backup \(backup)") }
     if problems > 0 { throw Failure(.error, "\(counted(problems, "problem")) in \(opened.target)") }
   }
 
   private func wasPruned(_ backup: BackupManifest, in archive: Archive) throws -> Bool {
-    try !archive.catalog(of: backup.timeline, segments: .none).backups.contains(backup)
+    try !archive.catalog(of: backup.timeline, .backup(backup.id)).backups.contains(backup)
   }
 }

@@ -24,6 +24,7 @@ struct KeyUsage {
   private let keys: EncryptionKeys
   private var uses: [String: Uses]
   private var hasBackups = false
+  private var unread: [String] = []
 
   init(_ keys: EncryptionKeys) {
     self.keys = keys
@@ -51,10 +52,10 @@ struct KeyUsage {
   /// Reads each full backup, and the changes up to the next one.
   mutating func add(_ archive: Archive, only timeline: TimelineID?) throws {
     for catalog in try archive.catalogs(only: timeline) {
-      let ends =
-        catalog.backups.dropFirst().map { RestorePoint.revision($0.position.revision) } + [.latest]
-      for (backup, end) in zip(catalog.backups, ends) {
-        let states = BackupStates(catalog.chain(from: backup).stopping(at: end), in: archive)
+      // Otherwise the report would call a key unneeded without having read these.
+      unread += catalog.damaged.map(\.id) + catalog.badSegments.map(\.fileName)
+      for (index, backup) in catalog.backups.enumerated() {
+        let states = BackupStates(catalog.interval(from: index), in: archive)
         try add(states, as: "\(backup.time.text) in timeline \(catalog.timeline)")
       }
     }
@@ -101,6 +102,7 @@ struct KeyUsage {
       lines += ["\(name): \(verdict)"] + places.map { "  " + $0 }
     }
     if lines.isEmpty { lines.append("Every value has its current key.") }
+    lines += unread.map { "Not checked, because it cannot be read: \($0)" }
     if !hasBackups {
       lines.append(
         "No backup was checked. Earlier ones need the old keys; --target and --snapshot check them."

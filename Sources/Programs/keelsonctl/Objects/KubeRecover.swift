@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import Archive
 internal import ArgumentParser
 internal import Documents
+internal import Encryption
 internal import Environment
 internal import KeelsonClient
 internal import Manifests
@@ -24,7 +25,8 @@ struct KubeRecover: AsyncParsableCommand {
 
       It uses the store's history since the last compaction. For older states, give --target or \
       --snapshot. The objects are written as they were stored, without admission. If an object \
-      cannot be recovered, the command writes the others, and the exit code is 1.
+      cannot be recovered, the command writes the others, and the exit code is 1. If owners return with \
+      their dependents, restart kube-controller-manager first: the command refuses otherwise.
 
       Example:
         keelsonctl kube recover namespace/shop
@@ -59,6 +61,9 @@ struct KubeRecover: AsyncParsableCommand {
   @Flag(help: "Replace live objects that differ.")
   var overwrite = false
 
+  @Flag(help: "Write even if kube-controller-manager may delete the objects again.")
+  var force = false
+
   @Flag(help: "Also show the contents of the objects that are created.")
   var diff = false
 
@@ -76,6 +81,8 @@ struct KubeRecover: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   private static let olderStates = "; add --target or --snapshot"
+  /// How long controllers get to react before the written objects are read again.
+  private static let settleTime = Duration.seconds(2)
 
   func run() async throws {
     try scope.check()
@@ -95,21 +102,34 @@ struct KubeRecover: AsyncParsableCommand {
       var search = try await newSearch(in: store)
       let source = try await fill(&search, store)
       if let lost = search.missing.first(where: { $0.name != nil })
-        ?? (search.objects.isEmpty ? search.missing.first : nil)
+        ?? (search.objects.isEmpty && search.undecided.isEmpty ? search.missing.first : nil)
       {
         throw notFound(lost, in: source)
       }
-      var plan = try await RecoveryPlan(search, in: store, overwrites: overwrite)
+      // The members have a local key that they wrote with, unless their keys have changed since.
+      let isOwnHistory = snapshot == nil && archive.target == nil && store.keys.prefix.isStandard
+      let keysSince =
+        isOwnHistory ? (try? await client.get(EncryptionRecord.key))?.modRevision : nil
+      var plan = try await RecoveryPlan(search, in: store, overwrites: overwrite) { record in
+        keysSince.map { $0 < record.modRevision } == true
+          && !EncryptionKeys.keyName(of: record.value).hasPrefix("kms:")
+      }
       let revisions = search.revisions.sorted().map(\.description)
       let span = revisions.count > 1 ? " at revisions \(revisions[0]) to " : " at revision "
       Output.write("From \(source)\(revisions.last.map { span + $0 } ?? ""):\n")
       show(plan)
       let count = plan.items.count(where: \.isWritten)
+      let ownership = plan.revivedOwnership
+      if !force, try await ControllerManagerCheck(store: store).remembersDeletion(of: ownership) {
+        throw Failure(.error, ControllerManagerCheck.advice)
+      }
       if count > 0, !dryRun {
         if !yes { try Confirmation.ask("Recover \(counted(count, "object"))?") }
         let planned = plan.items.map(\.action)
         try await plan.execute(
           in: store, at: RequestStamp(seconds: WallClock.seconds, random: .random(in: 0 ... .max)))
+        try await Task.sleep(for: Self.settleTime)
+        try await plan.confirm(in: store)
         for (item, action) in zip(plan.items, planned) where item.action != action {
           Output.write(line(item))
         }
@@ -184,14 +204,18 @@ struct KubeRecover: AsyncParsableCommand {
   private func fill(
     _ search: inout RecoverySearch, fromArchiveAt point: RestorePoint, _ store: KeelsonStore
   ) async throws -> String {
-    let opened = try archive.open()
+    let opened = try archive.open().caching
+    let scope: CatalogScope =
+      point == .latest ? .newest(ArchiveLimits.searchedBackups) : .near(point)
     func states(_ plan: RestorePlan) -> some PastStates {
       DecryptedStates(BackupStates(plan, in: opened), store.keys)
     }
-    let own = try await ArchiveOptions.timeline(of: store.client).map { try opened.catalog(of: $0) }
+    let own = try await ArchiveOptions.timeline(of: store.client).map {
+      try opened.catalog(of: $0, scope)
+    }
     let catalogs =
       try own.flatMap { $0.isEmpty || archive.timeline != nil ? nil : [$0] }
-      ?? opened.catalogs(only: archive.timelineID())
+      ?? opened.catalogs(only: archive.timelineID(), scope)
     guard catalogs.count == 1, let catalog = catalogs.first else {
       throw Failure(
         .error,
@@ -205,10 +229,8 @@ struct KubeRecover: AsyncParsableCommand {
       )
     }
     if point != .latest {
-      try await search.addObjects(at: nil, in: states(catalog.plan(to: point)))
+      try await search.addObjects(at: nil, in: states(opened.plan(to: point, in: catalog.timeline)))
     } else {
-      // Go back one full backup at a time until the named objects turn up.
-      var end = RestorePoint.latest
       if search.missing.contains(where: { $0.name == nil }), catalog.backups.count > 1,
         let newest = catalog.backups.last
       {
@@ -216,11 +238,25 @@ struct KubeRecover: AsyncParsableCommand {
           "note: for objects that were deleted before \(newest.time.text), give their names or --at\n"
         )
       }
-      for backup in catalog.backups.reversed()
-      where end == .latest || search.missing.contains(where: { $0.name != nil }) {
-        try await search.addDeletedObjects(
-          in: states(catalog.chain(from: backup).stopping(at: end)))
-        end = .revision(backup.position.revision)
+      // Go back one full backup at a time until the named objects turn up.
+      var gap: String?
+      for index in catalog.backups.indices.reversed() {
+        let (plan, count) = (catalog.interval(from: index), search.objects.count)
+        gap = gap ?? catalog.gap(after: plan)
+        try await search.addDeletedObjects(in: states(plan))
+        if let gap, search.objects.count > count {
+          let revision = search.revisions.min() ?? plan.end.revision
+          throw Failure(
+            .error,
+            "nothing was written, because a later version may be lost: \(gap). --revision \(revision) takes the last known one"
+          )
+        }
+        if !search.missing.contains(where: { $0.name != nil }) { break }
+      }
+      if let gap { Output.writeError("warning: \(gap)\n") }
+      if search.missing.contains(where: { $0.name != nil }), let oldest = catalog.backups.first {
+        Output.writeError(
+          "note: the search went back to \(oldest.time.text); --at selects any other time\n")
       }
     }
     return "timeline \(catalog.timeline) of \(opened.target)"
@@ -247,6 +283,7 @@ struct KubeRecover: AsyncParsableCommand {
       Output.write(line(item))
       if item.action == .overwrite || diff { Output.write(item.difference) }
     }
+    for omission in plan.omissions { Output.write("! \(TerminalText.printable(omission))\n") }
     for note in plan.notes { Output.write("note: \(TerminalText.printable(note))\n") }
   }
 
@@ -273,6 +310,9 @@ struct KubeRecover: AsyncParsableCommand {
     if conflicts > 0 {
       throw Failure(
         .error, "\(counted(conflicts, "object")) cannot be recovered: see the lines with !")
+    }
+    if !plan.omissions.isEmpty {
+      throw Failure(.error, "the recovery is incomplete: see the lines with !")
     }
   }
 }

@@ -31,8 +31,13 @@ public struct ArchivePosition: Hashable, Sendable {
     else {
       return nil
     }
-    var next = segment.end.revision > revision ? segment.end : self
-    next.index = max(index, segment.end.index)
+    return joined(with: segment.end)
+  }
+
+  /// Returns the first position that covers both.
+  package func joined(with other: ArchivePosition) -> ArchivePosition {
+    var next = other.revision > revision ? other : self
+    next.index = max(index, other.index)
     return next
   }
 }

@@ -30,6 +30,8 @@ public struct BackupManifest: Hashable, Sendable {
   public internal(set) var storedBytes: Int64 = 0
   public internal(set) var contentBytes: Int64 = 0
   public internal(set) var recordCount: Int64 = 0
+  /// The `LiveHash` of its records. Earlier releases wrote none.
+  package internal(set) var liveHash: UInt32?
 
   private static let format: Int64 = 1
 
@@ -76,6 +78,7 @@ public struct BackupManifest: Hashable, Sendable {
     keyID = try string("key")
     (storedBytes, contentBytes) = (try number("storedBytes"), try number("contentBytes"))
     recordCount = try number("records")
+    liveHash = json["liveHash"]?.integerValue.flatMap { UInt32(exactly: $0) }
     guard let stamp = Timestamp(json.string("time")), let parts = Self.parse(id: id),
       (0..<Int64.max / 2_000_000_000).contains(stamp.seconds), stamp.seconds == parts.seconds,
       parts.revision == position.revision, json.string("id") == id,
@@ -96,12 +99,13 @@ public struct BackupManifest: Hashable, Sendable {
       "contentBytes": .integer(contentBytes),
       "records": .integer(recordCount),
     ])
-    return json.indentedJSON + [0x0a]
+    return json.with("liveHash", liveHash.map { .integer(Int64($0)) }).indentedJSON + [0x0a]
   }
 
   static func directory(of timeline: TimelineID) -> String { "\(timeline)/full" }
 
   var name: String { "\(Self.directory(of: timeline))/\(id).json" }
+  package var dataFileName: String { id + ".data" }
   var dataName: String { "\(Self.directory(of: timeline))/\(id).data" }
 
   /// Returns the Unix time and the revision in an ID, or nil if it is not one.

@@ -45,16 +45,11 @@ public struct RestorePlan: Sendable {
     }
     return plan
   }
-
-  /// The restorable range, for messages.
-  public var summary: String {
-    "revisions \(base.position.revision) to \(end.revision), \(base.time.text) to \(endTime.text)"
-  }
 }
 
 extension TimelineCatalog {
   /// How far the times of later segments may go back before a clock counts as having been reset.
-  private static let clockTolerance = Duration.seconds(2)
+  static let clockTolerance = Duration.seconds(2)
 
   /// Plans a restore.
   /// - Parameter backup: the ID of the full backup to start from, or nil for the best one.
@@ -65,7 +60,9 @@ extension TimelineCatalog {
     var catalog = self
     if let backup { catalog.backups = backups.filter { $0.id == backup } }
     guard let newest = catalog.newestChain else {
-      if let first = damaged.first, backup == nil { throw first.failure }
+      if let first = damaged.first(where: { backup == nil || $0.id == backup }) {
+        throw first.failure
+      }
       throw BackupFailure(
         description: "there is no full backup\(backup.map { " \($0)" } ?? "")", kind: .notFound)
     }
@@ -87,11 +84,17 @@ extension TimelineCatalog {
       throw BackupFailure(
         description: "revision \(revision) is not in the archive", kind: .notFound)
     case .time(let time):
-      guard let base = catalog.backups.last(where: { $0.time <= time }) else {
+      // Ranges are printed in whole milliseconds.
+      func isReached(_ backup: BackupManifest) -> Bool {
+        backup.time.earlier(by: .milliseconds(1)) < time
+      }
+      guard let base = catalog.backups.last(where: isReached) else {
         throw BackupFailure(description: "\(time.text) is before the first backup", kind: .notFound)
       }
       let whole = chain(from: base)
-      if whole.endTime <= time { try checkComplete(whole, to: time.text) }
+      if !catalog.ranges.contains(where: { isReached($0.base) && time <= $0.endTime }) {
+        try checkComplete(whole, to: time.text)
+      }
       let plan = whole.stopping(at: point)
       let limit = time.earlier(by: Self.clockTolerance)
       if let later = whole.segments.dropFirst(plan.segments.count).last(where: { $0.time < limit })
@@ -105,11 +108,17 @@ extension TimelineCatalog {
     }
   }
 
+  /// Returns why the changes right after a plan are missing, or nil if they exist or the store made none.
+  package func gap(after plan: RestorePlan) -> String? {
+    if case .revision(let wanted) = plan.point, plan.end.revision >= wanted { return nil }
+    let later = backups.first { $0.position.revision > plan.end.revision }
+    return later.map { "the archive has a gap until the full backup of \($0.time.text)" }
+      ?? obstacle(after: plan.end)
+  }
+
   /// Throws if the store changed after the end of a chain.
   private func checkComplete(_ plan: RestorePlan, to goal: String) throws(BackupFailure) {
-    let later = backups.first { $0.position.revision > plan.end.revision }
-    let gap = later.map { "the archive has a gap until the full backup of \($0.time.text)" }
-    guard let reason = gap ?? obstacle(after: plan.end) else { return }
+    guard let reason = gap(after: plan) else { return }
     throw BackupFailure(
       description: "\(goal) cannot be restored: \(reason). The last state before that is of"
         + " \(plan.endTime.text): use --to-revision \(plan.end.revision)")

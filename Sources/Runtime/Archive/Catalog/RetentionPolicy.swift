@@ -13,6 +13,8 @@ public struct RetentionPolicy: Sendable {
   public var weekly = 0
   /// Returns the seconds by which local time is ahead of UTC at a Unix time. Days and weeks are local.
   public var utcOffset: @Sendable (Int64) -> Int64 = { _ in 0 }
+  /// For a suspended schedule, the seconds that it had between two backups.
+  public var suspendedPeriod: Int64?
 
   /// The number of backups that rules of time never reduce a schedule below, so that a wrong clock leaves a choice.
   private static let countMin = 3
@@ -37,6 +39,12 @@ public struct RetentionPolicy: Sendable {
       }
     }
     return true
+  }
+
+  /// Whether a schedule's newest backup would have expired by now, had the schedule not been suspended.
+  func hasLapsed(age: Int64) -> Bool {
+    guard let suspendedPeriod, !keepsAll else { return false }
+    return age > seconds && age / Int64(max(1, count)) > suspendedPeriod
   }
 
   /// Selects among one schedule's backups, which are oldest first.

@@ -4,12 +4,17 @@ public import Primitives
 /// The objects of one timeline in a target.
 public struct TimelineCatalog: Sendable {
   public let timeline: TimelineID
-  /// The full backups, oldest first. Revisions give the order, because a clock may have been wrong.
+  /// The usable full backups, oldest first. Revisions give the order, because a clock may have been wrong.
   public internal(set) var backups: [BackupManifest] = []
-  /// The segments, by their start.
+  /// The usable segments, by their start.
   public internal(set) var segments: [ArchiveSegment] = []
-  /// The manifests that cannot be used, with the revisions in their names.
-  public internal(set) var damaged: [(revision: Revision, failure: BackupFailure)] = []
+  /// The full backups that cannot be used.
+  package internal(set) var damaged: [DamagedBackup] = []
+  /// The segments that are marked as bad.
+  package internal(set) var badSegments: [ArchiveSegment] = []
+  package internal(set) var marks: Set<ArchiveMark> = []
+  /// The listed manifests and data objects, by file name.
+  package internal(set) var backupObjects: [String: TargetObject] = [:]
   /// The IDs of data objects without a listed manifest: backups that are running or were interrupted.
   var unfinished: [String] = []
   /// The recorded restore drills, oldest first.
@@ -17,65 +22,35 @@ public struct TimelineCatalog: Sendable {
 
   public var isEmpty: Bool { backups.isEmpty && segments.isEmpty && damaged.isEmpty }
 
-  /// Returns a full backup with all the segments that continue it.
-  public func chain(from base: BackupManifest) -> RestorePlan {
-    var plan = RestorePlan(base: base)
-    for segment in segments { plan.append(segment) }
-    return plan
-  }
-
-  /// The chain that reaches furthest, from the newest full backup that allows it.
-  public var newestChain: RestorePlan? {
-    backups.reversed().map(chain).max {
-      ($0.end.revision, $0.end.index) < ($1.end.revision, $1.end.index)
+  /// Returns the catalog without the objects that are marked as bad.
+  func excludingBad() -> TimelineCatalog {
+    var catalog = self
+    for backup in backups where marks.contains(.bad(backup.dataFileName)) {
+      catalog.backups.removeAll { $0.id == backup.id }
+      catalog.damaged.append(DamagedBackup(backup, .damaged(backup.dataName, Self.badReason)))
     }
-  }
-
-  /// Returns whether the newest state can be restored without a full backup.
-  public func canSpare(_ backup: BackupManifest) -> Bool {
-    guard let end = newestChain?.end else { return false }
-    return backups.contains { $0 != backup && chain(from: $0).end.covers(end) }
-  }
-
-  /// The ranges in which every revision can be restored, oldest first.
-  public var ranges: [RestorePlan] {
-    var ranges: [RestorePlan] = []
-    for base in backups where ranges.last.map({ $0.end.revision < base.position.revision }) ?? true
-    {
-      ranges.append(chain(from: base))
+    catalog.badSegments = segments.filter { marks.contains(.bad($0.fileName)) }
+    if !catalog.badSegments.isEmpty {
+      catalog.segments.removeAll { marks.contains(.bad($0.fileName)) }
     }
-    return ranges
+    return catalog
   }
 
-  /// The furthest position of any object, even of one that no chain reaches.
-  public var furthest: ArchivePosition? {
-    (backups.map(\.position) + segments.map(\.end)).max { $0.revision < $1.revision }
-  }
+  static let badReason = "the leader could not read it"
+}
 
-  /// The damaged manifests, and what keeps the newest changes from being restored.
-  public var problems: [String] {
-    var problems = damaged.map(\.failure.description)
-    if let problem = newestChain.flatMap({ obstacle(after: $0.end) }), !problems.contains(problem) {
-      problems.append(problem)
-    }
-    return backups.isEmpty && problems.isEmpty
-      ? ["timeline \(timeline) has no full backup"] : problems
-  }
+package struct DamagedBackup: Sendable {
+  package let id: String
+  let revision: Revision
+  let failure: BackupFailure
+  /// Nil if the manifest itself cannot be read.
+  package let manifest: BackupManifest?
+}
 
-  /// Returns why the archive's newest data cannot be reached from `end`, or nil if nothing follows it.
-  func obstacle(after end: ArchivePosition) -> String? {
-    if let manifest = damaged.last(where: { $0.revision > end.revision }) {
-      return manifest.failure.description
-    }
-    guard let next = segments.first(where: { $0.end.revision > end.revision }) else { return nil }
-    let name = next.name(in: timeline)
-    if next.start.revision > end.revision {
-      return
-        "the changes of revisions \(end.revision.next) to \(next.start.revision) are missing before \(name)"
-    }
-    return end.covers(next.start)
-      ? "\(name) belongs to another history of the store"
-      : "changes of leases or users are missing before \(name)"
+extension DamagedBackup {
+  init(_ manifest: BackupManifest, _ failure: BackupFailure) {
+    self.init(
+      id: manifest.id, revision: manifest.position.revision, failure: failure, manifest: manifest)
   }
 }
 

@@ -52,12 +52,13 @@ public struct ArchiveKeys: Sendable {
       throw BackupFailure(
         description:
           "\(object) is not encrypted, although a key file is given; if it was written before"
-          + " encryption was turned on, add --allow-unencrypted")
+          + " encryption was turned on, add --allow-unencrypted", kind: .wrongKey)
     }
     if let key = all.first(where: { $0.id == id }) { return key.secret }
     let known = all.map(\.id.hexadecimal).joined(separator: ", ")
     throw BackupFailure(
       description: "\(object) is encrypted with the key \(id.hexadecimal), and "
-        + (all.isEmpty ? "no key file is given" : "\(path) has the wrong key: \(known)"))
+        + (all.isEmpty ? "no key file is given" : "\(path) has the wrong key: \(known)"),
+      kind: .wrongKey)
   }
 }

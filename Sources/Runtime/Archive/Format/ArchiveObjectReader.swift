@@ -8,8 +8,7 @@ final class ArchiveObjectReader {
   let name: String
   private let byteCount: Int64
   private let contentBytesMax: Int64
-  private let target: any BackupTarget
-  private let keys: ArchiveKeys
+  private let archive: Archive
   private var codec: FrameCodec?
   /// The last chunk from the target, and the end of that chunk in the object.
   private var stored: ArraySlice<UInt8>
@@ -24,7 +23,7 @@ final class ArchiveObjectReader {
     _ name: String, byteCount: Int64, contentBytesMax: Int64, start: Bytes = [], in archive: Archive
   ) {
     (self.name, self.byteCount, self.contentBytesMax) = (name, byteCount, contentBytesMax)
-    (target, keys) = (archive.target, archive.keys)
+    self.archive = archive
     (stored, fetchedBytes) = (start[...], Int64(start.count))
   }
 
@@ -62,7 +61,7 @@ final class ArchiveObjectReader {
   }
 
   private func nextFrame() throws -> Bytes {
-    if codec == nil { codec = try FrameCodec(reading: name, keys: keys, from: read) }
+    if codec == nil { codec = try FrameCodec(reading: name, keys: archive.keys, from: read) }
     let offset = readBytes
     let field = try read(4).reduce(0 as UInt32) { $0 << 8 | UInt32($1) }
     hasLastFrame = field & FrameCodec.lastFrameBit != 0
@@ -91,7 +90,7 @@ final class ArchiveObjectReader {
       if bytes.count == count { return bytes }
       stored = []
       if fetchedBytes < byteCount {
-        stored = try target.read(
+        stored = try archive.read(
           name, fetchedBytes..<min(byteCount, fetchedBytes + Self.chunkBytes))[...]
       }
       if stored.isEmpty {

@@ -27,6 +27,9 @@ package final class BackupFile {
     if !isPublished { unsafe _ = unlink(partPath) }
   }
 
+  /// Changes the file's owner, if the file system allows that.
+  func setOwner(_ user: UInt32, group: UInt32) { _ = fchown(descriptor, user, group) }
+
   /// Appends bytes, and syncs every few megabytes: one large fsync at the end would stall the syncs of the write-ahead
   /// log.
   package func write(_ bytes: Bytes) throws(BackupFailure) {

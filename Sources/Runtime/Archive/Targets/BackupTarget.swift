@@ -11,7 +11,8 @@ public protocol BackupTarget: Sendable, CustomStringConvertible {
 
   /// Returns the objects in a directory, in any order.
   /// - Parameter start: a hint that only file names after it are needed.
-  func list(_ directory: String, after start: String) throws -> [TargetObject]
+  /// - Parameter end: a hint that the listing may stop once it has a file name after it.
+  func list(_ directory: String, after start: String, until end: String?) throws -> [TargetObject]
 
   /// Returns the names of the top-level directories.
   func directories() throws -> [String]
@@ -24,12 +25,19 @@ public protocol BackupTarget: Sendable, CustomStringConvertible {
 
   /// The seconds by which the storage's clock was last seen ahead of this machine's, or 0 if that is unknown.
   var clockSkew: Int64 { get }
+
+  /// Whether a response has shown that the storage keeps deleted objects as old versions.
+  var isVersioned: Bool { get }
 }
 
 extension BackupTarget {
+  public func list(_ directory: String) throws -> [TargetObject] {
+    try list(directory, after: "", until: nil)
+  }
+
   public func put(_ name: String, _ bytes: Bytes) throws {
     let upload = try upload(name)
-    try upload.append(bytes)
+    if !bytes.isEmpty { try upload.append(bytes) }
     try upload.complete()
   }
 }
@@ -44,9 +52,10 @@ public struct TargetObject: Hashable, Sendable {
   /// The file name, without the directory.
   public var name: String
   public var byteCount: Int64
+  /// When it was last changed, in Unix milliseconds by the storage's clock, or 0 if that is unknown.
+  public var modified: Int64
 
-  public init(name: String, byteCount: Int64) {
-    self.name = name
-    self.byteCount = byteCount
+  public init(name: String, byteCount: Int64, modified: Int64 = 0) {
+    (self.name, self.byteCount, self.modified) = (name, byteCount, modified)
   }
 }

@@ -19,6 +19,7 @@ public struct FileTarget: BackupTarget {
 
   public var description: String { "file://" + root }
   public var clockSkew: Int64 { 0 }
+  public var isVersioned: Bool { false }
 
   /// Returns the free bytes of the file system that holds a directory, or nil with the reason in `errno`.
   package static func freeBytes(at path: String) -> Int64? {
@@ -32,7 +33,14 @@ public struct FileTarget: BackupTarget {
     let directory = ([root] + parts.dropLast()).joined(separator: "/")
     try checkRoot()
     try files.createDirectory(directory)
-    return try Upload(name: parts[parts.count - 1], directory: directory)
+    let upload = try Upload(name: parts[parts.count - 1], directory: directory)
+    // A member must be able to read what root adds to its directories.
+    if geteuid() == 0, let owner = Self.status(of: directory), owner.st_uid != 0,
+      owner.st_uid == Self.status(of: root)?.st_uid
+    {
+      upload.file.setOwner(owner.st_uid, group: owner.st_gid)
+    }
+    return upload
   }
 
   public func read(_ name: String, _ range: Range<Int64>) throws -> Bytes {
@@ -40,16 +48,26 @@ public struct FileTarget: BackupTarget {
       return try files.open("\(root)/\(name)", .read).read(range.count, at: range.lowerBound)
     } catch .notFound {
       throw BackupFailure(description: "\(root)/\(name) does not exist", kind: .notFound)
+    } catch {
+      throw BackupFailure(description: "\(error)", kind: .unreadable)
     }
   }
 
-  public func list(_ directory: String, after start: String) throws -> [TargetObject] {
+  public func list(_ directory: String, after start: String, until end: String?) throws
+    -> [TargetObject]
+  {
     try names(in: directory).filter { !$0.hasPrefix(".") && $0 > start }.compactMap { name in
       // A concurrent prune may have deleted the file.
-      (try? files.size(of: "\(root)/\(directory)/\(name)")).map {
-        TargetObject(name: name, byteCount: $0)
-      }
+      guard let status = Self.status(of: "\(root)/\(directory)/\(name)") else { return nil }
+      // Unlike the modification time, this one also shows a change of owner or mode.
+      let changed = status.st_ctim.tv_sec &* 1_000 &+ status.st_ctim.tv_nsec / 1_000_000
+      return TargetObject(name: name, byteCount: Int64(status.st_size), modified: Int64(changed))
     }
+  }
+
+  private static func status(of path: String) -> stat? {
+    var status = stat()
+    return unsafe stat(path, &status) == 0 ? status : nil
   }
 
   public func directories() throws -> [String] { try names(in: "") }
@@ -62,8 +80,7 @@ public struct FileTarget: BackupTarget {
   public func abortUploads(in directory: String, before seconds: Int64) throws {
     for name in try names(in: directory)
     where name.hasPrefix(".") && name.hasSuffix(AtomicFile.ending) {
-      var status = stat()
-      guard unsafe stat("\(root)/\(directory)/\(name)", &status) == 0,
+      guard let status = Self.status(of: "\(root)/\(directory)/\(name)"),
         status.st_mtim.tv_sec < seconds
       else { continue }
       try delete("\(directory)/\(name)")

@@ -8,42 +8,83 @@ internal import Synchronization
 extension ArchiveJob {
   /// Short, so that changes are read while they are still in memory.
   private static let pollInterval = Duration.milliseconds(200)
+  /// How long a new leader waits for the target before it spools without knowing where the archive ends.
+  private static let listingWait = Duration.seconds(5)
 
-  /// Follows the leadership, collects changes, and passes them to the spool as sealed segments.
+  /// The state of the collector's thread.
+  struct Collecting {
+    fileprivate var current: (timeline: TimelineID, collector: ChangeCollector)?
+    fileprivate var epoch = 0
+    /// When the epoch started, until the collector has guessed its position.
+    fileprivate var waitsSince: MonotonicTime?
+  }
+
   @Sendable func runCollector() {
-    var current: (timeline: TimelineID, collector: ChangeCollector)?
+    var collecting = Collecting()
     while true {
-      let (isLast, term) = (isStopping, leadingTerm)
-      if term != state.withLock({ $0.term }) {
-        // What has been collected is committed, and so belongs in the archive.
-        if var ending = current.take() { _ = cut(&ending.collector, of: ending.timeline) }
-        startTerm(term)
-      }
-      if let resumption = state.withLock({ $0.resumption.take() }) {
-        current = (resumption.timeline, ChangeCollector(after: resumption.position))
-      }
-      if var next = current.take() {
-        if advance(
-          &next.collector, of: next.timeline, cutsNow: isLast || state.withLock({ $0.isFlushing }))
-        {
-          current = next
-        } else {
-          noteGap(after: next.collector.start)
-        }
-      }
+      let isLast = isStopping
+      collect(&collecting, isLast: isLast)
       if isLast { return }
       signals.collector.wait(min(Self.pollInterval, settings.uploadInterval))
     }
   }
 
-  private func startTerm(_ term: Term?) {
-    state.withLock { state in
-      var next = State(term: term, outcomeCount: state.outcomeCount)
-      (next.status.isActive, next.status.restorableTime) = (term != nil, Self.now)
-      next.status.counters = state.status.counters
-      state = next
+  /// Follows the leadership, collects changes, and passes them to the spool as sealed segments.
+  func collect(_ own: inout Collecting, isLast: Bool = false) {
+    let (term, now) = (leadingTerm, now)
+    let (epoch, resumption, isFlushing) = state.withLock { state in
+      if state.term != term { state.reset(term: term, at: now) }
+      return (state.epoch, state.resumption.take(), state.isFlushing)
     }
-    signals.uploader.signal()
+    if epoch != own.epoch {
+      // What has been collected is committed, and so belongs in the archive.
+      if var ending = own.current.take() { _ = cut(&ending.collector, of: ending.timeline) }
+      (own.epoch, own.waitsSince) = (epoch, term == nil ? nil : environment.now())
+      signals.uploader.signal()
+    }
+    if let resumption {
+      // The collector holds changes that may have been compacted since, so keep it if it leaves no gap.
+      let continues = own.current.map {
+        $0.timeline == resumption.timeline && resumption.position.covers($0.collector.start)
+          && $0.collector.end.revision >= resumption.position.revision
+      }
+      if continues != true {
+        own.current = (resumption.timeline, ChangeCollector(after: resumption.position))
+      }
+    }
+    if own.current == nil, let since = own.waitsSince, session == nil,
+      status.problem != nil || environment.now() - since >= Self.listingWait,
+      !environment.has(.noSpoolBeforeListing), let timeline = spool.timeline
+    {
+      (own.current, own.waitsSince) = ((timeline, ChangeCollector(after: recentPosition)), nil)
+    }
+    guard var next = own.current.take() else { return }
+    if advance(&next.collector, of: next.timeline, cutsNow: isLast || isFlushing) {
+      own.current = next
+    } else {
+      noteGap(after: next.collector.start)
+    }
+  }
+
+  /// A position that the last leader has most likely uploaded or spooled. Segments may overlap, so it errs early.
+  private var recentPosition: ArchivePosition {
+    let store = member.store
+    let byTime = member.revision(at: now.earlier(by: settings.uploadInterval * 2 + .seconds(60)))
+    // After a downtime, the last changes are older than any period.
+    let byCount = Revision(max(1, store.currentRevision.rawValue - 1_000))
+    let revision = max(min(byTime ?? byCount, byCount), store.compactedRevision, Revision(1))
+
+    // A binary search for the start of the journal.
+    var (low, high) = (0 as UInt64, store.appliedIndex.rawValue)
+    while low < high {
+      let middle = (low + high) / 2
+      if member.journal(after: LogIndex(middle), limit: 1) == nil {
+        low = middle + 1
+      } else {
+        high = middle
+      }
+    }
+    return store.position(at: revision, index: LogIndex(low))
   }
 
   /// Collects and cuts segments until it has caught up or the spool is full. Returns false at a gap.
@@ -51,17 +92,21 @@ extension ArchiveJob {
     -> Bool
   {
     while true {
-      let now = Self.now
+      let now = self.now
       guard collector.collect(from: member, now: now) else {
         _ = cut(&collector, of: timeline)
         return false
       }
+      if collector.since == nil, collector.entries.count > 0 { collector.since = environment.now() }
       guard let since = collector.since else {
-        if spool.isEmpty { state.withLock { $0.noteUploaded(collector.end.revision, now) } }
+        state.withLock { state in
+          let isCurrent = spool.isEmpty && state.status.restorableRevision >= collector.end.revision
+          if isCurrent, state.status.checkProblem == nil { state.status.restorableTime = now }
+        }
         return true
       }
       let isFull = collector.isFull
-      guard isFull || cutsNow || ContinuousClock.now - since >= settings.uploadInterval else {
+      guard isFull || cutsNow || environment.now() - since >= settings.uploadInterval else {
         return true
       }
       // While the spool is full, the store's own history holds the changes.
@@ -95,15 +140,9 @@ extension ArchiveJob {
     let isCertain = state.withLock { state in
       // A newer position has arrived, or will when the target has been listed.
       guard state.resumption == nil, state.status.timeline != nil else { return false }
-      state.isCollecting = false
-      state.recordGap(message)
+      state.collectsFrom = nil
       return true
     }
-    if isCertain { reportGap(message) }
-  }
-
-  func reportGap(_ reason: String) {
-    report(.error, "the archive has a gap, which the next full backup ends", ["reason": reason])
-    signals.tasks.signal()
+    if isCertain { session?.report([ArchiveProblem(gapAfter: position.revision, message)]) }
   }
 }

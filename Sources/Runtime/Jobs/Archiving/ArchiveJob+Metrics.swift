@@ -20,10 +20,23 @@ extension ArchiveJob {
     add("enabled", "1 if the member has a backup target.") { _, _ in 1 }
     add("active", "1 on the member that archives the store.") { $1.isActive ? 1 : 0 }
     add("restorable_age_seconds", "Age of the newest moment that can be restored.") {
-      $1.isActive ? max(0, Double(now.nanoseconds - $1.restorableTime.nanoseconds) / 1e9) : 0
+      $1.isActive ? max(0, Double($0.now.nanoseconds - $1.restorableTime.nanoseconds) / 1e9) : 0
     }
     add("restorable_revision", "The newest revision that can be restored.") {
       Double($1.restorableRevision.rawValue)
+    }
+    add("restorable_since_timestamp_seconds", "Unix time since which every moment can be restored.")
+    {
+      Double($1.oldestTime?.seconds ?? 0)
+    }
+    add("check_age_seconds", "Time since the target was last checked for losses.") {
+      $1.isActive ? Double(max(0, $0.now.seconds - $1.checkTime.seconds)) : 0
+    }
+    add("last_gap_timestamp_seconds", "Unix time at which a gap or a lost object was last found.") {
+      Double($1.lastLossSeconds)
+    }
+    add("target_versioned", "1 if the bucket keeps deleted objects as old versions.") { job, _ in
+      job.target.isVersioned ? 1 : 0
     }
     add("spool_bytes", "Size of the changes that wait for their upload.") { job, _ in
       Double(job.spool.byteCount.load(ordering: .relaxed))
@@ -33,7 +46,7 @@ extension ArchiveJob {
     }
     add("backup_overdue_seconds", "How long a scheduled full backup has been due.") { job, status in
       guard !status.backups.isEmpty else { return 0 }
-      let now = now.seconds
+      let now = job.now.seconds
       let due = job.settings.schedules(job.member.store).compactMap {
         $0.due(after: status.backups, now: now)
       }
@@ -45,8 +58,10 @@ extension ArchiveJob {
     add("last_drill_failed", "1 if the last restore drill failed.") {
       $1.lastDrill?.hasPassed == false ? 1 : 0
     }
-    add("retention_blocked", "1 if expired backups could not be deleted.") {
-      $1.retentionProblem == nil ? 0 : 1
+    add(
+      "retention_blocked", "1 if expired backups could not be deleted, or segments not be merged."
+    ) {
+      $1.retentionProblem == nil && $1.mergeProblem == nil ? 0 : 1
     }
     add("uploaded_bytes_total", "Bytes that were uploaded.") { Double($1.counters.uploadedBytes) }
     add("upload_failures_total", "Failed attempts to upload changes.") {

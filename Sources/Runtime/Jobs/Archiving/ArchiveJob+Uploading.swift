@@ -9,41 +9,58 @@ internal import Synchronization
 extension ArchiveJob {
   private static let retryInterval = Duration.seconds(1)
 
-  /// Finds where the archive ends, and uploads the spool. A former leader uploads what it has left.
+  /// The state of the uploader's thread.
+  struct Uploading {
+    /// The epoch for which the target has been compared with the store.
+    fileprivate var connected: (epoch: Int, timeline: TimelineID)?
+    fileprivate var hasLoadedSpool = false
+  }
+
   @Sendable func runUploader() {
-    // The term, nil on a follower, for which the target has been compared with the store.
-    var checked: (term: Term?, timeline: TimelineID)?
-    var hasFiles = spool.hasFiles
+    var uploading = Uploading()
     while !shutdown.cancelsRequests.load(ordering: .acquiring) {
-      let term = state.withLock { $0.term }
-      if checked?.term != term { checked = nil }
-      do {
-        if checked == nil, term != nil || hasFiles || !spool.isEmpty, member.isReady,
-          let timeline = try connect(in: term)
-        {
-          (checked, hasFiles) = ((term, timeline), false)
-          noteProblem(nil)
-        }
-        if let checked, !spool.isEmpty {
-          // A segment of another timeline was cut just before a fork.
-          try spool.uploadFirst { if $0.timeline == checked.timeline { try upload($0, $1) } }
-          noteProblem(nil)
-          continue
-        }
-      } catch {
-        state.withLock { $0.status.counters.uploadFailures += 1 }
-        noteProblem("\(error)")
-      }
-      signals.uploader.wait(Self.retryInterval)
+      if !upload(&uploading) { signals.uploader.wait(Self.retryInterval) }
     }
   }
 
-  private func upload(_ item: SegmentSpool.Item, _ bytes: Bytes) throws {
-    try target.put(item.name, bytes)
-    state.withLock { state in
-      state.status.counters.uploadedBytes += item.byteCount
-      state.noteUploaded(
-        item.segment.end.revision, max(state.status.restorableTime, item.segment.time))
+  /// Finds where the archive ends, and uploads one segment. A former leader uploads what it has left.
+  /// - Returns: whether there may be more to do at once.
+  func upload(_ own: inout Uploading) -> Bool {
+    let (epoch, term, isLeaving) = state.withLock { ($0.epoch, $0.term, $0.isLeaving) }
+    if own.connected?.epoch != epoch { own.connected = nil }
+    do {
+      if own.connected == nil,
+        term != nil || !spool.isEmpty || !own.hasLoadedSpool && spool.hasFiles,
+        member.isReady, let timeline = try connect(epoch: epoch, term: term)
+      {
+        (own.connected, own.hasLoadedSpool) = ((epoch, timeline), true)
+        if spool.isEmpty { noteProblem(nil) }
+      }
+      guard !isLeaving, let timeline = own.connected?.timeline, let item = spool.first() else {
+        return false
+      }
+      if item.bytes == nil {
+        if environment.has(.blockingSpoolFile) { return false }
+        report(
+          .warning, "a spooled segment is lost, and its changes are collected again",
+          ["segment": item.name])
+        own.connected = nil
+      }
+      // A segment of another timeline was cut just before a fork.
+      if let bytes = item.bytes, item.timeline == timeline {
+        try target.put(item.name, bytes)
+        state.withLock { state in
+          state.status.counters.uploadedBytes += item.byteCount
+          if state.epoch == epoch { state.noteUploaded(item.segment) }
+        }
+        noteProblem(nil)
+      }
+      spool.removeFirst()
+      return true
+    } catch {
+      state.withLock { $0.status.counters.uploadFailures += 1 }
+      noteProblem("\(error)")
+      return false
     }
   }
 
@@ -62,76 +79,60 @@ extension ArchiveJob {
 
   /// Compares the target with the store, and tells a leader's collector where to continue.
   /// - Returns: the timeline in the target, or nil if this must be repeated.
-  private func connect(in term: Term?) throws -> TimelineID? {
+  private func connect(epoch: Int, term: Term?) throws -> TimelineID? {
     // After `--force-new-cluster`, the barrier waits for the new timeline.
     guard member.catchUp(unless: { isStopping }), let own = member.timeline else { return nil }
     let branch = try member.store.range(RangeOperation(KeyRange(ArchiveBranch.key))).records.first?
       .value
     let timeline = ArchiveBranch.timeline(of: own, value: branch)
-    try spool.load(timeline)
+    let session = term.map { Session(job: self, epoch: epoch, term: $0, timeline: timeline) }
+    spool.load(timeline)
     // Keep spooling if the target is down.
-    if let end = spool.segments.last?.end { resume(timeline, after: end, in: term) }
+    if status.problem == nil, let end = spool.segments(of: timeline).last?.end {
+      session?.resume(after: end)
+    }
 
     let archive = try archive()
-    let catalog = try archive.catalog(of: timeline, segments: .newest)
+    var catalog = try archive.catalog(of: timeline, .near(.latest))
+    if catalog.backups.isEmpty { catalog = try archive.catalog(of: timeline) }
     guard member.catchUp(unless: { isStopping }) else { return nil }
-    if let furthest = catalog.furthest, !isInHistory(furthest) {
+    if let divergence = Divergence(catalog, from: member.store) {
       spool.removeAll()
-      guard term != nil else { return timeline }
-      fork(own, from: timeline, at: furthest)
+      guard let session else { return timeline }
+      try session.leaveTimeline(divergence, wasArchiving: false)
       return nil
     }
-    guard term != nil else { return timeline }
+    guard let session else { return timeline }
     if let warning = archive.clockWarning { report(.warning, warning) }
-    for manifest in catalog.damaged {
-      report(.warning, "a backup cannot be used", ["error": manifest.failure])
+
+    let range = catalog.ranges.last
+    let end = range.map {
+      spool.segments(of: timeline).reduce($0.end) { $0.advanced(by: $1) ?? $0 }
     }
-    let chain = catalog.newestChain
-    let end = chain.map { spool.segments.reduce($0.end) { $0.advanced(by: $1) ?? $0 } }
-    state.withLock { state in
-      guard state.term == term else { return }
-      (state.status.timeline, state.status.backups, state.status.lastDrill) = (
-        timeline, catalog.backups, catalog.drills.last
-      )
-      (state.resumption, state.isCollecting) = (end.map { (timeline, $0) }, end != nil)
-      if let chain {
-        state.noteUploaded(chain.end.revision, chain.endTime)
+    session.update { state in
+      (state.resumption, state.collectsFrom) = (end.map { (timeline, $0) }, range?.end.revision)
+      // After a lost spool file, the session goes on.
+      guard state.status.timeline == nil else { return }
+      (state.status.timeline, state.status.lastDrill) = (timeline, catalog.drills.last)
+      if let range {
+        (state.restorable, state.status.restorableTime) = (range.end, range.endTime)
+        state.uploaded = (range.end, range.end)
       } else {
         state.baseRequests.made += 1
       }
     }
-    report(
-      .information, "this member archives the store",
-      ["timeline": timeline, "full-backups": catalog.backups.count])
-    for signal in [signals.collector, signals.tasks] { signal.signal() }
+    report(.information, "this member archives the store", ["timeline": timeline])
+    for signal in [signals.collector, signals.upkeep] { signal.signal() }
     return timeline
   }
+}
 
+extension ArchiveJob.Session {
   /// Starts the collector at a position, unless it is running.
-  func resume(_ timeline: TimelineID, after position: ArchivePosition, in term: Term?) {
-    state.withLock { state in
-      guard term != nil, state.term == term, !state.isCollecting else { return }
-      (state.resumption, state.isCollecting) = ((timeline, position), true)
+  func resume(after position: ArchivePosition) {
+    update { state in
+      guard state.collectsFrom == nil else { return }
+      (state.resumption, state.collectsFrom) = ((timeline, position), position.revision)
     }
-  }
-
-  /// Returns whether the store has been at a position, as far as its history tells.
-  private func isInHistory(_ position: ArchivePosition) -> Bool {
-    let store = member.store
-    return position.revision <= store.currentRevision && position.index <= store.appliedIndex
-      && !store.position(at: position.revision, index: position.index).contradicts(position)
-  }
-
-  /// Moves the store to a new timeline in the archive, because the old one continues with another history.
-  private func fork(_ own: TimelineID, from timeline: TimelineID, at furthest: ArchivePosition) {
-    var write = TransactionOperation()
-    write.success = [.put(PutOperation(key: ArchiveBranch.key, value: ArchiveBranch.fork(of: own)))]
-    // A cleanup is accepted even if the store is full.
-    guard member.commit(.cleanup(write), unless: { isStopping }) else { return }
-    state.withLock { $0.isCollecting = false }
-    report(
-      .warning,
-      "the archive has changes that this store lacks, as after a start from an old disk image: it gets a new timeline",
-      ["old-timeline": timeline, "archived-revision": furthest.revision])
   }
 }

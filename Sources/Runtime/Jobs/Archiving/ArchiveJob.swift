@@ -1,66 +1,26 @@
 internal import Archive
 internal import Environment
-internal import LinuxEnvironment
 public import Member
 internal import Primitives
 internal import Synchronization
 
 /// Archives the store in a backup target while this member is the leader (ADR 19).
 ///
-/// Three threads do the work, so that none waits for another: one collects changes into segments, one uploads them, and
-/// one runs full backups, drills and pruning. The target is the only lasting state, so the next leader continues from
-/// what it finds there. No failure stops the member or delays a write.
+/// Four threads do the work, so that none waits for another. They collect changes into segments, upload them, check
+/// and merge the target's objects, and run full backups, drills and pruning. The next leader continues from what it
+/// finds in the target. No failure stops the member or delays a write.
 public final class ArchiveJob: Sendable {
-  /// The state that the threads share. It is reset when the leadership changes.
-  struct State {
-    var status = ArchiveStatus()
-    /// The term in which this member is the leader.
-    var term: Term?
-    /// Where the collector is to continue.
-    var resumption: (timeline: TimelineID, position: ArchivePosition)?
-    var isCollecting = false
-    /// Whether the collector cuts segments without waiting for the upload interval.
-    var isFlushing = false
-    /// Counts the reasons for a full backup: an empty archive, or a gap. Segments are restorable only when the
-    /// last backup has seen them all.
-    var baseRequests = (made: 0, served: 0)
-    var requests: [ArchiveTask] = []
-    var outcomeCount = 0
-
-    var needsBase: Bool { baseRequests.made > baseRequests.served }
-
-    /// Records that everything up to a revision and a time has been uploaded.
-    mutating func noteUploaded(_ revision: Revision, _ time: WallTime) {
-      guard status.timeline != nil, !needsBase else { return }
-      status.restorableRevision = max(status.restorableRevision, revision)
-      status.restorableTime = time
-    }
-
-    /// Requests a full backup, because newer changes cannot be restored without one.
-    mutating func recordGap(_ reason: String) {
-      baseRequests.made += 1
-      status.counters.gaps += 1
-      record(
-        ArchiveTask(.backup, .init(schedule: ArchiveSchedule.defaultName)), .gap(reason),
-        start: ArchiveJob.now)
-    }
-
-    mutating func record(_ task: ArchiveTask, _ result: ArchiveOutcome.Result, start: WallTime) {
-      outcomeCount += 1
-      status.outcomes =
-        status.outcomes.suffix(ArchiveJob.requestsMax) + [
-          ArchiveOutcome(
-            number: outcomeCount, task: task, result: result, start: start, end: ArchiveJob.now)
-        ]
-    }
-  }
-
   let settings: ArchiveSettings
-  let member: Member
+  let member: any ArchiveSource
+  let environment: ArchiveEnvironment
   let target: any BackupTarget
   let spool: SegmentSpool
   let state = Mutex(State())
-  let signals = (collector: FutexSignal(), uploader: FutexSignal(), tasks: FutexSignal())
+  /// Held during each check, merge and prune, so that none sees another half done.
+  let inspector = Mutex<TargetInspector?>(nil)
+  let signals = (
+    collector: FutexSignal(), uploader: FutexSignal(), tasks: FutexSignal(), upkeep: FutexSignal()
+  )
   let shutdown: Shutdown
   private let log: @Sendable (MemberNotice) -> Void
   private let isServerReady = Atomic(false)
@@ -78,13 +38,21 @@ public final class ArchiveJob: Sendable {
   /// How long `stop` waits for the last uploads.
   private static let flushTimeout = Duration.seconds(2)
 
-  static var now: WallTime { LinuxClock().wallTime() }
+  var now: WallTime { environment.wallTime() }
 
   /// - Throws: if the key file or the target's settings are invalid. It sends no request.
-  public init(
+  public convenience init(
     _ settings: ArchiveSettings, of member: Member, log: @escaping @Sendable (MemberNotice) -> Void
   ) throws {
+    try self.init(settings, of: member, in: ArchiveEnvironment(), log: log)
+  }
+
+  init(
+    _ settings: ArchiveSettings, of member: any ArchiveSource, in environment: ArchiveEnvironment,
+    log: @escaping @Sendable (MemberNotice) -> Void
+  ) throws {
     let shutdown = Shutdown()
+    self.environment = environment
     (self.settings, self.member, self.log, self.shutdown) = (settings, member, log, shutdown)
     _ = try ArchiveKeys(path: settings.keyFile)
     target = try settings.openTarget { shutdown.cancelsRequests.load(ordering: .relaxed) }
@@ -97,7 +65,7 @@ public final class ArchiveJob: Sendable {
   public func start() throws(MemberError) {
     let bodies: [(String, @Sendable () -> Void)] = [
       ("keelson-archive", runCollector), ("keelson-upload", runUploader),
-      ("keelson-backup", runTasks),
+      ("keelson-backup", runTasks), ("keelson-merge", runUpkeep),
     ]
     for (name, body) in bodies {
       let thread = try MemberThread(name, body)
@@ -117,7 +85,7 @@ public final class ArchiveJob: Sendable {
         + [state.status.running].compactMap(\.self)
       let isDone =
         task.kind == .backup && state.status.backups.contains { $0.origin == task.origin }
-      if state.status.timeline != nil, !known.contains(task), !isDone,
+      if state.status.isListed, !known.contains(task), !isDone,
         state.requests.count < Self.requestsMax
       {
         state.requests.append(task)
@@ -137,23 +105,24 @@ public final class ArchiveJob: Sendable {
       signals.collector.wait(.milliseconds(10))
     }
     shutdown.cancelsRequests.store(true, ordering: .releasing)
-    for signal in [signals.uploader, signals.tasks] { signal.signal() }
+    for signal in [signals.uploader, signals.tasks, signals.upkeep] { signal.signal() }
     for thread in threads { thread.join() }
     spool.save()
+    inspector.withLock { $0 = nil }
   }
 
   var isStopping: Bool { shutdown.hasBegun.load(ordering: .acquiring) }
 
   /// The term in which this member is a leader with trustworthy data, or nil.
   var leadingTerm: Term? {
-    let isReady =
-      isServerReady.load(ordering: .acquiring) && member.isReady && !member.isQuarantined
-    return isReady && member.isServingLeader ? member.term : nil
+    isServerReady.load(ordering: .acquiring) ? member.leadingTerm : nil
   }
 
   /// Returns the archive with the current contents of the key file.
   func archive() throws -> Archive {
-    Archive(target, keys: try ArchiveKeys(path: settings.keyFile))
+    var archive = Archive(target, keys: try ArchiveKeys(path: settings.keyFile))
+    if environment.isSingleThreaded { archive.parallelism = 1 }
+    return archive
   }
 
   func report(

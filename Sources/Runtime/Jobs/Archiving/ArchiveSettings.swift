@@ -34,6 +34,8 @@ public struct ArchiveSchedule: Sendable {
   public var retention: RetentionPolicy
   /// Whether a restore drill follows each backup.
   public var drills = true
+  /// Why the schedule is invalid. It then runs at the times of the flags, and deletes nothing.
+  public var problem: String?
   /// The Unix time from which the first backup is scheduled.
   public var created: Int64 = 0
   /// Returns the Unix time of the backup that follows one at a given time, or nil for none.

@@ -8,6 +8,8 @@ public struct ArchiveStatus: Sendable {
   public internal(set) var isActive = false
   /// The timeline in the target. Nil until this leader has listed it.
   public internal(set) var timeline: TimelineID?
+  /// Whether this leader has checked the whole timeline, so that `backups` is complete.
+  public internal(set) var isListed = false
   /// The verified full backups, oldest first.
   public internal(set) var backups: [BackupManifest] = []
   /// The newest state that can be restored. Until the target is listed, the time is when this member became the leader.
@@ -17,6 +19,15 @@ public struct ArchiveStatus: Sendable {
   public internal(set) var problem: String?
   /// Why expired backups are not deleted, if they are not.
   public internal(set) var retentionProblem: String?
+  /// Why the target cannot be checked, or segments cannot be merged.
+  public internal(set) var checkProblem: String?
+  public internal(set) var mergeProblem: String?
+  /// The time of the last check, or when this member became the leader.
+  var checkTime = WallTime(nanoseconds: 0)
+  /// The start of the newest restorable range.
+  var oldestTime: WallTime?
+  /// The Unix time at which any leader last found a loss, or 0.
+  var lastLossSeconds: Int64 = 0
   public internal(set) var running: ArchiveTask?
   /// The latest tasks that this leader has ended, oldest first.
   public internal(set) var outcomes: [ArchiveOutcome] = []
@@ -43,7 +54,7 @@ public struct ArchiveOutcome: Sendable {
     /// A drill could not run, which says nothing about the backups.
     case skipped(String)
     case failed(String)
-    /// Changes were lost before they could be uploaded. The task is the backup that ends the gap.
+    /// Changes or backups were lost. The task is the backup that ends the gap.
     case gap(String)
   }
 
@@ -61,4 +72,6 @@ public struct DrillReport: Sendable {
   public var revision: Revision
   public var keyCount: Int
   public var hash: UInt32
+  /// The earlier full backup whose changes led to `backup`, if there is one.
+  public var replayedFrom: String?
 }

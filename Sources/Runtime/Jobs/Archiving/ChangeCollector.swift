@@ -12,7 +12,7 @@ struct ChangeCollector {
   private(set) var end: ArchivePosition
   private(set) var entries = ByteWriter()
   /// When the oldest of `entries` was collected.
-  private(set) var since: ContinuousClock.Instant?
+  var since: MonotonicTime?
   private var recordTime: WallTime?
   private var journalTime: WallTime?
 
@@ -30,12 +30,11 @@ struct ChangeCollector {
   }
 
   /// Collects new changes until the segment is full. Returns false if the member no longer has the next ones.
-  mutating func collect(from member: Member, now: WallTime) -> Bool {
+  mutating func collect(from member: any ArchiveSource, now: WallTime) -> Bool {
     let store = member.store
     // In this order, the journal has every entry up to `last`, and `applied` is not older than `index`.
     let (index, applied, last) = (store.appliedIndex, store.appliedRevision, store.completeRevision)
     guard var journal = member.journal(after: end.index, limit: .max)?[...] else { return false }
-    defer { if since == nil, entries.count > 0 { since = .now } }
     while end.revision < last, !isFull {
       // Records do not show where a batch ends, but neither a time mark nor `last` is inside one.
       let span = member.timeSpan(of: end.revision.next)

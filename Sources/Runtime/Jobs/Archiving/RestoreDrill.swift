@@ -6,9 +6,12 @@ internal import Member
 internal import Primitives
 internal import SnapshotFile
 internal import Storage
+internal import Synchronization
 
-/// Restores the archive's newest state into a scratch directory, from only the target and the key file, and compares it
-/// with the store. No member starts there, so no controller or webhook runs.
+/// Proves from only the target and the key file that the archive restores.
+///
+/// It replays the changes between the last two full backups, which must give the newer one's hash. It also restores the
+/// newest state into a scratch directory, and compares it with the store. No member starts there, so no controller runs.
 struct RestoreDrill {
   let session: ArchiveJob.Session
 
@@ -21,14 +24,76 @@ struct RestoreDrill {
 
   /// - Throws: if the archive cannot be restored, or differs from the store.
   func run() throws -> ArchiveOutcome.Result {
+    let (catalog, losses) = try session.job.inspect(session) { ($1, $2) }
+    guard losses.isEmpty, let plan = catalog.newestChain else {
+      throw BackupFailure(description: losses.first?.description ?? "there is no full backup")
+    }
+    // The comparison comes first, because the store may compact the revision.
+    let result = try restore(plan.stopping(at: .revision(plan.end.revision)))
+    let previous = try replay(to: plan.base, in: catalog)
+    guard case .drilled(var report) = result else { return result }
+    if previous == nil,
+      session.job.state.withLock({ $0.isUploading(through: plan.base.position.revision) })
+    {
+      return .skipped("the changes before the full backup have not been uploaded yet")
+    }
+    report.replayedFrom = previous
+    return .drilled(report)
+  }
+
+  /// Returns the ID of the backup that it started from, or nil if none leads to `backup`, as after a gap.
+  private func replay(to backup: BackupManifest, in catalog: TimelineCatalog) throws -> String? {
+    let start = catalog.ranges.last?.base.position.revision ?? .zero
+    let earlier = catalog.backups.prefix { $0 != backup }.filter { $0.position.revision >= start }
+    // No drill has followed a manual backup, so start before it.
+    let candidates = [earlier.last { !$0.origin.schedule.isEmpty }, earlier.last].compactMap(\.self)
+    let revision = backup.position.revision
+    guard let plan = candidates.map(catalog.chain).first(where: { $0.end.revision >= revision }),
+      !session.job.environment.has(.drillWithoutReplay)
+    else { return nil }
+
+    let found: UInt32
+    do {
+      found = try read(plan.stopping(at: .revision(revision))) { try $0.liveHash() }
+    } catch let failure as BackupFailure
+      where failure.kind == .wrongKey && plan.base.keyID != backup.keyID
+    {
+      return nil
+    }
+    let expected = try backup.liveHash ?? read(RestorePlan(base: backup)) { try $0.liveHash() }
+    guard found == expected else {
+      throw BackupFailure(
+        description:
+          "the changes since \(plan.base.id) give the hash \(found), and \(backup.id) has \(expected)"
+      )
+    }
+    return plan.base.id
+  }
+
+  /// Reads a plan in the background. An object that fails is checked again, which reports its loss.
+  private func read<Output: Sendable>(
+    _ plan: RestorePlan, _ body: @escaping @Sendable (ArchiveReader) throws -> Output
+  ) throws -> Output {
+    let archive = try session.job.archive()
+    let (result, last) = try ArchiveJob.inBackground { [session] in
+      let reader = ArchiveReader(plan, in: archive)
+      reader.progress = { _ in try session.checkCancelled() }
+      return (Result { try body(reader) }, reader.fileName)
+    }
+    if case .failure(let failure as BackupFailure) = result, failure.isLoss {
+      try? session.job.inspect(session, suspect: last) { _, _, _ in }
+    }
+    return try result.get()
+  }
+
+  private func restore(_ plan: RestorePlan) throws -> ArchiveOutcome.Result {
     let (job, store) = (session.job, session.job.member.store)
-    let (archive, plan) = (try job.archive(), try job.uploadedChain(session))
     let revision = plan.end.revision
     // The engine needs up to twice the data while it merges its files, and the store must keep room to grow.
     let needed =
       2 * (plan.base.contentBytes + Self.expansion * (plan.storedBytes - plan.base.storedBytes))
       + store.logicalBytes
-    let free = FileTarget.freeBytes(at: job.member.configuration.dataDirectory) ?? 0
+    let free = job.member.freeBytes
     guard free - FileTarget.reserveBytes >= needed else {
       return .skipped("it needs \(needed) free bytes in the data directory, and there are \(free)")
     }
@@ -42,9 +107,8 @@ struct RestoreDrill {
     }
 
     defer { Self.removeScratch(in: job.settings.directory) }
-    let found = try ArchiveJob.inBackground { [session] in
-      let (path, reader) = (job.settings.directory + "/drill", ArchiveReader(plan, in: archive))
-      reader.progress = { _ in try session.checkCancelled() }
+    let found = try read(plan) { reader in
+      let path = job.settings.directory + "/drill"
       var options = RestoreOptions()
       (options.bumpRevision, options.marksCompacted) = (0, false)
       _ = try reader.restore(to: path, options: options)

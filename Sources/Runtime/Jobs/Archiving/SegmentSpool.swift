@@ -24,6 +24,7 @@ final class SegmentSpool: Sendable {
   private let disk: FileTarget
   private let bytesMax: Int64
   private let items = Mutex(Deque<Item>())
+  private let loaded = Mutex<TimelineID?>(nil)
   /// The total size of the segments.
   let byteCount = Atomic<Int64>(0)
   /// The size at which the last segment did not fit.
@@ -34,24 +35,32 @@ final class SegmentSpool: Sendable {
   }
 
   var isEmpty: Bool { byteCount.load(ordering: .relaxed) == 0 }
-  var segments: [ArchiveSegment] { items.withLock { $0.map(\.segment) } }
+  /// The timeline of the last `load`.
+  var timeline: TimelineID? { loaded.withLock { $0 } }
+
+  func segments(of timeline: TimelineID) -> [ArchiveSegment] {
+    items.withLock { $0.filter { $0.timeline == timeline }.map(\.segment) }
+  }
 
   /// Whether an earlier process may have left segments.
   var hasFiles: Bool { (try? disk.directories().isEmpty) == false }
 
-  /// Loads the segments of a timeline from disk, and discards those of others.
-  func load(_ timeline: TimelineID) throws {
-    try items.withLock { items in
+  /// Loads the segments of a timeline from disk, and discards those of others. What it cannot list is collected again.
+  func load(_ timeline: TimelineID) {
+    defer { loaded.withLock { $0 = timeline } }
+    items.withLock { items in
       if items.first?.timeline == timeline { return }
-      for other in try disk.directories() where other != "\(timeline)" {
-        try LinuxFileSystem().removeTree("\(path)/\(other)")
+      for other in (try? disk.directories()) ?? [] where other != "\(timeline)" {
+        try? LinuxFileSystem().removeTree("\(path)/\(other)")
       }
       let directory = ArchiveSegment.directory(of: timeline)
-      try disk.abortUploads(in: directory, before: .max)
+      try? disk.abortUploads(in: directory, before: .max)
       items = Deque(
-        try disk.list(directory, after: "").compactMap(ArchiveSegment.init)
-          .sorted { ($0.end.revision, $0.end.index) < ($1.end.revision, $1.end.index) }
-          .map { Item(timeline: timeline, segment: $0, byteCount: $0.byteCount) })
+        ((try? disk.list(directory)) ?? []).compactMap(ArchiveSegment.init).filter {
+          $0.byteCount > 0
+        }
+        .sorted { ($0.end.revision, $0.end.index) < ($1.end.revision, $1.end.index) }
+        .map { Item(timeline: timeline, segment: $0, byteCount: $0.byteCount) })
       byteCount.store(items.reduce(0) { $0 + $1.byteCount }, ordering: .relaxed)
     }
   }
@@ -86,13 +95,22 @@ final class SegmentSpool: Sendable {
     return true
   }
 
-  /// Passes the oldest segment to `upload`, and removes it if that succeeds. Only one thread may call this.
-  func uploadFirst(_ upload: (Item, Bytes) throws -> Void) throws {
-    guard let item = items.withLock({ $0.first }) else { return }
-    try upload(item, item.bytes ?? disk.read(item.name, 0..<item.byteCount))
+  /// Returns the oldest segment. Its bytes are nil if its file is lost. Only the uploader may call this.
+  func first() -> Item? {
+    guard var item = items.withLock({ $0.first }) else { return nil }
+    if item.bytes == nil, let bytes = try? disk.read(item.name, 0..<item.byteCount),
+      bytes.count == item.byteCount
+    {
+      item.bytes = bytes
+    }
+    return item
+  }
+
+  func removeFirst() {
     items.withLock { items in
+      guard let item = items.popFirst() else { return }
       // A file that stays is uploaded again after a restart, which does no harm.
-      if items.removeFirst().bytes == nil { try? disk.delete(item.name) }
+      if item.bytes == nil { try? disk.delete(item.name) }
       byteCount.subtract(item.byteCount, ordering: .relaxed)
     }
   }

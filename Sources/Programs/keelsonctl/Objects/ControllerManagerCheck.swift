@@ -1,0 +1,74 @@
+internal import APIMachinery
+internal import Documents
+internal import KeelsonClient
+internal import Manifests
+internal import Primitives
+internal import Serialization
+
+/// Finds out whether a running kube-controller-manager would delete recovered objects again.
+///
+/// Its garbage collector caches the UIDs of deleted owners as absent, and does not drop one when the owner returns. It
+/// deletes a dependent whenever it has a reason to examine it, which may be days later. So no order of writes is safe,
+/// but only a process that became the leader after the deletions.
+struct ControllerManagerCheck {
+  let store: KeelsonStore
+
+  static let advice = """
+    nothing was written: the running kube-controller-manager remembers the deleted owners as absent, \
+    and would delete their dependents again. Restart it, wait until the Lease \
+    kube-system/kube-controller-manager has a new holder, and repeat the command. --force skips this check
+    """
+
+  private static let leaseKey = ResourceType.builtIn("leases").key(
+    namespace: "kube-system", name: "kube-controller-manager")
+  /// A holder renews its Lease every two seconds.
+  private static let renewalWait = Duration.seconds(5)
+
+  /// Returns whether the current manager may have seen the deletion of one of these keys.
+  func remembersDeletion(of keys: Set<Bytes>) async throws -> Bool {
+    guard !keys.isEmpty, let lease = try await store.record(Self.leaseKey, revision: .zero),
+      try await isHeld(lease)
+    else { return false }
+    guard let holder = Self.holder(of: lease) else { return true }
+
+    let history = DecryptedStates(StoreHistoryStates(client: store.client), store.keys)
+    var acquired: Revision?
+    try await history.forEachVersion(of: [Self.leaseKey]) {
+      if acquired == nil, Self.holder(of: $0) == holder { acquired = $0.modRevision }
+    }
+    guard let acquired else { return true }
+
+    var hasSeenDeletion = false
+    do {
+      // If this is compacted, the manager is older than the history.
+      let before = Revision(max(1, acquired.rawValue - 1))
+      let last = try await store.client.range(
+        RangeRequest(.key(store.stored(Self.leaseKey)), revision: before)
+      ).header.revision
+      try await history.forEachChange(
+        below: Bytes(ResourceType.root.utf8), in: acquired...max(acquired, last)
+      ) {
+        if $0.value.isEmpty, keys.contains($0.key) { hasSeenDeletion = true }
+      }
+    } catch let error as KeelsonError where error.code == .compacted { return true }
+    return hasSeenDeletion
+  }
+
+  /// Each process has its own identity. Nil if the Lease cannot be decoded.
+  private static func holder(of lease: StoredRecord) -> String? {
+    StoredValue(lease.value).object?.string("spec", "holderIdentity")
+  }
+
+  private func isHeld(_ lease: StoredRecord) async throws -> Bool {
+    if Self.holder(of: lease) == "" { return false }
+    if let spec = StoredValue(lease.value).object?["spec"],
+      let renewed = Timestamp.seconds(spec.string("renewTime")),
+      renewed &+ spec.number("leaseDurationSeconds") > WallClock.seconds
+    {
+      return true
+    }
+    // This machine's clock may be ahead of the holder's.
+    try await Task.sleep(for: Self.renewalWait)
+    return try await store.record(Self.leaseKey, revision: .zero)?.modRevision != lease.modRevision
+  }
+}

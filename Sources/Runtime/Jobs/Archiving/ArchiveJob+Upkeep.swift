@@ -1,0 +1,124 @@
+internal import Archive
+internal import Environment
+internal import Member
+internal import Primitives
+internal import Synchronization
+
+extension ArchiveJob {
+  private static let upkeepInterval = Duration.seconds(60)
+  /// The pause while work is left, or until the first check of a session has succeeded.
+  private static let backlogInterval = Duration.seconds(5)
+
+  /// The state of the upkeep thread.
+  struct Upkeep {
+    fileprivate var next: (epoch: Int, time: MonotonicTime)?
+    fileprivate var hasWarnedOfVersions = false
+  }
+
+  @Sendable func runUpkeep() {
+    var upkeep = Upkeep()
+    while !isStopping {
+      keepUp(&upkeep)
+      signals.upkeep.wait(.seconds(1))
+    }
+  }
+
+  /// Checks the target and merges its segments, if that is due.
+  func keepUp(_ own: inout Upkeep) {
+    guard let session else { return }
+    if let next = own.next, next.epoch == session.epoch, environment.now() < next.time { return }
+    let pause = try? inspect(session) { inspector, catalog, _ -> Duration in
+      var problem: String?
+      do { try inspector.merge() } catch { problem = "\(error)" }
+      note(problem, as: \.mergeProblem, "segments cannot be merged", session)
+      // A listing takes a request for each thousand objects.
+      return inspector.hasBacklog
+        ? Self.backlogInterval : Self.upkeepInterval * min(5, 1 + catalog.segments.count / 10_000)
+    }
+    own.next = (session.epoch, environment.now() + (pause ?? Self.backlogInterval))
+    signals.tasks.signal()
+    if !own.hasWarnedOfVersions, let warning = try? archive().versioningWarning {
+      own.hasWarnedOfVersions = true
+      report(.warning, warning)
+    }
+  }
+
+  /// Checks the target, and passes the catalog and the new losses to `body`. No other check runs meanwhile.
+  /// - Parameter suspect: the file name of an object to read again.
+  func inspect<Output: Sendable>(
+    _ session: Session, suspect: String? = nil,
+    _ body: (inout TargetInspector, TimelineCatalog, [ArchiveProblem]) throws -> Output
+  ) throws -> Output {
+    try inspector.withLock { stored in
+      try session.checkCancelled()
+      var current =
+        stored.take().flatMap { $0.session.epoch == session.epoch ? $0 : nil }
+        ?? TargetInspector(session)
+      defer { stored = current }
+      if let suspect { current.suspects.insert(suspect) }
+      let result = Result { try current.check() }
+      var problem: String?
+      if case .failure(let error) = result {
+        problem = error is CancellationError ? status.checkProblem : "\(error)"
+      }
+      note(problem, as: \.checkProblem, "the backup target cannot be checked", session)
+      let (catalog, losses) = try result.get()
+      return try body(&current, catalog, losses)
+    }
+  }
+
+  /// Sets a problem in the status, and logs its start.
+  private func note(
+    _ problem: String?, as field: WritableKeyPath<ArchiveStatus, String?>, _ message: String,
+    _ session: Session
+  ) {
+    if session.isOver { return }
+    if let problem, status[keyPath: field] == nil { report(.error, message, ["error": problem]) }
+    session.update { $0.status[keyPath: field] = problem }
+  }
+
+  /// Deletes what retention no longer needs, after a check has found no other writer and no new loss.
+  func prune(_ session: Session) {
+    do {
+      try inspect(session) { _, catalog, _ in
+        let (archive, schedules) = (try archive(), settings.schedules(member.store))
+        let (drill, needsBase) = state.withLock { ($0.status.lastDrill, $0.needsBase) }
+        if let warning = archive.clockWarning { throw BackupFailure(description: warning) }
+        if needsBase { throw BackupFailure(description: "the archive has just lost an object") }
+        if drill?.hasPassed == false, schedules.contains(where: \.drills) {
+          throw BackupFailure(description: "the last restore drill failed")
+        }
+
+        var (policies, problem) = ([String: RetentionPolicy](), String?.none)
+        for schedule in schedules {
+          let newest = catalog.backups.last { $0.origin.schedule == schedule.name }
+          let lacksDrill =
+            schedule.drills && newest?.time.seconds ?? 0 > drill?.seconds ?? 0
+            && !environment.has(.skippedDrillPasses)
+          policies[schedule.name] = lacksDrill ? RetentionPolicy() : schedule.retention
+          if let reason = schedule.problem
+            ?? (lacksDrill ? "no restore drill has passed since its last backup" : nil)
+          {
+            problem = "the schedule \(schedule.name): \(reason)"
+          }
+        }
+        let plan = PrunePlan(
+          catalog, policies: policies, fallback: ArchiveSchedule.defaultName, isGradual: true)
+        try archive.delete(plan)
+        session.update { $0.status.backups.removeAll(where: plan.backups.contains) }
+        try archive.deleteAbandoned(in: catalog, now: now)
+        if !plan.backups.isEmpty {
+          report(
+            .information, "expired backups were deleted",
+            ["full-backups": plan.backups.count, "segments": plan.segments.count])
+        }
+        if let problem { throw BackupFailure(description: problem) }
+      }
+      session.update { $0.status.retentionProblem = nil }
+    } catch {
+      if session.isOver { return }
+      session.update { $0.status.retentionProblem = "\(error)" }
+      report(.warning, "expired backups stay until the next full backup", ["reason": "\(error)"])
+    }
+  }
+}
