@@ -199,8 +199,7 @@ let package = Package(
       "Kubernetes/Authorization",
       [
         "Certificates", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization",
-        "Requests",
-        "FieldManager",
+        "Requests", "FieldManager", "CEL",
       ]),
     module(
       "Kubernetes/Admission",

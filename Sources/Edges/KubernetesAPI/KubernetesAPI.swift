@@ -126,6 +126,12 @@ public struct KubernetesAPI: HTTPHandler {
   /// minute to notice. Thread-safe.
   public func endRevokedWatches() { context.streams.recheckAll() }
 
+  /// Replaces the OIDC issuers, and ends the watches of users that they no longer accept.
+  package func replaceIssuers(_ issuers: [OpenIDConfiguration]) {
+    context.authenticator.openID.replace(with: issuers)
+    endRevokedWatches()
+  }
+
   /// Ends all watches, so that shutdown only waits for short requests. Thread-safe.
   public func endWatches() { context.streams.endAll() }
 }

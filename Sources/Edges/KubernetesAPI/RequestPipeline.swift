@@ -58,6 +58,9 @@ struct RequestPipeline: Sendable {
   ) {
     let call = KubernetesCall(context, request, responder, finish: finish)
     call.assertOnLoop()
+    if let chain = context.webhookChain {
+      call.webhookAuthorizer = WebhookAuthorizer(chain, for: call, restart: restart)
+    }
     var pipeline = RequestPipeline(call: call)
     pipeline.run(from: .checkTimeout)
     call.logIfLoopWasBlocked(since: call.arrival)
@@ -65,9 +68,13 @@ struct RequestPipeline: Sendable {
 
   /// Serves an authenticated request again, because the CRDs with which it was resolved may be outdated.
   private static func rerun(_ call: KubernetesCall) {
+    call.rerunCount += 1
+    restart(call)
+  }
+
+  private static func restart(_ call: KubernetesCall) {
     call.assertOnLoop()
     (call.subject, call.crd, call.rerun, call.deprecation, call.object) = (nil, nil, nil, nil, nil)
-    call.rerunCount += 1
     var pipeline = RequestPipeline(call: call)
     pipeline.run(from: .syncCRDs)
   }
@@ -194,6 +201,12 @@ struct RequestPipeline: Sendable {
       call.request.path == AtomicRequest.path
     {
       try call.serveApply()
+      return .finished
+    }
+    if call.request.path.begins(with: "/apis/keelson.dev/"),
+      let endpoint = InspectionEndpoint(rawValue: call.request.path)
+    {
+      try call.serve(endpoint)
       return .finished
     }
     let path: RequestPath

@@ -6,7 +6,7 @@ internal import Telemetry
 /// The backup jobs of a member, and the controller that shows them as objects.
 struct BackgroundJobs: Sendable {
   private let snapshots: BackupJob
-  private let archive: ArchiveJob?
+  let archive: ArchiveJob?
   private let objects: JobObjectController?
 
   init(

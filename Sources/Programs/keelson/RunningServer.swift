@@ -106,7 +106,8 @@ struct RunningServer: Sendable {
     let backups = try BackgroundJobs(
       settings.backups, of: member, metrics: metrics, log: configuration.log)
     let kubernetes = KubernetesServer(
-      settings, keyAuthorizer: keyAuthorizer, auditLog: auditLog, registry: metrics, logger,
+      settings, keyAuthorizer: keyAuthorizer, auditLog: auditLog,
+      report: HealthReport(member, health, backups.archive), registry: metrics, logger,
       log: configuration.log)
     let certificates = CertificateExpiryMonitor(settings)
     certificates.register(in: metrics)

@@ -98,7 +98,7 @@ struct OpenIDIssuerTests {
     // The server may fetch the keys while it starts, which can take long.
     let begin = ContinuousClock.now
     let server = try await TestServer {
-      $0.openID = Self.configuration(issuer.name, trust)
+      $0.openID = [Self.configuration(issuer.name, trust)]
     }
     func sendRequest(_ token: String) async throws -> Response {
       try await server.sendRequest("GET", "/api/v1/nodes", with: token)
@@ -126,7 +126,7 @@ struct OpenIDIssuerTests {
     let issuer = try await TestIssuer()
     let url = "https://127.0.0.1:\(LoopbackPorts.next())"
     let trust = try issuer.trust()
-    let server = try await TestServer { $0.openID = Self.configuration(url, trust) }
+    let server = try await TestServer { $0.openID = [Self.configuration(url, trust)] }
     let token = try issuer.addKey().sign(Self.claims(url))
     #expect(try await server.sendRequest("GET", "/api/v1/nodes", with: token).status == 401)
     #expect(try await server.sendRequest("GET", "/api/v1/nodes").status == 200)

@@ -27,7 +27,7 @@ struct KubernetesStructureTests {
   /// Modules whose job is about particular resources, as that of an admission plugin or a controller is. They may match a
   /// `ResourceType` against constants such as `.pods`. All others must use `ResourceStrategy`.
   private static let resourceSpecificModules: Set = [
-    "Kinds", "Admission", "Authorization", "Controllers", "Manifests",
+    "Kinds", "Admission", "Authorization", "Controllers", "Manifests", "AccessReview",
   ]
 
   /// Exceptions in the other modules.

@@ -40,7 +40,8 @@ struct OpenIDRulesTests {
   @Test("is not authenticated if a claim is missing or differs")
   func refusals() throws {
     let changes: [(inout OpenIDRules) -> Void] = [
-      { $0.issuer = "https://other.example" }, { $0.client = "other" }, { $0.userClaim = "name" },
+      { $0.issuer = "https://other.example" }, { $0.audiences = ["other"] },
+      { $0.userClaim = "name" },
       { $0.requiredClaims = [("hd", "b.c")] },
     ]
     for change in changes {

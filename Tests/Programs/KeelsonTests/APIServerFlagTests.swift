@@ -106,7 +106,7 @@ struct APIServerFlagTests {
   @Test(
     "what is invalid or not supported is refused by name",
     arguments: [
-      ("--authentication-config=a.yaml", "--authentication-config"),
+      ("--authorization-config=a.yaml", "--authorization-config"),
       ("--event-ttl=5m", "--event-ttl"),
       ("--feature-gates=CBORServingAndStorage=true", "CBORServingAndStorage"),
       ("--max-requests-inflight=5", "--max-requests-inflight"),

@@ -20,7 +20,7 @@ struct KubernetesAccessFlagTests {
     #expect(try Self.read("--authorization-mode=registry").authorization == .rbacWithRegistryKeys)
     #expect(try Self.read("--authorization-mode=RBAC,AlwaysAllow").authorization == .everyone)
     let error = #expect(throws: FlagError.self) {
-      try Self.read("--authorization-mode", "RBAC,Webhook")
+      try Self.read("--authorization-mode", "RBAC,ABAC")
     }
     #expect(
       error?.description.hasSuffix("RBAC, registry, AlwaysDeny, AlwaysAllow is expected") ?? false)
@@ -52,7 +52,7 @@ struct KubernetesAccessFlagTests {
   func signedTokens() throws {
     let usual = try Self.read()
     #expect(
-      usual.tokenRules == TokenRules() && usual.openID == nil && !usual.acceptsBootstrapTokens)
+      usual.tokenRules == TokenRules() && usual.openID.isEmpty && !usual.acceptsBootstrapTokens)
     #expect(try Self.read("--enable-bootstrap-token-auth").acceptsBootstrapTokens)
     let given = try Self.read(
       "--service-account-issuer=https://a.example", "--service-account-issuer=https://b.example",
@@ -62,7 +62,7 @@ struct KubernetesAccessFlagTests {
     #expect(given.tokenRules.issuers == ["https://a.example", "https://b.example"])
     #expect(given.tokenRules.audiences == ["https://a.example"])
     #expect(given.tokenRules.secondsMax == 7_200)
-    let rules = try #require(given.openID?.rules)
+    let rules = try #require(given.openID.first?.rules)
     #expect(rules.userPrefix == "" && rules.requiredClaims.map(\.value) == ["b", "d=e"])
   }
 

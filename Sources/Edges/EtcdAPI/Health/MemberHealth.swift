@@ -7,7 +7,7 @@ internal import Telemetry
 package final class MemberHealth: Sendable {
   /// The parts of the server that report problems.
   package enum Source: Sendable {
-    case lifecycle, metrics, reads, etcdPort, certificates
+    case lifecycle, metrics, reads, etcdPort, certificates, authentication
     case kubernetes, encryption, renewal, controllers, manifests, crashes
   }
 

@@ -18,6 +18,7 @@ package struct Problem: Hashable, Sendable {
     case certificateExpired = "certificate_expired"
     case certificateNotRenewed = "certificate_not_renewed"
     case keysNotApplied = "keys_not_applied"
+    case authenticationNotApplied = "authentication_not_applied"
     case archiveLags = "archive_lags"
     case drillFailed = "drill_failed"
     case snapshotOverdue = "snapshot_overdue"

@@ -66,7 +66,7 @@ struct ServerAdmission: WriteAdmission {
     }
     var others = others
     if !user.isAdministrator {
-      request.authorizer = StagedRoles(context.authorizer, staged)
+      request.authorizer = StagedRoles(apply.authorizer ?? context.authorizer, staged)
       // The checks for escalation read further records and kinds.
       let known = write.request.requiredKeys
       let further = request.requiredKeys.filter { !known.contains($0) }

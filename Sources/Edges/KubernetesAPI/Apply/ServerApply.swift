@@ -11,6 +11,8 @@ struct ServerApply: Sendable {
   let audit: ApplyAudit?
   /// Throws unless the user may make a request.
   var check: @Sendable (AuthorizationAttributes) throws(APIError) -> Void = { _ in }
+  /// The request's authorizer, if there is a request.
+  var authorizer: (any Authorizer)?
 
   /// - Parameter beforePlan: runs before the first plan and after each conflict.
   func run(

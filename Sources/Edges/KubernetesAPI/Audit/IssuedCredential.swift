@@ -1,7 +1,6 @@
 internal import APIMachinery
 internal import Authorization
 internal import Certificates
-internal import Ciphers
 internal import Documents
 internal import Identity
 internal import Primitives
@@ -31,7 +30,7 @@ struct IssuedCredential {
     else { return nil }
     let subject = CertificateSubject.user(der)
     (resource, user, groups) = ("certificates", subject?.name ?? "", subject?.groups ?? [])
-    (id, expiry) = ("X509SHA256=" + sha256(der).hexadecimal, lifetime.end)
+    (id, expiry) = (IssuedCertificate.id(of: der), lifetime.end)
   }
 
   func add(to annotations: AuditAnnotations) {

@@ -20,8 +20,11 @@ public struct AuthenticationOptions: Sendable {
   public var tokenKeys: [TokenKey] = []
   package var frontProxy: FrontProxyAuthenticator?
   public var tokenRules = TokenRules()
-  /// The trusted OIDC issuer, if any.
-  public var openID: OpenIDConfiguration?
+  /// The trusted OIDC issuers.
+  public var openID: [OpenIDConfiguration] = []
+  package var tokenWebhook: ReviewWebhookOptions?
+  /// The only paths on which anonymous requests are accepted; empty for all.
+  package var anonymousPaths: [String] = []
   /// Whether bootstrap tokens, with which nodes join, are accepted.
   public var acceptsBootstrapTokens = false
   private let administrator: UserInfo

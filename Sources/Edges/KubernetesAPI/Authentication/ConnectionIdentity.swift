@@ -21,7 +21,10 @@ final class ConnectionIdentity: Sendable {
     let certificate = peer.certificates.first
     user = certificate.flatMap(CertificateSubject.user).flatMap {
       // A Node's address may lead back here, as through a load balancer (CVE-2022-3294).
-      $0.name == KubeletClient.name ? nil : UserInfo($0.name, groups: $0.groups)
+      if $0.name == KubeletClient.name { return nil }
+      var user = UserInfo($0.name, groups: $0.groups)
+      user.extra = [(UserInfo.credentialID, [IssuedCertificate.id(of: certificate ?? [])])]
+      return user
     }
     lifetime = certificate.flatMap(CertificateLifetime.init)
   }

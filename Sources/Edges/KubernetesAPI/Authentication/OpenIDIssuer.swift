@@ -16,6 +16,8 @@ public struct OpenIDConfiguration: Sendable {
   public var allowedMethods: [String]
   /// The CAs that verify the issuer's TLS certificate.
   public var trust: ServerTrust
+  /// Replaces the URL of the discovery document below the issuer.
+  package var discoveryURL: String?
 
   public static let methods =
     ["RS", "PS", "ES"].flatMap { family in [256, 384, 512].map { "\(family)\($0)" } }
@@ -63,10 +65,19 @@ final class OpenIDIssuer: Sendable {
   private static let fetchSeconds = 10.0
   private static let keysMax = 100
 
-  init(_ configuration: OpenIDConfiguration, log: @escaping @Sendable (MemberNotice) -> Void) {
+  init(
+    _ configuration: OpenIDConfiguration, replacing former: OpenIDIssuer?,
+    log: @escaping @Sendable (MemberNotice) -> Void
+  ) {
     self.configuration = configuration
     self.log = log
     methods = configuration.allowedMethods.compactMap(SigningMethod.init)
+    // A reload must not lock users out while their issuer is unreachable.
+    guard let former, former.configuration.discoveryURL == configuration.discoveryURL else {
+      return
+    }
+    let known = former.state.withLock { ($0.keys, $0.arrival) }
+    state.withLock { ($0.keys, $0.arrival) = known }
   }
 
   /// The `iss` claim of this issuer's tokens.
@@ -153,7 +164,7 @@ final class OpenIDIssuer: Sendable {
   private func fetchKeys() {
     let issuer = configuration.rules.issuer
     let base = issuer.hasSuffix("/") ? String(issuer.dropLast()) : issuer
-    get(base + IssuerDocument.configuration.rawValue) { document in
+    get(configuration.discoveryURL ?? base + IssuerDocument.configuration.rawValue) { document in
       guard document["issuer"]?.string == issuer else {
         return self.end(nil, "its configuration names another issuer")
       }

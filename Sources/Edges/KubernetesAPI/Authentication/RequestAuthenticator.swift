@@ -18,7 +18,8 @@ final class RequestAuthenticator: Sendable {
   private let revoked: RevokedCredentials
   private let store: DecryptingStore
   private let accounts: ServiceAccountTokens
-  private let openID: OpenIDIssuer?
+  let openID: OpenIDIssuers
+  private let webhook: TokenWebhook?
   private let member: Member
   private let readers: ReaderPool
   private let metrics: AuthenticationMetrics
@@ -42,10 +43,11 @@ final class RequestAuthenticator: Sendable {
     certificates = ClientCertificates(store)
     revoked = RevokedCredentials(member.store)
     accounts = ServiceAccountTokens(configuration.tokenRules, keyring, store, metrics)
-    openID = configuration.openID.map { OpenIDIssuer($0, log: log) }
+    openID = OpenIDIssuers(configuration.openID, log: log)
+    webhook = configuration.tokenWebhook.map {
+      TokenWebhook($0, apiAudiences: configuration.tokenRules.audiences, log: log)
+    }
     failureLog = AuthenticationFailureLog(log)
-    // Prefetch the keys, so that no request waits for them and an unreachable issuer is logged at startup.
-    openID?.fetch()
   }
 
   var rules: TokenRules { configuration.tokenRules }
@@ -80,7 +82,10 @@ final class RequestAuthenticator: Sendable {
     guard let token = fields.token else {
       if let errorMessage { throw unauthorized(of: request, certificate: errorMessage) }
       // Not logged, because probes and scanners send such requests all the time.
-      if configuration.anonymous == .rejected {
+      let paths = configuration.anonymousPaths
+      if configuration.anonymous == .rejected
+        || !paths.isEmpty && !containsExact(paths, request.path)
+      {
         throw APIError(401, "Unauthorized", "Unauthorized")
       }
       metrics.note(isSuccess: true)
@@ -213,12 +218,19 @@ final class RequestAuthenticator: Sendable {
   ) {
     let last: @Sendable () -> Void = {
       let isAccepted = self.readers.submit {
-        let result = self.review(token, for: audiences, isFinalAttempt: true)
+        let result = self.reviewLocally(token, for: audiences, isFinalAttempt: true)
+        if let webhook = self.webhook, case .unauthenticated? = result {
+          return webhook.review(token, for: audiences, completion: completion)
+        }
         completion(.success(result ?? .unauthenticated(nil)))
       }
       if !isAccepted { completion(.failure(.tooManyRequests)) }
     }
-    if let openID, issuer(of: token) == .openID { return openID.fetch(last) }
+    switch issuer(of: token) {
+    case .openID(let issuer): return issuer.fetch(last)
+    case nil where webhook != nil && BootstrapToken(token) == nil: return last()
+    default: break
+    }
     // Wait for a read barrier: another member may just have created the service account and signed the token.
     member.linearizableRead { result in
       if case .failure(let error) = result { return completion(.failure(APIError(error))) }
@@ -230,6 +242,15 @@ final class RequestAuthenticator: Sendable {
   private func review(
     _ token: String, for audiences: [String], isFinalAttempt: Bool
   ) -> TokenResult? {
+    let result = reviewLocally(token, for: audiences, isFinalAttempt: isFinalAttempt)
+    guard case .unauthenticated? = result, let webhook else { return result }
+    return isFinalAttempt
+      ? webhook.latest(token, for: audiences) ?? result : webhook.cached(token, for: audiences)
+  }
+
+  private func reviewLocally(_ token: String, for audiences: [String], isFinalAttempt: Bool)
+    -> TokenResult?
+  {
     if let requester = configuration.requester(withToken: token, unless: revoked) {
       return TokenResult(requester, for: audiences, rules)
     }
@@ -238,8 +259,8 @@ final class RequestAuthenticator: Sendable {
     }
     switch issuer(of: token) {
     case .accounts: return accounts.review(token, for: audiences, isFinalAttempt: isFinalAttempt)
-    case .openID:
-      return openID?.review(token, for: audiences, rules, isFinalAttempt: isFinalAttempt) ?? nil
+    case .openID(let issuer):
+      return issuer.review(token, for: audiences, rules, isFinalAttempt: isFinalAttempt)
     case nil: return .unauthenticated(nil)
     }
   }
@@ -262,20 +283,21 @@ final class RequestAuthenticator: Sendable {
   }
 
   private enum Issuer {
-    case accounts, openID
+    case accounts
+    case openID(OpenIDIssuer)
   }
 
   /// Returns the issuer that a JWT claims, without verifying it. Nil if the issuer is not trusted.
   private func issuer(of token: String) -> Issuer? {
     // A token in a verification cache needs no parsing.
     if accounts.hasVerified(token) { return .accounts }
-    if let openID, openID.hasVerified(token) { return .openID }
+    if let issuer = openID.havingVerified(token) { return .openID(issuer) }
     guard let read = JSONWebToken(Bytes(token.utf8), bytesMax: KubernetesLimits.bearerTokenBytes)
     else {
       return nil
     }
     let name = (try? Value(json: read.claims))?["iss"]?.string ?? ""
     if rules.accepts(issuer: name) { return .accounts }
-    return name == openID?.name ? .openID : nil
+    return openID.named(name).map(Issuer.openID)
   }
 }

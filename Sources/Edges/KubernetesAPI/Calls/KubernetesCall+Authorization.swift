@@ -35,6 +35,14 @@ extension KubernetesCall {
 
   var bypassesAuthorization: Bool { authorization.isBypassed }
 
+  var authorizer: any Authorizer { webhookAuthorizer ?? context.authorizer }
+
+  /// Runs the request again if it has lacked decisions of the authorization webhook.
+  func restartsAfterWebhook() -> Bool {
+    guard let webhook = webhookAuthorizer, isInFlight, !responder.isCancelled else { return false }
+    return webhook.sendMissing { self.responder.execute { webhook.restart(self) } }
+  }
+
   /// Records the authenticated user, and parses the impersonation headers.
   func setSender(_ sender: UserInfo) throws(APIError) {
     authorization.sender = sender
@@ -67,10 +75,10 @@ extension KubernetesCall {
     if authorization.isBypassed, audit == nil { return }
     let attributes = attributes()
     do throws(APIError) { try enforce(attributes) } catch {
-      audit?.recordDecision(false, attributes, for: requester, by: context.authorizer)
+      audit?.recordDecision(false, attributes, for: requester, by: authorizer)
       throw error
     }
-    audit?.recordDecision(true, attributes, for: requester, by: context.authorizer)
+    audit?.recordDecision(true, attributes, for: requester, by: authorizer)
     authorization.granted = attributes
   }
 
@@ -79,7 +87,7 @@ extension KubernetesCall {
     if authorization.isBypassed { return }
     var attributes = AuthorizationAttributes(.delete, path, query)
     attributes.verb = "unsafe-delete-ignore-read-errors"
-    try context.authorizer.check(attributes, for: requester)
+    try authorizer.check(attributes, for: requester)
   }
 
   /// Lets any authenticated user through, for a request whose objects are authorized one by one.
@@ -90,11 +98,11 @@ extension KubernetesCall {
     if authorization.isBypassed { return { _ in } }
     let (whole, impersonation) = (AuthorizationAttributes(attributes), authorization.impersonation)
     authorization.impersonated = try impersonation?.requester(
-      for: whole, from: sender, context.authorizer)
+      for: whole, from: sender, authorizer)
     if impersonation != nil { audit?.impersonate(requester) }
     if requester.isAnonymous { throw whole.forbidden(for: requester.name) }
 
-    return { [sender, authorizer = context.authorizer] attributes throws(APIError) in
+    return { [sender, authorizer] attributes throws(APIError) in
       // Impersonation can be limited to some verbs and resources.
       let user = try impersonation?.requester(for: attributes, from: sender, authorizer)
       try authorizer.check(attributes, for: user ?? sender)
@@ -107,7 +115,7 @@ extension KubernetesCall {
     if let impersonation = authorization.impersonation {
       // Throws unless RBAC lets the authenticated user impersonate this user.
       authorization.impersonated = try impersonation.requester(
-        for: attributes, from: sender, context.authorizer)
+        for: attributes, from: sender, authorizer)
       audit?.impersonate(requester)
     }
     // By default, anonymous users may not access resources, regardless of their RBAC bindings.
@@ -115,7 +123,7 @@ extension KubernetesCall {
       throw attributes.forbidden(for: requester.name)
     }
     // `check` throws 403 unless RBAC or the Node authorizer allows the request.
-    try context.authorizer.check(attributes, for: requester)
+    try authorizer.check(attributes, for: requester)
   }
 
   // MARK: Reauthorization

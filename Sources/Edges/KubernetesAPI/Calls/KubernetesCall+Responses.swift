@@ -105,6 +105,11 @@ extension KubernetesCall {
   /// Responds with an error `Status`, or restarts a request that used an outdated CRD. Callable from any thread.
   func reject(_ error: APIError) {
     if let rerun, error == .crdChanged { return responder.execute { rerun(self) } }
+    // These are the codes of a denial by an authorizer, an escalation check or admission.
+    if let webhook = webhookAuthorizer, [403, 404, 422].contains(error.code) {
+      if restartsAfterWebhook() { return }
+      if error.code == 403, let failure = webhook.failure { return reject(failure) }
+    }
     // The queues of a member that stops accept nothing, although they are not full.
     if error == .tooManyRequests, context.streams.isClosed { return reject(.stopping) }
     context.noteIfUndecodable(error)

@@ -34,11 +34,13 @@ final class KubernetesCall: @unchecked Sendable {
   let arrival: MonotonicTime
   var subject: RequestSubject?
   /// Whether the response has not started yet.
-  private var isInFlight = true
+  private(set) var isInFlight = true
   /// Whether the request was logged for blocking its event loop. Confined to that loop.
   private var hasBlockedLoop = false
   let times = RequestTimes()
   var authorization = AuthorizationState()
+  /// Nil without an authorization webhook.
+  var webhookAuthorizer: WebhookAuthorizer?
   /// The continue token for a 410 response, with which a list resumes at the newest revision.
   var restart: ContinueToken?
   /// The headers that accept a WebSocket; nil unless this is a watch or a log over one.

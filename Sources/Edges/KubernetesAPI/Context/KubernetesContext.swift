@@ -32,7 +32,9 @@ final class KubernetesContext: Sendable {
   let roles: StoredRBACIndex?
   /// The node graph. Nil if RBAC is disabled.
   let nodes: StoredNodeIndex?
+  /// RBAC and the Node authorizer. Requests use their own `authorizer`, which adds the webhook.
   let authorizer: any Authorizer
+  let webhookChain: WebhookChain?
   let policyAuthorizer: PolicyAuthorizer
   let kinds: ResourceTableCache
   let discovery: DocumentCache
@@ -118,6 +120,7 @@ final class KubernetesContext: Sendable {
     } else {
       authorizer = authorization == .everyone ? AlwaysAllowAuthorizer() : RBACIndex()
     }
+    webhookChain = WebhookChain(options, roles, nodes, log: log)
     policyAuthorizer = { [authorizer] request, user throws(APIError) in
       // A policy can ask about another user than the requester, for whom the roles may not be loaded.
       if let roles, !roles.isUpToDate() { try roles.refresh() }

@@ -1,6 +1,7 @@
 public import APIMachinery
 public import Admission
 public import Controllers
+package import Documents
 package import Proxy
 public import Registry
 
@@ -14,6 +15,9 @@ public struct KubernetesOptions: Sendable {
   public var endpoint: ServerRecord?
   /// Returns the text of `/metrics`.
   public var exposition: @Sendable () -> String = { "" }
+  /// Returns the response of `InspectionEndpoint.health`. It must not block.
+  package var health: @Sendable () -> Value = { .emptyObject }
+  package var authorizationWebhook: (options: ReviewWebhookOptions, order: [AuthorizerName])?
   /// Returns whether the member has been asked to stop. It may still serve for a while.
   package var isShuttingDown: @Sendable () -> Bool = { false }
   /// Guards what the server does by itself, and so would repeat after a crash.

@@ -167,7 +167,7 @@ final class ControllerThread: Sendable {
         context.auditLog?.record(IssuedCredential(claims: claims)) == false ? nil : $0
       }
     } audit: { [context] in
-      context.auditLog?.recordCertificate($0) ?? true
+      context.recordSigned($0)
     }
     controllers.keyGuard = context.options.keyGuard
     controllers.extensions = context.aggregator

@@ -32,7 +32,7 @@ extension KubernetesCall {
       kinds: kinds, at: .now)
     write.prepare = prepare
     write.auditAnnotations = audit?.annotations
-    if !requester.isAdministrator { write.authorizer = context.authorizer }
+    if !requester.isAdministrator { write.authorizer = authorizer }
 
     let transaction = ObjectTransaction(
       write, of: type, isLong: request.body.count > SizeThreshold.inlineWrite, in: context,

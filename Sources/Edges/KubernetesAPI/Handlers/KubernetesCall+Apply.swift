@@ -20,13 +20,14 @@ extension KubernetesCall {
     let apply = ServerApply(
       store: MemberObjectStore(context), user: requester,
       audit: ApplyAudit(origin, isDryRun: parsed.options.isDryRun, logsReads: true, in: context),
-      check: check)
+      check: check, authorizer: authorizer)
     responder.onCancel = { [store = apply.store] in store.abort(with: .requestTimeout) }
     // The barrier also verifies the credentials against the revocations of other members.
     afterReadBarrier { [self] in
       let isQueued = context.applies.submit(bytes: request.body.count, of: sender.name) { done in
         ApplyExecutor.submit {
           defer { done() }
+          self.webhookAuthorizer?.allowBlocking()
           do throws(APIError) { try await self.execute(parsed, apply) } catch { self.reject(error) }
         }
       }

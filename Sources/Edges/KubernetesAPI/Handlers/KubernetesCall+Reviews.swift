@@ -20,13 +20,14 @@ extension KubernetesCall {
     let decoded = try decode(legacy?.request ?? request.body, for: path, options)
     audit?.note(decoded.object)
     let review = Review(
-      path.resource, namespace: path.namespace, options: options, authorizer: context.authorizer,
+      path.resource, namespace: path.namespace, options: options, authorizer: authorizer,
       at: .now)
     try admit(.review, decoded.object, path, options: options) { object, _ throws(APIError) in
       try review.validate(object)
       return object
     } then: { object, warnings throws(APIError) in
       try self.evaluate(review, object) { response in
+        if self.restartsAfterWebhook() { return }
         self.respond(
           201, self.form.responseBody(legacy?.downgrade(response) ?? response),
           warnings: decoded.warnings + warnings)

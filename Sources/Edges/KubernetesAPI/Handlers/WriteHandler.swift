@@ -57,7 +57,7 @@ struct WriteHandler {
       subresource: path.subresource, body: body, patch: patch, options: options, kinds: call.kinds,
       at: .now)
     write.keepRawExtensions(of: request.body)
-    if !call.requester.isAdministrator { write.authorizer = call.context.authorizer }
+    if !call.requester.isAdministrator { write.authorizer = call.authorizer }
     write.auditAnnotations = call.audit?.annotations
     transaction = ObjectTransaction(
       write, of: type, definedBy: call.crd, isLong: request.body.count > SizeThreshold.inlineWrite,

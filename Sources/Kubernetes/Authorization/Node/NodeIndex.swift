@@ -116,6 +116,9 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
       secrets: secrets)
   }
 
+  /// The nodes to which objects are bound.
+  package var nodeNames: Set<String> { Set(boundObjects.values.map(\.node.text)) }
+
   public func isReferenced(_ key: Bytes, by node: String) -> Bool {
     let node = ExactString(node)
     if boundObjects[key]?.node == node { return true }

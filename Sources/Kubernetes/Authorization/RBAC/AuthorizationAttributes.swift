@@ -14,7 +14,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
   /// The namespace; empty for cluster-scoped resources and for requests across all namespaces.
   public var namespace = ""
   /// The terms of the field selector. A kubelet may list the objects that select its node.
-  private(set) var selectedFields: [FieldTerm] = []
+  package private(set) var selectedFields: [FieldTerm] = []
   /// The URL of a non-resource request; nil for a resource request.
   public private(set) var path: String?
   private(set) var commonVerb: VerbSet
@@ -45,7 +45,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
     return attributes
   }
 
-  var baseResource: String {
+  package var baseResource: String {
     subresource.isEmpty
       ? resource
       : String(decoding: resource.utf8.dropLast(subresource.utf8.count + 1), as: UTF8.self)

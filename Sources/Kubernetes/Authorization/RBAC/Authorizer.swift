@@ -1,4 +1,5 @@
 public import APIMachinery
+public import Documents
 
 /// Decides whether a user may perform a request. It is called on any thread and must not block.
 public protocol Authorizer: Sendable {
@@ -6,6 +7,9 @@ public protocol Authorizer: Sendable {
 
   /// Explains why the request is allowed or denied. May be empty.
   func reason(for request: AuthorizationAttributes, of user: UserInfo) -> String
+
+  /// Returns the status of a SubjectAccessReview.
+  func status(of request: AuthorizationAttributes, by user: UserInfo) -> Value
 
   /// Returns the user's rules in a namespace, including cluster-wide ones, and a message naming any missing roles.
   func rules(
@@ -21,6 +25,12 @@ public protocol Authorizer: Sendable {
 
 extension Authorizer {
   public func incompletenessReason(for user: UserInfo) -> String? { nil }
+
+  public func status(of request: AuthorizationAttributes, by user: UserInfo) -> Value {
+    let reason = reason(for: request, of: user)
+    return Value.object(["allowed": .bool(allows(request, to: user))]).with(
+      "reason", reason.isEmpty ? nil : .string(reason))
+  }
 
   /// Throws a 403 error unless the request is allowed.
   public func check(

@@ -75,7 +75,7 @@ public struct PolicyRule: Hashable, Sendable {
   }
 
   /// Whether the rule allows a request. Cost: a comparison for most rules; no allocation.
-  func allows(_ request: AuthorizationAttributes) -> Bool {
+  package func allows(_ request: AuthorizationAttributes) -> Bool {
     guard commonVerbs.isSuperset(of: request.commonVerb) else { return false }
     if request.commonVerb.isEmpty, !commonVerbs.contains(.all), !containsExact(verbs, request.verb)
     {

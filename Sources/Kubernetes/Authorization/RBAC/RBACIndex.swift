@@ -1,5 +1,5 @@
 public import APIMachinery
-internal import Documents
+package import Documents
 public import Primitives
 internal import Requests
 internal import Serialization
@@ -78,10 +78,14 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   ]
 
   public mutating func update(_ key: Bytes, _ value: Bytes?) {
+    // An object that cannot be decoded grants nothing.
+    update(key, object: value.flatMap { StoredValue($0).object })
+  }
+
+  package mutating func update(_ key: Bytes, object: @autoclosure () -> Value?) {
     for type in Self.types {
       guard let identity = type.identity(ofKey: key) else { continue }
-      // An object that cannot be decoded grants nothing.
-      let object = value.flatMap { StoredValue($0).object }
+      let object = object()
       if type.plural.hasSuffix("bindings") {
         removeBinding(key)
         if let object { add(RoleBinding(object, identity), key) }
@@ -159,6 +163,23 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     }
     roles[binding.role].uses -= 1
     removeIfUnused(binding.role)
+  }
+
+  /// What each binding gives to each of its subjects, ordered by subject and binding.
+  package var allGrants: [RoleGrant] {
+    let grants = bindingSlots.values.flatMap { slot in
+      let binding = bindings[slot]
+      return binding.distinctSubjects.map {
+        RoleGrant(
+          subject: AccessSubject($0.name.text, isGroup: $0.isGroup), binding: binding.name,
+          namespace: binding.namespace.text, role: binding.roleName.name.text,
+          isClusterRole: binding.roleName.namespace.text.isEmpty,
+          rules: roles[binding.role].exists ? permissions[binding.role].rules : nil)
+      }
+    }
+    return grants.sorted {
+      ($0.subject, $0.namespace, $0.binding) < ($1.subject, $1.namespace, $1.binding)
+    }
   }
 
   // MARK: Decisions

@@ -133,10 +133,7 @@ public struct Review: Sendable {
   private func access(_ review: Value) -> Value {
     let user = subject(of: review)
     let request = AuthorizationAttributes(review: review["spec"] ?? .emptyObject)
-    var status: Value.Object = ["allowed": .bool(authorizer.allows(request, to: user))]
-    let reason = authorizer.reason(for: request, of: user)
-    if !reason.isEmpty { status["reason"] = .string(reason) }
-    return .object(status)
+    return authorizer.status(of: request, by: user)
   }
 
   /// Returns the user whose access is being reviewed.
@@ -146,6 +143,8 @@ public struct Review: Sendable {
     }
     var user = UserInfo()
     user.name = review.string("spec", "user")
+    user.uid = review.string("spec", "uid")
+    user.setExtra(review[path: "spec", "extra"])
     // No groups are implied, because the review may be about an anonymous user.
     var seen: Set<Value> = []
     user.groups = review.list("spec", "groups").filter { seen.insert($0).inserted }.compactMap(

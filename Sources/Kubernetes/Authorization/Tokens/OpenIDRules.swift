@@ -2,14 +2,14 @@ public import APIMachinery
 internal import Documents
 public import Primitives
 
-/// Maps the claims of OpenID Connect tokens to users, following kube-apiserver's `--oidc-*` flags.
+/// Maps the claims of OpenID Connect tokens to users, by `--oidc-*` or `--authentication-config`.
 ///
 /// Source: "OpenID Connect Tokens" in https://kubernetes.io/docs/reference/access-authn-authz/authentication.
 public struct OpenIDRules: Sendable {
   /// The URL that the `iss` claim must equal.
   public var issuer: String
-  /// The client ID that the `aud` claim must contain.
-  public var client: String
+  /// The `aud` claim must contain one of these.
+  public var audiences: [String]
   public var userClaim = "sub"
   /// The prefix of user names. If nil, it is the issuer and `#`, unless `userClaim` is `email`.
   public var userPrefix: String?
@@ -17,13 +17,27 @@ public struct OpenIDRules: Sendable {
   public var groupsClaim = ""
   public var groupsPrefix = ""
   public var requiredClaims: [(name: String, value: String)] = []
+  var uidClaim = ""
+  /// An expression replaces the corresponding claim and prefix.
+  var userExpression: ClaimExpression?
+  var groupsExpression: ClaimExpression?
+  var uidExpression: ClaimExpression?
+  var extra: [(key: String, values: ClaimExpression)] = []
+  var claimRules: [ClaimExpression] = []
+  var userRules: [ClaimExpression] = []
 
   /// The clock skew that kube-apiserver tolerates for these tokens.
   private static let leewaySeconds: Int64 = 300
 
   public init(issuer: String, client: String) {
     self.issuer = issuer
-    self.client = client
+    audiences = [client]
+  }
+
+  package static func isIssuerURL(_ url: String) -> Bool {
+    let address = HTTPSAddress(url)
+    return url.hasPrefix(HTTPSAddress.start) && !address.host.isEmpty && address.port != 0
+      && !url.utf8.contains(where: "?#@".utf8.contains)
   }
 
   public struct ValidationError: Error, Hashable, Sendable {
@@ -42,9 +56,10 @@ public struct OpenIDRules: Sendable {
     guard claims["iss"]?.string == issuer else {
       throw ValidationError("verify token: unexpected issuer")
     }
-    let audiences = claims["aud"]?.string.map { [$0] } ?? claims.list("aud").compactMap(\.string)
-    guard containsExact(audiences, client) else {
-      throw ValidationError("verify token: expected audience \(GoText.quoted(client))")
+    let named = claims["aud"]?.string.map { [$0] } ?? claims.list("aud").compactMap(\.string)
+    guard audiences.contains(where: { containsExact(named, $0) }) else {
+      let expected = audiences.map(GoText.quoted).joined(separator: " or ")
+      throw ValidationError("verify token: expected audience \(expected)")
     }
     guard let end = claims["exp"]?.numericDate, end >= seconds else {
       throw ValidationError("verify token: token is expired")
@@ -55,11 +70,49 @@ public struct OpenIDRules: Sendable {
     for (name, value) in requiredClaims where claims[name] != .string(value) {
       throw ValidationError("required claim \(name) is missing or has a different value")
     }
-    let requester = UserInfo(try user(claims), groups: try groups(claims))
+    for rule in claimRules { try rule.check(claims) }
+
+    let (name, uid, groups, extra) = try (user(claims), uid(claims), groups(claims), extra(claims))
+    // The rules see the user without the group system:authenticated.
+    let mapped = Value.object([
+      "extra": extra, "groups": .array(groups.map(Value.string)), "uid": .string(uid),
+      "username": .string(name),
+    ])
+    for rule in userRules { try rule.check(mapped) }
+
+    var requester = UserInfo(name, uid: uid, groups: groups)
+    requester.setExtra(extra)
     return (requester, end)
   }
 
+  private func uid(_ claims: Value) throws(ValidationError) -> String {
+    if let uidExpression { return try uidExpression.string(claims) }
+    if uidClaim.isEmpty { return "" }
+    guard let uid = claims[uidClaim]?.string else {
+      throw ValidationError("parse uid claim \(GoText.quoted(uidClaim)): not a string")
+    }
+    return uid
+  }
+
+  private func extra(_ claims: Value) throws(ValidationError) -> Value {
+    var map = Value.Object()
+    if let id = claims["jti"]?.string, !id.isEmpty {
+      map[UserInfo.credentialID] = .array([.string("JTI=" + id)])
+    }
+    for (key, expression) in extra {
+      let values = try expression.strings(claims)
+      if !values.isEmpty { map[key] = .array(values.map(Value.string)) }
+    }
+    return .object(map)
+  }
+
   private func user(_ claims: Value) throws(ValidationError) -> String {
+    if let name = try userExpression?.string(claims) {
+      if name.isEmpty {
+        throw ValidationError("the expression for the user name returned an empty string")
+      }
+      return name
+    }
     guard let name = claims[userClaim]?.string, !name.isEmpty else {
       throw ValidationError("parse username claims \(GoText.quoted(userClaim)): claim not present")
     }
@@ -71,6 +124,7 @@ public struct OpenIDRules: Sendable {
   }
 
   private func groups(_ claims: Value) throws(ValidationError) -> [String] {
+    if let groupsExpression { return try groupsExpression.strings(claims) }
     guard !groupsClaim.isEmpty, let claim = claims[groupsClaim], claim != .null else { return [] }
     // Some issuers send a single string instead of a list.
     let names = claim.string.map { [$0] } ?? claim.elements?.compactMap(\.string)

@@ -1,5 +1,5 @@
 public import APIMachinery
-internal import Documents
+package import Documents
 
 public enum TokenResult: Sendable {
   /// The token is valid. `audiences` lists the requested audiences that it is valid for.
@@ -15,6 +15,18 @@ public enum TokenResult: Sendable {
       self = .user(user, audiences: shared)
     } else {
       self = .unauthenticated(nil)
+    }
+  }
+}
+
+extension UserInfo {
+  /// The key in `extra` that identifies the certificate or token of a request.
+  package static let credentialID = "authentication.kubernetes.io/credential-id"
+
+  /// Sets `extra` from a JSON map of string lists.
+  package mutating func setExtra(_ map: Value?) {
+    extra = (map?.object?.members ?? []).map {
+      ($0.name, $0.value.elements?.compactMap(\.string) ?? [])
     }
   }
 }

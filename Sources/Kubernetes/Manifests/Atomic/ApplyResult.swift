@@ -15,6 +15,8 @@ package struct ApplyResult: Sendable {
   package var objects: [Object] = []
   package var errors: [ManifestError] = []
   package var warnings: [ManifestError] = []
+  /// See `ImportEvent.changedAccess`.
+  package var accessChanges: [Value] = []
   package var summary = ImportSummary()
   /// The version of the apply set afterwards.
   package var version: Int64?
@@ -30,6 +32,7 @@ package struct ApplyResult: Sendable {
     }
     errors = response.list("errors").map(ManifestError.init)
     warnings = response.list("warnings").map(ManifestError.init)
+    accessChanges = response.list("accessChanges")
     version = response["version"]?.integerValue
     for (name, count) in Self.counts {
       summary[keyPath: count] = Int(response.number("summary", name))
@@ -70,6 +73,7 @@ package struct ApplyResult: Sendable {
     return (failure?.status ?? Self.success).with("objects", .array(entries))
       .with("errors", .array(errors.map(\.value))).with("warnings", .array(warnings.map(\.value)))
       .with("summary", totals).with("version", version.map(Value.integer))
+      .with("accessChanges", accessChanges.isEmpty ? nil : .array(accessChanges))
   }
 
   package static let success = Value.object([

@@ -71,7 +71,7 @@ package struct AtomicApply {
     }
 
     if request.isAtomic, plan.result.summary.failed > 0 {
-      (plan.result.objects, plan.result.version) = ([], nil)
+      (plan.result.objects, plan.result.accessChanges, plan.result.version) = ([], [], nil)
       plan.result.summary = ImportSummary(failed: plan.result.summary.failed)
       return plan.result
     }
@@ -206,6 +206,7 @@ private struct Plan {
       if result.errors.count < ApplyLimits.applyMessages { result.errors.append(error) }
     case .warned(let warning), .skipped(let warning):
       if result.warnings.count < ApplyLimits.applyMessages { result.warnings.append(warning) }
+    case .changedAccess(let change): result.accessChanges.append(change)
     case .progressed: break
     }
   }

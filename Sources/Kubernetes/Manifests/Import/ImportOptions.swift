@@ -1,4 +1,5 @@
 package import APIMachinery
+internal import Authorization
 package import Documents
 internal import Primitives
 
@@ -42,6 +43,8 @@ package enum ImportEvent: Sendable {
   /// An object was applied. `difference` is empty unless `showsDifferences` is set.
   case imported(Manifest, ImportAction, difference: String)
   case pruned(ObjectReference, difference: String)
+  /// In a diff, the `key` of a changed role or binding, and the new `object` unless it is pruned.
+  case changedAccess(Value)
   /// An object was left out on purpose.
   case skipped(ManifestError)
   /// An object was not applied, or a file could not be read.
@@ -49,6 +52,14 @@ package enum ImportEvent: Sendable {
   case warned(ManifestError)
   /// The total bytes read over all passes.
   case progressed(bytes: Int)
+
+  /// Returns nil unless the object is a role or a binding.
+  init?(changingAccess reference: ObjectReference, to object: Value?) {
+    guard RBACIndex.follows(reference.type) else { return nil }
+    let key = Value.string(String(decoding: reference.key, as: UTF8.self))
+    self = .changedAccess(
+      Value.object(["key": key]).with("object", object.map(ObjectDifference.content)))
+  }
 }
 
 package struct ImportSummary: Hashable, Sendable {

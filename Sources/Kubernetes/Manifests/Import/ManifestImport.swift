@@ -356,6 +356,11 @@ package struct ManifestImport {
     let difference =
       result.after.map { ObjectDifference.text(manifest.reference, result.before, $0) } ?? ""
     report(.imported(manifest, result.action, difference: difference))
+    if !difference.isEmpty,
+      let event = ImportEvent(changingAccess: manifest.reference, to: result.after)
+    {
+      report(event)
+    }
   }
 
   private mutating func prune(_ report: Report) async throws(StoreFailure) {
@@ -374,6 +379,9 @@ package struct ManifestImport {
         summary.add(1, to: .pruned)
         let difference = options.showsDifferences ? ObjectDifference.text(object, last, nil) : ""
         report(.pruned(object, difference: difference))
+        if !difference.isEmpty, let event = ImportEvent(changingAccess: object, to: nil) {
+          report(event)
+        }
       } catch {
         if case .store(let failure) = error { throw failure }
         var message = ManifestError(object, "it cannot be pruned: \(error.explanation)")

@@ -36,7 +36,7 @@ enum ObjectDifference {
   }
 
   /// Replaces each value with a short digest, which shows a change without revealing the secret.
-  private static func masked(_ data: Value.Object) -> Value {
+  static func masked(_ data: Value.Object) -> Value {
     let members = data.members.map { member in
       Value.Object.Member(member.name, .string("*** (\(fingerprint(member.value.string ?? "")))"))
     }

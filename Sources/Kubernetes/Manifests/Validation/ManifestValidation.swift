@@ -24,7 +24,7 @@ package struct ManifestValidation {
   private let now: @Sendable () -> Int64
   private let random: @Sendable () -> UInt64
   /// What the cluster is said to hold already.
-  private let context = StagedStore()
+  package let context = StagedStore()
 
   private static let webhookTypes: [ResourceType] = [
     .mutatingWebhookConfigurations, .validatingWebhookConfigurations,
@@ -84,7 +84,7 @@ package struct ManifestValidation {
       case .failed(let error): findings.errors.append(error)
       case .warned(let warning): findings.warnings.append(warning)
       case .skipped(let notice): findings.skipped.append(notice)
-      case .pruned, .progressed: break
+      case .pruned, .progressed, .changedAccess: break
       }
     }
     findings.summary = summary

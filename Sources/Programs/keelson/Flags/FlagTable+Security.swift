@@ -20,7 +20,8 @@ extension FlagDefinition {
       "authorization-mode", .text, "RBAC", .security,
       "Authorization of Kubernetes objects. RBAC or Node,RBAC: RBAC and the Node authorizer."
         + " registry: RBAC also applies to the objects' keys in the etcd API. AlwaysDeny:"
-        + " administrators only. AlwaysAllow: every authenticated user may do everything."),
+        + " administrators only. AlwaysAllow: every authenticated user may do everything."
+        + " Webhook, in any order with Node and RBAC: also ask a webhook."),
     works(
       "encryption-provider-config", .text, "", .security,
       "EncryptionConfiguration file of a kube-apiserver. It encrypts objects at rest, and the cluster's own keys."

@@ -32,7 +32,8 @@ extension FlagDefinition {
   }
 
   static let all: [FlagDefinition] =
-    member + clustering + storage + backups + transport + security + apiServer + proxying + logging
+    member + clustering + storage + backups + transport + security + apiServer + signIn + proxying
+    + logging
     + compatibility
 
   private static let member = [

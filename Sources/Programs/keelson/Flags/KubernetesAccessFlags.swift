@@ -10,8 +10,10 @@ struct KubernetesAccessFlags: Sendable {
   var tokens = StaticTokens()
   /// How service account tokens are issued and validated.
   var tokenRules = TokenRules()
-  /// The external OIDC issuer, if any.
-  var openID: OpenIDConfiguration?
+  /// The external OIDC issuers.
+  var openID: [OpenIDConfiguration] = []
+  var authenticationFile: AuthenticationFile?
+  var tokenWebhook: ReviewWebhookOptions?
   var acceptsBootstrapTokens = false
   var anonymous = AuthenticationOptions.Anonymous.restricted
   /// The keys of `--service-account-signing-key-file` and `--service-account-key-file`, in this order.
@@ -26,6 +28,8 @@ struct KubernetesAccessFlags: Sendable {
     let name = values.text("authorization-mode")
     // The Node authorizer is always on, so `Node,RBAC` is the same as `RBAC`.
     var modes = Set(values.list("authorization-mode"))
+    // `WebhookFlags` checks such a list, and its authorizers need the RBAC index.
+    if modes.contains("Webhook") { modes = ["RBAC"] }
     if modes.contains("AlwaysAllow") { modes.subtract(["Node", "RBAC"]) }
     if modes.contains("RBAC") { modes.remove("Node") }
     guard modes.count == 1, let mode = modes.first.flatMap(AuthorizationMode.init) else {
@@ -40,7 +44,13 @@ struct KubernetesAccessFlags: Sendable {
     }
     tokenRules = try TokenFlags.rules(values)
     tokenKeys = try TokenFlags.keys(values)
-    openID = try TokenFlags.openID(values, besides: tokenRules.issuers)
+    tokenWebhook = try WebhookFlags.token(values)
+    authenticationFile = try AuthenticationFile(values, besides: tokenRules.issuers)
+    openID = authenticationFile?.issuers ?? []
+    if let issuer = try TokenFlags.openID(values, besides: tokenRules.issuers) { openID = [issuer] }
+    if let configured = authenticationFile?.anonymous {
+      anonymous = configured.isEnabled && mode != .everyone ? .authorized : .rejected
+    }
     acceptsBootstrapTokens = values.flag("enable-bootstrap-token-auth")
     let (authorities, revoked) = (
       values.text("client-ca-file"), values.text("kube-client-crl-file")

@@ -11,6 +11,7 @@ extension KubernetesOptions {
   init(_ values: FlagValues) throws(FlagError) {
     self.init()
     proxy = try ProxyOptions(values)
+    authorizationWebhook = try WebhookFlags.authorization(values)
     admission.allowsPrivileged = values.flag("allow-privileged")
     admission.disabledPlugins = try Self.disabledPlugins(values)
     admission.enforcesOwnerPermissions = values.list("enable-admission-plugins")

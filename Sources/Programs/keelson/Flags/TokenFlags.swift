@@ -103,10 +103,7 @@ enum TokenFlags {
   }
 
   private static func checkURL(_ url: String, of flag: String) throws(FlagError) {
-    let address = HTTPSAddress(url)
-    guard url.hasPrefix(HTTPSAddress.start), !address.host.isEmpty, address.port != 0,
-      !url.contains("?"), !url.contains("#"), !url.contains("@")
-    else {
+    guard OpenIDRules.isIssuerURL(url) else {
       throw FlagError(
         description: "--\(flag) is \"\(url)\"; an https URL is expected, such as"
           + " https://login.example.com")

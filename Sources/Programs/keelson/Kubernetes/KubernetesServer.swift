@@ -54,7 +54,7 @@ final class KubernetesServer: Sendable {
   /// - Parameter log: receives the failures of background work, such as controllers.
   init(
     _ settings: ServerSettings, keyAuthorizer: RegistryKeyAuthorizer?, auditLog: AuditLog?,
-    registry: MetricRegistry, _ logger: Logger,
+    report: HealthReport? = nil, registry: MetricRegistry, _ logger: Logger,
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
     self.keyAuthorizer = keyAuthorizer
@@ -72,6 +72,7 @@ final class KubernetesServer: Sendable {
     options.isShuttingDown = { health.isReported(.shuttingDown) }
     options.admission.assumesDefaultAccount = controllers.createsDefaultAccounts
     options.exposition = { registry.exposition() }
+    if let report { options.health = { report.value } }
     if !settings.kubernetesURLs.isEmpty {
       let crashes = CrashGuard.start(dataDirectory: settings.member.dataDirectory)
       options.keyGuard = crashes
@@ -222,6 +223,8 @@ final class KubernetesServer: Sendable {
     clients.replaceAdministratorToken(authority.token, notBefore: authority.administratorNotBefore)
     clients.tokenRules = access.tokenRules
     clients.openID = access.openID
+    clients.tokenWebhook = access.tokenWebhook
+    clients.anonymousPaths = access.authenticationFile?.anonymous?.paths ?? []
     clients.anonymous = access.anonymous
     clients.tokenKeys = access.tokenKeys
     clients.frontProxy = try options.proxy.frontProxyCAFile.map {
@@ -268,6 +271,9 @@ final class KubernetesServer: Sendable {
         ])
     }
     if standalone == nil { try await startControllers(of: new, authority) }
+    if let file = access.authenticationFile {
+      Task { await file.follow(for: self, health, logger) }
+    }
     ManifestSync.start(manifests, of: new, log: log) { [health] in
       health.report($0.problems, from: .manifests)
     }

@@ -2,6 +2,7 @@ internal import Member
 internal import Admission
 internal import Controllers
 internal import KeelsonClient
+internal import KubernetesAPI
 
 /// A command line of kube-apiserver, and its translation to the flags of a member.
 struct APIServerCommandLine {
@@ -91,6 +92,10 @@ struct APIServerCommandLine {
         "tls-min-version", ["": "TLS1.2", "VersionTLS12": "TLS1.2", "VersionTLS13": "TLS1.3"]),
     ]
     for name in APIServerFlags.shared where !text(name).isEmpty { flags[name] = text(name) }
+    // The default must not count as given, because it would exclude the file's setting.
+    if given["anonymous-auth"] == nil, given["authentication-config"] != nil {
+      flags["anonymous-auth"] = nil
+    }
     (flags["enable-admission-plugins"], flags["disable-admission-plugins"]) = try admissionPlugins()
     return flags.sorted(by: <).map { "--\($0)=\($1)" }
   }
@@ -99,6 +104,10 @@ struct APIServerCommandLine {
   func settings(_ values: FlagValues) throws(FlagError) -> ServerSettings {
     var settings = try ServerSettings(values)
     settings.clientURLs = []
+    if settings.kubernetesAccess.anonymous == .restricted {
+      settings.kubernetesAccess.anonymous =
+        settings.kubernetesAccess.authorization == .everyone ? .rejected : .authorized
+    }
     settings.member.isTemporary = true
     // Segments are filled with zeros before use, which pays only for a log that is synced.
     settings.member.logSegmentBytes = 1 << 20

@@ -2,7 +2,7 @@
 enum APIServerFlags {
   /// The flags that a member has too, with the same meaning.
   static let shared =
-    (FlagDefinition.apiServer + FlagDefinition.proxying).map(\.name)
+    (FlagDefinition.apiServer + FlagDefinition.signIn + FlagDefinition.proxying).map(\.name)
     + FlagDefinition.all.map(\.name).filter { name in
       ["oidc-", "audit-", "encryption-provider-config"].contains(where: name.hasPrefix)
     } + [

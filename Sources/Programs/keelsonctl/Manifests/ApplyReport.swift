@@ -1,3 +1,4 @@
+internal import Documents
 internal import Glibc
 internal import Manifests
 
@@ -7,6 +8,7 @@ final class ApplyReport {
   /// Whether each object gets a line, besides its diff.
   private let listsObjects: Bool
   private(set) var hasDifferences = false
+  private(set) var accessChanges: [Value] = []
   /// The total bytes to read, if known.
   private let totalBytes: Int?
   private let isOutputTerminal = isatty(STDOUT_FILENO) == 1
@@ -35,6 +37,7 @@ final class ApplyReport {
 
   func take(_ result: ApplyResult) {
     for object in result.objects { take(object.title, object.action, object.difference) }
+    accessChanges += result.accessChanges
     for warning in result.warnings { take(.warned(warning)) }
     for error in result.errors { take(.failed(error)) }
   }
@@ -44,6 +47,7 @@ final class ApplyReport {
     case .imported(let manifest, let action, let difference):
       take(manifest.title, action, difference)
     case .pruned(let object, let difference): take(object.title, .pruned, difference)
+    case .changedAccess(let change): accessChanges.append(change)
     case .failed(let error):
       objects += 1
       flush()

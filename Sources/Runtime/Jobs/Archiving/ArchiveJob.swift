@@ -1,4 +1,4 @@
-internal import Archive
+package import Archive
 internal import Environment
 public import Member
 internal import Primitives
@@ -119,7 +119,7 @@ public final class ArchiveJob: Sendable {
   }
 
   /// Returns the archive with the current contents of the key file.
-  func archive() throws -> Archive {
+  package func archive() throws -> Archive {
     var archive = Archive(target, keys: try ArchiveKeys(path: settings.keyFile))
     if environment.isSingleThreaded { archive.parallelism = 1 }
     return archive

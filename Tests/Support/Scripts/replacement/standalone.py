@@ -101,7 +101,7 @@ class Standalone(Case):
             self.assertEqual(list(self.temporary.iterdir()), [])
             return result.stderr
 
-        self.assertIn("--authentication-config is not supported", refusal("--authentication-config=a.yaml"))
+        self.assertIn("--authorization-config is not supported", refusal("--authorization-config=a.yaml"))
         self.assertIn("missing", refusal(f"--client-ca-file={self.folder}/missing"))
         etcd = self.start_etcd(PEERS / "bin/etcd")[1]
         must_run(PROGRAMS / "keelsonctl", "--endpoints", etcd, "put", "/other/namespaces/default", "x")

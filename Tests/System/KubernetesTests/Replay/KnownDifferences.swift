@@ -130,16 +130,6 @@ struct KnownDifference {
       ]),
     KnownDifference(
       what:
-        "for users with a certificate, `kubectl auth whoami` and the audit log show no `credential-id`",
-      reason: "it would cost time in every request",
-      examples: [
-        Example(
-          method: "POST", path: "/apis/authentication.k8s.io/v1/selfsubjectreviews", body: "{}",
-          user: ReplayedMember.certified, ours: #""username":"kubernetes-admin""#,
-          theirs: "credential-id")
-      ]),
-    KnownDifference(
-      what:
         "ComponentStatus lists only the store; `/` and `/readyz?verbose` list a member's own paths and checks",
       reason: "a member has no other components",
       inSessions: [

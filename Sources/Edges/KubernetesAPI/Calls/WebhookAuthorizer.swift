@@ -1,0 +1,187 @@
+internal import APIMachinery
+internal import Authorization
+internal import Dispatch
+internal import Documents
+internal import Requests
+internal import Synchronization
+
+/// The authorizers of `--authorization-mode` with a webhook among them, for one request.
+///
+/// An `Authorizer` must not block. So a review that is not cached counts as denied, and is noted.
+/// Before the request would fail, the noted reviews are sent and it runs again (ADR 29). Responses
+/// then hold until the request ends.
+final class WebhookAuthorizer: Authorizer {
+  private struct State {
+    var responses: [Value: Result<Value, APIError>] = [:]
+    var missing: Set<Value> = []
+    var failure: APIError?
+    var mayBlock = false
+    var rounds = 0
+  }
+
+  /// Each impersonated group can need a round of its own.
+  private static let roundsMax = 128
+  private static let reviewsPerRound = 32
+
+  let restart: @Sendable (KubernetesCall) -> Void
+  private let chain: WebhookChain
+  private let attributes: RequestAttributes
+  private let query: QueryParameters
+  private let state = Mutex(State())
+
+  init(
+    _ chain: WebhookChain, for call: KubernetesCall,
+    restart: @escaping @Sendable (KubernetesCall) -> Void
+  ) {
+    (self.chain, attributes, query, self.restart) = (chain, call.attributes, call.query, restart)
+  }
+
+  /// Why the webhook gave no decision, if it failed.
+  var failure: APIError? { state.withLock { $0.failure } }
+
+  /// Makes decisions wait for the webhook, for a request that has a thread of its own.
+  func allowBlocking() { state.withLock { ($0.mayBlock, $0.missing) = (true, []) } }
+
+  /// Sends the noted reviews, and then calls `completion`. Returns false if there are none.
+  func sendMissing(then completion: @escaping @Sendable () -> Void) -> Bool {
+    let specs = state.withLock { state -> [Value] in
+      defer { (state.missing, state.rounds) = ([], state.rounds + 1) }
+      return state.rounds < Self.roundsMax ? Array(state.missing) : []
+    }
+    if specs.isEmpty { return false }
+    send(specs).notify(queue: .global(), execute: completion)
+    return true
+  }
+
+  private func send(_ specs: [Value]) -> DispatchGroup {
+    let group = DispatchGroup()
+    for spec in specs {
+      group.enter()
+      chain.webhook.review(spec) { result in
+        self.state.withLock { state in
+          state.responses[spec] = result
+          if case .failure(let error) = result { state.failure = error }
+        }
+        group.leave()
+      }
+    }
+    return group
+  }
+
+  private func response(to spec: Value) -> Result<Value, APIError>? {
+    let (known, mayBlock) = state.withLock { state -> (Result<Value, APIError>?, Bool) in
+      if state.responses[spec] == nil, let cached = chain.webhook.cached(spec), cached.isFresh {
+        state.responses[spec] = .success(cached.status)
+      }
+      // After one failure, a request does not wait for further ones.
+      let known = state.responses[spec] ?? state.failure.map { .failure($0) }
+      if known == nil, !state.mayBlock, state.missing.count < Self.reviewsPerRound {
+        state.missing.insert(spec)
+      }
+      return (known, state.mayBlock)
+    }
+    guard known == nil, mayBlock else { return known }
+    send([spec]).wait()
+    return state.withLock { $0.responses[spec] }
+  }
+
+  // MARK: Decisions
+
+  func status(of request: AuthorizationAttributes, by user: UserInfo) -> Value {
+    func allowed(by authorizers: [any Authorizer]) -> Value? {
+      authorizers.first { $0.allows(request, to: user) }?.status(of: request, by: user)
+    }
+    if user.isAdministrator { return .object(["allowed": true]) }
+    if let status = allowed(by: chain.before) { return status }
+
+    let undecided = Value.object(["allowed": false])
+    switch response(to: spec(request, user)) {
+    case nil: return undecided
+    // Overloading this member must not be a way past a webhook that would deny.
+    case .failure(let error) where error == .tooManyRequests:
+      return undecided.with("evaluationError", .string(error.message))
+    case .failure(let error):
+      return allowed(by: chain.after) ?? undecided.with("evaluationError", .string(error.message))
+    case .success(let response):
+      let status = undecided.with("reason", response["reason"]?.string.map(Value.string))
+      if response["denied"] == true { return status.with("denied", true) }
+      return response["allowed"] == true
+        ? status.with("allowed", true) : allowed(by: chain.after) ?? status
+    }
+  }
+
+  func allows(_ request: AuthorizationAttributes, to user: UserInfo) -> Bool {
+    chain.before.contains { $0.allows(request, to: user) }
+      || status(of: request, by: user)["allowed"] == true
+  }
+
+  func reason(for request: AuthorizationAttributes, of user: UserInfo) -> String {
+    status(of: request, by: user).string("reason")
+  }
+
+  func rules(for user: UserInfo, in namespace: String) -> (
+    rules: [PolicyRule], resolutionError: String
+  ) {
+    chain.roles.rules(for: user, in: namespace)
+  }
+
+  func rules(ofRole name: String, in namespace: String) -> [PolicyRule]? {
+    chain.roles.rules(ofRole: name, in: namespace)
+  }
+
+  func incompletenessReason(for user: UserInfo) -> String? {
+    "webhook authorizer does not support user rule resolution"
+  }
+
+  // MARK: The SubjectAccessReview
+
+  private func spec(_ request: AuthorizationAttributes, _ user: UserInfo) -> Value {
+    let identity = user.value
+    let spec = identity.with("username", nil).with("groups", nil).with("user", identity["username"])
+      .with(chain.webhook.options.version == "v1" ? "groups" : "group", identity["groups"])
+    if let path = request.path {
+      return spec.with(
+        "nonResourceAttributes", .object(["path": .string(path), "verb": .string(request.verb)]))
+    }
+
+    let isRequested =
+      request.baseResource == attributes.resource && request.apiGroup == attributes.group
+    let fields = [
+      "group": request.apiGroup, "name": request.name, "namespace": request.namespace,
+      "resource": request.baseResource, "subresource": request.subresource, "verb": request.verb,
+      "version": isRequested ? attributes.version : "*",
+    ]
+    var resource = Value.Object()
+    for (name, text) in fields where !text.isEmpty { resource[name] = .string(text) }
+    resource["fieldSelector"] = Self.selector(
+      request.selectedFields.map { ($0.field, $0.isEqual ? "In" : "NotIn", [$0.value]) })
+    if isRequested, ["list", "watch", "deletecollection"].contains(request.verb) {
+      resource["labelSelector"] = labelSelector
+    }
+    return spec.with("resourceAttributes", .object(resource))
+  }
+
+  private var labelSelector: Value? {
+    let requirements = (try? LabelSelector(query["labelSelector"] ?? ""))?.requirements ?? []
+    return Self.selector(
+      requirements.compactMap { requirement in
+        switch requirement {
+        case .exists(let key): (key, "Exists", [])
+        case .isAbsent(let key): (key, "DoesNotExist", [])
+        case .isOneOf(let key, let values): (key, "In", values)
+        case .isNoneOf(let key, let values): (key, "NotIn", values)
+        case .isGreater, .isLess: nil
+        }
+      })
+  }
+
+  private static func selector(_ terms: [(key: String, relation: String, values: [String])])
+    -> Value?
+  {
+    let requirements = terms.map {
+      Value.object(["key": .string($0.key), "operator": .string($0.relation)])
+        .with("values", $0.values.isEmpty ? nil : .array($0.values.map(Value.string)))
+    }
+    return terms.isEmpty ? nil : .object(["requirements": .array(requirements)])
+  }
+}

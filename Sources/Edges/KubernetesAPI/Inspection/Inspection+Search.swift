@@ -1,0 +1,72 @@
+internal import APIMachinery
+internal import Documents
+internal import MVCC
+internal import Manifests
+internal import Primitives
+internal import Requests
+internal import Serialization
+
+extension Inspection {
+  /// Finds objects by a part of their name, or by their owner's UID, in the resources that the user
+  /// may list. With `kinds`, it returns the resources instead.
+  func search() throws(APIError) -> Value {
+    var seen: Set<String> = []
+    let types = table.types.filter { seen.insert($0.storagePath).inserted }
+      .sorted { isOrdered($0.prefix(), before: $1.prefix()) }
+    if query.flag("kinds") == true {
+      return .object(["items": .array(types.compactMap(Self.kind))])
+    }
+
+    if let type { try authorize("list", type, in: namespace) }
+    let wanted =
+      type.map { [$0] }
+      ?? types.filter { ($0.isNamespaced || namespace == nil) && !ObjectChange.isRoutine($0) }
+    let allowed = wanted.filter { mayList($0, in: namespace) }
+    var (items, next) = ([Value](), Bytes?.none)
+    for type in allowed where next == nil { next = try scan(type, into: &items) }
+    return Value.object([
+      "deniedKinds": .integer(Int64(wanted.count - allowed.count)), "items": .array(items),
+      "searchedKinds": .integer(Int64(allowed.count)),
+    ]).with("continue", next.map { .string(Base64.encoded($0)) })
+  }
+
+  private static func kind(_ type: ResourceType) -> Value? {
+    type.versions.first(where: type.isServed).map { version in
+      .object([
+        "apiVersion": .string(type.apiVersion(version)), "kind": .string(type.kind),
+        "namespaced": .bool(type.isNamespaced), "resource": .string(type.qualifiedName),
+      ])
+    }
+  }
+
+  /// Returns the key at which to continue, if the response is full or the time is up.
+  private func scan(_ type: ResourceType, into items: inout [Value]) throws(APIError) -> Bytes? {
+    guard let keys = remainingKeys(of: type) else { return nil }
+    let (text, owner) = (Bytes((query["text"] ?? "").utf8), query["owner"])
+    var page = RangeOperation(keys)
+    (page.keysOnly, page.limit) = (owner == nil, owner == nil ? 1_000 : 50)
+
+    while true {
+      let found = try context.store.range(page)
+      for record in found.records {
+        let key = record.key
+        guard let identity = type.identity(ofKey: key),
+          text.isEmpty || key.suffix(identity.name.utf8.count).holds(text),
+          owner == nil
+            || ObjectMetadata(record.value)?.owners.contains(where: { $0.uid == owner }) == true
+        else { continue }
+        if items.count == KubernetesLimits.inspectionItems { return key }
+        items.append(Self.reference(type, identity))
+      }
+      guard found.more, let last = found.records.last else { return nil }
+      page.keys.key = last.key + [0]
+      if !hasTimeLeft { return page.keys.key }
+    }
+  }
+}
+
+extension ArraySlice<UInt8> {
+  fileprivate func holds(_ part: Bytes) -> Bool {
+    indices.contains { self[$0...].starts(with: part) }
+  }
+}

@@ -1,0 +1,46 @@
+internal import Certificates
+internal import Documents
+package import Primitives
+
+/// The record of a certificate that the cluster's CA has issued, in format 1. It holds no secret.
+package struct IssuedCertificate: Sendable {
+  package static let prefix = Bytes("/keelson/kubernetes/certificates/".utf8)
+  private static let retentionSeconds: Int64 = 30 * 86_400
+
+  package let pem: Bytes
+  package let der: Bytes
+  /// How it was requested, by `keelsonctl` or a `CSR`.
+  package let origin: String
+  private let expiry: Int64
+
+  package init?(pem: Bytes, origin: String) {
+    guard let der = PEMBlock.all(in: pem).first?.bytes, let details = CertificateDetails(der: der)
+    else { return nil }
+    (self.pem, self.der, self.origin, expiry) = (pem, der, origin, details.end)
+  }
+
+  package init?(stored: Bytes) {
+    guard let value = try? Value(json: stored), value["format"] == 1 else { return nil }
+    self.init(pem: Bytes(value.string("certificate").utf8), origin: value.string("origin"))
+  }
+
+  /// Keys sort by expiry, so that one range deletion removes the old records.
+  package var key: Bytes { Self.prefix + "\(Timestamp.text(expiry))/\(Self.id(of: der))".utf8 }
+
+  package var encoded: Bytes {
+    Value.object([
+      "certificate": .string(String(decoding: pem, as: UTF8.self)), "format": 1,
+      "origin": .string(origin),
+    ]).json
+  }
+
+  /// The records that a writer deletes when it adds one.
+  package static func outdated(at seconds: Int64) -> KeyRange {
+    KeyRange(prefix, end: prefix + Timestamp.text(seconds - retentionSeconds).utf8)
+  }
+
+  /// Returns a certificate's `credential-id`, in kube-apiserver's notation.
+  package static func id(of der: Bytes) -> String {
+    "X509SHA256=" + sha256(der).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+  }
+}

@@ -1,0 +1,17 @@
+/// The read-only routes of the Kubernetes API that show what only this store knows.
+package enum InspectionEndpoint: String, Sendable {
+  case history = "/apis/keelson.dev/v1/history"
+  case search = "/apis/keelson.dev/v1/search"
+  case health = "/apis/keelson.dev/v1/health"
+
+  /// Returns the right that the route needs, besides those to read the objects in its response.
+  package func attributes(namespace: String) -> AuthorizationAttributes {
+    switch self {
+    // Not `get`, which several default roles have on all resources.
+    case .history:
+      AuthorizationAttributes("read", "history", apiGroup: "keelson.dev", namespace: namespace)
+    case .search: AuthorizationAttributes("get", path: "/apis")
+    case .health: AuthorizationAttributes("get", "health", apiGroup: "keelson.dev")
+    }
+  }
+}

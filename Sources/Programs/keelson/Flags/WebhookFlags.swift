@@ -1,0 +1,115 @@
+internal import Documents
+internal import HTTPTransport
+internal import KubernetesAPI
+internal import Primitives
+internal import S3
+
+/// Parses the flags and the kubeconfigs of the token and authorization webhooks.
+struct WebhookFlags {
+  private let flag: String
+  private let path: String
+
+  static func token(_ values: FlagValues) throws(FlagError) -> ReviewWebhookOptions? {
+    try options("authentication-token-webhook", lifetimes: ("cache-ttl", "cache-ttl"), values)
+  }
+
+  static func authorization(_ values: FlagValues) throws(FlagError) -> (
+    options: ReviewWebhookOptions, order: [AuthorizerName]
+  )? {
+    let modes = values.list("authorization-mode")
+    let order = modes.compactMap(AuthorizerName.init)
+    let options = try options(
+      "authorization-webhook", lifetimes: ("cache-authorized-ttl", "cache-unauthorized-ttl"), values
+    )
+    guard order.contains(.webhook) == (options != nil) else {
+      throw FlagError(
+        description:
+          "Webhook in --authorization-mode and --authorization-webhook-config-file need each other")
+    }
+    guard let options else { return nil }
+    guard Set(order).count == modes.count else {
+      throw FlagError(
+        description: "--authorization-mode can combine Webhook only with Node and RBAC, each once")
+    }
+    return (options, order)
+  }
+
+  private static func options(
+    _ prefix: String, lifetimes: (allowed: String, other: String), _ values: FlagValues
+  ) throws(FlagError) -> ReviewWebhookOptions? {
+    let file = WebhookFlags(
+      flag: prefix + "-config-file", path: values.text(prefix + "-config-file"))
+    if file.path.isEmpty { return nil }
+    var options = try file.read()
+    options.version = values.text(prefix + "-version")
+    guard ["v1", "v1beta1"].contains(options.version) else {
+      throw FlagError(
+        description: "--\(prefix)-version is \"\(options.version)\"; v1 or v1beta1 is expected")
+    }
+    options.allowedLifetime = .nanoseconds(values.nanoseconds("\(prefix)-\(lifetimes.allowed)"))
+    options.otherLifetime = .nanoseconds(values.nanoseconds("\(prefix)-\(lifetimes.other)"))
+    return options
+  }
+
+  private func read() throws(FlagError) -> ReviewWebhookOptions {
+    var reader = DocumentReader(try ConfigurationFile.bytes(of: path, flag: flag))
+    let root: Value
+    do { root = try reader.next()?.value ?? .emptyObject } catch {
+      throw failure("\(error.position): \(error.message)")
+    }
+    func entry(_ kind: String, _ name: String) -> Value {
+      root.list(kind + "s").first { $0.string("name") == name }?[kind] ?? .emptyObject
+    }
+    let context = entry("context", root.string("current-context"))
+    let (cluster, user) = (
+      entry("cluster", context.string("cluster")), entry("user", context.string("user"))
+    )
+    for field in ["exec", "auth-provider", "username", "as", "proxy-url"]
+    where (user[field] ?? cluster[field])?.isNull == false {
+      throw failure("\(field) is not supported")
+    }
+    guard let server = HTTPAddress(cluster.string("server")) else {
+      throw failure("the server of the current context is no http or https URL")
+    }
+
+    var request = HTTP1Request("POST", server.path.isEmpty ? "/" : server.path)
+    (request.host, request.serverName) = (server.authority, cluster["tls-server-name"]?.string)
+    guard server.isSecure else {
+      return ReviewWebhookOptions(request, to: server.endpoint, trust: nil)
+    }
+
+    let token = (try data("tokenFile", in: user) ?? Bytes(user.string("token").utf8)).filter {
+      $0 > UInt8(ascii: " ")
+    }
+    if !token.isEmpty {
+      request.headers.append("authorization", "Bearer " + String(decoding: token, as: UTF8.self))
+    }
+    let (chain, key) = try (data("client-certificate", in: user), data("client-key", in: user))
+    let authorities = try data("certificate-authority", in: cluster) ?? []
+    do throws(TransportError) {
+      let trust = try ServerTrust(
+        authorities: authorities, identity: chain.map { ($0, key ?? []) },
+        verifies: cluster["insecure-skip-tls-verify"] != true)
+      return ReviewWebhookOptions(request, to: server.endpoint, trust: trust)
+    } catch { throw failure(error.message) }
+  }
+
+  /// Returns `FIELD-data`, or else the file that `FIELD` names, relative to the kubeconfig.
+  private func data(_ field: String, in entry: Value) throws(FlagError) -> Bytes? {
+    let (inline, file) = (entry.string(field + "-data"), entry.string(field))
+    if inline.isEmpty, file.isEmpty { return nil }
+    let folder =
+      file.hasPrefix("/") ? "" : path.lastIndex(of: "/").map { String(path[...$0]) } ?? ""
+    let bytes =
+      inline.isEmpty
+      ? try ConfigurationFile.bytes(of: folder + file, flag: flag)
+      : Base64.decoded(Base64.unbroken(inline))
+    // An empty CA must not select the system's CAs.
+    guard let bytes, !bytes.isEmpty else { throw failure("\(field) is empty, or not base64") }
+    return bytes
+  }
+
+  private func failure(_ reason: String) -> FlagError {
+    FlagError(description: "--\(flag) \(path): \(reason)")
+  }
+}

@@ -1,0 +1,69 @@
+internal import Archive
+internal import Dispatch
+internal import Documents
+internal import Environment
+internal import EtcdAPI
+internal import Jobs
+internal import Member
+internal import Primitives
+internal import Synchronization
+
+/// A member's problems and the restorable ranges of its archive, for the console.
+///
+/// Only the leader's job knows the archive, so this lists the target: on demand, in the background,
+/// and for at most a twentieth of the time.
+final class HealthReport: Sendable {
+  private let member: Member
+  private let health: MemberHealth
+  private let job: ArchiveJob?
+  /// `due` is nil while a listing runs.
+  private let listing = Mutex<(result: Value, due: ContinuousClock.Instant?)>((.emptyObject, .now))
+
+  init(_ member: Member, _ health: MemberHealth, _ job: ArchiveJob?) {
+    (self.member, self.health, self.job) = (member, health, job)
+  }
+
+  var value: Value {
+    let problems = health.problems(of: member).map {
+      Value.object([
+        "advice": .string($0.advice), "level": .string("\($0.level)"),
+        "name": .string($0.kind.rawValue), "title": .string($0.title),
+      ])
+    }
+    return Value.object(["problems": .array(problems)]).with("archive", job.map(archive))
+  }
+
+  private func archive(of job: ArchiveJob) -> Value {
+    listing.withLock { listing in
+      if let due = listing.due, due <= .now {
+        listing.due = nil
+        DispatchQueue.global().async { self.list(job) }
+      }
+      return listing.result
+    }
+  }
+
+  private func list(_ job: ArchiveJob) {
+    let start = ContinuousClock.now
+    // The error may name the target or a key, which users of the API must not learn.
+    let timelines = (try? job.archive().catalogs())?.map(describe)
+    let result = Value.object(
+      timelines.map { ["timelines": .array($0)] } ?? ["error": "the backup target cannot be listed"]
+    )
+    listing.withLock { $0 = (result, .now + max(.seconds(5), (.now - start) * 20)) }
+  }
+
+  private func describe(_ catalog: TimelineCatalog) -> Value {
+    let ranges = catalog.ranges.map {
+      Value.object(["from": .string($0.base.time.text), "to": .string($0.endTime.text)])
+    }
+    let drills = catalog.drills.map {
+      Value.object(["passed": .bool($0.hasPassed), "time": .string(Timestamp.text($0.seconds))])
+    }
+    return .object([
+      "backups": .array(catalog.backups.map { .string($0.time.text) }),
+      "current": .bool(catalog.timeline == member.timeline),
+      "drills": .array(drills), "id": .string("\(catalog.timeline)"), "ranges": .array(ranges),
+    ])
+  }
+}
