@@ -122,6 +122,7 @@ let package = Package(
     codeInC("C/CChecksum"),
     codeInC("C/CFutex"),
     codeInC("C/CPrefetch"),
+    codeInC("C/CConsole", exclude: ["web"]),
     codeInC("C/CWebPage", exclude: ["overview.html"]),
     systemLibrary("C/CRocksDB", "rocksdb", package: "librocksdb-dev"),
     codeInC("C/CRocksFlush", ["CRocksDB"]),
@@ -226,6 +227,12 @@ let package = Package(
       [
         "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
         "Admission", "Registry", "Controllers", "Authorization", "Certificates",
+      ]),
+    module(
+      "Kubernetes/AccessReview",
+      [
+        "Primitives", "Access", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
+        "Authorization", "Manifests",
       ]),
 
     // Wire: transports and protocol encodings, without API semantics.
@@ -348,6 +355,7 @@ let package = Package(
     program(
       "Programs/keelsonctl",
       [
+        "AccessReview", "Access", "CConsole", "ReplicaCore",
         "Primitives", "KeelsonClient", "EtcdProtocol", "Registry", "SnapshotFile", "Member",
         "Certificates", "EtcdReplay", "ServiceRecords", "Descriptors", "Identity", "Jobs",
         "Archive", "S3", "Environment", "LinuxEnvironment", "Encryption", "Ciphers",

@@ -29,7 +29,8 @@ struct Keelsonctl: AsyncParsableCommand {
       CommandGroup(
         name: "Kubernetes objects",
         subcommands: [
-          Validate.self, Diff.self, Apply.self, Rollback.self, Export.self, Kube.self, Envtest.self,
+          Validate.self, Diff.self, Apply.self, Rollback.self, Export.self, Kube.self, UI.self,
+          Envtest.self,
         ]),
       CommandGroup(name: "Leases", subcommands: [Lease.self]),
       CommandGroup(

@@ -1,3 +1,4 @@
+internal import AccessReview
 internal import ArgumentParser
 internal import Authorization
 internal import Encryption
@@ -15,7 +16,8 @@ struct Diff: AsyncParsableCommand {
     abstract: "Shows what applying Kubernetes manifests would change.",
     usage: "keelsonctl diff [options] -f <file|folder|->",
     discussion: """
-      It makes the same plan as 'apply', and writes nothing. The values of Secrets are hidden. As \
+      It makes the same plan as 'apply', and writes nothing. The values of Secrets are hidden. If \
+      roles or bindings change, comments at the end say who gains and loses which rights. As \
       with kubectl, the exit code is 0 without differences, 1 with some, and 2 after an error.
 
       Example:
@@ -47,6 +49,14 @@ struct Diff: AsyncParsableCommand {
     let report = ApplyReport(listsObjects: false, files: files)
     let summary = try await target.apply(files, query, report: report).summary
     if summary.failed > 0 { throw Failure(.error, "\(counted(summary.failed, "object")) failed") }
+    if !report.accessChanges.isEmpty {
+      let source: any ReviewSource =
+        switch target {
+        case .store(let store, _, _): StoreReviewSource(store)
+        case .api(let client): APIReviewSource(client: client)
+        }
+      Output.write(try await ClusterAccess(source).effects(of: report.accessChanges))
+    }
     if report.hasDifferences { throw CheckFailed() }
   }
 

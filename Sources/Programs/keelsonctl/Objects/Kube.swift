@@ -15,6 +15,7 @@ struct Kube: AsyncParsableCommand {
       KubeExplain.self,
       KubeResources.self, KubeDecode.self, KubeEncode.self, KubeUser.self,
       KubeRevoke.self, KubeRotateTokenKey.self, KubeRotateCA.self, KubeReencrypt.self, KubeCan.self,
+      KubeWhoCan.self, KubeRights.self, KubeCheckAccess.self, KubeSuggestRole.self, KubeUsers.self,
       KubePreflight.self,
       KubeInitCluster.self,
     ])

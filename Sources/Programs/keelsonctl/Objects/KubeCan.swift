@@ -50,8 +50,11 @@ struct KubeCan: AsyncParsableCommand {
     try scope.check()
     let session = try Session(global)
     let store = try encryption.store(session.client)
-    let request = try await request(words[1], words[2], store)
-    let requester = requester(words[0])
+    let (request, _, warning) = try await ReviewTarget(store).request(
+      words[1], words[2], subresource: subresource ?? "",
+      namespace: scope.allNamespaces ? "" : scope.namespace ?? "default")
+    if let warning { Output.writeError("Warning: \(TerminalText.printable(warning))\n") }
+    let requester = AccessSubject(words[0]).user(in: group)
     let (roles, nodes) = try await mappingFailure { () async throws(StoreFailure) in
       (
         try await Self.index(RBACIndex.self, of: store),
@@ -62,54 +65,6 @@ struct KubeCan: AsyncParsableCommand {
     let lines = explanation.lines.map { TerminalText.printable($0) + "\n" }
     Output.write((explanation.isAllowed ? "yes\n" : "no\n") + lines.joined())
     if !explanation.isAllowed { throw Failure(.error, "") }
-  }
-
-  /// Returns the user with the groups that the API server would add.
-  private func requester(_ name: String) -> UserInfo {
-    let parts = name.split(separator: ":", omittingEmptySubsequences: false)
-    let isAccount = parts.count == 4 && parts[0] == "system" && parts[1] == "serviceaccount"
-    let own = isAccount ? ["system:serviceaccounts", "system:serviceaccounts:\(parts[2])"] : []
-    return UserInfo(name, groups: group + own)
-  }
-
-  private func request(
-    _ verb: String, _ target: String, _ store: KeelsonStore
-  ) async throws(Failure) -> AuthorizationAttributes {
-    if target.hasPrefix("/") {
-      guard subresource == nil else {
-        throw .badArguments("--subresource is for resources, and \(target) is a path")
-      }
-      return AuthorizationAttributes(verb, path: target)
-    }
-    let parts = target.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
-    let word = String(parts[0])
-    let name = parts.count > 1 ? String(parts[1]) : ""
-    if let type = try await type(word, store) {
-      let isNamespace = type.isA(.namespaces)
-      return AuthorizationAttributes(
-        verb, type.plural, subresource: subresource ?? "", apiGroup: type.group, name: name,
-        namespace: isNamespace ? name : scope.namespace(of: type) ?? "")
-    }
-    if word != "*" {
-      Output.writeError("Warning: the store knows no kind \"\(TerminalText.printable(word))\"\n")
-    }
-    let words = word.split(separator: ".", maxSplits: 1).map(String.init)
-    return AuthorizationAttributes(
-      verb, words.first ?? word, subresource: subresource ?? "",
-      apiGroup: words.count > 1 ? words[1] : "", name: name,
-      namespace: scope.allNamespaces ? "" : scope.namespace ?? "default")
-  }
-
-  /// Resolves a resource name. CRDs are only read if no built-in resource matches.
-  private func type(
-    _ word: String, _ store: KeelsonStore
-  ) async throws(Failure) -> ResourceType? {
-    if word == "*" { return nil }
-    if let type = ResourceTable.kubernetes.type(named: word) { return type }
-    let table = try await mappingFailure { () async throws(StoreFailure) in
-      try await ObjectReader(store).table()
-    }
-    return table.type(named: word)
   }
 
   /// Builds an authorization index, such as that of RBAC, from the store at one revision.

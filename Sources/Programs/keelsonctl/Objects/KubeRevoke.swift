@@ -1,5 +1,8 @@
+internal import APIMachinery
+internal import AccessReview
 internal import ArgumentParser
 internal import Authorization
+internal import Documents
 internal import Glibc
 internal import KeelsonClient
 internal import Manifests
@@ -52,6 +55,7 @@ struct KubeRevoke: AsyncParsableCommand {
       }
       if case .written(let written) = outcome { revision = written }
     }
+    await Self.warnIfUnknown(name, in: store)
     let silent = await session.members(members, notReaching: revision ?? .zero)
     guard silent.isEmpty else {
       throw Failure(
@@ -64,6 +68,22 @@ struct KubeRevoke: AsyncParsableCommand {
         ? "The certificates and the token of \(name) are revoked. The members write new files"
           + " admin.kubeconfig.\n"
         : "The certificates of \(name) are revoked.\n")
+  }
+
+  /// The name is revoked all the same, because not every certificate has a record.
+  private static func warnIfUnknown(_ name: String, in store: KeelsonStore) async {
+    guard let target = try? await ReviewTarget(store), let issued = try? await target.certificates()
+    else { return }
+    var known = issued.items.map { $0.string("user") } + [StoredCA.administrator]
+    if containsExact(known, name) { return }
+    known += (try? await target.access().userNames) ?? []
+    known += (try? await store.client.users().names) ?? []
+    if containsExact(known, name) { return }
+
+    let hint = EditDistance.nearest(name, among: known).first.map { "; did you mean \"\($0)\"?" }
+    let warning =
+      "no recorded certificate, binding or etcd user has the name \"\(name)\"\(hint ?? "")"
+    Output.writeError("Warning: \(TerminalText.printable(warning))\n")
   }
 
   /// Builds the transaction that records the revocation.

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Authorization
 internal import Certificates
 internal import KeelsonClient
+internal import Primitives
 
 /// The flags that name the CAs for a new kubeconfig.
 struct SigningOptions: ParsableArguments {
@@ -68,6 +69,22 @@ struct UserIssuer {
 
     // The member's audit log records this read, and a blocking log that cannot do so stops the command.
     _ = try await store.client.get(StoredCA.issuedPrefix + pair.certificate)
+    await record(pair.certificate)
     return pair
+  }
+
+  /// Only warns of a failure, because a full store must not lock its administrators out.
+  private func record(_ certificate: Bytes) async {
+    guard let issued = IssuedCertificate(pem: certificate, origin: "keelsonctl") else { return }
+    let outdated = IssuedCertificate.outdated(at: WallClock.seconds)
+    var transaction = Transaction()
+    transaction.success = [
+      .put(PutRequest(issued.key, issued.encoded)),
+      .delete(DeleteRequest(.range(outdated.key, upTo: outdated.end))),
+    ]
+    do { _ = try await store.client.commit(transaction) } catch {
+      Output.writeError("Warning: 'kube users' will not list this certificate: \(error.message)\n")
+    }
+
   }
 }

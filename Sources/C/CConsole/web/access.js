@@ -1,0 +1,61 @@
+// The reports of `keelsonctl kube who-can`, `rights` and `check-access`.
+
+import { get } from "./api.js";
+import { badge, deferred, element, field, filters, link, more, state, table } from "./dom.js";
+
+const VERBS = ["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"];
+const PAGE_ROWS = 200;
+const sections = [["who-can", "Who can", whoCan], ["rights", "Rights of a subject", rights], ["findings", "Findings", findings]];
+
+export function accessView(parameters, name) {
+  const [selected, , view] = sections.find(([each]) => each === name) ?? sections[0];
+  const tabs = sections.map(([each, title]) =>
+    link(`access/${each}`, { namespace: parameters.namespace }, { ariaCurrent: each === selected ? "page" : null }, title));
+  return [element("h1", "Access"), element("nav.tabs", { ariaLabel: "Reports" }, tabs), view(parameters)];
+}
+
+function report(name, parameters, empty, show) {
+  const paged = (items) => [
+    show(items.slice(0, PAGE_ROWS)),
+    items.length > PAGE_ROWS && more(`Show more (${items.length - PAGE_ROWS} left)`, async () => paged(items.slice(PAGE_ROWS))),
+  ];
+  return deferred(async () => {
+    const { items, notes, unseen } = await get(name, parameters);
+    const remarks = [...notes.map((text) => `Note: ${text}`), ...unseen.map((text) => `Not seen: ${text}`)];
+    return [items.length ? paged(items) : state(empty), element("ul.muted", remarks.map((text) => element("li", text)))];
+  }, "A review needs the right to list roles and bindings.");
+}
+
+function whoCan(given) {
+  const parameters = { verb: "get", resource: "secrets", ...given };
+  const subject = ({ kind, name }) => (kind === "Node" ? name : link("access/rights", { subject: `${kind.toLowerCase()}/${name}` }, name));
+  return [
+    filters("access/who-can", "Show", field("Verb", "verb", parameters), field("Resource, or resource/name", "resource", parameters),
+      field("Subresource", "subresource", parameters), field("Namespace", "namespace", parameters, "Whole cluster")),
+    report("who-can", parameters, "No subject can", (items) => table(["Subject", "Kind", "Granted by", "Rule"],
+      items.map((item) => [subject(item), item.kind, [item.via, element("div.muted", item.role)], element("code", item.rule)]))),
+  ];
+}
+
+function rights(parameters) {
+  const cells = ({ namespace, resource, name, verbs }) => [
+    [resource, element("div.muted", name)], namespace || element("span.muted", "all"),
+    ...VERBS.map((verb) => (verbs.includes(verb) ? element("span.yes", { role: "img", ariaLabel: "yes" }, "✓") : element("span.muted", "·"))),
+    verbs.filter((verb) => !VERBS.includes(verb)).join(", "),
+  ];
+  return [
+    filters("access/rights", "Show", field("Subject", "subject", parameters, "ann"), field("Groups", "groups", parameters, "devs,ops"),
+      field("Namespace", "namespace", parameters, "All namespaces")),
+    parameters.subject
+      ? report("rights", parameters, "No rights", (items) => element("div.matrix", table(["Resource", "Namespace", ...VERBS, "other"], items.map(cells))))
+      : state("Enter a subject", "A user name, group/NAME, or sa/NAMESPACE/NAME."),
+  ];
+}
+
+function findings() {
+  const step = ({ text, evidence }) => element("li", text, evidence.map((line) => element("div.muted", line)));
+  const finding = ({ check, subject, message, chain }) => element("article",
+    badge(check, chain.length || check === "public" ? "error" : "warning"), " ", element("strong", subject), ` ${message}`,
+    chain.length && element("ol", chain.map(step)));
+  return report("findings", {}, "No findings", (items) => element("div.card", items.map(finding)));
+}

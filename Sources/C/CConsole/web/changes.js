@@ -1,0 +1,101 @@
+// The live timeline, with one entry for each transaction.
+
+import { get, pause } from "./api.js";
+import { badge, command, deferred, element, failure, field, filters, fullName, kindField, more, objectLink, state, time } from "./dom.js";
+
+const POLL_MILLISECONDS = 2000;
+const ENTRIES_MAX = 1000;
+/** How many empty pages are read before the user is asked whether to search further back. */
+const EMPTY_PAGES_MAX = 10;
+export const HISTORY_HINT = "History needs the verb “read” on history.keelson.dev, in the whole cluster or in the chosen namespace.";
+
+export async function changesView(parameters) {
+  const { items: kinds } = await get("search", { kinds: true });
+  const { resource, all } = parameters;
+  const filter = { resource, all, namespace: namespaceOf(parameters, kinds) };
+  const checkbox = element("input", { type: "checkbox", name: "all", value: "true", checked: Boolean(all) });
+  return [
+    element("h1", "Changes"),
+    filters("changes", "Filter", field("Namespace", "namespace", parameters, "All namespaces"), kindField(kinds, resource),
+      element("label.check", checkbox, "Leases, Events and status updates")),
+    deferred(() => timeline(filter), HISTORY_HINT),
+  ];
+}
+
+/** Returns the namespace of a filter, which does not apply to a cluster-scoped kind. */
+export function namespaceOf({ namespace, resource }, kinds) {
+  return kinds.some((kind) => kind.resource === resource && !kind.namespaced) ? "" : namespace;
+}
+
+async function timeline(filter) {
+  const list = element("div.card.timeline");
+  const [empty, end] = [state("No changes", "New ones appear here as they happen."), element("div")];
+
+  function append(page, emptyPages = 0) {
+    list.append(...page.items.map(entry));
+    const older = (count) => async () => append(await get("history", { ...filter, before: page.before }), count);
+    if (!page.before) return element("p.muted", page.compactedRevision ? "Earlier changes are compacted." : "The history begins here.");
+    return page.items.length || emptyPages === EMPTY_PAGES_MAX ? more("Show older changes", older(0)) : deferred(older(emptyPages + 1));
+  }
+
+  async function follow(after) {
+    for (;;) {
+      await pause(POLL_MILLISECONDS);
+      const page = await get("history", { ...filter, after });
+      after = page.revision;
+      // If more has happened than one page holds, start over rather than leave a gap.
+      if (page.before) list.replaceChildren();
+      list.prepend(...page.items.map(entry));
+
+      let { before } = page;
+      while (page.items.length && list.children.length > ENTRIES_MAX) {
+        before = list.lastChild.revision + 1;
+        list.lastChild.remove();
+      }
+      if (before) end.replaceChildren(append({ items: [], before }, EMPTY_PAGES_MAX));
+    }
+  }
+
+  const first = await get("history", filter);
+  end.append(append(first));
+  follow(first.revision).catch((error) => list.before(failure(error, HISTORY_HINT)));
+  return [list, empty, end];
+}
+
+function entry({ changes, count, applySet, tooLarge, ...stamp }) {
+  if (count === 1 && !applySet) return change(changes[0], stamp);
+  const size = tooLarge ? "too large to list" : `${count} ${count === 1 ? "object" : "objects"}`;
+  const title = applySet
+    ? [badge("applied"), element("span.title", element("span.muted", "Apply set "), applySet.name, element("span.muted", ` version ${applySet.version} by ${applySet.user}, ${size}`))]
+    : [badge("batch"), element("span.title", `One transaction, ${size}`)];
+  return row(title, stamp, async () => [
+    element("div.card", changes.map((each) => change(each, stamp))),
+    count > changes.length && element("p.muted", `And ${count - changes.length} more. Filter by namespace or kind to see them.`),
+  ]);
+}
+
+/** Returns a row that opens to the diff of one change. */
+export function change(object, stamp) {
+  const { action, kind, resource, namespace, name } = object;
+  const version = { resource, namespace, name, revision: stamp.revision };
+  const title = [badge(action), element("span.title", element("span.muted", `${kind} `), fullName(object))];
+  return row(title, stamp, async () => [
+    action === "deleted" && command("keelsonctl", "kube", "recover", `${resource}/${name}`, ...(namespace ? ["-n", namespace] : [])),
+    difference((await get("history", version)).diff),
+    element("p.links", objectLink(version, "This version"), action !== "deleted" && objectLink(object, "Current object")),
+  ]);
+}
+
+function row(title, { revision, time: moment }, load) {
+  const summary = element("summary", title, element("span.muted.stamp", time(moment), ` · revision ${revision}`));
+  const node = element("details", { revision }, summary);
+  node.addEventListener("toggle", () => node.append(deferred(load)), { once: true });
+  return node;
+}
+
+export function difference(diff) {
+  if (!diff) return element("p.muted", diff === "" ? "Only bookkeeping fields have changed." : "The previous version is compacted.");
+  const tags = { "+": "ins", "-": "del", "@": "span.muted" };
+  const lines = diff.trimEnd().split("\n").slice(2);
+  return element("pre.diff", lines.map((line) => element(tags[line[0]] ?? "span", `${line}\n`)));
+}

@@ -1,0 +1,70 @@
+// Routing, the theme and the keyboard. The address holds the whole state of a view.
+
+import { accessView } from "./access.js";
+import { get, leaveView, takeToken } from "./api.js";
+import { changesView } from "./changes.js";
+import { deferred, state } from "./dom.js";
+import { healthView } from "./health.js";
+import { objectsView } from "./objects.js";
+
+const views = new Map(Object.entries({ changes: changesView, objects: objectsView, access: accessView, health: healthView }));
+const main = document.querySelector("main");
+const tabs = [...document.querySelectorAll("nav a")];
+let session;
+
+async function load(view, parameters, section) {
+  if (!views.has(view)) return state("There is no such page");
+  session ??= await get("session");
+  document.getElementById("user").textContent = session.username;
+  // A user with a namespace in the kubeconfig often has rights nowhere else.
+  if (session.namespace) for (const tab of tabs) tab.hash = `${tab.hash.split("?")[0]}?namespace=${encodeURIComponent(session.namespace)}`;
+  if (session.namespace && !session.hasStarted && location.hash === "#/changes") {
+    history.replaceState(null, "", tabs[0].hash);
+    parameters.namespace = session.namespace;
+  }
+  session.hasStarted = true;
+  return views.get(view)(parameters, section);
+}
+
+function render() {
+  takeToken();
+  leaveView();
+  const [path, search] = (location.hash.slice(2) || "changes").split("?");
+  const [view, section] = path.split("/");
+  for (const tab of tabs) tab.ariaCurrent = tab.hash.split("?")[0] === `#/${view}` ? "page" : null;
+  document.title = `${tabs.find((tab) => tab.ariaCurrent)?.textContent ?? "Not found"} · Keelson`;
+
+  const focused = document.activeElement.name;
+  main.replaceChildren(deferred(async () => {
+    const contents = await load(view, Object.fromEntries(new URLSearchParams(search)), section);
+    if (focused) setTimeout(() => document.getElementsByName(focused)[0]?.focus());
+    return contents;
+  }));
+  main.focus({ preventScroll: true });
+}
+
+function moveFocus(step) {
+  const rows = [...main.querySelectorAll("summary, td a, button.more")].filter((row) => row.checkVisibility());
+  rows[Math.max(0, rows.indexOf(document.activeElement) + step)]?.focus();
+}
+
+function handleKey(event) {
+  if (event.key === "Escape") main.focus();
+  if (event.ctrlKey || event.metaKey || event.altKey || event.target.matches("input, select")) return;
+  if (event.key === "/") main.querySelector("input")?.focus();
+  else if (event.key === "j" || event.key === "k") moveFocus(event.key === "j" ? 1 : -1);
+  else if (tabs[event.key - 1]) tabs[event.key - 1].click();
+  else return;
+  event.preventDefault();
+}
+
+const { style } = document.documentElement;
+style.colorScheme = localStorage.getItem("theme") ?? "";
+document.getElementById("theme").onclick = () => {
+  const isDark = style.colorScheme ? style.colorScheme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
+  style.colorScheme = isDark ? "light" : "dark";
+  localStorage.setItem("theme", style.colorScheme);
+};
+addEventListener("keydown", handleKey);
+addEventListener("hashchange", render);
+render();

@@ -1,0 +1,83 @@
+// The search, and the page of one object.
+
+import { get } from "./api.js";
+import { HISTORY_HINT, change, difference, namespaceOf } from "./changes.js";
+import { badge, deferred, element, field, filters, fullName, kindField, link, more, objectLink, state, table, time } from "./dom.js";
+
+export async function objectsView(parameters) {
+  const { items: kinds } = await get("search", { kinds: true });
+  if (parameters.name) return objectPage(parameters, kinds);
+  const { text, resource } = parameters;
+  const filter = { text, resource, namespace: namespaceOf(parameters, kinds) };
+  return [
+    element("h1", "Objects"),
+    filters("objects", "Search", field("Name contains", "text", parameters),
+      field("Namespace", "namespace", parameters, "All namespaces"), kindField(kinds, resource)),
+    deferred(() => search(filter, state("No objects match"))),
+  ];
+}
+
+const objectTable = (objects) => table(["Name", "Kind", "Namespace"],
+  objects.map((object) => [object.resource ? objectLink(object) : object.name, object.kind, object.namespace]));
+
+async function search(filter, empty) {
+  let page = await get("search", filter);
+  while (!page.items.length && page.continue) page = await get("search", { ...filter, continue: page.continue });
+  if (!page.searchedKinds) return state("Access denied", "You may not list any kind here. Choose a namespace in which you have rights.");
+  return [
+    page.items.length ? objectTable(page.items) : empty,
+    page.continue
+      ? more("Search further", () => search({ ...filter, continue: page.continue }, element("p.muted", "There are no more.")))
+      : page.deniedKinds && element("p.muted", `${page.deniedKinds} kinds were not searched, because you may not list them.`),
+  ];
+}
+
+function objectPage({ resource, namespace, name, revision }, kinds) {
+  const type = kinds.find((kind) => kind.resource === resource);
+  if (!type) return state("Not found", `The cluster has no resource “${resource}”.`);
+  const object = { resource, namespace, name };
+  return [
+    element("h1", element("span.muted", `${type.kind} `), fullName(object)),
+    element("p.links", link("access", { verb: "get", resource: `${resource}/${name}`, namespace }, "Who can read it?"),
+      revision && objectLink(object, "Current object")),
+    revision ? deferred(() => past({ ...object, revision }), HISTORY_HINT) : deferred(() => current(object, type, kinds)),
+    element("h2", revision ? "Earlier versions" : "Versions"),
+    deferred(() => versions(object, type.kind, revision), HISTORY_HINT),
+  ];
+}
+
+async function past(version) {
+  const found = await get("history", version);
+  return [
+    element("h2", `The change in revision ${found.revision}, `, time(found.time)), difference(found.diff),
+    element("h2", "YAML"), element("pre", found.yaml),
+  ];
+}
+
+async function current({ resource, namespace, name }, { apiVersion }, kinds) {
+  const { yaml, metadata } = await get("object", { apiVersion, plural: resource.split(".")[0], namespace, name });
+  const group = (version) => version.split("/").at(-2);
+  const owners = (metadata.ownerReferences ?? []).map((owner) => {
+    const type = kinds.find((each) => each.kind === owner.kind && group(each.apiVersion) === group(owner.apiVersion));
+    return { name: String(owner.name), kind: String(owner.kind), resource: type?.resource, namespace: type?.namespaced && namespace };
+  });
+  const none = () => element("p.muted", "None.");
+  const dependents = () => search({ namespace, owner: metadata.uid }, none());
+  return [
+    element("p.labels", Object.entries(metadata.labels ?? {}).map(([key, value]) => badge(`${key}=${value}`, "label"))),
+    element("div.columns",
+      element("section", element("h2", "YAML"), element("pre", yaml)),
+      element("section", element("h2", "Owners"), owners.length ? objectTable(owners) : none(), element("h2", "Dependents"),
+        // A cluster-scoped object can own anything, and reading every object is expensive.
+        namespace ? deferred(dependents) : more("Search all namespaces", dependents))),
+  ];
+}
+
+async function versions(object, kind, before) {
+  const page = await get("history", { ...object, before });
+  if (!page.items.length) return element("p.muted", "None. Deleted objects are under ", link("changes", { ...object, name: "" }, "Changes"), ".");
+  return [
+    element("div.card", page.items.map((version) => change({ ...object, kind, action: version.action }, version))),
+    page.before && more("Show older versions", () => versions(object, kind, page.before)),
+  ];
+}

@@ -1,0 +1,39 @@
+package import Documents
+internal import Manifests
+
+/// The result of a review, for people and for programs.
+package struct ReviewReport: Sendable {
+  package var items: [Value]
+  package var text: String
+  /// The sources of access that the review could not see.
+  package var unseen: [String] = []
+  package var notes: [String] = []
+  /// Further fields of the JSON form.
+  var details = Value.emptyObject
+
+  init(_ items: [Value], text: String) { (self.items, self.text) = (items, text) }
+
+  /// Creates a table with a column for each of the items' `fields`.
+  package init(_ items: [Value], fields: [String]) {
+    let rows = items.map { item in
+      fields.map { item.string($0, or: item.list($0).compactMap(\.string).joined(separator: ",")) }
+    }
+    self.init(items, text: Self.table(fields, rows))
+  }
+
+  static func table(_ titles: [String], _ rows: [[String]]) -> String {
+    if rows.isEmpty { return "" }
+    var table = TableText(titles.map { $0.uppercased() })
+    return table.lines(
+      rows.map { $0.map { $0.isEmpty ? "-" : TerminalText.printable($0) } }, withTitles: true)
+  }
+
+  package var value: Value {
+    details.with("items", .array(items)).with("unseen", Value(strings: unseen)).with(
+      "notes", Value(strings: notes))
+  }
+}
+
+extension Value {
+  init(strings: [String]) { self = .array(strings.map(Value.string)) }
+}

@@ -1,0 +1,75 @@
+package import APIMachinery
+package import Documents
+package import Primitives
+package import Serialization
+
+/// Where a review reads objects: a store, a snapshot, manifests, or the Kubernetes API.
+package protocol ReviewSource {
+  /// Calls `body` for each object, and returns why some could not be read, if so.
+  func list(_ type: ResourceType, in namespace: String?, _ body: (ReviewedObject) -> Void)
+    async throws -> String?
+}
+
+/// An object in the form in which its source has it, so that it is converted only on demand.
+package enum ReviewedObject {
+  case stored(StoredRecord)
+  case decoded(key: Bytes, Value)
+
+  var key: Bytes {
+    switch self {
+    case .stored(let record): record.key
+    case .decoded(let key, _): key
+    }
+  }
+
+  package var value: Value? {
+    switch self {
+    case .stored(let record): StoredValue(record.value).object
+    case .decoded(_, let value): value
+    }
+  }
+
+  var bytes: Bytes {
+    switch self {
+    case .stored(let record): record.value
+    case .decoded(_, let value): value.json
+    }
+  }
+}
+
+/// Reads a store at one revision.
+package struct StoreReviewSource: ReviewSource {
+  private let store: any ObjectStore
+  private let revision: Revision
+
+  package init(_ store: any ObjectStore, at revision: Revision = .zero) {
+    (self.store, self.revision) = (store, revision)
+  }
+
+  package func list(_ type: ResourceType, in namespace: String?, _ body: (ReviewedObject) -> Void)
+    async -> String?
+  {
+    await forEach(below: type.prefix(namespace: namespace)) { body(.stored($0)) }
+  }
+
+  /// Returns why some records could not be read, if so.
+  package func forEach(below prefix: Bytes, _ body: (StoredRecord) -> Void) async -> String? {
+    var next: Bytes? = prefix
+    var problem: String?
+    while let key = next {
+      do throws(StoreFailure) {
+        let page = try await store.records(
+          prefix: prefix, from: key, limit: 500, revision: revision)
+        for record in page.records {
+          if record.value.starts(with: "k8s:enc:".utf8) {
+            problem = "some are encrypted; give --encryption-provider-config"
+          } else {
+            body(record)
+          }
+        }
+        next = page.hasMore ? page.records.last.map { $0.key + [0] } : nil
+      } catch { return error.message }
+    }
+    return problem
+  }
+}

@@ -1,0 +1,134 @@
+internal import Authorization
+internal import Documents
+
+/// One verb on one resource or path. Any part may be a wildcard, as in the rule that it comes from.
+struct Right: Hashable {
+  struct Target: Hashable, Comparable {
+    /// Empty for the whole cluster.
+    var namespace = ""
+    /// Nil for a path.
+    var group: String?
+    /// The resource with its subresource, or the path.
+    var resource: String
+    var name = ""
+
+    static func < (left: Self, right: Self) -> Bool {
+      (left.namespace, left.group ?? "~", left.resource, left.name)
+        < (right.namespace, right.group ?? "~", right.resource, right.name)
+    }
+
+    fileprivate var parts: (resource: String, subresource: String) {
+      let base = resource.utf8.prefix { $0 != UInt8(ascii: "/") }
+      let rest = resource.utf8.dropFirst(base.count + 1)
+      return (String(decoding: base, as: UTF8.self), String(decoding: rest, as: UTF8.self))
+    }
+
+    /// The resource as kubectl writes it, such as `deployments.apps/scale`.
+    var qualified: String {
+      guard let group, !group.isEmpty else { return resource }
+      let (base, subresource) = parts
+      return "\(base).\(group)" + (subresource.isEmpty ? "" : "/" + subresource)
+    }
+
+    var title: String {
+      qualified + (name.isEmpty ? "" : " " + GoText.quoted(name))
+        + (namespace.isEmpty ? "" : " in " + namespace)
+    }
+  }
+
+  /// The verbs on one target.
+  struct Row {
+    var target: Target
+    var verbs: [String]
+
+    var title: String { verbs.joined(separator: ",") + " " + target.title }
+
+    var value: Value {
+      .object([
+        "name": .string(target.name), "namespace": .string(target.namespace),
+        "resource": .string(target.qualified), "verbs": Value(strings: verbs),
+      ])
+    }
+  }
+
+  static let standardVerbs = [
+    "get", "list", "watch", "create", "update", "patch", "delete", "deletecollection",
+  ]
+  static let overflow = "rights beyond the first \(ReviewLimits.listedRights) of a subject"
+
+  var verb: String
+  var target: Target
+
+  var request: AuthorizationAttributes {
+    guard let group = target.group else {
+      return AuthorizationAttributes(verb, path: target.resource)
+    }
+    let (resource, subresource) = target.parts
+    return AuthorizationAttributes(
+      verb, resource, subresource: subresource, apiGroup: group, name: target.name,
+      namespace: target.namespace)
+  }
+
+  var rule: PolicyRule {
+    Self.rule([verb], target, names: target.name.isEmpty ? [] : [target.name])
+  }
+
+  static func rule(_ verbs: [String], _ target: Target, names: [String]) -> PolicyRule {
+    guard let group = target.group else {
+      return PolicyRule(verbs: verbs, nonResourceURLs: [target.resource])
+    }
+    return PolicyRule(
+      verbs: verbs, apiGroups: [group], resources: [target.resource], resourceNames: names)
+  }
+
+  /// Splits the rules of grants into rights. A rule that exceeds the limit is noted in `unseen`.
+  static func all(of grants: [RoleGrant], unseen: inout [String]) -> Set<Right> {
+    var rights: Set<Right> = []
+    for grant in grants {
+      for rule in grant.rules ?? [] {
+        let names = rule.resourceNames.isEmpty ? [""] : rule.resourceNames
+        let count = [rule.apiGroups, rule.resources, names].reduce(1.0) { $0 * Double($1.count) }
+        let room = Double(ReviewLimits.listedRights - rights.count)
+        guard
+          (count + Double(rule.nonResourceURLs.count)) * Double(max(1, rule.verbs.count)) <= room
+        else {
+          if !unseen.contains(overflow) { unseen.append(overflow) }
+          continue
+        }
+
+        var targets =
+          grant.namespace.isEmpty ? rule.nonResourceURLs.map { Target(resource: $0) } : []
+        for group in rule.apiGroups {
+          for resource in rule.resources {
+            targets += names.map {
+              Target(namespace: grant.namespace, group: group, resource: resource, name: $0)
+            }
+          }
+        }
+        for verb in rule.verbs { rights.formUnion(targets.map { Right(verb: verb, target: $0) }) }
+      }
+    }
+    return rights
+  }
+
+  static func rows(_ rights: Set<Right>) -> [Row] {
+    Dictionary(grouping: rights, by: \.target).map { target, rights in
+      let verbs = Set(rights.map(\.verb))
+      return Row(
+        target: target,
+        verbs: standardVerbs.filter(verbs.contains) + verbs.subtracting(standardVerbs).sorted())
+    }.sorted { $0.target < $1.target }
+  }
+}
+
+extension PolicyRule {
+  /// The rule in one line, such as `get,list deployments (apps) named web`.
+  var summary: String {
+    var text =
+      verbs.joined(separator: ",") + " " + (resources + nonResourceURLs).joined(separator: ",")
+    if apiGroups.contains(where: { !$0.isEmpty }) {
+      text += " (" + apiGroups.map { $0.isEmpty ? "core" : $0 }.joined(separator: ",") + ")"
+    }
+    return resourceNames.isEmpty ? text : text + " named " + resourceNames.joined(separator: ",")
+  }
+}

@@ -1,0 +1,93 @@
+internal import APIMachinery
+internal import AccessReview
+internal import Authorization
+internal import Documents
+internal import Manifests
+internal import Requests
+internal import S3
+
+/// The data of the console's views. It is no proxy: the page can reach only these few reads, and
+/// none of them returns the values of a Secret.
+struct ConsoleAPI: Sendable {
+  typealias Response = (status: Int, body: Value)
+
+  let client: KubernetesClient
+
+  static func failure(_ status: Int, _ message: String) -> Response {
+    (status, .object(["message": .string(message)]))
+  }
+
+  func response(to path: String, _ query: QueryParameters) async -> Response {
+    do {
+      let response = try await read(path, query)
+      // For the page, 401 means that the console's own token is wrong.
+      return response.status == 401
+        ? Self.failure(403, "the server no longer accepts the kubeconfig's credentials") : response
+    } catch {
+      let failure = Failure(error)
+      let status = [.badConnection: 502, .badArguments: 400][failure.status]
+      return Self.failure(status ?? (error is ReviewTarget.Denied ? 403 : 500), failure.message)
+    }
+  }
+
+  func session() async throws -> Response {
+    let (status, review) = try await client.send(
+      "POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", body: Value.emptyObject.json)
+    guard let user = review[path: "status", "userInfo"] else { return (status, review) }
+    return (200, user.with("extra", nil).with("namespace", client.namespace.map(Value.string)))
+  }
+
+  private func read(_ path: String, _ query: QueryParameters) async throws -> Response {
+    func text(_ name: String) -> String { query[name] ?? "" }
+    func forward(to endpoint: InspectionEndpoint) async throws -> Response {
+      try await client.send(
+        "GET", endpoint.rawValue, query: query.all.map { (percentEncoded($0.name), $0.value) })
+    }
+    let namespace = text("namespace").isEmpty ? nil : text("namespace")
+    if let complaint = namespace.flatMap(NamespaceName.errorMessage) {
+      throw Failure.badArguments("the namespace \(complaint)")
+    }
+
+    let target = ReviewTarget(client)
+    switch path {
+    case "/api/session": return try await session()
+    case "/api/history": return try await forward(to: .history)
+    case "/api/search": return try await forward(to: .search)
+    case "/api/health": return try await forward(to: .health)
+    case "/api/object":
+      return try await object(text("apiVersion"), text("plural"), namespace, text("name"))
+    case "/api/findings": return (200, try await target.findings().value)
+    case "/api/who-can":
+      let report = try await target.whoCan(
+        text("verb"), text("resource"), subresource: text("subresource"), namespace: namespace ?? ""
+      )
+      return (200, report.value)
+    case "/api/rights":
+      let user = try AccessSubject(arguments: [text("subject")]).user(
+        in: text("groups").split(separator: ",").map(String.init))
+      return (200, try await target.access(in: namespace).rights(of: user).value)
+    default: return Self.failure(404, "not found")
+    }
+  }
+
+  private func object(_ apiVersion: String, _ plural: String, _ namespace: String?, _ name: String)
+    async throws -> Response
+  {
+    // Any other path could lead to a list of Secrets, or to a proxy.
+    let (group, version) = ResourceTable.groupAndVersion(apiVersion)
+    guard [group.isEmpty ? "core" : group, version, plural].allSatisfy(NameRules.isSubdomain),
+      !["watch", "proxy"].contains(plural), !["", ".", ".."].contains(name),
+      !name.utf8.contains(UInt8(ascii: "/"))
+    else { throw Failure.badArguments("the link names no object") }
+
+    let (status, object) = try await client.send(
+      "GET", KubernetesClient.path(apiVersion, plural, in: namespace) + "/" + percentEncoded(name))
+    guard status == 200 else { return Self.failure(status, object.string("message")) }
+    guard isSame(object.string("metadata", "name"), name) else {
+      throw Failure.badArguments("the link names no object")
+    }
+    let shown = ObjectChange.redacted(
+      object, isSecret: object.string("kind") == ResourceType.secrets.kind)
+    return (200, Value.object(["yaml": .string(shown.yaml)]).with("metadata", shown["metadata"]))
+  }
+}

@@ -1,0 +1,52 @@
+internal import ArgumentParser
+internal import Authorization
+internal import Documents
+internal import HTTPTransport
+
+struct UI: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "ui",
+    abstract: "Serves a read-only web console for changes, objects, access and backups.",
+    usage: "keelsonctl ui [options]",
+    discussion: """
+      The console listens on 127.0.0.1, and has the rights of the kubeconfig's user. Without \
+      --kubeconfig, it takes the first file in KUBECONFIG, or ~/.kube/config. Keep the printed URL \
+      to yourself: its token gives these rights. The links in the console have no token.
+
+      Example:
+        keelsonctl ui --kubeconfig data/kube/admin.kubeconfig
+      """)
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The port, or 0 for any free one.", valueName: "number"))
+  var port: UInt16 = 2390
+
+  @OptionGroup var kube: KubeconfigOptions
+
+  func run() async throws {
+    let environment = Session.environment
+    let listed = environment["KUBECONFIG"]?.split(separator: ":").first.map(String.init)
+    let path = kube.kubeconfig ?? listed ?? "\(environment["HOME"] ?? "")/.kube/config"
+    let access = try KubernetesAccess(kubeconfig: path, context: kube.context)
+    let api = ConsoleAPI(client: KubernetesClient(access, timeoutSeconds: 20))
+    // This also runs a credential plugin while the user still looks at the terminal.
+    let (status, response) = try await api.session()
+    guard status < 300 else {
+      throw Failure(.error, "\(path): \(response.string("message")) (status \(status))")
+    }
+
+    let token = StoredCA.makeToken { SystemRandomNumberGenerator.number }
+    var configuration = ServerConfiguration()
+    configuration.http = ConsoleHandler(api, token: token)
+    let (server, signals) = (HTTPServer(), TerminationSignals())
+    do throws(TransportError) {
+      let address = try await server.bind(
+        to: .tcp(host: "127.0.0.1", port: Int(port)), configuration: configuration)
+      Output.write("http://\(address)/#token=\(token)\n")
+    } catch { throw Failure(.error, "\(error); choose another port with --port") }
+    Output.writeError("Open this URL in a browser. Press Ctrl-C to stop.\n")
+    await signals.wait()
+    await server.shutdown(graceSeconds: 0)
+  }
+}

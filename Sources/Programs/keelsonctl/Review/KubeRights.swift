@@ -1,0 +1,40 @@
+internal import AccessReview
+internal import ArgumentParser
+internal import Authorization
+
+struct KubeRights: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "rights",
+    abstract: "Shows what a subject may do, as a matrix of resources and verbs.",
+    usage: "keelsonctl kube rights [options] <subject>",
+    discussion: """
+      The namespace * stands for the whole cluster. A user's groups come with the credential, so \
+      name them with --group.
+
+      Example:
+        keelsonctl kube rights ann --group devs -n shop
+        keelsonctl kube rights sa/shop/robot
+      """)
+
+  @Option(
+    name: [.customShort("n"), .long], parsing: .unconditional,
+    help: ArgumentHelp("Leave out the other namespaces.", valueName: "name"))
+  var namespace: String?
+
+  @Option(
+    parsing: .unconditionalSingleValue,
+    help: ArgumentHelp("A group that the user is in; may be repeated.", valueName: "name"))
+  var group: [String] = []
+
+  @Argument(help: ArgumentHelp(AccessSubject.syntax, valueName: "subject"))
+  var words: [String] = []
+
+  @OptionGroup var review: ReviewOptions
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
+
+  func run() async throws {
+    let user = try AccessSubject(arguments: words).user(in: group)
+    review.print(
+      try await review.target(global, namespace: namespace).access(in: namespace).rights(of: user))
+  }
+}

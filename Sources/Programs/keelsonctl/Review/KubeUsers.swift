@@ -1,0 +1,108 @@
+internal import APIMachinery
+internal import AccessReview
+internal import ArgumentParser
+internal import Authorization
+internal import Certificates
+internal import Documents
+internal import Identity
+internal import Primitives
+internal import Serialization
+
+struct KubeUsers: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "users",
+    abstract: "Lists the issued certificates, with their groups, expiry and revocation.",
+    usage: "keelsonctl kube users [options]",
+    discussion: """
+      It lists the certificates of 'kube user' and of CertificateSigningRequests. The ID is the \
+      credential-id in the audit log. If authentication is enabled, only root can read the records.
+
+      Example:
+        keelsonctl kube users -o json
+      """)
+
+  @OptionGroup var review: ReviewOptions
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
+
+  func run() async throws { review.print(try await review.target(global).certificates()) }
+}
+
+extension ReviewTarget {
+  func certificates() async throws -> ReviewReport {
+    var issued: [Bytes: IssuedCertificate] = [:]
+    func add(_ certificate: IssuedCertificate?) {
+      if let certificate { issued[certificate.der] = certificate }
+    }
+    var unseen = ["tokens, admin.kubeconfig, and certificates of other issuers or earlier releases"]
+    func note(_ what: String, _ reason: String?) {
+      if let reason { unseen.append("\(what): \(reason)") }
+    }
+
+    var (revocations, authority) = (StoredRevocations?.none, StoredCA?.none)
+    if let store = source as? StoreReviewSource, !isOffline {
+      if let reason = await store.forEach(
+        below: IssuedCertificate.prefix, { add(IssuedCertificate(stored: $0.value)) })
+      {
+        throw Failure(.error, "the records of certificates cannot be read: \(reason)")
+      }
+      revocations = StoredRevocations()
+      note(
+        "revocations",
+        await store.forEach(below: StoredRevocations.key) {
+          revocations = StoredRevocations($0.value)
+        })
+      note(
+        "the cluster's CA",
+        await store.forEach(below: StoredCA.key) { authority = StoredCA($0.value) })
+    } else {
+      note(
+        "the records of certificates and revocations", "only the etcd API and snapshots have them")
+    }
+    // A kube-controller-manager that signs CSRs leaves no record.
+    let recorded = Set(issued.keys)
+    let denial = try await source.list(.certificateSigningRequests, in: nil) {
+      add(
+        Base64.decoded($0.value?.string("status", "certificate") ?? "").flatMap {
+          IssuedCertificate(pem: $0, origin: "CSR")
+        })
+    }
+    note("CSRs", denial)
+
+    let items = issued.values.compactMap {
+      describe($0, revocations, recorded.contains($0.der) ? authority : nil)
+    }.sorted {
+      ($0.string("user"), $0.string("expires"), $0.string("id")) < (
+        $1.string("user"), $1.string("expires"), $1.string("id")
+      )
+    }
+    var report = ReviewReport(
+      items, fields: ["user", "groups", "status", "expires", "origin", "id"])
+    report.unseen = unseen
+    if items.isEmpty { report.notes = ["no certificate is recorded"] }
+    return report
+  }
+
+  private func describe(
+    _ certificate: IssuedCertificate, _ revocations: StoredRevocations?, _ authority: StoredCA?
+  ) -> Value? {
+    guard let user = CertificateSubject.user(certificate.der),
+      let lifetime = CertificateLifetime(certificate.der)
+    else { return nil }
+    let signers = [authority?.certificate, authority?.successor?.certificate].compactMap(\.self)
+    let status: Value =
+      if lifetime.end < seconds { "expired" } else if revocations == nil {
+        "unknown"
+      } else if lifetime.begin < revocations?.minNotBefore(of: user.name) ?? .min {
+        "revoked"
+      } else if authority?.isInUse == true,
+        !signers.contains(where: { CertificateIssuer.hasSigned($0, certificate.pem) })
+      { "former CA" } else { "valid" }
+    return .object([
+      "expires": .string(Timestamp.text(lifetime.end)),
+      "groups": .array(user.groups.map(Value.string)),
+      "id": .string(IssuedCertificate.id(of: certificate.der)),
+      "origin": .string(certificate.origin),
+      "status": status, "user": .string(user.name),
+    ])
+  }
+}

@@ -1,0 +1,40 @@
+internal import ArgumentParser
+
+struct KubeWhoCan: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "who-can",
+    abstract: "Lists everyone who is authorized for an action, and why.",
+    usage: "keelsonctl kube who-can [options] <verb> <resource>[/<name>] | <path>",
+    discussion: """
+      Besides the subjects of bindings, it lists system:masters, kubelets, and the clients of the \
+      etcd API that can use the object's key.
+
+      Example:
+        keelsonctl kube who-can get secrets/database -n shop
+        keelsonctl kube who-can create pods --subresource exec -A --at 2h
+      """)
+
+  @OptionGroup var scope: NamespaceOptions
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The subresource, such as log or scale.", valueName: "part"))
+  var subresource: String?
+
+  @Argument(help: "A verb, and a resource or a path.")
+  var words: [String] = []
+
+  @OptionGroup var review: ReviewOptions
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
+
+  func run() async throws {
+    guard words.count == 2, !words.contains("") else {
+      throw Failure.badArguments("kube who-can command requires a verb, and a resource or a path")
+    }
+    let target = try await review.target(global, namespace: scope.namespace)
+    let namespace = scope.allNamespaces ? "" : scope.namespace ?? target.namespace ?? "default"
+    review.print(
+      try await target.whoCan(
+        words[0], words[1], subresource: subresource ?? "", namespace: namespace))
+  }
+}

@@ -1,0 +1,101 @@
+internal import APIMachinery
+internal import AccessReview
+internal import Authorization
+internal import Documents
+internal import Requests
+
+extension ReviewTarget {
+  /// The API groups of resources that exist only in roles.
+  private static let pseudoResources = [
+    "*": "*", "users": "", "groups": "", "uids": "authentication.k8s.io",
+    "userextras": "authentication.k8s.io",
+    "signers": "certificates.k8s.io", "history": "keelson.dev", "health": "keelson.dev",
+  ]
+
+  /// Parses `RESOURCE[/NAME]` or `/PATH`. An empty namespace stands for all.
+  func request(_ verb: String, _ target: String, subresource: String, namespace: String)
+    async throws
+    -> (attributes: AuthorizationAttributes, type: ResourceType?, warning: String?)
+  {
+    if target.hasPrefix("/") {
+      guard subresource.isEmpty else {
+        throw Failure.badArguments("--subresource is for resources, and \(target) is a path")
+      }
+      return (AuthorizationAttributes(verb, path: target), nil, nil)
+    }
+    let parts = target.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
+    let (word, name) = (String(parts[0]), parts.count > 1 ? String(parts[1]) : "")
+    func attributes(_ resource: String, _ group: String, in namespace: String)
+      -> AuthorizationAttributes
+    {
+      AuthorizationAttributes(
+        verb, resource, subresource: subresource, apiGroup: group, name: name, namespace: namespace)
+    }
+
+    if let type = try await type(named: word) {
+      // A RoleBinding can allow to bind a ClusterRole in its namespace.
+      let scope =
+        type.isA(.namespaces) ? name : type.isNamespaced || verb == "bind" ? namespace : ""
+      let isAmbiguous = subresource.isEmpty && type.subresources.contains(name)
+      let warning =
+        "\"\(name)\" is taken as the object's name; for the subresource, use --subresource"
+      return (attributes(type.plural, type.group, in: scope), type, isAmbiguous ? warning : nil)
+    }
+    if let group = Self.pseudoResources[word] {
+      return (
+        attributes(word, group, in: ["*", "history"].contains(word) ? namespace : ""), nil, nil
+      )
+    }
+    let words = word.split(separator: ".", maxSplits: 1).map(String.init)
+    let guess = attributes(words.first ?? word, words.count > 1 ? words[1] : "", in: namespace)
+    return (guess, nil, "the store knows no kind \"\(word)\"")
+  }
+
+  /// Custom resources are only read if no built-in one matches.
+  private func type(named word: String) async throws -> ResourceType? {
+    var table = ResourceTable.kubernetes
+    if let type = table.type(named: word) { return type }
+    if let api = source as? APIReviewSource {
+      return try await APIExportSource(api.client).table.type(named: word)
+    }
+    _ = try await source.list(.customResourceDefinitions, in: nil) {
+      if let crd = $0.value { table.define(crd) }
+    }
+    return table.type(named: word)
+  }
+
+  func whoCan(_ verb: String, _ target: String, subresource: String, namespace: String) async throws
+    -> ReviewReport
+  {
+    let (attributes, type, warning) = try await request(
+      verb, target, subresource: subresource, namespace: namespace)
+    var access = try await access(in: attributes.namespace, withEtcd: true)
+    var report = try await access.whoCan(attributes, type: type)
+    if let warning { report.notes.insert(warning, at: 0) }
+    return report
+  }
+
+  func findings() async throws -> ReviewReport {
+    var access = try await access(withEtcd: true)
+    return try await access.findings()
+  }
+}
+
+extension AccessSubject {
+  static let syntax = "A user name, group/NAME, or sa/NAMESPACE/NAME."
+
+  init(arguments words: [String]) throws(Failure) {
+    let failure = Failure.badArguments("one subject is required. \(Self.syntax)")
+    guard words.count == 1, !words[0].isEmpty else { throw failure }
+    let parts = words[0].split(separator: "/", maxSplits: 1).map(String.init)
+    switch parts.count == 2 ? parts[0].lowercased() : "" {
+    case "user": self.init(parts[1])
+    case "group": self.init(parts[1], isGroup: true)
+    case "sa", "serviceaccount":
+      let names = parts[1].split(separator: "/").map(String.init)
+      guard names.count == 2 else { throw failure }
+      self.init(account: names[1], in: names[0])
+    default: self.init(words[0])
+    }
+  }
+}

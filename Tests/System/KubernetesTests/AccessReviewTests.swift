@@ -1,0 +1,40 @@
+import Foundation
+import ProcessHarness
+import TestSupport
+import Testing
+
+/// Runs the scripts in `Tests/Support/Scripts/review`, which start their own servers.
+@Suite(
+  "Access review, sign-in and the console",
+  .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+struct AccessReviewTests {
+  @Test(
+    "who-can lists exactly the subjects whose requests succeed",
+    arguments: TestSettings.seeds(1, long: 5))
+  func whoCan(seed: UInt64) async throws {
+    try await runPythonTests(
+      "review/who_can",
+      environment: ["SEED": "\(seed)", "ROUNDS": TestSettings.size("2", long: "10")],
+      replay: TestSettings.replay(seed: seed, filter: "AccessReviewTests/whoCan"))
+  }
+
+  @Test("on a member of its own", arguments: ["reports", "escalation", "history", "sign_in"])
+  func script(_ name: String) async throws { try await runPythonTests("review/" + name) }
+
+  @Test("the tutorial's controller needs exactly its suggested role", .release)
+  func suggestedRole() async throws { try await runPythonTests("review/suggestion") }
+
+  @Test(
+    "a kube-apiserver finds the same users, and asks its webhooks the same", .release,
+    .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
+  func sameSignIn() async throws {
+    try await runPythonTests("review/sign_in", environment: ["COMPARE": "1"])
+  }
+
+  @Test(
+    "the console in Chromium", .release,
+    .enabled(
+      if: FileManager.default.isExecutableFile(atPath: "/usr/bin/chromedriver"),
+      "there is no chromedriver: run `make test-release` on Debian"))
+  func console() async throws { try await runPythonTests("review/console") }
+}
