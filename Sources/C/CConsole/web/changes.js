@@ -77,12 +77,12 @@ function entry({ changes, count, applySet, tooLarge, ...stamp }) {
 /** Returns a row that opens to the diff of one change. */
 export function change(object, stamp) {
   const { action, kind, resource, namespace, name } = object;
-  const version = { resource, namespace, name, revision: stamp.revision };
+  const version = { resource, namespace, name, revision: object.revision ?? stamp.revision };
   const title = [badge(action), element("span.title", element("span.muted", `${kind} `), fullName(object))];
   return row(title, stamp, async () => [
     action === "deleted" && command("keelsonctl", "kube", "recover", `${resource}/${name}`, ...(namespace ? ["-n", namespace] : [])),
     difference((await get("history", version)).diff),
-    element("p.links", objectLink(version, "This version"), action !== "deleted" && objectLink(object, "Current object")),
+    element("p.links", objectLink(version, "This version"), action !== "deleted" && objectLink({ resource, namespace, name }, "Current object")),
   ]);
 }
 

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Authorization
 internal import Documents
+internal import Environment
 internal import MVCC
 internal import Manifests
 internal import Member
@@ -8,8 +9,12 @@ internal import Primitives
 internal import Requests
 
 extension Inspection {
-  /// History can only be read forwards, so the timeline goes back in windows of this many revisions.
-  private static let window: Int64 = 32
+  /// A new version of an apply set, whose batch has one revision for each write.
+  private struct AppliedVersion {
+    var first: Revision
+    var parent: Bytes
+    var version: Value
+  }
 
   /// Returns the transactions between `after` and `before`, newest first, with the changes of those
   /// objects that the user may list.
@@ -22,9 +27,17 @@ extension Inspection {
     while last > floor,
       last == newest || hasTimeLeft && items.count < KubernetesLimits.inspectionItems
     {
-      let below = max(floor, Revision(last.rawValue - Self.window))
-      items += try entries(from: below.next, through: last).reversed()
-      last = below
+      var found = try events(last...last)
+      let applied = found?.last.flatMap(appliedVersion)
+      let first = max(floor.next, applied?.first ?? last)
+      if first < last { found = try events(first...last) }
+
+      if let found {
+        if let entry = entry(found, applied) { items.append(entry) }
+      } else {
+        items.append(stamp(last).with("changes", .array([])).with("tooLarge", true))
+      }
+      last = Revision(first.rawValue - 1)
     }
     return Value.object([
       "compactedRevision": .integer(compacted.rawValue), "items": .array(items),
@@ -32,50 +45,48 @@ extension Inspection {
     ]).with("before", last > floor ? .integer(last.next.rawValue) : nil)
   }
 
-  private func entries(from first: Revision, through last: Revision) throws(APIError) -> [Value] {
-    var (entries, next) = ([Value](), first)
-    while next <= last {
+  /// Returns nil if there are too many.
+  private func events(_ revisions: ClosedRange<Revision>) throws(APIError) -> [WatchEvent]? {
+    let limit = KubernetesLimits.inspectedChanges
+    var (events, next) = ([WatchEvent](), revisions.lowerBound)
+    while next <= revisions.upperBound {
       let slice: WatchEventSlice?
       do throws(StoreError) {
         slice = try context.member.store.historyEvents(
-          from: next, through: last, maxEvents: 1, longest: KubernetesLimits.inspectedChanges)
+          from: next, through: revisions.upperBound, maxEvents: 256, longest: limit)
       } catch { throw APIError(reading: error) }
-
-      if let slice {
-        if let entry = entry(slice.events) { entries.append(entry) }
-      } else {
-        entries.append(stamp(next).with("changes", .array([])).with("tooLarge", true))
-      }
-      next = max(next, slice?.through ?? next).next
+      guard let slice, events.count + slice.events.count <= limit else { return nil }
+      events += slice.events
+      next = max(next, slice.through).next
     }
-    return entries
+    return events
   }
 
   /// Describes one transaction, or returns nil if it has nothing to show.
-  private func entry(_ events: [WatchEvent]) -> Value? {
+  private func entry(_ events: [WatchEvent], _ applied: AppliedVersion?) -> Value? {
     let showsAll = query.flag("all") == true
-    var (changes, count, applySet) = ([Value](), Int64(0), Value?.none)
+    var (changes, count) = ([Value](), Int64(0))
     for event in events {
       let key = event.record.key
-      if key.starts(with: ApplySetKeys.prefix) {
-        applySet = applySet ?? self.applySet(event.record)
-      }
-      guard let type = table.type(ofKey: key), let identity = type.identity(ofKey: key),
+      guard key != applied?.parent, let type = table.type(ofKey: key),
         self.type.map({ $0.storagePath == type.storagePath })
           ?? (showsAll || !ObjectChange.isRoutine(type)),
+        let identity = type.identity(ofKey: key),
         namespace == nil || identity.namespace == namespace, mayList(type, in: identity.namespace)
       else { continue }
 
       if changes.count < KubernetesLimits.inspectionItems {
         let action = action(event, type)
         if action == "status", !showsAll { continue }
-        changes.append(Self.reference(type, identity).with("action", action))
+        changes.append(
+          Self.reference(type, identity).with("action", action).with(
+            "revision", .integer(event.revision.main.rawValue)))
       }
       count += 1
     }
-    guard count > 0, let revision = events.first?.revision.main else { return nil }
+    guard count > 0, let revision = events.last?.revision.main else { return nil }
     return stamp(revision).with("changes", .array(changes)).with("count", .integer(count)).with(
-      "applySet", applySet)
+      "applySet", applied.flatMap(describe))
   }
 
   private func action(_ event: WatchEvent, _ type: ResourceType) -> Value {
@@ -87,15 +98,34 @@ extension Inspection {
     return ObjectChange(type, from: before, to: after).isStatusUpdate ? "status" : "modified"
   }
 
-  /// Returns the new version in the index of an apply set, if the user may get the set's parent.
-  private func applySet(_ record: Record) -> Value? {
-    let parent = ApplySetKeys.parent(of: record.key)
-    guard record.key.suffix(6).elementsEqual("/index".utf8), let type = table.type(ofKey: parent),
-      let identity = type.identity(ofKey: parent),
-      namespace == nil || identity.namespace == namespace,
-      (try? authorize("get", type, in: identity.namespace, name: identity.name)) != nil,
-      let version = object(record)?.list("versions").last
+  // MARK: Apply sets
+
+  /// Recognizes the index of an apply set, with which its batch ends.
+  private func appliedVersion(_ event: WatchEvent) -> AppliedVersion? {
+    guard event.record.isBelow(ApplySetKeys.prefix), ApplySetHistory.isIndex(event.record.key),
+      let index = object(event.record),
+      let version = index.list("versions").last.map(ApplySetHistory.Version.init),
+      (1...Int64(BatchLimits.operationsMax)).contains(index.number("writes"))
     else { return nil }
-    return ApplySetHistory.Version(version).value.with("name", .string(identity.name))
+
+    // Re-encryption and migration write an old index again, apart from its batch.
+    let revision = event.revision.main
+    let age = context.member.time(of: revision).map {
+      $0.seconds - (Timestamp.seconds(version.time) ?? 0)
+    }
+    if event.previous.flatMap(object) == index || age ?? 0 > 600 { return nil }
+    return AppliedVersion(
+      first: Revision(revision.rawValue - index.number("writes") + 1),
+      parent: ApplySetKeys.parent(of: event.record.key),
+      version: version.value)
+  }
+
+  /// Returns nil unless the user may get the set's parent.
+  private func describe(_ applied: AppliedVersion) -> Value? {
+    guard let type = table.type(ofKey: applied.parent),
+      let identity = type.identity(ofKey: applied.parent),
+      (try? authorize("get", type, in: identity.namespace, name: identity.name)) != nil
+    else { return nil }
+    return applied.version.with("name", .string(identity.name))
   }
 }

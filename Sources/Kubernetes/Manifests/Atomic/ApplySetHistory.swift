@@ -1,7 +1,7 @@
 package import APIMachinery
 internal import Authorization
 package import Documents
-internal import Primitives
+package import Primitives
 internal import Registry
 internal import Serialization
 
@@ -107,6 +107,21 @@ package struct ApplySetHistory: Sendable {
     do throws(StoreFailure) { _ = try await store.commit(transaction) } catch {
       throw APIError(error)
     }
+  }
+
+  package static func isIndex(_ key: Bytes) -> Bool {
+    key.starts(with: ApplySetKeys.prefix) && key.suffix(6).elementsEqual("/index".utf8)
+  }
+
+  /// Ends a batch with its new index, and notes the number of writes there. Nothing else shows which
+  /// revisions belong to a version.
+  static func delimit(_ batch: inout RecordTransaction) {
+    guard let position = batch.writes.lastIndex(where: { isIndex($0.0) }),
+      let index = batch.writes[position].1.flatMap({ try? Value(json: $0) })
+    else { return }
+    let value = index.with("writes", .integer(Int64(batch.writes.count))).json
+    let (key, _) = batch.writes.remove(at: position)
+    batch.writes.append((key, value))
   }
 
   private func key(_ name: String) -> Bytes {

@@ -82,7 +82,8 @@ package struct AtomicApply {
     _ plan: inout Plan, _ planner: inout ManifestImport, _ staged: StagedStore
   ) async throws(StoreFailure) -> Bool {
     for _ in 0..<Self.attemptsMax {
-      let transaction = try staged.transaction()
+      var transaction = try staged.transaction()
+      ApplySetHistory.delimit(&transaction)
       if request.options.isDryRun || transaction.writes.isEmpty { return true }
       if case .written = try await store.commit(transaction) { return true }
 
