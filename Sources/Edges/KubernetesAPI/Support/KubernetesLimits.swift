@@ -52,17 +52,17 @@ public enum KubernetesLimits {
   /// The total timeout of all admission webhooks of one request, which then gets 504.
   public static let webhookSeconds: Int64 = 34
   /// The maximum number of reviews that wait for the token or the authorization webhook. More get 429.
-  package static let waitingWebhookReviews = 4_096
+  public static let waitingWebhookReviews = 4_096
   /// The maximum size of a response of these webhooks.
-  package static let webhookReviewBytes = 256 * 1024
+  public static let webhookReviewBytes = 256 * 1024
   /// The size of each one's cache. At the limit, the older half is dropped.
-  package static let cachedReviewBytes = 16 * 1024 * 1024
+  public static let cachedReviewBytes = 16 * 1024 * 1024
   /// The number of items at which a response for history or search ends.
-  package static let inspectionItems = 100
+  public static let inspectionItems = 100
   /// The time after which it ends with fewer.
-  package static let inspectionMilliseconds = 200
+  public static let inspectionMilliseconds = 200
   /// The maximum size of a transaction whose changes the timeline lists.
-  package static let inspectedChanges = 20_000
+  public static let inspectedChanges = 20_000
   /// The timeout of the store check in `/readyz` and `/healthz`, as in kube-apiserver.
   public static let healthCheckSeconds: Int64 = 2
   /// The maximum size of the queued audit events. Further events are dropped and counted.
