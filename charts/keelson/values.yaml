@@ -90,7 +90,7 @@ manifests: []
 pruneManifests: false
 
 backup:
-  # The leader archives full backups and all changes here: s3://BUCKET/PREFIX, with options such as ?endpoint=URL&region=NAME.
+  # The leader archives full backups and all changes here: s3://BUCKET/PREFIX, with options such as ?endpoint=URL&region=NAME&sse=AES256.
   target: ""
   # Secret with environment variables such as AWS_ACCESS_KEY_ID. Not needed with a web identity or a role of the pod or node.
   credentialsSecret: ""

@@ -32,6 +32,8 @@ tests:
       - {series: 'keelson_archive_active{job="keelson", instance="c"}', values: '0x300'}
       - {series: 'keelson_archive_restorable_age_seconds{job="keelson", instance="a"}', values: '4x300'}
       - {series: 'keelson_archive_gaps_total{job="keelson", instance="a"}', values: '1x300'}
+      - {series: 'keelson_archive_last_gap_timestamp_seconds{job="keelson", instance="a"}', values: '60x300'}
+      - {series: 'keelson_archive_check_age_seconds{job="keelson", instance="a"}', values: '60x300'}
       - {series: 'keelson_archive_backup_overdue_seconds{job="keelson", instance="a"}', values: '60x300'}
       - {series: 'keelson_archive_last_drill_failed{job="keelson", instance="a"}', values: '0x300'}
       - {series: 'keelson_archive_retention_blocked{job="keelson", instance="a"}', values: '0x300'}
@@ -71,6 +73,8 @@ tests:
       - {series: 'keelson_archive_active{job="keelson", instance="a"}', values: '0x300'}
       - {series: 'keelson_archive_restorable_age_seconds{job="keelson", instance="a"}', values: '0+60x300'}
       - {series: 'keelson_archive_gaps_total{job="keelson", instance="a"}', values: '0+1x300'}
+      - {series: 'keelson_archive_last_gap_timestamp_seconds{job="keelson", instance="b"}', values: '14000x300'}
+      - {series: 'keelson_archive_check_age_seconds{job="keelson", instance="a"}', values: '0+60x300'}
       - {series: 'keelson_archive_backup_overdue_seconds{job="keelson", instance="a"}', values: '0+60x300'}
       - {series: 'keelson_archive_last_drill_failed{job="keelson", instance="a"}', values: '1x300'}
       - {series: 'keelson_archive_retention_blocked{job="keelson", instance="a"}', values: '1x300'}
@@ -96,7 +100,8 @@ tests:
           - {labels: '{alertname="KeelsonFileDescriptorsRunOut"}', value: 1}
           - {labels: '{alertname="KeelsonArchiveLags"}', value: 1}
           - {labels: '{alertname="KeelsonArchiveIsOff"}', value: 1}
-          - {labels: '{alertname="KeelsonArchiveHasGap"}', value: 1}
+          - {labels: '{alertname="KeelsonArchiveHasGap"}', value: 2}
+          - {labels: '{alertname="KeelsonArchiveIsNotChecked"}', value: 1}
           - {labels: '{alertname="KeelsonFullBackupIsOverdue"}', value: 1}
           - {labels: '{alertname="KeelsonRestoreDrillFailed"}', value: 1}
           - {labels: '{alertname="KeelsonBackupRetentionIsBlocked"}', value: 1}

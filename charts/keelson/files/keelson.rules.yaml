@@ -129,13 +129,23 @@ groups:
           summary: No member of the cluster of Keelson at {{ $labels.instance }} archives the store.
           description: Only the leader does. Give --backup-target to all members.
       - alert: KeelsonArchiveHasGap
-        expr: increase(keelson_archive_gaps_total{job=~".*keelson.*"}[1h]) > 0
+        expr: >-
+          increase(keelson_archive_gaps_total{job=~".*keelson.*"}[1h]) > 0
+          or time() - (keelson_archive_last_gap_timestamp_seconds{job=~".*keelson.*"} > 0) < 3600
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: The archive of Keelson at {{ $labels.instance }} has a period that cannot be restored.
+          summary: The archive of Keelson at {{ $labels.instance }} has lost changes or a backup.
           description: keelsonctl backup list shows it, and the log has the cause. Raise --backup-spool-bytes to outlast longer outages.
+      - alert: KeelsonArchiveIsNotChecked
+        expr: keelson_archive_check_age_seconds{job=~".*keelson.*"} > 600
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Keelson at {{ $labels.instance }} cannot check its backup target, and would not notice a loss.
+          description: The leader's log says why. The credentials must allow listing and reading.
       - alert: KeelsonFullBackupIsOverdue
         expr: keelson_archive_backup_overdue_seconds{job=~".*keelson.*"} > 3600
         for: 5m
@@ -158,8 +168,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Keelson at {{ $labels.instance }} cannot delete expired backups.
-          description: The leader's log says why. The bucket may be locked for longer than the retention, or a clock may be wrong.
+          summary: Keelson at {{ $labels.instance }} cannot delete expired backups, or merge segments.
+          description: The leader's log says why. A drill may have been skipped, the bucket may refuse deletions, or a clock may be wrong.
       - alert: KeelsonBackupFails
         expr: increase(keelson_backup_failures_total{job=~".*keelson.*"}[1h]) > 0
         for: 5m
