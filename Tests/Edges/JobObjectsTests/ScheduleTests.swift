@@ -54,10 +54,11 @@ struct ScheduleTests {
     #expect(
       own.retention.count == 0 && own.retention.seconds == 48 * 3_600 && own.retention.weekly == 4)
     #expect(own.next(0) == nil && !own.drills)
+    #expect(own.retention.suspendedPeriod == 6 * 3_600)
   }
 
   @Test(
-    "that are invalid take no backup and delete none",
+    "that are invalid run at the times of the flags, and delete nothing",
     arguments: [
       #""schedule": "0 0 30 2 *""#, #""schedule": "daily""#, #""schedule": "@every -1h""#,
       #""timeZone": "../UTC""#,
@@ -65,7 +66,7 @@ struct ScheduleTests {
     ])
   func invalid(spec: String) throws {
     let (schedule, _, problem) = try resolve(spec)
-    #expect(problem != nil && schedule.next(0) == nil && schedule.retention.keepsAll)
+    #expect(problem != nil && schedule.next(0) == 6 * 3_600 && schedule.retention.keepsAll)
   }
 
   @Test("set the compaction mode, and compact nothing if they are invalid")

@@ -24,6 +24,11 @@ struct RestorePlanTests {
         try sample.segment(first...last)
         end = max(end, last)
       }
+      if Bool.random(using: &random) {
+        try sample.backup(at: end + 1)
+        try sample.merge()
+        sample.target.delete(try sample.archive.catalogs()[0].backups[1].name)
+      }
       for revision in 2...end {
         for point in [
           RestorePoint.revision(Revision(revision)), .time(SampleArchive.time(revision)),

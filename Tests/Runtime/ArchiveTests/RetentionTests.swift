@@ -16,6 +16,10 @@ struct RetentionTests {
     }
   }
 
+  private var archived: [String: Bytes] {
+    sample.target.objects.filter { !$0.key.contains("/marks/") }
+  }
+
   /// Prunes, and returns the revisions of the remaining backups.
   private func prune(isGradual: Bool = false, _ configure: (inout RetentionPolicy) -> Void) throws
     -> [Int64]
@@ -27,20 +31,21 @@ struct RetentionTests {
       PrunePlan(
         archive.catalogs()[0], policies: ["default": policy], fallback: "default",
         isGradual: isGradual))
+    #expect(try archive.catalogs()[0].problems == [])
     return try archive.catalogs()[0].backups.map(\.position.revision.rawValue)
   }
 
   @Test("without rules keeps everything")
   func noRules() throws {
     let before = sample.target.objects
-    #expect(try prune { _ in }.count == 60 && sample.target.objects == before)
+    #expect(try prune { _ in }.count == 60 && archived == before)
   }
 
   @Test("by count keeps the changes since the oldest backup, and manual backups")
   func count() throws {
     try sample.backup(at: 7, schedule: "")
     #expect(try prune { $0.count = 2 } == [7, 59, 60])
-    #expect(sample.target.objects.count == 3 * 2 + 2)
+    #expect(archived.count == 3 * 2 + 2)
     for revision in [7, 59, 60, 61] as [Int64] {
       #expect(sample.failure(.revision(Revision(revision))) == "")
     }
@@ -60,6 +65,40 @@ struct RetentionTests {
       ($0.daily, $0.weekly, $0.utcOffset) = (4, 3, { _ in offsetHours * 3_600 })
     }
     #expect(kept == older + [58, 59, 60])
+  }
+
+  @Test(
+    "of a suspended schedule holds changes only as long as it would have",
+    arguments: [(1, 58), (30, 6)])
+  func suspended(periodDays: Int, expiredSegments: Int) throws {
+    let kept = try sample.backup(at: 7, schedule: "trial")
+    var (usual, trial) = (RetentionPolicy(), RetentionPolicy())
+    (usual.count, trial.count, trial.suspendedPeriod) = (2, 1, Int64(periodDays) * 86_400)
+    let plan = PrunePlan(
+      try sample.archive.catalogs()[0], policies: ["default": usual, "trial": trial],
+      fallback: "default", isGradual: false)
+    #expect(plan.segments.count == expiredSegments)
+    #expect(!plan.backups.contains(kept))
+  }
+
+  @Test("does not count a backup whose data is lost")
+  func lostBackup() throws {
+    sample.target.delete(try sample.archive.catalogs()[0].backups[59].dataName)
+    var policy = RetentionPolicy()
+    policy.count = 1
+    let plan = PrunePlan(
+      try sample.archive.catalogs()[0], policies: ["": policy], fallback: "", isGradual: false)
+    try sample.archive.delete(plan)
+    #expect(try sample.restore().records.count == 61)
+  }
+
+  @Test("tells the loss of the oldest backup from its deletion", arguments: [false, true])
+  func oldest(isPruned: Bool) throws {
+    _ = try prune { $0.count = 3 }
+    let catalog = try sample.archive.catalogs()[0]
+    if isPruned { try sample.archive.delete(PrunePlan(backup: catalog.backups[0].id, in: catalog)) }
+    sample.target.delete(catalog.backups[0].name)
+    #expect(try sample.archive.catalogs()[0].problems.isEmpty == isPruned)
   }
 
   @Test("deletes few backups at once after the clock has jumped ahead")

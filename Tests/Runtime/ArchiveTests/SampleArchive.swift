@@ -14,6 +14,8 @@ final class MemoryTarget: BackupTarget {
   let description = "memory"
   let clockSkew: Int64 = 0
   let isVersioned = false
+  /// The reads, and the pages of listings.
+  let requestCount = Atomic(0)
 
   var objects: [String: Bytes] {
     get { storage.withLock { $0 } }
@@ -34,6 +36,7 @@ final class MemoryTarget: BackupTarget {
   }
 
   func read(_ name: String, _ range: Range<Int64>) throws -> Bytes {
+    requestCount.add(1, ordering: .relaxed)
     guard let bytes = objects[name] else {
       throw BackupFailure(description: "\(name) does not exist", kind: .notFound)
     }
@@ -41,7 +44,10 @@ final class MemoryTarget: BackupTarget {
   }
 
   func list(_ directory: String, after start: String, until end: String?) -> [TargetObject] {
-    objects.filter { $0.key.hasPrefix(directory + "/") }.map {
+    let (prefix, first) = (directory + "/", "\(directory)/\(start)")
+    let found = objects.filter { $0.key.hasPrefix(prefix) && $0.key > first }
+    requestCount.add(1 + found.count / 1_000, ordering: .relaxed)
+    return found.map {
       TargetObject(
         name: String($0.key.dropFirst(directory.count + 1)), byteCount: Int64($0.value.count))
     }
@@ -132,6 +138,15 @@ struct SampleArchive {
       segment.name(in: Self.timeline),
       archive.seal(segment, of: Self.timeline, entries: writer.bytes))
     return segment.name(in: Self.timeline)
+  }
+
+  /// Merges segments, and deletes their sources.
+  func merge() throws {
+    func plan() throws -> MergePlan {
+      MergePlan(try archive.catalog(of: Self.timeline)) { _ in true }
+    }
+    for run in try plan().runs { _ = try archive.merge(run, of: Self.timeline) {} }
+    try archive.delete(plan().replacements.flatMap(\.sources).map { $0.name(in: Self.timeline) })
   }
 
   /// Returns the records and the lease IDs of a restore.

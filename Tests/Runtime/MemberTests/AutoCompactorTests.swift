@@ -25,6 +25,7 @@ struct AutoCompactorTests {
       configuration.memoryBytes = 100_000
       store = try Store(engine: MemoryEngine(), configuration: configuration)
       compactor = AutoCompactor(mode, quotaBytes: quotaBytes, memory: memory)
+      compactor.observe(store)
     }
 
     var historyBytes: Int64 { store.logicalBytes - store.liveBytes }
@@ -46,6 +47,7 @@ struct AutoCompactorTests {
     func advance(_ seconds: Int64 = 1) throws {
       second += seconds
       let now = MonotonicTime(nanoseconds: 0).later(bySeconds: second)
+      compactor.observe(store)
       let due = compactor.due(now: now, store: store) {
         [times, store, wallTime] in
         times.revision(at: wallTime.earlier(by: $0), current: store.currentRevision)
@@ -141,6 +143,32 @@ struct AutoCompactorTests {
     for _ in 0..<10 { try leader.put(bytes: 100_000) }
     for _ in 0..<10 { try leader.advance() }
     #expect((1...400_000).contains(leader.historyBytes))
+  }
+
+  @Test(
+    "by size keeps the undo of a large deletion until it is old", arguments: [30, 95],
+    [false, true])
+  func undo(percent: Int, restarts: Bool) throws {
+    let (mode, quota) = (AutoCompaction.adaptive(seconds: 3_600), 1_600_000 as Int64)
+    let leader = try Leader(mode, quotaBytes: quota)
+    for number in 0..<percent { try leader.put("\(number)", bytes: 16_000) }
+    for _ in 0..<50 {
+      try leader.put(bytes: 10_000)
+      try leader.advance()
+    }
+    let floor = leader.store.compactedRevision
+    try leader.deleteAll()
+    if restarts { leader.compactor = AutoCompactor(mode, quotaBytes: quota, memory: leader.memory) }
+    try leader.run(seconds: 3_000)
+    #expect(leader.store.compactedRevision == floor)
+
+    // New history displaces it, and then has the usual budget.
+    for _ in 0..<400 {
+      try leader.put(bytes: 10_000)
+      try leader.advance()
+      #expect(leader.store.logicalBytes <= quota * 21 / 16)
+    }
+    #expect(leader.historyBytes <= quota / 4)
   }
 
   @Test("by memory bounds deleted keys far below the quota", arguments: [10, 2_000])

@@ -22,7 +22,7 @@ struct AccidentTests {
   }
 
   @Test(
-    "a drill that finds a segment missing or damaged causes a full backup",
+    "a segment that is missing or damaged causes a full backup",
     arguments: [true, false])
   func lostSegment(isMissing: Bool) async throws {
     let cluster = try await ArchivingCluster.started(kubernetes: true, target: flags[1])
@@ -38,7 +38,7 @@ struct AccidentTests {
     try await cluster.kubectl(
       "create -f -", input: "apiVersion: keelson.dev/v1\nkind: RestoreDrill\nmetadata: {name: now}")
     try await cluster.waitForLog("a restore drill passed", count: 2)
-    #expect(cluster.count("a restore drill failed") == 1)
+    try await cluster.waitForLog("a full backup is complete", count: 2)
     #expect(try await cluster.metric("keelson_archive_gaps_total")[0] == 1)
     let copy = try ArchivingCluster()
     try await copy.restore(flags)

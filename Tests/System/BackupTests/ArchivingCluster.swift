@@ -7,7 +7,7 @@ import TestSupport
 
 /// Members as processes, with credentials for `ObjectStorage`.
 final class ArchivingCluster {
-  /// Full backups and drills have the lowest priority, and get under 1 % of a busy processor.
+  /// Full backups and drills have a low priority, and get a few percent of a busy processor.
   static let backupSeconds = 400.0
 
   let folder: TemporaryDirectory

@@ -35,9 +35,6 @@ struct JobObjectTests {
     try await cluster.waitFor("BackupCompleted", in: "describe backup before-upgrade")
 
     try await apply(
-      "BackupSchedule", "wrong", "{schedule: '0 3 * * *', timeZone: Mars/Olympus}", to: cluster)
-    try await cluster.waitFor("InvalidSchedule", in: "get backupschedule wrong")
-    try await apply(
       "BackupSchedule", "often", "{schedule: '@every 1s', drill: false, retention: {count: 2}}",
       to: cluster)
     try await cluster.waitForLog("expired backups were deleted")
@@ -55,14 +52,13 @@ struct JobObjectTests {
       ).sorted() == listed.map { $0.id[...] }.sorted()
     }
 
-    // A drill notices a missing object.
+    // A drill notices a missing object, unless the periodic check is first.
     try await cluster.archive()
     let timeline = try #require(try await ListedTimeline.all(flags).first).timeline
     let data = "\(folder.path)/\(timeline)/full/\(listed[3].id).data"
     try FileManager.default.moveItem(atPath: data, toPath: folder.path + "/away")
     try await apply("RestoreDrill", "broken", to: cluster)
-    try await cluster.waitFor("\(listed[3].id).data does not exist", in: "get restoredrill broken")
-    try await cluster.waitFor("DrillFailed", in: "get events")
+    try await cluster.waitFor("\(listed[3].id).data does not exist", in: "get events")
     try FileManager.default.moveItem(atPath: folder.path + "/away", toPath: data)
     try await waitUntil("a new full backup", seconds: ArchivingCluster.backupSeconds) {
       try await ListedTimeline.all(flags).first?.backups.count == listed.count + 1

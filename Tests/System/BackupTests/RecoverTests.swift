@@ -136,12 +136,12 @@ struct RecoverTests {
     try await cluster.kubectl("label configmap state -n shop age=new")
     try await create("Secret", "later", ownedBy: "configmap/state", in: cluster)
     try await cluster.kubectl("delete deployment two -n shop --cascade=foreground")
-    func recoverAll(_ line: String) async throws -> String {
+    func recoverAll(_ line: String, code: Int32 = 0) async throws -> String {
       let file = cluster.folder.path + "/backup.db"
       try await control(cluster.endpoints + ["snapshot", "save", file])
       let result = try await recover(
         line + " --yes", cluster, fromSnapshot ? ["--snapshot", file] : [])
-      #expect(result.code == 0, "\(result)")
+      #expect(result.code == code, "\(result)")
       #expect(
         try await cluster.kubectl(
           "get configmap/state secret/later -n shop -o jsonpath={..labels.age}") == "new")
@@ -151,7 +151,7 @@ struct RecoverTests {
     try await cluster.kubectl("delete namespace shop")
     try await cluster.kubectl("delete crd offers.shop.example")
     #expect(
-      try await recoverAll("ns/early ns/shop").contains(
+      try await recoverAll("ns/early ns/shop", code: 1).contains(
         "their CRD is gone; name crd/offers.shop.example too"))
     #expect(try await recoverAll("ns/shop crd/offers.shop.example").contains("/front in shop"))
   }

@@ -14,6 +14,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parent.parent))
 
+import recovery
 import sandbox
 from balancer import Balancer, is_ready
 from every_feature import Cluster, Member
@@ -41,6 +42,7 @@ class Site:
         self.node.join(self.api, MANAGER_FLAGS)
         self.node.add_volumes(1)
         self.workload = Workload()
+        self.final_checks: list[Callable[[], None]] = []
 
     def kube(self, *words: str | Path) -> str:
         return self.cluster.members[0].control("kube", *words, f"--encryption-provider-config={self.cluster.encryption_file}")
@@ -88,6 +90,11 @@ def step(*, interrupts_api: bool = False) -> Callable[[Step], None]:
         STEPS[name] = perform
 
     return register
+
+
+@step()
+def deleted_namespace(site: Site) -> None:
+    site.final_checks.append(recovery.delete_and_recover(site.node, site.kube, release_manager_lease))
 
 
 @step()
@@ -223,6 +230,8 @@ def main() -> None:
             for name in sys.argv[1:] or STEPS:
                 note(name)
                 STEPS[name](site)
+            for check in site.final_checks:
+                check()
             for member in cluster.members:
                 until(f"{member.name} to report no problem", lambda member=member: not metrics(member, "keelson_problem.* 1$"))
             note("done")

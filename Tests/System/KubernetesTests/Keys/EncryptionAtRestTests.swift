@@ -154,7 +154,7 @@ struct EncryptionAtRestTests {
     try await cluster.kubectl("delete secret c").succeeded()
     #expect(
       try await cluster.keelsonctl("kube recover secret/c --yes --snapshot \(snapshot)", file)
-        .failed(with: "this value has the key aescbc:v1:k1"))
+        .output.contains("! secret/c in default: it cannot be decrypted (aescbc:v1:k1)"))
   }
 
   @Test("keelsonctl reads with the configuration, and without it writes nothing in clear text")

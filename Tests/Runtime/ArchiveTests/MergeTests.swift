@@ -1,0 +1,84 @@
+import Primitives
+import SnapshotFile
+import Synchronization
+import Testing
+
+@testable import Archive
+
+@Suite("An archive with merged segments and marks")
+struct MergeTests {
+  @Test("finishes a restore that was planned before the merge")
+  func concurrentRestore() throws {
+    let sample = try SampleArchive()
+    try sample.backup(at: 1)
+    for revision in Int64(2)...150 { try sample.segment(revision...revision) }
+    let reader = ArchiveReader(
+      try sample.archive.plan(to: .revision(Revision(140))), in: sample.archive)
+    var records: [SnapshotRecord] = []
+    while let record = try reader.next() {
+      records.append(record)
+      if records.count == 10 { try sample.merge() }
+    }
+    #expect(try sample.archive.catalogs()[0].segments.count == 1)
+    #expect(records == (1...140).map { SampleArchive.record($0) })
+  }
+
+  @Test("keeps a gap visible")
+  func gap() throws {
+    let sample = try SampleArchive()
+    for revision in [1, 9] as [Int64] { try sample.backup(at: revision) }
+    for revision in Int64(2)...9 where revision != 5 { try sample.segment(revision...revision) }
+    try sample.merge()
+    let catalog = try sample.archive.catalogs()[0]
+    #expect(catalog.segments.map(\.end.revision.rawValue) == [4, 9])
+    #expect(catalog.losses.map(\.gapStart) == [Revision(4)])
+  }
+
+  @Test("does not promise an object that the leader could not read, but tries it")
+  func badMark() throws {
+    let sample = try SampleArchive()
+    try sample.backup(at: 1)
+    try sample.target.put(sample.segment(2...3).replacing("changes/", with: "marks/bad_"), [])
+    #expect(try sample.archive.catalogs()[0].ranges.map(\.end.revision) == [Revision(1)])
+    #expect(try sample.restore().records.count == 3)
+  }
+
+  @Test("reads the names of mark format 1")
+  func markNames() {
+    let marks: [String: ArchiveMark?] = [
+      "floor_12": .floor(Revision(12)), "deleted_a-1": .deleted("a-1"),
+      "bad_a.data": .bad("a.data"),
+      "withdrawn_a": .withdrawn("a"), "shared": .shared, "loss_7_99": .loss("7", seconds: 99),
+      "floor_-1": nil, "new_1": nil,
+    ]
+    for (name, mark) in marks {
+      #expect(ArchiveMark(TargetObject(name: name, byteCount: 0)) == mark)
+    }
+  }
+
+  @Test("needs few requests after a year")
+  func year() throws {
+    let (sample, count) = (try SampleArchive(encrypted: false), 4 * 365 as Int64)
+    for revision in 1...count {
+      try sample.backup(at: revision, records: [SampleArchive.record(revision)])
+      try sample.segment(revision + 1...revision + 1)
+    }
+    func takeRequests() -> Int { sample.target.requestCount.exchange(0, ordering: .relaxed) }
+    _ = takeRequests()
+    for (point, revision) in [
+      (RestorePoint.latest, count + 1), (.revision(Revision(2)), 2),
+      (.time(SampleArchive.time(700)), 700),
+    ] {
+      #expect(try sample.restore(point).records.last == SampleArchive.record(revision))
+      #expect(takeRequests() <= 16)
+    }
+
+    // The longest search of a recovery.
+    let catalog = try sample.archive.catalog(
+      of: SampleArchive.timeline, .newest(ArchiveLimits.searchedBackups))
+    for index in catalog.backups.indices {
+      _ = try ArchiveReader(catalog.interval(from: index), in: sample.archive).liveHash()
+    }
+    #expect(takeRequests() - catalog.backups.count <= 72)
+  }
+}

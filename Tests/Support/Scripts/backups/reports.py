@@ -1,0 +1,176 @@
+"""Commands report only what is true about backups, recoveries and keys."""
+
+import base64
+import collections
+import json
+import os
+import re
+import subprocess
+import unittest
+import urllib.request
+from pathlib import Path
+from typing import Any
+
+from bucket import Bucket
+from harness import MAPS, PEERS, PROGRAMS, Case, Member, Pair, Word, encryption, must_run, named, run, until
+
+SECRETS = "/api/v1/namespaces/default/secrets"
+LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
+JOBS = "/apis/keelson.dev/v1"
+os.environ.update(AWS_EC2_METADATA_DISABLED="true", AWS_ACCESS_KEY_ID="id", AWS_SECRET_ACCESS_KEY="secret")
+
+
+def owned(name: str, owner: dict[str, Any]) -> dict[str, Any]:
+    reference = {"apiVersion": "v1", "kind": owner["kind"], "name": owner["metadata"]["name"], "uid": owner["metadata"]["uid"]}
+    return {"metadata": {"name": name, "ownerReferences": [reference]}}
+
+
+class Reports(Case):
+    def start_member(self, *flags: str) -> Member:
+        self.member = Member(self, "--unsafe-no-fsync", *flags).start()
+        return self.member
+
+    def start_archiving(self, target: str) -> None:
+        self.member = Member(self, "--unsafe-no-fsync").start(
+            f"--backup-target={target}", "--backup-upload-interval=20ms", "--backup-drill=false")
+        self.archive()
+
+    def control(self, *words: Word, code: int = 0) -> str:
+        result = run(PROGRAMS / "keelsonctl", "--endpoints", self.member.endpoint, *words)
+        self.assertEqual(result.returncode, code, result.stdout + result.stderr)
+        return result.stdout + result.stderr
+
+    def metric(self, name: str) -> float:
+        with urllib.request.urlopen(self.member.endpoint + "/metrics") as response:
+            return float(re.findall(rf"\nkeelson_archive_{name} (\S+)", response.read().decode())[0])
+
+    def archive(self, value: bytes = b"") -> int:
+        """Writes a key, waits until the archive has it, and returns the revision."""
+        body = json.dumps({"key": "aw==", "value": base64.b64encode(value).decode()}).encode()
+        with urllib.request.urlopen(self.member.endpoint + "/v3/kv/put", body) as response:
+            revision = int(json.load(response)["header"]["revision"])
+        until(lambda: self.metric("restorable_revision") >= revision, "the upload")
+        return revision
+
+    def test_directory(self) -> None:
+        folder = self.folder / "target"
+        folder.mkdir()
+        target = f"--target=file://{folder}"
+        self.start_archiving(f"file://{folder}")
+        self.check_job_objects()
+
+        self.member.create(MAPS, named("prices", data={"tea": "old"}))
+        self.archive()
+        lost = self.archive()
+        self.member.must("PATCH", MAPS + "/prices", {"data": {"tea": "new"}})
+        self.member.must("DELETE", MAPS + "/prices")
+        self.archive()
+        self.member.restart()
+        self.control("backup", "verify", target)
+        for file in folder.glob("*/changes/*"):
+            end, start = (int(position[:19]) for position in file.name.split("-")[:2])
+            if start < lost <= end:
+                file.unlink()
+        self.check_manual_backup(folder)
+        self.assertIn("has a gap", self.control("backup", "verify", target, code=1))
+        self.assertIn("has a gap", self.control("kube", "recover", "configmap/prices", "--yes", target, code=1))
+        self.assertEqual(self.member.status(MAPS + "/prices"), 404)
+
+    def check_job_objects(self) -> None:
+        schedule = JOBS + "/backupschedules/default"
+        until(lambda: self.member.status(schedule) == 200 and self.member.status(JOBS + "/backups") == 200, "the job objects")
+        for spec in ({"timeZone": "Europe/Munich"}, {"schedule": "daily"}, {"schedule": "0 0 30 2 *"}):
+            self.assertEqual(self.member.status(schedule, "PATCH", {"spec": spec}), 422, spec)
+        self.member.must("PATCH", schedule, {"spec": {"timeZone": "Europe/Berlin"}})
+        self.member.create(JOBS + "/backups", named("now", apiVersion="keelson.dev/v1", kind="Backup"))
+        must_run(PEERS / "bin/kubectl", "--kubeconfig", self.member.kubeconfig,
+                 "wait", "backup/now", "--for=condition=Ready", "--timeout=80s")
+
+    def check_manual_backup(self, folder: Path) -> None:
+        owner = os.geteuid() or 65534
+        for path in (folder, *folder.rglob("*")):
+            os.chown(path, owner, -1)
+        self.control("backup", "create", f"--target=file://{folder}")
+        self.assertEqual({file.stat().st_uid for file in folder.glob("*/full/*")}, {owner})
+
+    def test_bucket(self) -> None:
+        bucket = Bucket(self)
+        bucket.version = "3"
+        target = f"--target={bucket.url}&sse=aws:kms&sse-kms-key-id=alias/backups"
+        self.start_archiving(target.removeprefix("--target="))
+        self.assertEqual(self.metric("target_versioned"), 1)
+        self.member.create(MAPS, named("prices"))
+        self.member.must("DELETE", MAPS + "/prices")
+        for _ in range(9):
+            self.archive(os.urandom(1_000_000))
+        self.member.restart()
+
+        for command in (["backup", "export", self.folder / "export.db"], ["kube", "recover", "configmap/prices", "--dry-run"]):
+            count = len(bucket.requests)
+            self.control(*command, target)
+            reads = collections.Counter((request.key, request.headers["range"]) for request in bucket.requests[count:] if request.key)
+            self.assertEqual(set(reads.values()), {1}, reads)
+        self.assertLess((self.folder / "export.db").stat().st_size, 2_000_000)
+
+        # The history makes this a multipart upload, whose parts must not have the headers.
+        self.control("backup", "create", target)
+        writes = {(request.method, "uploadId" in request.query, request.headers.get("x-amz-server-side-encryption"),
+                   request.headers.get("x-amz-server-side-encryption-aws-kms-key-id"))
+                  for request in bucket.requests if request.method in ("PUT", "POST")}
+        self.assertEqual(writes, {(method, *rest) for method in ("PUT", "POST")
+                                  for rest in ((False, "aws:kms", "alias/backups"), (True, None, None))})
+        self.assertIn("the bucket is versioned", self.control("backup", "prune", "--retention=1", "--yes", target))
+
+    def test_passing_errors(self) -> None:
+        bucket = Bucket(self)
+        (self.folder / "token").write_text("token")
+        identity = {"AWS_ACCESS_KEY_ID": "", "AWS_WEB_IDENTITY_TOKEN_FILE": str(self.folder / "token"), "AWS_ROLE_ARN": "role",
+                    "AWS_ENDPOINT_URL_STS": bucket.endpoint + "/sts"}
+        for status, code in ((503, ""), (400, "Throttling"), (400, "IDPCommunicationError"), (400, "InvalidIdentityToken")):
+            bucket.errors = {"GET": [(520, b"")], "POST": [(status, f"<R><Error><Code>{code}</Code></Error></R>".encode())]}
+            must_run(PROGRAMS / "keelsonctl", "backup", "list", "--target", bucket.url, environment=identity)
+            self.assertFalse(any(bucket.errors.values()))
+
+    def test_frozen_target(self) -> None:
+        bucket = Bucket(self)
+        bucket.responds.clear()
+        with subprocess.Popen([PROGRAMS / "keelsonctl", "backup", "list", "--target", bucket.url], stderr=subprocess.PIPE) as command:
+            line = command.stderr.readline()
+            bucket.responds.set()
+            self.assertEqual((line, command.wait()), (b"waiting for s3://b/ to respond\n", 0))
+
+    def test_recovery(self) -> None:
+        keys = encryption(self.folder / "keys", ["secrets"], "a")
+        member = self.start_member(keys)
+        member.create(SECRETS, owned("db", member.create(MAPS, named("owner"))))
+        self.control("snapshot", "save", self.folder / "old.db")
+        lease = {"holderIdentity": "first", "leaseDurationSeconds": 3600, "renewTime": "2200-01-01T00:00:00.000000Z"}
+        member.create(LEASES, named("kube-controller-manager", spec=lease))
+        member.must("DELETE", SECRETS + "/db")
+        member.must("DELETE", MAPS + "/owner")
+
+        recover = ["kube", "recover", "configmap/owner", "--yes"]
+        self.assertIn("! secret/db in default is gone too", self.control(*recover, "--dry-run", code=1))
+        self.assertIn("kube-controller-manager remembers", self.control(*recover, keys, code=1))
+        self.assertEqual(member.status(MAPS + "/owner"), 404)
+        self.control(*recover, keys, "--force", "--dry-run")
+        member.must("PATCH", LEASES + "/kube-controller-manager", {"spec": {"holderIdentity": "second"}})
+        self.assertIn("2 objects recovered", self.control(*recover, keys))
+
+        # Nothing shows that a key in a snapshot is the members' key of the same name.
+        member.must("DELETE", SECRETS + "/db")
+        refusal = self.control("kube", "recover", "secret/db", "--yes", "--snapshot", self.folder / "old.db", code=1)
+        self.assertIn("cannot be decrypted", refusal)
+        self.assertEqual(member.get(SECRETS)["items"], [])
+
+    def test_token_key_files(self) -> None:
+        pair = Pair(self.folder / "signer")
+        member = self.start_member()
+        self.assertIn("All members use the new key", self.control("kube", "rotate-token-key"))
+        for flag, file in (("--service-account-signing-key-file", pair.key), ("--service-account-key-file", pair.certificate)):
+            member.restart(f"{flag}={file}")
+            self.assertIn(flag, self.control("kube", "rotate-token-key", "--keep=0", code=1))
+
+
+if __name__ == "__main__":
+    unittest.main()
