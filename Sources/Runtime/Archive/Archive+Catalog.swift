@@ -109,6 +109,13 @@ extension Archive {
       try target.list(ArchiveMark.directory(of: timeline)).compactMap(ArchiveMark.init))
     catalog.marks = marks
     catalog.damaged.removeAll { $0.failure.kind == .notFound && marks.contains(.deleted($0.id)) }
+    for case .wrong(let first, let last) in marks {
+      func isWrong(_ segment: ArchiveSegment) -> Bool {
+        first < segment.end.revision && segment.end.revision <= last
+      }
+      catalog.badSegments += catalog.segments.filter(isWrong)
+      catalog.segments.removeAll(where: isWrong)
+    }
     if marks.contains(.shared) {
       catalog.backups.removeAll { marks.contains(.withdrawn($0.dataFileName)) }
       catalog.segments.removeAll { marks.contains(.withdrawn($0.fileName)) }

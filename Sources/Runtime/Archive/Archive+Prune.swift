@@ -134,6 +134,7 @@ extension Archive {
       case .bad(let name): catalog.backupObjects[name] == nil && !losses.contains(name)
       case .loss(let id, let seconds):
         !losses.contains(id) && seconds < now.seconds - Self.abandonedSeconds
+      case .wrong(_, let last): last < floor ?? last
       case .withdrawn, .shared: false
       }
     }

@@ -49,7 +49,7 @@ struct MergeTests {
       "floor_12": .floor(Revision(12)), "deleted_a-1": .deleted("a-1"),
       "bad_a.data": .bad("a.data"),
       "withdrawn_a": .withdrawn("a"), "shared": .shared, "loss_7_99": .loss("7", seconds: 99),
-      "floor_-1": nil, "new_1": nil,
+      "floor_-1": nil, "new_1": nil, "wrong_1_5": .wrong(after: Revision(1), through: Revision(5)),
     ]
     for (name, mark) in marks {
       #expect(ArchiveMark(TargetObject(name: name, byteCount: 0)) == mark)

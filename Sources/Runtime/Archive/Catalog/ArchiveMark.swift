@@ -12,6 +12,8 @@ package enum ArchiveMark: Hashable, Sendable {
   case bad(String)
   /// The object with this file name belongs to a store that has left the timeline.
   case withdrawn(String)
+  /// A drill has shown that the segments that end in this range lead to a wrong state.
+  case wrong(after: Revision, through: Revision)
   /// Two stores have used the timeline at once, so none may continue or prune it.
   case shared
   /// The `ArchiveProblem` with this ID was reported at a Unix time.
@@ -25,6 +27,9 @@ package enum ArchiveMark: Hashable, Sendable {
     case ("deleted", 2, _): self = .deleted(fields[1])
     case ("bad", 2, _): self = .bad(fields[1])
     case ("withdrawn", 2, _): self = .withdrawn(fields[1])
+    case ("wrong", 3, let last?):
+      guard let first = Int64(fields[1]) else { return nil }
+      self = .wrong(after: Revision(first), through: Revision(last))
     case ("shared", 1, _): self = .shared
     case ("loss", 3, let number?): self = .loss(fields[1], seconds: number)
     default: return nil
@@ -40,6 +45,7 @@ package enum ArchiveMark: Hashable, Sendable {
       case .deleted(let id): "deleted_\(id)"
       case .bad(let name): "bad_\(name)"
       case .withdrawn(let name): "withdrawn_\(name)"
+      case .wrong(let first, let last): "wrong_\(first.rawValue)_\(last.rawValue)"
       case .shared: "shared"
       case .loss(let id, let seconds): "loss_\(id)_\(seconds)"
       }

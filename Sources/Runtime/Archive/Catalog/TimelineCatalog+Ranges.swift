@@ -112,7 +112,10 @@ extension TimelineCatalog {
     guard let floor else { return losses }
     var last = Revision(floor.rawValue - 1)
     for range in ranges {
-      if range.base.position.revision > floor {
+      // `keelsonctl backup create` does not wait for the leader's uploads.
+      let isAhead =
+        range.base.origin.schedule.isEmpty && !segments.contains { $0.end.revision > last }
+      if range.base.position.revision > floor, !isAhead {
         let text =
           "timeline \(timeline) has a gap: the changes after revision \(last) are missing"
           + " until the full backup \(range.base.id)"

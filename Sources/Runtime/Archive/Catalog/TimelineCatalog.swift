@@ -10,7 +10,7 @@ public struct TimelineCatalog: Sendable {
   public internal(set) var segments: [ArchiveSegment] = []
   /// The full backups that cannot be used.
   package internal(set) var damaged: [DamagedBackup] = []
-  /// The segments that are marked as bad.
+  /// The segments that are marked as bad or wrong.
   package internal(set) var badSegments: [ArchiveSegment] = []
   package internal(set) var marks: Set<ArchiveMark> = []
   /// The listed manifests and data objects, by file name.
@@ -29,14 +29,14 @@ public struct TimelineCatalog: Sendable {
       catalog.backups.removeAll { $0.id == backup.id }
       catalog.damaged.append(DamagedBackup(backup, .damaged(backup.dataName, Self.badReason)))
     }
-    catalog.badSegments = segments.filter { marks.contains(.bad($0.fileName)) }
+    catalog.badSegments += segments.filter { marks.contains(.bad($0.fileName)) }
     if !catalog.badSegments.isEmpty {
       catalog.segments.removeAll { marks.contains(.bad($0.fileName)) }
     }
     return catalog
   }
 
-  static let badReason = "the leader could not read it"
+  static let badReason = "it failed the leader's check"
 }
 
 package struct DamagedBackup: Sendable {

@@ -19,8 +19,12 @@ package final class DownloadCache: Sendable {
 
     init?(in directory: String) {
       guard let file = AtomicFile(stem: directory + "/.keelson-cache") else { return nil }
+      // Its descriptor is write-only.
+      let reopened = unsafe open("/proc/self/fd/\(file.descriptor)", O_RDWR | O_CLOEXEC)
       unsafe _ = unlink(file.path)
-      (descriptor, self.directory) = (file.descriptor, directory)
+      close(file.descriptor)
+      guard reopened >= 0 else { return nil }
+      (descriptor, self.directory) = (reopened, directory)
     }
 
     deinit { close(descriptor) }

@@ -62,6 +62,8 @@ struct RestoreDrill {
     }
     let expected = try backup.liveHash ?? read(RestorePlan(base: backup)) { try $0.liveHash() }
     guard found == expected else {
+      let mark = ArchiveMark.wrong(after: plan.base.position.revision, through: revision)
+      try? session.job.archive().add([mark], to: session.timeline)
       throw BackupFailure(
         description:
           "the changes since \(plan.base.id) give the hash \(found), and \(backup.id) has \(expected)"

@@ -3,13 +3,14 @@ import Environment
 import Glibc
 import Primitives
 import ProcessHarness
+import SnapshotFile
 
 @testable import Jobs
 
 /// Draws faults, and compares what the jobs report with the model after each.
 final class ArchiveSimulation {
   enum Fault: CaseIterable {
-    case lostSegment, damagedSegment, unreadableSegment, rottenSegment
+    case lostSegment, damagedSegment, unreadableSegment, rottenSegment, wrongSegment
     case lostBackup, damagedBackup, unreadableManifest, rottenBackup, emptiedTarget
     case outage, restartInOutage, lostSpoolFile, newLeader, copiedDisk, newSchedule, fullDisk
   }
@@ -68,6 +69,7 @@ final class ArchiveSimulation {
       else { return }
       damage(&target[name])
       try expectAlert(minutes: intervalMinutes + 10)
+    case .wrongSegment: try falsifyNewestSegment()
     case .emptiedTarget:
       target.objects = [:]
       if draw() { try restart() }
@@ -101,6 +103,27 @@ final class ArchiveSimulation {
   private func damage(_ object: inout SimulatedTarget.Object?) {
     guard let count = object?.bytes.count else { return }
     object?.bytes[count - .random(in: 2...3, using: &random)] ^= 0x40
+  }
+
+  /// Replaces a segment with one that is intact, but has other records. Only a hash shows that.
+  private func falsifyNewestSegment() throws {
+    let catalog = try catalog()
+    guard let segment = catalog.segments.last, let base = catalog.backups.last,
+      segment.start.covers(base.position),
+      !catalog.segments.dropLast().contains(where: { $0.end.revision > segment.start.revision })
+    else { return }
+    var entries = ByteWriter()
+    ArchiveEntry.time(segment.time).append(to: &entries)
+    for revision in segment.start.revision.rawValue..<segment.end.revision.rawValue {
+      // A KeyValue with the key "z".
+      let record = SnapshotRecord(
+        revision: SubRevision(main: Revision(revision + 1), sub: 0), isTombstone: false,
+        stored: [0x0a, 1, 0x7a, 0x10, 1, 0x18, 1, 0x20, 1])
+      ArchiveEntry.record(record).append(to: &entries)
+    }
+    let bytes = try cluster.archive().seal(segment, of: cluster.branch, entries: entries.bytes)
+    try target.put(segment.name(in: cluster.branch), bytes)
+    try expectAlert(minutes: intervalMinutes + 10)
   }
 
   private func restart() throws {

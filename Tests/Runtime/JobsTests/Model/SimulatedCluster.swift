@@ -6,6 +6,7 @@ import Member
 import Primitives
 import ReplicaCore
 import SnapshotFile
+import Synchronization
 import Telemetry
 
 @testable import Jobs

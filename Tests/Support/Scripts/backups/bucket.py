@@ -50,6 +50,7 @@ class Bucket:
 
         server = Server(("127.0.0.1", next(PORTS)), Handler)
         threading.Thread(target=server.serve_forever, daemon=True).start()
+        case.addCleanup(server.server_close)
         case.addCleanup(server.shutdown)
         self.endpoint = f"http://127.0.0.1:{server.server_port}"
         self.url = f"s3://b?endpoint={self.endpoint}"

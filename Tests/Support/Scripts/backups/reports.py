@@ -64,7 +64,7 @@ class Reports(Case):
         lost = self.archive()
         self.member.must("PATCH", MAPS + "/prices", {"data": {"tea": "new"}})
         self.member.must("DELETE", MAPS + "/prices")
-        self.archive()
+        self.control("compaction", str(self.archive()))
         self.member.restart()
         self.control("backup", "verify", target)
         for file in folder.glob("*/changes/*"):
@@ -146,8 +146,9 @@ class Reports(Case):
         self.control("snapshot", "save", self.folder / "old.db")
         lease = {"holderIdentity": "first", "leaseDurationSeconds": 3600, "renewTime": "2200-01-01T00:00:00.000000Z"}
         member.create(LEASES, named("kube-controller-manager", spec=lease))
-        member.must("DELETE", SECRETS + "/db")
         member.must("DELETE", MAPS + "/owner")
+        # The member's own collector may not have seen the Lease yet.
+        self.assertIn(member.status(SECRETS + "/db", "DELETE"), (200, 404))
 
         recover = ["kube", "recover", "configmap/owner", "--yes"]
         self.assertIn("! secret/db in default is gone too", self.control(*recover, "--dry-run", code=1))
