@@ -23,7 +23,11 @@ extension AuditedUsage {
       ]
     if unreadableLines > 0 { unseen.append("\(unreadableLines) lines that are no audit events") }
     if isTruncated { unseen.append(Right.overflow) }
-    let unused = Right.rows(access.map { self.unused(in: $0, unseen: &unseen) } ?? [])
+    let held = access.map { self.held(in: $0, unseen: &unseen) } ?? []
+    let idle = self.unused(of: held)
+    let (unused, wildcards) = (
+      Right.rows(idle), Right.rows(held.subtracting(idle).filter(\.hasWildcard))
+    )
     let denied = Right.rows(denied.subtracting(used))
 
     var comments = [
@@ -33,13 +37,14 @@ extension AuditedUsage {
     comments +=
       denied.map { "Denied, and not included: \($0.title)" }
       + unused.map { "Never used: \($0.title)" }
+    comments += wildcards.map { "Used only in part: \($0.title)" }
     var report = ReviewReport(
       manifests,
       text: manifests.map(\.yaml).joined(separator: "---\n")
         + comments.map { "# \(TerminalText.printable($0))\n" }.joined())
     report.details = .object([
       "apiVersion": "v1", "denied": .array(denied.map(\.value)), "kind": "List",
-      "unused": .array(unused.map(\.value)),
+      "unused": .array(unused.map(\.value)), "usedInPart": .array(wildcards.map(\.value)),
     ])
     report.unseen = unseen
     return report
@@ -54,8 +59,7 @@ extension AuditedUsage {
     var rights: Set<Right> = []
     for var right in used where !Self.isCommon(right) {
       // A client can put a star into its path, which a rule would read as a wildcard.
-      let words = [right.verb, right.target.group ?? "", right.target.resource]
-      if words.contains(where: { $0.utf8.contains(UInt8(ascii: "*")) }) { continue }
+      if right.hasWildcard { continue }
       if !keepsNames, right.verb != "impersonate" { right.target.name = "" }
       rights.insert(right)
     }
@@ -69,13 +73,18 @@ extension AuditedUsage {
     }
   }
 
-  private func unused(in access: ClusterAccess, unseen: inout [String]) -> Set<Right> {
+  private func held(in access: ClusterAccess, unseen: inout [String]) -> Set<Right> {
     let user = subject.user(in: groups.sorted())
     let grants = access.index.allGrants.filter { $0.subject.includes(user) }
     let everyAccount = UserInfo("", groups: ["system:serviceaccounts"])
+    return Right.all(of: grants, unseen: &unseen).filter {
+      !ClusterAccess.defaults.allows($0.request, to: everyAccount)
+    }
+  }
+
+  private func unused(of held: Set<Right>) -> Set<Right> {
     let requests = used.map(\.request)
-    return Right.all(of: grants, unseen: &unseen).filter { right in
-      if ClusterAccess.defaults.allows(right.request, to: everyAccount) { return false }
+    return held.filter { right in
       let (rule, namespace) = (right.rule, right.target.namespace)
       return !requests.contains {
         (namespace.isEmpty || namespace == $0.namespace) && rule.allows($0)

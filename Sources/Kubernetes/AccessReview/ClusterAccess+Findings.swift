@@ -82,6 +82,11 @@ extension ClusterAccess {
   }
 
   private func publicGrant(_ grant: RoleGrant) -> Finding? {
+    // Joining nodes find the cluster's CA in this ConfigMap, which is public by design.
+    let discovery = PolicyRule(
+      verbs: ["get"], apiGroups: [""], resources: ["configmaps"], resourceNames: ["cluster-info"])
+    if grant.namespace == "kube-public", grant.rules == [discovery] { return nil }
+
     let audiences = [
       ("anonymous users", UserInfo.anonymous), ("all users", UserInfo("", groups: [])),
       ("all service accounts", UserInfo("", groups: ["system:serviceaccounts"])),

@@ -31,6 +31,7 @@ extension ClusterAccess {
     var report = ReviewReport(rows.map(\.value), text: ReviewReport.table(titles, cells))
     report.unseen =
       unseen + ["membership in other groups than \(user.groups.joined(separator: ", "))"]
+    report.unseen.append("etcd's roles; who-can shows them")
     if user.node != nil {
       report.unseen.append("what the Node authorizer allows; who-can shows it")
     }
@@ -62,7 +63,7 @@ extension ClusterAccess {
         lines += Right.rows(rights).map { "\(subject.title) \(word) \($0.title)" }
       }
     }
-    if lines.isEmpty { lines = ["No subject gains or loses a right."] }
+    if lines.isEmpty, unseen.isEmpty { lines = ["No subject gains or loses a right."] }
     lines += unseen.map { "Not seen: \($0)" }
     return lines.map { "# \(TerminalText.printable($0))\n" }.joined()
   }

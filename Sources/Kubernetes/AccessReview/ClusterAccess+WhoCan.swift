@@ -32,6 +32,15 @@ extension ClusterAccess {
     }
     items += try await kubelets(request)
     if let key { items += etcdClients(request.verb, key) }
+    if type?.isNamespaced == true, request.namespace.isEmpty {
+      notes.insert(
+        "these subjects may do it in all namespaces; name a namespace to include its RoleBindings")
+    }
+    if type != nil,
+      !(Right.standardVerbs + ["*", "bind", "escalate", "impersonate"]).contains(request.verb)
+    {
+      notes.insert("the usual verbs are \(Right.standardVerbs.joined(separator: ", "))")
+    }
     if request.verb == "get", request.subresource.isEmpty, type != nil {
       notes.insert("the verbs list and watch return whole objects too")
     }

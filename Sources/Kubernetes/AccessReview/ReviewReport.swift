@@ -16,7 +16,7 @@ package struct ReviewReport: Sendable {
   /// Creates a table with a column for each of the items' `fields`.
   package init(_ items: [Value], fields: [String]) {
     let rows = items.map { item in
-      fields.map { item.string($0, or: item.list($0).compactMap(\.string).joined(separator: ",")) }
+      fields.map { item[$0]?.string ?? item.list($0).compactMap(\.string).joined(separator: ",") }
     }
     self.init(items, text: Self.table(fields, rows))
   }

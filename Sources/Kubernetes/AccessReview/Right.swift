@@ -59,6 +59,10 @@ struct Right: Hashable {
   var verb: String
   var target: Target
 
+  var hasWildcard: Bool {
+    [verb, target.group ?? "", target.resource].contains { $0.utf8.contains(UInt8(ascii: "*")) }
+  }
+
   var request: AuthorizationAttributes {
     guard let group = target.group else {
       return AuthorizationAttributes(verb, path: target.resource)

@@ -43,7 +43,7 @@ struct ImportDirectionTests {
     "CChecksum": ["Primitives"],
     "CPrefetch": ["KubernetesAPI"],
     "CFutex": ["Member"], "CCrypt": ["Identity"], "CResolver": ["ServiceRecords"],
-    "CWebPage": ["EtcdAPI"],
+    "CWebPage": ["EtcdAPI"], "CConsole": ["keelsonctl"],
   ]
 
   /// Modules that must stay free of Foundation.
