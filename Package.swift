@@ -122,6 +122,7 @@ let package = Package(
     codeInC("C/CChecksum"),
     codeInC("C/CFutex"),
     codeInC("C/CPrefetch"),
+    codeInC("C/CSearch"),
     codeInC("C/CConsole", exclude: ["web"]),
     codeInC("C/CWebPage", exclude: ["overview.html"]),
     systemLibrary("C/CRocksDB", "rocksdb", package: "librocksdb-dev"),
@@ -137,7 +138,7 @@ let package = Package(
     systemLibrary("C/CExpat", "expat", package: "libexpat1-dev"),
 
     // Base: utilities that every layer may use.
-    module("Base/Primitives", ["CChecksum"]),
+    module("Base/Primitives", ["CChecksum", "CSearch"]),
     module("Base/Descriptors", ["Primitives"]),
     module("Base/Environment", ["Primitives"]),
     module("Base/LinuxEnvironment", ["Environment", "Primitives"]),

@@ -57,15 +57,13 @@ public enum Base64 {
   // MARK: Decoding
 
   /// Decodes the standard encoding. Like Go's decoder, it ignores line breaks.
-  public static func decoded(_ text: String) -> Bytes? {
-    var text = text
+  public static func decoded(_ text: ByteString) -> Bytes? {
     return text.withUTF8 { unsafe decode($0, standardValues, isPadded: true) }
   }
 
   /// Decodes the standard alphabet with or without padding, and rejects line breaks.
-  public static func decodedWithOptionalPadding(_ text: String) -> Bytes? {
+  public static func decodedWithOptionalPadding(_ text: ByteString) -> Bytes? {
     if text.utf8.contains(where: isLineBreak) { return nil }
-    var text = text
     let isPadded = text.utf8.last == UInt8(ascii: "=")
     return text.withUTF8 { unsafe decode($0, standardValues, isPadded: isPadded) }
   }
@@ -118,7 +116,7 @@ public enum Base64 {
   }
 
   /// Returns the offset that Go's `CorruptInputError` would report, or nil if the string is valid.
-  public static func firstInvalidOffset(in text: String) -> Int? {
+  public static func firstInvalidOffset(in text: ByteString) -> Int? {
     let bytes = Bytes(text.utf8)
     func skippingBreaks(from index: Int) -> Int {
       index + bytes[index...].prefix(while: isLineBreak).count
@@ -144,15 +142,15 @@ public enum Base64 {
   }
 
   /// Returns the decoded length of a string that has no line breaks.
-  public static func byteCount(_ text: String) -> Int {
+  public static func byteCount(_ text: ByteString) -> Int {
     let padding = text.utf8.suffix(2).count { $0 == UInt8(ascii: "=") }
     return text.utf8.count / 4 * 3 - padding
   }
 
   /// Returns the string without line breaks, which the decoder ignores.
-  public static func unbroken(_ text: String) -> String {
+  public static func unbroken(_ text: ByteString) -> ByteString {
     guard text.utf8.contains(where: isLineBreak) else { return text }
-    return String(decoding: text.utf8.filter { !isLineBreak($0) }, as: UTF8.self)
+    return ByteString(decoding: text.utf8.filter { !isLineBreak($0) })
   }
 
   private static func isLineBreak(_ byte: UInt8) -> Bool { byte == 0x0a || byte == 0x0d }

@@ -20,14 +20,14 @@ public struct RawJSON {
   }
 
   /// The members of an object. Nil for any other value, and for an object with a duplicate key, on which parsers disagree.
-  public var members: [String: RawJSON]? {
-    var members: [String: RawJSON] = [:]
+  public var members: [ByteString: RawJSON]? {
+    var members: [ByteString: RawJSON] = [:]
     var scanner = JSONScanner(bytes, in: range)
     let isObject = scanner.skipMembers { scanner, name in
       guard let name = Self.unescaped(bytes[name]), let value = scanner.value() else {
         return false
       }
-      return members.updateValue(RawJSON(bytes, value), forKey: name) == nil
+      return members.updateValue(RawJSON(bytes, value), forKey: ByteString(name)) == nil
     }
     return isObject ? members : nil
   }
@@ -45,9 +45,9 @@ public struct RawJSON {
   }
 
   /// The value of a string. Nil for any other value, and for a string with an unpaired surrogate.
-  public var string: String? {
+  public var string: ByteString? {
     guard bytes[range.lowerBound] == UInt8(ascii: "\"") else { return nil }
-    return Self.unescaped(bytes[range].dropFirst().dropLast())
+    return Self.unescaped(bytes[range].dropFirst().dropLast()).map(ByteString.init)
   }
 
   /// The source of the value, such as `true` or `1e3`.

@@ -1,9 +1,10 @@
+public import Primitives
 internal import Synchronization
 
 /// The metrics of a process, and their exposition in Prometheus' text format, version 0.0.4.
 public final class MetricRegistry: Sendable {
   /// A metric's labels, in the order in which they are printed.
-  public typealias Labels = [(name: String, value: String)]
+  public typealias Labels = [(name: String, value: ByteString)]
 
   private enum Source: Sendable {
     case counter(Counter)
@@ -103,17 +104,8 @@ public final class MetricRegistry: Sendable {
     labels.map { "\($0.name)=\"\(escaped($0.value))\"" }.joined(separator: ",")
   }
 
-  private func escaped(_ value: String) -> String {
-    var result = ""
-    for character in value {
-      switch character {
-      case "\\": result += "\\\\"
-      case "\"": result += "\\\""
-      case "\n": result += "\\n"
-      default: result.append(character)
-      }
-    }
-    return result
+  private func escaped(_ value: ByteString) -> ByteString {
+    value.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n")
   }
 
   /// Renders the metrics with their current values, sorted by name.

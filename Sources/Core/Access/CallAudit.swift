@@ -9,9 +9,9 @@ public struct AuditedCall: Sendable {
   /// The operations and their key ranges, in request order.
   public var uses: [(use: KeyUse, keys: KeyRange)] = []
   /// The user name: empty if the client sent no credentials, nil if they are invalid.
-  public var user: String?
+  public var user: ByteString?
   /// The groups in the client certificate.
-  public var groups: [String] = []
+  public var groups: [ByteString] = []
   /// The client's address, as `HOST:PORT`.
   public var address = ""
   /// The client's user agent.

@@ -46,7 +46,7 @@ public protocol KeyAuthorizerSource: Sendable {
 
   /// Returns an authorizer for a caller, based on the cached rules.
   /// - Parameter user: empty for an unauthenticated caller.
-  func authority(over user: String, in groups: [String]) -> any KeyAuthorizer
+  func authority(over user: ByteString, in groups: [ByteString]) -> any KeyAuthorizer
 }
 
 extension KeyRange {

@@ -9,11 +9,11 @@ struct EncryptionConfiguration {
   /// One key of a provider.
   enum Key {
     case identity
-    case local(LocalProvider, name: String, secret: Bytes)
+    case local(LocalProvider, name: ByteString, secret: Bytes)
     case kms(KMSPlugin.Settings)
   }
 
-  enum LocalProvider: String, CaseIterable {
+  enum LocalProvider: ByteString, CaseIterable {
     case aescbc, aesgcm, secretbox
 
     var keySizes: [Int] { self == .secretbox ? [32] : [16, 24, 32] }
@@ -21,7 +21,7 @@ struct EncryptionConfiguration {
 
   /// The keys of each resource, in order. The first rule that matches counts. Its first key writes, and all read.
   private(set) var rules: [(resource: ResourcePattern, keys: [Key])] = []
-  private var kmsNames: Set<String> = []
+  private var kmsNames: Set<ByteString> = []
 
   private static let apiVersion = "apiserver.config.k8s.io/v1"
 
@@ -44,7 +44,7 @@ struct EncryptionConfiguration {
   }
 
   /// Returns the elements of a list that must not be empty.
-  private static func list(_ name: String, in node: Node) throws(SyntaxError) -> [Node] {
+  private static func list(_ name: ByteString, in node: Node) throws(SyntaxError) -> [Node] {
     guard let elements = node[name]?.elements, !elements.isEmpty else {
       throw SyntaxError(
         node[name]?.position ?? node.position, "\(name) must be a list with at least one element")
@@ -52,7 +52,7 @@ struct EncryptionConfiguration {
     return elements
   }
 
-  private static func text(_ name: String, in node: Node) throws(SyntaxError) -> String {
+  private static func text(_ name: ByteString, in node: Node) throws(SyntaxError) -> ByteString {
     guard let text = node[name]?.string, !text.isEmpty else {
       throw SyntaxError(
         node[name]?.position ?? node.position, "\(name) is required, and must be a string")
@@ -89,7 +89,7 @@ struct EncryptionConfiguration {
     }
   }
 
-  private static func problem(with name: String) -> String? {
+  private static func problem(with name: ByteString) -> ByteString? {
     let resource = ResourcePattern(name)
     if resource.plural.isEmpty {
       return "a resource is a string such as secrets or widgets.example.com"
@@ -127,7 +127,7 @@ struct EncryptionConfiguration {
       guard let secret = Base64.decoded(Base64.unbroken(try Self.text("secret", in: key))),
         local.keySizes.contains(secret.count)
       else {
-        let sizes = local.keySizes.map(String.init).joined(separator: " or ")
+        let sizes = local.keySizes.map(ByteString.init).joined(separator: " or ")
         throw SyntaxError(
           key["secret"]?.position ?? key.position,
           "a secret of \(member.name) has \(sizes) bytes, in base64")

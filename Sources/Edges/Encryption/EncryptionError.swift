@@ -1,5 +1,7 @@
+public import Primitives
+
 /// Why a value cannot be encrypted or decrypted, or a configuration cannot be used.
-public struct EncryptionError: Error, Hashable, Sendable, CustomStringConvertible {
+public struct EncryptionError: Error, Hashable, Sendable, ByteStringConvertible {
   public enum Kind: Hashable, Sendable {
     /// The configuration is invalid, or does not fit the value. Retrying does not help.
     case configuration
@@ -12,9 +14,9 @@ public struct EncryptionError: Error, Hashable, Sendable, CustomStringConvertibl
   }
 
   public let kind: Kind
-  public let description: String
+  public let description: ByteString
 
-  public init(_ kind: Kind = .configuration, _ description: String) {
+  public init(_ kind: Kind = .configuration, _ description: ByteString) {
     (self.kind, self.description) = (kind, description)
   }
 }

@@ -20,8 +20,8 @@ struct EncryptionKey: Sendable {
   /// The start of this key's values, such as `k8s:enc:aescbc:v1:key1:`. Empty for `identity`.
   let prefix: Bytes
   /// The provider and the key's name, such as `aescbc:v1:key1`.
-  let name: String
-  private let fingerprint: String
+  let name: ByteString
+  private let fingerprint: ByteString
 
   init(_ key: EncryptionConfiguration.Key, kms: (KMSPlugin.Settings) -> KMSProvider) {
     switch key {
@@ -30,7 +30,8 @@ struct EncryptionKey: Sendable {
       (cipher, name, fingerprint) = (.kms(kms(settings)), "kms:v2:" + settings.name, "")
     case .local(let provider, let keyName, let secret):
       name = "\(provider.rawValue):v1:\(keyName)"
-      fingerprint = Bytes(hmacSHA256(key: secret, Bytes("fingerprint".utf8)).prefix(4)).hexadecimal
+      fingerprint = ByteString(
+        Bytes(hmacSHA256(key: secret, Bytes("fingerprint".utf8)).prefix(4)).hexadecimal)
       cipher =
         switch provider {
         case .aescbc: .aescbc(AESCBC(key: secret))
@@ -41,38 +42,38 @@ struct EncryptionKey: Sendable {
     prefix = if case .identity = cipher { [] } else { Self.prefix(of: name) }
   }
 
-  static func prefix(of name: String) -> Bytes { marker + name.utf8 + ":".utf8 }
+  static func prefix(of name: ByteString) -> Bytes { marker + name.utf8 + ":".utf8 }
 
   var isIdentity: Bool { prefix.isEmpty }
 
   var isKMS: Bool { if case .kms = cipher { true } else { false } }
 
   /// The name for messages, such as `aescbc:v1:key1`. That of a KMS provider includes its current key ID.
-  var label: String {
+  var label: ByteString {
     guard isKMS, !id.isEmpty else { return name }
     return name + Self.suffix(keyID: id)
   }
 
   /// Tells keys of one name apart: a fingerprint of the secret, or the KMS key ID, which is empty until the plugin has responded.
-  var id: String {
+  var id: ByteString {
     guard case .kms(let provider) = cipher else { return fingerprint }
-    return String(decoding: provider.keyID ?? [], as: UTF8.self)
+    return ByteString(decoding: provider.keyID ?? [])
   }
 
   /// Returns the key that a stored value names. Without a configuration, a name with a colon is cut off there.
-  static func label(of value: Bytes) -> String {
+  static func label(of value: Bytes) -> ByteString {
     guard value.starts(with: marker) else { return identityName }
     let parts = value.dropFirst(marker.count).prefix(256)
       .split(separator: UInt8(ascii: ":"), maxSplits: 3, omittingEmptySubsequences: false)
-    let name = parts.prefix(min(3, parts.count - 1)).map { String(decoding: $0, as: UTF8.self) }
+    let name = parts.prefix(min(3, parts.count - 1)).map { ByteString(decoding: $0) }
       .joined(separator: ":")
     guard name.hasPrefix("kms:v2:"),
       let wrapped = WrappedSeed.decode(value, from: parts[3].startIndex)
     else { return name }
-    return name + suffix(keyID: String(decoding: wrapped.seed.keyID, as: UTF8.self))
+    return name + suffix(keyID: ByteString(decoding: wrapped.seed.keyID))
   }
 
-  private static func suffix(keyID: String) -> String { " (key ID \(keyID))" }
+  private static func suffix(keyID: ByteString) -> ByteString { " (key ID \(keyID))" }
 
   /// Returns the stored form of a value. `aesgcm` and `kms` bind it to its key in the store.
   func sealed(_ plaintext: Bytes, at key: Bytes) throws(EncryptionError) -> Bytes {

@@ -59,7 +59,9 @@ public final class EncryptionKeys: Sendable {
 
   /// Parses a configuration. It calls no KMS plugin, so `refresh` must precede the first write.
   /// - Parameter previous: the keys that these replace. Unchanged KMS providers keep their seeds.
-  public convenience init(_ text: Bytes, path: String, replacing previous: EncryptionKeys = .none)
+  public convenience init(
+    _ text: Bytes, path: ByteString, replacing previous: EncryptionKeys = .none
+  )
     throws(EncryptionError)
   {
     let configuration: EncryptionConfiguration
@@ -87,15 +89,15 @@ public final class EncryptionKeys: Sendable {
   package var isConfigured: Bool { !rules.isEmpty }
 
   /// A warning for each rule that cannot match anything, which would go unnoticed otherwise.
-  package var warnings: [String] {
+  package var warnings: [ByteString] {
     rules.map(\.resource).filter { $0 != .credentials && !$0.mayExist }.map {
       "the encryption configuration names the unknown resource '\($0)', which encrypts nothing"
     }
   }
 
   /// Returns the contents of a configuration file.
-  public static func text(of path: String) throws(EncryptionError) -> Bytes {
-    if let text = Descriptor.contents(of: path) { return text }
+  public static func text(of path: ByteString) throws(EncryptionError) -> Bytes {
+    if let text = Descriptor.contents(of: String(path)) { return text }
     throw EncryptionError(.configuration, "\(path): \(unsafe String(cString: strerror(errno)))")
   }
 
@@ -166,18 +168,18 @@ public final class EncryptionKeys: Sendable {
   // MARK: Keys
 
   /// Returns the key that a stored value names, such as `aescbc:v1:key1`, or `clearText`.
-  public static func keyName(of value: Bytes) -> String { EncryptionKey.label(of: value) }
+  public static func keyName(of value: Bytes) -> ByteString { EncryptionKey.label(of: value) }
 
   public static let clearText = EncryptionKey.identityName
 
   /// Returns the key of a stored value, unless it is the one that writes there. It calls no KMS plugin.
-  public func oldKeyName(of value: Bytes, at key: Bytes) -> String? {
+  public func oldKeyName(of value: Bytes, at key: Bytes) -> ByteString? {
     let name = keyName(of: value, at: key)
     return name == label(of: keys(at: key)?[0] ?? .identity) ? nil : name
   }
 
   /// Names are not unique, and may contain colons, so a local key is identified by decrypting the value.
-  func keyName(of value: Bytes, at key: Bytes) -> String {
+  func keyName(of value: Bytes, at key: Bytes) -> ByteString {
     let named = Self.keyName(of: value)
     if named == Self.clearText || named.hasPrefix("kms:v2:") { return named }
     let found = keys(for: .credentials)?.first {
@@ -186,16 +188,16 @@ public final class EncryptionKeys: Sendable {
     return found.map(label) ?? named + " (not in the configuration)"
   }
 
-  private func label(of key: EncryptionKey) -> String {
+  private func label(of key: EncryptionKey) -> ByteString {
     let isAmbiguous = rules.contains { $0.keys.contains { $0.name == key.name && $0.id != key.id } }
     return isAmbiguous ? "\(key.name) (fingerprint \(key.id))" : key.label
   }
 
   /// The names of the keys that write some resource.
-  var writingKeyNames: Set<String> { Set(rules.map { label(of: $0.keys[0]) }) }
+  var writingKeyNames: Set<ByteString> { Set(rules.map { label(of: $0.keys[0]) }) }
 
   /// The names of the keys that only read.
-  public var oldKeyNames: Set<String> {
+  public var oldKeyNames: Set<ByteString> {
     Set(rules.flatMap(\.keys).map(label)).subtracting(writingKeyNames).subtracting([Self.clearText])
   }
 

@@ -7,12 +7,14 @@ public import Primitives
 /// or a client that cannot decrypt a probe cannot read what the others write.
 public struct EncryptionRecord: Sendable {
   /// The key that writes a resource.
-  public struct Writer: Hashable, Sendable, CustomStringConvertible {
+  public struct Writer: Hashable, Sendable, ByteStringConvertible {
     let resource: ResourcePattern
-    let name: String
-    let id: String
+    let name: ByteString
+    let id: ByteString
 
-    public var description: String { "\(resource.title): \(name)" + (id.isEmpty ? "" : " (\(id))") }
+    public var description: ByteString {
+      "\(resource.title): \(name)" + (id.isEmpty ? "" : " (\(id))")
+    }
   }
 
   public static let key = Bytes("/keelson/kubernetes/encryption".utf8)
@@ -23,7 +25,7 @@ public struct EncryptionRecord: Sendable {
   /// While a KMS plugin is down, the probe is only the prefix of its values.
   private var probes: [(writer: Writer, value: Bytes)]
   /// The writers of each member that has a configuration, by its ID.
-  public var members: [String: [Writer]] = [:]
+  public var members: [ByteString: [Writer]] = [:]
 
   /// Creates the record of some keys, without members.
   public init(_ keys: EncryptionKeys) {
@@ -37,7 +39,7 @@ public struct EncryptionRecord: Sendable {
     guard let value = try? Value(json: stored), value["format"] == .integer(Self.format) else {
       throw EncryptionError(
         .configuration,
-        "the value of \(String(decoding: Self.key, as: UTF8.self)) is damaged, or from a newer release"
+        "the value of \(ByteString(decoding: Self.key)) is damaged, or from a newer release"
       )
     }
     func writer(_ entry: Value) -> Writer {
@@ -60,7 +62,9 @@ public struct EncryptionRecord: Sendable {
     }
     var all = Value.Object()
     for (id, writers) in members { all[id] = .array(writers.map(entry)) }
-    let probes = probes.map { entry($0.writer).with("value", .string(Base64.encoded($0.value))) }
+    let probes = probes.map {
+      entry($0.writer).with("value", .string(ByteString(Base64.encoded($0.value))))
+    }
     return Value.object([
       "format": .integer(Self.format), "members": .object(all), "probes": .array(probes),
     ]).json
@@ -70,7 +74,7 @@ public struct EncryptionRecord: Sendable {
   public var writers: [Writer] { probes.map(\.writer) }
 
   /// Returns the keys that a member needs to accept this record, and with which `keys` no longer write.
-  public func oldKeyNames(in keys: EncryptionKeys) -> Set<String> {
+  public func oldKeyNames(in keys: EncryptionKeys) -> Set<ByteString> {
     Set(probes.map { keys.keyName(of: $0.value, at: Self.key) }).subtracting(keys.writingKeyNames)
       .subtracting([EncryptionKeys.clearText])
   }
@@ -122,13 +126,13 @@ public struct EncryptionRecord: Sendable {
   }
 
   /// The keys with which members encrypt a resource.
-  private func keyNames(for resource: ResourcePattern) -> [String] {
+  private func keyNames(for resource: ResourcePattern) -> [ByteString] {
     members.values.compactMap { $0.first { $0.resource.includes(resource) }?.name }.filter {
       $0 != EncryptionKeys.clearText
     }.sorted()
   }
 
-  private func probe(of resource: ResourcePattern) -> (name: String, value: Bytes) {
+  private func probe(of resource: ResourcePattern) -> (name: ByteString, value: Bytes) {
     probes.first { $0.writer.resource.includes(resource) }.map { ($0.writer.name, $0.value) } ?? (
       EncryptionKeys.clearText, Self.probeText
     )
@@ -157,7 +161,7 @@ public struct EncryptionRecord: Sendable {
   }
 
   private func mismatch(
-    _ resource: ResourcePattern, _ reason: String, _ kind: EncryptionError.Kind = .configuration
+    _ resource: ResourcePattern, _ reason: ByteString, _ kind: EncryptionError.Kind = .configuration
   ) -> EncryptionError {
     let name = probe(of: resource).name
     let form = name == EncryptionKeys.clearText ? "in \(name)" : "with the key \(name)"
@@ -173,5 +177,5 @@ extension EncryptionKeys {
 }
 
 extension [EncryptionRecord.Writer] {
-  public var text: String { map(\.description).joined(separator: ", ") }
+  public var text: ByteString { map(\.description).joined(separator: ", ") }
 }

@@ -3,9 +3,9 @@ internal import Authorization
 public import Primitives
 
 /// A resource as an EncryptionConfiguration names it: `secrets`, `widgets.example.com`, `*.apps`, `*.` or `*.*`.
-public struct ResourcePattern: Hashable, Sendable, CustomStringConvertible {
-  public let plural: String
-  public let group: String
+public struct ResourcePattern: Hashable, Sendable, ByteStringConvertible {
+  public let plural: ByteString
+  public let group: ByteString
 
   /// Stands for Keelson's own keys. No configuration can name it, because it has capital letters.
   static let credentials = ResourcePattern("Credentials")
@@ -16,9 +16,9 @@ public struct ResourcePattern: Hashable, Sendable, CustomStringConvertible {
     credentialKeys.contains(key) || key.starts(with: ApplySetKeys.prefix)
   }
 
-  init(_ text: String) {
-    plural = String(text.prefix { $0 != "." })
-    group = String(text.dropFirst(plural.count + 1))
+  init(_ text: ByteString) {
+    plural = ByteString(text.prefix { $0 != "." })
+    group = ByteString(text.dropFirst(plural.count + 1))
   }
 
   /// Returns the resource of a key in the store. Nil if it has none, as the keys of the allocators, which are never encrypted.
@@ -49,7 +49,7 @@ public struct ResourcePattern: Hashable, Sendable, CustomStringConvertible {
       separator: UInt8(ascii: "/"), maxSplits: 2, omittingEmptySubsequences: false)
     guard parts.count == 3 else { return nil }
     (group, plural) = (
-      String(decoding: parts[0], as: UTF8.self), String(decoding: parts[1], as: UTF8.self)
+      ByteString(decoding: parts[0]), ByteString(decoding: parts[1])
     )
   }
 
@@ -66,11 +66,13 @@ public struct ResourcePattern: Hashable, Sendable, CustomStringConvertible {
     if !builtIn.isEmpty { return plural == "*" || builtIn.contains { $0.plural == plural } }
     let name = plural == "*" ? group : description
     return group.contains(".")
-      && name.allSatisfy { $0.isLetter || $0.isNumber || ".-".contains($0) }
+      && name.allSatisfy { $0.isASCIIAlphanumeric || ".-".contains($0) }
   }
 
-  public var description: String { group.isEmpty && plural != "*" ? plural : "\(plural).\(group)" }
+  public var description: ByteString {
+    group.isEmpty && plural != "*" ? plural : "\(plural).\(group)"
+  }
 
   /// The name in messages.
-  public var title: String { self == .credentials ? "Keelson's own keys" : description }
+  public var title: ByteString { self == .credentials ? "Keelson's own keys" : description }
 }

@@ -4,11 +4,11 @@ internal import Synchronization
 /// A member's current encryption keys, which a reload replaces.
 public final class StorageEncryption: Sendable {
   /// The configuration file, if any.
-  public let path: String?
+  public let path: ByteString?
   /// The contents of the file at the start.
   public let initialText: Bytes
   private let current: Mutex<EncryptionKeys>
-  private let problem = Mutex<String?>(nil)
+  private let problem = Mutex<ByteString?>(nil)
   private let hasProblem = Atomic<Bool>(false)
   private let changes = Atomic<Int>(0)
 
@@ -18,7 +18,7 @@ public final class StorageEncryption: Sendable {
     current = Mutex(.none)
   }
 
-  public init(path: String) throws(EncryptionError) {
+  public init(path: ByteString) throws(EncryptionError) {
     let text = try EncryptionKeys.text(of: path)
     current = Mutex(try EncryptionKeys(text, path: path))
     (self.path, initialText) = (path, text)
@@ -31,11 +31,11 @@ public final class StorageEncryption: Sendable {
   public var generation: Int { changes.load(ordering: .acquiring) }
 
   /// Why this member's configuration does not fit the cluster's, if it does not. It must not serve or write objects then.
-  public var mismatch: String? {
+  public var mismatch: ByteString? {
     hasProblem.load(ordering: .acquiring) ? problem.withLock { $0 } : nil
   }
 
-  public func setMismatch(_ reason: String?) {
+  public func setMismatch(_ reason: ByteString?) {
     problem.withLock { $0 = reason }
     hasProblem.store(reason != nil, ordering: .releasing)
   }

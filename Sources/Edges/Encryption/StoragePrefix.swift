@@ -12,12 +12,12 @@ package struct StoragePrefix: Sendable {
   private static let ownKeys = Bytes("/keelson/kubernetes/".utf8)
 
   /// Cleans the prefix like a path, as kube-apiserver does.
-  package init(_ text: String) {
-    var parts: [Substring] = []
+  package init(_ text: ByteString) {
+    var parts: [ByteSubstring] = []
     for part in text.split(separator: "/") where part != "." {
       if part == ".." { _ = parts.popLast() } else { parts.append(part) }
     }
-    let path = "/" + parts.map { String($0) + "/" }.joined()
+    let path = "/" + parts.map { ByteString($0) + "/" }.joined()
     root = Bytes(path.utf8)
     isStandard = path == ResourceType.root
   }

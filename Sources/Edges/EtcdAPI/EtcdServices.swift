@@ -2,6 +2,7 @@ public import Access
 public import HTTPTransport
 public import Identity
 public import Member
+internal import Primitives
 public import Telemetry
 
 /// The etcd v3 API of a member: its gRPC methods and its HTTP endpoints.
@@ -35,7 +36,8 @@ public struct EtcdServices: Sendable {
     LockService(context: context).register(in: &router)
     ElectionService(context: context).register(in: &router)
     let services = Set(router.paths.map { String($0.dropFirst().prefix { $0 != "/" }) })
-    HealthService(context: context, services: services).register(in: &router)
+    HealthService(context: context, services: Set(services.map(ByteString.init))).register(
+      in: &router)
     let access = context.access
     for path in router.paths {
       guard case .demand(let demand) = MethodPermissions.of(path) else { continue }

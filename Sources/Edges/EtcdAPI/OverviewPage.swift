@@ -39,7 +39,7 @@ enum OverviewPage {
     ]
     return [
       ("content-type", "text/html; charset=utf-8"), ("cache-control", "no-store"),
-      ("content-security-policy", policy.joined(separator: "; ")),
+      ("content-security-policy", ByteString(policy.joined(separator: "; "))),
       ("cross-origin-opener-policy", "same-origin"), ("referrer-policy", "no-referrer"),
       ("vary", "accept"), ("x-content-type-options", "nosniff"), ("x-frame-options", "DENY"),
     ]

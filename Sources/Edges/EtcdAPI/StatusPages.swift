@@ -71,16 +71,16 @@ final class StatusPages: HTTPHandler {
     }
   }
 
-  private static let paths: Set = [
+  private static let paths: Set<ByteString> = [
     "/health", "/livez", "/readyz", "/version", "/metrics", "/metrics/recent", "/debug/vars",
   ]
 
-  static func isPage(_ path: String) -> Bool { paths.contains(path) || check(path) != nil }
+  static func isPage(_ path: ByteString) -> Bool { paths.contains(path) || check(path) != nil }
 
   /// Returns the single check that a path such as /readyz/linearizable_read selects.
-  private static func check(_ path: String) -> Check? {
+  private static func check(_ path: ByteString) -> Check? {
     for (page, checks) in [("/livez/", Check.liveness), ("/readyz/", Check.readiness)]
-    where path.hasPrefix(page) {
+    where path.hasPrefix(ByteString(page)) {
       return checks.first { $0.rawValue == path.dropFirst(page.count) }
     }
     return nil
@@ -90,7 +90,7 @@ final class StatusPages: HTTPHandler {
     _ status: Int, _ type: String, _ text: String, _ responder: HTTPResponder
   ) {
     responder.respond(
-      status: status, headers: [("content-type", type)], body: Bytes(text.utf8))
+      status: status, headers: [("content-type", ByteString(type))], body: Bytes(text.utf8))
   }
 
   // MARK: /health
@@ -99,7 +99,9 @@ final class StatusPages: HTTPHandler {
     let excluded = Set(query.all("exclude"))
     for alarm in member.alarms {
       let name = alarm.kind.name
-      if !excluded.contains(name) { return respond(unhealthy: "ALARM \(name)", responder) }
+      if !excluded.contains(ByteString(name)) {
+        return respond(unhealthy: "ALARM \(name)", responder)
+      }
     }
     if query.first("serializable") == "true" {
       return respond(unhealthy: readFailure().map { "RANGE ERROR:\($0)" }, responder)
@@ -134,7 +136,7 @@ final class StatusPages: HTTPHandler {
 
   // MARK: /livez and /readyz
 
-  private enum Check: String {
+  private enum Check: ByteString {
     case dataCorruption = "data_corruption"
     case serializableRead = "serializable_read"
     case linearizableRead = "linearizable_read"
@@ -201,9 +203,9 @@ final class StatusPages: HTTPHandler {
 
 /// The parameters of a query string, percent-decoded.
 struct Query {
-  private var parameters: [(name: String, value: String)] = []
+  private var parameters: [(name: ByteString, value: ByteString)] = []
 
-  init(_ text: String?) {
+  init(_ text: ByteString?) {
     for part in (text ?? "").split(separator: "&") {
       let sides = part.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       parameters.append(
@@ -211,20 +213,20 @@ struct Query {
     }
   }
 
-  func contains(_ name: String) -> Bool { parameters.contains { $0.name == name } }
+  func contains(_ name: ByteString) -> Bool { parameters.contains { $0.name == name } }
 
-  func first(_ name: String) -> String? { parameters.first { $0.name == name }?.value }
+  func first(_ name: ByteString) -> ByteString? { parameters.first { $0.name == name }?.value }
 
-  func all(_ name: String) -> [String] {
+  func all(_ name: ByteString) -> [ByteString] {
     parameters.filter { $0.name == name }.map(\.value)
   }
 
-  private static func decoded(_ text: Substring) -> String {
+  private static func decoded(_ text: ByteSubstring) -> ByteString {
     var bytes: Bytes = []
     var rest = Array(text.utf8)[...]
     while let byte = rest.popFirst() {
       if byte == UInt8(ascii: "%"), rest.count >= 2,
-        let value = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16)
+        let value = UInt8(ByteString(decoding: rest.prefix(2)), radix: 16)
       {
         bytes.append(value)
         rest = rest.dropFirst(2)
@@ -232,6 +234,6 @@ struct Query {
         bytes.append(byte == UInt8(ascii: "+") ? UInt8(ascii: " ") : byte)
       }
     }
-    return String(decoding: bytes, as: UTF8.self)
+    return ByteString(decoding: bytes)
   }
 }

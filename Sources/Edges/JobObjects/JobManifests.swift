@@ -88,8 +88,9 @@ enum JobManifests {
 
   /// - Parameter status: the names of its fields, each with `:time` or `:integer` unless it is a string.
   private static func crd(
-    _ kind: String, _ plural: String, _ description: String, spec: String = "{}", status: String,
-    columns: [(name: String, type: String, path: String)], rules: String? = nil
+    _ kind: ByteString, _ plural: ByteString, _ description: ByteString, spec: ByteString = "{}",
+    status: ByteString,
+    columns: [(name: ByteString, type: ByteString, path: ByteString)], rules: ByteString? = nil
   ) -> Value {
     let schema = yaml("{type: object, properties: {metadata: {type: object}}}")
       .with("description", .string(description)).with("x-kubernetes-validations", rules.map(yaml))
@@ -119,9 +120,9 @@ enum JobManifests {
       ).with(path: ["spec", "versions"], .array([version])))
   }
 
-  private static func object(of fields: String) -> Value {
+  private static func object(of fields: ByteString) -> Value {
     fields.split(separator: " ").reduce(yaml("{type: object, properties: {}}")) { schema, field in
-      let parts = field.split(separator: ":").map(String.init)
+      let parts = field.split(separator: ":").map(ByteString.init)
       let type =
         switch parts.last {
         case "time": yaml("{type: string, format: date-time}")
@@ -135,7 +136,7 @@ enum JobManifests {
     }
   }
 
-  private static func role(_ name: String, writes: [String]) -> Value {
+  private static func role(_ name: ByteString, writes: [ByteString]) -> Value {
     let write =
       "{apiGroups: [\(group)], resources: [\(writes.joined(separator: ", "))], verbs: [create, update, patch, delete]}"
     return stamped(
@@ -151,12 +152,12 @@ enum JobManifests {
   private static func stamped(_ object: Value) -> Value {
     object.withMetadata {
       $0["annotations"] = .object([
-        digestAnnotation: .string(String(CRC32C.checksum(object.json), radix: 16))
+        digestAnnotation: .string(ByteString(CRC32C.checksum(object.json), radix: 16))
       ])
     }
   }
 
-  private static func yaml(_ text: String) -> Value {
+  private static func yaml(_ text: ByteString) -> Value {
     do { return try OrderedValue(yaml: Bytes(text.utf8), limits: DocumentLimits()).value } catch {
       fatalError("a built-in manifest is invalid: \(error)")
     }

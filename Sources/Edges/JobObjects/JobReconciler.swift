@@ -68,8 +68,10 @@ struct JobReconciler {
 
   private func reconcileSchedules() throws {
     let objects = try api.store.jobs("backupschedules")
-    if status != nil, !objects.contains(where: { $0.name == ArchiveSchedule.defaultName }) {
-      try create("BackupSchedule", "backupschedules", ArchiveSchedule.defaultName)
+    if status != nil,
+      !objects.contains(where: { $0.name == ByteString(ArchiveSchedule.defaultName) })
+    {
+      try create("BackupSchedule", "backupschedules", ByteString(ArchiveSchedule.defaultName))
     }
     for object in objects {
       let (schedule, text, invalid) = defaults.resolve(object)
@@ -78,9 +80,9 @@ struct JobReconciler {
       if problem == nil, status?.isListed != true { continue }
       var new = object.value["status"] ?? .emptyObject
       if let status, status.isListed {
-        let own = status.backups.filter { $0.origin.schedule == object.name }
+        let own = status.backups.filter { ByteString($0.origin.schedule) == object.name }
         new = Value.object(["backups": .integer(Int64(own.count))])
-          .with("lastBackup", own.last.map { .string($0.id) }).with(
+          .with("lastBackup", own.last.map { .string(ByteString($0.id)) }).with(
             "lastBackupTime", own.last.map { time($0.time) }
           )
           .with(
@@ -93,20 +95,24 @@ struct JobReconciler {
     }
   }
 
-  private func problem(of schedule: String) -> (reason: String, message: String)? {
+  private func problem(of schedule: ByteString) -> (reason: ByteString, message: ByteString)? {
     guard let status else { return ("NoTarget", Self.noTarget) }
-    if let problem = status.problem ?? status.checkProblem { return ("TargetFailing", problem) }
+    if let problem = status.problem ?? status.checkProblem {
+      return ("TargetFailing", ByteString(problem))
+    }
     switch status.outcomes.last(where: {
-      $0.task == ArchiveTask(.backup, .init(schedule: schedule))
+      $0.task == ArchiveTask(.backup, .init(schedule: String(schedule)))
     })?.result {
-    case .failed(let message): return ("BackupFailed", message)
-    case .gap(let message): return ("ArchiveGap", message)
+    case .failed(let message): return ("BackupFailed", ByteString(message))
+    case .gap(let message): return ("ArchiveGap", ByteString(message))
     default: break
     }
     if status.lastDrill?.hasPassed == false {
       return ("DrillFailed", "the last restore drill failed")
     }
-    return (status.retentionProblem ?? status.mergeProblem).map { ("RetentionBlocked", $0) }
+    return (status.retentionProblem ?? status.mergeProblem).map {
+      ("RetentionBlocked", ByteString($0))
+    }
   }
 
   private func reconcileCompaction() throws {
@@ -132,7 +138,9 @@ struct JobReconciler {
     }
   }
 
-  private func ready(_ object: StoredJob, _ problem: (reason: String, message: String)?) -> Value {
+  private func ready(_ object: StoredJob, _ problem: (reason: ByteString, message: ByteString)?)
+    -> Value
+  {
     var conditions = StatusConditions(of: object.value, time: time(now))
     let reason = object.value[path: "spec", "suspend"] == true ? "Suspended" : "Ready"
     conditions.set("Ready", problem == nil, problem?.reason ?? reason, problem?.message ?? "")
@@ -146,7 +154,8 @@ struct JobReconciler {
     for object in try api.store.jobs("backups") {
       let (uid, isRecord) = (object.value.string("metadata", "uid"), isRecord(object))
       if let index = unshown.firstIndex(where: {
-        isRecord ? $0.id == object.name : $0.origin.uid == uid && !uid.isEmpty
+        isRecord
+          ? ByteString($0.id) == object.name : ByteString($0.origin.uid) == uid && !uid.isEmpty
       }) {
         try setStatus(status(of: unshown.remove(at: index)), of: object, "backups")
       } else if isRecord {
@@ -165,7 +174,9 @@ struct JobReconciler {
         try serve(object, as: .backup, "backups")
       }
     }
-    for backup in unshown { try create("Backup", "backups", backup.id, status: status(of: backup)) }
+    for backup in unshown {
+      try create("Backup", "backups", ByteString(backup.id), status: status(of: backup))
+    }
   }
 
   private func reconcileDrills() throws {
@@ -177,7 +188,7 @@ struct JobReconciler {
   }
 
   /// Passes a user's request to the job, and shows its progress.
-  private func serve(_ object: StoredJob, as kind: ArchiveTask.Kind, _ plural: String) throws {
+  private func serve(_ object: StoredJob, as kind: ArchiveTask.Kind, _ plural: ByteString) throws {
     guard ["", "Pending", "Running"].contains(object.value.string("status", "phase")),
       !object.value.isNull
     else { return }
@@ -189,7 +200,7 @@ struct JobReconciler {
         phase("Unavailable", "it was requested before a restore"), of: object, plural)
     }
     let task = ArchiveTask(
-      kind, .init(name: object.name, uid: object.value.string("metadata", "uid")))
+      kind, .init(name: String(object.name), uid: String(object.value.string("metadata", "uid"))))
     if let outcome = status.outcomes.last(where: { $0.task == task }) {
       return try setStatus(self.status(of: outcome), of: object, plural)
     }
@@ -197,18 +208,21 @@ struct JobReconciler {
     try setStatus(phase(status.running == task ? "Running" : "Pending"), of: object, plural)
   }
 
-  private func phase(_ name: String, _ message: String? = nil) -> Value {
+  private func phase(_ name: ByteString, _ message: ByteString? = nil) -> Value {
     Value.object(["phase": .string(name)]).with("message", message.map(Value.string))
       .with("timeline", status?.timeline.map { .string("\($0)") })
   }
 
   private func status(of backup: BackupManifest) -> Value {
-    phase("Completed").with("id", .string(backup.id)).with("time", time(backup.time))
+    phase("Completed").with("id", .string(ByteString(backup.id))).with("time", time(backup.time))
       .with("revision", .integer(backup.position.revision.rawValue)).with(
         "sizeBytes", .integer(backup.storedBytes)
       )
-      .with("schedule", backup.origin.schedule.isEmpty ? nil : .string(backup.origin.schedule))
-      .with("key", backup.keyID.isEmpty ? nil : .string(backup.keyID))
+      .with(
+        "schedule",
+        backup.origin.schedule.isEmpty ? nil : .string(ByteString(backup.origin.schedule))
+      )
+      .with("key", backup.keyID.isEmpty ? nil : .string(ByteString(backup.keyID)))
   }
 
   private func status(of outcome: ArchiveOutcome) -> Value {
@@ -216,13 +230,13 @@ struct JobReconciler {
       switch outcome.result {
       case .backedUp(let backup): status(of: backup)
       case .drilled(let drill):
-        phase("Passed").with("backup", .string(drill.backup)).with(
+        phase("Passed").with("backup", .string(ByteString(drill.backup))).with(
           "revision", .integer(drill.revision.rawValue)
         )
         .with("keys", .integer(Int64(drill.keyCount))).with("hash", .integer(Int64(drill.hash)))
-        .with("replayedFrom", drill.replayedFrom.map(Value.string))
-      case .skipped(let message): phase("Skipped", message)
-      case .failed(let message), .gap(let message): phase("Failed", message)
+        .with("replayedFrom", drill.replayedFrom.map { .string(ByteString($0)) })
+      case .skipped(let message): phase("Skipped", ByteString(message))
+      case .failed(let message), .gap(let message): phase("Failed", ByteString(message))
       }
     return outcome.task.kind == .backup
       ? result
@@ -236,7 +250,7 @@ struct JobReconciler {
       isDrill ? ("RestoreDrill", "restoredrills", origin.name) : ("Backup", "backups", origin.name)
     if name.isEmpty, isDrill {
       name = "drill-\(outcome.end.nanoseconds / 1_000_000)"
-      try create(kind, plural, name, status: status(of: outcome))
+      try create(kind, plural, ByteString(name), status: status(of: outcome))
     } else if name.isEmpty {
       (kind, plural, name) = ("BackupSchedule", "backupschedules", origin.schedule)
     }
@@ -249,18 +263,19 @@ struct JobReconciler {
           "DrillPassed", "revision \(drill.revision) with \(drill.keyCount) keys equals the store",
           false
         )
-      case .skipped(let message): ("DrillSkipped", message, true)
-      case .failed(let message): (isDrill ? "DrillFailed" : "BackupFailed", message, true)
-      case .gap(let message): ("ArchiveGap", message, true)
+      case .skipped(let message): ("DrillSkipped", ByteString(message), true)
+      case .failed(let message):
+        (isDrill ? "DrillFailed" : "BackupFailed", ByteString(message), true)
+      case .gap(let message): ("ArchiveGap", ByteString(message), true)
       }
-    let uid = try api.store.jobs(plural).first { $0.name == name }?.value[
+    let uid = try api.store.jobs(plural).first { $0.name == ByteString(name) }?.value[
       path: "metadata", "uid"]
     let event = Value.object([
       "apiVersion": "v1", "kind": "Event",
       "metadata": .object(["generateName": .string("\(name.prefix(40))-")]),
       "involvedObject": Value.object([
         "apiVersion": .string("\(JobManifests.group)/v1"), "kind": .string(kind),
-        "name": .string(name),
+        "name": .string(ByteString(name)),
       ])
       .with("uid", uid),
       "reason": .string(reason), "message": .string(message),
@@ -281,8 +296,9 @@ struct JobReconciler {
   private func time(_ time: WallTime) -> Value { .string(Timestamp.text(time.seconds)) }
 
   /// Creates an object. With a status, it is a record of the target's contents.
-  private func create(_ kind: String, _ plural: String, _ name: String, status: Value? = nil) throws
-  {
+  private func create(
+    _ kind: ByteString, _ plural: ByteString, _ name: ByteString, status: Value? = nil
+  ) throws {
     let labels = status?["timeline"].map { Value.object([Self.timelineLabel: $0]) }
     let object = Value.object([
       "apiVersion": .string("\(JobManifests.group)/v1"), "kind": .string(kind),
@@ -298,7 +314,7 @@ struct JobReconciler {
     if let status { try setStatus(status, of: StoredJob(name: name, value: object), plural) }
   }
 
-  private func setStatus(_ new: Value, of object: StoredJob, _ plural: String) throws {
+  private func setStatus(_ new: Value, of object: StoredJob, _ plural: ByteString) throws {
     var new = new
     if let phase = new["phase"]?.string {
       var conditions = StatusConditions(of: object.value, time: time(now))

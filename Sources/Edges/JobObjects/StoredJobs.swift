@@ -7,26 +7,26 @@ internal import Documents
 public import Jobs
 internal import Kinds
 public import Member
-internal import Primitives
+public import Primitives
 internal import Serialization
 
 /// The schedule and the retention that the flags give, and that a BackupSchedule may override.
 public struct ScheduleDefaults: Sendable {
   /// Cron fields, or a descriptor such as `@every 6h`.
-  public var schedule: String
-  public var timeZone: String
+  public var schedule: ByteString
+  public var timeZone: ByteString
   public var retention: RetentionPolicy
   public var drills: Bool
 
   /// - Throws: if the schedule or the time zone is invalid.
-  public init(schedule: String, timeZone: String, retention: RetentionPolicy, drills: Bool)
+  public init(schedule: ByteString, timeZone: ByteString, retention: RetentionPolicy, drills: Bool)
     throws(BackupFailure)
   {
     (self.schedule, self.timeZone, self.retention, self.drills) = (
       schedule, timeZone, retention, drills
     )
     if let problem = resolve(StoredJob.defaultSchedule).problem {
-      throw BackupFailure(description: problem)
+      throw BackupFailure(description: String(problem))
     }
   }
 
@@ -35,18 +35,22 @@ public struct ScheduleDefaults: Sendable {
   /// - Parameter store: nil if objects do not count.
   public func schedules(in store: DecryptingStore?) -> [ArchiveSchedule] {
     guard var objects = store.map({ try? $0.jobs("backupschedules") }) ?? [] else {
-      return [resolve(StoredJob(name: ArchiveSchedule.defaultName, value: .null)).schedule]
+      return [
+        resolve(StoredJob(name: ByteString(ArchiveSchedule.defaultName), value: .null)).schedule
+      ]
     }
-    if !objects.contains(where: { $0.name == ArchiveSchedule.defaultName }) {
+    if !objects.contains(where: { $0.name == ByteString(ArchiveSchedule.defaultName) }) {
       objects.append(StoredJob.defaultSchedule)
     }
     return objects.map { resolve($0).schedule }
   }
 
   /// Returns an object's schedule. An invalid one runs at the times of the flags, and deletes nothing.
-  func resolve(_ object: StoredJob) -> (schedule: ArchiveSchedule, text: String, problem: String?) {
+  func resolve(_ object: StoredJob) -> (
+    schedule: ArchiveSchedule, text: ByteString, problem: ByteString?
+  ) {
     var result = parse(object)
-    result.schedule.problem = result.problem
+    result.schedule.problem = result.problem.map(String.init)
     if result.problem != nil, object.value[path: "spec", "suspend"] != true {
       (result.schedule.next, result.schedule.drills) = (
         parse(StoredJob.defaultSchedule).schedule.next, drills
@@ -56,11 +60,11 @@ public struct ScheduleDefaults: Sendable {
   }
 
   private func parse(_ object: StoredJob) -> (
-    schedule: ArchiveSchedule, text: String, problem: String?
+    schedule: ArchiveSchedule, text: ByteString, problem: ByteString?
   ) {
     let text = object.value.string("spec", "schedule", or: schedule)
     var result = ArchiveSchedule(retention: RetentionPolicy()) { _ in nil }
-    result.name = object.name
+    result.name = String(object.name)
     guard let spec = object.value.object.map({ $0["spec"] ?? .emptyObject }) else {
       return (result, text, "it cannot be decoded")
     }
@@ -83,7 +87,7 @@ public struct ScheduleDefaults: Sendable {
       else {
         return (result, text, "maxAge is not a duration")
       }
-      func number(_ name: String) -> Int { Int(min(max(0, rules.number(name)), 1_000_000)) }
+      func number(_ name: ByteString) -> Int { Int(min(max(0, rules.number(name)), 1_000_000)) }
       (policy.count, policy.seconds) = (number("count"), seconds)
       (policy.hourly, policy.daily, policy.weekly) = (
         number("hourly"), number("daily"), number("weekly")
@@ -105,22 +109,23 @@ public struct ScheduleDefaults: Sendable {
 
 /// An object of the group `keelson.dev`.
 struct StoredJob {
-  var name: String
+  var name: ByteString
   /// Null if the object cannot be decoded.
   var value: Value
   var revision = Revision.zero
 
   static let prefix = "/registry/\(JobManifests.group)/"
-  static let defaultSchedule = StoredJob(name: ArchiveSchedule.defaultName, value: .emptyObject)
+  static let defaultSchedule = StoredJob(
+    name: ByteString(ArchiveSchedule.defaultName), value: .emptyObject)
 }
 
 extension DecryptingStore {
   /// Returns the objects of a resource. May block on disk I/O, and with `mayBlock` on a KMS plugin.
-  func jobs(_ plural: String, mayBlock: Bool = true) throws(APIError) -> [StoredJob] {
+  func jobs(_ plural: ByteString, mayBlock: Bool = true) throws(APIError) -> [StoredJob] {
     let prefix = Bytes("\(StoredJob.prefix)\(plural)/".utf8)
     return try range(RangeOperation(.prefix(prefix)), mayBlock: mayBlock).records.map {
       StoredJob(
-        name: String(decoding: $0.key.dropFirst(prefix.count), as: UTF8.self),
+        name: ByteString(decoding: $0.key.dropFirst(prefix.count)),
         value: StoredValue($0.value).object ?? .null,
         revision: $0.revision.main)
     }

@@ -125,8 +125,10 @@ public final class StoreClient: Sendable {
       let headers = try await tokens.current(within: deadline)
       let (connection, slot) = try await pool.connection(within: deadline)
       var fields = headers
-      if needsLeader { fields.append(Self.leaderRequired.0, Self.leaderRequired.1) }
-      for (name, value) in metadata { fields.append(name, value) }
+      if needsLeader {
+        fields.append(ByteString(Self.leaderRequired.0), ByteString(Self.leaderRequired.1))
+      }
+      for (name, value) in metadata { fields.append(ByteString(name), ByteString(value)) }
       do throws(CallFailure) {
         let response = try await connection.attempt(
           path, headers: fields, message: message, deadline: deadline.forTransport,
@@ -162,7 +164,7 @@ public final class StoreClient: Sendable {
   }
 
   /// The header that makes a member without a leader reject or cancel a call.
-  static let leaderRequired = ("hasleader", "true")
+  static let leaderRequired: (ByteString, ByteString) = ("hasleader", "true")
   /// The maximum number of attempts for a call without a deadline.
   private static let attemptsMax = 20
 
@@ -173,7 +175,9 @@ public final class StoreClient: Sendable {
   ) async throws(KeelsonError) -> (stream: ClientStream, slot: EndpointSlot) {
     let message = try encoded(first)
     var headers = try await tokens.current(within: deadline)
-    if needsLeader { headers.append(Self.leaderRequired.0, Self.leaderRequired.1) }
+    if needsLeader {
+      headers.append(ByteString(Self.leaderRequired.0), ByteString(Self.leaderRequired.1))
+    }
     while true {
       let (connection, slot) = try await pool.connection(within: deadline)
       do throws(CallStatus) {

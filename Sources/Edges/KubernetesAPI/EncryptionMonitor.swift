@@ -2,7 +2,7 @@ internal import Dispatch
 public import Encryption
 internal import MVCC
 public import Member
-internal import Primitives
+package import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
@@ -12,17 +12,17 @@ internal import Synchronization
 public final class EncryptionMonitor: @unchecked Sendable {
   /// The errors that last at the end of a poll.
   package struct Failures: Sendable {
-    package var mismatch: String?
-    package var kms: String?
-    package var reload: String?
+    package var mismatch: ByteString?
+    package var kms: ByteString?
+    package var reload: ByteString?
     /// Why the cluster's record or credentials cannot be written.
-    package var write: String?
+    package var write: ByteString?
   }
 
   private struct Inputs: Equatable {
     var generation: Int
     var writers: [EncryptionRecord.Writer]
-    var members: Set<String>
+    var members: Set<ByteString>
     var revisions: [Revision]
   }
 
@@ -50,7 +50,7 @@ public final class EncryptionMonitor: @unchecked Sendable {
   }
 
   private func logWarnings() {
-    for warning in encryption.keys?.warnings ?? [] { log(MemberNotice(.warning, warning)) }
+    for warning in encryption.keys?.warnings ?? [] { log(MemberNotice(.warning, String(warning))) }
   }
 
   /// Runs all checks once. Call it before the Kubernetes API is served, and then every second.
@@ -80,7 +80,7 @@ public final class EncryptionMonitor: @unchecked Sendable {
   // MARK: Reloading
 
   /// Returns the line to log if new keys have taken effect.
-  private func reload(_ path: String) -> MemberNotice? {
+  private func reload(_ path: ByteString) -> MemberNotice? {
     do throws(EncryptionError) {
       let new = try EncryptionKeys.text(of: path)
       // A file that is still being written differs between two polls.
@@ -113,7 +113,7 @@ public final class EncryptionMonitor: @unchecked Sendable {
     for key in ResourcePattern.credentialKeys {
       guard let record = try read(key) else { continue }
       do throws(EncryptionError) { _ = try keys.decrypt(record.value, at: key) } catch {
-        throw EncryptionError(error.kind, "\(String(decoding: key, as: UTF8.self)): \(error)")
+        throw EncryptionError(error.kind, "\(ByteString(decoding: key)): \(error)")
       }
     }
   }
@@ -126,7 +126,7 @@ public final class EncryptionMonitor: @unchecked Sendable {
     }
     let inputs = Inputs(
       generation: encryption.generation, writers: keys.writers,
-      members: Set(member.members.map(\.id.description)), revisions: revisions)
+      members: Set(member.members.map { "\($0.id)" }), revisions: revisions)
     if inputs == settled { return }
     do throws(EncryptionError) { try check(keys) } catch {
       // An outage says nothing about the configuration.
@@ -155,12 +155,12 @@ public final class EncryptionMonitor: @unchecked Sendable {
 
   /// Records this member's write keys if they have changed, or a member has left. Members that differ during a rotation do not
   /// overwrite each other. Returns false after a conflict.
-  private func publish(_ keys: EncryptionKeys, among current: Set<String>) throws -> Bool {
+  private func publish(_ keys: EncryptionKeys, among current: Set<ByteString>) throws -> Bool {
     let (stored, id) = (try read(EncryptionRecord.key), member.id.description)
     let old = try stored.map { try EncryptionRecord($0.value) }
     var record = EncryptionRecord(keys)
     record.members = old?.members.filter { current.contains($0.key) } ?? [:]
-    record.members[id] = record.writers
+    record.members[ByteString(id)] = record.writers
     if old?.members == record.members { return true }
     // The record may have changed since it was checked.
     try old?.checkReading(with: keys)

@@ -3,6 +3,7 @@ internal import Dispatch
 public import Documents
 internal import FieldManager
 internal import Member
+public import Primitives
 internal import Registry
 internal import Requests
 internal import Serialization
@@ -13,20 +14,21 @@ extension KubernetesAPI {
   public enum InternalWrite: Sendable {
     case create(Value)
     /// A JSON merge patch of the object, or of a subresource.
-    case patch(String, subresource: String?, Value)
-    case delete(String)
+    case patch(ByteString, subresource: ByteString?, Value)
+    case delete(ByteString)
   }
 
   /// Validates and commits a write without admission policies and webhooks, and blocks until it has ended.
   public func perform(
-    _ change: InternalWrite, group: String, plural: String, namespace: String? = nil
+    _ change: InternalWrite, group: ByteString, plural: ByteString, namespace: ByteString? = nil
   ) throws(APIError) {
     guard let kinds = try? context.kinds.current() else { throw .unreadableStore }
     guard let type = kinds.type(group: group, plural: plural) else { throw .unknownResource }
     var options = WriteOptions()
     (options.userAgent, options.requester) = ("keelson", .administrator("system:apiserver"))
     func request(
-      _ verb: WriteRequest.Verb, _ name: String, _ subresource: String? = nil, body: Value? = nil,
+      _ verb: WriteRequest.Verb, _ name: ByteString, _ subresource: ByteString? = nil,
+      body: Value? = nil,
       patch: ObjectPatch? = nil
     ) throws(APIError) -> WriteRequest {
       try WriteRequest(

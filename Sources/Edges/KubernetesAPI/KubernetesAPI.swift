@@ -29,7 +29,7 @@ public struct KubernetesAPI: HTTPHandler {
   public init(
     member: Member, encryption: StorageEncryption = StorageEncryption(),
     clients: AuthenticationOptions, authorization: AuthorizationMode = .rbac,
-    keyAuthorizer: RegistryKeyAuthorizer? = nil, serverAddress: String,
+    keyAuthorizer: RegistryKeyAuthorizer? = nil, serverAddress: ByteString,
     options: KubernetesOptions = KubernetesOptions(),
     metrics: RequestMetrics = RequestMetrics(), auditLog: AuditLog? = nil,
     slowRequestNanoseconds: Int64 = .max,
@@ -60,7 +60,7 @@ public struct KubernetesAPI: HTTPHandler {
   }
 
   /// The 413 response that the HTTP server sends, without reading the body, if a request is too large.
-  public static var bodyTooLargeResponse: (contentType: String, body: Bytes) {
+  public static var bodyTooLargeResponse: (contentType: ByteString, body: Bytes) {
     let form = ResponseFormat(.json)
     return (
       form.contentType,

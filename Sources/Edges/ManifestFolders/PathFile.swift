@@ -9,7 +9,7 @@ package struct PathFile: ManifestFile {
 
   package init(path: String) { self.path = path }
 
-  package var name: String { path }
+  package var name: ByteString { ByteString(path) }
 
   package var byteCount: Int? {
     var status = stat()
@@ -52,6 +52,6 @@ package final class DescriptorSource: DocumentSource {
 extension SourceError {
   /// The error for the current `errno`.
   package static var lastError: SourceError {
-    SourceError(unsafe String(cString: strerror(errno)).lowercased())
+    SourceError(unsafe ByteString(String(cString: strerror(errno)).lowercased()))
   }
 }

@@ -96,7 +96,7 @@ final class PeerDialer: Sendable {
     let identity = StreamIdentity(
       cluster: configuration.cluster, from: configuration.member, to: member,
       protocolNumber: welcome.protocolNumber, instance: configuration.instance)
-    return [(StreamIdentity.header, identity.text)]
+    return [(ByteString(StreamIdentity.header), ByteString(identity.text))]
   }
 }
 

@@ -167,8 +167,8 @@ final class PeerService: Sendable {
 
   /// Returns the verified sender of a stream, or fails the call and returns nil.
   private func identify(_ call: ServerCall) -> StreamIdentity? {
-    guard let text = call.headers.first(named: StreamIdentity.header),
-      let identity = StreamIdentity(text)
+    guard let text = call.headers.first(named: ByteString(StreamIdentity.header)),
+      let identity = StreamIdentity(String(text))
     else {
       call.finish(CallStatus(.invalidArgument, "the stream does not identify its sender"))
       return nil

@@ -20,7 +20,7 @@ extension PeerTransport {
     let counters = counters
     registry.collected(name, help: help, isCounter: true) {
       counters.all.map { member, counters in
-        ([(label, "\(member)")], Double(counters[keyPath: path].value))
+        ([(label, ByteString(member.description))], Double(counters[keyPath: path].value))
       }
     }
   }
@@ -82,13 +82,13 @@ extension PeerTransport {
       "etcd_network_active_peers", help: "Whether another member is connected."
     ) { [weak self] in
       (self?.peers ?? []).map {
-        ([("Local", local), ("Remote", "\($0.member)")], $0.isConnected ? 1 : 0)
+        ([("Local", ByteString(local)), ("Remote", "\($0.member)")], $0.isConnected ? 1 : 0)
       }
     }
     registry.collected(
       "etcd_network_known_peers", help: "1 for each other member."
     ) { [weak self] in
-      (self?.peers ?? []).map { ([("Local", local), ("Remote", "\($0.member)")], 1) }
+      (self?.peers ?? []).map { ([("Local", ByteString(local)), ("Remote", "\($0.member)")], 1) }
     }
     registry.collected(
       "etcd_network_disconnected_peers_total", help: "Connections to other members that broke.",
@@ -96,7 +96,7 @@ extension PeerTransport {
     ) {
       counters.all.map {
         (
-          [("Local", local), ("Remote", "\($0.member)")],
+          [("Local", ByteString(local)), ("Remote", ByteString($0.member.description))],
           Double($0.counters.disconnections.value)
         )
       }

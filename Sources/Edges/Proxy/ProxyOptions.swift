@@ -1,4 +1,5 @@
 package import Authorization
+package import Primitives
 
 package struct ProxyOptions: Sendable {
   package var isEnabled = true
@@ -15,7 +16,7 @@ package struct ProxyOptions: Sendable {
   package var extensionFiles: (certificate: String, key: String)?
   /// The front proxy whose headers authenticate clients, if it has a CA.
   package var frontProxy = FrontProxy()
-  package var frontProxyCAFile: String?
+  package var frontProxyCAFile: ByteString?
 
   package init() {}
 }

@@ -11,7 +11,7 @@ package final class ReverseProxy: Sendable {
   /// - Parameter members: returns the etcd and peer addresses that the members advertise.
   /// - Parameter audit: records a new certificate, and returns whether it may be used.
   package init(
-    _ options: ProxyOptions, members: @escaping @Sendable () -> [(host: String, port: Int)],
+    _ options: ProxyOptions, members: @escaping @Sendable () -> [(host: ByteString, port: Int)],
     audit: @escaping @Sendable (Bytes) -> Bool
   ) {
     self.options = options
@@ -22,8 +22,8 @@ package final class ReverseProxy: Sendable {
   /// A set of requests that has a limit.
   enum Scope: Hashable {
     case all
-    case service(String)
-    case user(String, service: String?)
+    case service(ByteString)
+    case user(ByteString, service: ByteString?)
 
     var limit: Int {
       switch self {

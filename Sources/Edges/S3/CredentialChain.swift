@@ -84,7 +84,7 @@ final class CredentialChain: Sendable {
     return Credentials(
       keyID: keyID, secret: secret,
       sessionToken: token.map(trimmed).flatMap { $0.isEmpty ? nil : $0 },
-      expiry: expiry.flatMap(Timestamp.seconds), source: source)
+      expiry: expiry.flatMap { Timestamp.seconds(ByteString($0)) }, source: source)
   }
 
   private static func trimmed(_ text: some StringProtocol) -> String {
@@ -195,7 +195,7 @@ final class CredentialChain: Sendable {
     var request = HTTP1Request("GET", address.path.isEmpty ? "/" : address.path)
     let token = try environment["AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"].map(Self.text(ofFile:))
     if let token = token ?? environment["AWS_CONTAINER_AUTHORIZATION_TOKEN"] {
-      request.headers = [("authorization", token)]
+      request.headers = [("authorization", ByteString(token))]
     }
     return try credentials(request, from: address, "the container endpoint")
   }
@@ -211,7 +211,7 @@ final class CredentialChain: Sendable {
     do { token = try fetch(request, from: address, source) } catch is TransportError { return nil }
     request = HTTP1Request("GET", "/latest/meta-data/iam/security-credentials/")
     request.headers = [
-      ("x-aws-ec2-metadata-token", Self.trimmed(String(decoding: token, as: UTF8.self)))
+      ("x-aws-ec2-metadata-token", ByteString(Self.trimmed(String(decoding: token, as: UTF8.self))))
     ]
     let role = try fetch(request, from: address, source).prefix { $0 > 0x20 }
     request.path += percentEncoded(String(decoding: role, as: UTF8.self))
@@ -223,8 +223,9 @@ final class CredentialChain: Sendable {
   {
     let body = try fetch(request, from: address, source)
     let json = try? Value(json: body)
+    func field(_ name: ByteString) -> String? { json?[name]?.string.map(String.init) }
     return try Self.credentials(
-      json?["AccessKeyId"]?.string, json?["SecretAccessKey"]?.string, json?["Token"]?.string,
-      expiry: json?["Expiration"]?.string, from: source)
+      field("AccessKeyId"), field("SecretAccessKey"), field("Token"),
+      expiry: field("Expiration"), from: source)
   }
 }

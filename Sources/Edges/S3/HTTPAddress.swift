@@ -30,7 +30,9 @@ package struct HTTPAddress: Hashable, Sendable {
     }
     let isBracketed = authority.hasPrefix("[") && authority.hasSuffix("]")
     host = (isBracketed ? authority.dropFirst().dropLast() : authority).lowercased()
-    guard isBracketed ? IPAddress(host) != nil : !host.isEmpty && host.utf8.allSatisfy(isUnreserved)
+    guard
+      isBracketed
+        ? IPAddress(ByteString(host)) != nil : !host.isEmpty && host.utf8.allSatisfy(isUnreserved)
     else { return nil }
   }
 
@@ -41,7 +43,7 @@ package struct HTTPAddress: Hashable, Sendable {
     (host.contains(":") ? "[\(host)]" : host) + (port == (isSecure ? 443 : 80) ? "" : ":\(port)")
   }
 
-  var isLoopback: Bool { host == "localhost" || IPAddress(host)?.isLoopback == true }
+  var isLoopback: Bool { host == "localhost" || IPAddress(ByteString(host))?.isLoopback == true }
 
   /// Returns the proxy that `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY` select, by the rules of Go programs.
   package func proxy(in environment: [String: String]) throws(TransportError) -> HTTPProxy? {
@@ -64,7 +66,9 @@ package struct HTTPAddress: Hashable, Sendable {
 
   private func isExempt(by entry: Substring) -> Bool {
     if entry == "*" || entry == host { return true }
-    if let range = IPRange(String(entry)) { return IPAddress(host).map(range.contains) ?? false }
+    if let range = IPRange(ByteString(entry)) {
+      return IPAddress(ByteString(host)).map { range.contains($0) } ?? false
+    }
     let name = (entry.hasSuffix(":\(port)") ? entry.dropLast(":\(port)".count) : entry).drop {
       $0 == "*"
     }

@@ -184,7 +184,9 @@ final class S3Client: Sendable {
     let response = try http.send(
       signed, to: address, seconds: request.seconds + Double(bytes) / Self.bytesPerSecondMin,
       limit: max(65_536, request.responseBytesMax))
-    let serverTime = response.headers.first(named: "date").flatMap(Self.seconds(ofDate:))
+    let serverTime = response.headers.first(named: "date").flatMap {
+      Self.seconds(ofDate: String($0))
+    }
     state.withLock { state in
       state.hasResponded = true
       // Unlike a request for the bucket's configuration, this needs no further permission.
@@ -207,7 +209,8 @@ final class S3Client: Sendable {
       state.withLock { $0.clockCorrection = serverTime - Int64(time(nil)) }
       throw Retry(cause: error)
     }
-    if let region = response.headers.first(named: "x-amz-bucket-region") ?? root?["Region"]?.text,
+    if let region = response.headers.first(named: "x-amz-bucket-region").map(String.init)
+      ?? root?["Region"]?.text,
       response.status < 500,
       region != signer.region, Self.isRegion(region)
     {

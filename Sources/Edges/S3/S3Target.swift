@@ -84,7 +84,7 @@ final class S3Target: BackupTarget {
     var emptyPages = 0
     while let page = try client.send(request).root {
       let found = page.all(element).compactMap { item -> TargetObject? in
-        let modified = Timestamp(item["LastModified"]?.text ?? "").map {
+        let modified = Timestamp(ByteString(item["LastModified"]?.text ?? "")).map {
           $0.seconds * 1_000 + Int64($0.nanoseconds) / 1_000_000
         }
         return percentDecoded((item[field]?.text ?? "")[...]).split(separator: "/").last.map {
@@ -126,7 +126,8 @@ final class S3Target: BackupTarget {
     }
     for upload in page?.all("Upload") ?? [] {
       guard let key = upload["Key"]?.text, key.hasPrefix(start), let id = upload["UploadId"]?.text,
-        Timestamp.seconds(upload["Initiated"]?.text ?? "").map({ $0 < seconds }) ?? false
+        Timestamp.seconds(ByteString(upload["Initiated"]?.text ?? "")).map({ $0 < seconds })
+          ?? false
       else { continue }
       try S3Upload.abort(id, of: key, client)
     }

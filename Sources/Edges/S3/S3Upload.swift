@@ -51,7 +51,7 @@ final class S3Upload: TargetUpload {
     let response = try client.send(
       S3Client.Request(method: "PUT", key: key, query: query, body: pending)
     ).response
-    entityTags.append(response.headers.first(named: "etag") ?? "")
+    entityTags.append(response.headers.first(named: "etag").map(String.init) ?? "")
     pending.removeAll(keepingCapacity: true)
   }
 

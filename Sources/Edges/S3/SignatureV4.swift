@@ -26,7 +26,7 @@ struct SignatureV4 {
     let scope = [String(stamp.prefix(8)), region, "s3", "aws4_request"]
     let bodyDigest = sha256(body).hexadecimal
     var fields = headers.merging([
-      "host": host, "x-amz-content-sha256": bodyDigest, "x-amz-date": stamp,
+      "host": host, "x-amz-content-sha256": bodyDigest, "x-amz-date": String(stamp),
     ]) { $1 }
     fields["x-amz-security-token"] = credentials.sessionToken
     if method == "PUT" || !body.isEmpty { fields["content-md5"] = Base64.encoded(Self.md5(body)) }
@@ -39,7 +39,7 @@ struct SignatureV4 {
       method, path, query, sorted.map { "\($0.key):\($0.value)\n" }.joined(), names, bodyDigest,
     ]
     let digest = sha256(Bytes(canonical.joined(separator: "\n").utf8)).hexadecimal
-    let text = ["AWS4-HMAC-SHA256", stamp, scope.joined(separator: "/"), digest].joined(
+    let text = ["AWS4-HMAC-SHA256", String(stamp), scope.joined(separator: "/"), digest].joined(
       separator: "\n")
     let signature = (scope + [text]).reduce(Bytes("AWS4\(credentials.secret)".utf8)) {
       hmacSHA256(key: $0, Bytes($1.utf8))
@@ -47,7 +47,9 @@ struct SignatureV4 {
 
     var request = HTTP1Request(method, query.isEmpty ? path : "\(path)?\(query)")
     request.body = body
-    for (name, value) in sorted where name != "host" { request.headers.append(name, value) }
+    for (name, value) in sorted where name != "host" {
+      request.headers.append(ByteString(name), ByteString(value))
+    }
     request.headers.append(
       "authorization",
       "AWS4-HMAC-SHA256 Credential=\(credentials.keyID)/\(scope.joined(separator: "/")), SignedHeaders=\(names),"

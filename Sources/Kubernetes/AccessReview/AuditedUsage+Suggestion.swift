@@ -2,12 +2,15 @@ internal import APIMachinery
 internal import Authorization
 internal import Documents
 internal import Manifests
+package import Primitives
 
 extension AuditedUsage {
   /// Returns the smallest roles and bindings that allow the logged requests.
   /// - Parameter keepsNames: whether to restrict rules to the objects in the log.
   /// - Parameter access: the current RBAC, to find the rights that were never used.
-  package func suggestion(named name: String, keepsNames: Bool, comparedWith access: ClusterAccess?)
+  package func suggestion(
+    named name: ByteString, keepsNames: Bool, comparedWith access: ClusterAccess?
+  )
     -> ReviewReport
   {
     let byNamespace = Dictionary(
@@ -73,7 +76,7 @@ extension AuditedUsage {
     }
   }
 
-  private func held(in access: ClusterAccess, unseen: inout [String]) -> Set<Right> {
+  private func held(in access: ClusterAccess, unseen: inout [ByteString]) -> Set<Right> {
     let user = subject.user(in: groups.sorted())
     let grants = access.index.allGrants.filter { $0.subject.includes(user) }
     let everyAccount = UserInfo("", groups: ["system:serviceaccounts"])
@@ -94,17 +97,19 @@ extension AuditedUsage {
 
   /// Returns one rule for each resource and set of verbs.
   private static func rules(_ rows: [Right.Row]) -> [PolicyRule] {
-    func key(_ row: Right.Row) -> [String] {
+    func key(_ row: Right.Row) -> [ByteString] {
       [row.target.qualified, row.target.name.isEmpty ? "" : "named"] + row.verbs
     }
-    var groups: [[String]: [Right.Row]] = Dictionary(grouping: rows, by: key)
+    var groups: [[ByteString]: [Right.Row]] = Dictionary(grouping: rows, by: key)
     return rows.compactMap { row in
       guard let names = groups.removeValue(forKey: key(row))?.map(\.target.name) else { return nil }
       return Right.rule(row.verbs, row.target, names: row.target.name.isEmpty ? [] : names)
     }
   }
 
-  private func manifests(_ name: String, in namespace: String, _ rules: [PolicyRule]) -> [Value] {
+  private func manifests(_ name: ByteString, in namespace: ByteString, _ rules: [PolicyRule])
+    -> [Value]
+  {
     let kind = namespace.isEmpty ? "ClusterRole" : "Role"
     let group = Value.string(BootstrapPolicy.group)
     let common = Value.object(["apiVersion": .string(BootstrapPolicy.group + "/v1")]).withMetadata {

@@ -9,8 +9,8 @@ package struct AuditedUsage {
   let subject: AccessSubject
   private(set) var used: Set<Right> = []
   private(set) var denied: Set<Right> = []
-  private(set) var groups: Set<String> = []
-  private(set) var period: ClosedRange<String>?
+  private(set) var groups: Set<ByteString> = []
+  private(set) var period: ClosedRange<ByteString>?
   private(set) var unreadableLines = 0
   private(set) var isTruncated = false
   package private(set) var eventCount = 0
@@ -75,10 +75,10 @@ package struct AuditedUsage {
   private static func rights(of event: Value) -> [Right] {
     let verb = event.string("verb")
     let uri = event.string("requestURI").utf8
-    let path = String(decoding: uri.prefix { $0 != UInt8(ascii: "?") }, as: UTF8.self)
+    let path = ByteString(decoding: uri.prefix { $0 != UInt8(ascii: "?") })
     if let view = InspectionEndpoint(rawValue: path) {
       let query = QueryParameters(
-        String(decoding: uri.dropFirst(path.utf8.count + 1), as: UTF8.self))
+        ByteString(decoding: uri.dropFirst(path.utf8.count + 1)))
       let request = view.attributes(namespace: query["namespace"] ?? "")
       let target = Right.Target(
         namespace: request.namespace, group: request.apiGroup, resource: request.resource)

@@ -7,9 +7,9 @@ internal import Primitives
 
 /// Something in a cluster's RBAC that an administrator should look at.
 struct Finding {
-  var check: String
-  var subject: String
-  var message: String
+  var check: ByteString
+  var subject: ByteString
+  var message: ByteString
   var chain: [EscalationStep] = []
 
   var value: Value {
@@ -19,7 +19,7 @@ struct Finding {
     ])
   }
 
-  var text: String {
+  var text: ByteString {
     var lines = ["\(check): \(subject) \(message)"]
     for (number, step) in chain.enumerated() {
       lines += ["  \(number + 1). \(step.text)"] + step.evidence.map { "       " + $0 }
@@ -74,7 +74,9 @@ extension ClusterAccess {
     return etcdUsers(.write(isThere: nil, value: nil), prefix).filter { !$0.isRoot }.map { user in
       let step = EscalationStep(
         technique: "etcd", text: "writes a ClusterRoleBinding through the etcd API",
-        evidence: ["etcd roles: " + user.roles.map(\.description).joined(separator: ", ")])
+        evidence: [
+          "etcd roles: " + user.roles.map { ByteString($0.description) }.joined(separator: ", ")
+        ])
       return Finding(
         check: "escalation", subject: "EtcdUser \(user.name)", message: "can become cluster-admin",
         chain: [step])
@@ -135,7 +137,7 @@ extension ClusterAccess {
 
   private func danglingBindings(_ grants: [RoleGrant], accounts: Set<AccessSubject>) -> [Finding] {
     let defaults = Dictionary(grouping: Self.defaults.allGrants, by: \.subject)
-    var (findings, seen) = ([Finding](), Set<String>())
+    var (findings, seen) = ([Finding](), Set<ByteString>())
     for grant in grants {
       let isRoleKnown = !unreadTypes.contains(grant.isClusterRole ? .clusterRoles : .roles)
       if grant.rules == nil, isRoleKnown, seen.insert(grant.bindingTitle).inserted {

@@ -2,7 +2,7 @@ package import APIMachinery
 internal import Authorization
 package import Documents
 internal import Manifests
-internal import Primitives
+package import Primitives
 
 extension ClusterAccess {
   /// Returns a matrix with a row for each resource that the user's roles name, by namespace.
@@ -20,7 +20,7 @@ extension ClusterAccess {
     }
 
     let rows = Right.rows(rights)
-    let cells = rows.map { row -> [String] in
+    let cells = rows.map { row -> [ByteString] in
       let target = row.target
       let marks = Right.standardVerbs.map { row.verbs.contains($0) ? "yes" : "" }
       let others = row.verbs.filter { !Right.standardVerbs.contains($0) }.joined(separator: ",")
@@ -43,7 +43,7 @@ extension ClusterAccess {
 
   /// Describes who gains and loses which rights, as comment lines for a diff.
   /// - Parameter changes: those of `ImportEvent.changedAccess`.
-  package func effects(of changes: [Value]) -> String {
+  package func effects(of changes: [Value]) -> ByteString {
     var (before, after, unseen) = (self, self, unseen)
     for change in changes { after.set(Bytes(change.string("key").utf8), change["object"]) }
     before.aggregate()
@@ -51,7 +51,7 @@ extension ClusterAccess {
     let old = Dictionary(grouping: before.index.allGrants, by: \.subject)
     let new = Dictionary(grouping: after.index.allGrants, by: \.subject)
 
-    var lines: [String] = []
+    var lines: [ByteString] = []
     for subject in Set(old.keys).union(new.keys).sorted() where old[subject] != new[subject] {
       let user = subject.user()
       for (word, grants, other) in [
@@ -69,7 +69,7 @@ extension ClusterAccess {
   }
 
   /// The users that bindings name.
-  package var userNames: Set<String> {
+  package var userNames: Set<ByteString> {
     Set(index.allGrants.filter { !$0.subject.isGroup }.map(\.subject.name))
   }
 }

@@ -18,7 +18,7 @@ extension ClusterAccess {
     }
 
     var items = [Self.item("Group", UserInfo.administrators, via: "built in", rule: "everything")]
-    var notes: Set<String> = []
+    var notes: Set<ByteString> = []
     for grant in index.allGrants where grant.subject != .administrators {
       guard let rule = grant.rule(allowing: request) else { continue }
       let subject = grant.subject
@@ -51,7 +51,7 @@ extension ClusterAccess {
   }
 
   private static func item(
-    _ kind: String, _ name: String, via: String, role: String = "", rule: String
+    _ kind: ByteString, _ name: ByteString, via: ByteString, role: ByteString = "", rule: ByteString
   ) -> Value {
     .object([
       "kind": .string(kind), "name": .string(name), "role": .string(role), "rule": .string(rule),
@@ -68,7 +68,7 @@ extension ClusterAccess {
       NodeRules(request, of: anyNode).dependsOnPods
       ? try await nodeGraph(for: request) : NodeIndex()
     let authorizer = NodeAuthorizer(RBACIndex(), graph)
-    func allows(_ node: String) -> Bool {
+    func allows(_ node: ByteString) -> Bool {
       authorizer.allows(
         request, to: UserInfo(UserInfo.nodeUserPrefix + node, groups: [UserInfo.nodes]))
     }
@@ -122,7 +122,7 @@ extension ClusterAccess {
       ? type.prefix(namespace: namespace) : type.key(namespace: namespace, name: request.name)
   }
 
-  private func etcdClients(_ verb: String, _ key: Bytes) -> [Value] {
+  private func etcdClients(_ verb: ByteString, _ key: Bytes) -> [Value] {
     guard let etcd, verb == "*" || Right.standardVerbs.contains(verb) else { return [] }
     guard etcd.isEnabled else {
       return [
@@ -139,7 +139,7 @@ extension ClusterAccess {
           "EtcdUser", "\(user.name)", via: "etcd API", role: "root", rule: "everything")
       }
       // The ranges of several roles may cover the keys only together.
-      var (roles, ranges) = ([String](), [String]())
+      var (roles, ranges) = ([ByteString](), [ByteString]())
       for role in user.roles.compactMap(etcd.role) {
         let relevant = role.permissions.filter {
           (isRead ? $0.kind.allowsRead : $0.kind.allowsWrite)
@@ -154,11 +154,11 @@ extension ClusterAccess {
     }
   }
 
-  private static func text(of keys: KeyRange) -> String {
-    let start = String(decoding: keys.key.drop { $0 == 0 }, as: UTF8.self)
+  private static func text(of keys: KeyRange) -> ByteString {
+    let start = ByteString(decoding: keys.key.drop { $0 == 0 })
     if keys.isSingleKey { return start }
     if keys == .prefix(keys.key) { return start + "*" }
-    return "[\(start), \(keys.isOpen ? "" : String(decoding: keys.end, as: UTF8.self)))"
+    return "[\(start), \(keys.isOpen ? "" : ByteString(decoding: keys.end)))"
   }
 }
 

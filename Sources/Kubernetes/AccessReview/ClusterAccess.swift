@@ -11,7 +11,7 @@ package struct ClusterAccess {
   package var etcd: AccessState?
   /// The key prefix under which the store has the objects.
   package var root = Bytes(ResourceType.root.utf8)
-  package var unseen: [String] = []
+  package var unseen: [ByteString] = []
   package private(set) var unreadTypes: Set<ResourceType> = []
 
   private(set) var index = RBACIndex()
@@ -21,7 +21,7 @@ package struct ClusterAccess {
 
   /// - Parameter namespace: the only one whose Roles and RoleBindings matter; empty for none.
   /// - Parameter isOffline: whether to add the default roles and aggregate, as a server would.
-  package init(_ source: any ReviewSource, namespace: String? = nil, isOffline: Bool = false)
+  package init(_ source: any ReviewSource, namespace: ByteString? = nil, isOffline: Bool = false)
     async throws
   {
     self.source = source
@@ -41,7 +41,9 @@ package struct ClusterAccess {
     $0.update($1.key, object: $1.object)
   }
 
-  mutating func read(_ type: ResourceType, in namespace: String?, _ body: (ReviewedObject) -> Void)
+  mutating func read(
+    _ type: ResourceType, in namespace: ByteString?, _ body: (ReviewedObject) -> Void
+  )
     async throws
   {
     let reason = try await source.list(type, in: type.isNamespaced ? namespace : nil, body)

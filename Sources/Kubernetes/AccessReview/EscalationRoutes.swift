@@ -1,15 +1,16 @@
 internal import Authorization
+internal import Primitives
 
 /// One way to gain rights.
 struct EscalationRoute {
-  var technique: String
-  var text: String
+  var technique: ByteString
+  var text: ByteString
   /// The subject needs one right from each list.
   var needs: [[Right]]
   /// One of the subject's grants must satisfy this.
   var needsGrant: (RoleGrant) -> Bool = { _ in true }
 
-  init(_ technique: String, _ text: String, _ needs: [Right]...) {
+  init(_ technique: ByteString, _ text: ByteString, _ needs: [Right]...) {
     (self.technique, self.text, self.needs) = (technique, text, needs)
   }
 }
@@ -27,13 +28,13 @@ struct EscalationRoutes {
     ("batch", "cronjobs"), ("", "replicationcontrollers"),
   ]
 
-  private let adminRoles: [String]
+  private let adminRoles: [ByteString]
   private let adminBindings: [RoleGrant]
   /// The names to which rules restrict a resource, by namespace and resource.
-  private var names: [[String]: Set<String>] = [:]
+  private var names: [[ByteString]: Set<ByteString>] = [:]
 
   /// - Parameter adminRoles: the ClusterRoles that allow everything.
-  init(_ grants: [RoleGrant], adminRoles: [String]) {
+  init(_ grants: [RoleGrant], adminRoles: [ByteString]) {
     self.adminRoles = adminRoles
     adminBindings = grants.filter { $0.isClusterRole && adminRoles.contains($0.role) }
     for grant in grants {
@@ -46,15 +47,16 @@ struct EscalationRoutes {
   }
 
   /// Returns the names worth trying: the empty one for any object, and those that rules list.
-  private func names(of resource: String, in namespace: String) -> [String] {
+  private func names(of resource: ByteString, in namespace: ByteString) -> [ByteString] {
     let keys = [["", resource], ["", "*"], [namespace, resource], [namespace, "*"]]
     return [""] + Set(keys.flatMap { names[$0] ?? [] }).sorted()
   }
 
   /// Returns alternatives. Without `named`, a right on any one object suffices.
   private func rights(
-    _ verbs: [String], _ resource: String, group: String = "", named: [String]? = nil,
-    in namespace: String = ""
+    _ verbs: [ByteString], _ resource: ByteString, group: ByteString = "",
+    named: [ByteString]? = nil,
+    in namespace: ByteString = ""
   ) -> [Right] {
     (named ?? names(of: resource, in: namespace)).flatMap { name in
       verbs.map {
@@ -65,13 +67,14 @@ struct EscalationRoutes {
     }
   }
 
-  private func create(_ resource: String, group: String = "", in namespace: String = "") -> [Right]
+  private func create(_ resource: ByteString, group: ByteString = "", in namespace: ByteString = "")
+    -> [Right]
   {
     rights(["create"], resource, group: group, named: [""], in: namespace)
   }
 
   /// Returns the routes to all rights in a namespace, or in the cluster if it is empty.
-  func toAllRights(in namespace: String) -> [EscalationRoute] {
+  func toAllRights(in namespace: ByteString) -> [EscalationRoute] {
     let (roles, bindings) =
       namespace.isEmpty ? ("clusterroles", "clusterrolebindings") : ("roles", "rolebindings")
     let binds = adminRoles.map { role in
@@ -98,7 +101,8 @@ struct EscalationRoutes {
   }
 
   /// Returns the routes to act as another subject.
-  func toBecome(_ target: AccessSubject, exists: Bool, tokenSecrets: [String]) -> [EscalationRoute]
+  func toBecome(_ target: AccessSubject, exists: Bool, tokenSecrets: [ByteString])
+    -> [EscalationRoute]
   {
     var routes = [impersonation(of: target)]
     // Admission rejects a CSR for system:masters.

@@ -1,12 +1,13 @@
 internal import APIMachinery
 internal import Authorization
 internal import Documents
+internal import Primitives
 
 struct EscalationStep {
-  var technique: String
-  var text: String
+  var technique: ByteString
+  var text: ByteString
   /// The rights that the step uses, each with its binding.
-  var evidence: [String]
+  var evidence: [ByteString]
 
   var value: Value {
     .object([
@@ -21,11 +22,11 @@ struct EscalationSearch {
   /// The service accounts that exist.
   var accounts: Set<AccessSubject> = []
   /// The names of the Secrets that hold each account's token.
-  var tokenSecrets: [AccessSubject: [String]] = [:]
+  var tokenSecrets: [AccessSubject: [ByteString]] = [:]
 
   private let index: RBACIndex
   private let grants: [RoleGrant]
-  private let grantsByNamespace: [String: [RoleGrant]]
+  private let grantsByNamespace: [ByteString: [RoleGrant]]
   private let grantsBySubject: [AccessSubject: [RoleGrant]]
   private var holders: [Right: [AccessSubject]] = [:]
   private var tried: Set<[[Right]]> = []
@@ -39,7 +40,7 @@ struct EscalationSearch {
     grantsBySubject = Dictionary(grouping: grants, by: \.subject)
   }
 
-  mutating func findings(clusterRoles: [String]) -> [Finding] {
+  mutating func findings(clusterRoles: [ByteString]) -> [Finding] {
     let everything = AuthorizationAttributes("*", "*", apiGroup: "*")
     reach(.administrators, [])
     for grant in grants where grant.rule(allowing: everything) != nil {
@@ -59,7 +60,7 @@ struct EscalationSearch {
         target, exists: accounts.contains(target), tokenSecrets: tokenSecrets[target] ?? [])
       for route in all { follow(route, then: chains[target] ?? []) }
     }
-    return found.sorted { isOrdered($0.subject, before: $1.subject) }
+    return found.sorted { $0.subject < $1.subject }
   }
 
   private mutating func reach(_ subject: AccessSubject, _ chain: [EscalationStep]) {

@@ -1,27 +1,28 @@
 package import Documents
 internal import Manifests
+package import Primitives
 
 /// The result of a review, for people and for programs.
 package struct ReviewReport: Sendable {
   package var items: [Value]
-  package var text: String
+  package var text: ByteString
   /// The sources of access that the review could not see.
-  package var unseen: [String] = []
-  package var notes: [String] = []
+  package var unseen: [ByteString] = []
+  package var notes: [ByteString] = []
   /// Further fields of the JSON form.
   var details = Value.emptyObject
 
-  init(_ items: [Value], text: String) { (self.items, self.text) = (items, text) }
+  init(_ items: [Value], text: ByteString) { (self.items, self.text) = (items, text) }
 
   /// Creates a table with a column for each of the items' `fields`.
-  package init(_ items: [Value], fields: [String]) {
+  package init(_ items: [Value], fields: [ByteString]) {
     let rows = items.map { item in
       fields.map { item[$0]?.string ?? item.list($0).compactMap(\.string).joined(separator: ",") }
     }
     self.init(items, text: Self.table(fields, rows))
   }
 
-  static func table(_ titles: [String], _ rows: [[String]]) -> String {
+  static func table(_ titles: [ByteString], _ rows: [[ByteString]]) -> ByteString {
     if rows.isEmpty { return "" }
     var table = TableText(titles.map { $0.uppercased() })
     return table.lines(
@@ -35,5 +36,5 @@ package struct ReviewReport: Sendable {
 }
 
 extension Value {
-  init(strings: [String]) { self = .array(strings.map(Value.string)) }
+  init(strings: [ByteString]) { self = .array(strings.map(Value.string)) }
 }

@@ -6,8 +6,8 @@ package import Serialization
 /// Where a review reads objects: a store, a snapshot, manifests, or the Kubernetes API.
 package protocol ReviewSource {
   /// Calls `body` for each object, and returns why some could not be read, if so.
-  func list(_ type: ResourceType, in namespace: String?, _ body: (ReviewedObject) -> Void)
-    async throws -> String?
+  func list(_ type: ResourceType, in namespace: ByteString?, _ body: (ReviewedObject) -> Void)
+    async throws -> ByteString?
 }
 
 /// An object in the form in which its source has it, so that it is converted only on demand.
@@ -46,16 +46,18 @@ package struct StoreReviewSource: ReviewSource {
     (self.store, self.revision) = (store, revision)
   }
 
-  package func list(_ type: ResourceType, in namespace: String?, _ body: (ReviewedObject) -> Void)
-    async -> String?
+  package func list(
+    _ type: ResourceType, in namespace: ByteString?, _ body: (ReviewedObject) -> Void
+  )
+    async -> ByteString?
   {
     await forEach(below: type.prefix(namespace: namespace)) { body(.stored($0)) }
   }
 
   /// Returns why some records could not be read, if so.
-  package func forEach(below prefix: Bytes, _ body: (StoredRecord) -> Void) async -> String? {
+  package func forEach(below prefix: Bytes, _ body: (StoredRecord) -> Void) async -> ByteString? {
     var next: Bytes? = prefix
-    var problem: String?
+    var problem: ByteString?
     while let key = next {
       do throws(StoreFailure) {
         let page = try await store.records(

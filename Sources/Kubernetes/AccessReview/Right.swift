@@ -1,5 +1,6 @@
 internal import Authorization
 internal import Documents
+internal import Primitives
 
 /// One verb on one resource or path. Any part may be a wildcard, as in the rule that it comes from.
 struct Right: Hashable {
@@ -7,9 +8,9 @@ struct Right: Hashable {
     /// Empty for the whole cluster.
     var namespace = ""
     /// Nil for a path.
-    var group: String?
+    var group: ByteString?
     /// The resource with its subresource, or the path.
-    var resource: String
+    var resource: ByteString
     var name = ""
 
     static func < (left: Self, right: Self) -> Bool {
@@ -17,20 +18,20 @@ struct Right: Hashable {
         < (right.namespace, right.group ?? "~", right.resource, right.name)
     }
 
-    fileprivate var parts: (resource: String, subresource: String) {
+    fileprivate var parts: (resource: ByteString, subresource: ByteString) {
       let base = resource.utf8.prefix { $0 != UInt8(ascii: "/") }
       let rest = resource.utf8.dropFirst(base.count + 1)
-      return (String(decoding: base, as: UTF8.self), String(decoding: rest, as: UTF8.self))
+      return (ByteString(decoding: base), ByteString(decoding: rest))
     }
 
     /// The resource as kubectl writes it, such as `deployments.apps/scale`.
-    var qualified: String {
+    var qualified: ByteString {
       guard let group, !group.isEmpty else { return resource }
       let (base, subresource) = parts
       return "\(base).\(group)" + (subresource.isEmpty ? "" : "/" + subresource)
     }
 
-    var title: String {
+    var title: ByteString {
       qualified + (name.isEmpty ? "" : " " + GoText.quoted(name))
         + (namespace.isEmpty ? "" : " in " + namespace)
     }
@@ -39,9 +40,9 @@ struct Right: Hashable {
   /// The verbs on one target.
   struct Row {
     var target: Target
-    var verbs: [String]
+    var verbs: [ByteString]
 
-    var title: String { verbs.joined(separator: ",") + " " + target.title }
+    var title: ByteString { verbs.joined(separator: ",") + " " + target.title }
 
     var value: Value {
       .object([
@@ -56,7 +57,7 @@ struct Right: Hashable {
   ]
   static let overflow = "rights beyond the first \(ReviewLimits.listedRights) of a subject"
 
-  var verb: String
+  var verb: ByteString
   var target: Target
 
   var hasWildcard: Bool {
@@ -77,7 +78,7 @@ struct Right: Hashable {
     Self.rule([verb], target, names: target.name.isEmpty ? [] : [target.name])
   }
 
-  static func rule(_ verbs: [String], _ target: Target, names: [String]) -> PolicyRule {
+  static func rule(_ verbs: [ByteString], _ target: Target, names: [ByteString]) -> PolicyRule {
     guard let group = target.group else {
       return PolicyRule(verbs: verbs, nonResourceURLs: [target.resource])
     }
@@ -86,7 +87,7 @@ struct Right: Hashable {
   }
 
   /// Splits the rules of grants into rights. A rule that exceeds the limit is noted in `unseen`.
-  static func all(of grants: [RoleGrant], unseen: inout [String]) -> Set<Right> {
+  static func all(of grants: [RoleGrant], unseen: inout [ByteString]) -> Set<Right> {
     var rights: Set<Right> = []
     for grant in grants {
       for rule in grant.rules ?? [] {
@@ -127,7 +128,7 @@ struct Right: Hashable {
 
 extension PolicyRule {
   /// The rule in one line, such as `get,list deployments (apps) named web`.
-  var summary: String {
+  var summary: ByteString {
     var text =
       verbs.joined(separator: ",") + " " + (resources + nonResourceURLs).joined(separator: ",")
     if apiGroups.contains(where: { !$0.isEmpty }) {

@@ -1,4 +1,5 @@
 internal import Documents
+public import Primitives
 
 /// A compiled expression of the Common Expression Language (CEL), which can be evaluated many times.
 ///
@@ -15,19 +16,19 @@ public struct Expression: Sendable {
     case none
   }
 
-  public let source: String
+  public let source: ByteString
   public let type: ExpressionType
   /// The depth of the syntax tree, which determines how much stack an evaluation needs.
   public let height: Int
   private let code: Code
   private let locals: Int
-  private let names: [String]
+  private let names: [ByteString]
 
   /// Compiles an expression. Cost: O(length).
   /// - Parameter allowsPatchTypes: whether to allow the literals of mutating admission policies, such as `Object{spec:
   ///   Object.spec{replicas: 3}}` and `JSONPatch{op: "remove", path: "/spec/replicas"}`.
   public init(
-    _ source: String, variables: [ExpressionVariable] = [], checking: Checking = .kubernetes,
+    _ source: ByteString, variables: [ExpressionVariable] = [], checking: Checking = .kubernetes,
     allowsPatchTypes: Bool = false
   ) throws(ExpressionIssues) {
     self.source = source
@@ -51,7 +52,7 @@ public struct Expression: Sendable {
     names = compiler.used.sorted().map { variables[$0].name }
   }
 
-  public func uses(_ variable: String) -> Bool { names.contains(variable) }
+  public func uses(_ variable: ByteString) -> Bool { names.contains(variable) }
 
   /// Evaluates the expression, and deducts its cost from the budget.
   /// - Parameter inputs: the values of the variables in declaration order, with nil for an unset variable.

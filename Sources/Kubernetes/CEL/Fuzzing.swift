@@ -1,6 +1,8 @@
+internal import Primitives
+
 /// A fuzzing entry point: runs any input as a CEL expression and as a regular expression. It must never trap or hang.
 public func fuzzExpression(_ bytes: [UInt8]) {
-  let text = String(decoding: bytes, as: UTF8.self)
+  let text = ByteString(decoding: bytes)
   let variables = [
     ExpressionVariable("self", .map(.string, .dyn)), ExpressionVariable("items", .list(.int)),
   ]

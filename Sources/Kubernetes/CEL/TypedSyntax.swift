@@ -1,9 +1,11 @@
+internal import Primitives
+
 /// A syntax tree with the types that the type checker inferred, for static analysis.
 struct TypedSyntax {
   let root: Syntax
   private let compiler: Compiler
 
-  init(_ source: String, variables: [ExpressionVariable]) throws(ExpressionIssues) {
+  init(_ source: ByteString, variables: [ExpressionVariable]) throws(ExpressionIssues) {
     do throws(SyntaxError) {
       root = try Parser.parse(source)
     } catch {
@@ -27,13 +29,13 @@ struct TypedSyntax {
   }
 
   /// Returns the name of a called function as in `Function.name`, and the receiver if it is a method.
-  func function(_ name: String, on target: Syntax?) -> (name: String, receiver: Syntax?) {
+  func function(_ name: ByteString, on target: Syntax?) -> (name: ByteString, receiver: Syntax?) {
     guard let target else { return (name, nil) }
     return isQualifier(target)
       ? ("\(Parser.qualifiedName(target) ?? "").\(name)", nil) : (".\(name)", target)
   }
 
-  func uses(_ variable: String) -> Bool {
+  func uses(_ variable: ByteString) -> Bool {
     compiler.used.contains { compiler.variables[$0].name == variable }
   }
 }

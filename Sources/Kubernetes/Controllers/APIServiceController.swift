@@ -13,23 +13,25 @@ struct APIServiceController: ObjectController {
   private static let type = ResourceType.builtIn("apiservices")
   private static let label = "kube-aggregator.kubernetes.io/automanaged"
   /// The `versionPriority` of the built-in versions for which it is not 15.
-  private static let versionPriorities: [String: Int64] = [
+  private static let versionPriorities: [ByteString: Int64] = [
     "v1.": 1, "v2.autoscaling": 30, "v1.resource.k8s.io": 21, "v1.flowcontrol.apiserver.k8s.io": 21,
   ]
 
   /// The versions that have an APIService, by group.
-  private var stored: [String: Set<String>] = [:]
+  private var stored: [ByteString: Set<ByteString>] = [:]
 
-  private static func key(_ group: String, _ version: String) -> Bytes {
+  private static func key(_ group: ByteString, _ version: ByteString) -> Bytes {
     type.key(namespace: nil, name: "\(version).\(group)")
   }
 
   /// Splits the name of an APIService (`VERSION.GROUP`) or of a CRD (`PLURAL.GROUP`).
-  private static func split(_ key: Bytes, _ type: ResourceType) -> (first: String, group: String)? {
+  private static func split(_ key: Bytes, _ type: ResourceType) -> (
+    first: ByteString, group: ByteString
+  )? {
     guard let name = type.identity(ofKey: key)?.name, let dot = name.firstIndex(of: ".") else {
       return nil
     }
-    return (String(name[..<dot]), String(name[dot...].dropFirst()))
+    return (ByteString(name[..<dot]), ByteString(name[dot...].dropFirst()))
   }
 
   func watches(_ type: ResourceType) -> Bool {
@@ -84,7 +86,7 @@ struct APIServiceController: ObjectController {
     }
   }
 
-  private static func local(_ group: String, _ version: String) -> Value {
+  private static func local(_ group: ByteString, _ version: ByteString) -> Value {
     let name = "\(version).\(group)"
     let isBuiltIn = !ResourceTable.kubernetes.served(group: group, version: version).isEmpty
     var spec: Value.Object = [

@@ -42,8 +42,8 @@ struct CRDController: ObjectController {
     for key in unblocked { queue.add(key) }
   }
 
-  private static func names(_ names: Value?, in group: String) -> [CRDNames.Name] {
-    func all(_ texts: [String], isKind: Bool) -> [CRDNames.Name] {
+  private static func names(_ names: Value?, in group: ByteString) -> [CRDNames.Name] {
+    func all(_ texts: [ByteString], isKind: Bool) -> [CRDNames.Name] {
       texts.filter { !$0.isEmpty }.map { .init(group: group, text: $0, isKind: isKind) }
     }
     guard let names else { return [] }
@@ -88,7 +88,7 @@ struct CRDController: ObjectController {
     let given = crd[path: "status", "acceptedNames"]
     var names = Value.Object()
     names["categories"] = wanted["categories"]
-    var conflict: (reason: String, message: String)?
+    var conflict: (reason: ByteString, message: ByteString)?
     // Whether an older CRD has one of this CRD's accepted names, which this CRD then loses.
     var isContested = false
     for (field, reason) in [

@@ -3,14 +3,14 @@ internal import Primitives
 /// Tracks the accepted names of CRDs. Resource names and kind names must each be unique within an API group.
 struct CRDNames: Sendable {
   struct Name: Hashable, Sendable {
-    var group: String
-    var text: String
+    var group: ByteString
+    var text: ByteString
     /// True for `kind` and `listKind`, false for resource names.
     var isKind: Bool
   }
 
   /// The accepted names and the creation timestamp, by CRD key.
-  private var crds: [Bytes: (names: [Name], creation: String)] = [:]
+  private var crds: [Bytes: (names: [Name], creation: ByteString)] = [:]
   private var holders: [Name: [Bytes]] = [:]
 
   /// The CRDs that wait for each name, and the names that each CRD waits for.
@@ -30,7 +30,7 @@ struct CRDNames: Sendable {
   }
 
   /// Records a CRD's accepted names. Returns the CRDs that wait for a name which it released, in key order.
-  mutating func set(_ names: [Name], since creation: String, of key: Bytes) -> [Bytes] {
+  mutating func set(_ names: [Name], since creation: ByteString, of key: Bytes) -> [Bytes] {
     let old = crds[key]?.names ?? []
     for name in old {
       holders[name]?.removeAll { $0 == key }

@@ -52,14 +52,14 @@ struct CertificateSigner: ObjectController {
     if yields, try view.record(ControlPlaneLeases.managerKey) != nil {
       return pass.requeue(after: Self.managerRetrySeconds)
     }
-    func fail(_ errorMessage: String) {
+    func fail(_ errorMessage: ByteString) {
       var conditions = StatusConditions(of: object, time: pass.time)
       conditions.set("Failed", true, "SignerValidationFailure", errorMessage)
       pass.replace("status", type, conditions.applied(to: object))
     }
     let request: CertificateRequest
     do throws(CertificateError) { request = try csr.request() } catch {
-      return fail(error.description)
+      return fail("\(error)")
     }
     let usages = object.list("spec", "usages").compactMap(\.string)
     if let errorMessage = signer.errorMessage(about: request, usages: usages) {
@@ -70,16 +70,18 @@ struct CertificateSigner: ObjectController {
     }
     do throws(CertificateError) {
       // The new certificate must start after any revocation of the user's earlier ones.
-      let begin = revocations?.minNotBefore(of: request.commonName ?? "") ?? 0
+      let begin = revocations?.minNotBefore(of: request.commonName.map(ByteString.init) ?? "") ?? 0
       let seconds = object.number("spec", "expirationSeconds", or: Self.defaultSeconds)
       let certificate = try CertificateIssuer.issue(
         request, for: signer.usage,
-        keyUsages: BuiltInSigner.keyUsages.filter { usages.contains($0.key) }.map(\.value),
+        keyUsages: BuiltInSigner.keyUsages.filter { usages.contains($0.key) }.map {
+          String($0.value)
+        },
         validSeconds: min(max(seconds, Self.secondsMin), Self.defaultSeconds), beginning: begin,
         at: pass.stamp.seconds, by: ca)
       guard audit(certificate) else { return pass.requeue(after: Self.auditRetrySeconds) }
       let status = (object["status"] ?? .emptyObject)
-        .with("certificate", .string(Base64.encoded(certificate)))
+        .with("certificate", .string(ByteString(Base64.encoded(certificate))))
       pass.replace("status", type, object.with("status", status))
     } catch {
       // The CA has expired, or the clock is wrong.
@@ -99,7 +101,7 @@ struct SigningRequestExpiry: ExpiryController {
 
   static func expiry(of object: Value) -> Int64? {
     let request = SigningRequest(object)
-    func time(_ text: String, _ seconds: Int64) -> Int64? {
+    func time(_ text: ByteString, _ seconds: Int64) -> Int64? {
       Timestamp.seconds(text).map { $0 &+ seconds }
     }
     if request.conditions.isEmpty {

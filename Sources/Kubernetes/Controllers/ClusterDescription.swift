@@ -1,4 +1,5 @@
 package import Authorization
+public import Primitives
 public import Registry
 public import Certificates
 
@@ -7,7 +8,7 @@ public struct ClusterDescription: Hashable, Sendable {
   /// The PEM CA bundle of the API servers. If empty, none is published.
   public var rootCertificates = ""
   /// The PEM CA bundle that verifies clients; nil if it is `rootCertificates`.
-  public var clientCAs: String?
+  public var clientCAs: ByteString?
   /// The CA that signs CSRs, if any.
   public var signer: CertifiedKey?
   /// The PEM front-proxy CA bundle (`requestheader-client-ca-file`). If empty, none is published.
@@ -15,7 +16,7 @@ public struct ClusterDescription: Hashable, Sendable {
   package var frontProxy = FrontProxy()
   public var serviceRanges = ServiceRanges.Flags()
   /// The addresses that the `kubernetes` Service lists besides those in `ServerRecord`s.
-  public var serverAddresses: [String] = []
+  public var serverAddresses: [ByteString] = []
   public var serverPort: Int64 = 6443
 
   public init() {}

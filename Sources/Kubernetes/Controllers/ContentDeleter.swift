@@ -16,10 +16,10 @@ struct ContentDeleter: Sendable {
 
   private(set) var deletions = 0
   /// The number of objects that are terminating or failed to delete, by resource.
-  private(set) var remaining: [String: Int] = [:]
+  private(set) var remaining: [ByteString: Int] = [:]
   /// The number of remaining objects with each finalizer.
-  private(set) var finalizers: [String: Int] = [:]
-  private(set) var failures: [String] = []
+  private(set) var finalizers: [ByteString: Int] = [:]
+  private(set) var failures: [ByteString] = []
 
   /// The maximum number of finalizer names and failures that are reported.
   private static let namesMax = 100
@@ -34,7 +34,7 @@ struct ContentDeleter: Sendable {
   ///
   /// Pods are deleted first, because the objects that protect them must outlive them. A nil `namespace` means all.
   mutating func advance(
-    _ all: [ResourceType], in namespace: String?, of view: some StoreView,
+    _ all: [ResourceType], in namespace: ByteString?, of view: some StoreView,
     _ pass: inout ControllerPass
   ) throws(StoreFailure) -> Bool {
     if types.isEmpty { begin(all) }
@@ -68,7 +68,7 @@ struct ContentDeleter: Sendable {
 
   private mutating func begin(_ all: [ResourceType]) {
     (pendingObjects, deletions, remaining, finalizers, failures) = (0, 0, [:], [:], [])
-    var seen: Set<String> = []
+    var seen: Set<ByteString> = []
     let distinct = all.filter { seen.insert($0.storagePath).inserted }
     types = distinct.filter { !$0.isA(.pods) }.reversed() + distinct.filter { $0.isA(.pods) }
   }

@@ -10,7 +10,7 @@ public import Serialization
 public struct ControlPlaneLeases: Sendable {
   private struct Renewal {
     /// The last observed `renewTime`.
-    var text: String
+    var text: ByteString
     /// The time of that renewal by the local clock.
     var seconds: Int64
   }

@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 internal import Serialization
 
 extension ControllerPass {
   /// Removes a finalizer from a terminating object, if present.
-  mutating func release(_ record: StoredRecord, _ type: ResourceType, from finalizer: String) {
+  mutating func release(_ record: StoredRecord, _ type: ResourceType, from finalizer: ByteString) {
     guard let metadata = ObjectMetadata(record.value), metadata.isDeleted,
       metadata.finalizers.contains(finalizer)
     else { return }
@@ -14,7 +15,7 @@ extension ControllerPass {
 
   /// Replaces a list in an object's metadata if the record is unchanged. The rest stays as it is stored.
   mutating func set(
-    _ field: String, to list: [Value], of record: StoredRecord, _ type: ResourceType
+    _ field: ByteString, to list: [Value], of record: StoredRecord, _ type: ResourceType
   ) {
     let change = Value.emptyObject.withMetadata { $0[field] = list.isEmpty ? .null : .array(list) }
     patch(record, type, change, isMetadataOnly: true)

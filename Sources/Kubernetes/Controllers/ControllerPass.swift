@@ -14,7 +14,7 @@ struct ControllerPass: ReadBudget {
   let kinds: ResourceTable
   let storedKinds: StoredKinds
   /// The field manager of the writes.
-  let program: String
+  let program: ByteString
   /// The progress of the scan. Until it completes, a controller's caches may lack objects.
   let scan: StoreScan
   /// The revision up to which the controllers have observed all changes; nil if the store has no later ones.
@@ -33,7 +33,7 @@ struct ControllerPass: ReadBudget {
   static let writesMax = 250
 
   init(
-    _ stamp: RequestStamp, _ kinds: ResourceTable, _ program: String, _ scan: StoreScan,
+    _ stamp: RequestStamp, _ kinds: ResourceTable, _ program: ByteString, _ scan: StoreScan,
     _ storedKinds: StoredKinds = StoredKinds(), observed revision: Revision? = nil
   ) {
     self.storedKinds = storedKinds
@@ -68,12 +68,12 @@ struct ControllerPass: ReadBudget {
 
   // MARK: Writes
 
-  mutating func create(_ type: ResourceType, in namespace: String?, _ body: Value) {
+  mutating func create(_ type: ResourceType, in namespace: ByteString?, _ body: Value) {
     add(.create, type, (namespace, ""), body: body)
   }
 
   /// Updates a subresource, conditional on the `resourceVersion` of `object`, which is the whole object.
-  mutating func replace(_ part: String, _ type: ResourceType, _ object: Value) {
+  mutating func replace(_ part: ByteString, _ type: ResourceType, _ object: Value) {
     let identity = (object.string("metadata", "namespace"), object.string("metadata", "name"))
     add(.update, type, identity, part, body: object)
   }
@@ -96,7 +96,7 @@ struct ControllerPass: ReadBudget {
   ) {
     guard let identity = type.identity(ofKey: record.key) else { return }
     let body = change.withMetadata {
-      $0["resourceVersion"] = .string(record.modRevision.description)
+      $0["resourceVersion"] = .string("\(record.modRevision)")
     }
     guard let patch = try? ObjectPatch(.merge, body) else { return }
     let write = try? write(.patch, type, identity, patch: patch, options: WriteOptions())
@@ -111,17 +111,17 @@ struct ControllerPass: ReadBudget {
   ) {
     var options = WriteOptions()
     options.propagationPolicy = policy
-    options.resourceVersion = record.modRevision.description
+    options.resourceVersion = "\(record.modRevision)"
     guard let identity = type.identity(ofKey: record.key) else { return }
     add(.delete, type, identity, options: options)
   }
 
   /// Deletes an object at any revision, provided that its UID matches. Throws if the deletion cannot be planned.
   mutating func remove(
-    _ record: StoredRecord, _ type: ResourceType, uid: String?
+    _ record: StoredRecord, _ type: ResourceType, uid: ByteString?
   ) throws(APIError) {
     guard let identity = type.identity(ofKey: record.key) else {
-      throw .internalError("\(String(decoding: record.key, as: UTF8.self)) is not an object key")
+      throw .internalError("\(ByteString(decoding: record.key)) is not an object key")
     }
     var options = WriteOptions()
     // The cleanup of a CRD names no policy, so that it keeps an `orphan` finalizer.
@@ -133,8 +133,9 @@ struct ControllerPass: ReadBudget {
   }
 
   private mutating func add(
-    _ verb: WriteRequest.Verb, _ type: ResourceType, _ identity: (namespace: String?, name: String),
-    _ part: String? = nil, body: Value? = nil, options: WriteOptions = WriteOptions()
+    _ verb: WriteRequest.Verb, _ type: ResourceType,
+    _ identity: (namespace: ByteString?, name: ByteString),
+    _ part: ByteString? = nil, body: Value? = nil, options: WriteOptions = WriteOptions()
   ) {
     // This fails only for an object whose metadata contradicts its key, which no request could update.
     let write = try? write(
@@ -143,8 +144,9 @@ struct ControllerPass: ReadBudget {
   }
 
   private func write(
-    _ verb: WriteRequest.Verb, _ type: ResourceType, _ identity: (namespace: String?, name: String),
-    _ part: String? = nil, body: Value? = nil, patch: ObjectPatch? = nil, options: WriteOptions
+    _ verb: WriteRequest.Verb, _ type: ResourceType,
+    _ identity: (namespace: ByteString?, name: ByteString),
+    _ part: ByteString? = nil, body: Value? = nil, patch: ObjectPatch? = nil, options: WriteOptions
   ) throws(APIError) -> WriteRequest {
     var options = options
     let isServer = program == Self.server

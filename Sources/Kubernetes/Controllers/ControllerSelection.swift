@@ -1,13 +1,15 @@
+public import Primitives
+
 /// The enabled controllers, in the syntax of kube-controller-manager's `--controllers` flag.
 public struct ControllerSelection: Hashable, Sendable {
   /// Whether each explicitly named controller is enabled.
-  private var named: [String: Bool] = [:]
+  private var named: [ByteString: Bool] = [:]
   private var includesOthers = true
   /// Whether clients trust a CA whose key the members lack, as after replacing a kube-apiserver.
   package var hasExternalCA = false
 
   public struct Failure: Error, Hashable, Sendable {
-    public let message: String
+    public let message: ByteString
   }
 
   /// Enables all controllers.
@@ -22,11 +24,11 @@ public struct ControllerSelection: Hashable, Sendable {
 
   /// Parses a comma-separated list. `-name` disables a controller, `name` enables only the named ones, and `*` enables
   /// the rest too.
-  public init(_ text: String) throws(Failure) {
+  public init(_ text: ByteString) throws(Failure) {
     let words = text.split(separator: ",").map { $0.filter { $0 != " " } }.filter { !$0.isEmpty }
     for word in words where word != "*" {
       let isOff = word.hasPrefix("-")
-      let name = isOff ? String(word.dropFirst()) : word
+      let name = isOff ? ByteString(word.dropFirst()) : ByteString(word)
       guard let names = Self.switchable.first(where: { $0.contains(name) }) else {
         let known = Self.switchable.map { $0[0] }.sorted().joined(separator: ", ")
         throw Failure(
@@ -39,7 +41,7 @@ public struct ControllerSelection: Hashable, Sendable {
   }
 
   /// The names and aliases of each controller that can be disabled.
-  private static let switchable: [[String]] = {
+  private static let switchable: [[ByteString]] = {
     let types: [any ObjectController.Type] = [
       NamespaceController.self, GarbageCollector.self, ServiceAccountController.self,
       RootCertificatePublisher.self, FinishedJobExpiry.self, PVCProtection.self,

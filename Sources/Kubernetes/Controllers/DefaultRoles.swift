@@ -72,7 +72,7 @@ struct DefaultRoles: ObjectController {
     if wanted["roleRef"] != nil {
       let missing = wanted.list("subjects").filter { subject in
         !old.list("subjects").contains { found in
-          ["kind", "name", "namespace"].allSatisfy { isSame(found.string($0), subject.string($0)) }
+          ["kind", "name", "namespace"].allSatisfy { found.string($0) == subject.string($0) }
         }
       }
       if !missing.isEmpty { change["subjects"] = .array(old.list("subjects") + missing) }

@@ -6,13 +6,13 @@ struct DependentIndex: Sendable {
   struct Reference: Hashable, Sendable {
     /// The owner's storage key.
     var owner: Bytes
-    var uid: String
+    var uid: ByteString
     var blocksOwnerDeletion: Bool
   }
 
   /// The dependents of one owner UID.
   private struct Group: Sendable {
-    var uid: String
+    var uid: ByteString
     /// The owner's cached state; nil until the owner has been read.
     var state: OwnerState?
     /// Maps each dependent's key to its `blockOwnerDeletion`.
@@ -117,7 +117,7 @@ struct DependentIndex: Sendable {
   }
 
   /// Returns the number of an owner's dependents, and how many of them block foreground deletion.
-  func count(of owner: Bytes, uid: String) -> (all: Int, blocking: Int) {
+  func count(of owner: Bytes, uid: ByteString) -> (all: Int, blocking: Int) {
     let group = groups[owner]?.first { $0.uid == uid }
     return (group?.dependents.count ?? 0, group?.blocking ?? 0)
   }
@@ -151,7 +151,7 @@ enum OwnerState: Hashable, Sendable {
   case gone
 
   /// Derives the state of the owner with `uid` from the metadata of the object now at its key, if any.
-  init(of uid: String, _ metadata: ObjectMetadata?) {
+  init(of uid: ByteString, _ metadata: ObjectMetadata?) {
     guard let metadata, metadata.uid == uid else {
       self = .gone
       return

@@ -21,7 +21,7 @@ struct GarbageCollector: ObjectController {
   /// The keys of `unresolved`, by the kinds of their owners.
   private var unresolvedByKind: [Bytes: Set<Bytes>] = [:]
   /// The keys of the objects that cannot be decrypted, by namespace. Their owners are unknown until their key is available.
-  private var encrypted: [String?: Set<Bytes>] = [:]
+  private var encrypted: [ByteString?: Set<Bytes>] = [:]
 
   /// Events are excluded, because they are numerous and have no owners.
   func watches(_ type: ResourceType) -> Bool { type.strategy.isGarbageCollected }
@@ -93,7 +93,7 @@ struct GarbageCollector: ObjectController {
   /// Resolves owner references to keys. An element is nil for an unknown kind, or for a namespaced owner of a
   /// cluster-scoped object.
   private func references(
-    _ owners: [ObjectMetadata.Owner], of key: Bytes, in namespace: String?, _ kinds: StoredKinds
+    _ owners: [ObjectMetadata.Owner], of key: Bytes, in namespace: ByteString?, _ kinds: StoredKinds
   ) -> [DependentIndex.Reference?] {
     owners.map { owner in
       guard let type = kinds.type(of: owner) else {
@@ -132,7 +132,7 @@ struct GarbageCollector: ObjectController {
     _ pass: inout ControllerPass
   ) {
     let count = index.count(of: record.key, uid: metadata.uid)
-    let finalizer: String
+    let finalizer: ByteString
     if metadata.finalizers.contains(Self.orphan) {
       if count.all > 0 { return }
       finalizer = Self.orphan

@@ -61,7 +61,7 @@ public enum ImpliedObjects {
     let accounts = ResourceType.builtIn("serviceaccounts")
     guard requiredKey.starts(with: accounts.prefix()) else { return nil }
     let rest = requiredKey.dropFirst(accounts.prefix().count)
-    let namespace = String(decoding: rest.prefix { $0 != UInt8(ascii: "/") }, as: UTF8.self)
+    let namespace = ByteString(decoding: rest.prefix { $0 != UInt8(ascii: "/") })
     let key = accounts.key(namespace: namespace, name: "default")
     guard !namespace.isEmpty, key.starts(with: requiredKey) else { return nil }
     let account = Value.object([

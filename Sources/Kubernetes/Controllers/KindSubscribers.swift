@@ -17,7 +17,7 @@ struct KindSubscribers: Sendable {
   private let entries: [Entry]
 
   init(_ kinds: ResourceTable, subscribers: (ResourceType) -> [Int]) {
-    var seen: Set<String> = []
+    var seen: Set<ByteString> = []
     let types = kinds.types.filter { seen.insert($0.storagePath).inserted }
       .map { (type: $0, prefix: $0.prefix()) }.sorted { isOrdered($0.prefix, before: $1.prefix) }
     var entries: [Entry] = []

@@ -7,10 +7,10 @@ internal import Serialization
 protocol NamespaceContent: ObjectController {
   static var type: ResourceType { get }
 
-  static var name: String { get }
+  static var name: ByteString { get }
 
   /// Creates or repairs the object in a namespace. `record` is nil if the object does not exist.
-  func complete(_ namespace: String, _ record: StoredRecord?, _ pass: inout ControllerPass)
+  func complete(_ namespace: ByteString, _ record: StoredRecord?, _ pass: inout ControllerPass)
 }
 
 extension NamespaceContent {
@@ -50,7 +50,7 @@ struct ServiceAccountController: NamespaceContent {
   static let type = ResourceType.builtIn("serviceaccounts")
   static let name = "default"
 
-  func complete(_ namespace: String, _ record: StoredRecord?, _ pass: inout ControllerPass) {
+  func complete(_ namespace: ByteString, _ record: StoredRecord?, _ pass: inout ControllerPass) {
     if record != nil { return }
     pass.create(
       Self.type, in: namespace, Value.emptyObject.withMetadata { $0["name"] = .string(Self.name) })
@@ -67,11 +67,11 @@ struct RootCertificatePublisher: NamespaceContent {
   static let name = "kube-root-ca.crt"
 
   private static let annotation = "kubernetes.io/description"
-  private let certificates: String
+  private let certificates: ByteString
 
   init(_ cluster: ClusterDescription) { certificates = cluster.rootCertificates }
 
-  func complete(_ namespace: String, _ record: StoredRecord?, _ pass: inout ControllerPass) {
+  func complete(_ namespace: ByteString, _ record: StoredRecord?, _ pass: inout ControllerPass) {
     if certificates.isEmpty { return }
     let data = Value.object(["ca.crt": .string(certificates)])
     let body = Value.object(["data": data]).withMetadata {

@@ -84,7 +84,7 @@ extension ContentDeleter {
   fileprivate func describe(with sweep: ExtensionSweep, in conditions: inout StatusConditions) {
     let failures = failures + sweep.failures
     let remaining = remaining.merging(sweep.remaining, uniquingKeysWith: +)
-    func list(_ counts: [String: Int], _ words: String) -> String {
+    func list(_ counts: [ByteString: Int], _ words: ByteString) -> ByteString {
       counts.map { "\($0.key) \(words) \($0.value) resource instances" }.sorted()
         .joined(separator: ", ")
     }

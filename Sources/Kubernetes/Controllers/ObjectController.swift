@@ -8,7 +8,7 @@ internal import Serialization
 /// can therefore continue at any point, and a failed write is retried by reconciling the object again.
 protocol ObjectController: Sendable {
   /// The controller's name for messages, followed by its aliases. They match kube-controller-manager's where possible.
-  static var names: [String] { get }
+  static var names: [ByteString] { get }
 
   /// Whether the controller does kube-apiserver's own work, and so cannot be disabled.
   static var isPartOfAPIServer: Bool { get }
@@ -52,5 +52,5 @@ struct ObservedObject {
   /// When the object changed, in seconds since 1970; nil if a scan found it.
   var changeSeconds: Int64?
 
-  var namespace: String? { type.identity(ofKey: key)?.namespace }
+  var namespace: ByteString? { type.identity(ofKey: key)?.namespace }
 }

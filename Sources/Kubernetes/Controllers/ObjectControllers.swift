@@ -17,7 +17,7 @@ public struct ObjectControllers: Sendable {
       controller.begin(&queue)
     }
 
-    var name: String { type(of: controller).names[0] }
+    var name: ByteString { type(of: controller).names[0] }
 
     mutating func observe(_ object: ObservedObject) { controller.observe(object, &queue) }
 
@@ -108,7 +108,7 @@ public struct ObjectControllers: Sendable {
   /// - Throws: the view's errors, after which this instance must be replaced.
   public mutating func reconcile(
     _ view: some StoreView, changed: [Bytes], through revision: Revision? = nil,
-    at stamp: RequestStamp, skipping busy: Set<String> = []
+    at stamp: RequestStamp, skipping busy: Set<ByteString> = []
   ) throws(StoreFailure) -> ControllerStep {
     // CRDs come first, because they determine how the other objects' keys and owner references are resolved.
     for isCRD in [true, false] {
@@ -196,7 +196,7 @@ public struct ControllerStep: Sendable {
 }
 
 public struct ControllerWrite: Sendable {
-  public var controller: String
+  public var controller: ByteString
   public var type: ResourceType
   public var write: WriteRequest
 }

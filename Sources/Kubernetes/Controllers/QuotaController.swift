@@ -26,7 +26,7 @@ struct QuotaController: ObjectController {
   /// A recount is delayed by one second per this number of objects, so that other controllers get time to run.
   private static let objectsPerSecond = 20_000
 
-  private var namespaces: [String: Namespace] = [:]
+  private var namespaces: [ByteString: Namespace] = [:]
 
   func watches(_ type: ResourceType) -> Bool { type.isCountable }
 

@@ -10,11 +10,11 @@ public struct ServerRecord: Hashable, Sendable {
   package static func key(of member: MemberID) -> Bytes { prefix + "\(member)".utf8 }
 
   /// An IP address, in canonical form.
-  public let address: String
+  public let address: ByteString
   public let port: Int64
 
   /// Returns nil for a host name, and for an unspecified, loopback or link-local address, which Endpoints must not contain.
-  public init?(address: String, port: Int64) {
+  public init?(address: ByteString, port: Int64) {
     guard let parsed = IPAddress(address), IPAddressText.endpointMessage(parsed) == nil else {
       return nil
     }

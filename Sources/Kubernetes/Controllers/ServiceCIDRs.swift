@@ -23,7 +23,7 @@ struct DefaultServiceCIDR: ObjectController {
   mutating func reconcile(_ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass)
     throws(StoreFailure)
   {
-    func object(_ cidrs: [String]) -> Value {
+    func object(_ cidrs: [ByteString]) -> Value {
       .object(["spec": .object(["cidrs": .array(cidrs.map(Value.string))])])
     }
     let type = ServiceRanges.type

@@ -31,7 +31,7 @@ struct StoredKinds: Sendable {
       + custom.values.sorted { isOrdered($0.prefix(), before: $1.prefix()) }
   }
 
-  static func name(group: String, kind: String) -> Bytes { Bytes("\(group)/\(kind)".utf8) }
+  static func name(group: ByteString, kind: ByteString) -> Bytes { Bytes("\(group)/\(kind)".utf8) }
 
   static func name(of owner: ObjectMetadata.Owner) -> Bytes {
     name(group: ResourceTable.groupAndVersion(owner.apiVersion).group, kind: owner.kind)
@@ -101,8 +101,8 @@ struct StoredKinds: Sendable {
     else { return nil }
     if let type = custom[key[...second]] { return type }
     guard key[..<first].contains(UInt8(ascii: ".")),
-      let group = String(validating: key[Self.root.count..<first], as: UTF8.self),
-      let plural = String(validating: key[(first + 1)..<second], as: UTF8.self)
+      let group = ByteString(validating: key[Self.root.count..<first]),
+      let plural = ByteString(validating: key[(first + 1)..<second])
     else { return nil }
     return Self.placeholder(group, plural, isNamespaced: key[(second + 1)...].contains(Self.slash))
   }
@@ -113,7 +113,7 @@ struct StoredKinds: Sendable {
   }
 
   private static func placeholder(
-    _ group: String, _ plural: String, isNamespaced: Bool
+    _ group: ByteString, _ plural: ByteString, isNamespaced: Bool
   ) -> ResourceType? {
     let spec: Value.Object = [
       "group": .string(group), "names": .object(["plural": .string(plural), "kind": "Unknown"]),

@@ -6,7 +6,7 @@ internal import Requests
 internal import Serialization
 
 /// Signs JSON claims. Returns nil if no signing key is available yet.
-public typealias TokenSigner = @Sendable (_ claims: Bytes) -> String?
+public typealias TokenSigner = @Sendable (_ claims: Bytes) -> ByteString?
 
 /// Populates service account token Secrets, and deletes them when their ServiceAccount is deleted.
 ///
@@ -17,7 +17,7 @@ struct StoredTokenController: ObjectController {
 
   /// Signs the tokens; nil disables the controller.
   private let signer: TokenSigner?
-  private let certificates: String
+  private let certificates: ByteString
   /// The Secret keys, by ServiceAccount key.
   private var secrets: [Bytes: Set<Bytes>] = [:]
   /// The ServiceAccount key, by Secret key.
@@ -92,7 +92,7 @@ struct StoredTokenController: ObjectController {
       })
   }
 
-  private static func encoded(_ text: String) -> Value {
-    .string(Base64.encoded(Bytes(text.utf8)))
+  private static func encoded(_ text: ByteString) -> Value {
+    .string(ByteString(Base64.encoded(Bytes(text.utf8))))
   }
 }

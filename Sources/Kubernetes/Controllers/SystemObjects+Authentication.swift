@@ -27,8 +27,8 @@ extension SystemObjects {
   private static func frontProxy(_ cluster: ClusterDescription, merging stored: Value)
     -> Value.Object
   {
-    func list(_ texts: [String]) -> Value {
-      var seen: Set<String> = []
+    func list(_ texts: [ByteString]) -> Value {
+      var seen: Set<ByteString> = []
       return .string(
         Value.array(texts.filter { seen.insert($0).inserted }.map(Value.string)).jsonText)
     }
@@ -37,7 +37,7 @@ extension SystemObjects {
     for entry in CABundle.entries(of: Bytes(stored.string("requestheader-client-ca-file").utf8)) {
       // Earlier releases published the second one, whose key they discarded.
       let isOwn = [FrontProxy.authorityName, "keelson-no-proxy"].contains(
-        where: entry.commonName.hasPrefix)
+        where: ByteString(entry.commonName).hasPrefix)
       if !isOwn, !authorities.contains(entry.pem) { authorities += entry.pem }
     }
 
@@ -45,7 +45,7 @@ extension SystemObjects {
     let storedNames = try? Value(json: Bytes(stored.string("requestheader-allowed-names").utf8))
     let names = (storedNames?.elements ?? []).compactMap(\.string) + proxy.allowedNames
     return [
-      "requestheader-client-ca-file": .string(String(decoding: authorities, as: UTF8.self)),
+      "requestheader-client-ca-file": .string(ByteString(decoding: authorities)),
       "requestheader-allowed-names": list(names.isEmpty ? [] : names + [FrontProxy.clientName]),
       "requestheader-username-headers": list(proxy.usernameHeaders + ["X-Remote-User"]),
       "requestheader-uid-headers": list(proxy.uidHeaders + ["X-Remote-Uid"]),

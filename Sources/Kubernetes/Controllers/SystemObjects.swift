@@ -11,7 +11,7 @@ struct SystemObjects: ObjectController {
 
   struct Item: Sendable {
     var type: ResourceType
-    var namespace: String?
+    var namespace: ByteString?
     var object: Value
     /// The fields that are restored if a client changes them.
     var enforced: Value?
@@ -33,7 +33,7 @@ struct SystemObjects: ObjectController {
     keys = Set(items.map(\.key) + [Self.authenticationKey] + Self.serviceKeys)
   }
 
-  private static func serviceKey(_ resource: String) -> Bytes {
+  private static func serviceKey(_ resource: ByteString) -> Bytes {
     ResourceType.builtIn(resource).key(namespace: "default", name: "kubernetes")
   }
 
@@ -89,7 +89,7 @@ struct SystemObjects: ObjectController {
 
   private static var priorityClasses: [Item] {
     let type = ResourceType.builtIn("priorityclasses")
-    func item(_ name: String, _ value: Int64, _ description: String) -> Item {
+    func item(_ name: ByteString, _ value: Int64, _ description: ByteString) -> Item {
       var object = named(name).object ?? Value.Object()
       object["value"] = .integer(value)
       object["description"] = .string(description)
@@ -109,7 +109,8 @@ struct SystemObjects: ObjectController {
   /// Returns the `kubernetes` Service with its Endpoints and EndpointSlice.
   private func service(in view: some StoreView) throws(StoreFailure) -> [Item] {
     let serviceAddress = try ServiceRanges(in: view, cluster.serviceRanges).kubernetesAddress
-    func item(_ name: String, labels: Value.Object, _ enforced: Value, _ made: Value.Object) -> Item
+    func item(_ name: ByteString, labels: Value.Object, _ enforced: Value, _ made: Value.Object)
+      -> Item
     {
       var object = enforced.object ?? Value.Object()
       for member in made.members { object[member.name] = member.value }
@@ -161,7 +162,7 @@ struct SystemObjects: ObjectController {
     ]
   }
 
-  private static func named(_ name: String) -> Value {
+  private static func named(_ name: ByteString) -> Value {
     Value.emptyObject.withMetadata { $0["name"] = .string(name) }
   }
 }

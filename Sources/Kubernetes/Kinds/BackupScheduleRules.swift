@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// The checks of Keelson's own BackupSchedule that a CRD cannot express.
 enum BackupScheduleRules {

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// The `computedDefaults` of all strategies, indexed by schema type.
 enum ComputedDefaults {
@@ -7,13 +8,13 @@ enum ComputedDefaults {
 
   /// The defaulting function of each schema type; nil for types without computed defaults.
   static let byTypeIndex: [Computation?] = {
-    var computations: [String: Computation] = [:]
+    var computations: [ByteString: Computation] = [:]
     for (name, computation) in table { computations[KubernetesSchema.fullName(name)] = computation }
     return KubernetesSchema.shared.types.map { computations[$0.name] }
   }()
 
   /// The full names of the schema types that have computed defaults.
-  static var names: [String] { table.map { KubernetesSchema.fullName($0.key) } }
+  static var names: [ByteString] { table.map { KubernetesSchema.fullName($0.key) } }
 
   private static let table = Strategies.all.flatMap { Array($0.computedDefaults) }
 }

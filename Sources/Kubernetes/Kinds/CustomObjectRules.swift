@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 
 /// Validates custom resources against their CRD, with kube-apiserver's messages.
 public struct CustomObjectRules {
@@ -16,7 +17,7 @@ public struct CustomObjectRules {
   /// Validates a pruned and defaulted custom resource. `existing` is the stored object, or nil on create.
   public static func errors(
     in object: Value, replacing existing: Value?, _ type: ResourceType, _ schema: SchemaType,
-    subresource: String? = nil
+    subresource: ByteString? = nil
   ) -> [FieldError] {
     let rules = CustomObjectRules(type: type, schema: schema, isStatus: subresource == "status")
     var content = rules.contentErrors(in: object, replacing: existing)
@@ -80,12 +81,14 @@ public struct CustomObjectRules {
   }
 
   /// Checks a field that a `Scale` shows, if it is present. `zero` has the type that the field must have.
-  private static func scaleError(in object: Value, at path: [String], zero: Value) -> FieldError? {
+  private static func scaleError(in object: Value, at path: [ByteString], zero: Value)
+    -> FieldError?
+  {
     if path.isEmpty { return nil }
-    func invalid(_ value: Value, _ rule: String) -> FieldError {
+    func invalid(_ value: Value, _ rule: ByteString) -> FieldError {
       .invalid("." + path.joined(separator: "."), value, rule)
     }
-    func mismatch(_ value: Value, _ wanted: String, depth: Int) -> FieldError {
+    func mismatch(_ value: Value, _ wanted: ByteString, depth: Int) -> FieldError {
       invalid(
         zero,
         ".\(path.prefix(depth).joined(separator: ".")) accessor error: \(GoText.text(value)) is of "

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// The constant defaults of all built-in types, indexed by schema type.
 ///
@@ -7,7 +8,7 @@ internal import Documents
 /// `defaults`, which Kubernetes sets in code and on which controllers and clients rely.
 enum DefaultTable {
   struct Entry: Sendable {
-    var field: String
+    var field: ByteString
     var fieldIndex: Int
     var value: Value
     /// Whether an explicit zero value is kept. Otherwise it is replaced by the default.
@@ -21,7 +22,7 @@ enum DefaultTable {
 
   /// The defaults of each type, sorted by field index.
   static let byTypeIndex: [[Entry]] = {
-    var special: [String: [(String, Value, Bool)]] = [:]
+    var special: [ByteString: [(ByteString, Value, Bool)]] = [:]
     for (table, isForPodsOnly) in [(table, false), (Array(PodStrategy.podOnlyDefaults), true)] {
       for (names, fields) in table {
         for name in names.split(separator: " ") {
@@ -65,7 +66,7 @@ enum DefaultTable {
   }()
 
   /// The full names of the schema types that have constant defaults.
-  static var names: [String] {
+  static var names: [ByteString] {
     (table.map(\.key) + PodStrategy.podOnlyDefaults.map(\.key)).flatMap { $0.split(separator: " ") }
       .map(KubernetesSchema.fullName).sorted()
   }

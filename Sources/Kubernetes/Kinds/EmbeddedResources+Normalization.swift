@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+internal import Primitives
 
 extension EmbeddedResources {
   /// Reduces each embedded resource's metadata to the well-formed fields of `ObjectMeta`, and drops an `apiVersion` or

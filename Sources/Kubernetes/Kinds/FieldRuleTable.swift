@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Primitives
 
 /// The `fieldRules` of all strategies.
 ///
@@ -6,8 +7,8 @@ internal import APIMachinery
 /// values.
 enum FieldRuleTable {
   /// The rules by full type name, then by field name.
-  static let byType: [String: [String: FieldRule]] = {
-    var rules: [String: [String: FieldRule]] = [:]
+  static let byType: [ByteString: [ByteString: FieldRule]] = {
+    var rules: [ByteString: [ByteString: FieldRule]] = [:]
     for (names, fields) in table {
       for name in names.split(separator: " ") { rules[KubernetesSchema.fullName(name)] = fields }
     }

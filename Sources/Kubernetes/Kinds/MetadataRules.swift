@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+internal import Primitives
 
 /// Validates that an update does not change immutable metadata.
 public enum MetadataRules {

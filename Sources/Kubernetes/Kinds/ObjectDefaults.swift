@@ -81,7 +81,7 @@ public struct ObjectDefaults {
       let quantity =
         isForComparison
         ? Quantity(text).map { "\($0.billionths)" } : Quantity.canonical(text)
-      return quantity.flatMap { isSame($0, text) ? nil : .string($0) }
+      return quantity.flatMap { $0 == text ? nil : .string($0) }
     case (.quantity, .integer), (.quantity, .number):
       let text = Value.string(value.jsonText)
       return changed(text, flatType) ?? text
@@ -93,7 +93,7 @@ public struct ObjectDefaults {
       return Timestamp(clamping: text).map { .string($0.microText) }
     case (.bytes, .string(let text)):
       let bytes = Base64.unbroken(text)
-      return isSame(bytes, text) ? nil : .string(bytes)
+      return bytes == text ? nil : .string(bytes)
     default: return nil
     }
   }
@@ -149,7 +149,7 @@ public struct ObjectDefaults {
       }
       guard let fieldIndex = contents.fieldIndex(of: object.members, at: index, from: &next) else {
         let name = object.members[index].name
-        let following = contents.fields.firstIndex { isOrdered(name, before: $0.name) } ?? .max
+        let following = contents.fields.firstIndex { name < $0.name } ?? .max
         add(defaults, &nextDefault, before: following, to: &members, index)
         members.keep(index)
         continue

@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+internal import Primitives
 
 /// The validation that kube-apiserver applies to objects beyond their schema. Every writer of objects uses it.
 public enum ObjectRules {

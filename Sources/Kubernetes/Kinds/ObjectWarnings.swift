@@ -1,11 +1,12 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 
 /// The `Warning` headers of a write.
 public enum ObjectWarnings {
   /// Returns the warnings for writing an object. `old` is nil on create.
   public static func texts(for object: Value, replacing old: Value?, _ type: ResourceType)
-    -> [String]
+    -> [ByteString]
   {
     if type.isCustom { return finalizerWarnings(for: object, replacing: old) }
     let strategy = type.strategy
@@ -14,7 +15,7 @@ public enum ObjectWarnings {
     {
       return []
     }
-    var warnings: [String] = []
+    var warnings: [ByteString] = []
     if old == nil, let use = strategy.useOfNameInDNS {
       let messages = NameRules.errorMessages(label: object.string("metadata", "name"))
       if !messages.isEmpty {
@@ -26,11 +27,11 @@ public enum ObjectWarnings {
     warnings += strategy.warnings(for: object, replacing: old)
     guard let (pod, path) = PodTemplates.pod(in: object) else { return warnings }
     return warnings + PodTemplates.warnings(forSpec: pod["spec"] ?? .emptyObject, path, object)
-      + PodTemplates.duplicateWarnings(in: object).map(\.description)
+      + PodTemplates.duplicateWarnings(in: object)
   }
 
   /// Warns about the new finalizers of a custom resource that have no domain prefix.
-  private static func finalizerWarnings(for object: Value, replacing old: Value?) -> [String] {
+  private static func finalizerWarnings(for object: Value, replacing old: Value?) -> [ByteString] {
     let known: [Value] =
       ["orphan", "foregroundDeletion", "kubernetes"] + (old?.list("metadata", "finalizers") ?? [])
     let added = Set(object.list("metadata", "finalizers")).subtracting(known).compactMap(\.string)

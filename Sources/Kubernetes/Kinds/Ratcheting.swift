@@ -1,4 +1,5 @@
 public import APIMachinery
+internal import Primitives
 
 extension [FieldError] {
   /// Drops the errors of an update that the stored object has too, so that an object which was stored under laxer rules
@@ -6,7 +7,7 @@ extension [FieldError] {
   /// - Parameter stored: validates the stored object. It runs only if there are errors.
   public func ratcheted(by stored: () -> [FieldError]) -> [FieldError] {
     if isEmpty { return self }
-    func key(_ error: FieldError) -> [String] {
+    func key(_ error: FieldError) -> [ByteString] {
       FieldError.steps(of: error.field).filter { Int($0) == nil } + [error.message]
     }
     var known = Dictionary(stored().map { (key($0), 1) }, uniquingKeysWith: +)

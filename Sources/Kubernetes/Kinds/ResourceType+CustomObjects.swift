@@ -13,7 +13,7 @@ extension ResourceType {
   }
 
   /// Converts a custom resource without a webhook: it changes the `apiVersion`, and prunes what that version lacks.
-  public func relabeled(_ object: Value, as apiVersion: String) -> Value {
+  public func relabeled(_ object: Value, as apiVersion: ByteString) -> Value {
     if object["apiVersion"]?.string == apiVersion { return object }
     let object = object.with("apiVersion", .string(apiVersion))
     guard conversion == nil, let schema = schemas[apiVersion]?.structural else { return object }
@@ -22,7 +22,7 @@ extension ResourceType {
 
   /// Returns true if reading a stored custom resource in a version changes nothing but its `apiVersion`. Cost: one pass
   /// over the bytes for each of the two versions.
-  public func isNormalized(stored bytes: Bytes, in apiVersion: String) -> Bool {
+  public func isNormalized(stored bytes: Bytes, in apiVersion: ByteString) -> Bool {
     guard let own = Self.apiVersion(ofStored: bytes),
       storedSchema(own)?.leavesUnchanged(json: bytes) != false
     else { return false }
@@ -31,15 +31,15 @@ extension ResourceType {
   }
 
   /// Returns the `apiVersion` of stored JSON without decoding the rest. It is usually the first member.
-  public static func apiVersion(ofStored bytes: Bytes) -> String? {
+  public static func apiVersion(ofStored bytes: Bytes) -> ByteString? {
     var scanner = JSONScanner(bytes, in: bytes.indices)
-    var apiVersion: String?
+    var apiVersion: ByteString?
     _ = scanner.skipMembers { scanner, name in
       let start = scanner.offset
       guard scanner.skipValue() else { return false }
-      guard isSame("apiVersion", bytes.span, name) else { return true }
+      guard "apiVersion".equals(bytes.span, in: name) else { return true }
       if bytes[start] == UInt8(ascii: "\"") {
-        apiVersion = String(decoding: bytes[start + 1..<scanner.offset - 1], as: UTF8.self)
+        apiVersion = ByteString(decoding: bytes[start + 1..<scanner.offset - 1])
       }
       return false
     }
@@ -47,7 +47,7 @@ extension ResourceType {
   }
 
   /// Without a webhook, an object of a version that the CRD no longer has is read as one of the storage version.
-  private func storedSchema(_ apiVersion: String) -> StructuralSchema? {
+  private func storedSchema(_ apiVersion: ByteString) -> StructuralSchema? {
     (schemas[apiVersion] ?? (conversion == nil ? schemas[storageVersion] : nil))?.structural
   }
 }

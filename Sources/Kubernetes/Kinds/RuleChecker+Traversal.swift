@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 extension RuleChecker {
   /// Validates an object's metadata and, for a built-in kind, its fields.
@@ -17,7 +18,7 @@ extension RuleChecker {
   }
 
   /// Applies the tables' rules for a schema type, such as `core.v1.Container`, to a value that the traversal skips.
-  mutating func check(_ value: Value?, as name: Substring) {
+  mutating func check(_ value: Value?, as name: ByteSubstring) {
     guard let type = Schema.type(named: KubernetesSchema.fullName(name)) else {
       fatalError("the schema has no type \(name)")
     }
@@ -88,7 +89,7 @@ extension RuleChecker {
 extension Value.Object {
   /// Returns the value of a present field, given its bit and the mask of all present fields.
   @inline(__always)
-  fileprivate func value(of name: String, _ bit: UInt64, among present: UInt64) -> Value? {
+  fileprivate func value(of name: ByteString, _ bit: UInt64, among present: UInt64) -> Value? {
     // Without unknown members, the member's index is the number of present fields before it.
     count == present.nonzeroBitCount
       ? members[(present & (bit &- 1)).nonzeroBitCount].value : self[name]

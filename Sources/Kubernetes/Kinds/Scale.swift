@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 
 /// The `scale` subresource: an object's desired and current replica counts.
 public enum Scale {
@@ -22,7 +23,7 @@ public enum Scale {
     ])
   }
 
-  private static func selector(of object: Value, _ paths: ScalePaths) -> String {
+  private static func selector(of object: Value, _ paths: ScalePaths) -> ByteString {
     if let path = paths.selector { return object.value(at: path)?.string ?? "" }
     let selector = object[path: "spec", "selector"]
     // A ReplicationController's selector is a plain map of labels.
@@ -38,7 +39,7 @@ public enum Scale {
 
   /// Returns the object with the replica count of a `Scale`.
   public static func applied(
-    _ scale: Value, to object: Value, _ paths: ScalePaths, name: String
+    _ scale: Value, to object: Value, _ paths: ScalePaths, name: ByteString
   ) throws(APIError) -> Value {
     let replicas = scale.number("spec", "replicas")
     if replicas < 0 {

@@ -1,10 +1,12 @@
 public import APIMachinery
 internal import Documents
+public import Primitives
 
 extension SelectableField {
   /// Returns the field that a selector names.
   /// - Throws: `BadRequest` with kube-apiserver's message, if the kind does not support the field.
-  public static func named(_ name: String, of type: ResourceType, version: String) throws(APIError)
+  public static func named(_ name: ByteString, of type: ResourceType, version: ByteString)
+    throws(APIError)
     -> SelectableField
   {
     let fields = type.strategy.selectableFields(in: type.apiVersion(version))

@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 
 /// The fields that the server, not the client, sets.
 public enum ServerFields {

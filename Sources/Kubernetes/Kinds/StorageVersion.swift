@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 
 /// Converts built-in objects between API versions.
 ///
@@ -7,7 +8,7 @@ public import Documents
 /// stay in its own version.
 public enum StorageVersion {
   /// Converts an object to another version, or returns it unchanged if there is no such conversion.
-  public static func converted(_ object: Value, to apiVersion: String) -> Value {
+  public static func converted(_ object: Value, to apiVersion: ByteString) -> Value {
     if object["apiVersion"]?.string == apiVersion { return object }
     return switch (object["kind"]?.string, object["apiVersion"]?.string, apiVersion) {
     case ("Event", "events.k8s.io/v1", "v1"): coreEvent(object)
@@ -24,14 +25,14 @@ public enum StorageVersion {
   }
 
   /// The kinds that have the same fields in all supported versions.
-  static let unchanged: Set<String> = [
+  static let unchanged: Set<ByteString> = [
     "ClusterTrustBundle", "DeviceTaintRule", "LeaseCandidate", "MutatingAdmissionPolicy",
     "MutatingAdmissionPolicyBinding",
   ]
 
   /// Returns a kind's schema in a version. A kind in `unchanged` falls back to the schema of another version.
   public static func schema(
-    of type: ResourceType, _ apiVersion: String, in schema: Schema
+    of type: ResourceType, _ apiVersion: ByteString, in schema: Schema
   ) -> SchemaType? {
     if let own = schema.type(apiVersion: apiVersion, kind: type.kind) { return own }
     guard unchanged.contains(type.kind) else { return nil }
@@ -39,11 +40,11 @@ public enum StorageVersion {
       .compactMap { schema.type(apiVersion: type.apiVersion($0), kind: type.kind) }.first
   }
 
-  private static func group(_ apiVersion: String) -> String {
+  private static func group(_ apiVersion: ByteString) -> ByteString {
     ResourceTable.groupAndVersion(apiVersion).group
   }
 
-  private static func renamed(_ object: Value, to apiVersion: String) -> Value {
+  private static func renamed(_ object: Value, to apiVersion: ByteString) -> Value {
     guard case .object(var object) = object else { return object }
     object["apiVersion"] = .string(apiVersion)
     return .object(object)
@@ -56,7 +57,7 @@ public enum StorageVersion {
       case .object(var crd) = object, case .object(var spec)? = object["spec"]
     else { return object }
     crd["apiVersion"] = "apiextensions.k8s.io/v1"
-    let shared: [(name: String, value: Value?)] = [
+    let shared: [(name: ByteString, value: Value?)] = [
       ("schema", spec["validation"]), ("subresources", spec["subresources"]),
       ("additionalPrinterColumns", spec["additionalPrinterColumns"]),
       ("selectableFields", spec["selectableFields"]),
@@ -113,7 +114,7 @@ public enum StorageVersion {
       renamed(event, Dictionary(uniqueKeysWithValues: names)), to: "events.k8s.io/v1")
   }
 
-  private static func renamed(_ value: Value, _ names: [String: String]) -> Value {
+  private static func renamed(_ value: Value, _ names: [ByteString: ByteString]) -> Value {
     guard case .object(var object) = value else { return value }
     for (old, new) in names {
       guard let member = object[old], object[new] == nil else { continue }

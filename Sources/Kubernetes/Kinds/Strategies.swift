@@ -1,5 +1,6 @@
 public import APIMachinery
 internal import Documents
+internal import Primitives
 
 enum Strategies {
   static let all: [any ResourceStrategy] = [
@@ -63,7 +64,7 @@ extension ResourceType {
 
 /// The strategy for kinds without specific behaviour. It also holds the rules of the `meta.v1` types.
 private struct DefaultStrategy: ResourceStrategy {
-  var kinds: [String] { [] }
+  var kinds: [ByteString] { [] }
 
   var fieldRules: FieldRules {
     [
@@ -78,7 +79,7 @@ private struct DefaultStrategy: ResourceStrategy {
 
 /// The strategy for all custom resources, whose defaults, validation, selectors and columns come from their CRD.
 private struct CustomResourceStrategy: ResourceStrategy {
-  var kinds: [String] { [] }
+  var kinds: [ByteString] { [] }
   var generation: GenerationPolicy { .countsChanges }
   var allowsUnconditionalUpdate: Bool { false }
   var finalizerDomains: FinalizerDomains { .optional }

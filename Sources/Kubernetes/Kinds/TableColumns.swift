@@ -1,11 +1,12 @@
 public import APIMachinery
 internal import Documents
+public import Primitives
 
 /// The columns and cells of a resource's `Table` response.
 public enum TableColumns {
   /// Returns the columns of a version, or by default those of the most preferred version that declares any.
   public static func definitions(
-    _ type: ResourceType, version: String? = nil
+    _ type: ResourceType, version: ByteString? = nil
   ) -> [ResourceColumn] {
     let declared =
       version.map { type.columns[$0] } ?? type.versions.lazy.compactMap { type.columns[$0] }.first
@@ -22,7 +23,7 @@ public enum TableColumns {
   }
 
   /// Returns the cell of a built-in kind's column; nil if no strategy fills it.
-  public static func builtInCell(_ title: String, of type: ResourceType) -> Cell? {
+  public static func builtInCell(_ title: ByteString, of type: ResourceType) -> Cell? {
     if let cell = type.strategy.cells[title] { return cell }
     return switch title {
     case "Name": { object, _ in object.string("metadata", "name") }
@@ -33,7 +34,7 @@ public enum TableColumns {
   }
 
   /// Returns the cell of a CRD's printer column. The cell is empty if the JSONPath matches nothing.
-  private static func customCell(_ path: String, _ kind: ResourceColumn.Kind) -> Cell {
+  private static func customCell(_ path: ByteString, _ kind: ResourceColumn.Kind) -> Cell {
     guard let path = try? JSONPath(relaxed: path) else { return { _, _ in "" } }
     return { object, context in
       guard let found = try? path.find(object).first?.first else { return "" }
@@ -43,7 +44,7 @@ public enum TableColumns {
         guard Timestamp.seconds(text) != nil else { return "<invalid>" }
         return context.age(found)
       case (.integer, .number(let number)):
-        return Int64(exactly: number.rounded(.towardZero)).map(String.init) ?? ""
+        return Int64(exactly: number.rounded(.towardZero)).map(ByteString.init) ?? ""
       case (.integer, .integer), (.number, .integer), (.number, .number), (.boolean, .bool):
         return GoText.text(found)
       case (.string, .array), (.string, .object): return found.jsonText

@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// The validation rules of one schema type. It is a class so that traversing an object copies no rules.
 final class TypeRules: Sendable {
   struct Field: Sendable {
-    let name: String
+    let name: ByteString
     let rule: FieldRule
     /// The field's bit in the mask of `SchemaFields.bits`.
     let bit: UInt64
@@ -14,13 +15,13 @@ final class TypeRules: Sendable {
   let fields: [Field]
   let crossField: TypeCheck?
   /// The fields whose types have rules at any depth.
-  let children: [(name: String, type: FieldType, bit: UInt64)]
+  let children: [(name: ByteString, type: FieldType, bit: UInt64)]
   /// Whether errors in nested types are reported before those of the type's own fields.
   let reportsChildrenFirst: Bool
 
   private init(
     _ fields: [Field], _ crossField: TypeCheck?,
-    children: [(name: String, type: FieldType, bit: UInt64)], reportsChildrenFirst: Bool
+    children: [(name: ByteString, type: FieldType, bit: UInt64)], reportsChildrenFirst: Bool
   ) {
     self.fields = fields
     self.crossField = crossField
@@ -32,7 +33,7 @@ final class TypeRules: Sendable {
   static let byTypeIndex: [TypeRules?] = {
     let types = KubernetesSchema.shared.types
     let tables = FieldRuleTable.byType
-    var crossField: [String: TypeCheck] = [:]
+    var crossField: [ByteString: TypeCheck] = [:]
     for (names, rule) in crossFieldTable {
       let check = TypeCheck(body: rule)
       for name in names.split(separator: " ") {
@@ -57,7 +58,7 @@ final class TypeRules: Sendable {
   private static let crossFieldTable = Strategies.all.flatMap { Array($0.typeRules) }
 
   /// The full names of the types that have cross-field rules.
-  static var names: [String] {
+  static var names: [ByteString] {
     crossFieldTable.flatMap { $0.key.split(separator: " ") }.map(KubernetesSchema.fullName)
   }
 
@@ -74,8 +75,8 @@ final class TypeRules: Sendable {
   }
 
   /// Combines the schema's constraints on a type's fields with the strategies' `fieldRules`.
-  private static func own(_ type: SchemaFields, _ table: [String: FieldRule]) -> [Field] {
-    var rules: [(name: String, rule: FieldRule)] = []
+  private static func own(_ type: SchemaFields, _ table: [ByteString: FieldRule]) -> [Field] {
+    var rules: [(name: ByteString, rule: FieldRule)] = []
     for field in type.writtenFields {
       let special = table[field.name]
       if case .custom? = special { continue }
@@ -102,7 +103,7 @@ final class TypeRules: Sendable {
 
 extension SchemaFields {
   /// Returns the field's bit in the mask of `bits(of:)`.
-  fileprivate func bit(of name: String) -> UInt64 {
+  fileprivate func bit(of name: ByteString) -> UInt64 {
     guard let index = fieldIndex(of: name), index < 64 else {
       fatalError("\(self.name) has no field \(name), or more than bits")
     }

@@ -1,6 +1,7 @@
 public import APIMachinery
 public import Admission
 internal import Documents
+internal import Primitives
 public import Serialization
 
 extension NamespaceQuotas {

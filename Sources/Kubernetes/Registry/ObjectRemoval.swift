@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Documents
 internal import Kinds
+internal import Primitives
 internal import Requests
 internal import Serialization
 
@@ -37,7 +38,7 @@ struct ObjectRemoval: Sendable {
   }
 
   private func checkPreconditions(_ object: Value) throws(APIError) {
-    func conflict(_ message: String) -> APIError {
+    func conflict(_ message: ByteString) -> APIError {
       // kube-apiserver names the kind here, but the resource in other conflicts.
       let group = target.type.group
       let title = target.type.kind + (group.isEmpty ? "" : ".\(group)")

@@ -21,7 +21,7 @@ extension ObjectUpdate {
     }
     new = try withManagedFields(new, replacing: old)
     let bytes = try target.encoded(new, replacing: stored)
-    var warnings: [String] = []
+    var warnings: [ByteString] = []
     if admission.needsSlowAdmission(.update) {
       let record = StoredRecord(key: current.key, value: bytes, modRevision: current.modRevision)
       let before = part(of: try target.read(current, readAs: stored))

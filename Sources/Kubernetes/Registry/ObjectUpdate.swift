@@ -10,7 +10,7 @@ internal import Serialization
 /// Computes the store transaction and the response for updating an object or one of its subresources.
 struct ObjectUpdate: Sendable {
   var target: WriteTarget
-  var subresource: String?
+  var subresource: ByteString?
   var admission: AdmissionChain
   var allocator: ServiceAllocator?
   /// Whether to skip the write if the object is unchanged, even if its stored encoding would differ.

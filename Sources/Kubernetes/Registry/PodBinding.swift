@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 internal import Requests
 internal import Serialization
 
@@ -41,7 +42,7 @@ struct PodBinding: Sendable {
   }
 
   /// Returns why the pod cannot be bound, or nil if it can.
-  private func conflictReason(_ pod: Value) -> String? {
+  private func conflictReason(_ pod: Value) -> ByteString? {
     if pod[path: "metadata", "deletionTimestamp"] != nil {
       return "pod \(target.name) is being deleted, cannot be assigned to a host"
     }
@@ -51,7 +52,7 @@ struct PodBinding: Sendable {
       ? nil : "pod \(target.name) has non-empty .spec.schedulingGates"
   }
 
-  private func bound(_ pod: Value, to node: String) -> Value {
+  private func bound(_ pod: Value, to node: ByteString) -> Value {
     let condition: Value = .object([
       "type": "PodScheduled", "status": "True", "lastTransitionTime": target.time,
     ])

@@ -133,7 +133,9 @@ struct PodEviction: Sendable {
     return status.with("conditions", .array(others + [condition]))
   }
 
-  private func tooManyRequests(_ cause: String, retryAfterSeconds seconds: Int64 = 0) -> APIError {
+  private func tooManyRequests(_ cause: ByteString, retryAfterSeconds seconds: Int64 = 0)
+    -> APIError
+  {
     var details = APIError.Details()
     details.causes = [FieldError(.disruptionBudget, "", cause)]
     details.retryAfterSeconds = seconds

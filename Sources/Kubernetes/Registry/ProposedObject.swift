@@ -3,6 +3,7 @@ internal import Documents
 internal import Encoding
 internal import FieldManager
 internal import Kinds
+internal import Primitives
 internal import Requests
 internal import Serialization
 
@@ -11,10 +12,10 @@ struct ProposedObject: Sendable {
   var object: Value
   /// For server-side apply, the whole object with its new managed fields.
   var applied: Value?
-  var warnings: [String] = []
+  var warnings: [ByteString] = []
 
   init(_ body: Value) {
-    var warnings: [String] = []
+    var warnings: [ByteString] = []
     object = Self.withDistinctOwners(body, warnings: &warnings)
     self.warnings = warnings
   }
@@ -33,7 +34,7 @@ struct ProposedObject: Sendable {
 
   /// Removes owner references that equal an earlier one, and warns about them.
   static func withDistinctOwners(
-    _ object: Value, after event: String = "", warnings: inout [String]
+    _ object: Value, after event: ByteString = "", warnings: inout [ByteString]
   ) -> Value {
     let owners = object.list("metadata", "ownerReferences")
     if owners.count < 2 { return object }
@@ -64,7 +65,7 @@ struct ProposedObject: Sendable {
       object = patched
       return
     }
-    func invalidPatch(_ message: String) -> APIError {
+    func invalidPatch(_ message: ByteString) -> APIError {
       let text = Self.text(of: patched, after: patch, schema)
       return .invalid(
         group: "", kind: "", name: "",
@@ -112,16 +113,16 @@ struct ProposedObject: Sendable {
   /// patched object with the keys of the patched maps sorted.
   private static func text(
     of patched: Value, after patch: ObjectPatch, _ schema: SchemaType
-  ) -> String {
+  ) -> ByteString {
     if patch.kind == .strategic { return GoText.text(patch.body) }
     var json = TextBuffer()
     ValueJSON.append(patched, .structure(schema), sorted: patch.changedMaps, to: &json)
-    return String(decoding: json.bytes, as: UTF8.self)
+    return ByteString(decoding: json.bytes)
   }
 
   /// Performs a server-side apply. `old` is nil if the object does not exist.
   init(
-    applying patch: ObjectPatch, to old: Value?, _ subresource: String?, _ target: WriteTarget
+    applying patch: ObjectPatch, to old: Value?, _ subresource: ByteString?, _ target: WriteTarget
   ) throws(APIError) {
     let options = target.options
     let paths = subresource == "scale" ? target.type.scalePaths(in: target.version) : nil

@@ -10,7 +10,7 @@ extension ServiceAllocator {
   struct IPAddressEntry: Sendable {
     var revision: Revision
     /// The parent Service as `NAMESPACE/NAME`; nil if the parent is not a Service.
-    var service: String?
+    var service: ByteString?
     /// The time, in seconds since 1970, after which an IPAddress without its Service counts as orphaned.
     var end: Int64
   }
@@ -44,10 +44,12 @@ extension ServiceAllocator {
     ipAddresses = ipAddresses.filter { keys.contains(Self.key(of: $0.key)) }
   }
 
-  private static func key(of address: String) -> Bytes { type.key(namespace: nil, name: address) }
+  private static func key(of address: ByteString) -> Bytes {
+    type.key(namespace: nil, name: address)
+  }
 
   /// Whether an address is allocated, or reserved by an IPAddress object for something other than the target Service.
-  func isTaken(_ address: String, for target: WriteTarget) -> Bool {
+  func isTaken(_ address: ByteString, for target: WriteTarget) -> Bool {
     if allocatedAddresses.contains(address) { return true }
     guard let entry = ipAddresses[address] else { return false }
     guard let service = entry.service else { return true }
@@ -57,7 +59,7 @@ extension ServiceAllocator {
 
   /// Returns the writes that create the IPAddress objects for a Service's new ClusterIPs.
   func creations(
-    of addresses: Set<String>, for service: Value, at stamp: RequestStamp
+    of addresses: Set<ByteString>, for service: Value, at stamp: RequestStamp
   ) -> [RelatedRecord] {
     addresses.sorted().enumerated().map { index, address in
       let object: Value = .object([
@@ -87,7 +89,7 @@ extension ServiceAllocator {
   }
 
   /// Returns the writes that delete the IPAddress objects of released ClusterIPs.
-  static func removals(of addresses: Set<String>) -> [RelatedRecord] {
+  static func removals(of addresses: Set<ByteString>) -> [RelatedRecord] {
     addresses.sorted().map { RelatedRecord(removing: key(of: $0)) }
   }
 }

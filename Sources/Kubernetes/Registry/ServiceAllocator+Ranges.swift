@@ -6,7 +6,7 @@ public import Serialization
 /// The ClusterIPs and NodePorts of a Service.
 public struct ServiceAllocations: Hashable, Sendable {
   /// The ClusterIPs, in canonical form.
-  public var addresses: Set<String> = []
+  public var addresses: Set<ByteString> = []
   public var ports: Set<Int64> = []
 
   public init() {}
@@ -155,12 +155,12 @@ extension ServiceAllocator {
     ports.filter(self.ports.contains).map { Int($0 - self.ports.lowerBound) }
   }
 
-  static func text(_ ports: ClosedRange<Int64>) -> String {
+  static func text(_ ports: ClosedRange<Int64>) -> ByteString {
     "\(ports.lowerBound)-\(ports.upperBound)"
   }
 
   private func add(
-    _ key: Bytes, _ range: String, _ number: Bytes, _ stamp: RequestStamp,
+    _ key: Bytes, _ range: ByteString, _ number: Bytes, _ stamp: RequestStamp,
     to related: inout [RelatedRecord]
   ) {
     guard let state = rangeStates[key] else { return }
@@ -168,7 +168,7 @@ extension ServiceAllocator {
     let record: Value = .object([
       "apiVersion": "v1", "kind": "RangeAllocation",
       "metadata": .object(["uid": .string(stamp.uniqueIdentifier)]),
-      "range": .string(range), "data": .string(Base64.encoded(number)),
+      "range": .string(range), "data": .string(ByteString(Base64.encoded(number))),
     ])
     guard let encoded = try? ObjectCodec.encode(record, as: .protobuf) else {
       fatalError("the schema has no RangeAllocation")

@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+internal import Primitives
 internal import Requests
 public import Serialization
 

@@ -11,7 +11,7 @@ public import Serialization
 public struct ServiceAllocator: Sendable {
   struct AddressRange: Sendable {
     /// The range in CIDR notation.
-    let text: String
+    let text: ByteString
     let range: IPRange
     /// The key of the range's RangeAllocation record.
     let key: Bytes
@@ -26,15 +26,15 @@ public struct ServiceAllocator: Sendable {
   public var ports: ClosedRange<Int64> { configuration.ports }
   private(set) var recordedPorts = AllocationBitmap()
   /// The ClusterIPs of all Services, in canonical form.
-  private(set) var allocatedAddresses: Set<String> = []
+  private(set) var allocatedAddresses: Set<ByteString> = []
   private(set) var allocatedPorts: Set<Int64> = []
   /// The known IPAddress objects, by address.
-  var ipAddresses: [String: IPAddressEntry] = [:]
+  var ipAddresses: [ByteString: IPAddressEntry] = [:]
   /// The preconditions on the records at `rangeKeys` for the next allocation.
   public var rangeStates: [Bytes: RecordState] = [:]
 
   /// Creates an empty allocator. `ranges` holds one IPv4 or IPv6 CIDR, or one of each.
-  public init(ranges: [String], ports: ClosedRange<Int64> = ServiceRanges.defaultPorts) {
+  public init(ranges: [ByteString], ports: ClosedRange<Int64> = ServiceRanges.defaultPorts) {
     self.init(ServiceRanges(ranges, ports: ports))
   }
 
@@ -174,7 +174,7 @@ public struct ServiceAllocator: Sendable {
   }
 
   /// Returns errors for the IP families that have no range. A configuration that an update leaves alone stays valid.
-  private func unconfigured(_ families: [String], of spec: Value.Object, _ old: Value?)
+  private func unconfigured(_ families: [ByteString], of spec: Value.Object, _ old: Value?)
     -> [FieldError]
   {
     let policy = spec["ipFamilyPolicy"]
@@ -216,7 +216,7 @@ public struct ServiceAllocator: Sendable {
     if let port = named(spec["healthCheckNodePort"]) { reserved.insert(port) }
     /// Maps each NodePort assigned so far to its Service port.
     var taken: [Int64: Int64] = [:]
-    func errorMessage(about port: Int64) -> String? {
+    func errorMessage(about port: Int64) -> ByteString? {
       if !ports.contains(port) {
         return "provided port is not in the valid range. The range of valid ports is "
           + Self.text(ports)
@@ -267,7 +267,7 @@ public struct ServiceAllocator: Sendable {
 
   // MARK: Free addresses and ports
 
-  private static func family(_ range: IPRange) -> String {
+  private static func family(_ range: IPRange) -> ByteString {
     range.address.isVersion6 ? "IPv6" : "IPv4"
   }
 
@@ -287,12 +287,12 @@ public struct ServiceAllocator: Sendable {
 
   /// Returns the first free address after a random one, so that addresses are not reused soon. It searches only the
   /// start of a large range, and skips the first and last address of the searched part.
-  private func freeAddress(in range: IPRange, _ target: WriteTarget) -> String? {
+  private func freeAddress(in range: IPRange, _ target: WriteTarget) -> ByteString? {
     let rest = range.address.bitCount - range.length
     let wanted = max(Self.addressesMin, 4 * allocatedAddresses.count)
     let count = rest > 30 ? wanted : min(wanted, 1 << rest)
     guard count > 2 else { return nil }
-    func free(_ isFree: (String) -> Bool) -> String? {
+    func free(_ isFree: (ByteString) -> Bool) -> ByteString? {
       Self.free(of: count - 2, reserving: 16, atMost: 256, target.stamp) { offset in
         var address = range.network
         address.bits += 1 + UInt128(offset)

@@ -7,16 +7,16 @@ public import Serialization
 public struct ServiceRanges: Hashable, Sendable {
   /// The values of `--service-cluster-ip-range` and `--service-node-port-range`, if they are given.
   public struct Flags: Hashable, Sendable {
-    public var cidrs: [String] = []
+    public var cidrs: [ByteString] = []
     public var ports: ClosedRange<Int64>?
 
     public init() {}
   }
 
   /// One IPv4 or IPv6 CIDR, or one of each. They determine the cluster's IP families, and the first is the primary one.
-  public let defaults: [String]
+  public let defaults: [ByteString]
   /// The CIDRs that addresses are allocated from, in order.
-  public let usable: [String]
+  public let usable: [ByteString]
   public let ports: ClosedRange<Int64>
 
   /// kubeadm's default.
@@ -28,7 +28,7 @@ public struct ServiceRanges: Hashable, Sendable {
   public static let recordKeys =
     ServiceAllocator.addressKeys + [ServiceAllocator.portsKey, type.prefix()]
 
-  init(_ cidrs: [String], ports: ClosedRange<Int64>) {
+  init(_ cidrs: [ByteString], ports: ClosedRange<Int64>) {
     (defaults, usable, self.ports) = (cidrs, cidrs, ports)
   }
 
@@ -55,14 +55,14 @@ public struct ServiceRanges: Hashable, Sendable {
   }
 
   /// The ClusterIP of the `kubernetes` Service: the first address of the primary range.
-  public var kubernetesAddress: String {
+  public var kubernetesAddress: ByteString {
     guard var address = IPRange(defaults[0])?.network else { return "" }
     address.bits += 1
     return address.text
   }
 
   /// Returns the well-formed CIDRs of a ServiceCIDR.
-  public static func cidrs(of object: Value) -> [String] {
+  public static func cidrs(of object: Value) -> [ByteString] {
     object.list("spec", "cidrs").compactMap(\.string).filter { IPRange($0) != nil }
   }
 

@@ -17,7 +17,7 @@ public struct WritePlan: Sendable {
   /// The change to the store. It applies only if the object's record has not changed since planning.
   public var change: Change
   public var status = 200
-  public var warnings: [String] = []
+  public var warnings: [ByteString] = []
   /// Whether the object is removed, or would be without dry run.
   public var removesObject = false
   /// Other records that the plan depends on, as preconditions or as writes in the same transaction.
@@ -37,7 +37,7 @@ public struct WritePlan: Sendable {
   /// Whether the response is an object instead of a `Status`.
   private var isObject = true
 
-  init(_ change: Change, response object: Value, status: Int = 200, warnings: [String] = []) {
+  init(_ change: Change, response object: Value, status: Int = 200, warnings: [ByteString] = []) {
     self.change = change
     self.object = object
     self.status = status
@@ -47,7 +47,7 @@ public struct WritePlan: Sendable {
   /// Creates a plan that responds with `object`. The fields that responses never omit are added on demand.
   init(
     _ change: Change, unfinished object: Value, _ target: WriteTarget, status: Int = 200,
-    warnings: [String] = []
+    warnings: [ByteString] = []
   ) {
     self.init(change, response: object, status: status, warnings: warnings)
     completionSchema = target.responseSchema
@@ -105,7 +105,7 @@ public struct WritePlan: Sendable {
     guard isObject, change != .none, case .object(var body) = object,
       case .object(var metadata)? = body["metadata"]
     else { return object }
-    metadata["resourceVersion"] = .string(String(revision.rawValue))
+    metadata["resourceVersion"] = .string(ByteString(revision.rawValue))
     body["metadata"] = .object(metadata)
     return .object(body)
   }

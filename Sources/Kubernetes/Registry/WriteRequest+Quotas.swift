@@ -1,18 +1,19 @@
 public import APIMachinery
 internal import Admission
 internal import FieldManager
+public import Primitives
 internal import Requests
 
 extension WriteRequest {
   public var type: ResourceType { target.type }
 
-  var namespace: String? { target.namespace }
+  var namespace: ByteString? { target.namespace }
 
   /// Whether the write stores recomputed usage in a ResourceQuota's status.
   public var isQuotaRecount: Bool { quotaCounter != nil }
 
   /// Returns the namespace whose quotas may apply, or nil if none do. `exists` tells whether the object is stored.
-  public func quotaNamespace(exists: Bool) -> String? {
+  public func quotaNamespace(exists: Bool) -> ByteString? {
     if quotaCounter != nil { return namespace }
     if verb == .review || verb == .connect { return nil }
     let isNew = verb == .create ? subresource == nil : mayCreate && !exists

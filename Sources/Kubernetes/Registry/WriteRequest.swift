@@ -32,7 +32,7 @@ public struct WriteRequest: Sendable {
 
   let verb: Verb
   private(set) var target: WriteTarget
-  let subresource: String?
+  let subresource: ByteString?
   let body: Value?
   let patch: ObjectPatch?
   /// For `review`, the step between mutating and validating admission.
@@ -42,7 +42,7 @@ public struct WriteRequest: Sendable {
   /// The previous manifest, for an object that is too large for the last-applied annotation.
   package var previouslyApplied: Value?
   /// The `generateName` prefix; nil unless the name was generated.
-  private let generateName: String?
+  private let generateName: ByteString?
   public var settings = AdmissionSettings()
   public var policies = AdmissionPolicies()
   public var policyAuthorizer: PolicyAuthorizer?
@@ -74,8 +74,8 @@ public struct WriteRequest: Sendable {
   /// Creates a request. `version`, `namespace`, `name` and `subresource` come from the URL path, so `name` is empty on
   /// create. `body` must be of the kind that `ObjectBody.bodyKind` returns.
   public init(
-    _ verb: Verb, type: ResourceType, version: String, namespace: String?, name: String,
-    subresource: String? = nil, body: Value? = nil, patch: ObjectPatch? = nil,
+    _ verb: Verb, type: ResourceType, version: ByteString, namespace: ByteString?, name: ByteString,
+    subresource: ByteString? = nil, body: Value? = nil, patch: ObjectPatch? = nil,
     options: WriteOptions = WriteOptions(),
     kinds: ResourceTable, at stamp: RequestStamp
   ) throws(APIError) {
@@ -104,7 +104,7 @@ public struct WriteRequest: Sendable {
   }
 
   /// The object's name; empty if it has none, in which case planning fails.
-  public var name: String { target.name }
+  public var name: ByteString { target.name }
 
   public var key: Bytes { target.key }
 
@@ -193,9 +193,9 @@ public struct WriteRequest: Sendable {
 
   public mutating func dropManagedFields() { target.dropsManagedFields = true }
 
-  private static func name(_ start: String, _ stamp: RequestStamp) -> String {
+  private static func name(_ start: ByteString, _ stamp: RequestStamp) -> ByteString {
     // The name with its suffix must fit in a 63-byte DNS label.
-    String(decoding: start.utf8.prefix(58), as: UTF8.self) + stamp.nameSuffix(0)
+    ByteString(decoding: start.utf8.prefix(58)) + stamp.nameSuffix(0)
   }
 
   /// Returns a stored object in the form of this request's response.
@@ -460,7 +460,7 @@ public struct WriteRequest: Sendable {
         "the name of the object (\(target.name) based on URL) was undeterminable: name must be "
           + "provided")
     }
-    if !isSame(written, target.name) {
+    if written != target.name {
       throw .badRequest(
         "the name of the object (\(written)) does not match the name on the URL (\(target.name))")
     }

@@ -8,7 +8,8 @@ internal import Requests
 extension WriteTarget {
   /// Updates `managedFields`. This must run before the server adds fields that no manager owns. `old` is nil on create.
   func owned(
-    _ object: Value, _ proposed: ProposedObject, replacing old: Value?, _ subresource: String? = nil
+    _ object: Value, _ proposed: ProposedObject, replacing old: Value?,
+    _ subresource: ByteString? = nil
   ) throws(APIError) -> Value {
     if dropsManagedFields { return object.withMetadata { $0["managedFields"] = nil } }
     // Use the request's own value: defaulting drops empty lists, but an empty list turns field tracking off.
@@ -16,7 +17,7 @@ extension WriteTarget {
     let isKept = managedFields == object[path: "metadata", "managedFields"]
     let object = isKept ? object : object.withMetadata { $0["managedFields"] = managedFields }
     if proposed.applied != nil { return object }
-    var elsewhere: [String: FieldComparison] = [:]
+    var elsewhere: [ByteString: FieldComparison] = [:]
     // Compare the objects in the other managers' versions too, unless only metadata changes, which is the same in all
     // versions. A version that is no longer available must not fail the write.
     if let old, !keepsVersion, let versions = FieldVersions(self, subresource, isNeeded: false) {

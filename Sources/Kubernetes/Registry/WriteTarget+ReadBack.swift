@@ -9,7 +9,7 @@ extension WriteTarget {
   /// Returns the plan with the object as it will be read back, because pruning, defaulting and conversion can change a
   /// custom resource when it is stored or read.
   func readBack(
-    _ plan: WritePlan, subresource: String?, isDeletion: Bool
+    _ plan: WritePlan, subresource: ByteString?, isDeletion: Bool
   ) throws(APIError) -> WritePlan {
     guard type.isCustom, plan.calls.isEmpty else { return plan }
     var shown = plan

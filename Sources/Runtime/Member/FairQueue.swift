@@ -1,4 +1,5 @@
 internal import DequeModule
+package import Primitives
 
 /// Waiting work, which is served round-robin by user, and in order for each user.
 package struct FairQueue: Sendable {
@@ -12,7 +13,7 @@ package struct FairQueue: Sendable {
     private init(id: Int) { self.id = id }
 
     /// Keeps only a seeded hash, so that a long name costs nothing while the queue is locked.
-    package init(user: String) {
+    package init(user: ByteString) {
       var (user, hasher) = (user, Hasher())
       user.withUTF8 { unsafe hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
       id = hasher.finalize() | 1

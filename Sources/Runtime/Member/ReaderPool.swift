@@ -1,3 +1,4 @@
+internal import Primitives
 internal import Synchronization
 
 /// The thread pool for reads that may block or be slow, so that they delay neither the event loops nor the apply path.

@@ -45,7 +45,7 @@ public struct PEMBlock: Sendable {
     let data = body.drop { $0.contains(UInt8(ascii: ":")) }
     let digits = data.joined().filter { !Self.isBlank($0) }
     guard !digits.contains(0x0D),
-      let bytes = Base64.decoded(String(decoding: digits, as: UTF8.self))
+      let bytes = Base64.decoded(ByteString(decoding: digits))
     else { return nil }
     type = String(decoding: label.dropLast(Self.dashes.count), as: UTF8.self)
     hasHeaders = data.count < body.count

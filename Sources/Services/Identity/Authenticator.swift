@@ -75,7 +75,7 @@ public final class Authenticator: Sendable {
   public var signsTokens: Bool { signedTokens != nil }
 
   /// Returns a token's identity; nil if it is forged, unknown, expired or from another cluster.
-  public func proof(ofToken token: String, in cluster: ClusterID) -> VerifiedCaller? {
+  public func proof(ofToken token: ByteString, in cluster: ClusterID) -> VerifiedCaller? {
     if let signedTokens { return signedTokens.proof(of: token, in: cluster) }
     return simpleTokens.user(of: Bytes(token.utf8)).map { VerifiedCaller(user: $0) }
   }

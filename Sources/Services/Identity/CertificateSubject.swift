@@ -22,7 +22,7 @@ public enum CertificateSubject {
     var found: AccessName?
     let isReadable = visit(certificate) { identifier, value in
       guard certificate[identifier].elementsEqual(commonNameIdentifier) else { return true }
-      guard found == nil, let value, String(validating: certificate[value], as: UTF8.self) != nil
+      guard found == nil, let value, ByteString(validating: certificate[value]) != nil
       else { return false }
       found = AccessName(Bytes(certificate[value]))
       return true
@@ -32,15 +32,15 @@ public enum CertificateSubject {
 
   /// Returns the Kubernetes user of a verified DER certificate, with the organizations as groups. Nil if it has no
   /// usable common name, or an organization cannot be decoded.
-  public static func user(_ certificate: Bytes) -> (name: String, groups: [String])? {
-    var name: String?
-    var groups: [String] = []
+  public static func user(_ certificate: Bytes) -> (name: ByteString, groups: [ByteString])? {
+    var name: ByteString?
+    var groups: [ByteString] = []
     let isReadable = visit(certificate) { identifier, value in
       let isName = certificate[identifier].elementsEqual(commonNameIdentifier)
       guard isName || certificate[identifier].elementsEqual(organizationIdentifier) else {
         return true
       }
-      guard let value, let text = String(validating: certificate[value], as: UTF8.self),
+      guard let value, let text = ByteString(validating: certificate[value]),
         !isName || name == nil
       else { return false }
       if isName { name = text } else { groups.append(text) }

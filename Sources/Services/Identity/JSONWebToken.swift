@@ -5,7 +5,7 @@ public struct JSONWebToken: Sendable {
   /// The `alg` header.
   public let method: SigningMethod
   /// The `kid` header, if any.
-  public let keyID: String?
+  public let keyID: ByteString?
   /// The payload, as JSON.
   public let claims: Bytes
   /// The bytes that are signed.
@@ -28,11 +28,13 @@ public struct JSONWebToken: Sendable {
   }
 
   /// Parses a header or the claims. Returns nil unless they are a JSON object with unique keys.
-  static func members(_ json: Bytes) -> [String: RawJSON]? { RawJSON(json, depthMax: 17)?.members }
+  static func members(_ json: Bytes) -> [ByteString: RawJSON]? {
+    RawJSON(json, depthMax: 17)?.members
+  }
 
   /// Returns a signed token with this JSON header and these claims.
   static func make(
-    header: String, claims: Bytes, by key: SigningKey
+    header: ByteString, claims: Bytes, by key: SigningKey
   ) throws(IdentityError) -> Bytes {
     let dot = UInt8(ascii: ".")
     let signed = Base64.urlEncoded(Bytes(header.utf8)) + [dot] + Base64.urlEncoded(claims)

@@ -14,7 +14,7 @@ enum PublicKeyInformation {
   /// `id-ecPublicKey`, 1.2.840.10045.2.1.
   private static let ellipticAlgorithm: Bytes = [0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x02, 0x01]
   /// The curves by their JWK names, with the size of a coordinate.
-  private static let curves: [String: (identifier: Bytes, coordinateBytes: Int)] = [
+  private static let curves: [ByteString: (identifier: Bytes, coordinateBytes: Int)] = [
     "P-256": ([0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x03, 0x01, 0x07], 32),
     "P-384": ([0x2B, 0x81, 0x04, 0x00, 0x22], 48), "P-521": ([0x2B, 0x81, 0x04, 0x00, 0x23], 66),
   ]
@@ -48,7 +48,7 @@ enum PublicKeyInformation {
   }
 
   /// Encodes an elliptic curve key; nil if the curve is unknown or a coordinate is too long.
-  static func elliptic(curve: String, x: Bytes, y: Bytes) -> Bytes? {
+  static func elliptic(curve: ByteString, x: Bytes, y: Bytes) -> Bytes? {
     guard let (curve, count) = curves[curve], x.count <= count, y.count <= count else { return nil }
     func padded(_ number: Bytes) -> Bytes {
       Bytes(repeating: 0, count: count - number.count) + number

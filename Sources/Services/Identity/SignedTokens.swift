@@ -30,10 +30,10 @@ final class SignedTokens: Sendable {
     var proof: VerifiedCaller
     var end: UInt64
     /// The cluster ID. Nil for tokens from etcd and from Keelson's first release, which have no `cluster` claim.
-    var cluster: String?
+    var cluster: ByteString?
 
     func stands(in cluster: ClusterID, at time: UInt64) -> Bool {
-      end > time && (self.cluster ?? cluster.description) == cluster.description
+      end > time && (self.cluster.map(String.init) ?? cluster.description) == cluster.description
     }
   }
 
@@ -72,11 +72,11 @@ final class SignedTokens: Sendable {
     let claims =
       "{\"cluster\":\"\(cluster)\",\"exp\":\(end),\"revision\":\(revision),"
       + "\"username\":\(Self.quoted(user.description))}"
-    return try JSONWebToken.make(header: header, claims: Bytes(claims.utf8), by: signer)
+    return try JSONWebToken.make(header: ByteString(header), claims: Bytes(claims.utf8), by: signer)
   }
 
   /// Returns a token's identity; nil if it is invalid, expired, not yet valid, or from another cluster.
-  func proof(of token: String, in cluster: ClusterID) -> VerifiedCaller? {
+  func proof(of token: ByteString, in cluster: ClusterID) -> VerifiedCaller? {
     let now = now
     if let known = verified.finding(for: token) {
       return known.stands(in: cluster, at: now) ? known.proof : nil
@@ -102,7 +102,8 @@ final class SignedTokens: Sendable {
     }
     if claims["cluster"] != nil, claims["cluster"]?.string == nil { return nil }
     return Verified(
-      proof: VerifiedCaller(user: AccessName(user), revision: AuthRevision(revision)), end: end,
+      proof: VerifiedCaller(user: AccessName(String(user)), revision: AuthRevision(revision)),
+      end: end,
       cluster: claims["cluster"]?.string)
   }
 

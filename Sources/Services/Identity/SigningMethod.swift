@@ -1,6 +1,8 @@
+public import Primitives
+
 /// A JWT signing algorithm (RFC 7518, section 3; RFC 8037).
 public struct SigningMethod: Hashable, Sendable {
-  enum Family: String, Hashable, Sendable {
+  enum Family: ByteString, Hashable, Sendable {
     case rsa = "RS"
     case pss = "PS"
     case ecdsa = "ES"
@@ -17,12 +19,13 @@ public struct SigningMethod: Hashable, Sendable {
     + ["EdDSA"]
 
   /// Looks up an algorithm by its `alg` name. Returns nil if it is unsupported.
-  public init?(_ name: String) {
-    guard Self.names.contains(name) else { return nil }
+  public init?(_ name: ByteString) {
+    guard Self.names.lazy.map(ByteString.init).contains(name) else { return nil }
     if name == "EdDSA" {
       (family, hashBits) = (.edwards, 0)
     } else {
-      guard let family = Family(rawValue: String(name.prefix(2))), let bits = Int(name.dropFirst(2))
+      guard let family = Family(rawValue: ByteString(name.prefix(2))),
+        let bits = Int(name.dropFirst(2))
       else { return nil }
       (self.family, hashBits) = (family, bits)
     }

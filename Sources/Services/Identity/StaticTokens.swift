@@ -5,9 +5,9 @@ public import Primitives
 /// Source: "Static token file" in https://kubernetes.io/docs/reference/access-authn-authz/authentication.
 public struct StaticTokens: Sendable {
   public struct User: Hashable, Sendable {
-    public var name: String
-    public var uid: String
-    public var groups: [String]
+    public var name: ByteString
+    public var uid: ByteString
+    public var groups: [ByteString]
   }
 
   private var users: [Bytes: User] = [:]
@@ -34,18 +34,18 @@ public struct StaticTokens: Sendable {
         throw .options("line \(line): the \(fields[0].isEmpty ? "token" : "user name") is empty")
       }
       let groups = (fields.count > 3 ? fields[3] : "").split(separator: ",")
-        .map { String($0.drop { $0 == " " }) }.filter { !$0.isEmpty }
+        .map { ByteString($0.drop { $0 == " " }) }.filter { !$0.isEmpty }
       users[Bytes(fields[0].utf8)] = User(name: fields[1], uid: fields[2], groups: groups)
     }
   }
 
   /// Returns a token's user, or nil. The hash table is seeded per process, so the lookup time reveals nothing.
-  public func user(of token: String) -> User? { users[Bytes(token.utf8)] }
+  public func user(of token: ByteString) -> User? { users[Bytes(token.utf8)] }
 
   // MARK: Comma-separated values
 
-  private static func records(_ text: Bytes) throws(IdentityError) -> [(Int, [String])] {
-    var records: [(Int, [String])] = []
+  private static func records(_ text: Bytes) throws(IdentityError) -> [(Int, [ByteString])] {
+    var records: [(Int, [ByteString])] = []
     var fields: [Bytes] = [[]]
     var line = 1
     var start = 1
@@ -53,7 +53,7 @@ public struct StaticTokens: Sendable {
     var wasQuoted = false
     func end() {
       if fields != [[]] || wasQuoted {
-        records.append((start, fields.map { String(decoding: $0, as: UTF8.self) }))
+        records.append((start, fields.map { ByteString(decoding: $0) }))
       }
       fields = [[]]
       wasQuoted = false

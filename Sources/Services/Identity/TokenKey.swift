@@ -5,7 +5,7 @@ public import Primitives
 /// A token issuer's key (JWK, RFC 7517). It verifies tokens, and signs them if it is private.
 public struct TokenKey: Sendable {
   /// The key ID (`kid`), if any.
-  public let id: String?
+  public let id: ByteString?
   /// The key, loaded once per accepted algorithm.
   private let keys: [(method: SigningMethod, key: SigningKey)]
 
@@ -71,21 +71,21 @@ public struct TokenKey: Sendable {
       )
     }
     keys = [found]
-    id = String(decoding: Base64.urlEncoded(sha256(found.key.publicKey)), as: UTF8.self)
+    id = ByteString(decoding: Base64.urlEncoded(sha256(found.key.publicKey)))
   }
 
   /// The name of the signing algorithm, such as `RS256`.
-  public var algorithm: String { keys[0].method.name }
+  public var algorithm: ByteString { ByteString(keys[0].method.name) }
 
   public var isPrivate: Bool { keys[0].key.isPrivate }
 
   /// Signs a token with these JSON claims.
   /// - Throws: `verifyOnly` if the key is not private.
-  public func sign(_ claims: Bytes) throws(IdentityError) -> String {
+  public func sign(_ claims: Bytes) throws(IdentityError) -> ByteString {
     guard let (method, key) = keys.first, let id else { throw .verifyOnly }
     let header = "{\"alg\":\"\(method.name)\",\"kid\":\"\(id)\"}"
-    return String(
-      decoding: try JSONWebToken.make(header: header, claims: claims, by: key), as: UTF8.self)
+    return ByteString(
+      decoding: try JSONWebToken.make(header: ByteString(header), claims: claims, by: key))
   }
 
   /// The public key as a JWK in JSON; nil if it has no ID.
@@ -109,8 +109,8 @@ public struct TokenKey: Sendable {
 
   /// Parses a public JWK; nil if it cannot verify tokens with any of these methods.
   /// - Parameter members: the JWK's string members.
-  public init?(webKey members: [String: String], for methods: [SigningMethod]) {
-    func number(_ name: String) -> Bytes? {
+  public init?(webKey members: [ByteString: ByteString], for methods: [SigningMethod]) {
+    func number(_ name: ByteString) -> Bytes? {
       members[name].flatMap { Base64.urlDecoded(Bytes($0.utf8)[...]) }
     }
     let information: Bytes?

@@ -1,11 +1,11 @@
-internal import Primitives
+public import Primitives
 internal import Synchronization
 
 /// A cache of token verification results. Verifying a signature takes tens of microseconds, and clients reuse their
 /// tokens.
 public final class TokenVerificationCache<Finding: Sendable>: Sendable {
   private struct State {
-    var findings: [String: Finding] = [:]
+    var findings: [ByteString: Finding] = [:]
     var byteCount = 0
   }
 
@@ -13,10 +13,10 @@ public final class TokenVerificationCache<Finding: Sendable>: Sendable {
 
   public init() {}
 
-  public func finding(for token: String) -> Finding? { state.withLock { $0.findings[token] } }
+  public func finding(for token: ByteString) -> Finding? { state.withLock { $0.findings[token] } }
 
   /// Caches a result. A full cache is emptied first.
-  public func note(_ finding: Finding, for token: String) {
+  public func note(_ finding: Finding, for token: ByteString) {
     let byteCount = token.utf8.count
     state.withLock { state in
       if state.findings[token] == nil {

@@ -33,8 +33,6 @@ public enum TransportLimits {
   public static let assembledRequestBytes = 67_108_864
   /// The maximum size of a request's header list, as in etcd. The stream of a larger one is reset.
   public static let headerListBytes = 65_536
-  /// The maximum number of consecutive combining marks in a request's target or in a header value.
-  public static let combiningMarks = 128
   /// The maximum size of a client's frame on the WebSocket of a watch or a log. A larger one ends it.
   public static let webSocketFrameBytes = 524_288
   /// The maximum size of a percent-encoded gRPC status message, because many clients accept only 8 KiB of metadata.

@@ -20,7 +20,7 @@ struct EncryptionKeysTests {
     let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").map {
       try Value(json: Bytes($0.utf8))
     }
-    func bytes(_ line: Value, _ name: String) throws -> Bytes {
+    func bytes(_ line: Value, _ name: ByteString) throws -> Bytes {
       try #require(Base64.decoded(line.string(name)))
     }
     let folder = try TemporaryDirectory()
@@ -28,9 +28,9 @@ struct EncryptionKeysTests {
       path: folder.path + "/kms",
       key: try bytes(try #require(lines.first { $0["kek"] != nil }), "kek"))
     let text = try #require(lines[0]["config"]).jsonText.replacing(
-      "/run/kms.sock", with: plugin.path)
+      "/run/kms.sock", with: ByteString(plugin.path))
     let keys = try EncryptionKeys(Bytes(text.utf8), path: "file")
-    var counts: [String: Int] = [:]
+    var counts: [ByteString: Int] = [:]
     for line in lines where line["stored"] != nil {
       let (stored, key) = (try bytes(line, "stored"), Bytes(line.string("key").utf8))
       let result = try? keys.decrypt(stored, at: key)
@@ -51,8 +51,8 @@ struct EncryptionKeysTests {
   @Test(
     "values of every length return, and damaged ones do not",
     arguments: ["aescbc", "aesgcm", "secretbox"])
-  func roundTrip(provider: String) throws {
-    let keys = try EncryptionKeys.of(["secrets": [File.provider(provider, "k1")]])
+  func roundTrip(provider: ByteString) throws {
+    let keys = try EncryptionKeys.of(["secrets": [String(File.provider(String(provider), "k1"))]])
     for count in Array(0...40) + [65_536] {
       let plaintext = object + Bytes(repeating: 1, count: count)
       let stored = try keys.encrypt(plaintext, at: secretKey)
@@ -79,8 +79,10 @@ struct EncryptionKeysTests {
   func sameName() throws {
     let right = File.provider("aescbc", "k1")
     let (writer, reader) = (
-      try EncryptionKeys.of(["secrets": [right]]),
-      try EncryptionKeys.of(["secrets": [File.provider("aescbc", "k1", salt: 1), right]])
+      try EncryptionKeys.of(["secrets": [String(right)]]),
+      try EncryptionKeys.of([
+        "secrets": [String(File.provider("aescbc", "k1", salt: 1)), String(right)]
+      ])
     )
     let plaintext = object + Bytes(repeating: 1, count: 100)
     var wrong = 0
@@ -105,13 +107,14 @@ struct EncryptionKeysTests {
       ("/registry/masterleases/10.0.0.1", nil),
       ("/keelson/kubernetes/authority", "k1"), ("/keelson/kubernetes/token-keys", "k1"),
       ("/keelson/kubernetes/revocations", nil), ("/app/key", nil),
-    ] as [(String, String?)])
-  func rules(key: String, name: String?) throws {
+    ] as [(ByteString, ByteString?)])
+  func rules(key: ByteString, name: ByteString?) throws {
     let keys = try EncryptionKeys.of([
-      "events": [File.identity], "secrets, widgets.example.com": [File.provider("aesgcm", "k1")],
-      "'*.'": [File.provider("aesgcm", "k2")],
-      "'*.apps', '*.example.com'": [File.provider("aesgcm", "k3")],
-      "'*.*'": [File.provider("aesgcm", "k4")],
+      "events": [String(File.identity)],
+      "secrets, widgets.example.com": [String(File.provider("aesgcm", "k1"))],
+      "'*.'": [String(File.provider("aesgcm", "k2"))],
+      "'*.apps', '*.example.com'": [String(File.provider("aesgcm", "k3"))],
+      "'*.*'": [String(File.provider("aesgcm", "k4"))],
     ])
     let stored = try keys.encrypt(object, at: Bytes(key.utf8))
     #expect(EncryptionKeys.keyName(of: stored) == name.map { "aesgcm:v1:" + $0 } ?? "clear text")
@@ -122,11 +125,15 @@ struct EncryptionKeysTests {
   func clearText() throws {
     let provider = File.provider("secretbox", "k1")
     #expect(
-      failure { try EncryptionKeys.of(["secrets": [provider]]).decrypt(object, at: secretKey) }?
-        .description.contains("no identity") == true)
+      failure {
+        try EncryptionKeys.of(["secrets": [String(provider)]]).decrypt(object, at: secretKey)
+      }?
+      .description.contains("no identity") == true)
     #expect(
-      try EncryptionKeys.of(["secrets": [provider, File.identity]]).decrypt(object, at: secretKey)
-        .isStale)
+      try EncryptionKeys.of(["secrets": [String(provider), String(File.identity)]]).decrypt(
+        object, at: secretKey
+      )
+      .isStale)
   }
 
   @Test(
@@ -158,8 +165,10 @@ struct EncryptionKeysTests {
       ("events.events.k8s.io", "identity: {}", "use 'events'"),
       ("serviceipallocations", "identity: {}", "no REST API"),
     ])
-  func mistakes(resources: String, provider: String, message: String) throws {
-    let text = try #require(failure { try EncryptionKeys.of([resources: [provider]]) }).description
+  func mistakes(resources: ByteString, provider: ByteString, message: ByteString) throws {
+    let text = try #require(
+      failure { try EncryptionKeys.of([String(resources): [String(provider)]]) }
+    ).description
     #expect(
       text.hasPrefix("file:") && text.contains(message) && !text.contains("c2hvcn"), "\(text)")
   }
@@ -170,7 +179,7 @@ struct EncryptionKeysTests {
       #"{"kind":"EncryptionConfiguration","apiVersion":"apiserver.config.k8s.io/v1","resources":[{"resources":["secrets"],"providers":[{"aescbc":{"keys":[{"name":"k","secret":"SECRET"}]}}]}]}"#,
       "\u{FEFF}apiVersion: v1\r\nkind: EncryptionConfig\r\nresources:\r\n- resources: [secrets]\r\n  providers:\r\n  - aescbc:\r\n      keys:\r\n      - name: k\r\n        secret: |\r\n          SECRET\r\n---\r\n",
     ])
-  func files(text: String) throws {
+  func files(text: ByteString) throws {
     let keys = try EncryptionKeys(
       Bytes(text.replacing("SECRET", with: "c2hvcnRzaG9ydHNob3J0cw==").utf8), path: "file")
     #expect(try EncryptionKeys.keyName(of: keys.encrypt(object, at: secretKey)) == "aescbc:v1:k")
@@ -180,15 +189,18 @@ struct EncryptionKeysTests {
   func oldKeys() throws {
     let (first, second) = ("key-2026-12-27T13:05:01", "key-2026-12-27T13:40:02")
     for (old, new, name) in [
-      (File.provider("aescbc", first), File.provider("aescbc", second), "aescbc:v1:" + first),
+      (
+        File.provider("aescbc", String(first)), File.provider("aescbc", String(second)),
+        "aescbc:v1:" + first
+      ),
       (
         File.provider("aesgcm", "k1"), File.provider("aesgcm", "k1", salt: 1),
         "aesgcm:v1:k1 (fingerprint "
       ),
     ] {
       let (before, after) = (
-        try EncryptionKeys.of(["secrets": [old, new]]),
-        try EncryptionKeys.of(["secrets": [new, old]])
+        try EncryptionKeys.of(["secrets": [String(old), String(new)]]),
+        try EncryptionKeys.of(["secrets": [String(new), String(old)]])
       )
       let found = try #require(
         after.oldKeyName(of: try before.encrypt(object, at: secretKey), at: secretKey))
@@ -199,7 +211,7 @@ struct EncryptionKeysTests {
           && EncryptionRecord(after).oldKeyNames(in: after).isEmpty)
       #expect(try after.oldKeyName(of: after.encrypt(object, at: secretKey), at: secretKey) == nil)
       #expect(
-        try EncryptionKeys.of(["secrets": [new]]).oldKeyName(
+        try EncryptionKeys.of(["secrets": [String(new)]]).oldKeyName(
           of: before.encrypt(object, at: secretKey), at: secretKey) != nil)
     }
   }
@@ -207,7 +219,9 @@ struct EncryptionKeysTests {
   @Test("a rule that an earlier wildcard hides is a mistake")
   func masked() {
     #expect(
-      failure { try EncryptionKeys.of(["'*.'": [File.identity], "secrets": [File.identity]]) }?
-        .description.contains("masked") == true)
+      failure {
+        try EncryptionKeys.of(["'*.'": [String(File.identity)], "secrets": [String(File.identity)]])
+      }?
+      .description.contains("masked") == true)
   }
 }

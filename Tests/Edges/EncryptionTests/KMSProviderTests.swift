@@ -19,7 +19,9 @@ final class KMSProviderTests: Sendable {
 
   private func provider(timeoutSeconds: Int64 = 60) -> KMSProvider {
     let provider = KMSProvider(
-      .init(name: "mock", path: plugin.path, timeoutNanoseconds: timeoutSeconds * 1_000_000_000)
+      .init(
+        name: "mock", path: ByteString(plugin.path),
+        timeoutNanoseconds: timeoutSeconds * 1_000_000_000)
     ) { [self] in
       time.withLock { $0 }
     }

@@ -305,7 +305,7 @@ final class AuthServer: Sendable {
 
   private func headers(_ fields: [String: String]) -> Headers {
     var headers = Headers()
-    for (name, value) in fields { headers.append(name, value) }
+    for (name, value) in fields { headers.append(ByteString(name), ByteString(value)) }
     return headers
   }
 

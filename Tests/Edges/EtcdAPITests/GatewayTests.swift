@@ -51,7 +51,9 @@ struct GatewayTests {
     func plain(_ text: String) -> String {
       String(
         decoding: JSONStringNormalizer.plain(
-          Bytes(text.utf8), bytesFields: GatewayJSON.bytesFields(of: Etcdserverpb_PutRequest.self)),
+          Bytes(text.utf8),
+          bytesFields: Set(
+            GatewayJSON.bytesFields(of: Etcdserverpb_PutRequest.self).map(ByteString.init))),
         as: UTF8.self)
     }
     for (text, expected) in [
@@ -159,12 +161,12 @@ struct GatewayTests {
       ("::1", "::1"), ("", ""),
     ])
   func hosts(_ authority: String, _ name: String) {
-    let request = HTTPRequest(method: "GET", path: "/", headers: [("host", authority)])
-    #expect(ClientHTTPHandler.hostName(of: request) == name)
+    let request = HTTPRequest(method: "GET", path: "/", headers: [("host", ByteString(authority))])
+    #expect(ClientHTTPHandler.hostName(of: request) == ByteString(name))
     for (own, expected) in [("b.example:1", "b.example"), ("", name)] {
-      let both: Headers = [("host", authority), (":authority", own)]
+      let both: Headers = [("host", ByteString(authority)), (":authority", ByteString(own))]
       let request = HTTPRequest(method: "GET", path: "/", headers: both)
-      #expect(ClientHTTPHandler.hostName(of: request) == expected)
+      #expect(ClientHTTPHandler.hostName(of: request) == ByteString(expected))
     }
   }
 }

@@ -121,6 +121,7 @@ extension AuthServer {
     _ method: String, _ message: Bytes, _ fields: [String: String]
   ) async throws -> Bytes {
     try await connection.unary(
-      "/etcdserverpb." + method, headers: [("token", fields["token"] ?? "")], message: message)
+      "/etcdserverpb." + method, headers: [("token", ByteString(fields["token"] ?? ""))],
+      message: message)
   }
 }

@@ -83,7 +83,8 @@ struct RecentMetricsTests {
     rules.hosts = ["*", "listed.example"]
     let handler = ClientHTTPHandler(rules: rules, gateway: nil, pages: NoPages())
     let request = HTTPRequest(
-      method: "POST", path: "/v3/kv/range", headers: [("host", host), ("origin", origin)],
+      method: "POST", path: "/v3/kv/range",
+      headers: [("host", ByteString(host)), ("origin", ByteString(origin))],
       peer: PeerIdentity(remoteAddress: "", isSecure: isSecure))
     #expect((handler.forbiddenOrigin(of: request) == nil) == isAllowed)
   }
@@ -111,12 +112,14 @@ struct RecentMetricsTests {
     var rules = AccessRules()
     rules.isStrict = true
     rules.origins = ["https://console.example"]
-    rules.hosts = listed.isEmpty ? [] : [listed]
+    rules.hosts = listed.isEmpty ? [] : [ByteString(listed)]
     let handler = ClientHTTPHandler(rules: rules, gateway: nil, pages: NoPages())
     let words = line.split(separator: " ").map(String.init)
+    var headers: Headers = [("host", ByteString(host))]
+    if let origin { headers.append("origin", ByteString(origin)) }
     let request = HTTPRequest(
-      method: words[0], path: words[1],
-      headers: origin.map { [("host", host), ("origin", $0)] } ?? [("host", host)])
+      method: ByteString(words[0]), path: ByteString(words[1]),
+      headers: headers)
     let refused = handler.refusedHost(of: request) ?? handler.forbiddenOrigin(of: request)
     #expect((refused == nil) == isAllowed)
   }

@@ -24,7 +24,7 @@ struct UndecidedCallTests {
       return true
     }
 
-    func authority(over user: String, in groups: [String]) -> any KeyAuthorizer {
+    func authority(over user: ByteString, in groups: [ByteString]) -> any KeyAuthorizer {
       Decision(keys: keys, isReady: isRead.load(ordering: .sequentiallyConsistent))
     }
   }

@@ -18,8 +18,8 @@ struct ScheduleTests {
       schedule: "@every 6h", timeZone: "", retention: retention, drills: true)
   }
 
-  private func resolve(_ spec: String) throws -> (
-    schedule: ArchiveSchedule, text: String, problem: String?
+  private func resolve(_ spec: ByteString) throws -> (
+    schedule: ArchiveSchedule, text: ByteString, problem: ByteString?
   ) {
     defaults.resolve(
       StoredJob(name: "nightly", value: try Value(json: Bytes(#"{"spec": {\#(spec)}}"#.utf8))))
@@ -39,7 +39,8 @@ struct ScheduleTests {
       ("30 2 * * *", "Europe/Berlin", "2026-10-25T00:30:00Z", "2026-10-25T01:30:00Z"),
       ("0 12 * * *", "America/New_York", "2050-07-01T00:00:00Z", "2050-07-01T16:00:00Z"),
     ])
-  func times(schedule: String, zone: String, after: String, expected: String) throws {
+  func times(schedule: ByteString, zone: ByteString, after: ByteString, expected: ByteString) throws
+  {
     let next = try resolve(#""schedule": "\#(schedule)", "timeZone": "\#(zone)""#).schedule.next
     #expect(next(try #require(Timestamp.seconds(after))).map { Timestamp.text($0) } == expected)
   }
@@ -64,7 +65,7 @@ struct ScheduleTests {
       #""timeZone": "../UTC""#,
       #""retention": {"count": 1, "maxAge": "a week"}"#,
     ])
-  func invalid(spec: String) throws {
+  func invalid(spec: ByteString) throws {
     let (schedule, _, problem) = try resolve(spec)
     #expect(problem != nil && schedule.next(0) == 6 * 3_600 && schedule.retention.keepsAll)
   }

@@ -84,7 +84,7 @@ struct OpenIDIssuerTests {
   private static func configuration(
     _ issuer: String, _ trust: ServerTrust
   ) -> OpenIDConfiguration {
-    var rules = OpenIDRules(issuer: issuer, client: "kube")
+    var rules = OpenIDRules(issuer: ByteString(issuer), client: "kube")
     (rules.userPrefix, rules.groupsClaim) = ("id:", "groups")
     return OpenIDConfiguration(rules, methods: ["RS256"], trust: trust)
   }
@@ -105,14 +105,16 @@ struct OpenIDIssuerTests {
     }
     let token = try key.sign(Self.claims(issuer.name))
     for _ in 0..<3 {
-      let reply = try await sendRequest(token)
+      let reply = try await sendRequest(String(token))
       #expect(reply.status == 403 && reply.text.contains(#"User \"id:ann\""#), "\(reply.text)")
     }
     #expect(
-      try await sendRequest(try key.sign(Self.claims(issuer.name, audience: "b"))).status == 401)
+      try await sendRequest(try String(key.sign(Self.claims(issuer.name, audience: "b")))).status
+        == 401)
     let stranger = try TokenKey(privateKey: TokenKey.makePrivateKey())
     for _ in 0..<3 {
-      #expect(try await sendRequest(try stranger.sign(Self.claims(issuer.name))).status == 401)
+      #expect(
+        try await sendRequest(try String(stranger.sign(Self.claims(issuer.name)))).status == 401)
     }
     // The issuer's configuration and keys are fetched at most every ten seconds.
     let times = Int((ContinuousClock.now - begin) / .seconds(10)) + 1
@@ -128,7 +130,7 @@ struct OpenIDIssuerTests {
     let trust = try issuer.trust()
     let server = try await TestServer { $0.openID = [Self.configuration(url, trust)] }
     let token = try issuer.addKey().sign(Self.claims(url))
-    #expect(try await server.sendRequest("GET", "/api/v1/nodes", with: token).status == 401)
+    #expect(try await server.sendRequest("GET", "/api/v1/nodes", with: String(token)).status == 401)
     #expect(try await server.sendRequest("GET", "/api/v1/nodes").status == 200)
     try await waitUntil("a notice about the issuer in \(server.notices.all)") {
       server.notices.all.contains { $0.contains("can't be fetched") && $0.contains("refused") }

@@ -40,7 +40,8 @@ struct RecordedAccessTests {
     for line in lines {
       if let object = line["object"] { try await AccessChecks.make(server, object) }
       guard let groups = line["groups"]?.elements, let user = line["user"]?.string else { continue }
-      askers[user] = TestUser(name: user, groups: groups.compactMap(\.string))
+      askers[String(user)] = TestUser(
+        name: String(user), groups: groups.compactMap(\.string).map(String.init))
     }
     try await Self.waitForAggregation(server)
     server.api.stopControllers()
@@ -50,7 +51,7 @@ struct RecordedAccessTests {
     let checks = try await AccessChecks(server, kinds)
     var queries: [String: [(query: AccessRequest, isAllowed: Bool)]] = [:]
     for line in lines {
-      queries[line["user"]?.string ?? "", default: []] += Self.queries(in: line)
+      queries[(line["user"]?.string).map(String.init) ?? "", default: []] += Self.queries(in: line)
     }
     try await checks.occupy(queries.values.flatMap { $0.map(\.query) })
     var counts: [AccessChecks.Method: Int] = [:]
@@ -95,12 +96,12 @@ struct RecordedAccessTests {
   private static func queries(
     in line: Value
   ) -> [(query: AccessRequest, isAllowed: Bool)] {
-    func text(_ name: String) -> String { line[name]?.string ?? "" }
+    func text(_ name: String) -> String { String(line[ByteString(name)]?.string ?? "") }
     return [("allowed", true), ("denied", false)].flatMap { field, isAllowed in
-      (line[field]?.object?.members ?? []).flatMap { $0.value.elements ?? [] }
+      (line[ByteString(field)]?.object?.members ?? []).flatMap { $0.value.elements ?? [] }
         .compactMap(\.string).map { verb in
-          var query = AccessRequest(verb: verb)
-          query.path = line["path"]?.string
+          var query = AccessRequest(verb: String(verb))
+          query.path = line["path"]?.string.map(String.init)
           (query.group, query.resource) = (text("group"), text("resource"))
           (query.subresource, query.name) = (text("subresource"), text("name"))
           query.namespace = text("namespace")

@@ -25,7 +25,9 @@ struct WatchTests {
     try body.utf8.split(separator: 10).map { line in
       let event = try Value(json: Bytes(line))
       let revision = try #require(Int(event.string("object", "metadata", "resourceVersion")))
-      return (event.string("type"), event.string("object", "metadata", "name"), revision)
+      return (
+        String(event.string("type")), String(event.string("object", "metadata", "name")), revision
+      )
     }
   }
 

@@ -96,7 +96,7 @@ struct PeerTransportTests {
       cluster: ClusterID(7), from: leader, to: member.id,
       protocolNumber: PeerProtocol.supported.upperBound)
     let stream = try await connection.openStream(
-      PeerPath.messages, headers: [(StreamIdentity.header, identity.text)])
+      PeerPath.messages, headers: [(ByteString(StreamIdentity.header), ByteString(identity.text))])
     try await stream.send(PeerFrame.encode([.request(number: 1, .propose, [1])]))
     #expect(try await stream.receive() != nil)
     member.peerHandler.state.withLock { $0.removed = [leader] }

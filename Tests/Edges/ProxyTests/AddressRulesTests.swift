@@ -1,4 +1,5 @@
 import Documents
+import Primitives
 import Synchronization
 import Testing
 
@@ -7,8 +8,8 @@ import Testing
 /// None of these tests opens a connection or asks a name server.
 @Suite("The addresses to which a member proxies")
 struct AddressRulesTests {
-  private func refusal(_ text: String, port: Int = 80, allowsLoopback: Bool = false) throws
-    -> String?
+  private func refusal(_ text: ByteString, port: Int = 80, allowsLoopback: Bool = false) throws
+    -> ByteString?
   {
     var rules = AddressRules()
     (rules.allowsLoopback, rules.storePorts, rules.otherPorts) = (
@@ -25,15 +26,17 @@ struct AddressRulesTests {
       "fd00:ec2::254", "100.100.100.200", "0.0.0.0", "0.1.2.3", "::", "::ffff:0:0", "224.0.0.1",
       "ff02::1", "255.255.255.255",
     ])
-  func forbidden(_ text: String) throws { #expect(try refusal(text, allowsLoopback: true) != nil) }
+  func forbidden(_ text: ByteString) throws {
+    #expect(try refusal(text, allowsLoopback: true) != nil)
+  }
 
   @Test(
     "other addresses are allowed",
     arguments: ["10.0.0.1", "169.255.0.1", "240.0.0.1", "fd00::1", "2001:db8::1", "192.0.2.1"])
-  func allowed(_ text: String) throws { #expect(try refusal(text) == nil) }
+  func allowed(_ text: ByteString) throws { #expect(try refusal(text) == nil) }
 
   @Test("loopback needs its flag", arguments: ["127.0.0.1", "127.9.9.9", "::1", "::ffff:7f00:1"])
-  func loopback(_ text: String) throws {
+  func loopback(_ text: ByteString) throws {
     #expect(try refusal(text) != nil)
     #expect(try refusal(text, allowsLoopback: true) == nil)
     #expect(try refusal(text, port: 2_381, allowsLoopback: true) != nil)
@@ -50,7 +53,7 @@ struct AddressRulesTests {
 
   @Test("a name is resolved once, and all of its addresses are checked (CVE-2020-8562)")
   func rebinding() async throws {
-    let answers = Mutex<[Set<String>]>([["192.0.2.9"], ["192.0.2.9", "::1"], []])
+    let answers = Mutex<[Set<ByteString>]>([["192.0.2.9"], ["192.0.2.9", "::1"], []])
     let resolver = AddressResolver(
       AddressRules(), members: { [] }, lookUp: { _ in answers.withLock { $0.removeFirst() } })
     #expect(try await resolver.addresses(of: "node", port: 80) == ["192.0.2.9"])

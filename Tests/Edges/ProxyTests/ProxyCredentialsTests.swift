@@ -1,5 +1,6 @@
 import Authorization
 import Certificates
+import Primitives
 import Synchronization
 import Testing
 

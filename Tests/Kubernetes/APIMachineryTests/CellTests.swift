@@ -12,7 +12,7 @@ struct CellTests {
   static let now: Int64 = 1_700_000_000
 
   /// Kinds, objects as YAML, and the rows that kubectl would print.
-  static let rows: [(kind: String, yaml: String, isWide: Bool, row: [String])] = [
+  static let rows: [(kind: ByteString, yaml: ByteString, isWide: Bool, row: [ByteString])] = [
     (
       "pods",
       """
@@ -173,7 +173,7 @@ struct CellTests {
   ]
 
   @Test("cells match those of kube-apiserver", arguments: rows)
-  func cells(kind: String, yaml: String, isWide: Bool, row: [String]) throws {
+  func cells(kind: ByteString, yaml: ByteString, isWide: Bool, row: [ByteString]) throws {
     let type = try #require(ResourceTable.kubernetes.type(named: kind))
     let value = try #require(try documents(yaml).first).value
     let record = StoredRecord(
@@ -223,7 +223,7 @@ struct CellTests {
   @Test("numbers sort numerically, quantities by value and strings bytewise")
   func order() throws {
     let type = try #require(ResourceTable.kubernetes.type(named: "cm"))
-    func objects(_ values: [String]) -> [StoredObject] {
+    func objects(_ values: [ByteString]) -> [StoredObject] {
       values.enumerated().compactMap { index, value in
         StoredObject(
           StoredRecord(
@@ -232,9 +232,9 @@ struct CellTests {
             modRevision: Revision(1)), type: type)
       }
     }
-    func sorted(_ values: String...) throws -> [String] {
+    func sorted(_ values: ByteString...) throws -> [ByteString] {
       try ObjectOrder(by: "{.f}").sorted(objects(values)).map { object in
-        (object.stored.object?["f"]).map { String(decoding: $0.json, as: UTF8.self) } ?? ""
+        (object.stored.object?["f"]).map { ByteString(decoding: $0.json) } ?? ""
       }
     }
     #expect(try sorted("10", "9", "", "2.5") == ["", "2.5", "9", "10"])

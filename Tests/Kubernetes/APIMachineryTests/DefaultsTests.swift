@@ -7,7 +7,7 @@ import Testing
 
 @Suite("Defaulting")
 struct DefaultsTests {
-  private func filled(_ text: String) throws -> Value {
+  private func filled(_ text: ByteString) throws -> Value {
     let value = try #require(try documents(text).first).value
     let type = try #require(
       Schema.kubernetes.type(
@@ -74,7 +74,7 @@ struct DefaultsTests {
 
   @Test("services by their types")
   func services() throws {
-    func service(_ spec: String) throws -> Value? {
+    func service(_ spec: ByteString) throws -> Value? {
       try filled("{apiVersion: v1, kind: Service, metadata: {name: a}, spec: {\(spec)}}")["spec"]
     }
     let plain = try #require(try service("ports: [{port: 80}]"))
@@ -109,10 +109,12 @@ struct DefaultsTests {
       ("v1", "PersistentVolume", "spec: {}", "persistentVolumeReclaimPolicy", "\"Retain\""),
       ("autoscaling/v2", "HorizontalPodAutoscaler", "spec: {maxReplicas: 2}", "minReplicas", "1"),
     ])
-  func kinds(apiVersion: String, kind: String, body: String, field: String, json: String) throws {
+  func kinds(
+    apiVersion: ByteString, kind: ByteString, body: ByteString, field: ByteString, json: ByteString
+  ) throws {
     let object = try filled(
       "{apiVersion: \(apiVersion), kind: \(kind), metadata: {name: a}, \(body)}")
-    #expect(object["spec"]?[field].map { String(decoding: $0.json, as: UTF8.self) } == json)
+    #expect(object["spec"]?[field].map { ByteString(decoding: $0.json) } == json)
   }
 
   @Test("each entry of the table names an existing type and field")
@@ -140,7 +142,7 @@ struct DefaultsTests {
       ("-0", "0"), ("0.0000000001n", "1n"), ("8Ei", "9223372036854775807"), ("1000E", "1000E"),
       ("99999Ei", "9223372036854775807"), ("1.0000000001e-2", "10000001e-9"),
     ])
-  func quantities(text: String, canonical: String) {
+  func quantities(text: ByteString, canonical: ByteString) {
     #expect(Quantity(text)?.canonical == canonical)
     #expect(Quantity.canonical(text)?.lowercased() == canonical.lowercased())
   }
@@ -151,7 +153,7 @@ struct DefaultsTests {
       ("+5", "5"), ("5.", "5"), ("1.250", "1250m"), ("1.000001", "1000001u"), ("0100Ki", "100Ki"),
       ("+12e+3", "12e3"), ("500.125E", "500125P"), ("-1.125m", "-1125u"),
     ])
-  func keptQuantities(text: String, canonical: String) {
+  func keptQuantities(text: ByteString, canonical: ByteString) {
     #expect(Quantity(text)?.canonical == canonical)
     #expect(Quantity.canonical(text) == text)
   }
@@ -191,7 +193,7 @@ struct DefaultsTests {
   @Test(
     "invalid quantities",
     arguments: ["", "1GB", "1 Gi", "Gi", "1e", "1e1.5", "--1", "1K", "0x1", "1.2.3", "."])
-  func noQuantities(text: String) {
+  func noQuantities(text: ByteString) {
     #expect(Quantity(text) == nil)
   }
 }

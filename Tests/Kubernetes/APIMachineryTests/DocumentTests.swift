@@ -74,13 +74,13 @@ struct DocumentTests {
       ("{\"a\": 01}", "1:7: a number must not begin so"),
       ("{\"a\": 1e999}", "1:12: the number is too large"),
     ])
-  func refused(text: String, message: String) {
+  func refused(text: ByteString, message: ByteString) {
     #expect(errorMessage(text) == message)
   }
 
   @Test("bytes that are not valid text are rejected")
   func encodings() {
-    func message(_ bytes: Bytes) -> String? {
+    func message(_ bytes: Bytes) -> ByteString? {
       var reader = DocumentReader(bytes)
       do {
         while try reader.next() != nil {}
@@ -108,8 +108,8 @@ struct DocumentTests {
     }
     #expect(errorMessage(bomb)?.contains("aliases repeat more than 100000 parts") == true)
     let text =
-      "a: &a \(String(repeating: "x", count: 100_000))\nb: ["
-      + String(repeating: "*a, ", count: 1000) + "]"
+      "a: &a \(ByteString(repeating: "x", count: 100_000))\nb: ["
+      + ByteString(repeating: "*a, ", count: 1000) + "]"
     #expect(errorMessage(text)?.contains("8388608 bytes") == true)
     var merges = "m0: &m0 {a: 1, b: 2, c: 3, d: 4}\n"
     for level in 1...60 {
@@ -136,25 +136,26 @@ struct DocumentTests {
     limits.bytes = 100_000
     limits.nodes = 1000
     limits.depth = 50
-    let deep = String(repeating: "[", count: 60)
+    let deep = ByteString(repeating: "[", count: 60)
     #expect(errorMessage(deep, limits: limits) == "1:51: maps and lists lie deeper than 50 levels")
     #expect(errorMessage("{\"a\":" + deep, limits: limits)?.contains("deeper than 50") == true)
     #expect(
-      errorMessage(String(repeating: "- ", count: 60), limits: limits)?.contains("deeper") == true)
+      errorMessage(ByteString(repeating: "- ", count: 60), limits: limits)?.contains("deeper")
+        == true)
     #expect(
-      errorMessage(String(repeating: "- a\n", count: 2000), limits: limits)
+      errorMessage(ByteString(repeating: "- a\n", count: 2000), limits: limits)
         == "1000:3: the document has more than 1000 parts")
     #expect(
-      errorMessage("a: " + String(repeating: "x", count: 1_000_000), limits: limits)?
+      errorMessage("a: " + ByteString(repeating: "x", count: 1_000_000), limits: limits)?
         .contains("longer than 100000 bytes") == true)
     #expect(
-      errorMessage("{\"a\": \"" + String(repeating: "x", count: 1_000_000), limits: limits)?
+      errorMessage("{\"a\": \"" + ByteString(repeating: "x", count: 1_000_000), limits: limits)?
         .contains("longer than 100000 bytes") == true)
   }
 
   @Test("a scalar of 10 MB is read")
   func longScalars() throws {
-    let long = String(repeating: "x", count: 10_000_000)
+    let long = ByteString(repeating: "x", count: 10_000_000)
     #expect(try documents("a: \"\(long)\"\n")[0]["a"]?.string?.utf8.count == 10_000_000)
   }
 
@@ -162,17 +163,17 @@ struct DocumentTests {
   func streams() throws {
     var limits = DocumentLimits()
     limits.bytes = 100_000
-    let one = "a: \(String(repeating: "x", count: 1000))\n---\n"
-    #expect(try documents(String(repeating: one, count: 1000), limits: limits).count == 1001)
+    let one = "a: \(ByteString(repeating: "x", count: 1000))\n---\n"
+    #expect(try documents(ByteString(repeating: one, count: 1000), limits: limits).count == 1001)
   }
 
   @Test("deep nesting is refused at the depth limit, and a long flat list is read")
   func depth() {
     for (opening, count) in [("{a: ", 50_000), ("[", 500_000), ("{\"a\":", 50_000), ("? ", 50_000)]
     {
-      let found = errorMessage(String(repeating: opening, count: count))
+      let found = errorMessage(ByteString(repeating: opening, count: count))
       #expect(found?.hasSuffix("deeper than 128 levels") == true, "\(opening): \(found ?? "")")
     }
-    #expect(errorMessage("[" + String(repeating: "a, ", count: 100_000) + "]") == nil)
+    #expect(errorMessage("[" + ByteString(repeating: "a, ", count: 100_000) + "]") == nil)
   }
 }

@@ -20,7 +20,7 @@ struct JSONPathTests {
     """
 
   /// Templates, and kubectl's output for them.
-  static let cases: [(String, String)] = [
+  static let cases: [(ByteString, ByteString)] = [
     ("", ""), ("plain", "plain"), ("{.metadata.name}", "web"),
     ("{$.metadata.name}", "web"), ("{@.metadata.name}", "web"),
     ("{.metadata.name} in {.metadata.namespace}", "web in shop"),
@@ -60,7 +60,7 @@ struct JSONPathTests {
   ]
 
   /// Invalid templates, with their errors.
-  static let wrong: [(String, String)] = [
+  static let wrong: [(ByteString, ByteString)] = [
     ("{.spec", "unclosed action"),
     ("{.spec.list[9]}", "array index out of bounds: index 9, length 5"),
     ("{.spec.list[0:9]}", "array index out of bounds: index 8, length 5"),
@@ -90,12 +90,12 @@ struct JSONPathTests {
     let value = try Value(json: Bytes(Self.document.utf8))
     for (template, expected) in Self.cases {
       let found = try JSONPath(template).render(value)
-      #expect(String(decoding: found, as: UTF8.self) == expected, "\(template)")
+      #expect(ByteString(decoding: found) == expected, "\(template)")
     }
   }
 
   @Test("template errors are reported", arguments: wrong)
-  func errors(template: String, message: String) throws {
+  func errors(template: ByteString, message: ByteString) throws {
     let value = try Value(json: Bytes(Self.document.utf8))
     let error = #expect(throws: SelectionError.self) { try JSONPath(template).render(value) }
     #expect(error?.message.contains(message) == true, "\(error?.message ?? "")")
@@ -127,9 +127,10 @@ struct JSONPathTests {
     for _ in 0..<60 { value = .array([value, value]) }
     let error = #expect(throws: SelectionError.self) { try JSONPath("{..}").render(value) }
     #expect(error?.message.contains("(workSteps)") == true)
-    let ranges = String(repeating: "{range @[*]}", count: 200)
+    let ranges = ByteString(repeating: "{range @[*]}", count: 200)
     #expect(throws: SelectionError.self) { try JSONPath(ranges).render(value) }
-    let nested = String(repeating: "[?(", count: 200) + "a" + String(repeating: ")]", count: 200)
+    let nested =
+      ByteString(repeating: "[?(", count: 200) + "a" + ByteString(repeating: ")]", count: 200)
     #expect(throws: SelectionError.self) { try JSONPath("{" + nested + "}") }
   }
 
@@ -145,10 +146,10 @@ struct JSONPathTests {
       // An unclosed range would continue into the next template.
       .filter { !$0.hasSuffix("[*]}{.name}") }
     let response = try Self.kubectl("jsonpath=" + all.joined(separator: mark))
-    let found = response.components(separatedBy: mark)
+    let found = response.split(separator: mark, omittingEmptySubsequences: false)
     #expect(found.count == all.count)
     for (template, text) in zip(all, found) {
-      let own = String(decoding: try JSONPath(template).render(value), as: UTF8.self)
+      let own = ByteString(decoding: try JSONPath(template).render(value))
       #expect(own == text, "\(template)")
     }
     // Each case needs a process, so only a few invalid templates are tried.
@@ -158,18 +159,18 @@ struct JSONPathTests {
   }
 
   /// Returns kubectl's output, whether a result or an error.
-  private static func kubectl(_ format: String) throws -> String {
+  private static func kubectl(_ format: ByteString) throws -> ByteString {
     let peers = try #require(ProcessInfo.processInfo.environment["KEELSON_PEERS"])
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("keelson-paths-\(getpid())")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
     let file = folder.appendingPathComponent("object.json")
-    try document.write(to: file, atomically: true, encoding: .utf8)
+    try String(document).write(to: file, atomically: true, encoding: .utf8)
     let process = Process()
     process.executableURL = URL(fileURLWithPath: peers + "/bin/kubectl")
     process.arguments = [
-      "label", "--local", "--overwrite", "a=b", "-o", format, "-f", file.path,
+      "label", "--local", "--overwrite", "a=b", "-o", String(format), "-f", file.path,
     ]
     process.environment = ["KUBECONFIG": "/dev/null", "HOME": folder.path]
     let pipe = Pipe()
@@ -178,6 +179,6 @@ struct JSONPathTests {
     try process.run()
     let output = pipe.fileHandleForReading.readDataToEndOfFile()
     process.waitUntilExit()
-    return String(decoding: output, as: UTF8.self)
+    return ByteString(decoding: output)
   }
 }

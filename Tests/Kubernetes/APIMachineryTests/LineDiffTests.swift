@@ -8,9 +8,9 @@ import Testing
 struct LineDiffTests {
   @Test("a diff has hunks with three lines of context around each change")
   func hunks() {
-    let old = (1...20).map(String.init).joined(separator: "\n") + "\n"
-    let new = old.replacingOccurrences(of: "\n5\n", with: "\nfive\n5b\n")
-      .replacingOccurrences(of: "\n18\n", with: "\n")
+    let old = (1...20).map(ByteString.init).joined(separator: "\n") + "\n"
+    let new = old.replacing("\n5\n", with: "\nfive\n5b\n")
+      .replacing("\n18\n", with: "\n")
     #expect(
       LineDiff.unified(old, new, oldName: "a", newName: "b") == """
         --- a
@@ -41,14 +41,14 @@ struct LineDiffTests {
 
   @Test(
     "patch turns one text into the other",
-    .enabled(if: access("/usr/bin/patch", X_OK) == 0, "patch is not installed"))
+    .enabled(if: access("/usr/bin/patch" as String, X_OK) == 0, "patch is not installed"))
   func patch() throws {
     var random = SplitMix64(seed: 3)
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("keelson-diff-\(getpid())")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
-    func text(_ lines: [Int]) -> String { lines.map { "\($0)\n" }.joined() }
+    func text(_ lines: [Int]) -> ByteString { lines.map { "\($0)\n" }.joined() }
     for _ in 0..<20 {
       let old = (0..<Int.random(in: 1..<80, using: &random)).map { _ in
         Int.random(in: 0..<9, using: &random)
@@ -64,17 +64,17 @@ struct LineDiffTests {
       let (before, after) = (text(old), text(new))
       if before == after || after.isEmpty { continue }
       let file = folder.appendingPathComponent("file")
-      try before.write(to: file, atomically: true, encoding: .utf8)
+      try String(before).write(to: file, atomically: true, encoding: .utf8)
       let change = folder.appendingPathComponent("change")
       try LineDiff.unified(before, after, oldName: "file", newName: "file")
-        .write(to: change, atomically: true, encoding: .utf8)
+        .description.write(to: change, atomically: true, encoding: .utf8)
       let process = Process()
       process.executableURL = URL(fileURLWithPath: "/usr/bin/patch")
       process.arguments = ["-s", "-F0", file.path, change.path]
       try process.run()
       process.waitUntilExit()
       #expect(process.terminationStatus == 0)
-      #expect(try String(contentsOf: file, encoding: .utf8) == after)
+      #expect(try String(contentsOf: file, encoding: .utf8) == String(after))
     }
   }
 

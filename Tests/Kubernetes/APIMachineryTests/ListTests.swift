@@ -13,7 +13,7 @@ struct ListTests {
     return parts
   }
 
-  private func parts(_ text: String) throws -> [DocumentPart] {
+  private func parts(_ text: ByteString) throws -> [DocumentPart] {
     try parts(MemorySource(Bytes(text.utf8)))
   }
 
@@ -28,7 +28,7 @@ struct ListTests {
     ] {
       let found = try parts(text)
       #expect(
-        found.map { String(decoding: $0.node.value.json, as: UTF8.self) } == [object, object])
+        found.map { ByteString(decoding: $0.node.value.json) } == [object, object])
       #expect(found.allSatisfy { $0.list != nil })
     }
     // Items that are not objects stay part of their document.
@@ -45,7 +45,7 @@ struct ListTests {
     private var left: Int
     private var tail: Bytes
 
-    init(head: String, part: String, times: Int, tail: String) {
+    init(head: ByteString, part: ByteString, times: Int, tail: ByteString) {
       self.head = Bytes(head.utf8)
       self.part = Bytes(part.utf8)
       left = times
@@ -87,7 +87,7 @@ struct ListTests {
     "documents are split at dashes and dots, directives belong to the next, and positions stay right"
   )
   func cuts() throws {
-    let texts: [(String, [String])] = [
+    let texts: [(ByteString, [ByteString])] = [
       ("a: 1\n---\nb: 2\n", ["1:1", "3:1"]), ("---\na: 1\n--- # two\nb: 2", ["2:1", "4:1"]),
       ("%YAML 1.1\n---\na: 1\n...\n%YAML 1.1\n---\nb: 2\n", ["3:1", "7:1"]),
       ("a: |\n  ---\n  x\n---\nb: 2\n", ["1:1", "5:1"]),
@@ -102,7 +102,7 @@ struct ListTests {
     }
     // A window's end may fall anywhere.
     for length in (131_000..<131_120).lazy where length % 7 == 0 {
-      let text = "a: " + String(repeating: "x", count: length) + "\n---\nb: 2\n---\nc: 3\n"
+      let text = "a: " + ByteString(repeating: "x", count: length) + "\n---\nb: 2\n---\nc: 3\n"
       #expect(try parts(text).map { $0.node.position.line } == [1, 3, 5])
     }
   }
@@ -113,7 +113,7 @@ struct ListTests {
       MemorySource(Bytes("a: 1\n---\nb: [\n---\nc: \"x\n---\nd: 4\n".utf8)),
       limits: DocumentLimits(),
       splitsLists: true, mentioning: [])
-    var found: [String] = []
+    var found: [ByteString] = []
     while true {
       do throws(SyntaxError) {
         guard let part = try reader.nextPart() else { break }
@@ -127,9 +127,9 @@ struct ListTests {
 
   @Test("a string of ten million characters is read, and one above the limit is rejected")
   func large() throws {
-    let text = "a: \"" + String(repeating: "x", count: 10_000_000) + "\"\n"
+    let text = "a: \"" + ByteString(repeating: "x", count: 10_000_000) + "\"\n"
     #expect(try parts(text).first?.node["a"]?.string?.utf8.count == 10_000_000)
-    let block = "a: |\n" + String(repeating: "  some text\n", count: 800_000)
+    let block = "a: |\n" + ByteString(repeating: "  some text\n", count: 800_000)
     #expect(try parts(block).first?.node["a"]?.string?.utf8.count == 8_000_000)
     var limits = DocumentLimits()
     limits.bytes = 1 << 20
@@ -139,7 +139,7 @@ struct ListTests {
   @Test("a prescan finds the documents that mention a word, both short and long")
   func mentions() throws {
     let text =
-      "kind: Pod\n---\nkind: Namespace\n---\nkind: x\n---\nn: \(String(repeating: "y", count: 300_000))\n"
+      "kind: Pod\n---\nkind: Namespace\n---\nkind: x\n---\nn: \(ByteString(repeating: "y", count: 300_000))\n"
     var reader = DocumentReader(
       MemorySource(Bytes(text.utf8)), limits: DocumentLimits(), splitsLists: true,
       mentioning: ["Namespace"])

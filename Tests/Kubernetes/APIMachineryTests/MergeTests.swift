@@ -9,16 +9,17 @@ import Testing
 @Suite("Three-way merge")
 struct MergeTests {
   private func merged(
-    _ original: String?, _ modified: String, _ current: String, kind: String = "Deployment",
-    apiVersion: String = "apps/v1", isCustom: Bool = false
-  ) throws -> String {
-    func value(_ text: String) throws -> Value {
+    _ original: ByteString?, _ modified: ByteString, _ current: ByteString,
+    kind: ByteString = "Deployment",
+    apiVersion: ByteString = "apps/v1", isCustom: Bool = false
+  ) throws -> ByteString {
+    func value(_ text: ByteString) throws -> Value {
       try #require(try documents(text).first).value
     }
     let result = ThreeWayMerge.merged(
       original: try original.map(value), modified: try value(modified), current: try value(current),
       type: Schema.kubernetes.type(apiVersion: apiVersion, kind: kind), isCustom: isCustom)
-    return String(decoding: result.json, as: UTF8.self)
+    return ByteString(decoding: result.json)
   }
 
   @Test("fields dropped from the manifest are removed, and fields that it never set stay")
@@ -36,7 +37,7 @@ struct MergeTests {
         == "{\"spec\":{\"replicas\":1}}")
   }
 
-  private static func containers(_ text: String) -> String {
+  private static func containers(_ text: ByteString) -> ByteString {
     "{spec: {template: {spec: {containers: [\(text)]}}}}"
   }
 
@@ -109,7 +110,7 @@ struct MergeTests {
   func idempotence() throws {
     var random = SplitMix64(seed: 11)
     for _ in 0..<200 {
-      func list(_ names: [String]) -> String {
+      func list(_ names: [ByteString]) -> ByteString {
         names.map { "{name: \($0), image: \(Int.random(in: 0..<3, using: &random))x}" }
           .joined(separator: ", ")
       }

@@ -20,7 +20,7 @@ private struct Message {
     return writer.bytes
   }
 
-  static func text(_ field: UInt64, _ text: String) -> Bytes { part(field, Bytes(text.utf8)) }
+  static func text(_ field: UInt64, _ text: ByteString) -> Bytes { part(field, Bytes(text.utf8)) }
 
   static func part(_ field: UInt64, _ content: Bytes) -> Bytes {
     var writer = ByteWriter()
@@ -32,7 +32,7 @@ private struct Message {
   static func part(_ field: UInt64, _ message: Message) -> Bytes { part(field, message.bytes) }
 
   /// Wraps the message in kube-apiserver's envelope.
-  func stored(_ apiVersion: String, _ kind: String) -> Bytes {
+  func stored(_ apiVersion: ByteString, _ kind: ByteString) -> Bytes {
     [0x6b, 0x38, 0x73, 0x00]
       + Message(
         Self.part(1, Message(Self.text(1, apiVersion), Self.text(2, kind))), Self.part(2, bytes),
@@ -114,7 +114,7 @@ struct ObjectCodecTests {
     let decoded = try ObjectCodec.decode(bytes)
     #expect(decoded.issues == [])
     #expect(
-      String(decoding: decoded.value.json, as: UTF8.self)
+      ByteString(decoding: decoded.value.json)
         == #"{"apiVersion":"apps/v1","kind":"Deployment","spec":{"replicas":0,"strategy":{},"#
         + #""template":{"metadata":{},"spec":{"automountServiceAccountToken":false,"#
         + #""containers":[{"name":"web","resources":{}}]}}}}"#)
@@ -122,7 +122,7 @@ struct ObjectCodecTests {
 
   @Test("a field that occurs again in a message is merged with the earlier one, or replaces it")
   func repeatedFields() throws {
-    func labels(_ key: String) -> Bytes {
+    func labels(_ key: ByteString) -> Bytes {
       Message.part(11, Message(Message.text(1, key), Message.text(2, "1")))
     }
     let pod = Message(
@@ -135,7 +135,7 @@ struct ObjectCodecTests {
     let decoded = try ObjectCodec.decode(pod)
     #expect(decoded.issues == [])
     #expect(
-      String(decoding: decoded.value.json, as: UTF8.self)
+      ByteString(decoding: decoded.value.json)
         == #"{"apiVersion":"v1","kind":"Pod","metadata":{"labels":{"w":"1","x":"1"},"name":"z"},"#
         + #""spec":{"containers":[{"name":"c"},{"name":"d"}],"nodeName":"n"}}"#
     )
@@ -195,7 +195,7 @@ struct ObjectCodecTests {
         "spec.template.spec.containers: must be a list, not a map"
       ),
     ])
-  func misfits(text: String, message: String) throws {
+  func misfits(text: ByteString, message: ByteString) throws {
     var object = try #require(try Value(json: Bytes(text.utf8)).object)
     object["apiVersion"] = "apps/v1"
     object["kind"] = "Deployment"
@@ -285,7 +285,7 @@ struct ObjectCodecTests {
   @Test("objects are written in the form and the version that kube-apiserver stores")
   func storage() throws {
     let table = ResourceTable.kubernetes
-    func stored(_ text: String) throws -> DecodedObject {
+    func stored(_ text: ByteString) throws -> DecodedObject {
       let value = try Value(json: Bytes(text.utf8))
       let type = try #require(
         table.type(
@@ -340,7 +340,7 @@ struct ObjectCodecTests {
       """
     let served = StorageVersion.served(try #require(try documents(text).first).value)
     #expect(
-      String(decoding: served.json, as: UTF8.self)
+      ByteString(decoding: served.json)
         == #"{"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition","spec":{"#
         + #""conversion":{"strategy":"Webhook","webhook":{"clientConfig":{"url":"u"},"#
         + #""conversionReviewVersions":["v1"]}},"group":"harbour.example","#

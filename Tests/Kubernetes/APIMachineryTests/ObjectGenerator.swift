@@ -46,7 +46,7 @@ struct ObjectGenerator {
     budget -= 1
     switch type {
     case .string: return .string(text())
-    case .bytes: return .string(Base64.encoded(bytes()))
+    case .bytes: return .string(ByteString(Base64.encoded(bytes())))
     case .boolean: return .bool(chance(2))
     case .int32:
       return .integer(Int64(Int32.random(in: .min ... .max, using: &random) >> shift(31)))
@@ -103,7 +103,7 @@ struct ObjectGenerator {
   }
 
   /// Returns a plain string, or one that YAML and JSON encode differently.
-  private mutating func text() -> String {
+  private mutating func text() -> ByteString {
     let odd = [
       "", " ", "yes", "0x1F", "1e3", "null", "~", "- a", "a: b", "#", "a\nb\n", "\ta", "é\u{301}",
       "🦢",
@@ -111,7 +111,7 @@ struct ObjectGenerator {
     ]
     if chance(4) { return odd.randomElement(using: &random)! }
     let letters = Array("abcdefghijklmnopqrstuvwxyz-./0123456789")
-    return String(
+    return ByteString(
       (0..<Int.random(in: 1...16, using: &random)).map { _ in letters.randomElement(using: &random)!
       })
   }

@@ -64,7 +64,7 @@ struct ReadingTests {
 
   /// The table of some objects of one kind.
   private func text(_ objects: [StoredObject], _ change: (inout TableStyle) -> Void = { _ in })
-    -> String
+    -> ByteString
   {
     var style = TableStyle(now: Self.now)
     change(&style)
@@ -140,8 +140,8 @@ struct ReadingTests {
       (599, "9m59s"), (600, "10m"), (10_799, "179m"), (10_800, "3h"), (12_060, "3h21m"),
       (28_800, "8h"), (172_799, "47h"), (172_800, "2d"), (190_800, "2d5h"), (691_200, "8d"),
       (63_071_999, "729d"), (63_072_000, "2y"), (94_694_400, "3y1d"), (252_288_000, "8y"),
-    ] as [(Int64, String)])
-  func ages(seconds: Int64, text: String) {
+    ] as [(Int64, ByteString)])
+  func ages(seconds: Int64, text: ByteString) {
     #expect(Age.text(seconds) == text)
   }
 

@@ -32,10 +32,10 @@ struct ResourceTableTests {
       ),
       ("autoscaling/v1", "HorizontalPodAutoscaler", "/registry/horizontalpodautoscalers/ns/x"),
     ])
-  func paths(apiVersion: String, kind: String, path: String) throws {
+  func paths(apiVersion: ByteString, kind: ByteString, path: ByteString) throws {
     let type = try #require(table.type(apiVersion: apiVersion, kind: kind))
     let key = type.key(namespace: type.isNamespaced ? "ns" : nil, name: "x")
-    #expect(String(decoding: key, as: UTF8.self) == path)
+    #expect(ByteString(decoding: key) == path)
     let identity = try #require(type.identity(ofKey: key))
     #expect(identity.name == "x")
     #expect(identity.namespace == (type.isNamespaced ? "ns" : nil))
@@ -52,7 +52,7 @@ struct ResourceTableTests {
       ("ing", "Ingress"), ("sc", "StorageClass"), ("cj", "CronJob"), ("ev", "Event"),
       ("roles.rbac.authorization.k8s.io", "Role"), ("pc", "PriorityClass"),
     ])
-  func words(word: String, kind: String) {
+  func words(word: ByteString, kind: ByteString) {
     #expect(table.type(named: word)?.kind == kind)
   }
 

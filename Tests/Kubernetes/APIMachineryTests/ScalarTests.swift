@@ -1,4 +1,5 @@
 import Foundation
+import Primitives
 import Testing
 
 @testable import Documents
@@ -6,7 +7,7 @@ import Testing
 @Suite("Scalars in YAML")
 struct ScalarTests {
   /// YAML input, and kubectl's JSON for it; nil if kubectl rejects it.
-  static let cases: [(String, String?)] = [
+  static let cases: [(ByteString, ByteString?)] = [
     ("yes", "true"), ("Yes", "true"), ("YES", "true"), ("no", "false"), ("on", "true"),
     ("off", "false"), ("y", "true"), ("Y", "true"), ("n", "false"), ("N", "false"),
     ("true", "true"), ("TRUE", "true"), ("tRue", "\"tRue\""), ("null", "null"), ("Null", "null"),
@@ -60,11 +61,12 @@ struct ScalarTests {
       .appendingPathComponent("keelson-scalars-\(getpid())")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
-    func read(_ lines: [String], shows: Bool = true) throws -> String? {
+    func read(_ lines: [ByteString], shows: Bool = true) throws -> ByteString? {
       let file = folder.appendingPathComponent("object.yaml")
       try
         ("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {a: b}}\n"
-        + lines.joined(separator: "\n") + "\n").write(to: file, atomically: true, encoding: .utf8)
+        + lines.joined(separator: "\n") + "\n").description.write(
+          to: file, atomically: true, encoding: .utf8)
       let process = Process()
       process.executableURL = URL(fileURLWithPath: peers + "/bin/kubectl")
       process.arguments = [
@@ -77,14 +79,14 @@ struct ScalarTests {
       try process.run()
       let output = pipe.fileHandleForReading.readDataToEndOfFile()
       process.waitUntilExit()
-      return process.terminationStatus == 0 ? String(decoding: output, as: UTF8.self) : nil
+      return process.terminationStatus == 0 ? ByteString(decoding: output) : nil
     }
     let accepted = Self.cases.filter { $0.1 != nil }
     let response = try #require(
       try read(accepted.enumerated().map { "d\($0): \($1.0)" }), "kubectl reads the accepted cases")
     let object = try Value(json: Array(response.utf8))
     for (index, (text, expected)) in accepted.enumerated() {
-      let value = object["d\(index)"].map { String(decoding: $0.json, as: UTF8.self) }
+      let value = object["d\(index)"].map { ByteString(decoding: $0.json) }
       #expect(value == expected, "\(text)")
     }
     // Each case needs a process, so only a few invalid ones are tried.

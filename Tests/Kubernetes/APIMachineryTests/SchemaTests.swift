@@ -69,14 +69,14 @@ struct SchemaTests {
       ("networking.k8s.io/v1", "Ingress NetworkPolicy"),
       ("rbac.authorization.k8s.io/v1", "Role RoleBinding ClusterRole ClusterRoleBinding"),
     ])
-  func completeDescriptions(apiVersion: String, kinds: String) throws {
+  func completeDescriptions(apiVersion: ByteString, kinds: ByteString) throws {
     var pending = try kinds.split(separator: " ").map {
-      try #require(schema.type(apiVersion: apiVersion, kind: String($0)))
+      try #require(schema.type(apiVersion: apiVersion, kind: ByteString($0)))
     }
     for kind in pending {
       #expect(FieldDescriptions.kubernetes.text(of: kind) != nil, "\(kind.name)")
     }
-    var seen: Set<String> = []
+    var seen: Set<ByteString> = []
     while let type = pending.popLast() {
       for field in seen.insert(type.name).inserted ? type.fields : [] {
         #expect(
@@ -89,7 +89,7 @@ struct SchemaTests {
 
   @Test("special types are distinguished")
   func specialTypes() throws {
-    func type(_ name: String, _ field: String) throws -> FieldType? {
+    func type(_ name: ByteString, _ field: ByteString) throws -> FieldType? {
       try #require(Schema.type(named: name)).field(named: field)?.type
     }
     #expect(try type("io.k8s.api.core.v1.ServicePort", "targetPort") == .intOrString)
@@ -122,7 +122,7 @@ struct SchemaTests {
     for type in Schema.types {
       let names = type.fields.map(\.name)
       #expect(
-        zip(names, names.dropFirst()).allSatisfy { isOrdered($0, before: $1) }, "\(type.name)")
+        zip(names, names.dropFirst()).allSatisfy { $0 < $1 }, "\(type.name)")
       guard type.hasMessage else { continue }
       for field in type.fields
       where !(type.kind != nil && ["apiVersion", "kind"].contains(field.name)) {

@@ -29,7 +29,7 @@ struct SelectorTests {
       ("example.com/x=1", true), ("app in(web)", true), ("in=x", true),
       ("notin in (x)", false),
     ])
-  func labels(selector: String, matches: Bool) throws {
+  func labels(selector: ByteString, matches: Bool) throws {
     let object = Self.object([
       "app": "web", "tier": "", "env": "prod", "n": "4", "example.com/x": "1", "in": "x",
     ])
@@ -50,7 +50,7 @@ struct SelectorTests {
       ("!", "expected: identifier"), ("a=(", "found '(', expected: identifier"),
       ("a<", "must be an integer"), ("a notin", "found '' expected: '('"),
     ])
-  func wrongLabels(selector: String, message: String) {
+  func wrongLabels(selector: ByteString, message: ByteString) {
     let error = #expect(throws: SelectionError.self) { try LabelSelector(selector) }
     #expect(error?.message.contains(message) == true, "\(error?.message ?? "")")
   }
@@ -64,14 +64,14 @@ struct SelectorTests {
       ("spec.none!=", false), ("spec.none=x", false), ("status.note=a\\,b\\=c", true),
       ("status.phase=Running,metadata.name=db", false),
     ])
-  func fields(selector: String, matches: Bool) throws {
+  func fields(selector: ByteString, matches: Bool) throws {
     #expect(try FieldSelector(selector).matches(Self.object([:])) == matches)
   }
 
   @Test(
     "an invalid field selector is reported",
     arguments: ["a", "=x", "a..b=c", "a=b=c", "a=\\x", "a=b\\", "!x", "a.=b"])
-  func wrongFields(selector: String) {
+  func wrongFields(selector: ByteString) {
     #expect(throws: SelectionError.self) { try FieldSelector(selector) }
   }
 

@@ -1,10 +1,11 @@
 import Documents
+import Primitives
 import Testing
 
 @Suite("The bytewise order of strings")
 struct StringKeyTests {
   /// Short and long strings, some of which Swift stores differently than their length suggests.
-  private static let texts: [String] = {
+  private static let texts: [ByteString] = {
     var texts = [
       "", "a", "ab", "ab\0", "ab\0c", "b", "é", "e\u{301}", "\u{1F600}", "\u{2028}",
       "terminationMess", "terminationMessage", "terminationMessagePath", "terminationMessagePolicy",
@@ -12,7 +13,7 @@ struct StringKeyTests {
       "zzzzzzzzzzzzzzz",
     ]
     for text in ["ab", "abcdefghijklmno", ""] {
-      var long = text + String(repeating: "x", count: 40)
+      var long = text + ByteString(repeating: "x", count: 40)
       long.removeLast(40)
       texts.append(long)
     }
@@ -24,9 +25,9 @@ struct StringKeyTests {
     for left in Self.texts {
       for right in Self.texts {
         let (first, second) = (Array(left.utf8), Array(right.utf8))
-        #expect(isSame(left, right) == (first == second), "\(first) \(second)")
+        #expect((left == right) == (first == second), "\(first) \(second)")
         #expect(
-          isOrdered(left, before: right) == first.lexicographicallyPrecedes(second),
+          (left < right) == first.lexicographicallyPrecedes(second),
           "\(first) \(second)")
         let (key, other) = (StringKey(left), StringKey(right))
         if key != other {
@@ -42,22 +43,22 @@ struct StringKeyTests {
   func lengths() {
     let bytes = Array("abcdefghijklmnopq".utf8)
     for count in 0...15 {
-      let prefix = String(decoding: bytes[..<count], as: UTF8.self)
+      let prefix = ByteString(decoding: bytes[..<count])
       let fromBytes = StringKey(bytes.span, in: 0..<count)
       #expect(StringKey(prefix) == fromBytes)
       #expect(StringKey(prefix) < StringKey(prefix + "\0"))
       for index in 0..<count {
         var larger = Array(bytes[...index])
         larger[index] += 1
-        #expect(StringKey(prefix) < StringKey(String(decoding: larger, as: UTF8.self)))
+        #expect(StringKey(prefix) < StringKey(ByteString(decoding: larger)))
       }
     }
   }
 
   @Test("fields whose names share a prefix are found")
   func members() throws {
-    let names = Self.texts.reduce(into: [String]()) { names, text in
-      if !names.contains(where: { isSame($0, text) }) { names.append(text) }
+    let names = Self.texts.reduce(into: [ByteString]()) { names, text in
+      if !names.contains(where: { $0 == text }) { names.append(text) }
     }
     let members = names.enumerated().map {
       Value.Object.Member($0.element, .integer(Int64($0.offset)))

@@ -4,7 +4,7 @@ import Primitives
 
 /// Parses all documents of a YAML or JSON stream.
 func documents(
-  _ text: String, limits: DocumentLimits = DocumentLimits()
+  _ text: ByteString, limits: DocumentLimits = DocumentLimits()
 ) throws(SyntaxError) -> [Node] {
   var reader = DocumentReader(Bytes(text.utf8), limits: limits)
   var nodes: [Node] = []
@@ -13,13 +13,13 @@ func documents(
 }
 
 /// Parses a single document, and returns it as JSON.
-func json(_ text: String) throws -> String {
+func json(_ text: ByteString) throws -> ByteString {
   let nodes = try documents(text)
-  return nodes.map { String(decoding: $0.value.json, as: UTF8.self) }.joined(separator: " ")
+  return nodes.map { ByteString(decoding: $0.value.json) }.joined(separator: " ")
 }
 
 /// Returns the parse error of a text; nil if it parses.
-func errorMessage(_ text: String, limits: DocumentLimits = DocumentLimits()) -> String? {
+func errorMessage(_ text: ByteString, limits: DocumentLimits = DocumentLimits()) -> ByteString? {
   do {
     _ = try documents(text, limits: limits)
     return nil

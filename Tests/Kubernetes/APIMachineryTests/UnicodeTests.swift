@@ -7,9 +7,9 @@ import Testing
 struct UnicodeTests {
   private static let text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ä🦢}\n"
 
-  private static func utf16(_ text: String, isLittle: Bool) -> Bytes {
+  private static func utf16(_ text: ByteString, isLittle: Bool) -> Bytes {
     var bytes: Bytes = []
-    for unit in "\u{feff}\(text)".utf16 {
+    for unit in String("\u{feff}\(text)").utf16 {
       let pair = [UInt8(unit >> 8), UInt8(unit & 255)]
       bytes += isLittle ? pair.reversed() : pair
     }
@@ -33,9 +33,9 @@ struct UnicodeTests {
     }
   }
 
-  private static func names(_ bytes: Bytes, step: Int = .max) throws -> [String?] {
+  private static func names(_ bytes: Bytes, step: Int = .max) throws -> [ByteString?] {
     var reader = DocumentReader(SlowSource(bytes, step: step))
-    var names: [String?] = []
+    var names: [ByteString?] = []
     while let node = try reader.next() { names.append(node["metadata"]?["name"]?.string) }
     return names
   }

@@ -34,9 +34,9 @@ struct WriterTests {
     "\u{feff}", "\u{0}", "\u{7f}", "\u{1b}", "é", "e\u{301}", "😀", "<<", "/", ".", "_", "on",
   ]
 
-  static func text(_ random: inout SplitMix64) -> String {
+  static func text(_ random: inout SplitMix64) -> ByteString {
     if Int.random(in: 0..<200, using: &random) == 0 {
-      return String(repeating: pieces.randomElement(using: &random)!, count: 3000)
+      return ByteString(repeating: pieces.randomElement(using: &random)!, count: 3000)
     }
     return (0..<Int.random(in: 0..<6, using: &random))
       .map { _ in pieces.randomElement(using: &random)! }.joined()
@@ -98,7 +98,7 @@ struct WriterTests {
     let value = try Value(
       json: Bytes("{\"b\":\"\\u0001\\n\\\"\\\\/\",\"a\":1.0,\"é\":-0,\"Z\":1e2}".utf8))
     #expect(
-      String(decoding: value.json, as: UTF8.self)
+      ByteString(decoding: value.json)
         == "{\"Z\":100,\"a\":1,\"b\":\"\\u0001\\n\\\"\\\\/\",\"é\":0}")
     // Two spellings of one character are two names.
     #expect(try Value(json: Bytes("{\"é\":1,\"e\u{301}\":2}".utf8)).object?.count == 2)
@@ -108,7 +108,7 @@ struct WriterTests {
   func base64() {
     for length in 0..<50 {
       let bytes = (0..<length).map { UInt8(truncatingIfNeeded: $0 &* 37 &+ length) }
-      #expect(Base64.decoded(Base64.encoded(bytes)) == bytes)
+      #expect(Base64.decoded(ByteString(Base64.encoded(bytes))) == bytes)
     }
     #expect(Base64.encoded(Bytes("hello".utf8)) == "aGVsbG8=")
     #expect(Base64.decoded("aGVs\nbG8=\n") == Bytes("hello".utf8))

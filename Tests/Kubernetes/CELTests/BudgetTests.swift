@@ -1,9 +1,10 @@
+import Primitives
 import Testing
 
 @testable import CEL
 
 /// Lists that hold the same list ten times, so that few values look like very many.
-private func sharedLists(depth: Int) -> String {
+private func sharedLists(depth: Int) -> ByteString {
   (0..<depth).reversed().reduce("x\(depth)") { body, place in
     let elements = Array(repeating: "x\(place)", count: 10).joined(separator: ", ")
     return "cel.bind(x\(place + 1), [\(elements)], \(body))"
@@ -26,7 +27,7 @@ struct BudgetTests {
       "isIP(lists.range(99000).map(x, 'aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa').join())",
       "lists.range(30000).distinct().size() > 0",
     ])
-  func cost(source: String) throws {
+  func cost(source: ByteString) throws {
     let expression = try Expression(source, checking: .language)
     var budget = CostBudget(units: 100_000)
     let error = #expect(throws: EvaluationError.self) { try expression.evaluate(budget: &budget) }
@@ -44,13 +45,13 @@ struct BudgetTests {
       "semver(self.version) == semver(self.version)",
       "!('a'.matches('(a{1000}){1000}' + string(i)) || true) || true",
     ])
-  func hiddenWork(step: String) throws {
+  func hiddenWork(step: ByteString) throws {
     let data: TestData = [
-      "zeros": .string(String(repeating: "0", count: 200_000)),
-      "bytes": .string(String(repeating: "AAAA", count: 200_000)),
+      "zeros": .string(ByteString(repeating: "0", count: 200_000)),
+      "bytes": .string(ByteString(repeating: "AAAA", count: 200_000)),
       "list": .list(Array(repeating: 1, count: 100_000)),
-      "url": .string("https://a/?" + String(repeating: "&", count: 200_000)),
-      "version": .string("1.0.0-" + String(repeating: "a.", count: 50_000) + "a"),
+      "url": .string("https://a/?" + ByteString(repeating: "&", count: 200_000)),
+      "version": .string("1.0.0-" + ByteString(repeating: "a.", count: 50_000) + "a"),
     ]
     let type = ExpressionType.object(
       ObjectType(fields: [
@@ -71,7 +72,7 @@ struct BudgetTests {
 
   @Test("a search prepares no more of a separator than the text is long")
   func longSeparator() {
-    #expect(SubstringSearch(String(repeating: "a", count: 1_000), inTextOf: 2).count == 3)
+    #expect(SubstringSearch(ByteString(repeating: "a", count: 1_000), inTextOf: 2).count == 3)
     #expect(outcome("'aa'.split('aaaaa') == ['aa'] && 'aa'.replace('aaaaa', '') == 'aa'") == "true")
     #expect(outcome("'aa'.lastIndexOf('aaaaa') + ''.indexOf('aa')") == "-2")
   }
@@ -87,18 +88,20 @@ struct BudgetTests {
   @Test(
     "are refused when they nest too deep",
     arguments: [
-      String(repeating: "(", count: 50_000), String(repeating: "[", count: 50_000),
-      String(repeating: "a.", count: 30_000) + "a", "1" + String(repeating: "+1", count: 30_000),
-      String(repeating: "a?b:", count: 20_000) + "c", String(repeating: "{1:", count: 30_000),
-      String(repeating: " ", count: 100_001),
+      ByteString(repeating: "(", count: 50_000), ByteString(repeating: "[", count: 50_000),
+      ByteString(repeating: "a.", count: 30_000) + "a",
+      "1" + ByteString(repeating: "+1", count: 30_000),
+      ByteString(repeating: "a?b:", count: 20_000) + "c",
+      ByteString(repeating: "{1:", count: 30_000),
+      ByteString(repeating: " ", count: 100_001),
     ])
-  func nesting(source: String) { #expect(outcome(source).hasPrefix("refused: ")) }
+  func nesting(source: ByteString) { #expect(outcome(source).hasPrefix("refused: ")) }
 
   @Test("may be long where they do not nest")
   func long() {
-    #expect(outcome(String(repeating: "false || ", count: 9_000) + "true") == "true")
-    #expect(outcome(String(repeating: "!", count: 50_001) + "true") == "false")
-    #expect(outcome("size([\(String(repeating: "1, ", count: 20_000))])") == "20000")
+    #expect(outcome(ByteString(repeating: "false || ", count: 9_000) + "true") == "true")
+    #expect(outcome(ByteString(repeating: "!", count: 50_001) + "true") == "false")
+    #expect(outcome("size([\(ByteString(repeating: "1, ", count: 20_000))])") == "20000")
   }
 
   @Test("a budget is shared by all that is evaluated with it")

@@ -1,12 +1,13 @@
 import CEL
+import Primitives
 
 /// One CEL conformance case.
 struct ConformanceCase {
   /// Thrown for a case about a feature that Kubernetes' CEL lacks.
   struct OutOfScope: Error {}
 
-  let name: String
-  let source: String
+  let name: ByteString
+  let source: ByteString
   let checking: Expression.Checking
   /// Whether the expression is only compiled.
   let isCheckOnly: Bool
@@ -15,7 +16,7 @@ struct ConformanceCase {
   let value: ExpressionValue?
   let type: ExpressionType?
 
-  init(_ test: TextProto, section: String) throws {
+  init(_ test: TextProto, section: ByteString) throws {
     name = "\(section)/\(test.text("name") ?? "?")"
     source = test.text("expr") ?? ""
     checking = test.word("disable_check") == "true" ? .none : .language
@@ -62,9 +63,9 @@ struct ConformanceCase {
     case ("int64_value", .word(let word)): return .int(Int64(word) ?? 0)
     case ("uint64_value", .word(let word)): return .uint(UInt64(word) ?? 0)
     case ("double_value", .word(let word)): return .double(Double(word) ?? .nan)
-    case ("string_value", .bytes(let bytes)): return .string(String(decoding: bytes, as: UTF8.self))
+    case ("string_value", .bytes(let bytes)): return .string(ByteString(decoding: bytes))
     case ("bytes_value", .bytes(let bytes)): return .bytes(bytes)
-    case ("type_value", .bytes(let bytes)): return .type(String(decoding: bytes, as: UTF8.self))
+    case ("type_value", .bytes(let bytes)): return .type(ByteString(decoding: bytes))
     case ("list_value", .message(let list)):
       return .list(ListValue(try list.messages("values").map(value)))
     case ("map_value", .message(let map)):
@@ -88,7 +89,7 @@ struct ConformanceCase {
 
   private static func type(_ proto: TextProto) throws -> ExpressionType {
     guard let field = proto.fields.first else { return .dyn }
-    let primitives: [String: ExpressionType] = [
+    let primitives: [ByteString: ExpressionType] = [
       "BOOL": .bool, "INT64": .int, "UINT64": .uint, "DOUBLE": .double, "STRING": .string,
       "BYTES": .bytes, "DURATION": .duration, "TIMESTAMP": .timestamp,
     ]
@@ -107,7 +108,7 @@ struct ConformanceCase {
       guard abstract.text("name") == "optional_type" else { throw OutOfScope() }
       return .optional(try type(abstract["parameter_types"] ?? TextProto()))
     case ("message_type", .bytes(let bytes)):
-      guard String(decoding: bytes, as: UTF8.self) == "google.protobuf.Duration" else {
+      guard ByteString(decoding: bytes) == "google.protobuf.Duration" else {
         throw OutOfScope()
       }
       return .duration
@@ -116,7 +117,7 @@ struct ConformanceCase {
   }
 
   /// Runs the case, and returns the failure; nil if it passes.
-  func run(_ timeZones: @escaping TimeZoneSource) -> String? {
+  func run(_ timeZones: @escaping TimeZoneSource) -> ByteString? {
     if let type {
       do {
         let expression = try Expression(source, variables: variables.map(\.0), checking: checking)

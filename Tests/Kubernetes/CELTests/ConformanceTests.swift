@@ -1,5 +1,6 @@
 import CEL
 import Foundation
+import Primitives
 import TestSupport
 import Testing
 
@@ -21,7 +22,7 @@ struct ConformanceTests {
     var held = 0
     for file in files {
       var counts = (held: 0, all: 0, outOfScope: 0)
-      let proto = try TextProto(String(contentsOf: file, encoding: .utf8))
+      let proto = try TextProto(ByteString(String(contentsOf: file, encoding: .utf8)))
       for section in proto.messages("section") {
         for test in section.messages("test") {
           do {

@@ -1,4 +1,5 @@
 import CEL
+import Primitives
 import Testing
 
 /// Each case is an expression and its result.
@@ -29,7 +30,7 @@ struct ExpressionTests {
       ("{'a.b': 1}.`a.b`", "1"),
       ("type(1u) == uint && type([]) == list && type(type(1)) == type", "true"),
     ])
-  func operators(source: String, expected: String) { #expect(outcome(source) == expected) }
+  func operators(source: ByteString, expected: ByteString) { #expect(outcome(source) == expected) }
 
   @Test(
     "errors that do not affect the result are absorbed",
@@ -41,7 +42,7 @@ struct ExpressionTests {
       ("[0, 1].all(x, 1 / x == 1)", "error: division by zero"),
       ("[1, 0].exists_one(x, 1 / x == 1)", "error: division by zero"),
     ])
-  func absorption(source: String, expected: String) { #expect(outcome(source) == expected) }
+  func absorption(source: ByteString, expected: ByteString) { #expect(outcome(source) == expected) }
 
   @Test(
     "macros",
@@ -60,7 +61,7 @@ struct ExpressionTests {
       ("[1].map(x.y, 1)", "refused: argument must be a simple name"),
       ("[1].all(x, x)", "refused: expected type 'bool' but found 'int'"),
     ])
-  func macros(source: String, expected: String) { #expect(outcome(source) == expected) }
+  func macros(source: ByteString, expected: ByteString) { #expect(outcome(source) == expected) }
 
   @Test(
     "optional values",
@@ -74,7 +75,7 @@ struct ExpressionTests {
       ("[?optional.of(1), 2]", "[1, 2]"),
       ("optional.ofNonZeroValue('')", "optional()"),
     ])
-  func optionals(source: String, expected: String) { #expect(outcome(source) == expected) }
+  func optionals(source: ByteString, expected: ByteString) { #expect(outcome(source) == expected) }
 
   @Test(
     "errors are found before evaluation, with their position",
@@ -95,7 +96,7 @@ struct ExpressionTests {
       ("Foo{a: 1}", "1:4: undeclared reference to 'Foo' (in container '')"),
       ("9223372036854775808", "1:1: invalid int literal"),
     ])
-  func issues(source: String, expected: String) throws {
+  func issues(source: ByteString, expected: ByteString) throws {
     let inner = ExpressionType.object(ObjectType(fields: [.init(name: "d", type: .int)]))
     let type = ExpressionType.object(ObjectType(fields: [.init(name: "a", type: inner)]))
     let issue = try #require(throws: ExpressionIssues.self) {

@@ -1,4 +1,5 @@
 import CEL
+import Primitives
 import Testing
 
 /// Each case is an expression and its result.
@@ -27,7 +28,7 @@ struct FunctionTests {
         "error: error during formatting: decimal clause can only be used on integers, was given string"
       ),
     ])
-  func texts(source: String, expected: String) { #expect(outcome(source) == expected) }
+  func texts(source: ByteString, expected: ByteString) { #expect(outcome(source) == expected) }
 
   @Test(
     "conversions",
@@ -46,7 +47,9 @@ struct FunctionTests {
         "'3600.5s2024-01-01T00:00:00.12Z'"
       ),
     ])
-  func conversions(source: String, expected: String) { #expect(outcome(source) == expected) }
+  func conversions(source: ByteString, expected: ByteString) {
+    #expect(outcome(source) == expected)
+  }
 
   @Test(
     "timestamps and durations",
@@ -65,7 +68,7 @@ struct FunctionTests {
       ("timestamp('2024-02-30T00:00:00Z')", "refused: invalid timestamp argument"),
       ("timestamp(0).getHours('Mars/Base')", "error: unknown time zone \"Mars/Base\""),
     ])
-  func times(source: String, expected: String) { #expect(outcome(source) == expected) }
+  func times(source: ByteString, expected: ByteString) { #expect(outcome(source) == expected) }
 
   @Test(
     "lists, sets and numbers",
@@ -85,7 +88,7 @@ struct FunctionTests {
       ("math.bitShiftRight(-1024, 3)", "2305843009213693824"),
       ("math.abs(-9223372036854775808)", "error: integer overflow"),
     ])
-  func lists(source: String, expected: String) { #expect(outcome(source) == expected) }
+  func lists(source: ByteString, expected: ByteString) { #expect(outcome(source) == expected) }
 
   @Test(
     "addresses and URLs",
@@ -107,7 +110,7 @@ struct FunctionTests {
       ("isURL('https://a:b:c/') || isURL('../a') || isURL('')", "false"),
       ("url('/a').getPort()", "''"),
     ])
-  func network(source: String, expected: String) { #expect(outcome(source) == expected) }
+  func network(source: ByteString, expected: ByteString) { #expect(outcome(source) == expected) }
 
   @Test(
     "quantities, versions and formats",
@@ -128,5 +131,5 @@ struct FunctionTests {
       ("format.uuid().validate('x')", "optional(['does not match the UUID format'])"),
       ("format.dns1035LabelPrefix().validate('a-') == optional.none()", "true"),
     ])
-  func kubernetes(source: String, expected: String) { #expect(outcome(source) == expected) }
+  func kubernetes(source: ByteString, expected: ByteString) { #expect(outcome(source) == expected) }
 }

@@ -11,7 +11,9 @@ struct GeneratedExpressionTests {
     var errors = 0
     let seeds = TestSettings.seeds(2_000, long: 20_000, first: 0)
     for seed in seeds {
-      var replay: String { TestSettings.replay(seed: seed, filter: "GeneratedExpressionTests") }
+      var replay: ByteString {
+        ByteString(TestSettings.replay(seed: seed, filter: "GeneratedExpressionTests"))
+      }
       var maker = TermMaker(seed: seed)
       let term = maker.term(maker.anyType(), depth: 4)
       let found = outcome(term.source, checking: .kubernetes)
@@ -32,7 +34,7 @@ private struct TermMaker {
   enum Kind: CaseIterable { case int, bool, text, ints }
 
   private var numbers: SplitMix64
-  private var scope: [(name: String, kind: Kind)] = []
+  private var scope: [(name: ByteString, kind: Kind)] = []
 
   init(seed: UInt64) { numbers = SplitMix64(seed: seed &* 0x9E37_79B9_7F4A_7C15) }
 
@@ -99,7 +101,7 @@ private struct TermMaker {
     }
   }
 
-  private mutating func macro(_ name: String, body: Kind, _ depth: Int) -> ModelTerm {
+  private mutating func macro(_ name: ByteString, body: Kind, _ depth: Int) -> ModelTerm {
     let list = term(.ints, depth: depth)
     // One name for all depths in half of the cases, so that inner variables hide outer ones.
     let variable = roll(2) == 0 ? "x" : "x\(scope.count)"

@@ -1,12 +1,14 @@
+import Primitives
+
 /// An expression with a reference evaluator that follows the language definition directly.
 indirect enum ModelTerm {
   case int(Int64)
   case bool(Bool)
-  case text(String)
+  case text(ByteString)
   case list([ModelTerm])
-  case variable(String)
-  case arithmetic(String, ModelTerm, ModelTerm)
-  case comparison(String, ModelTerm, ModelTerm)
+  case variable(ByteString)
+  case arithmetic(ByteString, ModelTerm, ModelTerm)
+  case comparison(ByteString, ModelTerm, ModelTerm)
   case and(ModelTerm, ModelTerm)
   case or(ModelTerm, ModelTerm)
   case not(ModelTerm)
@@ -15,10 +17,10 @@ indirect enum ModelTerm {
   case join(ModelTerm, ModelTerm)
   case element(ModelTerm, ModelTerm)
   case contains(ModelTerm, ModelTerm)
-  case macro(String, ModelTerm, name: String, ModelTerm)
+  case macro(ByteString, ModelTerm, name: ByteString, ModelTerm)
 
   /// The expression in CEL syntax.
-  var source: String {
+  var source: ByteString {
     switch self {
     case .int(let number): number < 0 ? "(\(number))" : "\(number)"
     case .bool(let boolValue): "\(boolValue)"
@@ -44,10 +46,10 @@ indirect enum ModelTerm {
   enum Value: Equatable {
     case int(Int64)
     case bool(Bool)
-    case text(String)
+    case text(ByteString)
     case list([Value])
 
-    var described: String {
+    var described: ByteString {
       switch self {
       case .int(let number): "\(number)"
       case .bool(let boolValue): "\(boolValue)"
@@ -58,7 +60,7 @@ indirect enum ModelTerm {
   }
 
   /// Nil for an error.
-  func value(_ variables: [String: Value] = [:]) -> Value? {
+  func value(_ variables: [ByteString: Value] = [:]) -> Value? {
     switch self {
     case .int(let number): return .int(number)
     case .bool(let boolValue): return .bool(boolValue)
@@ -86,7 +88,7 @@ indirect enum ModelTerm {
       return (boolValue ? first : second).value(variables)
     case .size(let term):
       switch term.value(variables) {
-      case .text(let text)?: return .int(Int64(text.unicodeScalars.count))
+      case .text(let text)?: return .int(Int64(text.count))
       case .list(let list)?: return .int(Int64(list.count))
       default: return nil
       }
@@ -125,7 +127,7 @@ indirect enum ModelTerm {
     return values.contains(nil) ? nil : .bool(!boolValue)
   }
 
-  private static func macro(_ name: String, _ list: [Value], _ results: [Value?]) -> Value? {
+  private static func macro(_ name: ByteString, _ list: [Value], _ results: [Value?]) -> Value? {
     switch name {
     case "all": return decide(results, by: false)
     case "exists": return decide(results, by: true)
@@ -140,7 +142,7 @@ indirect enum ModelTerm {
     }
   }
 
-  private static func number(_ name: String, _ left: Int128, _ right: Int128) -> Int128? {
+  private static func number(_ name: ByteString, _ left: Int128, _ right: Int128) -> Int128? {
     switch name {
     case "+": left + right
     case "-": left - right
@@ -151,7 +153,7 @@ indirect enum ModelTerm {
     }
   }
 
-  private static func holds(_ name: String, _ left: Value, _ right: Value) -> Bool {
+  private static func holds(_ name: ByteString, _ left: Value, _ right: Value) -> Bool {
     if name == "==" { return left == right }
     if name == "!=" { return left != right }
     let order: Int

@@ -1,4 +1,5 @@
 import CEL
+import Primitives
 import Testing
 
 @Suite("Regular expressions")
@@ -23,7 +24,7 @@ struct RegularExpressionTests {
       ("(a*)*b", "aaab", true), ("(|a)+$", "", true),
       ("", "x", true), ("x*", "", true),
     ])
-  func matches(pattern: String, text: String, expected: Bool) throws {
+  func matches(pattern: ByteString, text: ByteString, expected: Bool) throws {
     #expect(try RegularExpression(pattern).matches(text) == expected)
   }
 
@@ -32,9 +33,9 @@ struct RegularExpressionTests {
     arguments: [
       "(", ")", "[a", "*a", "a**", "a{1001}", "[b-a]", #"\1"#, "(?=a)", #"\p{Elvish}"#, "a\\",
       "(?P<>a)", "[[:foo:]]",
-      "((a{100}){100}){100}", String(repeating: "(", count: 5000),
+      "((a{100}){100}){100}", ByteString(repeating: "(", count: 5000),
     ])
-  func refusals(pattern: String) {
+  func refusals(pattern: ByteString) {
     #expect(throws: RegularExpressionError.self) { try RegularExpression(pattern) }
   }
 
@@ -46,14 +47,14 @@ struct RegularExpressionTests {
       ("'a1b22'.findAll('[0-9]', 2)", "['1', '2']"),
       ("'baac'.findAll('a*')", "['', 'aa', '']"),
     ])
-  func find(source: String, expected: String) { #expect(outcome(source) == expected) }
+  func find(source: ByteString, expected: ByteString) { #expect(outcome(source) == expected) }
 
   @Test("run in time linear in the input, not exponential")
   func linear() throws {
-    let text = String(repeating: "a", count: 20_000)
+    let text = ByteString(repeating: "a", count: 20_000)
     #expect(try !RegularExpression("^(a|a)*(a|a)*(a|a)*b$").matches(text))
     // A character class is one set, however often it repeats its parts.
-    let set = "(?i)^[" + String(repeating: #"\p{Lu}Ā-Ƿ"#, count: 10_000) + "]*$"
-    #expect(try RegularExpression(set).matches(String(repeating: "Ā", count: 100_000)))
+    let set = "(?i)^[" + ByteString(repeating: #"\p{Lu}Ā-Ƿ"#, count: 10_000) + "]*$"
+    #expect(try RegularExpression(set).matches(ByteString(repeating: "Ā", count: 100_000)))
   }
 }

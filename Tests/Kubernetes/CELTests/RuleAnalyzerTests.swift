@@ -1,4 +1,5 @@
 import CEL
+import Primitives
 import Testing
 
 /// The expected costs and verdicts are those of kube-apiserver 1.34.
@@ -20,13 +21,14 @@ struct RuleAnalyzerTests {
     ],
   ]
 
-  private func analyze(_ rule: String) throws -> Result<RuleAnalyzer.Analysis, RuleAnalyzer.Failure>
-  {
+  private func analyze(_ rule: ByteString) throws -> Result<
+    RuleAnalyzer.Analysis, RuleAnalyzer.Failure
+  > {
     try #require(RuleAnalyzer(schema: Self.schema, isRoot: false))
       .analyze(rule, as: .bool, hasOptionalOldSelf: false)
   }
 
-  private static let costs: [(String, UInt64)] = [
+  private static let costs: [(ByteString, UInt64)] = [
     ("self.size > 1", 3),
     ("self.name == oldSelf.name", 24),
     ("self.namespace == 'a'", 3),
@@ -57,7 +59,7 @@ struct RuleAnalyzerTests {
   ]
 
   @Test("the cost follows from the bounds in the schema", arguments: costs)
-  func cost(_ rule: String, _ expected: UInt64) throws {
+  func cost(_ rule: ByteString, _ expected: UInt64) throws {
     #expect(try analyze(rule).get().cost.value == expected)
   }
 
@@ -78,7 +80,7 @@ struct RuleAnalyzerTests {
       ("'%d'.format([self.name]) == ''", "decimal clause can only be used on integers"),
       ("'%s'.format([1, 2]) == ''", "too many arguments"),
     ])
-  func restrictions(_ rule: String, _ expected: String) throws {
+  func restrictions(_ rule: ByteString, _ expected: ByteString) throws {
     guard case .failure(.compilation(let issues)) = try analyze(rule) else {
       Issue.record("\(rule) compiles")
       return
@@ -88,7 +90,7 @@ struct RuleAnalyzerTests {
 
   @Test("the deepest expression that parses is analyzed")
   func depth() throws {
-    let rule = "self.name" + String(repeating: ".trim()", count: ExpressionLimits.height - 3)
+    let rule = "self.name" + ByteString(repeating: ".trim()", count: ExpressionLimits.height - 3)
     #expect(try analyze(rule + " == ''").get().cost.value == 2 + 20 * 247)
   }
 }

@@ -1,4 +1,5 @@
 import CEL
+import Primitives
 import Testing
 
 @Suite("CRD validation rules")
@@ -43,7 +44,7 @@ struct SchemaRulesTests {
     ],
   ]
 
-  private func violations(_ spec: TestData, replacing old: TestData? = nil) -> [String] {
+  private func violations(_ spec: TestData, replacing old: TestData? = nil) -> [ByteString] {
     let rules = SchemaRules(schema: Self.schema)
     var budget = CostBudget()
     let found = rules.violations(
@@ -151,7 +152,9 @@ struct SchemaRulesTests {
   }
 
   /// Returns the messages for rules on each of 30 list elements.
-  private func messages(_ rules: TestData, budget: Int = ExpressionLimits.objectCost) -> [String] {
+  private func messages(_ rules: TestData, budget: Int = ExpressionLimits.objectCost)
+    -> [ByteString]
+  {
     let items: TestData = ["type": "integer", "x-kubernetes-validations": rules]
     let schema: TestData = ["type": "array", "items": items]
     var budget = CostBudget(units: budget)

@@ -1,4 +1,5 @@
 import CEL
+import Primitives
 
 /// A small data tree that stands in for the registry's values.
 enum TestData: DataNode, ExpressibleByDictionaryLiteral, ExpressibleByArrayLiteral,
@@ -9,17 +10,17 @@ enum TestData: DataNode, ExpressibleByDictionaryLiteral, ExpressibleByArrayLiter
   case bool(Bool)
   case integer(Int64)
   case number(Double)
-  case string(String)
+  case string(ByteString)
   case list([TestData])
-  case map([(name: String, value: TestData)])
+  case map([(name: ByteString, value: TestData)])
 
   init(nilLiteral: ()) { self = .none }
   init(booleanLiteral boolValue: Bool) { self = .bool(boolValue) }
   init(integerLiteral number: Int64) { self = .integer(number) }
   init(floatLiteral number: Double) { self = .number(number) }
-  init(stringLiteral text: String) { self = .string(text) }
+  init(stringLiteral text: String) { self = .string(ByteString(text)) }
   init(arrayLiteral elements: TestData...) { self = .list(elements) }
-  init(dictionaryLiteral members: (String, TestData)...) {
+  init(dictionaryLiteral members: (ByteString, TestData)...) {
     self = .map(members.map { (name: $0.0, value: $0.1) })
   }
 
@@ -39,11 +40,11 @@ enum TestData: DataNode, ExpressibleByDictionaryLiteral, ExpressibleByArrayLiter
     if case .list(let elements) = self { elements[index] } else { TestData.none }
   }
 
-  func member(at index: Int) -> (name: String, value: any DataNode) {
+  func member(at index: Int) -> (name: ByteString, value: any DataNode) {
     if case .map(let members) = self { members[index] } else { ("", TestData.none) }
   }
 
-  func member(named name: String) -> (any DataNode)? {
+  func member(named name: ByteString) -> (any DataNode)? {
     if case .map(let members) = self { members.first { $0.name == name }?.value } else { nil }
   }
 }

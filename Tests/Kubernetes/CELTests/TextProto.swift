@@ -1,3 +1,4 @@
+import Primitives
 import Testing
 
 /// A message in protobuf's text format, as the language's conformance cases are written.
@@ -8,11 +9,11 @@ struct TextProto {
     /// A quoted string.
     case bytes([UInt8])
     /// A number or a name.
-    case word(String)
+    case word(ByteString)
   }
 
   struct Field {
-    let name: String
+    let name: ByteString
     let value: Value
   }
 
@@ -20,29 +21,29 @@ struct TextProto {
 
   init() {}
 
-  init(_ text: String) throws {
+  init(_ text: ByteString) throws {
     var reader = Reader(bytes: Array(text.utf8))
     self = try reader.message(until: nil)
   }
 
   /// All messages of a repeated field.
-  func messages(_ name: String) -> [TextProto] {
+  func messages(_ name: ByteString) -> [TextProto] {
     fields.compactMap { field in
       if field.name == name, case .message(let message) = field.value { message } else { nil }
     }
   }
 
-  subscript(name: String) -> TextProto? { messages(name).first }
+  subscript(name: ByteString) -> TextProto? { messages(name).first }
 
-  func bytes(_ name: String) -> [UInt8]? {
+  func bytes(_ name: ByteString) -> [UInt8]? {
     fields.lazy.compactMap { field in
       if field.name == name, case .bytes(let bytes) = field.value { bytes } else { nil }
     }.first
   }
 
-  func text(_ name: String) -> String? { bytes(name).map { String(decoding: $0, as: UTF8.self) } }
+  func text(_ name: ByteString) -> ByteString? { bytes(name).map { ByteString(decoding: $0) } }
 
-  func word(_ name: String) -> String? {
+  func word(_ name: ByteString) -> ByteString? {
     fields.lazy.compactMap { field in
       if field.name == name, case .word(let word) = field.value { word } else { nil }
     }.first
@@ -94,22 +95,22 @@ struct TextProto {
       }
     }
 
-    private mutating func name() throws -> String {
+    private mutating func name() throws -> ByteString {
       if take("[") {
         let start = position
         while let byte = current, byte != UInt8(ascii: "]") { position += 1 }
         position += 1
-        return String(decoding: bytes[start..<(position - 1)], as: UTF8.self)
+        return ByteString(decoding: bytes[start..<(position - 1)])
       }
       return try word()
     }
 
-    private mutating func word() throws -> String {
+    private mutating func word() throws -> ByteString {
       skipSpace()
       let start = position
       while let byte = current, byte > 0x20, !",;:{}[]#\"'".utf8.contains(byte) { position += 1 }
       try #require(position > start, "no name at byte \(start)")
-      return String(decoding: bytes[start..<position], as: UTF8.self)
+      return ByteString(decoding: bytes[start..<position])
     }
 
     private mutating func scalar() throws -> Value {
@@ -138,7 +139,7 @@ struct TextProto {
           Character(Unicode.Scalar($0)).hexDigitValue.map { $0 < radix } ?? false
         }
         position += digits.count
-        return UInt32(String(decoding: digits, as: UTF8.self), radix: radix) ?? 0
+        return UInt32(ByteString(decoding: digits), radix: radix) ?? 0
       }
       switch mark {
       case UInt8(ascii: "n"): return [10]
@@ -149,8 +150,8 @@ struct TextProto {
       case UInt8(ascii: "f"): return [12]
       case UInt8(ascii: "v"): return [11]
       case UInt8(ascii: "x"), UInt8(ascii: "X"): return [UInt8(truncatingIfNeeded: number(2, 16))]
-      case UInt8(ascii: "u"): return Array(String(Unicode.Scalar(number(4, 16)) ?? "?").utf8)
-      case UInt8(ascii: "U"): return Array(String(Unicode.Scalar(number(8, 16)) ?? "?").utf8)
+      case UInt8(ascii: "u"): return Array(ByteString(Unicode.Scalar(number(4, 16)) ?? "?").utf8)
+      case UInt8(ascii: "U"): return Array(ByteString(Unicode.Scalar(number(8, 16)) ?? "?").utf8)
       case UInt8(ascii: "0")...UInt8(ascii: "7"):
         position -= 1
         return [UInt8(truncatingIfNeeded: number(3, 8))]

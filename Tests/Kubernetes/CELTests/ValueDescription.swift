@@ -1,9 +1,10 @@
 import CEL
 import Documents
+import Primitives
 
 extension ExpressionValue {
   /// The value with its type, so that `1`, `1u` and `1.0` differ; entries of maps are in the order of their keys.
-  var described: String {
+  var described: ByteString {
     switch self {
     case .null: return "null"
     case .bool(let boolValue): return "\(boolValue)"
@@ -29,9 +30,9 @@ extension ExpressionValue {
 
 /// Returns an expression's value, its evaluation error, or its compile error.
 func outcome(
-  _ source: String, _ variables: [(ExpressionVariable, ExpressionValue?)] = [],
+  _ source: ByteString, _ variables: [(ExpressionVariable, ExpressionValue?)] = [],
   checking: Expression.Checking = .language, timeZones: TimeZoneSource? = nil
-) -> String {
+) -> ByteString {
   do throws(ExpressionIssues) {
     let expression = try Expression(source, variables: variables.map(\.0), checking: checking)
     var budget = CostBudget()

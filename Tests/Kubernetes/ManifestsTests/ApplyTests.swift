@@ -10,13 +10,14 @@ import Testing
 
 /// Returns a manifest with the label `app: shop`.
 func manifest(
-  _ kind: String, _ metadata: String, _ rest: String = "", in apiVersion: String = "v1"
-) -> String {
+  _ kind: ByteString, _ metadata: ByteString, _ rest: ByteString = "",
+  in apiVersion: ByteString = "v1"
+) -> ByteString {
   "---\napiVersion: \(apiVersion)\nkind: \(kind)\n"
     + "metadata: {labels: {app: shop}, name: \(metadata)}\n\(rest)\n"
 }
 
-func crd(_ kind: String, size: String = "") -> String {
+func crd(_ kind: ByteString, size: ByteString = "") -> ByteString {
   manifest(
     "CustomResourceDefinition", "\(kind.lowercased())s.example.test",
     """
@@ -32,7 +33,7 @@ private struct Target {
   let store = FakeStore()
 
   @discardableResult
-  func apply(_ text: String, _ query: String = "") async throws -> ApplyResult {
+  func apply(_ text: ByteString, _ query: ByteString = "") async throws -> ApplyResult {
     try await AtomicApply(
       AtomicRequest(QueryParameters(query).all), to: store, by: "ann", now: { 1_700_000_000 },
       random: { .random(in: 0 ... .max) }
@@ -40,15 +41,15 @@ private struct Target {
   }
 
   /// Returns a line for each object, error and warning.
-  func lines(_ text: String, _ query: String = "") async throws -> [String] {
+  func lines(_ text: ByteString, _ query: ByteString = "") async throws -> [ByteString] {
     let result = try await apply(text, query)
     return result.objects.map { "\($0.title) \($0.action)" }
       + (result.errors + result.warnings).map(\.message)
   }
 
-  func object(_ path: String) throws -> Value? { try store.object("/registry/" + path) }
+  func object(_ path: ByteString) throws -> Value? { try store.object("/registry/" + path) }
 
-  func set(_ key: String, _ text: String?) {
+  func set(_ key: ByteString, _ text: ByteString?) {
     store.state.withLock { $0.set(Bytes(key.utf8), text.map { Bytes($0.utf8) }) }
   }
 
@@ -69,7 +70,8 @@ struct HarmlessImportTests {
   func aliases() async throws {
     var options = ImportOptions()
     options.parsingStepsMax = 1_000_000
-    let document = "---\na: &a \(Array(0..<100))\nb: [\(String(repeating: "*a, ", count: 100))]\n"
+    let document =
+      "---\na: &a \(Array(0..<100))\nb: [\(ByteString(repeating: "*a, ", count: 100))]\n"
     _ = try await importing(document, into: FakeStore(), options: options)
     await #expect(throws: StoreFailure.tooManyValues) {
       try await importing(document, document, into: FakeStore(), options: options)
@@ -79,12 +81,12 @@ struct HarmlessImportTests {
   @Test(
     "an object that only inherited the last-applied annotation is not pruned",
     arguments: ["name", "namespace", "ownerReferences"])
-  func inherited(field: String) async throws {
+  func inherited(field: ByteString) async throws {
     try await target.apply(map + manifest("Secret", "b"))
     let value: Value = field == "ownerReferences" ? .array([.object(["controller": true])]) : "x"
     let copy = try #require(try target.object("secrets/default/b"))
       .withMetadata { $0[field] = value }
-    target.set("/registry/secrets/default/b", String(decoding: copy.json, as: UTF8.self))
+    target.set("/registry/secrets/default/b", ByteString(decoding: copy.json))
     #expect(try await target.lines(map, prune) == ["configmap/a unchanged"])
   }
 
@@ -126,7 +128,7 @@ struct HarmlessImportTests {
   func staleManifest() async throws {
     try await target.apply(map)
     let uid = try #require(try target.object("configmaps/default/a")).string("metadata", "uid")
-    func edit(_ uid: String, _ value: String) async throws -> Int? {
+    func edit(_ uid: ByteString, _ value: ByteString) async throws -> Int? {
       let metadata = "a, uid: '\(uid)', resourceVersion: '2'"
       return try await target.apply(manifest("ConfigMap", metadata, "data: {k: \(value)}"))
         .failure?.code
@@ -137,7 +139,7 @@ struct HarmlessImportTests {
     #expect(try await edit("of-another-cluster", "second") == nil)
   }
 
-  private func owned(_ kind: String, _ name: String, by owner: String) -> String {
+  private func owned(_ kind: ByteString, _ name: ByteString, by owner: ByteString) -> ByteString {
     manifest(
       kind,
       "\(name), ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: \(owner), uid: old}]")
@@ -175,7 +177,7 @@ struct HarmlessImportTests {
 
   @Test("a stored custom resource may keep a value that its CRD no longer allows")
   func ratcheting() async throws {
-    func failures(_ metadata: String, size: Int) async throws -> Int {
+    func failures(_ metadata: ByteString, size: Int) async throws -> Int {
       try await target.apply(manifest("Cake", metadata, "size: \(size)", in: "example.test/v1"))
         .summary.failed
     }
@@ -226,7 +228,7 @@ struct AtomicApplyTests {
   private let target = Target()
   private let set = "applySet=shop&prune=true"
 
-  private func map(_ name: String, _ data: String = "") -> String {
+  private func map(_ name: ByteString, _ data: ByteString = "") -> ByteString {
     manifest("ConfigMap", name, "data: {\(data)}")
   }
 
@@ -267,7 +269,7 @@ struct AtomicApplyTests {
       "atomic=false&applySet=a", "applySet=pod/a", "applySet=../a", "rollbackTo=1",
       "namespace=a/b", "diff=true&diff=false",
     ])
-  func parameters(query: String) {
+  func parameters(query: ByteString) {
     #expect(throws: APIError.self) { try AtomicRequest(QueryParameters(query).all) }
   }
 
@@ -288,7 +290,7 @@ struct AtomicApplyTests {
 
   @Test("rolls back an object that is too large for the last-applied annotation")
   func largeObject() async throws {
-    let data = "large: " + String(repeating: "x", count: LastApplied.annotationBytesMax)
+    let data = "large: " + ByteString(repeating: "x", count: LastApplied.annotationBytesMax)
     try await target.apply(map("a", data), set)
     try await target.apply(map("a", data + ", added: v"), set)
     #expect(try await target.lines("", "applySet=shop&rollbackTo=1") == ["configmap/a configured"])

@@ -9,28 +9,29 @@ struct BrokenManifestTests {
   static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
     .appendingPathComponent("Broken")
 
-  static let files: [String] = {
+  static let files: [ByteString] = {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
-    return names.filter { !$0.hasSuffix(".expected") }.sorted()
+    return names.filter { !$0.hasSuffix(".expected") }.sorted().map(ByteString.init)
   }()
 
   @Test("there are enough of them")
   func count() { #expect(Self.files.count >= 60) }
 
   @Test("each is rejected with the position of the error", arguments: files)
-  func refused(file: String) async throws {
-    let text = try String(contentsOf: Self.folder.appendingPathComponent(file), encoding: .utf8)
-    let (lines, _) = try await importing(text, into: FakeStore())
+  func refused(file: ByteString) async throws {
+    let text = try String(
+      contentsOf: Self.folder.appendingPathComponent(String(file)), encoding: .utf8)
+    let (lines, _) = try await importing(ByteString(text), into: FakeStore())
     let found = lines.filter { !$0.hasSuffix(" created") }
-      .map { $0.hasPrefix("test.yaml:") ? String($0.dropFirst("test.yaml:".count)) : $0 }
+      .map { $0.hasPrefix("test.yaml:") ? ByteString($0.dropFirst("test.yaml:".count)) : $0 }
     let expectation = Self.folder.appendingPathComponent(
-      (file as NSString).deletingPathExtension + ".expected")
+      (String(file) as NSString).deletingPathExtension + ".expected")
     if ProcessInfo.processInfo.environment["KEELSON_REWRITE"] != nil {
-      try (found.joined(separator: "\n") + "\n").write(
+      try (String(found.joined(separator: "\n")) + "\n").write(
         to: expectation, atomically: true, encoding: .utf8)
     }
     let expected = try String(contentsOf: expectation, encoding: .utf8)
-      .split(separator: "\n").map(String.init)
+      .split(separator: "\n").map { ByteString(String($0)) }
     #expect(!expected.isEmpty)
     #expect(found == expected)
   }
@@ -39,7 +40,7 @@ struct BrokenManifestTests {
   func hostileText() async throws {
     let (lines, _) = try await importing(
       "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: \"\\e[31mx\\n\"}\n---\napiVersion: v1\n"
-        + "kind: ConfigMap\nmetadata: {name: \(String(repeating: "A", count: 100_000))}\n",
+        + "kind: ConfigMap\nmetadata: {name: \(ByteString(repeating: "A", count: 100_000))}\n",
       into: FakeStore())
     // The long name is too long, and also has invalid characters.
     #expect(lines.count == 3)
@@ -73,7 +74,7 @@ struct BrokenManifestTests {
 
   @Test("a scalar of 10 MB is reported as too long for its object, and hides nothing")
   func longScalars() async throws {
-    let long = String(repeating: "x", count: 10_000_000)
+    let long = ByteString(repeating: "x", count: 10_000_000)
     let (lines, _) = try await importing(
       "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: long}\ndata:\n  a: \(long)\n---\n"
         + "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: \(long)}\n---\n"
@@ -95,7 +96,7 @@ struct BrokenManifestTests {
         let place = Int.random(in: 0..<bytes.count, using: &random)
         bytes[place] = Bytes(" :-[]{}a1\"\n&*".utf8).randomElement(using: &random)!
       }
-      _ = try await importing(String(decoding: bytes, as: UTF8.self), into: FakeStore())
+      _ = try await importing(ByteString(decoding: bytes), into: FakeStore())
     }
   }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import Primitives
 import Synchronization
 
 @testable import APIMachinery
@@ -10,13 +11,13 @@ import Synchronization
 final class DiscoveryServer: Sendable {
   private let listener: Int32
   let port: Int
-  private let responses: [String: Bytes]
-  private let requested = Mutex<Set<String>>([])
+  private let responses: [ByteString: Bytes]
+  private let requested = Mutex<Set<ByteString>>([])
 
   private typealias Bytes = [UInt8]
 
   /// - Parameter objects: objects by the paths at which they are served.
-  init(_ table: ResourceTable = .kubernetes, objects: [String: Value] = [:]) throws {
+  init(_ table: ResourceTable = .kubernetes, objects: [ByteString: Value] = [:]) throws {
     responses = Self.responses(table).merging(objects.mapValues(\.json)) { $1 }
     listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
     var address = sockaddr_in()
@@ -36,7 +37,7 @@ final class DiscoveryServer: Sendable {
   }
 
   /// The paths that were requested.
-  var paths: Set<String> { requested.withLock { $0 } }
+  var paths: Set<ByteString> { requested.withLock { $0 } }
 
   func stop() { shutdown(listener, Int32(SHUT_RDWR)) }
 
@@ -58,8 +59,8 @@ final class DiscoveryServer: Sendable {
       guard count > 0, request.count < 65_536 else { return }
       request += chunk[..<count]
     }
-    let words = String(decoding: request, as: UTF8.self).split(separator: " ")
-    let path = words.count > 1 ? String(words[1].prefix { $0 != "?" }) : ""
+    let words = ByteString(decoding: request).split(separator: " ")
+    let path = words.count > 1 ? ByteString(words[1].prefix { $0 != "?" }) : ""
     requested.withLock { _ = $0.insert(path) }
     let body = responses[path]
     let head =
@@ -77,9 +78,9 @@ final class DiscoveryServer: Sendable {
   }
 
   /// Returns the discovery documents: versions, groups, and the kinds of each version.
-  private static func responses(_ table: ResourceTable) -> [String: Bytes] {
-    var kinds: [String: [Value]] = [:]
-    var versions: [String: [String]] = [:]
+  private static func responses(_ table: ResourceTable) -> [ByteString: Bytes] {
+    var kinds: [ByteString: [Value]] = [:]
+    var versions: [ByteString: [ByteString]] = [:]
     for type in table.types {
       for version in type.versions {
         kinds[type.apiVersion(version), default: []].append(.object(description(of: type)))
@@ -96,7 +97,7 @@ final class DiscoveryServer: Sendable {
         }
       }
     }
-    var responses: [String: Bytes] = [
+    var responses: [ByteString: Bytes] = [
       "/api": Value.object(["kind": "APIVersions", "versions": .array(["v1"])]).json,
       "/version": Value.object(["gitVersion": "v1.36.2", "major": "1", "minor": "36"]).json,
     ]

@@ -177,7 +177,7 @@ struct ImportAdmissionTests {
   func races() async throws {
     let store = FakeStore()
     try store.giveAddresses(of: "10.7.0.0/29")
-    func service(_ name: String) -> String {
+    func service(_ name: ByteString) -> ByteString {
       "{apiVersion: v1, kind: Service, metadata: {name: \(name)}, spec: {ports: [{port: 80}]}}\n---\n"
     }
     // Another writer takes all addresses but one while the write is planned.
@@ -238,7 +238,7 @@ struct ImportAdmissionTests {
   @Test("an object that a webhook would have to convert is refused, and deleted without it")
   func conversion() async throws {
     let store = FakeStore()
-    func version(_ name: String, isStored: Bool) -> String {
+    func version(_ name: ByteString, isStored: Bool) -> ByteString {
       "{name: \(name), served: true, storage: \(isStored), schema: {openAPIV3Schema: {type: object}}}"
     }
     let definition =
@@ -248,7 +248,7 @@ struct ImportAdmissionTests {
       + "{conversionReviewVersions: [v1], clientConfig: {url: 'https://w.example.com/'}}}, "
       + "versions: [\(version("v1", isStored: false)), \(version("v2", isStored: true))]}}\n"
     #expect(try await importing(definition, into: store).summary.hasSuffix(" 0 failed"))
-    func cup(_ version: String) -> String {
+    func cup(_ version: ByteString) -> ByteString {
       "{apiVersion: example.com/\(version), kind: Cup, metadata: {name: c, finalizers: [a.b/c]}}\n"
     }
     let refused = "conversion webhook for example.com/v1, Kind=Cup failed: only members that serve"

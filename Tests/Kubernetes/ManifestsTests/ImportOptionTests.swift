@@ -12,7 +12,7 @@ import Testing
 struct ImportOptionTests {
   typealias Options = ImportOptions
 
-  static func settings(_ name: String, labels: String = "{app: shop}") -> String {
+  static func settings(_ name: ByteString, labels: ByteString = "{app: shop}") -> ByteString {
     "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: \(name), labels: \(labels)}\n---\n"
   }
 
@@ -74,7 +74,7 @@ struct ImportOptionTests {
   @Test(
     "nothing is pruned for input without objects",
     arguments: ["", "# none\n---\n---\n", "{apiVersion: v1, kind: List, items: []}"])
-  func pruneWithoutObjects(input: String) async throws {
+  func pruneWithoutObjects(input: ByteString) async throws {
     let store = FakeStore()
     _ = try await importing(
       "apiVersion: v1\nkind: Namespace\nmetadata: {name: shop, labels: {app: shop}}\n", into: store)

@@ -63,7 +63,7 @@ struct ImportTests {
   @Test(
     "a kind may be written with escapes",
     arguments: ["Service\\x41ccount", "\\u004eamespace", "Service\\\n Account"])
-  func escapedKinds(kind: String) async throws {
+  func escapedKinds(kind: ByteString) async throws {
     let (_, summary) = try await importing(
       "{apiVersion: v1, kind: \"\(kind)\", metadata: {name: a}}\n", into: FakeStore())
     #expect(summary == "1 created, 0 configured, 0 unchanged, 0 failed")
@@ -94,7 +94,7 @@ struct ImportTests {
     let store = FakeStore()
     _ = try await importing(
       Self.configMap + "---\n" + Self.definition + "---\n" + Self.coupon, into: store)
-    func prefix(_ key: String) -> Bytes {
+    func prefix(_ key: ByteString) -> Bytes {
       Bytes(store.state.withLock { $0.records[Bytes(key.utf8)]?.value ?? [] }.prefix(4))
     }
     #expect(prefix("/registry/configmaps/default/settings") == [0x6b, 0x38, 0x73, 0])
@@ -260,11 +260,11 @@ struct ImportTests {
   func untracked() async throws {
     let store = FakeStore()
     let key = "/registry/configmaps/default/a"
-    func text(_ bytes: Int) -> String {
+    func text(_ bytes: Int) -> ByteString {
       "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, annotations: {own: b}}\n"
-        + "data: {c: \(String(repeating: "x", count: bytes))}\n"
+        + "data: {c: \(ByteString(repeating: "x", count: bytes))}\n"
     }
-    func annotations() throws -> [String]? {
+    func annotations() throws -> [ByteString]? {
       try store.object(key)?[path: "metadata", "annotations"]?.object?.members.map(\.name)
     }
     #expect(try await importing(text(1_000), into: store).lines == ["configmap/a created"])
@@ -368,7 +368,7 @@ struct ImportTests {
       (Bytes("k8s:enc:aescbc:v1:key1:xxxx".utf8), "encrypted"), ([0xd9, 0xd9, 0xf7, 0xa0], "CBOR"),
       (Bytes("hello".utf8), "no object"), (Bytes("[1]".utf8), "no object"), ([], "no object"),
     ])
-  func foreign(value: Bytes, word: String) async throws {
+  func foreign(value: Bytes, word: ByteString) async throws {
     let store = FakeStore()
     let key = "/registry/configmaps/default/settings"
     store.state.withLock { $0.set(Bytes(key.utf8), value) }
@@ -430,11 +430,12 @@ struct ImportTests {
       .appendingPathComponent("../../../examples/manifests").standardized
     let files = try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted()
       .map { name in
-        MemoryFile(try String(contentsOf: folder.appendingPathComponent(name), encoding: .utf8))
+        MemoryFile(
+          try ByteString(String(contentsOf: folder.appendingPathComponent(name), encoding: .utf8)))
       }
     let store = FakeStore()
     var first = ManifestImport(into: store, now: { 1 }, random: { 2 })
-    var failures: [String] = []
+    var failures: [ByteString] = []
     let created = try await first.run(files) {
       if case .failed(let error) = $0 { failures.append("\(error)") }
     }

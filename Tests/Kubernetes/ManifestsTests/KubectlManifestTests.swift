@@ -58,10 +58,10 @@ struct KubectlManifestTests {
   func complete() throws {
     let peers = try #require(ProcessInfo.processInfo.environment["KEELSON_PEERS"])
     let help = try Self.output(
-      peers + "/bin/kubectl", ["create", "--help"], in: FileManager.default.temporaryDirectory)
+      "\(peers)/bin/kubectl", ["create", "--help"], in: FileManager.default.temporaryDirectory)
     let kinds = help.split(separator: "\n", omittingEmptySubsequences: false)
       .drop { $0 != "Available Commands:" }.dropFirst().prefix { !$0.isEmpty }
-      .compactMap { $0.split(separator: " ").first.map(String.init) }
+      .compactMap { $0.split(separator: " ").first.map(ByteString.init) }
     #expect(kinds.count >= 16)
     for kind in kinds where kind != "token" {
       #expect(Self.commands.contains { $0.hasPrefix("create \(kind) ") }, "create \(kind)")
@@ -96,8 +96,8 @@ struct KubectlManifestTests {
     for command in Self.commands {
       let store = FakeStore()
       var words = command.split(separator: " ").map {
-        String($0).replacing("~", with: " ").replacing("CERT", with: folder.path + "/tls.crt")
-          .replacing("KEY", with: folder.path + "/tls.key")
+        ByteString($0).replacing("~", with: " ").replacing("CERT", with: "\(folder.path)/tls.crt")
+          .replacing("KEY", with: "\(folder.path)/tls.key")
       }
       if command.contains(" tls ") { try Self.makeCertificate(in: folder) }
       let end = words.firstIndex(of: "--") ?? words.count
@@ -105,7 +105,7 @@ struct KubectlManifestTests {
         contentsOf: [
           "--dry-run=client", "-o", "yaml", "--server", "http://127.0.0.1:\(server.port)",
         ], at: end)
-      let text = try Self.output(peers + "/bin/kubectl", words, in: folder)
+      let text = try Self.output("\(peers)/bin/kubectl", words, in: folder)
       for action in ["created", "unchanged"] {
         let (lines, summary) = try await importing(text, into: store)
         #expect(lines.count == (command.hasSuffix("--expose") ? 2 : 1), "\(command)")
@@ -121,15 +121,17 @@ struct KubectlManifestTests {
       "/usr/bin/openssl",
       [
         "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days",
-        "2", "-subj", "/CN=shop", "-keyout", folder.path + "/tls.key", "-out",
-        folder.path + "/tls.crt",
+        "2", "-subj", "/CN=shop", "-keyout", "\(folder.path)/tls.key", "-out",
+        "\(folder.path)/tls.crt",
       ], in: folder)
   }
 
-  static func output(_ program: String, _ arguments: [String], in folder: URL) throws -> String {
+  static func output(_ program: ByteString, _ arguments: [ByteString], in folder: URL) throws
+    -> ByteString
+  {
     let process = Process()
-    process.executableURL = URL(fileURLWithPath: program)
-    process.arguments = arguments
+    process.executableURL = URL(fileURLWithPath: String(program))
+    process.arguments = arguments.map(String.init)
     process.environment = ["KUBECONFIG": "/dev/null", "HOME": folder.path]
     let pipe = Pipe()
     process.standardOutput = pipe
@@ -138,6 +140,6 @@ struct KubectlManifestTests {
     let output = pipe.fileHandleForReading.readDataToEndOfFile()
     process.waitUntilExit()
     #expect(process.terminationStatus == 0, "\(arguments.joined(separator: " "))")
-    return String(decoding: output, as: UTF8.self)
+    return ByteString(decoding: output)
   }
 }

@@ -43,10 +43,11 @@ struct KubectlReadingTests {
     }
   }
 
-  private static func kubectl(_ words: [String], _ server: DiscoveryServer) throws -> String {
+  private static func kubectl(_ words: [ByteString], _ server: DiscoveryServer) throws -> ByteString
+  {
     let peers = try #require(ProcessInfo.processInfo.environment["KEELSON_PEERS"])
     return try KubectlManifestTests.output(
-      peers + "/bin/kubectl", ["get", "cm", "--server", "http://127.0.0.1:\(server.port)"] + words,
+      "\(peers)/bin/kubectl", ["get", "cm", "--server", "http://127.0.0.1:\(server.port)"] + words,
       in: FileManager.default.temporaryDirectory)
   }
 
@@ -78,7 +79,7 @@ struct KubectlReadingTests {
       "{.items[*]['metadata.name','data.size']}", "{.items[1:3].metadata.name}",
     ] {
       let theirs = try Self.kubectl(["-o", "jsonpath=" + template], server)
-      #expect(String(decoding: try JSONPath(template).render(items), as: UTF8.self) == theirs)
+      #expect(ByteString(decoding: try JSONPath(template).render(items)) == theirs)
     }
   }
 }

@@ -12,14 +12,14 @@ struct ObjectDeletionTests {
   static let now: Int64 = 1_700_000_000
 
   /// Returns a store with one object, whose kind may be omitted.
-  private func store(_ key: String, _ json: String) -> FakeStore {
+  private func store(_ key: ByteString, _ json: ByteString) -> FakeStore {
     let store = FakeStore()
     store.state.withLock { $0.set(Bytes(key.utf8), Self.typed(json, key)) }
     return store
   }
 
   /// Returns the object with the kind that its key implies.
-  private static func typed(_ json: String, _ key: String) -> Bytes {
+  private static func typed(_ json: ByteString, _ key: ByteString) -> Bytes {
     guard let type = ResourceTable.kubernetes.type(ofKey: Bytes(key.utf8)),
       var object = (try? Value(json: Bytes(json.utf8)))?.object
     else { return Bytes(json.utf8) }
@@ -32,7 +32,7 @@ struct ObjectDeletionTests {
     ObjectDeletion(in: store, now: { Self.now })
   }
 
-  private func type(_ name: String) throws -> ResourceType {
+  private func type(_ name: ByteString) throws -> ResourceType {
     try #require(ResourceTable.kubernetes.type(named: name))
   }
 
@@ -70,7 +70,7 @@ struct ObjectDeletionTests {
 
   @Test("an object that is being deleted gets no more finalizers")
   func late() async throws {
-    func map(_ finalizers: String) -> String {
+    func map(_ finalizers: ByteString) -> ByteString {
       "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: b, finalizers: [\(finalizers)]}\n"
     }
     let store = FakeStore()
@@ -168,7 +168,7 @@ struct ObjectDeletionTests {
             key,
             Self.typed(
               #"{"metadata":{"finalizers":["late"],"name":"b"}}"#,
-              String(decoding: key, as: UTF8.self)))
+              ByteString(decoding: key)))
         }
       }
     }

@@ -24,7 +24,7 @@ struct ObjectReaderTests {
     #expect(try await catalogue.list(type, namespace: "n1").map(\.name) == ["m1", "m3", "m5"])
     // An import writes several objects at the same time, so they take their revisions in any order.
     let revisions = all.map { $0.stored.object?.string("metadata", "resourceVersion") ?? "" }
-    #expect(revisions.sorted() == (2...8).map(String.init))
+    #expect(revisions.sorted() == (2...8).map(ByteString.init))
     #expect(try await catalogue.object(type, namespace: "n0", name: "m1") == nil)
     #expect(try await catalogue.object(type, namespace: "n1", name: "m1")?.title == "configmap/m1")
   }

@@ -34,7 +34,7 @@ struct RecordedObjectTests {
   ]
 
   private struct Recording {
-    var name: String
+    var name: ByteString
     var line: Value
     var input: Value { line["input"] ?? .null }
   }
@@ -60,7 +60,7 @@ struct RecordedObjectTests {
       guard text.hasPrefix("<x * "), let count = Int(text.dropFirst(5).dropLast()) else {
         return value
       }
-      return .string(String(repeating: "x", count: count))
+      return .string(ByteString(repeating: "x", count: count))
     default: return value.mapped(expanded)
     }
   }
@@ -76,7 +76,7 @@ struct RecordedObjectTests {
     let numbers = Mutex(SplitMix64(seed: UInt64(store.state.withLock { $0.records.count })))
     var manifests = ManifestImport(
       into: store, now: { 1_700_000_000 }, random: { numbers.withLock { $0.next() } })
-    _ = try await manifests.run([MemoryFile(String(decoding: object.json, as: UTF8.self))]) {
+    _ = try await manifests.run([MemoryFile(ByteString(decoding: object.json))]) {
       switch $0 {
       case .imported(_, let action, _): outcome.actions.append(action)
       case .failed(let error): outcome.errors.append(error)
@@ -120,10 +120,10 @@ struct RecordedObjectTests {
 
   @Test("validation without a server accepts what was stored, and rejects what was refused")
   func validation() async throws {
-    func text(_ objects: [Value]) -> String {
-      objects.map { "---\n" + String(decoding: $0.json, as: UTF8.self) + "\n" }.joined()
+    func text(_ objects: [Value]) -> ByteString {
+      objects.map { "---\n" + ByteString(decoding: $0.json) + "\n" }.joined()
     }
-    var differing: [String] = []
+    var differing: [ByteString] = []
     for recording in try Self.recordings() where !Self.differences.contains(recording.name) {
       let findings = try await validating(
         text([recording.input]), with: text(recording.line.list("given")))
@@ -140,7 +140,7 @@ struct RecordedObjectTests {
   ]
 
   /// Returns how the outcome for a manifest differs from the recorded one; nil if it does not.
-  private static func difference(of recording: Recording) async throws -> String? {
+  private static func difference(of recording: Recording) async throws -> ByteString? {
     let store = try await store(for: recording)
     let outcome = try await apply(recording.input, to: store)
     if let refusal = recording.line["strict"] ?? recording.line["refused"] {
@@ -229,7 +229,9 @@ struct RecordedObjectTests {
   private static let masks = ["<uid>", "<time>", "<version>", "<ip>", "<port>", "<random>"]
 
   /// Returns the first difference, or nil. A mask matches any string or number.
-  private static func difference(_ wanted: Value, _ found: Value, _ path: String = "") -> String? {
+  private static func difference(_ wanted: Value, _ found: Value, _ path: ByteString = "")
+    -> ByteString?
+  {
     if let text = wanted.string, masks.contains(where: text.contains) {
       return found.string != nil || found.integerValue != nil ? nil : "\(path): \(found)"
     }

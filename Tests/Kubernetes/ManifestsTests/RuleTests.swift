@@ -13,17 +13,19 @@ import Testing
 struct RuleTests {
   /// A manifest, and the causes that an API server reports.
   struct Case: Sendable, CustomTestStringConvertible {
-    var text: String
-    var causes: [String]
-    var testDescription: String { causes.joined(separator: ", ") }
+    var text: ByteString
+    var causes: [ByteString]
+    var testDescription: String { String(causes.joined(separator: ", ")) }
 
-    init(_ text: String, _ causes: String...) {
+    init(_ text: ByteString, _ causes: ByteString...) {
       self.text = text
       self.causes = causes
     }
 
     /// Returns a pod with one container, and additional fields in its spec and container.
-    static func pod(_ spec: String, container: String = "image: i", _ causes: String...) -> Case {
+    static func pod(_ spec: ByteString, container: ByteString = "image: i", _ causes: ByteString...)
+      -> Case
+    {
       let more = spec.isEmpty ? "" : ", \(spec)"
       var result = Case(
         "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: c, \(container)}]"
@@ -32,7 +34,7 @@ struct RuleTests {
       return result
     }
 
-    static func of(_ kind: String, _ body: String, _ causes: String...) -> Case {
+    static func of(_ kind: ByteString, _ body: ByteString, _ causes: ByteString...) -> Case {
       var result = Case("{apiVersion: \(kind), metadata: {name: one}, \(body)}")
       result.causes = causes
       return result
@@ -40,8 +42,8 @@ struct RuleTests {
   }
 
   /// The causes with which a manifest is refused: `required spec.replicas`.
-  static func causes(_ text: String) async throws -> [String] {
-    var causes: [String] = []
+  static func causes(_ text: ByteString) async throws -> [ByteString] {
+    var causes: [ByteString] = []
     var manifests = ManifestImport(into: FakeStore(), now: { 1 }, random: { 2 })
     _ = try await manifests.run([MemoryFile(text)]) { event in
       guard case .failed(let error) = event else { return }
@@ -248,7 +250,7 @@ struct RuleTests {
   ]
 
   /// Returns a CRD with the given conversion settings.
-  private static func conversion(_ members: String) -> String {
+  private static func conversion(_ members: ByteString) -> ByteString {
     "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: boxes.a.example}, "
       + "spec: {group: a.example, scope: Namespaced, names: {plural: boxes, kind: Box}, conversion: {\(members)}, "
       + "versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}"
@@ -269,7 +271,7 @@ struct RuleTests {
           .joined(separator: ", ") + "]}", "spec.scopeSelector.matchExpressions"
       ),
     ])
-  func longList(scopes: String, field: String) async throws {
+  func longList(scopes: ByteString, field: ByteString) async throws {
     let text =
       "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {cpu: 1}, \(scopes)}}"
     var bytes: [Int] = []
@@ -292,7 +294,7 @@ struct RuleTests {
       "{apiVersion: v1, kind: Service, metadata: {name: e}, spec: {type: ExternalName, externalName: a.b.}}",
       "{apiVersion: v1, kind: Endpoints, metadata: {name: e}, subsets: []}",
     ])
-  func taken(text: String) async throws {
+  func taken(text: ByteString) async throws {
     #expect(try await Self.causes(text) == [])
   }
 
@@ -326,7 +328,7 @@ struct RuleTests {
       + "served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object, "
       + "properties: {code: {type: string, pattern: '^[a-z]+$'}, low: {type: integer}, high: {type: integer}}, "
       + "x-kubernetes-validations: [{rule: self.low <= self.high, message: low is high}]}}}}}]}}\n---\n"
-    func causes(_ spec: String) async throws -> [String] {
+    func causes(_ spec: ByteString) async throws -> [ByteString] {
       try await Self.causes(
         definition + "{apiVersion: a.example/v1, kind: Box, metadata: {name: box}, spec: {\(spec)}}"
       )
@@ -360,7 +362,7 @@ struct RuleTests {
 
   @Test("limits for third-party types may name any resource")
   func otherLimits() async throws {
-    let range = { (type: String) in
+    let range = { (type: ByteString) in
       "{apiVersion: v1, kind: LimitRange, metadata: {name: r}, spec: {limits: [{type: \(type), max: {storage: 1Gi}}]}}"
     }
     #expect(try await Self.causes(range("images.example.com/Image")) == [])

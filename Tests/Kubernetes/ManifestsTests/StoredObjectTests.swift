@@ -14,7 +14,7 @@ import Testing
 @Suite("Stored objects")
 struct StoredObjectTests {
   /// Returns the minimal object of a kind, in its storage encoding.
-  private static func stored(_ type: ResourceType, version: String) throws -> Bytes {
+  private static func stored(_ type: ResourceType, version: ByteString) throws -> Bytes {
     let target = WriteTarget(
       type: type, version: version, namespace: type.isNamespaced ? "n" : nil, name: "a",
       kinds: .kubernetes, options: WriteOptions(), stamp: RequestStamp(seconds: 0, random: 0))
@@ -62,7 +62,7 @@ struct StoredObjectTests {
 
   /// Whether two types have the same fields, on the wire and in JSON.
   private static func areSame(
-    _ left: FieldType, _ right: FieldType, _ seen: inout Set<[String]>
+    _ left: FieldType, _ right: FieldType, _ seen: inout Set<[ByteString]>
   ) -> Bool {
     switch (left, right) {
     case (.structure(let left), .structure(let right)):
@@ -87,7 +87,7 @@ struct StoredObjectTests {
       }
       #expect(type.versions.count > 1, "\(kind)")
       for schema in schemas.dropFirst() {
-        var seen: Set<[String]> = []
+        var seen: Set<[ByteString]> = []
         #expect(Self.areSame(.structure(schemas[0]), .structure(schema), &seen), "\(schema.name)")
       }
     }
@@ -151,8 +151,8 @@ struct BrokenOffTests {
     + "spec: {ports: [{port: 80}]}\n"
 
   /// Returns all objects without the fields that vary between runs.
-  private static func objects(_ store: FakeStore) throws -> [String: Value] {
-    var objects: [String: Value] = [:]
+  private static func objects(_ store: FakeStore) throws -> [ByteString: Value] {
+    var objects: [ByteString: Value] = [:]
     for key in store.keys {
       var object = try #require(try store.object(key)?.object)
       var metadata = try #require(object["metadata"]?.object)

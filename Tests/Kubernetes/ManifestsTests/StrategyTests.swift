@@ -9,7 +9,7 @@ import Testing
 /// How an API server prepares objects beyond defaulting, and which fields are immutable.
 @Suite("Create and update strategies")
 struct StrategyTests {
-  private static func stored(_ text: String, _ key: String) async throws -> Value {
+  private static func stored(_ text: ByteString, _ key: ByteString) async throws -> Value {
     let store = FakeStore()
     let (lines, _) = try await importing(text, into: store)
     #expect(lines.allSatisfy { $0.hasSuffix(" created") }, "\(lines)")
@@ -182,7 +182,7 @@ struct StrategyTests {
   @Test(
     "the ingress class annotation must match the class field only in a new ingress")
   func ingressClasses() async throws {
-    let ingress = { (annotations: String) in
+    let ingress = { (annotations: ByteString) in
       "{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: i, annotations: {\(annotations)}}, "
         + "spec: {ingressClassName: a, defaultBackend: {service: {name: s, port: {number: 80}}}}}"
     }
@@ -198,7 +198,7 @@ struct StrategyTests {
   @Test("a service that is no longer exposed externally drops the fields for that")
   func narrowedService() async throws {
     let store = FakeStore()
-    let text = { (type: String) in
+    let text = { (type: ByteString) in
       "{apiVersion: v1, kind: Service, metadata: {name: s}, spec: {type: \(type), ports: [{port: 80}]}}"
     }
     let key = "/registry/services/specs/default/s"
@@ -223,7 +223,7 @@ struct StrategyTests {
   }
 
   /// An object, a change to it, and the cause with which the change is rejected; nil if it is allowed.
-  static let changes: [(String, String, String, cause: String?)] = [
+  static let changes: [(ByteString, ByteString, ByteString, cause: ByteString?)] = [
     ("Pod", "spec: {containers: [{name: a, image: i, command: [one]}]}", "one", "forbidden spec"),
     ("Pod", "spec: {containers: [{name: a, image: one}]}", "one", nil),
     ("ConfigMap", "data: {a: one}, immutable: true", "one", "forbidden data"),
@@ -252,7 +252,7 @@ struct StrategyTests {
     let store = FakeStore()
     _ = try await importing(text, into: store)
     #expect(try await importing(text, into: store).lines.last?.hasSuffix(" unchanged") == true)
-    var causes: [String] = []
+    var causes: [ByteString] = []
     var manifests = ManifestImport(into: store, now: { 1 }, random: { 2 })
     let other = text.replacing(word, with: word == "2Gi" ? "1Gi" : word == "one" ? "two" : "0.0.2")
     _ = try await manifests.run([MemoryFile(other)]) { event in

@@ -10,9 +10,9 @@ import Synchronization
 /// Manifests in memory.
 struct MemoryFile: ManifestFile {
   var name = "test.yaml"
-  var text: String
+  var text: ByteString
 
-  init(_ text: String) { self.text = text }
+  init(_ text: ByteString) { self.text = text }
 
   func open() throws(SourceError) -> any DocumentSource { MemorySource(Bytes(text.utf8)) }
 }
@@ -29,7 +29,7 @@ final class FakeStore: WritableObjectStore {
     var beforePut: @Sendable (inout State, Bytes) -> Void = { _, _ in }
     var failure: StoreFailure?
     /// Namespaces that count as existing although no test has created them.
-    var namespaces: Set<String> = ["shop", "data", "n0", "n1", "x", "other"]
+    var namespaces: Set<ByteString> = ["shop", "data", "n0", "n1", "x", "other"]
 
     /// Changes an object like a concurrent writer.
     mutating func change(_ key: Bytes, _ body: (inout Value.Object) -> Void) {
@@ -42,7 +42,7 @@ final class FakeStore: WritableObjectStore {
 
     mutating func record(_ key: Bytes) -> StoredRecord? {
       if let record = records[key] { return record }
-      let name = String(decoding: key, as: UTF8.self).split(separator: "/").map(String.init)
+      let name = ByteString(decoding: key).split(separator: "/").map(ByteString.init)
       guard name.count == 3, name[1] == "namespaces", namespaces.contains(name[2]) else {
         return nil
       }
@@ -127,7 +127,7 @@ final class FakeStore: WritableObjectStore {
   }
 
   /// Enables ClusterIP allocation, as in a store whose server allocates them.
-  func giveAddresses(of range: String = "10.0.0.0/16") throws {
+  func giveAddresses(of range: ByteString = "10.0.0.0/16") throws {
     let record = Value.object([
       "apiVersion": "v1", "kind": "RangeAllocation", "metadata": .emptyObject,
       "range": .string(range), "data": "AQ==",
@@ -136,30 +136,30 @@ final class FakeStore: WritableObjectStore {
     state.withLock { $0.set(ServiceAllocator.recordKeys[0], bytes) }
   }
 
-  func text(_ key: String) -> String? {
+  func text(_ key: ByteString) -> ByteString? {
     state.withLock { $0.records[Bytes(key.utf8)] }
-      .map { String(decoding: $0.value, as: UTF8.self) }
+      .map { ByteString(decoding: $0.value) }
   }
 
-  func object(_ key: String) throws -> Value? {
+  func object(_ key: ByteString) throws -> Value? {
     state.withLock { $0.records[Bytes(key.utf8)] }.flatMap { StoredValue($0.value).object }
   }
 
-  var keys: [String] {
-    state.withLock { $0.records.keys.map { String(decoding: $0, as: UTF8.self) } }.sorted()
+  var keys: [ByteString] {
+    state.withLock { $0.records.keys.map { ByteString(decoding: $0) } }.sorted()
   }
 }
 
 /// Imports manifests into a store, and returns the reported lines and the outcome.
 func importing(
-  _ texts: String..., into store: FakeStore, now: Int64 = 1_700_000_000,
+  _ texts: ByteString..., into store: FakeStore, now: Int64 = 1_700_000_000,
   options: ImportOptions = .init()
-) async throws -> (lines: [String], summary: String) {
+) async throws -> (lines: [ByteString], summary: ByteString) {
   let numbers = Mutex(SplitMix64(seed: 7))
   var manifests = ManifestImport(
     into: store, options: options, now: { now },
     random: { numbers.withLock { $0.next() } })
-  var lines: [String] = []
+  var lines: [ByteString] = []
   let summary = try await manifests.run(texts.map { MemoryFile($0) }) { event in
     switch event {
     case .imported(let manifest, let action, let difference):

@@ -1,9 +1,10 @@
 import Documents
 import Manifests
+import Primitives
 import Testing
 
 func validating(
-  _ text: String, with context: String = "", options: ImportOptions = ImportOptions()
+  _ text: ByteString, with context: ByteString = "", options: ImportOptions = ImportOptions()
 ) async throws -> ManifestValidation.Findings {
   let validation = ManifestValidation(options, now: { 1_700_000_000 }, random: { 2 })
   #expect(try await validation.assume([MemoryFile(context)]) == [])

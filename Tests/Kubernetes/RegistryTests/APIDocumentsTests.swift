@@ -11,7 +11,7 @@ struct APIDocumentsTests {
   private static let documents = APIDocuments(
     RequestPathTests.table, serverAddress: "127.0.0.1:1")
 
-  private static func value(_ document: APIDocument, accept: String = "") throws -> Value {
+  private static func value(_ document: APIDocument, accept: ByteString = "") throws -> Value {
     try Value(json: documents.response(document, accept: accept).body)
   }
 

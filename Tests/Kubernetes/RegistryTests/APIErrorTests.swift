@@ -11,7 +11,7 @@ struct APIErrorTests {
     let type = try #require(ResourceTable.kubernetes.type(named: "deployments"))
     let status = APIError.notFound(type, "nothing").status
     #expect(
-      String(decoding: status.json, as: UTF8.self)
+      ByteString(decoding: status.json)
         == #"{"apiVersion":"v1","code":404,"details":{"group":"apps","kind":"deployments","name":"nothing"},"#
         + #""kind":"Status","message":"deployments.apps \"nothing\" not found","metadata":{},"#
         + #""reason":"NotFound","status":"Failure"}"#)

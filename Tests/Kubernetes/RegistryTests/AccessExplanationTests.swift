@@ -1,3 +1,4 @@
+import Primitives
 import Testing
 
 @testable import APIMachinery
@@ -18,8 +19,9 @@ struct AccessExplanationTests {
     return index
   }
 
-  private static func lines(_ verb: String, _ resource: String, _ groups: String...) throws
-    -> [String]
+  private static func lines(_ verb: ByteString, _ resource: ByteString, _ groups: ByteString...)
+    throws
+    -> [ByteString]
   {
     let request = AuthorizationAttributes(verb, resource, name: "x", namespace: "shop")
     let ann = UserInfo("ann", groups: groups)

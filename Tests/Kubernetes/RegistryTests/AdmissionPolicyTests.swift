@@ -12,8 +12,8 @@ struct AdmissionPolicyTests {
   /// - Parameter spec: additional fields of the policy's `spec`, each followed by a comma.
   /// - Parameter binding: additional fields of the binding's `spec`, in the same format.
   private static func server(
-    _ spec: String, binding: String = "", actions: String = #""Deny""#,
-    rule: String = #""apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"]"#
+    _ spec: ByteString, binding: ByteString = "", actions: ByteString = #""Deny""#,
+    rule: ByteString = #""apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"]"#
   ) throws -> ObjectServer {
     var server = ObjectServer()
     server.requester = .administrator("admin")
@@ -31,8 +31,8 @@ struct AdmissionPolicyTests {
   }
 
   private static func policy(
-    _ spec: String,
-    rule: String = #""apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"]"#
+    _ spec: ByteString,
+    rule: ByteString = #""apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"]"#
   ) -> Value {
     json(
       """
@@ -42,7 +42,9 @@ struct AdmissionPolicyTests {
       """)
   }
 
-  private static func map(_ name: String, _ data: String = "", labels: String = "") -> Value {
+  private static func map(_ name: ByteString, _ data: ByteString = "", labels: ByteString = "")
+    -> Value
+  {
     json(
       """
       {"apiVersion": "v1", "kind": "ConfigMap",
@@ -53,9 +55,10 @@ struct AdmissionPolicyTests {
   private static let prefix =
     "configmaps \"m\" is forbidden: ValidatingAdmissionPolicy 'p' with binding 'b' denied request: "
 
-  private func message(_ outcome: ObjectServer.Outcome) -> String {
+  private func message(_ outcome: ObjectServer.Outcome) -> ByteString {
     let message = outcome.refusal?.message ?? ""
-    return message.hasPrefix(Self.prefix) ? String(message.dropFirst(Self.prefix.count)) : message
+    return message.hasPrefix(Self.prefix)
+      ? ByteString(message.dropFirst(Self.prefix.count)) : message
   }
 
   @Test("a request that fails a validation is denied, with its message and reason")
@@ -92,7 +95,7 @@ struct AdmissionPolicyTests {
       """#)
     #expect(server.post(Self.map("m", #""a": "1""#)).status == 201)
     let path = "/api/v1/namespaces/default/configmaps/m"
-    func put(_ data: String) -> ObjectServer.Outcome {
+    func put(_ data: ByteString) -> ObjectServer.Outcome {
       server.handle(.init(method: "PUT", path: path, body: Self.map("m", data).json))
     }
     #expect(message(put(#""a": "1""#)) == "same")
@@ -179,7 +182,7 @@ struct AdmissionPolicyTests {
       "paramKind": {"apiVersion": "v1", "kind": "Secret"},
       "validations": [{"expression": "object.data.a != params.metadata.labels.no"}],
       """#
-    func secret(_ name: String, _ value: String) -> Value {
+    func secret(_ name: ByteString, _ value: ByteString) -> Value {
       json(
         """
         {"apiVersion": "v1", "kind": "Secret",
@@ -238,7 +241,8 @@ struct AdmissionPolicyTests {
   @Test("evaluation stops when a policy exceeds its cost limit")
   func cost() throws {
     let loops = "[0,1,2,3,4,5,6,7,8,9].all(a, [0,1,2,3,4,5,6,7,8,9].all(b, "
-    let expression = String(repeating: loops, count: 4) + "true" + String(repeating: "))", count: 4)
+    let expression =
+      ByteString(repeating: loops, count: 4) + "true" + ByteString(repeating: "))", count: 4)
     let validations = Array(repeating: "{\"expression\": \"\(expression)\"}", count: 12)
     var server = try Self.server("\"validations\": [\(validations.joined(separator: ", "))],")
     #expect(message(server.post(Self.map("m"))).hasPrefix("validation failed due to running out"))
@@ -261,9 +265,9 @@ struct AdmissionPolicyTests {
   @Test("a policy with invalid expressions is rejected")
   func refusals() throws {
     var server = ObjectServer()
-    func errorMessage(_ spec: String) -> String {
+    func errorMessage(_ spec: ByteString) -> ByteString {
       let message = server.post(Self.policy(spec)).refusal?.message ?? ""
-      return message.split(separator: " is invalid: ", maxSplits: 1).last.map(String.init) ?? ""
+      return message.split(separator: " is invalid: ", maxSplits: 1).last.map(ByteString.init) ?? ""
     }
     #expect(
       errorMessage(#""validations": [{"expression": "request.nme == 'a'"}],"#)

@@ -9,7 +9,7 @@ import Testing
 
 @Suite("Built-in admission of new objects")
 struct AdmissionTests {
-  private static func pod(_ container: String = "", _ spec: String = "") -> Value {
+  private static func pod(_ container: ByteString = "", _ spec: ByteString = "") -> Value {
     json(
       #"{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"}, "spec": {\#(spec)"#
         + #""containers": [{"name": "c", "image": "i:1"\#(container)}]}}"#)
@@ -38,7 +38,7 @@ struct AdmissionTests {
         + #"{"type": "Container", "default": {"cpu": "1"}, "max": {"cpu": "2"}}, "#
         + #"{"type": "Pod", "max": {"cpu": "1500m"}, "maxLimitRequestRatio": {"cpu": "2"}}]}}"#)
     #expect(store.post(range).status == 201)
-    func refusal(_ limit: String, _ request: String) throws -> String {
+    func refusal(_ limit: ByteString, _ request: ByteString) throws -> ByteString {
       let resources =
         #", "resources": {"limits": {"cpu": "\#(limit)"}, "requests": {"cpu": "\#(request)"}}"#
       return store.post(Self.pod(resources), parameters: "?dryRun=All").refusal?.message ?? ""
@@ -61,7 +61,7 @@ struct AdmissionTests {
         + #""pod-security.kubernetes.io/warn": "restricted"}}}"#)
     #expect(store.post(namespace).status == 201)
     store.create("v1", "ServiceAccount", "default", in: "n")
-    func post(_ container: String, _ spec: String) throws -> ObjectServer.Outcome {
+    func post(_ container: ByteString, _ spec: ByteString) throws -> ObjectServer.Outcome {
       let pod = Self.pod(container, spec).withMetadata { $0["namespace"] = "n" }
       return store.post(pod, parameters: "?dryRun=All")
     }
@@ -86,13 +86,13 @@ struct AdmissionTests {
   func allocator() throws {
     var store = ObjectServer()
     store.allocator = ServiceAllocator(ranges: ["10.1.2.0/29"], ports: 30_000...30_003)
-    func post(_ name: String, _ spec: String = "") throws -> ObjectServer.Outcome {
+    func post(_ name: ByteString, _ spec: ByteString = "") throws -> ObjectServer.Outcome {
       store.post(
         json(
           #"{"apiVersion": "v1", "kind": "Service", "metadata": {"name": "\#(name)"}, "spec": "#
             + #"{\#(spec)"type": "NodePort", "ports": [{"port": 80}]}}"#))
     }
-    var addresses: Set<String> = []
+    var addresses: Set<ByteString> = []
     var ports: Set<Int64> = []
     for index in 0..<4 {
       let service = try post("s\(index)").received
@@ -109,21 +109,21 @@ struct AdmissionTests {
   func ranges() throws {
     var store = ObjectServer()
     store.allocator = ServiceAllocator(ranges: ["10.1.2.0/24"])
-    func record(_ name: String) throws -> Value? {
+    func record(_ name: ByteString) throws -> Value? {
       try store.records[Bytes("/registry/ranges/\(name)".utf8)]
         .map { try ObjectCodec.decode($0.value).value }
     }
-    func post(_ name: String, _ spec: String) throws {
+    func post(_ name: ByteString, _ spec: ByteString) throws {
       let service = #"{"apiVersion": "v1", "kind": "Service", "metadata": {"name": "\#(name)"}, "#
       let outcome = store.post(json(service + #""spec": {\#(spec), "ports": [{"port": 80}]}}"#))
       try #require(outcome.status == 201, "\(outcome.received.jsonText)")
     }
     try post("a", #""clusterIP": "10.1.2.1""#)
     #expect(try record("serviceips")?["range"] == "10.1.2.0/24")
-    #expect(try record("serviceips")?["data"] == .string(Base64.encoded([1])))
+    #expect(try record("serviceips")?["data"] == .string(ByteString(Base64.encoded([1]))))
     #expect(try record("servicenodeports") == nil)
     try post("b", #""clusterIP": "10.1.2.10""#)
-    #expect(try record("serviceips")?["data"] == .string(Base64.encoded([2, 1])))
+    #expect(try record("serviceips")?["data"] == .string(ByteString(Base64.encoded([2, 1]))))
     try post("c", #""type": "NodePort", "clusterIP": "10.1.2.11""#)
     #expect(try record("servicenodeports")?["range"] == "30000-32767")
     // The first addresses and ports are reserved for static allocation.
@@ -134,7 +134,7 @@ struct AdmissionTests {
     #expect(IPAddress(last.string("spec", "clusterIP")).map { $0.bits & 255 > 16 } == true)
   }
 
-  private static func service(_ name: String, _ spec: String) -> Value {
+  private static func service(_ name: ByteString, _ spec: ByteString) -> Value {
     json(
       #"{"apiVersion": "v1", "kind": "Service", "metadata": {"name": "\#(name)"}, "#
         + #""spec": {\#(spec), "ports": [{"port": 80}]}}"#)
@@ -143,9 +143,9 @@ struct AdmissionTests {
   @Test(
     "a service and its IPAddress objects are created and deleted together",
     arguments: ["DELETE", "PATCH"])
-  func addressObjects(method: String) throws {
+  func addressObjects(method: ByteString) throws {
     var store = ObjectServer()
-    func object(_ key: String) -> Value? {
+    func object(_ key: ByteString) -> Value? {
       store.records[Bytes("/registry/\(key)".utf8)].flatMap { StoredValue($0.value).object }
     }
     func ports() -> Bytes? {
@@ -174,13 +174,13 @@ struct AdmissionTests {
   @Test("an address that another server has allocated is not given to another service")
   func foreignAddresses() throws {
     var store = ObjectServer()
-    func note(_ address: String, _ parent: String) {
+    func note(_ address: ByteString, _ parent: ByteString) {
       let object =
         #"{"apiVersion": "networking.k8s.io/v1", "kind": "IPAddress", "metadata": {"name": "\#(address)"}, "#
         + #""spec": {"parentRef": \#(parent)}}"#
       #expect(store.post(json(object)).status == 201)
     }
-    func post(_ name: String, _ address: String) -> String {
+    func post(_ name: ByteString, _ address: ByteString) -> ByteString {
       store.post(Self.service(name, #""clusterIP": "\#(address)""#)).refusal?.message ?? ""
     }
     note("10.0.3.4", #"{"resource": "services", "namespace": "default", "name": "web"}"#)
@@ -194,7 +194,7 @@ struct AdmissionTests {
     #expect(post("third", "10.0.3.6").hasSuffix("provided IP is already allocated"))
   }
 
-  private static func service(_ name: String, with spec: String) -> Value {
+  private static func service(_ name: ByteString, with spec: ByteString) -> Value {
     json(
       #"{"apiVersion": "v1", "kind": "Service", "metadata": {"name": "\#(name)"}, "spec": {\#(spec)}}"#
     )
@@ -206,10 +206,10 @@ struct AdmissionTests {
   func nodePorts() throws {
     var store = ObjectServer()
     store.allocator = ServiceAllocator(ranges: ["10.1.2.0/24"], ports: 30_000...30_003)
-    func post(_ name: String, _ spec: String) -> ObjectServer.Outcome {
+    func post(_ name: ByteString, _ spec: ByteString) -> ObjectServer.Outcome {
       store.post(Self.service(name, with: spec))
     }
-    func patch(_ member: String) -> ObjectServer.Outcome {
+    func patch(_ member: ByteString) -> ObjectServer.Outcome {
       store.handle(
         .init(
           method: "PATCH", path: "/api/v1/namespaces/default/services/checked",
@@ -250,7 +250,7 @@ struct AdmissionTests {
   func wholeRange() throws {
     var store = ObjectServer()
     store.allocator = ServiceAllocator(ranges: ["10.1.2.0/29"])
-    func post(_ name: String, _ spec: String = "") -> ObjectServer.Outcome {
+    func post(_ name: ByteString, _ spec: ByteString = "") -> ObjectServer.Outcome {
       store.post(Self.service(name, with: #"\#(spec)"ports": [{"port": 80}]"#))
     }
     for end in ["10.1.2.0", "10.1.2.7"] {
@@ -274,7 +274,7 @@ struct AdmissionTests {
   func otherWays() throws {
     var store = ObjectServer()
     store.allocator = ServiceAllocator(ranges: ["fd00::/108"])
-    func refusal(_ name: String, _ spec: String) -> String {
+    func refusal(_ name: ByteString, _ spec: ByteString) -> ByteString {
       store.post(Self.service(name, spec)).refusal?.message ?? ""
     }
     #expect(refusal("one", #""clusterIP": "fd00::5""#).isEmpty)
@@ -349,7 +349,7 @@ struct AdmissionTests {
   }
 
   @Test("a group of an IPv6 address has no sign", arguments: ["2001:+db8::-0", "::+1", "::-0"])
-  func signedGroups(text: String) {
+  func signedGroups(text: ByteString) {
     #expect(IPAddress(text) == nil)
     #expect(IPRange(text + "/64") == nil)
   }

@@ -8,16 +8,16 @@ import Testing
 
 @Suite("An audit policy")
 struct AuditPolicyTests {
-  private static func policy(_ rules: String, _ fields: String = "") throws -> AuditPolicy {
+  private static func policy(_ rules: ByteString, _ fields: ByteString = "") throws -> AuditPolicy {
     try AuditPolicy(
       Bytes("{apiVersion: audit.k8s.io/v1, kind: Policy, \(fields)rules: [\(rules)]}".utf8))
   }
 
   /// Returns a policy's audit level for a request by ann, who is in the group devs.
   private static func level(
-    _ policy: AuditPolicy, _ method: String, _ target: String, isKnown: Bool = true
-  ) -> String {
-    let parts = target.split(separator: "?", maxSplits: 1).map(String.init)
+    _ policy: AuditPolicy, _ method: ByteString, _ target: ByteString, isKnown: Bool = true
+  ) -> ByteString {
+    let parts = target.split(separator: "?", maxSplits: 1).map(ByteString.init)
     let request = RequestAttributes(
       method: method, path: parts[0], QueryParameters(parts.count > 1 ? parts[1] : ""))
     let ann = UserInfo("ann", groups: ["devs"])
@@ -60,7 +60,7 @@ struct AuditPolicyTests {
       ("nonResourceURLs: ['*']", "GET", "/api/v1/nodes", false),
       ("nonResourceURLs: ['/api*']", "GET", "/api/v1", true),
     ])
-  func rules(rule: String, method: String, target: String, isAbout: Bool) throws {
+  func rules(rule: ByteString, method: ByteString, target: ByteString, isAbout: Bool) throws {
     let policy = try Self.policy("{level: Request, \(rule)}")
     #expect(Self.level(policy, method, target) == (isAbout ? "Request" : "None"))
   }
@@ -89,7 +89,7 @@ struct AuditPolicyTests {
       ("{level: None, nonResourceURLs: [/a], namespaces: [a]}", "or about nonResourceURLs"),
       ("", "without rules"),
     ])
-  func mistakes(rules: String, errorMessage: String) throws {
+  func mistakes(rules: ByteString, errorMessage: ByteString) throws {
     let error = #expect(throws: SyntaxError.self) { try Self.policy(rules) }
     #expect(error?.message.contains(errorMessage) ?? false, "\(error?.message ?? "")")
   }

@@ -10,7 +10,8 @@ import Testing
 @Suite("An audit event")
 struct AuditRecordTests {
   private static func record(
-    _ method: String, _ path: String, rule: String = "level: Request", userAgent: String = "test"
+    _ method: ByteString, _ path: ByteString, rule: ByteString = "level: Request",
+    userAgent: ByteString = "test"
   ) throws -> AuditRecord {
     let policy = try AuditPolicy(
       Bytes("{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{\(rule)}]}".utf8))
@@ -21,7 +22,8 @@ struct AuditRecordTests {
         from: ["192.0.2.1"], userAgent: userAgent, at: 1_767_323_045_000_001, policy))
   }
 
-  private static func line(_ record: AuditRecord, _ stage: AuditStage = .responseComplete) -> String
+  private static func line(_ record: AuditRecord, _ stage: AuditStage = .responseComplete)
+    -> ByteString
   {
     var lines: Bytes = []
     record.append(stage, at: 1_767_323_046_500_000, to: &lines)
@@ -60,7 +62,7 @@ struct AuditRecordTests {
       "/api/v1/namespaces/a/configmaps", "/api/v1/namespaces/a/serviceaccounts/s/token",
       "/apis/authentication.k8s.io/v1/tokenreviews",
     ])
-  func secrets(path: String) throws {
+  func secrets(path: ByteString) throws {
     var record = try Self.record("POST", path)
     record.setRequestObject(json(#"{"metadata":{"name":"s"},"data":{"k":"hidden"}}"#))
     record.setRequestBody(json(#"{"data":{"k":"hidden"}}"#))
@@ -77,7 +79,7 @@ struct AuditRecordTests {
     for (rule, expected) in [
       ("level: Metadata", nil), ("level: Request, omitManagedFields: true", false),
       ("level: Request", true),
-    ] as [(String, Bool?)] {
+    ] as [(ByteString, Bool?)] {
       var record = try Self.record("POST", "/api/v1/namespaces/a/pods", rule: rule)
       record.setRequestObject(object)
       let line = Self.line(record)
@@ -92,8 +94,8 @@ struct AuditRecordTests {
   @Test("omits what is too long, and reports that")
   func long() throws {
     var record = try Self.record(
-      "POST", "/api/v1/namespaces/a/pods", userAgent: String(repeating: "u", count: 2_000))
-    record.setRequestBody(.string(String(repeating: "x", count: ObjectLimits.auditedBodyBytes)))
+      "POST", "/api/v1/namespaces/a/pods", userAgent: ByteString(repeating: "u", count: 2_000))
+    record.setRequestBody(.string(ByteString(repeating: "x", count: ObjectLimits.auditedBodyBytes)))
     let line = Self.line(record)
     #expect(line.utf8.count < 3_000)
     #expect(line.contains(#""audit.k8s.io/truncated":"true""#) && line.contains("u...TRUNCATED"))
@@ -120,7 +122,7 @@ struct AuditRecordTests {
       ("nobody", "192.0.2.9", "192.0.2.8:70", ["192.0.2.9", "192.0.2.8"]),
       ("", "", "/run/socket", []),
     ])
-  func source(forwarded: String, real: String, peer: String, expected: [String]) {
+  func source(forwarded: ByteString, real: ByteString, peer: ByteString, expected: [ByteString]) {
     let found = RequestSource.addresses(forwardedFor: forwarded, realAddress: real, peer: peer)
     #expect(found == expected)
   }

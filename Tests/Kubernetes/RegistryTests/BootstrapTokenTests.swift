@@ -13,8 +13,10 @@ struct BootstrapTokenTests {
 
   /// Returns the groups of a token's bearer; nil if the token does not authenticate.
   /// - Parameter change: additional or replacement fields of the Secret.
-  private static func groups(_ change: String = "", type: String = "bootstrap.kubernetes.io/token")
-    throws -> [String]?
+  private static func groups(
+    _ change: ByteString = "", type: ByteString = "bootstrap.kubernetes.io/token"
+  )
+    throws -> [ByteString]?
   {
     let token = try #require(BootstrapToken(text))
     #expect(token.key == Bytes("/registry/secrets/kube-system/bootstrap-token-abcdef".utf8))
@@ -24,7 +26,8 @@ struct BootstrapTokenTests {
       + #""usage-bootstrap-authentication": "true"}"#
     for object in [json(usual), json("{\(change)}")] {
       for member in object.object?.members ?? [] {
-        data[member.name] = .string(Base64.encoded(Bytes((member.value.string ?? "").utf8)))
+        data[member.name] = .string(
+          ByteString(Base64.encoded(Bytes((member.value.string ?? "").utf8))))
       }
     }
     let secret = Value.object([
@@ -52,8 +55,8 @@ struct BootstrapTokenTests {
       ),
       ("system:masters", nil), ("system:bootstrappers", nil), ("system:bootstrappers:a,", nil),
       ("system:bootstrappers:A", nil), ("system:bootstrappers:a-", nil),
-    ] as [(String, [String]?)])
-  func names(given: String, groups: [String]?) throws {
+    ] as [(ByteString, [ByteString]?)])
+  func names(given: ByteString, groups: [ByteString]?) throws {
     #expect(
       try Self.groups(#""auth-extra-groups": "\#(given)""#)
         == groups.map { ["system:bootstrappers"] + $0 + ["system:authenticated"] })
@@ -67,7 +70,7 @@ struct BootstrapTokenTests {
       (#""token-id": "zzzzzz""#, false), (#""token-secret": "0123456789abcdee""#, false),
       (#""token-secret": """#, false), (#""usage-bootstrap-authentication": "True""#, false),
     ])
-  func conditions(change: String, counts: Bool) throws {
+  func conditions(change: ByteString, counts: Bool) throws {
     #expect(try (Self.groups(change) != nil) == counts)
     #expect(try Self.groups(change, type: "Opaque") == nil)
   }

@@ -10,7 +10,7 @@ struct BytewiseNameTests {
   /// Two spellings of one character, which Swift's strings treat as equal.
   private static let spellings = ["\u{e9}", "e\u{301}"]
 
-  private static func role(_ name: String) -> Value {
+  private static func role(_ name: ByteString) -> Value {
     json(
       """
       {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role",
@@ -77,7 +77,7 @@ struct BytewiseNameTests {
 
   @Test("paths are split at bytes, and compared by them")
   func paths() {
-    func status(_ mounts: String) -> Int {
+    func status(_ mounts: ByteString) -> Int {
       var server = ObjectServer()
       return server.post(
         json(

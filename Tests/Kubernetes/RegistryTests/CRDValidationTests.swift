@@ -12,9 +12,9 @@ struct CRDValidationTests {
 
   /// Returns a CRD whose schema has the property `a`.
   private static func crd(
-    _ property: String = "{type: string}", version: String = "", spec: String = "",
-    names: String = ""
-  ) -> String {
+    _ property: ByteString = "{type: string}", version: ByteString = "", spec: ByteString = "",
+    names: ByteString = ""
+  ) -> ByteString {
     """
     {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition,
      metadata: {name: boxes.shop.example},
@@ -25,19 +25,19 @@ struct CRDValidationTests {
     """
   }
 
-  private static func rule(_ rule: String, _ rest: String = "") -> String {
+  private static func rule(_ rule: ByteString, _ rest: ByteString = "") -> ByteString {
     "x-kubernetes-validations: [{rule: \"\(rule)\", \(rest)}]"
   }
 
   /// Returns the causes, with the path of the property `a` shortened.
-  private static func causes(_ outcome: ObjectServer.Outcome) -> [String] {
+  private static func causes(_ outcome: ObjectServer.Outcome) -> [ByteString] {
     outcome.received.list("details", "causes").map {
       "\($0.string("field")): \($0.string("message"))".replacing("\(root).properties[a]", with: "a")
     }
   }
 
   private func patch(
-    _ server: inout ObjectServer, _ patch: Value, subresource: String = ""
+    _ server: inout ObjectServer, _ patch: Value, subresource: ByteString = ""
   ) -> ObjectServer.Outcome {
     server.handle(
       .init(
@@ -45,14 +45,14 @@ struct CRDValidationTests {
         contentType: "application/merge-patch+json"))
   }
 
-  private func replaceSpec(_ server: inout ObjectServer, _ crd: String) throws -> [String] {
+  private func replaceSpec(_ server: inout ObjectServer, _ crd: ByteString) throws -> [ByteString] {
     Self.causes(patch(&server, .object(["spec": try #require(try yaml(crd)["spec"])])))
   }
 
   private static let objects = "type: array, items: {type: object, properties: {k: {type: string}}}"
   private static let strings = "type: array, items: {type: string}"
 
-  private static let invalid: [(String, String)] = [
+  private static let invalid: [(ByteString, ByteString)] = [
     (
       crd("{\(strings), \(rule("self.all(x, self.all(y, x.contains(y)))"))}"),
       "a.x-kubernetes-validations[0].rule: Forbidden: estimated rule cost exceeds budget by factor "
@@ -137,7 +137,7 @@ struct CRDValidationTests {
   ]
 
   @Test("an invalid CRD is rejected on create and on update, with the cause", arguments: invalid)
-  func rejection(_ crd: String, _ cause: String) throws {
+  func rejection(_ crd: ByteString, _ cause: ByteString) throws {
     var server = ObjectServer()
     let outcome = server.post(try yaml(crd))
     #expect(outcome.status == 422)
@@ -148,7 +148,7 @@ struct CRDValidationTests {
 
   @Test(
     "a stored CRD that is invalid is served, and can be changed and deleted", arguments: invalid)
-  func earlierRelease(_ crd: String, _: String) throws {
+  func earlierRelease(_ crd: ByteString, _: ByteString) throws {
     var cluster = try ControlledCluster()
     let created = try cluster.create(Self.crd())
     var spec = try #require(try yaml(crd)["spec"])

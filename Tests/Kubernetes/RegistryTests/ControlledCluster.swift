@@ -128,9 +128,9 @@ struct ControlledCluster {
   /// Plants a fault: the controllers are told that they have seen all changes.
   var hidesBacklog = false
   /// The writes, as `CONTROLLER VERB KEY`, the newest last.
-  private(set) var log: [String] = []
+  private(set) var log: [ByteString] = []
   /// Why writes were refused.
-  private(set) var refusals: [String] = []
+  private(set) var refusals: [ByteString] = []
   /// The largest number of writes from one call.
   private(set) var writesMax = 0
   /// How often controllers were called.
@@ -191,7 +191,7 @@ struct ControlledCluster {
     for write in step.writes where isDone(write) {
       do throws(APIError) {
         _ = try store.applyCommand(write.write)
-        log.append("\(write.controller) \(String(decoding: write.write.key, as: UTF8.self))")
+        log.append("\(write.controller) \(ByteString(decoding: write.write.key))")
       } catch {
         refusals.append("\(write.controller): \(error.message)")
       }
@@ -219,7 +219,7 @@ struct ControlledCluster {
     let type = try #require(
       store.kinds.type(apiVersion: apiVersion, kind: object.string("kind")), "\(object)")
     return try WriteRequest(
-      verb, type: type, version: String(apiVersion.split(separator: "/").last ?? ""),
+      verb, type: type, version: ByteString(apiVersion.split(separator: "/").last ?? ""),
       namespace: object.string("metadata", "namespace", or: "default"),
       name: verb == .create ? "" : object.string("metadata", "name"),
       body: verb == .create ? object : nil, patch: patch, options: options, kinds: store.kinds,
@@ -228,7 +228,7 @@ struct ControlledCluster {
 
   /// Creates an object with the given owners.
   @discardableResult
-  mutating func create(_ text: String, ownedBy owners: Value..., blocks: Bool = true) throws
+  mutating func create(_ text: ByteString, ownedBy owners: Value..., blocks: Bool = true) throws
     -> Value
   {
     var object = try yaml(text)
@@ -258,7 +258,7 @@ struct ControlledCluster {
   }
 
   /// Changes an object.
-  mutating func patch(_ object: Value, _ change: String) throws {
+  mutating func patch(_ object: Value, _ change: ByteString) throws {
     _ = try store.applyCommand(try write(.patch, object, patch: ObjectPatch(.merge, json(change))))
   }
 
@@ -267,14 +267,15 @@ struct ControlledCluster {
     let write = try write(.delete, object)
     return store.records[write.key].flatMap { record in
       StoredValue(record.value).object?.withMetadata {
-        $0["resourceVersion"] = .string(record.modRevision.description)
+        $0["resourceVersion"] = .string("\(record.modRevision)")
       }
     }
   }
 
   /// Returns an object by its kind and name.
   func get(
-    _ apiVersion: String, _ kind: String, _ name: String, in namespace: String = "default"
+    _ apiVersion: ByteString, _ kind: ByteString, _ name: ByteString,
+    in namespace: ByteString = "default"
   ) throws -> Value? {
     try get(
       .object([
@@ -284,9 +285,9 @@ struct ControlledCluster {
   }
 
   /// The names of all objects whose keys begin with a path.
-  func names(in path: String) -> [String] {
+  func names(in path: ByteString) -> [ByteString] {
     let prefix = Bytes("/registry/\(path)/".utf8)
     return store.records.keys.filter { $0.starts(with: prefix) }
-      .map { String(decoding: $0.dropFirst(prefix.count), as: UTF8.self) }.sorted()
+      .map { ByteString(decoding: $0.dropFirst(prefix.count)) }.sorted()
   }
 }

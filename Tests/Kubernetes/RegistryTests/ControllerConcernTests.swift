@@ -12,8 +12,8 @@ struct ControllerConcernTests {
     "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: c, image: i}]}}"
 
   /// Returns the keys that have changed since the last call and are relevant to a controller.
-  private static func concerning(_ cluster: inout ControlledCluster) -> [String] {
-    cluster.takeChanges().map { String(decoding: $0, as: UTF8.self) }
+  private static func concerning(_ cluster: inout ControlledCluster) -> [ByteString] {
+    cluster.takeChanges().map { ByteString(decoding: $0) }
   }
 
   @Test("objects without an owner or pending deletion wake no controller, whatever changes in them")
@@ -109,7 +109,7 @@ struct ControllerConcernTests {
     for key in keys {
       #expect(
         followers.entry(of: key)?.type == kinds.type(ofKey: key),
-        "\(String(decoding: key, as: UTF8.self))")
+        "\(ByteString(decoding: key))")
     }
   }
 }

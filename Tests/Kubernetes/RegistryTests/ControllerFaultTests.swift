@@ -100,7 +100,7 @@ struct ControllerFaultTests {
   func passedOver() throws {
     var cluster = try ControlledCluster()
     try cluster.create("{apiVersion: v1, kind: Namespace, metadata: {name: team}}")
-    func decided(skipping busy: Set<String> = []) throws -> [String] {
+    func decided(skipping busy: Set<ByteString> = []) throws -> [ByteString] {
       let changed = cluster.takeChanges()
       return try cluster.controllers.reconcile(
         cluster.store, changed: changed, at: cluster.stamp, skipping: busy
@@ -116,7 +116,7 @@ struct ControllerFaultTests {
     let random: Coin
     private(set) var objects: [Value] = []
     /// The names of the objects that a user deleted, or gave new owners.
-    private(set) var touched: Set<String> = []
+    private(set) var touched: Set<ByteString> = []
 
     init(_ seed: UInt64) throws {
       cluster = try ControlledCluster()
@@ -169,7 +169,7 @@ struct ControllerFaultTests {
       var cluster = crowd.cluster
       cluster.isDone = { _ in true }
       try cluster.settle(seconds: 1_000)
-      var safe: Set<String> = []
+      var safe: Set<ByteString> = []
       for object in crowd.objects {
         let name = object.string("metadata", "name")
         let owners = object.list("metadata", "ownerReferences").map { $0.string("name") }

@@ -48,7 +48,7 @@ extension ConversionTests {
   @Test("a response shows the object as it would be stored, also for a dry run")
   func losses() throws {
     var server = Cups.server()
-    func change(_ parameters: String, to server: inout ObjectServer) -> ObjectServer.Outcome {
+    func change(_ parameters: ByteString, to server: inout ObjectServer) -> ObjectServer.Outcome {
       server.handle(
         .init(
           method: "PATCH", path: Cups.path + "/c" + parameters,
@@ -131,15 +131,16 @@ extension ConversionTests {
   // MARK: Owners
 
   /// Returns a managedFields entry that owns a field.
-  private static func manager(_ apiVersion: String, of field: String) -> String {
+  private static func manager(_ apiVersion: ByteString, of field: ByteString) -> ByteString {
     #"{"manager": "m", "operation": "Update", "apiVersion": "\#(apiVersion)", "#
       + #""fieldsType": "FieldsV1", "fieldsV1": {"f:spec": {"f:\#(field)": {}}}}"#
   }
 
   /// Applies a configuration in one of the versions.
   private static func apply(
-    _ spec: String, _ version: String, by manager: String, _ parameters: String = "",
-    metadata: String = "", to server: inout ObjectServer
+    _ spec: ByteString, _ version: ByteString, by manager: ByteString,
+    _ parameters: ByteString = "",
+    metadata: ByteString = "", to server: inout ObjectServer
   ) -> ObjectServer.Outcome {
     server.handle(
       .init(
@@ -150,7 +151,7 @@ extension ConversionTests {
   }
 
   /// The managers of an object, each with its fields.
-  private static func owners(_ outcome: ObjectServer.Outcome) -> [String] {
+  private static func owners(_ outcome: ObjectServer.Outcome) -> [ByteString] {
     outcome.received.list("metadata", "managedFields").map {
       "\($0.string("manager")) \($0["fieldsV1"]?["f:spec"]?.jsonText ?? "")"
     }

@@ -29,18 +29,18 @@ enum Cups {
 
   static let path = "/apis/shop.example/v1/namespaces/default/cups"
 
-  static func cup(_ version: String, _ spec: String, _ metadata: String = "") -> Value {
+  static func cup(_ version: ByteString, _ spec: ByteString, _ metadata: ByteString = "") -> Value {
     json(
       #"{"apiVersion": "shop.example/\#(version)", "kind": "Cup", "#
         + #""metadata": {\#(metadata) "name": "c", "namespace": "default"}, "spec": \#(spec)}"#)
   }
 
   /// Converts a cup as the webhook does.
-  static func converted(_ cup: Value, to apiVersion: String) -> Value {
+  static func converted(_ cup: Value, to apiVersion: ByteString) -> Value {
     let spec = cup["spec"] ?? .emptyObject
     var new = Value.Object()
     if apiVersion.hasSuffix("v2") {
-      let parts = spec.string("size").split(separator: " ").map(String.init)
+      let parts = spec.string("size").split(separator: " ").map(ByteString.init)
       new["amount"] = parts.first.flatMap { Int64($0) }.map(Value.integer)
       new["unit"] = parts.last.map(Value.string)
       new["replicas"] = spec["count"]
@@ -53,7 +53,7 @@ enum Cups {
 
   /// Returns a webhook response with these objects.
   static func received(
-    _ call: ConversionCall, _ objects: [Value], _ result: String = #"{"status": "Success"}"#
+    _ call: ConversionCall, _ objects: [Value], _ result: ByteString = #"{"status": "Success"}"#
   ) -> WebhookResponse {
     let list = text(Value.array(objects).json)
     return .response(
@@ -103,7 +103,7 @@ struct ConversionTests {
     return try #require(batch.call)
   }
 
-  private static func stored(_ name: String = "c") -> Value {
+  private static func stored(_ name: ByteString = "c") -> Value {
     Cups.cup("v2", #"{"amount": 3}"#, #""uid": "u", "labels": {"a": "<b>"},"#)
       .withMetadata { $0["name"] = .string(name) }
   }
@@ -165,16 +165,16 @@ struct ConversionTests {
 
   private struct Nonsense: Sendable {
     /// The webhook's response, with CALL in place of the request's UID.
-    var review: String
+    var review: ByteString
     var failure: ConversionReply.Failure
-    var message: String
+    var message: ByteString
 
-    init(_ review: String, _ failure: ConversionReply.Failure, _ message: String) {
+    init(_ review: ByteString, _ failure: ConversionReply.Failure, _ message: ByteString) {
       (self.review, self.failure, self.message) = (review, failure, message)
     }
 
     /// Creates a response with one object.
-    init(_ version: String, _ metadata: String, _ message: String) {
+    init(_ version: ByteString, _ metadata: ByteString, _ message: ByteString) {
       self.init(
         ConversionTests.start + #", "response": {"uid": "CALL", "result": {"status": "Success"}, "#
           + #""convertedObjects": [{"apiVersion": "shop.example/\#(version)", "kind": "Cup", "#
@@ -228,7 +228,7 @@ struct ConversionTests {
   func failures(_ index: Int) throws {
     let nonsense = Self.nonsense[index]
     let call = try Self.call([Self.stored()])
-    func known(_ text: String) -> String { text.replacing("CALL", with: call.uid) }
+    func known(_ text: ByteString) -> ByteString { text.replacing("CALL", with: call.uid) }
     let reply = ConversionReply(
       .response(status: 200, isText: false, body: Bytes("{\(known(nonsense.review))}".utf8)),
       to: call)

@@ -8,7 +8,7 @@ import Testing
 
 @Suite("The quota usage of objects")
 struct CountedObjectTests {
-  private static func counted(_ text: String) throws -> CountedObject {
+  private static func counted(_ text: ByteString) throws -> CountedObject {
     let object = try yaml(text)
     let type = try #require(
       ResourceTable.kubernetes.type(
@@ -18,7 +18,7 @@ struct CountedObjectTests {
 
   // MARK: Quantities
 
-  private static let usages: [(object: String, amounts: String)] = [
+  private static let usages: [(object: ByteString, amounts: ByteString)] = [
     ("{apiVersion: apps/v1, kind: Deployment}", "count/deployments.apps=1"),
     ("{apiVersion: v1, kind: ConfigMap}", "configmaps=1,count/configmaps=1"),
     (
@@ -150,7 +150,7 @@ struct CountedObjectTests {
   ]
 
   @Test("is the amount of resources that they use", arguments: usages)
-  func usage(object: String, amounts: String) throws {
+  func usage(object: ByteString, amounts: ByteString) throws {
     #expect(try Self.counted(object).amounts(at: 0).text == amounts)
   }
 
@@ -183,7 +183,7 @@ struct CountedObjectTests {
 
   // MARK: Scopes
 
-  private static let objects: [(name: String, object: String)] = [
+  private static let objects: [(name: ByteString, object: ByteString)] = [
     (
       "a",
       """
@@ -224,7 +224,7 @@ struct CountedObjectTests {
     ),
   ]
 
-  private static let scopes: [(spec: String, names: String)] = [
+  private static let scopes: [(spec: ByteString, names: ByteString)] = [
     ("scopes: []", "abdnsv"), ("scopes: [Terminating]", "d"), ("scopes: [NotTerminating]", "abn"),
     ("scopes: [BestEffort]", "abd"), ("scopes: [NotBestEffort, NotTerminating]", "n"),
     ("scopes: [CrossNamespacePodAffinity]", "a"), ("scopes: [PriorityClass]", "n"),
@@ -236,12 +236,12 @@ struct CountedObjectTests {
     (selector("VolumeAttributesClass, operator: NotIn, values: [x]"), "v"),
   ]
 
-  private static func selector(_ expression: String) -> String {
+  private static func selector(_ expression: ByteString) -> ByteString {
     "scopeSelector: {matchExpressions: [{scopeName: \(expression)}]}"
   }
 
   @Test("is zero in quotas whose scopes they do not match", arguments: scopes)
-  func scope(spec: String, names: String) throws {
+  func scope(spec: ByteString, names: ByteString) throws {
     let stored = try yaml(
       "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {\(spec)}}")
     let record = StoredRecord(

@@ -14,12 +14,14 @@ struct CustomResourceSchemaTests {
   private struct Disks {
     var server = ObjectServer()
 
-    init(_ properties: String, subresources: String = "{}") throws {
+    init(_ properties: ByteString, subresources: ByteString = "{}") throws {
       try define(properties, subresources: subresources)
     }
 
     /// Sets the top-level properties of `v1`, which is the storage version, and of `v2`.
-    mutating func define(_ properties: String, v2: String? = nil, subresources: String = "{}")
+    mutating func define(
+      _ properties: ByteString, v2: ByteString? = nil, subresources: ByteString = "{}"
+    )
       throws
     {
       let versions = [("v1", properties), ("v2", v2 ?? properties)].map { name, properties in
@@ -34,16 +36,18 @@ struct CustomResourceSchemaTests {
         ))
     }
 
-    static func disk(_ content: String) throws -> Value {
+    static func disk(_ content: ByteString) throws -> Value {
       try yaml("{\(content)}").with("apiVersion", "a.example/v1").with("kind", "Disk")
         .withMetadata { $0["name"] = "d" }
     }
 
-    mutating func create(_ content: String) throws -> ObjectServer.Outcome {
+    mutating func create(_ content: ByteString) throws -> ObjectServer.Outcome {
       server.post(try Self.disk(content))
     }
 
-    mutating func patch(_ patch: String, _ suffix: String = "") throws -> ObjectServer.Outcome {
+    mutating func patch(_ patch: ByteString, _ suffix: ByteString = "") throws
+      -> ObjectServer.Outcome
+    {
       server.handle(
         .init(
           method: "PATCH", path: "/apis/a.example/v1/disks/d" + suffix,
@@ -56,7 +60,7 @@ struct CustomResourceSchemaTests {
     }
 
     /// Returns the content of the response to a GET.
-    func get(_ version: String = "v1") throws -> Value {
+    func get(_ version: ByteString = "v1") throws -> Value {
       let (type, record) = try stored()
       let encoder = ResponseEncoder(type, version: version, form: ResponseFormat(.json), now: 0)
       return content(try Value(json: encoder.responseBody(record)))
@@ -95,7 +99,9 @@ struct CustomResourceSchemaTests {
         "{apiVersion: v1}", "spec.kind: Required value"
       ),
     ])
-  func keywords(schema: String, valid: String, invalid: String, message: String) throws {
+  func keywords(schema: ByteString, valid: ByteString, invalid: ByteString, message: ByteString)
+    throws
+  {
     var disks = try Disks("spec: {\(schema)}")
     let refusal = try #require(try disks.create("spec: \(invalid)").refusal)
     #expect(refusal.code == 422 && refusal.message.contains(message), "\(refusal.message)")
@@ -153,7 +159,7 @@ struct CustomResourceSchemaTests {
 
   @Test("let an unchanged value pass a stricter schema")
   func ratcheting() throws {
-    func schema(_ rule: String) -> String {
+    func schema(_ rule: ByteString) -> ByteString {
       "tier: {type: string, \(rule)}, size: {type: integer}, list: {type: array, "
         + "x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [id], "
         + "items: {type: object, properties: {id: {type: string, \(rule)}}}}"
@@ -179,7 +185,9 @@ struct CustomResourceSchemaTests {
       ("type: string, format: ipv4", "nowhere"), ("x-kubernetes-int-or-string: true", "[1]"),
       ("description: has no type", "{a: {b: 1}}"),
     ])
-  func earlierObjects(subresources: String, field: (schema: String, value: String)) throws {
+  func earlierObjects(subresources: ByteString, field: (schema: ByteString, value: ByteString))
+    throws
+  {
     let scale = "scale: {specReplicasPath: .spec.replicas, statusReplicasPath: .status.replicas}"
     let hasStatus = subresources != "{}"
     var disks = try Disks(
@@ -200,7 +208,7 @@ struct CustomResourceSchemaTests {
   @Test("leave a map empty when an apply removes its last key, and reject an applied null")
   func apply() throws {
     var disks = try Disks("spec: {type: object, additionalProperties: {type: string}}")
-    func apply(_ content: String) throws -> ObjectServer.Outcome {
+    func apply(_ content: ByteString) throws -> ObjectServer.Outcome {
       disks.server.handle(
         .init(
           method: "PATCH", path: "/apis/a.example/v1/disks/d?fieldManager=m",

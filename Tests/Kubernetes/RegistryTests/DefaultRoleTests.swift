@@ -10,7 +10,7 @@ import Testing
 struct DefaultRoleTests {
   private static let group = "rbac.authorization.k8s.io/v1"
 
-  private static func role(_ cluster: ControlledCluster, _ name: String) throws -> Value {
+  private static func role(_ cluster: ControlledCluster, _ name: ByteString) throws -> Value {
     try #require(try cluster.get(group, "ClusterRole", name), "\(name)")
   }
 
@@ -94,7 +94,7 @@ struct DefaultRoleTests {
       rules: [{apiGroups: [shop.example], resources: [gadgets], verbs: [get]}]
       """)
     try cluster.settle()
-    func has(_ name: String) throws -> Bool {
+    func has(_ name: ByteString) throws -> Bool {
       PolicyRule.all(of: try Self.role(cluster, name)).contains { $0.resources == ["gadgets"] }
     }
     #expect(try has("view") && has("edit") && has("admin"))

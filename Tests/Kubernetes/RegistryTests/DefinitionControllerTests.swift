@@ -11,8 +11,8 @@ import Testing
 @Suite("Controllers: CRDs")
 struct DefinitionControllerTests {
   private static func definition(
-    _ plural: String, kind: String, _ metadata: String = "", names: String = ""
-  ) -> String {
+    _ plural: ByteString, kind: ByteString, _ metadata: ByteString = "", names: ByteString = ""
+  ) -> ByteString {
     """
     apiVersion: apiextensions.k8s.io/v1
     kind: CustomResourceDefinition
@@ -26,11 +26,11 @@ struct DefinitionControllerTests {
     """
   }
 
-  private static func key(_ name: String) -> Bytes {
+  private static func key(_ name: ByteString) -> Bytes {
     Bytes("/registry/apiextensions.k8s.io/customresourcedefinitions/\(name)".utf8)
   }
 
-  private static func conditions(_ definition: Value?) -> [String] {
+  private static func conditions(_ definition: Value?) -> [ByteString] {
     (definition?.list("status", "conditions") ?? []).map {
       "\($0.string("type")) \($0.string("status")) \($0.string("reason")): \($0.string("message"))"
     }
@@ -196,7 +196,8 @@ struct DefinitionControllerTests {
 
   /// A CRD as a client of the etcd API can store it.
   private static func raw(
-    _ name: String, group: String, plural: String, metadata: String = "", accepted: String? = nil
+    _ name: ByteString, group: ByteString, plural: ByteString, metadata: ByteString = "",
+    accepted: ByteString? = nil
   ) throws -> Value {
     try yaml(
       """
@@ -216,8 +217,8 @@ struct DefinitionControllerTests {
   @Test("a stored CRD is served only with valid names and keys of its own")
   func served() throws {
     func isServed(
-      _ group: String, _ plural: String, name: String? = nil, key: String? = nil,
-      accepted: String? = nil
+      _ group: ByteString, _ plural: ByteString, name: ByteString? = nil, key: ByteString? = nil,
+      accepted: ByteString? = nil
     ) throws -> Bool {
       let name = name ?? "\(plural).\(group)"
       let definition = try Self.raw(name, group: group, plural: plural, accepted: accepted)
@@ -239,7 +240,7 @@ struct DefinitionControllerTests {
   @Test(
     "a CRD with another CRD's group and plural takes neither its names nor its objects",
     arguments: ["jars.shop.example", "boxes.shop.example"], [false, true])
-  func impostor(name: String, isDeleted: Bool) throws {
+  func impostor(name: ByteString, isDeleted: Bool) throws {
     var cluster = try ControlledCluster()
     let definition = try cluster.create(Self.definition("boxes", kind: "Box"))
     let box = try cluster.create(

@@ -28,8 +28,8 @@ struct DeletionModel {
     /// Whether its CRD was missing while its namespace was being deleted.
     var mayOutliveNamespace = false
 
-    var namespace: String { value.string("metadata", "namespace") }
-    var kind: String { value.string("kind") }
+    var namespace: ByteString { value.string("metadata", "namespace") }
+    var kind: ByteString { value.string("kind") }
   }
 
   private enum CRDState: Equatable {
@@ -43,10 +43,10 @@ struct DeletionModel {
   private var cluster: ControlledCluster
   private var random: SplitMix64
   private var objects: [Object] = []
-  private var crds: [String: CRDState] = [:]
+  private var crds: [ByteString: CRDState] = [:]
   private var namespaces = ["default"]
-  private var deletedNamespaces: Set<String> = []
-  private(set) var violations: [String] = []
+  private var deletedNamespaces: Set<ByteString> = []
+  private(set) var violations: [ByteString] = []
 
   private static let kinds = ["Part", "Tool"]
   private static let hold = "example.com/hold"
@@ -61,8 +61,8 @@ struct DeletionModel {
   }
 
   /// Returns a CRD whose first version lacks one field of the storage version, and defaults another.
-  static func crd(_ kind: String, isServed: Bool = true) -> Value {
-    func version(_ name: String, _ properties: String) -> String {
+  static func crd(_ kind: ByteString, isServed: Bool = true) -> Value {
+    func version(_ name: ByteString, _ properties: ByteString) -> ByteString {
       """
       {"name": "\(name)", "served": \(isServed), "storage": \(name == "v1"), "schema":
        {"openAPIV3Schema": {"type": "object", "properties": {"spec": {"type": "object",
@@ -81,7 +81,7 @@ struct DeletionModel {
       """)
   }
 
-  private static func key(ofCRD kind: String) -> Bytes {
+  private static func key(ofCRD kind: ByteString) -> Bytes {
     ResourceType.customResourceDefinitions.key(
       namespace: nil, name: crd(kind).string("metadata", "name"))
   }
@@ -160,7 +160,7 @@ struct DeletionModel {
     check(isSettled: false)
   }
 
-  private func isServed(_ kind: String) -> Bool { (crds[kind] ?? .served) == .served }
+  private func isServed(_ kind: ByteString) -> Bool { (crds[kind] ?? .served) == .served }
 
   private mutating func create(ownedBy parent: Int? = nil) throws {
     let kind = (Self.kinds + ["ConfigMap"])[number(below: 3)]
@@ -244,12 +244,12 @@ struct DeletionModel {
     }
   }
 
-  private mutating func define(_ kind: String) throws {
+  private mutating func define(_ kind: ByteString) throws {
     try cluster.create(Self.crd(kind).jsonText)
     crds[kind] = .served
   }
 
-  private mutating func serve(_ kind: String, _ isServed: Bool) throws {
+  private mutating func serve(_ kind: ByteString, _ isServed: Bool) throws {
     let crd = Self.crd(kind, isServed: isServed)
     try cluster.patch(crd, Value.object(["spec": crd["spec"] ?? .null]).jsonText)
     crds[kind] = isServed ? .served : .unserved
@@ -276,7 +276,7 @@ struct DeletionModel {
   }
 
   /// Serves a kind again, unless its CRD is still terminating.
-  private mutating func restore(_ kind: String) throws {
+  private mutating func restore(_ kind: ByteString) throws {
     switch crds[kind] {
     case .unserved?: try serve(kind, true)
     case .removed(let value)?:

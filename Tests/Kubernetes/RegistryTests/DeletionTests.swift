@@ -11,7 +11,7 @@ import Testing
 
 @Suite("Controllers: safe deletion")
 struct DeletionTests {
-  private static func map(_ name: String) -> String {
+  private static func map(_ name: ByteString) -> ByteString {
     "{apiVersion: v1, kind: ConfigMap, metadata: {name: \(name)}}"
   }
 
@@ -118,8 +118,10 @@ struct DeletionTests {
       ("jobs", #"{"orphanDependents": false}"#, "", []),
       ("jobs", "{}", #""foregroundDeletion""#, ["foregroundDeletion"]),
       ("jobs", "{}", #""a.example/b""#, ["a.example/b", "orphan"]),
-    ] as [(String, String, String, [String])])
-  func defaultPolicy(resource: String, options: String, present: String, wanted: [String]) throws {
+    ] as [(ByteString, ByteString, ByteString, [ByteString])])
+  func defaultPolicy(
+    resource: ByteString, options: ByteString, present: ByteString, wanted: [ByteString]
+  ) throws {
     let type = ResourceType.builtIn(resource)
     let key = type.key(namespace: "default", name: "o")
     var store = MemoryStore()

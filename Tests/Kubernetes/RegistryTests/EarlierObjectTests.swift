@@ -16,7 +16,7 @@ struct EarlierObjectTests {
           + #""name": "c", "image": "i", "resources": {"limits": {"cpu": "1250m", "memory": "1Gi"}}}]}}"#
       )
     ).received
-    func refusal(cpu: String, memory: String) -> Int? {
+    func refusal(cpu: ByteString, memory: ByteString) -> Int? {
       let written = text(pod.json).replacing("1250m", with: cpu).replacing("1Gi", with: memory)
       let path = "/api/v1/namespaces/default/pods/p"
       return store.handle(.init(method: "PUT", path: path, body: Bytes(written.utf8))).refusal?.code
@@ -28,7 +28,7 @@ struct EarlierObjectTests {
   @Test("a quota with scopes that match nothing can be updated, but not created")
   func quotas() throws {
     let schema = try #require(Schema.kubernetes.type(apiVersion: "v1", kind: "ResourceQuota"))
-    func quota(_ scopes: String, secrets: Int = 1) throws -> Value {
+    func quota(_ scopes: ByteString, secrets: Int = 1) throws -> Value {
       try yaml(
         "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: n}, "
           + "spec: {hard: {secrets: '\(secrets)'}, scopes: [\(scopes)]}}")

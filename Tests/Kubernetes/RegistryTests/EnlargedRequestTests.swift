@@ -66,7 +66,7 @@ struct EnlargedRequestTests {
     let count = TestSettings.size(20, long: 300)
     switch (type, value) {
     case (.string, .string(let text)):
-      return .string(String(repeating: text + "a", count: 10 * count))
+      return .string(ByteString(repeating: text + "a", count: 10 * count))
     case (.list(let inner), .array(let elements)) where !elements.isEmpty:
       if Bool.random(using: &random) { return .array(Array(repeating: elements[0], count: count)) }
       return .array([enlarged(elements[0], inner, &random)] + elements.dropFirst())
@@ -84,7 +84,9 @@ struct EnlargedRequestTests {
   @Test("with nested CEL values", arguments: TestSettings.seeds(8, long: 500))
   func expressions(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
-    func choice(_ texts: String...) -> String { texts[.random(in: texts.indices, using: &random)] }
+    func choice(_ texts: ByteString...) -> ByteString {
+      texts[.random(in: texts.indices, using: &random)]
+    }
     var value = choice("[dyn(variables)]", "[object]", "[dyn(1)]")
     for _ in 0..<Int.random(in: 1...TestSettings.size(10, long: 60), using: &random) {
       value += ".map(a, \(choice("[[[[a]]]]", "[a, a]", "{1: a}", "optional.of(a)", "[a] + [a]")))"

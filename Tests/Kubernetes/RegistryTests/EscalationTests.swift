@@ -24,7 +24,7 @@ struct EscalationTests {
   }
 
   /// Posts an object as a user, and returns the error message, if any.
-  private static func post(_ text: String, as name: String) throws -> String? {
+  private static func post(_ text: ByteString, as name: ByteString) throws -> ByteString? {
     var server = try server()
     server.requester = UserInfo(name, groups: [])
     server.isGuarded = true
@@ -33,7 +33,7 @@ struct EscalationTests {
 
   @Test("a role may grant only permissions that its author holds")
   func roles() throws {
-    func role(_ resource: String) -> String {
+    func role(_ resource: ByteString) -> ByteString {
       "{kind: Role, metadata: {name: r}, rules: [{apiGroups: [''], resources: [\(resource)], verbs: [get]}]}"
     }
     #expect(try Self.post(role("pods"), as: "ann") == nil)
@@ -53,7 +53,7 @@ struct EscalationTests {
 
   @Test("a role may be bound by users who hold its permissions, or may bind it")
   func bindings() throws {
-    func binding(_ role: String) -> String {
+    func binding(_ role: ByteString) -> ByteString {
       "{kind: RoleBinding, metadata: {name: b}, roleRef: {apiGroup: \(Self.group), kind: ClusterRole, name: \(role)}, subjects: [{apiGroup: \(Self.group), kind: User, name: ann}]}"
     }
     #expect(try Self.post(binding("secrets"), as: "ann")?.contains("not currently held") ?? false)
@@ -98,10 +98,10 @@ struct EscalationTests {
     var server = try Self.server()
     server.requester = UserInfo("ann", groups: [])
     server.isGuarded = true
-    func post(_ text: String) -> String? {
+    func post(_ text: ByteString) -> ByteString? {
       server.post(json(text).with("apiVersion", "admissionregistration.k8s.io/v1")).refusal?.message
     }
-    func policy(_ kind: String) -> String {
+    func policy(_ kind: ByteString) -> ByteString {
       """
       {"kind": "ValidatingAdmissionPolicy", "metadata": {"name": "\(kind.lowercased())"}, "spec": {
         "paramKind": {"apiVersion": "v1", "kind": "\(kind)"},
@@ -110,7 +110,7 @@ struct EscalationTests {
         "validations": [{"expression": "true"}]}}
       """
     }
-    func binding(_ policy: String, _ name: String) -> String {
+    func binding(_ policy: ByteString, _ name: ByteString) -> ByteString {
       """
       {"kind": "ValidatingAdmissionPolicyBinding", "metadata": {"name": "\(name)"}, "spec": {
         "policyName": "\(policy)", "validationActions": ["Deny"],
@@ -145,7 +145,7 @@ struct EscalationTests {
       "{kind: ClusterRoleBinding, metadata: {name: some}, roleRef: {kind: ClusterRole, name: some}, subjects: [{kind: User, name: bea}]}",
     ] { try roles.apply(text) }
     func found(
-      _ sender: String, _ verb: String, _ headers: [(name: String, value: String)]
+      _ sender: ByteString, _ verb: ByteString, _ headers: [(name: ByteString, value: ByteString)]
     ) -> Result<UserInfo?, APIError> {
       Result { () throws(APIError) in
         try Impersonation(headers)?.requester(
@@ -153,7 +153,7 @@ struct EscalationTests {
       }
     }
     let jane = (name: "impersonate-user", value: "jane")
-    let all: [(name: String, value: String)] = [
+    let all: [(name: ByteString, value: ByteString)] = [
       jane, ("impersonate-group", "team"), ("impersonate-uid", "7"),
       ("impersonate-extra-scope", "a"),
     ]

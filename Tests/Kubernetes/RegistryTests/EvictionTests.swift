@@ -7,7 +7,7 @@ import Testing
 @Suite("Evicting pods")
 struct EvictionTests {
   /// A running pod and its budget.
-  private static func server(_ status: String, _ spec: String = "") throws -> ObjectServer {
+  private static func server(_ status: ByteString, _ spec: ByteString = "") throws -> ObjectServer {
     var server = ObjectServer()
     try server.put(
       json(
@@ -27,7 +27,7 @@ struct EvictionTests {
     return server
   }
 
-  private static func evict(_ server: inout ObjectServer, _ options: String = "{}")
+  private static func evict(_ server: inout ObjectServer, _ options: ByteString = "{}")
     -> ObjectServer.Outcome
   {
     server.handle(

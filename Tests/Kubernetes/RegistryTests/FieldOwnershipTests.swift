@@ -36,7 +36,7 @@ struct FieldOwnershipTests {
 
     private var schema: SchemaType? { gadgets.type(apiVersion: apiVersion, kind: kind) }
 
-    private func named(_ text: String) -> Value {
+    private func named(_ text: ByteString) -> Value {
       guard case .object(var object) = try! Value(json: Bytes(text.utf8)) else { return .null }
       object["apiVersion"] = .string(apiVersion)
       object["kind"] = .string(kind)
@@ -46,12 +46,12 @@ struct FieldOwnershipTests {
       return .object(object)
     }
 
-    private mutating func now() -> String {
+    private mutating func now() -> ByteString {
       minute += 1
       return "2030-01-01T00:\(minute + 10):00Z"
     }
 
-    mutating func write(_ text: String, by manager: String, subresource: String = "") {
+    mutating func write(_ text: ByteString, by manager: ByteString, subresource: ByteString = "") {
       var after = named(text)
       if after["metadata"]?["managedFields"] == nil, case .object(var root) = after,
         case .object(var metadata)? = root["metadata"]
@@ -67,7 +67,9 @@ struct FieldOwnershipTests {
 
     /// Returns the error, if there is one.
     @discardableResult
-    mutating func apply(_ text: String, by manager: String, force: Bool = false) -> String? {
+    mutating func apply(_ text: ByteString, by manager: ByteString, force: Bool = false)
+      -> ByteString?
+    {
       do throws(APIError) {
         object = try FieldOwnership.applied(
           named(text), to: object, manager: manager, force: force, subresource: "",
@@ -79,14 +81,14 @@ struct FieldOwnershipTests {
     }
 
     /// The managers and their fields: `MANAGER(MINUTE) FIELDS`.
-    var owners: [String] {
+    var owners: [ByteString] {
       (object?["metadata"]?["managedFields"]?.elements ?? []).map { entry in
         let minute = entry["time"]?.string?.split(separator: ":")[1] ?? "-"
         return "\(entry["manager"]?.string ?? "")(\(minute)) \(entry["fieldsV1"]?.jsonText ?? "")"
       }
     }
 
-    var spec: String { object?["spec"]?.jsonText ?? "" }
+    var spec: ByteString { object?["spec"]?.jsonText ?? "" }
   }
 
   @Test("a field's name may begin with an accent")
@@ -177,7 +179,7 @@ struct FieldOwnershipTests {
   @Test("are merged when there are many")
   func manyManagers() {
     var pod = Story()
-    var labels: [String] = []
+    var labels: [ByteString] = []
     for number in 0..<12 {
       labels.append(#""l\#(number)":"x""#)
       pod.write(#"{"metadata":{"labels":{\#(labels.joined(separator: ","))}}}"#, by: "m\(number)")
@@ -260,10 +262,10 @@ struct FieldOwnershipTests {
       state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
       return Int(state >> 33) % count
     }
-    func some(_ texts: [String]) -> String {
+    func some(_ texts: [ByteString]) -> ByteString {
       texts.filter { _ in random(2) == 0 }.joined(separator: ",")
     }
-    func spec() -> String {
+    func spec() -> ByteString {
       let parts = ["a", "b", "c"].map { id in
         #"{"id":"\#(id)","port":\#(random(3))\#(random(2) == 0 ? "" : #","note":"x""#)}"#
       }
@@ -313,7 +315,7 @@ struct FieldOwnershipTests {
         ".spec.parts: element 0: associative list with keys may not have non-map elements"
       ),
     ])
-  func misfits(spec: String, errorMessage: String) {
+  func misfits(spec: ByteString, errorMessage: ByteString) {
     var gadget = Story(apiVersion: "a.example/v1", kind: "Gadget")
     #expect(
       gadget.apply(#"{"spec":\#(spec)}"#, by: "one")
@@ -361,7 +363,7 @@ struct FieldOwnershipTests {
 
   @Test("are found quickly, however many there are", .timeLimit(.minutes(1)))
   func bounds() {
-    func data(_ value: Int) -> String {
+    func data(_ value: Int) -> ByteString {
       (0..<10_000).map { #""k\#($0)":"\#(value)""# }.joined(separator: ",")
     }
     let managers = (0..<10_000).map { number in
@@ -382,7 +384,7 @@ struct FieldOwnershipTests {
 
 extension Value {
   /// The value as JSON, to compare and to show.
-  var written: String { String(decoding: json, as: UTF8.self) }
+  var written: ByteString { ByteString(decoding: json) }
 
   /// The value with its lists sorted, and without empty fields. An empty list has no owner, and a list that was emptied
   /// becomes null.

@@ -44,7 +44,7 @@ struct GarbageCollectorTests {
     }
   }
 
-  private static func map(_ name: String, _ metadata: String = "") -> String {
+  private static func map(_ name: ByteString, _ metadata: ByteString = "") -> ByteString {
     "{apiVersion: v1, kind: ConfigMap, metadata: {name: \(name)\(metadata)}}"
   }
 
@@ -244,7 +244,7 @@ struct GarbageCollectorTests {
   func contestedKinds() throws {
     for other in ["barrels", "crates"] {
       var cluster = try ControlledCluster()
-      func define(_ plural: String) throws {
+      func define(_ plural: ByteString) throws {
         try cluster.create(
           """
           apiVersion: apiextensions.k8s.io/v1

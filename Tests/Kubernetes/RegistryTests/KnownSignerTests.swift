@@ -8,7 +8,7 @@ import Testing
 @Suite("The built-in signers")
 struct KnownSignerTests {
   /// CSRs of the kubelet n1, except for `stranger`.
-  enum Request: String {
+  enum Request: ByteString {
     case plain = """
       MIGvMGMCAQAwMDEVMBMGA1UECgwMc3lzdGVtOm5vZGVzMRcwFQYDVQQDDA5zeXN0ZW06bm9kZTpuMTAqMAUGAytl
       cAMhAG6pRotAovO7pIXfdB7fVvcViugZQKRwC0aleTBOSOZaoAAwBQYDK2VwA0EAmk+U06ITOn7gc5E0HQ8BAy2O
@@ -49,14 +49,14 @@ struct KnownSignerTests {
       QQDnklj9CYsnGbe68+TmvuKFED0dtbxX5K6YbXy7FLZlrRA0V7ijWMTwl/yrXOR0t8EV8/3mScjsrXLrW74+hdEF
       """
 
-    var pem: String {
+    var pem: ByteString {
       "-----BEGIN CERTIFICATE REQUEST-----\n\(rawValue)\n-----END CERTIFICATE REQUEST-----\n"
     }
   }
 
   private static func errorMessage(
-    _ signer: BuiltInSigner, _ request: String, _ usages: [String]
-  ) throws -> String? {
+    _ signer: BuiltInSigner, _ request: ByteString, _ usages: [ByteString]
+  ) throws -> ByteString? {
     signer.errorMessage(about: try CertificateRequest(pem: Bytes(request.utf8)), usages: usages)
   }
 
@@ -73,8 +73,8 @@ struct KnownSignerTests {
       (.kubeletServer, .uri, "URI subjectAltNames are not allowed"),
       (.kubeletServer, .oddHost, "\"a b\" is neither a host's name nor an address"),
       (.kubeletServer, .stranger, "subject common name does not begin with system:node:"),
-    ] as [(BuiltInSigner, Request, String?)])
-  func names(signer: BuiltInSigner, request: Request, errorMessage: String?) throws {
+    ] as [(BuiltInSigner, Request, ByteString?)])
+  func names(signer: BuiltInSigner, request: Request, errorMessage: ByteString?) throws {
     let usage = signer == .kubelet ? "client auth" : "server auth"
     for usages in [
       [usage, "digital signature"], ["key encipherment", "digital signature", usage],

@@ -9,7 +9,7 @@ import Testing
 @Suite("Options of lists and watches")
 struct ListOptionsTests {
   private static func options(
-    _ query: String, _ resource: String = "pods", version: String = "v1"
+    _ query: ByteString, _ resource: ByteString = "pods", version: ByteString = "v1"
   ) throws -> ListOptions {
     try ListOptions(QueryParameters(query), Samples.type(resource), version: version)
   }
@@ -54,7 +54,7 @@ struct ListOptionsTests {
       ("fieldSelector=metadata.name%3Da%3Db", "unescaped character in value: 61"),
       ("continue=e30", "continue key is not valid"), ("continue=%21", "illegal base64 data"),
     ])
-  func refusals(query: String, message: String) {
+  func refusals(query: ByteString, message: ByteString) {
     #expect {
       try Self.options(query)
     } throws: { error in
@@ -87,7 +87,7 @@ struct ListOptionsTests {
       ("fieldSelector=spec.hostNetwork%3Dfalse", true), ("fieldSelector=spec.host%3Dn2", false),
       ("fieldSelector=status.podIP%3D", true),
     ])
-  func choices(query: String, isMeant: Bool) throws {
+  func choices(query: ByteString, isMeant: Bool) throws {
     let options = try Self.options(query)
     let record = try Samples.record(Samples.pod)
     #expect(options.selector.matches(record) == isMeant)
@@ -107,7 +107,7 @@ struct ListOptionsTests {
   func oldPath() throws {
     let request = try RequestPath("/api/v1/watch/namespaces/a/pods/p", in: RequestPathTests.table)
     guard case .objects(let path) = request else { throw APIError.unknownResource }
-    func options(_ query: String) throws -> ListOptions {
+    func options(_ query: ByteString) throws -> ListOptions {
       try ListOptions(
         QueryParameters(query), Samples.type("pods"), version: "v1", path: path)
     }
@@ -132,7 +132,7 @@ struct ListOptionsTests {
     for start in ["../secrets/s", "/../s", "a//b", "/", "./a", "a/"] {
       let json = #"{"v":"meta.k8s.io/v1","rv":5,"start":"\#(start)"}"#
       let text = Base64.encoded(Bytes(json.utf8)).filter { $0 != "=" }
-      #expect(throws: APIError.self, "\(start)") { try ContinueToken(text) }
+      #expect(throws: APIError.self, "\(start)") { try ContinueToken(ByteString(text)) }
     }
   }
 }

@@ -10,7 +10,9 @@ struct MutatingPolicyTests {
   /// Returns a server with a policy for pods and config maps, and a binding.
   /// - Parameter expressions: apply configurations, or JSON patches if they start with `[`.
   /// - Parameter more: additional fields of the policy's `spec`, each followed by a comma.
-  private static func server(_ expressions: [String], _ more: String = "") throws -> ObjectServer {
+  private static func server(_ expressions: [ByteString], _ more: ByteString = "") throws
+    -> ObjectServer
+  {
     var server = ObjectServer()
     for object in [policy(expressions, more), binding] {
       let outcome = server.post(object)
@@ -19,7 +21,7 @@ struct MutatingPolicyTests {
     return server
   }
 
-  private static func policy(_ expressions: [String], _ more: String = "") -> Value {
+  private static func policy(_ expressions: [ByteString], _ more: ByteString = "") -> Value {
     let mutations = expressions.map { expression in
       let isPatch = expression.hasPrefix("[")
       let change = Value.object(["expression": .string(expression)])
@@ -124,7 +126,7 @@ struct MutatingPolicyTests {
       ("[JSONPatch{op: 1}]", "expected type of field 'op' is 'string' but provided type is 'int'"),
       ("", "spec.mutations[0].applyConfiguration.expression: Required value"),
     ])
-  func refusals(_ expression: String, errorMessage: String) {
+  func refusals(_ expression: ByteString, errorMessage: ByteString) {
     var server = ObjectServer()
     let message = server.post(Self.policy([expression])).refusal?.message ?? ""
     #expect(message.contains(errorMessage), "\(message)")

@@ -13,11 +13,11 @@ import Testing
 struct NamespaceControllerTests {
   private static let namespace = "{apiVersion: v1, kind: Namespace, metadata: {name: team}}"
 
-  private static func map(_ name: String, _ metadata: String = "") -> String {
+  private static func map(_ name: ByteString, _ metadata: ByteString = "") -> ByteString {
     "{apiVersion: v1, kind: ConfigMap, metadata: {name: \(name), namespace: team\(metadata)}}"
   }
 
-  private static func conditions(_ namespace: Value?) -> [String: String] {
+  private static func conditions(_ namespace: Value?) -> [ByteString: ByteString] {
     let conditions = namespace?.list("status", "conditions") ?? []
     return Dictionary(
       uniqueKeysWithValues: conditions.map {
@@ -223,7 +223,7 @@ struct NamespaceControllerTests {
 
 extension Bytes {
   /// Returns whether the bytes contain a string.
-  fileprivate func contains(_ text: String) -> Bool {
-    String(decoding: self, as: UTF8.self).contains(text)
+  fileprivate func contains(_ text: ByteString) -> Bool {
+    ByteString(decoding: self).contains(text)
   }
 }

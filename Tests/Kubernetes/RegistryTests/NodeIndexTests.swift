@@ -10,14 +10,14 @@ import Testing
 struct NodeIndexTests {
   private static let node = "n1"
 
-  private static func key(_ type: String, _ name: String) -> Bytes {
+  private static func key(_ type: ByteString, _ name: ByteString) -> Bytes {
     let type = ResourceType.builtIn(type)
     return type.key(namespace: type.isNamespaced ? "shop" : nil, name: name)
   }
 
   /// Indexes an object in each storage encoding, and passes the index to `body`.
   private static func each(
-    _ type: String, _ name: String, _ text: String, in index: NodeIndex = NodeIndex(),
+    _ type: ByteString, _ name: ByteString, _ text: ByteString, in index: NodeIndex = NodeIndex(),
     _ body: (inout NodeIndex) throws -> Void
   ) throws {
     let kind = ResourceType.builtIn(type)
@@ -53,7 +53,7 @@ struct NodeIndexTests {
   ]
 
   @Test("has all objects that a node's pods reference", arguments: references)
-  func names(part: String, type: String) throws {
+  func names(part: ByteString, type: ByteString) throws {
     try Self.each("pods", "p", "{spec: {nodeName: n1, \(part)}}") { index in
       #expect(index.isReferenced(Self.key(type, "x"), by: "n1"))
       #expect(!index.isReferenced(Self.key(type, "y"), by: "n1"))

@@ -11,14 +11,14 @@ struct ObjectBodyTests {
   private static let pod = GroupVersionKind(apiVersion: "v1", kind: "Pod")
 
   private func read(
-    _ text: String, _ form: ObjectEncoding = .json, as kind: GroupVersionKind = pod,
+    _ text: ByteString, _ form: ObjectEncoding = .json, as kind: GroupVersionKind = pod,
     _ validation: ValidationMode = .warn
   ) throws -> ObjectBody {
     try ObjectBody(
       Bytes(text.utf8), form, as: kind, kinds: .kubernetes, validation: validation)
   }
 
-  private func refusal(_ text: String, _ validation: ValidationMode = .warn) -> String {
+  private func refusal(_ text: ByteString, _ validation: ValidationMode = .warn) -> ByteString {
     do throws(APIError) {
       _ = try ObjectBody(
         Bytes(text.utf8), as: Self.pod, kinds: .kubernetes, validation: validation)
@@ -35,7 +35,7 @@ struct ObjectBodyTests {
       (#"\ud800"#, "\u{fffd}"), (#"\ud800\n"#, "\u{fffd}\n"), (#"\udc00x"#, "\u{fffd}x"),
       (#"\ud800\ud83d\ude00"#, "\u{fffd}😀"), (#"\ud800\u0041"#, "\u{fffd}A"),
     ].map { (Bytes($0.utf8), $1) }
-    let bytes: [(Bytes, String)] = [
+    let bytes: [(Bytes, ByteString)] = [
       ([0xff], "\u{fffd}"), ([0xe2, 0x82], "\u{fffd}\u{fffd}"),
       ([0xed, 0xa0, 0x80, 0x61], "\u{fffd}\u{fffd}\u{fffd}a"),
     ]
@@ -114,7 +114,7 @@ struct ObjectBodyTests {
       ),
       (#"{"spec": {"containers": [{"resources": {"limits": {"cpu": "1K"}}}]}}"#, "suffix"),
     ])
-  func types(text: String, message: String) {
+  func types(text: ByteString, message: ByteString) {
     #expect(refusal(text).contains(message), "\(refusal(text))")
   }
 
@@ -143,7 +143,7 @@ struct ObjectBodyTests {
       ("-a", "invalid character 'a' in numeric literal"),
       ("1.a", "invalid character 'a' after decimal point in numeric literal"),
     ])
-  func syntax(text: String, errorMessage: String) {
+  func syntax(text: ByteString, errorMessage: ByteString) {
     #expect(JSONErrorMessage.text(Bytes(text.utf8)) == errorMessage)
     #expect(refusal(text).contains(errorMessage))
   }
@@ -183,7 +183,7 @@ struct ObjectBodyTests {
     #expect(throws: APIError.tooLarge(bytesMax: 3_145_728)) {
       try ObjectBody(long, as: Self.pod, kinds: .kubernetes)
     }
-    let deep = String(repeating: "[", count: 100_000)
+    let deep = ByteString(repeating: "[", count: 100_000)
     #expect(refusal(deep).contains("couldn't get version/kind"))
     // Many names, and many of them twice.
     let names = (0..<100_000).map { "\"n\($0 / 2)\":\"\"" }.joined(separator: ",")

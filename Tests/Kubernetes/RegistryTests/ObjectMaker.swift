@@ -1,3 +1,5 @@
+import Primitives
+
 @testable import APIMachinery
 @testable import Documents
 

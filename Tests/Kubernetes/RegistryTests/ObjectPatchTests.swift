@@ -9,8 +9,9 @@ import Testing
 struct ObjectPatchTests {
   /// Returns the patched object as JSON, or the error's code and message.
   private func patched(
-    _ kind: ObjectPatch.Kind, _ object: String, _ patch: String, _ type: String = "Deployment"
-  ) throws -> String {
+    _ kind: ObjectPatch.Kind, _ object: ByteString, _ patch: ByteString,
+    _ type: ByteString = "Deployment"
+  ) throws -> ByteString {
     let schema = Schema.kubernetes.type(
       apiVersion: type == "Deployment" ? "apps/v1" : "v1", kind: type)
     do throws(APIError) {
@@ -64,7 +65,7 @@ struct ObjectPatchTests {
       (#"[{"op":"test","path":"/b","value":null}]"#, #"{"a":[1,2,3]}"#),
       ("[]", #"{"a":[1,2,3]}"#), ("null", #"{"a":[1,2,3]}"#),
     ])
-  func steps(patch: String, result: String) throws {
+  func steps(patch: ByteString, result: ByteString) throws {
     #expect(try patched(.json, #"{"a":[1,2,3]}"#, patch) == result)
   }
 
@@ -79,7 +80,7 @@ struct ObjectPatchTests {
       #"[{"op":"move","from":"/a","path":"/a/0"}]"#, #"[{"op":"copy","path":"/b"}]"#,
       #"[{"op":"add","value":1}]"#, #"[{"op":"merge","path":"/a"}]"#, "[null]",
     ])
-  func misfits(patch: String) throws {
+  func misfits(patch: ByteString) throws {
     #expect(try patched(.json, #"{"a":[1,2,3]}"#, patch) == Self.patchFailed)
   }
 
@@ -103,7 +104,7 @@ struct ObjectPatchTests {
 
   @Test("that exceed the limits are rejected", .timeLimit(.minutes(1)))
   func bounds() throws {
-    func steps(_ step: String, _ count: Int) -> String {
+    func steps(_ step: ByteString, _ count: Int) -> ByteString {
       "[\(Array(repeating: step, count: count).joined(separator: ","))]"
     }
     let step = #"{"op":"add","path":"/a/0","value":1}"#
@@ -135,7 +136,7 @@ struct ObjectPatchTests {
       (#"{"a":1}"#, #"{"a":{"b":null,"c":[{"d":null}]}}"#, #"{"a":{"c":[{}]}}"#),
       (#"{"a":1}"#, #"{"b":null}"#, #"{"a":1}"#), (#"{"a":{"b":1}}"#, #"{"a":[]}"#, #"{"a":[]}"#),
     ])
-  func merges(object: String, patch: String, result: String) throws {
+  func merges(object: ByteString, patch: ByteString, result: ByteString) throws {
     #expect(try patched(.merge, object, patch) == result)
   }
 
@@ -149,7 +150,7 @@ struct ObjectPatchTests {
       (#"[{"name":"a","image":null}]"#, #"[{"name":"a"},{"image":"2","name":"b"}]"#),
       (#"[{"name":"a","$patch":"replace"}]"#, "[]"),
     ])
-  func strategicLists(patch: String, result: String) throws {
+  func strategicLists(patch: ByteString, result: ByteString) throws {
     let object = #"{"spec":{"containers":[{"image":"1","name":"a"},{"image":"2","name":"b"}]}}"#
     #expect(
       try patched(.strategic, object, #"{"spec":{"containers":\#(patch)}}"#, "Pod")
@@ -183,7 +184,7 @@ struct ObjectPatchTests {
       (#"{}"#, #"{"spec":{"$patch":"delete"}}"#, "{}"),
       (#"{}"#, #"{"spec":{"$retainKeys":["a"],"a":1,"b":null}}"#, #"{"spec":{"a":1}}"#),
     ])
-  func directives(object: String, patch: String, result: String) throws {
+  func directives(object: ByteString, patch: ByteString, result: ByteString) throws {
     #expect(try patched(.strategic, object, patch, "Pod") == result)
   }
 
@@ -209,7 +210,7 @@ struct ObjectPatchTests {
         "500 expected a []interface {}, but received a map[string]interface {}"
       ),
     ])
-  func wrongDirectives(patch: String, refusal: String) throws {
+  func wrongDirectives(patch: ByteString, refusal: ByteString) throws {
     #expect(
       try patched(
         .strategic, #"{"spec":{"volumes":[{"name":"a"}]}}"#, #"{"spec":\#(patch)}"#, "Pod")
@@ -218,7 +219,7 @@ struct ObjectPatchTests {
 
   @Test("with long lists are merged quickly", .timeLimit(.minutes(1)))
   func longLists() throws {
-    func list(_ range: Range<Int>) -> String {
+    func list(_ range: Range<Int>) -> ByteString {
       range.map { #"{"name":"n\#($0)"}"# }.joined(separator: ",")
     }
     let object = #"{"spec":{"volumes":[\#(list(0..<20_000))]}}"#

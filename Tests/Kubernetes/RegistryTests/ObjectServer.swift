@@ -14,9 +14,9 @@ import Testing
 /// The API's write path on an in-memory store, without HTTP.
 struct ObjectServer {
   struct Request {
-    var method: String
+    var method: ByteString
     /// The path with its query, as in a URL.
-    var path: String
+    var path: ByteString
     var body: Bytes = []
     var contentType = ""
     var userAgent = ""
@@ -26,7 +26,7 @@ struct ObjectServer {
   struct Outcome {
     var status = 200
     var received = Value.null
-    var warnings: [String] = []
+    var warnings: [ByteString] = []
     var refusal: APIError?
     /// Whether a record was written or deleted.
     var isWritten = false
@@ -39,7 +39,7 @@ struct ObjectServer {
   /// The ClusterIP and NodePort allocator.
   var allocator = ServiceAllocator(ranges: ["10.0.0.0/16"])
   /// The users, by their tokens.
-  var tokens: [String: UserInfo] = [:]
+  var tokens: [ByteString: UserInfo] = [:]
   /// The settings for issuing tokens, including their audiences.
   var tokenRules = TokenRules()
   /// The RBAC roles and bindings.
@@ -76,7 +76,7 @@ struct ObjectServer {
 
   /// Creates an object that needs only a name.
   mutating func create(
-    _ apiVersion: String, _ kind: String, _ name: String, in namespace: String = ""
+    _ apiVersion: ByteString, _ kind: ByteString, _ name: ByteString, in namespace: ByteString = ""
   ) {
     let body = Value.object([
       "apiVersion": .string(apiVersion), "kind": .string(kind),
@@ -87,7 +87,8 @@ struct ObjectServer {
   }
 
   /// Creates an object in its own namespace, or in `default`.
-  mutating func post(_ object: Value, _ body: Bytes? = nil, parameters: String = "") -> Outcome {
+  mutating func post(_ object: Value, _ body: Bytes? = nil, parameters: ByteString = "") -> Outcome
+  {
     let apiVersion = object.string("apiVersion")
     let kind = GroupVersionKind(apiVersion: apiVersion, kind: object.string("kind"))
     let type = kinds.type(apiVersion: apiVersion, kind: kind.kind)
@@ -114,7 +115,7 @@ struct ObjectServer {
   }
 
   private mutating func applyCommand(_ request: Request) throws(APIError) -> Outcome {
-    let parts = request.path.split(separator: "?", maxSplits: 1).map(String.init)
+    let parts = request.path.split(separator: "?", maxSplits: 1).map(ByteString.init)
     let query = QueryParameters(parts.count > 1 ? parts[1] : "")
     guard case .objects(let path) = try RequestPath(parts[0], in: kinds) else {
       throw .unknownResource
@@ -122,7 +123,7 @@ struct ObjectServer {
     guard let type = path.resource.type else { return try received(request, path, query) }
     if path.subresource == "token" { return try issueToken(request, path, query) }
     let version = path.resource.version
-    let verbs: [Verb: (WriteRequest.Verb, String)] = [
+    let verbs: [Verb: (WriteRequest.Verb, ByteString)] = [
       .create: (.create, "CreateOptions"), .update: (.update, "UpdateOptions"),
       .patch: (.patch, "PatchOptions"), .delete: (.delete, "DeleteOptions"),
     ]
@@ -262,7 +263,7 @@ struct ObjectServer {
     let (body, expected) = (
       try writer.responseBody(plan, at: Revision(revision)), try writer.responseBody(received)
     )
-    #expect(String(decoding: body, as: UTF8.self) == String(decoding: expected, as: UTF8.self))
+    #expect(ByteString(decoding: body) == ByteString(decoding: expected))
     note(received)
     return Outcome(
       status: plan.status, received: received, warnings: plan.warnings,
@@ -300,7 +301,7 @@ struct ObjectServer {
     let apiVersion = object.string("apiVersion")
     return kinds.type(apiVersion: apiVersion, kind: object.string("kind")).map { type in
       WriteTarget(
-        type: type, version: String(apiVersion.split(separator: "/").last ?? ""),
+        type: type, version: ByteString(apiVersion.split(separator: "/").last ?? ""),
         namespace: type.isNamespaced ? object.string("metadata", "namespace") : nil,
         name: object.string("metadata", "name"), kinds: kinds, options: WriteOptions(),
         stamp: RequestStamp(seconds: 0, random: 0))
@@ -314,7 +315,9 @@ struct ObjectServer {
   }
 
   /// An object as a GET returns it in a version; nil if there is none.
-  func get(_ apiVersion: String, _ kind: String, _ name: String, in namespace: String?) -> Value? {
+  func get(
+    _ apiVersion: ByteString, _ kind: ByteString, _ name: ByteString, in namespace: ByteString?
+  ) -> Value? {
     get(
       .object([
         "apiVersion": .string(apiVersion), "kind": .string(kind),

@@ -11,7 +11,7 @@ import Testing
 
 @Suite("The object lifecycle")
 struct ObjectWriteTests {
-  private static func map(_ metadata: String = "", data: String = "b") -> Value {
+  private static func map(_ metadata: ByteString = "", data: ByteString = "b") -> Value {
     json(
       #"{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "m"\#(metadata)}, "#
         + #""data": {"a": "\#(data)"}}"#)
@@ -25,7 +25,7 @@ struct ObjectWriteTests {
     )
   }
 
-  private static func pod(_ spec: String = "") -> Value {
+  private static func pod(_ spec: ByteString = "") -> Value {
     json(
       #"{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"}, "spec": {\#(spec)"#
         + #""containers": [{"name": "c", "image": "i:1"}]}}"#)
@@ -43,7 +43,7 @@ struct ObjectWriteTests {
     let outcome = store.post(Self.deployment())
     #expect(outcome.status == 201 && outcome.isWritten)
     let metadata = try #require(outcome.received["metadata"])
-    #expect(metadata["resourceVersion"] == .string(String(store.revision)))
+    #expect(metadata["resourceVersion"] == .string(ByteString(store.revision)))
     #expect(metadata["generation"] == 1 && metadata.string("uid").utf8.count == 36)
     #expect(outcome.received[path: "spec", "revisionHistoryLimit"] == 10)
     #expect(store.post(Self.deployment()).refusal?.reason == "AlreadyExists")
@@ -142,7 +142,7 @@ struct ObjectWriteTests {
   @Test("spec changes increment the generation, and label and status changes do not")
   func generations() throws {
     var store = ObjectServer()
-    func put(_ path: String, _ object: Value) -> Value? {
+    func put(_ path: ByteString, _ object: Value) -> Value? {
       store.handle(.init(method: "PUT", path: path, body: object.json)).received
     }
     let created = store.post(Self.deployment()).received
@@ -179,7 +179,7 @@ struct ObjectWriteTests {
     let pod = store.post(Self.pod(requesting)).received
     let debug = Value.object(["name": "d", "image": "i:2"])
     let looked = pod.with("spec", pod["spec"]?.with("ephemeralContainers", .array([debug])))
-    func put(_ part: String, _ body: Value) -> ObjectServer.Outcome {
+    func put(_ part: ByteString, _ body: Value) -> ObjectServer.Outcome {
       let body = body.withMetadata { $0["resourceVersion"] = nil }
       return store.handle(.init(method: "PUT", path: Self.pods + part, body: body.json))
     }
@@ -214,7 +214,7 @@ struct ObjectWriteTests {
   func bindingPreconditions() throws {
     var store = ObjectServer()
     let pod = store.post(Self.pod()).received
-    func bind(_ field: String, _ value: Value?) -> ObjectServer.Outcome {
+    func bind(_ field: ByteString, _ value: Value?) -> ObjectServer.Outcome {
       let target: Value = .object(["target": .object(["kind": "Node", "name": "n"])])
       let binding = target.withMetadata { $0[field] = value }
       return store.handle(
@@ -263,7 +263,7 @@ struct ObjectWriteTests {
   func policies() throws {
     var store = ObjectServer()
     _ = store.post(Self.deployment())
-    func finalizers(_ policy: String) -> [Value] {
+    func finalizers(_ policy: ByteString) -> [Value] {
       let path = Self.web + "?propagationPolicy=\(policy)"
       return store.handle(.init(method: "DELETE", path: path)).received.list(
         "metadata", "finalizers")
@@ -278,7 +278,7 @@ struct ObjectWriteTests {
   func grace() throws {
     var store = ObjectServer()
     _ = store.post(Self.pod(#""nodeName": "n", "terminationGracePeriodSeconds": 60, "#))
-    func seconds(_ parameters: String) -> Int64 {
+    func seconds(_ parameters: ByteString) -> Int64 {
       store.handle(.init(method: "DELETE", path: Self.pods + parameters)).received
         .number("metadata", "deletionGracePeriodSeconds")
     }
@@ -387,7 +387,7 @@ struct ObjectWriteTests {
   @Test("a duplicate owner reference counts once")
   func repeatedOwners() {
     var store = ObjectServer()
-    func owner(_ uid: String) -> String {
+    func owner(_ uid: ByteString) -> ByteString {
       #"{"apiVersion": "v1", "kind": "Node", "name": "n", "uid": "\#(uid)"}"#
     }
     let owners = [owner("1"), owner("2"), owner("1")].joined(separator: ", ")
@@ -407,7 +407,7 @@ struct ObjectWriteTests {
   @Test("only some of very many errors are reported")
   func manyMistakes() {
     var store = ObjectServer()
-    let containers = String(repeating: "{},", count: 9_999) + "{}"
+    let containers = ByteString(repeating: "{},", count: 9_999) + "{}"
     let pod = json(
       #"{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"}, "spec": {"containers": [\#(containers)]}}"#
     )

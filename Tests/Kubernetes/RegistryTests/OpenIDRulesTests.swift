@@ -10,7 +10,7 @@ struct OpenIDRulesTests {
     #""iss": "https://id.example", "aud": ["kube", "b"], "exp": 2000, "sub": "7", "email": "a@b.c""#
 
   private static func user(
-    _ claims: String = "", at seconds: Int64 = 1_000,
+    _ claims: ByteString = "", at seconds: Int64 = 1_000,
     _ change: (inout OpenIDRules) -> Void = { _ in }
   ) throws -> UserInfo {
     var rules = OpenIDRules(issuer: "https://id.example", client: "kube")

@@ -28,8 +28,8 @@ struct PatchedObjectTests {
   }
 
   private static func patch(
-    _ server: inout ObjectServer, _ body: String, _ kind: ObjectPatch.Kind = .merge,
-    _ path: String = web, _ parameters: String = ""
+    _ server: inout ObjectServer, _ body: ByteString, _ kind: ObjectPatch.Kind = .merge,
+    _ path: ByteString = web, _ parameters: ByteString = ""
   ) -> ObjectServer.Outcome {
     server.handle(
       .init(
@@ -41,7 +41,9 @@ struct PatchedObjectTests {
 
   @Test("have the format that their media type names")
   func mediaTypes() throws {
-    func refusal(_ type: String, _ body: String = "{}", isCustom: Bool = false) -> String {
+    func refusal(_ type: ByteString, _ body: ByteString = "{}", isCustom: Bool = false)
+      -> ByteString
+    {
       do throws(APIError) {
         _ = try ObjectPatch(contentType: type, Bytes(body.utf8), isCustom: isCustom)
         return ""
@@ -61,7 +63,7 @@ struct PatchedObjectTests {
       refusal(ObjectPatch.Kind.merge.rawValue, "{")
         == "400 error decoding patch: unexpected end of JSON input")
     #expect(refusal(ObjectPatch.Kind.apply.rawValue, "a: [").hasPrefix("400 error decoding YAML: "))
-    let long = String(repeating: " ", count: ObjectBody.bytesMax + 1)
+    let long = ByteString(repeating: " ", count: ObjectBody.bytesMax + 1)
     #expect(refusal(ObjectPatch.Kind.json.rawValue, long).hasPrefix("413 "))
   }
 
@@ -98,7 +100,7 @@ struct PatchedObjectTests {
   @Test("may have a path that is too deep in a field that is not used")
   func depth() {
     var server = Self.server()
-    let deep = String(repeating: "/a", count: 1_000_000)
+    let deep = ByteString(repeating: "/a", count: 1_000_000)
     let steps = #"[{"op": "add", "path": "/spec", "value": "x", "from": "\#(deep)"}]"#
     #expect(Self.patch(&server, steps, .json).refusal?.code == 422)
   }
@@ -129,7 +131,7 @@ struct PatchedObjectTests {
 
   // MARK: Owners
 
-  private static func owners(_ object: Value) -> [String] {
+  private static func owners(_ object: Value) -> [ByteString] {
     object.list("metadata", "managedFields").map {
       "\($0.string("manager")) \($0.string("operation")) \($0.string("subresource"))"
     }
@@ -158,7 +160,7 @@ struct PatchedObjectTests {
   @Test("that apply a configuration create the object, and conflict on other managers' fields")
   func applies() {
     var server = Self.server()
-    func apply(_ data: String, _ parameters: String) -> ObjectServer.Outcome {
+    func apply(_ data: ByteString, _ parameters: ByteString) -> ObjectServer.Outcome {
       Self.patch(
         &server, "{apiVersion: v1, kind: ConfigMap, metadata: {name: m}, data: {\(data)}}", .apply,
         Self.map, parameters)
@@ -173,7 +175,7 @@ struct PatchedObjectTests {
     #expect(
       Self.patch(&server, "{}", .merge, Self.web, "?force=false").refusal?.message
         .contains("force: Forbidden: may not be specified for non-apply patch") == true)
-    func twice(_ parameters: String) -> ObjectServer.Outcome {
+    func twice(_ parameters: ByteString) -> ObjectServer.Outcome {
       let body =
         #"{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {}, "metadata": {"name": "m"}}"#
       return Self.patch(&server, body, .apply, Self.map, "?fieldManager=two" + parameters)
@@ -185,7 +187,7 @@ struct PatchedObjectTests {
   @Test("that apply a replica count record its ownership on the object")
   func appliesScale() {
     var server = Self.server()
-    func apply(_ parameters: String) -> ObjectServer.Outcome {
+    func apply(_ parameters: ByteString) -> ObjectServer.Outcome {
       Self.patch(
         &server,
         "{apiVersion: autoscaling/v1, kind: Scale, metadata: {name: web}, spec: {replicas: 7}}",
@@ -241,7 +243,7 @@ struct PatchedObjectTests {
   func statusMetadata() {
     var server = ObjectServer()
     server.create("v1", "Node", "n")
-    func patch(_ value: String) -> ObjectServer.Outcome {
+    func patch(_ value: ByteString) -> ObjectServer.Outcome {
       Self.patch(
         &server,
         #"{"metadata": {"labels": {"a": "\#(value)"}}, "spec": {"unschedulable": true}}"#,

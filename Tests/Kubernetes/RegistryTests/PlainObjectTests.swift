@@ -77,7 +77,7 @@ struct PlainObjectTests {
       #"{"metadata":{"creationTimestamp":"2026-01-02T03:04:05Z"},"spec":{"priority":0}}"#,
       #"{"spec":{"containers":[{"livenessProbe":{"httpGet":{"port":"web"}},"ports":[{"containerPort":1}]}]}}"#,
     ])
-  func plain(text: String) throws {
+  func plain(text: ByteString) throws {
     let kind = GroupVersionKind(apiVersion: "v1", kind: "Pod")
     let object = try #require(ObjectBody.plain(Bytes(text.utf8), as: kind, .kubernetes))
     #expect(carefully(Bytes(text.utf8), as: kind) == object)
@@ -103,7 +103,7 @@ struct PlainObjectTests {
       #"{"spec":{"overhead":{"cpu":"x"}}}"#, #"{"spec":{"hostNetwork":true,}}"#,
       #"{"spec":{"priority":1 "hostNetwork":true}}"#, #"{"spec":{"priority" 1}}"#,
     ])
-  func special(text: String) {
+  func special(text: ByteString) {
     let kind = GroupVersionKind(apiVersion: "v1", kind: "Pod")
     #expect(ObjectBody.plain(Bytes(text.utf8), as: kind, .kubernetes) == nil)
   }

@@ -13,13 +13,15 @@ enum ProductRequest: CaseIterable {
 
   /// Prepares the server, and returns the request. Both sizes are at most 200.
   func request(_ n: Int, _ m: Int, _ server: inout ObjectServer) throws -> ObjectServer.Request {
-    func list(_ count: Int, _ element: (Int) -> String) -> String {
+    func list(_ count: Int, _ element: (Int) -> ByteString) -> ByteString {
       (0..<count).map(element).joined(separator: ", ")
     }
-    let key = String(repeating: "k", count: 100 * n)
-    func below(_ schema: String) -> String { "{type: object, additionalProperties: \(schema)}" }
-    func each(_ schema: String) -> String { "{type: array, items: \(schema)}" }
-    func keyed(_ value: String) -> String { "{? \(key) : \(value)}" }
+    let key = ByteString(repeating: "k", count: 100 * n)
+    func below(_ schema: ByteString) -> ByteString {
+      "{type: object, additionalProperties: \(schema)}"
+    }
+    func each(_ schema: ByteString) -> ByteString { "{type: array, items: \(schema)}" }
+    func keyed(_ value: ByteString) -> ByteString { "{? \(key) : \(value)}" }
     let numbers = "[\(list(m) { "\($0)" })]"
     let members = "{\(list(m) { "a\($0): 1" })}"
     let pods = "/api/v1/namespaces/default/pods"
@@ -85,7 +87,7 @@ enum ProductRequest: CaseIterable {
       (request.method, request.contentType) = ("PATCH", "application/strategic-merge-patch+json")
       return request
     case .freeOperators:
-      let terms = String(repeating: "true && ", count: n)
+      let terms = ByteString(repeating: "true && ", count: n)
       return try server.policy(
         "Validating", "validations: [{expression: 'lists.range(\(20 * m)).all(a, \(terms)true)'}]")
     case .sharedResult:
@@ -99,7 +101,9 @@ enum ProductRequest: CaseIterable {
 
 extension ObjectServer.Request {
   /// Creates the object `a`. Its fields are in YAML.
-  static func post(_ path: String, _ fields: String, metadata: String = "") throws -> Self {
+  static func post(_ path: ByteString, _ fields: ByteString, metadata: ByteString = "") throws
+    -> Self
+  {
     Self(
       method: "POST", path: path,
       body: try yaml("{metadata: {name: a, \(metadata)}, \(fields)}").json)
@@ -110,7 +114,7 @@ extension ObjectServer {
   static let boxes = "/apis/a.example/v1/boxes"
 
   /// - Parameter schema: the schema of `spec`.
-  static func boxCRD(_ schema: String, columns: String = "") throws -> Value {
+  static func boxCRD(_ schema: ByteString, columns: ByteString = "") throws -> Value {
     try yaml(
       """
       {metadata: {name: boxes.a.example}, spec: {group: a.example, scope: Cluster,
@@ -121,13 +125,13 @@ extension ObjectServer {
   }
 
   /// Defines the kind `Box`, and returns the request that creates one.
-  mutating func box(_ schema: String, _ spec: String) throws -> Request {
+  mutating func box(_ schema: ByteString, _ spec: ByteString) throws -> Request {
     kinds.define(try Self.boxCRD(schema))
     return try .post(Self.boxes, "spec: \(spec)")
   }
 
   /// Adds a `Validating` or `Mutating` policy that ignores failures, and returns a matching request.
-  mutating func policy(_ kind: String, _ spec: String) throws -> Request {
+  mutating func policy(_ kind: ByteString, _ spec: ByteString) throws -> Request {
     let path = "/apis/admissionregistration.k8s.io/v1/\(kind.lowercased())admission"
     let rule = "{operations: [CREATE], apiGroups: [''], apiVersions: [v1], resources: [configmaps]}"
     let (ofPolicy, ofBinding) =

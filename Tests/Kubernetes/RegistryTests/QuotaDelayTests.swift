@@ -18,7 +18,8 @@ struct QuotaDelayTests {
   /// Changes to existing and missing objects, and whether quotas may apply to them.
   private static let changes:
     [(
-      verb: WriteRequest.Verb, type: String, part: String?, patch: ObjectPatch.Kind?, body: String,
+      verb: WriteRequest.Verb, type: ByteString, part: ByteString?, patch: ObjectPatch.Kind?,
+      body: ByteString,
       isThere: Bool, isHeld: Bool
     )] = [
       (.create, "pods", nil, nil, "{}", false, true),
@@ -62,7 +63,7 @@ struct QuotaDelayTests {
   private static let quota =
     "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {pods: '1'}}}"
 
-  private static func pod(_ name: String) -> String {
+  private static func pod(_ name: ByteString) -> ByteString {
     "{apiVersion: v1, kind: Pod, metadata: {name: \(name)}, spec: {containers: [{name: c, image: i}]}}"
   }
 
@@ -118,7 +119,7 @@ struct QuotaDelayTests {
   func others() throws {
     var cluster = try ControlledCluster()
     try cluster.create(Self.quota)
-    func quotas(_ name: String) throws -> [String] {
+    func quotas(_ name: ByteString) throws -> [ByteString] {
       let write = try WriteRequest(
         .create, type: .builtIn(name), version: "v1", namespace: "default", name: "",
         body: json("{}"), kinds: .kubernetes, at: cluster.stamp)

@@ -11,18 +11,20 @@ import Testing
 
 @Suite("Resource quotas")
 struct QuotaTests {
-  private static func pod(_ name: String, _ containers: String = "{name: c, image: i}") -> String {
+  private static func pod(_ name: ByteString, _ containers: ByteString = "{name: c, image: i}")
+    -> ByteString
+  {
     "{apiVersion: v1, kind: Pod, metadata: {name: \(name)}, spec: {containers: [\(containers)]}}"
   }
 
-  private static func quota(_ spec: String) -> String {
+  private static func quota(_ spec: ByteString) -> ByteString {
     "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {\(spec)}}"
   }
 
   // MARK: Rejections
 
   /// Returns the error message of a rejected request; empty if it is accepted.
-  private static func refusal(_ request: () throws -> Void) throws -> String {
+  private static func refusal(_ request: () throws -> Void) throws -> ByteString {
     do { try request() } catch let error as APIError {
       #expect(error.code == 403 && error.reason == "Forbidden")
       return error.message
@@ -30,7 +32,7 @@ struct QuotaTests {
     return ""
   }
 
-  private static let refused: [(hard: String, objects: [String], message: String)] = [
+  private static let refused: [(hard: ByteString, objects: [ByteString], message: ByteString)] = [
     (
       "pods: '2', count/pods: '9'", [pod("a"), pod("b"), pod("c")],
       """
@@ -93,7 +95,7 @@ struct QuotaTests {
     ),
   ]
 
-  private static func devices(_ name: String) -> String {
+  private static func devices(_ name: ByteString) -> ByteString {
     """
     apiVersion: resource.k8s.io/v1
     kind: ResourceClaim
@@ -102,7 +104,7 @@ struct QuotaTests {
     """
   }
 
-  private static func claim(_ name: String) -> String {
+  private static func claim(_ name: ByteString) -> ByteString {
     """
     apiVersion: v1
     kind: PersistentVolumeClaim
@@ -112,7 +114,7 @@ struct QuotaTests {
   }
 
   @Test("reject what exceeds them, as kube-apiserver does", arguments: refused)
-  func refusals(hard: String, objects: [String], message: String) throws {
+  func refusals(hard: ByteString, objects: [ByteString], message: ByteString) throws {
     var cluster = try ControlledCluster()
     // The quota is enforced immediately, and also after its status has been written.
     for isSettled in [false, true] {
@@ -151,11 +153,11 @@ struct QuotaTests {
   @Test("a pod that is resized upwards must fit too, and a dry run uses no quota")
   func resize() throws {
     var cluster = try ControlledCluster()
-    func pod(_ name: String) throws -> Value {
+    func pod(_ name: ByteString) throws -> Value {
       try yaml(Self.pod(name, "{name: c, image: i, resources: {requests: {cpu: 600m}}}"))
     }
     func write(
-      _ verb: WriteRequest.Verb, _ object: Value, part: String? = nil, isDryRun: Bool = false
+      _ verb: WriteRequest.Verb, _ object: Value, part: ByteString? = nil, isDryRun: Bool = false
     ) throws {
       var options = WriteOptions()
       options.isDryRun = isDryRun
@@ -174,7 +176,7 @@ struct QuotaTests {
         "requested: requests.cpu=600m, used: requests.cpu=600m, limited: requests.cpu=1"))
 
     let stored = try #require(try cluster.get("v1", "Pod", "a"))
-    func resized(to amount: String) throws -> Value {
+    func resized(to amount: ByteString) throws -> Value {
       let containers = stored.list("spec", "containers").map {
         $0.with("resources", json(#"{"requests": {"cpu": "\#(amount)"}}"#))
       }
@@ -193,7 +195,7 @@ struct QuotaTests {
   @Test("have immutable scopes, and limit only resources that objects in those scopes can use")
   func scopes() throws {
     var cluster = try ControlledCluster()
-    func errorMessage(_ request: () throws -> Void) -> String {
+    func errorMessage(_ request: () throws -> Void) -> ByteString {
       do { try request() } catch { return (error as? APIError)?.message ?? "\(error)" }
       return ""
     }
@@ -244,7 +246,7 @@ struct QuotaTests {
     try cluster.create(Self.pod("a"))
     try cluster.settle(seconds: 600)
     #expect(try cluster.get(quota)?[path: "status", "used"] == nil)
-    func write(status: String) throws {
+    func write(status: ByteString) throws {
       let object = try #require(try cluster.get(quota)).with("status", json(status))
       _ = try cluster.store.applyCommand(
         WriteRequest(
@@ -262,7 +264,7 @@ struct QuotaTests {
   // MARK: Usage tracking
 
   /// Returns the usage in a quota's status.
-  private static func used(_ cluster: ControlledCluster) throws -> String {
+  private static func used(_ cluster: ControlledCluster) throws -> ByteString {
     let quota = try cluster.get("v1", "ResourceQuota", "q")
     return ResourceList(quota?[path: "status", "used"]).text
   }
@@ -331,7 +333,7 @@ struct QuotaTests {
       "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: kube-public}, spec: {}}"
     )
     try cluster.settle()
-    func create(_ name: String, in namespace: String) throws {
+    func create(_ name: ByteString, in namespace: ByteString) throws {
       try cluster.create(
         "{apiVersion: v1, kind: ConfigMap, metadata: {name: \(name), namespace: \(namespace)}}")
     }

@@ -18,7 +18,7 @@ struct RecordedAccessTests {
   private struct Stage {
     var cluster: ControlledCluster
     var index = RBACIndex()
-    var users: [String: UserInfo] = [:]
+    var users: [ByteString: UserInfo] = [:]
 
     init(_ lines: [Value]) throws {
       cluster = try ControlledCluster()

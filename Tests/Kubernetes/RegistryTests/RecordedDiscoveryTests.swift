@@ -15,9 +15,9 @@ import Testing
 struct RecordedDiscoveryTests {
   static let documents = APIDocuments(.kubernetes, serverAddress: "127.0.0.1:33002")
 
-  static func files(_ isMeant: (String) -> Bool) throws -> [String] {
+  static func files(_ isMeant: (ByteString) -> Bool) throws -> [ByteString] {
     try FileManager.default.contentsOfDirectory(atPath: (Recordings.folder ?? "") + "/discovery")
-      .filter(isMeant).sorted()
+      .map(ByteString.init).filter(isMeant).sorted()
   }
 
   @Test("list the same resources in the same order")
@@ -28,7 +28,7 @@ struct RecordedDiscoveryTests {
     for file in try Self.files({ !$0.hasPrefix("openapi") }) {
       let name = file.replacing(".json", with: "")
       let document: APIDocument
-      let parts = name.split(separator: "-", maxSplits: 1).map(String.init)
+      let parts = name.split(separator: "-", maxSplits: 1).map(ByteString.init)
       if parts.count == 1 {
         document = name.hasPrefix("apis") ? .groups : .coreVersions
       } else if parts[0] == "api" {
@@ -36,7 +36,8 @@ struct RecordedDiscoveryTests {
       } else {
         let place = parts[1].lastIndex(of: "-") ?? parts[1].endIndex
         document = .resources(
-          group: String(parts[1][..<place]), version: String(parts[1][place...].dropFirst()))
+          group: ByteString(parts[1][..<place]), version: ByteString(parts[1][place...].dropFirst())
+        )
       }
       let received = try Self.documents.response(
         document, accept: name.hasSuffix("aggregated") ? aggregated : "application/json, */*")
@@ -57,7 +58,7 @@ struct RecordedDiscoveryTests {
   @Test("describe the schemas and operations of objects in OpenAPI")
   func openAPI() throws {
     var (documents, paths, schemas) = (0, 0, 0)
-    var others: [String] = []
+    var others: [ByteString] = []
     for file in try Self.files({ $0.hasPrefix("openapi-v") }) {
       let name = file.replacing(".json.gz", with: "")
       if Self.exceptions.contains(name) { continue }
@@ -68,7 +69,7 @@ struct RecordedDiscoveryTests {
       } else if name == "openapi-v3" {
         document = .openAPIv3Paths
       } else {
-        let parts = name.dropFirst("openapi-v3-".count).split(separator: "-").map(String.init)
+        let parts = name.dropFirst("openapi-v3-".count).split(separator: "-").map(ByteString.init)
         document = .openAPIv3(parts.joined(separator: "/"))
       }
       let ours: Value
@@ -94,8 +95,8 @@ struct RecordedDiscoveryTests {
             if place == ["paths"] { paths += 1 } else { schemas += 1 }
           } else {
             let difference = Recordings.difference(
-              String(decoding: left.json, as: UTF8.self),
-              String(decoding: right.json, as: UTF8.self))
+              ByteString(decoding: left.json),
+              ByteString(decoding: right.json))
             others.append("\(name) \(member.name): \(difference ?? "")")
           }
         }
@@ -109,7 +110,7 @@ struct RecordedDiscoveryTests {
     #expect(documents > 20 && paths > 100 && schemas > 100)
   }
 
-  private static func isForeign(_ path: String) -> Bool {
+  private static func isForeign(_ path: ByteString) -> Bool {
     path.hasPrefix("/.well-known") || path.hasPrefix(".well-known") || path.contains("openid")
   }
 
@@ -119,7 +120,7 @@ struct RecordedDiscoveryTests {
   private static func compared(_ value: Value, _ shared: Value.Object) -> Value {
     let prefix = "#/parameters/"
     if let name = value["$ref"]?.string, name.hasPrefix(prefix),
-      let parameter = shared[String(name.dropFirst(prefix.count))]
+      let parameter = shared[ByteString(name.dropFirst(prefix.count))]
     {
       return compared(parameter, shared)
     }

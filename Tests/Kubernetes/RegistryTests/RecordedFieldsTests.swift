@@ -18,7 +18,7 @@ struct RecordedFieldsTests {
       var maker = ObjectMaker(state: seed << 32 | UInt64(place))
       var object = ObjectDefaults.defaulted(maker.object(type), type)
       var managed = ManagedFields()
-      func manager(_ name: String, applies: Bool = false) -> ManagedFields.Manager {
+      func manager(_ name: ByteString, applies: Bool = false) -> ManagedFields.Manager {
         .init(name, applies: applies, apiVersion: kind.apiVersion, subresource: "")
       }
       for (round, name) in ["a", "m", "m", "m", "o", "m", "o", "m", "m", "o"].enumerated() {

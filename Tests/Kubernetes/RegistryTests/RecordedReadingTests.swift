@@ -17,7 +17,7 @@ struct ReadingServer {
   /// The parts of a response that must match.
   struct Response {
     var status: Int
-    var contentType: String
+    var contentType: ByteString
     var body: Bytes
   }
 
@@ -107,7 +107,7 @@ struct ReadingServer {
 
   private func list(
     _ exchange: RecordedExchange, _ writer: ResponseEncoder, _ options: ListOptions,
-    _ namespace: String?
+    _ namespace: ByteString?
   ) throws -> Bytes {
     var output: Bytes = []
     let body: Value
@@ -149,7 +149,7 @@ struct ReadingServer {
           marksInitialEvents: metadata[path: "annotations", "k8s.io/initial-events-end"] != nil,
           to: &output)
       case .error:
-        let numbers = (object["message"]?.string ?? "").split { !$0.isNumber }.compactMap {
+        let numbers = (object["message"]?.string ?? "").split { !$0.isASCIIDigit }.compactMap {
           Int64($0)
         }
         writer.appendError(
@@ -201,7 +201,7 @@ struct RecordedReadingTests {
     let exchanges = try RecordedExchange.all()
     let server = ReadingServer(table: .recorded(exchanges))
     var held = 0
-    var others: [String] = []
+    var others: [ByteString] = []
     var skipped = 0
     for exchange in exchanges where exchange.method == "GET" {
       guard ![304, 401, 403].contains(exchange.status), exchange.line["see"] == nil else {
@@ -235,14 +235,14 @@ struct RecordedReadingTests {
 
   private static func difference(
     _ received: ReadingServer.Response, _ exchange: RecordedExchange
-  ) -> String? {
+  ) -> ByteString? {
     let type = exchange.line["answerHeaders"]?["Content-Type"]?.text
     if received.status != exchange.status {
       return "status \(received.status), not \(exchange.status)"
     }
     if let type, received.contentType != type { return "\(received.contentType), not \(type)" }
     if let text = exchange.line["text"]?.text {
-      return Recordings.difference(String(decoding: received.body, as: UTF8.self), text)
+      return Recordings.difference(ByteString(decoding: received.body), text)
     }
     if let encoded = exchange.line["base64"]?.text, let theirs = Base64.decoded(encoded) {
       // A single stored object is returned with its own bytes. Lists and errors are re-encoded here, without the empty
@@ -252,14 +252,14 @@ struct RecordedReadingTests {
         left.value["kind"]?.string?.hasSuffix("List") == true || left.value["kind"] == "Status"
       {
         return Recordings.difference(
-          String(decoding: left.value.json, as: UTF8.self),
-          String(decoding: right.value.json, as: UTF8.self))
+          ByteString(decoding: left.value.json),
+          ByteString(decoding: right.value.json))
       }
-      return Recordings.difference(Base64.encoded(received.body), encoded)
+      return Recordings.difference(ByteString(Base64.encoded(received.body)), encoded)
     }
     if let events = exchange.line["events"]?.elements {
       return Recordings.difference(
-        String(decoding: received.body, as: UTF8.self),
+        ByteString(decoding: received.body),
         events.map { $0.jsonText + "\n" }.joined())
     }
     guard let body = exchange.body else { return nil }

@@ -20,12 +20,12 @@ struct RecordedResponseTests {
   ]
 
   /// Objects whose response has another form.
-  static let exceptions: [String: String] = [:]
+  static let exceptions: [ByteString: ByteString] = [:]
 
   @Test("come out of the store with the same fields in the same order")
   func objects() throws {
     var held = 0
-    var failures: [String] = []
+    var failures: [ByteString] = []
     var table = ResourceTable.kubernetes
     for line in try Recordings.lines("objects.jsonl", replacing: Self.masks) {
       for given in line["given"]?.elements ?? [] { table.define(given.value) }
@@ -33,7 +33,7 @@ struct RecordedResponseTests {
       guard let node = line["stored"], let apiVersion = node["apiVersion"]?.text,
         let kind = node["kind"]?.text, let type = table.type(apiVersion: apiVersion, kind: kind)
       else { continue }
-      let version = String(apiVersion.split(separator: "/").last ?? "")
+      let version = ByteString(apiVersion.split(separator: "/").last ?? "")
       do {
         let record = try StoredRecord(responded: node.value, type)
         let writer = ResponseEncoder(type, version: version, form: ResponseFormat(.json), now: 0)

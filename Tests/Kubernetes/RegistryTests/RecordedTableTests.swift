@@ -18,8 +18,8 @@ struct RecordedTableTests {
   ]
 
   /// Returns every object that a response contained in full, by UID and version.
-  private static func objects(_ exchanges: [RecordedExchange]) -> [String: Value] {
-    var objects: [String: Value] = [:]
+  private static func objects(_ exchanges: [RecordedExchange]) -> [ByteString: Value] {
+    var objects: [ByteString: Value] = [:]
     for object in exchanges.flatMap(\.objects) {
       let metadata = object["metadata"] ?? .emptyObject
       objects["\(metadata.string("uid")) \(metadata.string("resourceVersion"))"] = object
@@ -33,7 +33,7 @@ struct RecordedTableTests {
     let objects = Self.objects(exchanges)
     let table = ResourceTable.recorded(exchanges)
     var (held, rows, unknown) = (0, 0, 0)
-    var others: [String] = []
+    var others: [ByteString] = []
     for exchange in exchanges {
       guard let body = exchange.body ?? exchange.line["events"]?.elements?.first?["object"],
         body["kind"]?.text == "Table",
@@ -65,7 +65,7 @@ struct RecordedTableTests {
       }
       rows += known.count
       let theirs = Self.text(body, rows: known.map(\.row))
-      var difference: String?
+      var difference: ByteString?
       for now in times.sorted().reversed() {
         let writer = ResponseEncoder(type, version: path.resource.version, form: form, now: now)
         var output: Bytes = []
@@ -97,7 +97,7 @@ struct RecordedTableTests {
   }
 
   /// Returns a table without its descriptions.
-  private static func text(_ table: OrderedValue, rows: [OrderedValue]) -> String {
+  private static func text(_ table: OrderedValue, rows: [OrderedValue]) -> ByteString {
     let columns = (table["columnDefinitions"]?.elements ?? []).map { column in
       (column.members ?? []).filter { $0.name != "description" }
         .map { "\($0.name):\($0.value.jsonText)" }.joined(separator: ",")

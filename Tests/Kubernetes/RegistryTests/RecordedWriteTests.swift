@@ -20,15 +20,15 @@ struct RecordedWriteTests {
   /// Compares outcomes with the recorded ones.
   private struct Judge {
     /// The names of recordings that cannot match, with the reason.
-    var exceptions: [String: String]
+    var exceptions: [ByteString: ByteString]
     /// The number of matching recordings.
     private(set) var count = 0
-    private var used: Set<String> = []
+    private var used: Set<ByteString> = []
 
-    init(_ exceptions: [String: String]) { self.exceptions = exceptions }
+    init(_ exceptions: [ByteString: ByteString]) { self.exceptions = exceptions }
 
     /// - Parameter difference: between the recording and what was found; nil if there is none.
-    mutating func note(_ name: String, _ difference: String?) {
+    mutating func note(_ name: ByteString, _ difference: ByteString?) {
       guard let difference else {
         count += 1
         return
@@ -47,7 +47,7 @@ struct RecordedWriteTests {
   private static let requester = user("admin", "system:masters")
   private static let developer = user("dev", "devs")
 
-  private static func user(_ name: String, _ group: String) -> UserInfo {
+  private static func user(_ name: ByteString, _ group: ByteString) -> UserInfo {
     var requester = UserInfo()
     requester.name = name
     requester.uid = name
@@ -57,7 +57,7 @@ struct RecordedWriteTests {
 
   // MARK: Creating
 
-  private static let notCreated: [String: String] = {
+  private static let notCreated: [ByteString: ByteString] = {
     let page = "a server answers so for paths that lead nowhere"
     return [
       "Deployment/old group": page, "Custom resource/version unknown": page,
@@ -99,7 +99,7 @@ struct RecordedWriteTests {
 
   private static func difference(
     of recording: Value, _ body: Bytes, in server: inout ObjectServer
-  ) -> String? {
+  ) -> ByteString? {
     let input = recording["input"] ?? .null
     if let strict = recording["strict"] {
       var other = server
@@ -129,7 +129,7 @@ struct RecordedWriteTests {
 
   // MARK: Updating and deleting
 
-  private static let notChanged: [String: String] = {
+  private static let notChanged: [ByteString: ByteString] = {
     let meanwhile = "a controller had written the object since it was last shown"
     let other = "who asks is decided before"
     return [
@@ -151,7 +151,7 @@ struct RecordedWriteTests {
   }()
 
   /// Errors that end with a diff of two Go structs. Only kube-apiserver has those structs, so the diff is not compared.
-  private static let endsWithStructures: Set<String> = [
+  private static let endsWithStructures: Set<ByteString> = [
     "Pod/command may not", "Pod/strategic env may not", "Pod/node may not be set",
     "Pod/grace period may not change", "Pod/resources need resize",
     "Pod/ephemeral container through the pod", "PersistentVolumeClaim/larger while pending",
@@ -198,7 +198,7 @@ struct RecordedWriteTests {
                  [{"rule": "self == oldSelf", "message": "fixed"}]}}}}}}}]}}
     """)
 
-  private static func difference(ofChange recording: Value) throws -> String? {
+  private static func difference(ofChange recording: Value) throws -> ByteString? {
     var server = ObjectServer()
     _ = server.post(gadgets)
     let before = recording["before"].flatMap { $0 == .null ? nil : $0.unmasked(version: nil) }
@@ -248,7 +248,7 @@ struct RecordedWriteTests {
   /// Serves a request, and compares every byte except those that vary between runs.
   private static func difference(
     of exchange: RecordedExchange, in server: inout ObjectServer
-  ) -> String? {
+  ) -> ByteString? {
     let received = exchange.response ?? .null
     let times = received.list("metadata", "managedFields").compactMap { $0["time"]?.string }
     if let time = times.max().flatMap(Timestamp.seconds) { server.time = time - 1 }
@@ -278,7 +278,7 @@ struct RecordedWriteTests {
 
   private static func difference(
     _ exchange: RecordedExchange, _ outcome: ObjectServer.Outcome, _ kinds: ResourceTable
-  ) throws(APIError) -> String? {
+  ) throws(APIError) -> ByteString? {
     guard case .objects(let path) = try RequestPath(exchange.path, in: kinds) else {
       return "there is no such path"
     }
@@ -300,14 +300,14 @@ struct RecordedWriteTests {
         Recordings.masked(ours.jsonText), Recordings.masked(exchange.response?.jsonText ?? ""))
     }
     return Recordings.difference(
-      Recordings.masked(String(decoding: bytes.dropLast(), as: UTF8.self)),
-      Recordings.masked(String(decoding: exchange.body?.goJSON ?? [], as: UTF8.self)))
+      Recordings.masked(ByteString(decoding: bytes.dropLast())),
+      Recordings.masked(ByteString(decoding: exchange.body?.goJSON ?? [])))
   }
 
   /// Compares a subresource that is derived from the object on request.
   private static func difference(
     ofPart exchange: RecordedExchange, in server: ObjectServer
-  ) throws -> String? {
+  ) throws -> ByteString? {
     guard case .objects(let path) = try RequestPath(exchange.path, in: server.kinds),
       let type = path.resource.type, let name = path.name,
       let record = server.records[type.key(namespace: path.namespace, name: name)]
@@ -316,7 +316,7 @@ struct RecordedWriteTests {
       type, version: path.resource.version, form: ResponseFormat(.json), now: 0)
     let received = try writer.responseBody(record, part: path.subresource)
     return Recordings.difference(
-      String(decoding: received.dropLast(), as: UTF8.self), exchange.body?.jsonText ?? "")
+      ByteString(decoding: received.dropLast()), exchange.body?.jsonText ?? "")
   }
 
   /// Brings the store to the recorded server's state after an exchange, because other clients wrote there too.

@@ -1,4 +1,5 @@
 import KubernetesRecordings
+import Primitives
 
 @testable import APIMachinery
 @testable import Documents
@@ -6,7 +7,7 @@ import KubernetesRecordings
 
 extension Recordings {
   /// Returns how an error differs from the recorded one.
-  static func difference(refusal wanted: Value, _ found: APIError?) -> String? {
+  static func difference(refusal wanted: Value, _ found: APIError?) -> ByteString? {
     guard let found else { return "it is taken" }
     if wanted.number("code") != Int64(found.code) { return "\(found.code): \(found.message)" }
     if wanted.string("reason") != found.reason { return "\(found.reason): \(found.message)" }

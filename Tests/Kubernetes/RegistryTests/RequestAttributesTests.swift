@@ -1,4 +1,5 @@
 import KubernetesRecordings
+import Primitives
 import TestSupport
 import Testing
 
@@ -9,8 +10,8 @@ import Testing
 
 @Suite("Request attributes for authorization")
 struct RequestAttributesTests {
-  private static func message(_ method: String, _ target: String) -> String {
-    let parts = target.split(separator: "?", maxSplits: 1).map(String.init)
+  private static func message(_ method: ByteString, _ target: ByteString) -> ByteString {
+    let parts = target.split(separator: "?", maxSplits: 1).map(ByteString.init)
     let query = QueryParameters(parts.count > 1 ? parts[1] : "")
     let attributes = RequestAttributes(method: method, path: parts[0], query)
     return AuthorizationAttributes(attributes).forbidden(for: "ann").message
@@ -86,11 +87,12 @@ struct RequestAttributesTests {
     var count = 0
     for exchange in try RecordedExchange.all() where exchange.status == 403 {
       guard let received = exchange.response, received["status"] == "Failure",
-        let user = received.string("message").firstMatch(of: #/User "([^"]+)" cannot [a-z]+ r/#)
+        let user = String(received.string("message")).firstMatch(
+          of: #/User "([^"]+)" cannot [a-z]+ r/#)
       else { continue }
       let attributes = RequestAttributes(
         method: exchange.method, path: exchange.path, exchange.query)
-      let refusal = AuthorizationAttributes(attributes).forbidden(for: String(user.1)).status
+      let refusal = AuthorizationAttributes(attributes).forbidden(for: ByteString(user.1)).status
       #expect(Recordings.difference(received, refusal) == nil, "\(exchange.target)")
       count += 1
     }

@@ -12,11 +12,11 @@ struct RequestPathTests {
     return table
   }()
 
-  private static func path(_ path: String) throws -> RequestPath {
+  private static func path(_ path: ByteString) throws -> RequestPath {
     try RequestPath(path, in: table)
   }
 
-  private static func objects(_ path: String) throws -> ObjectPath {
+  private static func objects(_ path: ByteString) throws -> ObjectPath {
     guard case .objects(let objects) = try Self.path(path) else {
       throw APIError.badRequest("\(path) is not about objects")
     }
@@ -40,9 +40,10 @@ struct RequestPathTests {
       ),
       ("/apis/shop.example/v1/namespaces/a/gadgets/g", "gadgets", "a", "g", nil),
       ("/apis/authorization.k8s.io/v1/subjectaccessreviews", "subjectaccessreviews", nil, nil, nil),
-    ] as [(String, String, String?, String?, String?)])
+    ] as [(ByteString, ByteString, ByteString?, ByteString?, ByteString?)])
   func names(
-    path: String, resource: String, namespace: String?, name: String?, part: String?
+    path: ByteString, resource: ByteString, namespace: ByteString?, name: ByteString?,
+    part: ByteString?
   ) throws {
     let objects = try Self.objects(path)
     #expect(objects.resource.name == resource)
@@ -89,7 +90,7 @@ struct RequestPathTests {
       "/api/v1/namespaces/a/configmaps/c/status", "/apis/resource.k8s.io/v1beta1/deviceclasses",
       "/api/v1/namespaces/a/pods/p/status/more",
     ])
-  func tricks(path: String) {
+  func tricks(path: ByteString) {
     #expect {
       try Self.path(path)
     } throws: { error in

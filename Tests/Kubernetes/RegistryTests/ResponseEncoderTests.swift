@@ -11,7 +11,8 @@ import Testing
 @Suite("Object responses")
 struct ResponseEncoderTests {
   private static func writer(
-    _ resource: String, version: String = "v1", _ form: ResponseFormat = ResponseFormat(.json),
+    _ resource: ByteString, version: ByteString = "v1",
+    _ form: ResponseFormat = ResponseFormat(.json),
     now: Int64 = 0
   ) -> ResponseEncoder {
     ResponseEncoder(Samples.type(resource), version: version, form: form, now: now)
@@ -131,7 +132,7 @@ struct ResponseEncoderTests {
   @Test("are valid YAML even with duplicate names or deep nesting")
   func oddities() throws {
     var record = try Samples.record(Samples.gadget)
-    let deep = String(repeating: "[", count: 95) + String(repeating: "]", count: 95)
+    let deep = ByteString(repeating: "[", count: 95) + ByteString(repeating: "]", count: 95)
     record.value = Bytes(
       #"{"apiVersion":"shop.example/v1","kind":"Gadget","metadata":{"a":1,"a":2,"x":\#(deep)}}"#
         .utf8)
@@ -257,7 +258,8 @@ struct ResponseEncoderTests {
   func lists() throws {
     let record = try Samples.record(Samples.gadget)
     let page = ListPage(revision: Revision(9), remaining: 1)
-    func list(_ resource: String, _ form: ResponseFormat, _ records: [StoredRecord]) throws -> Bytes
+    func list(_ resource: ByteString, _ form: ResponseFormat, _ records: [StoredRecord]) throws
+      -> Bytes
     {
       var output: Bytes = []
       let writer = Self.writer(resource, form)
@@ -306,7 +308,7 @@ struct ResponseEncoderTests {
       return try Samples.record(object, revision: Int64(number % 5 + 9))
     }
     let writer = Self.writer("pods")
-    var items: [String] = []
+    var items: [ByteString] = []
     for record in records {
       var item: Bytes = []
       try writer.appendWhole(record, includesTypeMeta: false, to: &item)
@@ -322,7 +324,7 @@ struct ResponseEncoderTests {
     for text in [
       "", "plain", "\"quoted\" \\ and so on", "a<b>&c", "\u{1}\t\n\r\u{8}\u{c}\u{1f}\u{7f}",
       "süß, 中文 \u{2028}\u{2029}\u{2027}",
-      String(repeating: "0123456789", count: 20) + "&", "é",
+      ByteString(repeating: "0123456789", count: 20) + "&", "é",
     ] {
       // Words are read where eight bytes are left, and single bytes at the end.
       for padding in 0...9 {
@@ -357,7 +359,7 @@ struct ResponseEncoderTests {
 
   @Test("pass field sets through unchanged, but nothing that only looks like one")
   func fieldSets() {
-    func isPlain(_ text: String) -> Bool {
+    func isPlain(_ text: ByteString) -> Bool {
       let bytes = Bytes(text.utf8) + Bytes(repeating: 0x7d, count: 9)
       let isPlain = FieldSetJSON.isPlain(bytes.span, in: 0..<text.utf8.count)
       // The second call uses the cached result.
@@ -399,7 +401,7 @@ struct ResponseEncoderTests {
       .added, Samples.record(Samples.pod), isFirst: true, to: &output)
     writer.appendBookmark(revision: Revision(9), marksInitialEvents: true, to: &output)
     writer.appendError(.expiredWatch(Revision(1), oldest: Revision(2)), to: &output)
-    let lines = text(output).split(separator: "\n").map { json(String($0)) }
+    let lines = text(output).split(separator: "\n").map { json(ByteString($0)) }
     #expect(lines.map { $0["type"] } == ["ADDED", "BOOKMARK", "ERROR"])
     #expect(lines[1][path: "object", "metadata", "resourceVersion"] == "9")
     #expect(lines[2][path: "object", "code"] == 410)
@@ -408,7 +410,7 @@ struct ResponseEncoderTests {
   @Test(
     "include bookmarks in the requested format",
     arguments: ["pods", "gadgets.shop.example"])
-  func bookmarks(_ resource: String) throws {
+  func bookmarks(_ resource: ByteString) throws {
     func bookmark(_ encoding: ObjectEncoding, _ shape: ResponseFormat.Shape) -> Bytes {
       var form = ResponseFormat(encoding)
       form.shape = shape

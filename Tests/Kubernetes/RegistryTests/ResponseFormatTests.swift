@@ -8,7 +8,7 @@ import Testing
 @Suite("Response formats")
 struct ResponseFormatTests {
   private static func form(
-    _ accept: String, _ query: String = "", for target: ResponseFormat.Target = .object,
+    _ accept: ByteString, _ query: ByteString = "", for target: ResponseFormat.Target = .object,
     isCustom: Bool = false
   ) throws -> ResponseFormat {
     try ResponseFormat(accept: accept, QueryParameters(query), for: target, isCustom: isCustom)

@@ -8,14 +8,16 @@ import Testing
 
 @Suite("Authentication and authorization reviews")
 struct ReviewTests {
-  private static func server(_ groups: String...) -> ObjectServer {
+  private static func server(_ groups: ByteString...) -> ObjectServer {
     var server = ObjectServer()
     server.requester.name = "jane"
     server.requester.groups = groups
     return server
   }
 
-  private static func sendRequest(_ server: ObjectServer, _ kind: String, _ spec: String) -> Value {
+  private static func sendRequest(_ server: ObjectServer, _ kind: ByteString, _ spec: ByteString)
+    -> Value
+  {
     var server = server
     let group =
       kind.contains("Access") || kind.contains("Rules") ? "authorization" : "authentication"
@@ -50,7 +52,7 @@ struct ReviewTests {
     let old =
       #"{"apiVersion":"authorization.k8s.io/v1beta1","spec":{"user":"ann","group":["devs"]}}"#
     let review = try #require(LegacyReview(Bytes(old.utf8), for: resource))
-    let query = json(String(decoding: review.request, as: UTF8.self))
+    let query = json(ByteString(decoding: review.request))
     #expect(query.string("apiVersion") == "authorization.k8s.io/v1")
     #expect(query[path: "spec", "groups"] == .array(["devs"]))
     #expect(review.downgrade(query) == json(old))

@@ -22,7 +22,7 @@ extension RBACIndex {
   }()
 
   /// Indexes an object given as YAML.
-  mutating func apply(_ text: String) throws {
+  mutating func apply(_ text: ByteString) throws {
     let object = try yaml(text)
     let type = try #require(
       Self.types.first { $0.kind == object.string("kind") }, "\(object.string("kind"))")
@@ -33,7 +33,7 @@ extension RBACIndex {
 
 @Suite("RBAC decisions")
 struct RoleIndexTests {
-  private static func user(_ name: String, _ groups: String...) -> UserInfo {
+  private static func user(_ name: ByteString, _ groups: ByteString...) -> UserInfo {
     UserInfo(name, groups: groups)
   }
 
@@ -97,16 +97,16 @@ struct RoleIndexTests {
     "robot": user("system:serviceaccount:shop:robot"),
   ]
 
-  @Test("follow Kubernetes' rules", arguments: table.split(separator: "\n").map(String.init))
-  func decisions(line: String) throws {
-    let words = line.split(separator: " ").map(String.init)
+  @Test("follow Kubernetes' rules", arguments: table.split(separator: "\n").map(ByteString.init))
+  func decisions(line: ByteString) throws {
+    let words = line.split(separator: " ").map(ByteString.init)
     let requester = try #require(Self.subjects[words[0]])
     let rest = words.dropFirst(2).dropLast()
     let request: AuthorizationAttributes
     if rest[2].hasPrefix("/") {
       request = AuthorizationAttributes(words[1], path: rest[2])
     } else {
-      let parts = rest[2].split(separator: "/").map(String.init)
+      let parts = rest[2].split(separator: "/").map(ByteString.init)
       request = AuthorizationAttributes(
         words[1], parts[0], subresource: parts.count > 1 ? parts[1] : "",
         name: rest.count > 2 ? rest[4] : "", namespace: rest.count > 1 ? rest[3] : "")

@@ -29,8 +29,8 @@ struct ServiceAccountTokenTests {
 
   /// Requests a token, and returns its claims with the response.
   private static func sendRequest(
-    _ server: ObjectServer, _ spec: String, _ rules: TokenRules = TokenRules()
-  ) throws -> (claims: ServiceAccountClaims, received: Value, warnings: [String]) {
+    _ server: ObjectServer, _ spec: ByteString, _ rules: TokenRules = TokenRules()
+  ) throws -> (claims: ServiceAccountClaims, received: Value, warnings: [ByteString]) {
     var written: Bytes = []
     let order = TokenRequest(
       "robot", in: "default", options: WriteOptions(), rules: rules,
@@ -50,7 +50,7 @@ struct ServiceAccountTokenTests {
 
   private static func errorMessage(
     about claims: ServiceAccountClaims, in server: ObjectServer, at seconds: Int64 = 1_800_000_000
-  ) -> String? {
+  ) -> ByteString? {
     var end = Int64.max
     return claims.errorMessage(
       about: claims.requiredKeys.map { server.records[$0] }, at: seconds, end: &end)
@@ -145,7 +145,7 @@ struct ServiceAccountTokenTests {
     let other = text(claims.json).replacing(#"secret.name":"s""#, with: #"secret.name":"""#)
     #expect(ServiceAccountClaims(Bytes(other.utf8)) == nil)
     #expect(claims.errorMessage(at: 9_000_000_000) == nil)
-    func errorMessage(_ token: String) -> String? {
+    func errorMessage(_ token: ByteString) -> ByteString? {
       var end = Int64.max
       return claims.errorMessage(
         of: token, about: claims.requiredKeys.map { server.records[$0] }, at: 0, end: &end)

@@ -33,9 +33,10 @@ struct SigningRequestTests {
     """
 
   private static func request(
-    _ text: String, usages: String = "client auth", signer: String = BuiltInSigner.user.rawValue,
-    more: String = ""
-  ) -> String {
+    _ text: ByteString, usages: ByteString = "client auth",
+    signer: ByteString = BuiltInSigner.user.rawValue,
+    more: ByteString = ""
+  ) -> ByteString {
     """
     {apiVersion: certificates.k8s.io/v1, kind: CertificateSigningRequest, metadata: {name: r},
      spec: {signerName: \(signer), usages: [\(usages)], \(more)
@@ -43,7 +44,7 @@ struct SigningRequestTests {
     """
   }
 
-  private static func condition(_ type: String) -> Value {
+  private static func condition(_ type: ByteString) -> Value {
     .object(["type": .string(type), "status": "True", "reason": "r"])
   }
 
@@ -51,8 +52,8 @@ struct SigningRequestTests {
 
   /// Puts a CSR to a subresource, and returns the outcome.
   private static func put(
-    _ part: String, _ status: Value, on server: inout ObjectServer
-  ) throws -> String? {
+    _ part: ByteString, _ status: Value, on server: inout ObjectServer
+  ) throws -> ByteString? {
     let old = try #require(
       server.get("certificates.k8s.io/v1", "CertificateSigningRequest", "r", in: nil))
     let outcome = server.handle(
@@ -65,7 +66,9 @@ struct SigningRequestTests {
   @Test("are rejected if the request is malformed, or would create an administrator")
   func creation() throws {
     var server = ObjectServer()
-    func refusal(_ text: String, signer: String = BuiltInSigner.user.rawValue) throws -> String {
+    func refusal(_ text: ByteString, signer: ByteString = BuiltInSigner.user.rawValue) throws
+      -> ByteString
+    {
       server.post(try yaml(Self.request(text, signer: signer))).refusal?.message ?? ""
     }
     #expect(
@@ -80,7 +83,7 @@ struct SigningRequestTests {
 
   @Test("are refused unless the text is exactly one PEM block")
   func oneBlock() throws {
-    func refusal(_ text: String) throws -> String? {
+    func refusal(_ text: ByteString) throws -> ByteString? {
       var server = ObjectServer()
       return server.post(try yaml(Self.request(text, signer: "example.com/s"))).refusal?.message
     }
@@ -128,10 +131,12 @@ struct SigningRequestTests {
       (certificate + key, "only CERTIFICATE PEM blocks"),
       (certificate.replacing("-----\nM", with: "-----\nKey: value\n\nM"), "no PEM block headers"),
       (certificate + Self.jane.replacing(" REQUEST", with: ""), "malformed"),
-    ] as [(String, String?)] {
+    ] as [(ByteString, ByteString?)] {
       var server = ObjectServer()
       _ = server.post(try yaml(Self.request(Self.jane)))
-      let status = Value.object(["certificate": .string(Base64.encoded(Bytes(sent.utf8)))])
+      let status = Value.object([
+        "certificate": .string(ByteString(Base64.encoded(Bytes(sent.utf8))))
+      ])
       let refusal = try Self.put("status", status, on: &server)
       #expect(errorMessage.map { refusal?.contains($0) == true } ?? (refusal == nil), "\(sent)")
     }
@@ -205,7 +210,7 @@ struct SigningRequestTests {
 
   /// Approves or denies a request as `kubectl certificate` does.
   private static func decide(
-    _ type: String, _ request: Value, in cluster: inout ControlledCluster
+    _ type: ByteString, _ request: Value, in cluster: inout ControlledCluster
   ) throws {
     let now = try #require(try cluster.get(request))
     let body = now.with("status", .object(["conditions": .array([condition(type)])]))
@@ -253,7 +258,7 @@ struct SigningRequestTests {
       try cluster.settle()
       let signed = SigningRequest(try #require(try cluster.get(request)))
       let hosts = signer == .kubelet ? [] : ["n1", "10.0.0.1", "fd00::1"]
-      #expect(try CertificateIssuer.isCertificate(signed.certificate, for: hosts))
+      #expect(try CertificateIssuer.isCertificate(signed.certificate, for: hosts.map(String.init)))
       #expect(try !CertificateIssuer.isCertificate(signed.certificate, for: ["n2"]))
     }
   }
@@ -264,7 +269,7 @@ struct SigningRequestTests {
       ("server auth, client auth", "invalid usage for client certificate: server auth"),
       ("digital signature", "missing required usage for client certificate: client auth"),
     ])
-  func usages(usages: String, errorMessage: String) throws {
+  func usages(usages: ByteString, errorMessage: ByteString) throws {
     var cluster = try Self.cluster()
     let request = try cluster.create(Self.request(Self.jane, usages: usages))
     try Self.decide("Approved", request, in: &cluster)
@@ -280,13 +285,14 @@ struct SigningRequestTests {
   @Test(
     "that were stored through the etcd API are checked by the signer",
     arguments: [eve, "\u{feff}\(jane)\n\(jane)"])
-  func otherAPI(request sent: String) throws {
+  func otherAPI(request sent: ByteString) throws {
     var cluster = try Self.cluster()
     let request = try cluster.create(Self.request(Self.jane))
     try Self.decide("Approved", request, in: &cluster)
     let key = Bytes("/registry/certificatesigningrequests/r".utf8)
     let stored = try #require(try cluster.get(request))
-    let spec = stored["spec"]?.with("request", .string(Base64.encoded(Bytes(sent.utf8))))
+    let spec = stored["spec"]?.with(
+      "request", .string(ByteString(Base64.encoded(Bytes(sent.utf8)))))
     cluster.store.put(key, stored.with("spec", spec).json)
     try cluster.settle()
     let failed = SigningRequest(try #require(try cluster.get(request)))
@@ -298,7 +304,7 @@ struct SigningRequestTests {
     for (signer, decision, seconds) in [
       (BuiltInSigner.user.rawValue, "Denied", 3_600), (BuiltInSigner.user.rawValue, nil, 86_400),
       ("example.com/s", "Approved", nil),
-    ] as [(String, String?, Int64?)] {
+    ] as [(ByteString, ByteString?, Int64?)] {
       var cluster = try Self.cluster()
       let request = try cluster.create(Self.request(Self.jane, signer: signer))
       if let decision { try Self.decide(decision, request, in: &cluster) }

@@ -12,7 +12,7 @@ struct StorageProtectionTests {
     spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
     """
 
-  private static func pod(_ name: String, node: String) -> String {
+  private static func pod(_ name: ByteString, node: ByteString) -> ByteString {
     """
     apiVersion: v1
     kind: Pod

@@ -6,7 +6,7 @@ import Primitives
 @testable import Serialization
 
 /// Parses a JSON literal of a test.
-func json(_ text: String) -> Value {
+func json(_ text: ByteString) -> Value {
   do {
     return try Value(json: Bytes(text.utf8))
   } catch {
@@ -15,10 +15,10 @@ func json(_ text: String) -> Value {
 }
 
 /// Decodes bytes as UTF-8.
-func text(_ bytes: Bytes) -> String { String(decoding: bytes, as: UTF8.self) }
+func text(_ bytes: Bytes) -> ByteString { ByteString(decoding: bytes) }
 
 /// The value of a document in YAML.
-func yaml(_ text: String) throws -> Value {
+func yaml(_ text: ByteString) throws -> Value {
   try OrderedValue(yaml: Bytes(text.utf8), limits: DocumentLimits()).value
 }
 
@@ -41,7 +41,7 @@ enum Samples {
         "schema":{"openAPIV3Schema":{"type":"object"}}}]}}
     """#)
 
-  static func type(_ name: String) -> ResourceType {
+  static func type(_ name: ByteString) -> ResourceType {
     guard let type = RequestPathTests.table.type(named: name) else {
       fatalError("there is no type \(name)")
     }
@@ -49,7 +49,7 @@ enum Samples {
   }
 
   /// An object in the store.
-  static func record(_ text: String, revision: Int64 = 7) throws -> StoredRecord {
+  static func record(_ text: ByteString, revision: Int64 = 7) throws -> StoredRecord {
     let object = json(text)
     guard
       let type = RequestPathTests.table.type(

@@ -87,7 +87,7 @@ struct SystemControllerTests {
   )
   func others() throws {
     var cluster = try ControlledCluster()
-    func hold(_ name: String, seconds: Int) throws {
+    func hold(_ name: ByteString, seconds: Int) throws {
       try cluster.create(
         """
         apiVersion: coordination.k8s.io/v1
@@ -128,7 +128,7 @@ struct SystemControllerTests {
     arguments: [-90, 90])
   func clocks(skew: Int64) throws {
     var cluster = try ControlledCluster()
-    func lease(_ seconds: Int64) -> String {
+    func lease(_ seconds: Int64) -> ByteString {
       let time = Timestamp.text(cluster.time + seconds + skew).dropLast()
       return #"{"spec": {"holderIdentity": "a", "renewTime": "\#(time).000000Z"}}"#
     }
@@ -194,7 +194,7 @@ struct SystemControllerTests {
   @Test("events expire an hour after their last change, whichever member leads")
   func events() throws {
     var cluster = try ControlledCluster()
-    func event(_ name: String) throws -> Value {
+    func event(_ name: ByteString) throws -> Value {
       let time = Timestamp.text(cluster.time)
       return try cluster.create(
         """

@@ -8,7 +8,8 @@ import Testing
 @Suite("Webhook addresses")
 struct WebhookAddressTests {
   /// Returns a webhook's resolved address, or the error.
-  private static func place(_ address: WebhookAddress, _ records: [StoredRecord] = []) -> String {
+  private static func place(_ address: WebhookAddress, _ records: [StoredRecord] = []) -> ByteString
+  {
     do throws(WebhookFailure) {
       let place = try address.resolve(records, random: 7)
       return "\(place.host) \(place.port)"
@@ -32,7 +33,7 @@ struct WebhookAddressTests {
       json(#"{"service": {"namespace": "shop", "name": "hook", "path": "/x", "port": 443}}"#))
     #expect(address.authority == "hook.shop.svc:443" && address.serverName == "hook.shop.svc")
     #expect(Self.place(address) == "service \"hook\" not found")
-    func service(_ spec: String) throws -> StoredRecord {
+    func service(_ spec: ByteString) throws -> StoredRecord {
       try Samples.record(
         """
         {"apiVersion": "v1", "kind": "Service", "metadata": {"name": "hook", "namespace": "shop"},

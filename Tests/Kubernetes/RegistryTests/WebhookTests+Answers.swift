@@ -144,7 +144,7 @@ extension WebhookTests {
       "c": #""allowed": false, "status": {"message": "no", "code": 200}"#,
       "d": #""allowed": true, "warnings": ["it is late"]"#,
     ])
-    func denied(_ name: String) throws -> ObjectServer.Outcome {
+    func denied(_ name: ByteString) throws -> ObjectServer.Outcome {
       var server = try Self.server([Self.configuration("w", [Self.webhook(name)])], webhooks)
       return server.post(Self.map("m"))
     }
@@ -163,7 +163,7 @@ extension WebhookTests {
   }
 
   /// Invalid responses, with their error messages.
-  private static let broken: [(received: WebhookResponse, errorMessage: String)] = [
+  private static let broken: [(received: WebhookResponse, errorMessage: ByteString)] = [
     (
       .none("Post \"x\": context deadline exceeded"),
       "failed to call webhook: Post \"x\": context deadline exceeded"
@@ -219,7 +219,7 @@ extension WebhookTests {
         "validating webhook may not return response.patch"
       ),
     ])
-  func form(_ members: String, changes: Bool, errorMessage: String) throws {
+  func form(_ members: ByteString, changes: Bool, errorMessage: ByteString) throws {
     var server = try Self.server([
       Self.configuration("w", [Self.webhook("a")], changes: changes)
     ])
@@ -239,7 +239,7 @@ extension WebhookTests {
 
   @Test("a patch that does not apply reports where, and no webhook can name an object")
   func misfits() throws {
-    func message(_ steps: String) throws -> String? {
+    func message(_ steps: ByteString) throws -> ByteString? {
       let webhooks = Webhooks(["a": Self.patch(steps)])
       var server = try Self.server(
         [Self.configuration("w", [Self.webhook("a")], changes: true)], webhooks)
@@ -277,7 +277,7 @@ extension WebhookTests {
     #expect(server.post(Self.map("m")).status == 201)
     let type = Samples.type("configmaps")
     let record = try #require(server.records[type.key(namespace: "default", name: "m")])
-    func deletion(by program: String) throws -> WriteRequest {
+    func deletion(by program: ByteString) throws -> WriteRequest {
       var pass = ControllerPass(
         RequestStamp(seconds: 1_800_000_000, random: 1), .kubernetes, program, StoreScan())
       pass.delete(record, type, .background)

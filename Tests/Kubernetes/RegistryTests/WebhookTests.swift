@@ -12,24 +12,24 @@ import Testing
 struct WebhookTests {
   /// Responds as a test specifies, and records the calls.
   final class Webhooks: Sendable {
-    private let state = Mutex<(requested: [String], bodies: [String])>(([], []))
-    private let responses: [String: String]
+    private let state = Mutex<(requested: [ByteString], bodies: [ByteString])>(([], []))
+    private let responses: [ByteString: ByteString]
 
     /// - Parameter responses: the fields of the responses, by webhook name. All other webhooks allow the request.
-    init(_ responses: [String: String] = [:]) { self.responses = responses }
+    init(_ responses: [ByteString: ByteString] = [:]) { self.responses = responses }
 
     /// Returns the webhooks that were called since the previous call of this method.
-    func takeRequested() -> [String] {
+    func takeRequested() -> [ByteString] {
       state.withLock { state in
         defer { state.requested = [] }
         return state.requested
       }
     }
 
-    var lastBody: String { state.withLock { $0.bodies.last ?? "" } }
+    var lastBody: ByteString { state.withLock { $0.bodies.last ?? "" } }
 
     func received(_ call: WebhookCall) -> WebhookResponse {
-      let name = String(call.webhook.name.prefix { $0 != "." })
+      let name = ByteString(call.webhook.name.prefix { $0 != "." })
       state.withLock { state in
         state.requested.append(name)
         state.bodies.append(text(call.body))
@@ -39,7 +39,7 @@ struct WebhookTests {
   }
 
   /// Returns a response with the call's UID.
-  static func received(_ call: WebhookCall, _ members: String) -> WebhookResponse {
+  static func received(_ call: WebhookCall, _ members: ByteString) -> WebhookResponse {
     .response(
       status: 200, isText: false,
       body: Bytes(
@@ -49,7 +49,7 @@ struct WebhookTests {
         """.utf8))
   }
 
-  static func patch(_ steps: String) -> String {
+  static func patch(_ steps: ByteString) -> ByteString {
     #""allowed": true, "patchType": "JSONPatch", "patch": "\#(Base64.encoded(Bytes(steps.utf8)))""#
   }
 
@@ -59,9 +59,10 @@ struct WebhookTests {
   /// Returns a webhook for a configuration.
   /// - Parameter more: additional fields, each followed by a comma.
   static func webhook(
-    _ name: String, _ more: String = "", operations: String = #""*""#, rule: String = maps,
-    versions: String = #""v1""#
-  ) -> String {
+    _ name: ByteString, _ more: ByteString = "", operations: ByteString = #""*""#,
+    rule: ByteString = maps,
+    versions: ByteString = #""v1""#
+  ) -> ByteString {
     """
     {"name": "\(name).shop.example", "sideEffects": "None",
      "admissionReviewVersions": [\(versions)], "clientConfig": {"url": "https://127.0.0.1:9/"},
@@ -70,7 +71,7 @@ struct WebhookTests {
   }
 
   static func configuration(
-    _ name: String, _ webhooks: [String], changes: Bool = false
+    _ name: ByteString, _ webhooks: [ByteString], changes: Bool = false
   ) -> Value {
     json(
       """
@@ -93,7 +94,7 @@ struct WebhookTests {
     return server
   }
 
-  static func map(_ name: String, _ metadata: String = "") -> Value {
+  static func map(_ name: ByteString, _ metadata: ByteString = "") -> Value {
     json(
       """
       {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {\(metadata) "name": "\(name)"},
@@ -120,7 +121,7 @@ struct WebhookTests {
         "parts", rule: #""apiGroups": ["*"], "apiVersions": ["*"], "resources": ["*/status"]"#),
     ]
     var server = try Self.server([Self.configuration("w", all)], webhooks)
-    func requested(_ object: Value) -> [String] {
+    func requested(_ object: Value) -> [ByteString] {
       #expect(server.post(object).status == 201)
       return webhooks.takeRequested()
     }

@@ -29,7 +29,7 @@ struct WorkBudgetTests {
     var server = ObjectServer()
     let request = try server.box(
       "{type: object, additionalProperties: {type: array, items: {type: string}}}",
-      "{? \(String(repeating: "k", count: 100_000)) : \(Array(0..<1_000))}")
+      "{? \(ByteString(repeating: "k", count: 100_000)) : \(Array(0..<1_000))}")
     #expect(
       server.handle(request).refusal?.message
         == "Request entity is too large: the request produces more than 16777216 bytes of values "
@@ -58,7 +58,7 @@ struct WorkBudgetTests {
         "mutations: [{patchType: ApplyConfiguration, applyConfiguration: {expression: 'Object{data: variables.all}'}}]"
       ),
     ])
-  func cycles(kind: String, spec: String) throws {
+  func cycles(kind: ByteString, spec: ByteString) throws {
     var server = ObjectServer()
     let variables =
       "variables: [{name: all, expression: '[dyn(variables)]'}, {name: own, expression: dyn(variables).own}]"
@@ -68,8 +68,8 @@ struct WorkBudgetTests {
 
   @Test("adding to a set does not hide the depth of its elements")
   func nestedSets() throws {
-    let nested = String(repeating: "[", count: 30) + "a" + String(repeating: "]", count: 30)
-    let rule = "[dyn(self)]" + String(repeating: ".map(a, dyn(self) + \(nested))", count: 10)
+    let nested = ByteString(repeating: "[", count: 30) + "a" + ByteString(repeating: "]", count: 30)
+    let rule = "[dyn(self)]" + ByteString(repeating: ".map(a, dyn(self) + \(nested))", count: 10)
     var server = ObjectServer()
     let request = try server.box(
       "{type: array, items: {type: integer}, x-kubernetes-list-type: set, "
@@ -80,7 +80,7 @@ struct WorkBudgetTests {
   @Test("rules whose compilation was cut off are not cached")
   func compilation() throws {
     var (server, budget) = (ObjectServer(), Self.small)
-    let rule = "self == 1" + String(repeating: " ", count: 20_000)
+    let rule = "self == 1" + ByteString(repeating: " ", count: 20_000)
     let request = try server.box(
       "{type: integer, x-kubernetes-validations: [{rule: '\(rule)'}]}", "2")
     #expect(server.handle(request, &budget).status == 413)
@@ -108,7 +108,7 @@ struct WorkBudgetTests {
     try #require(server.handle(box).status == 201)
     _ = try ProductRequest.alternatives.request(200, 200, &server)
 
-    func status(_ method: String, _ patch: String = "") -> Int {
+    func status(_ method: ByteString, _ patch: ByteString = "") -> Int {
       var budget = Self.small
       let request = ObjectServer.Request(
         method: method, path: ObjectServer.boxes + "/a", body: Bytes(patch.utf8),
@@ -158,10 +158,10 @@ struct WorkBudgetTests {
   @Test("the cells of a row are empty beyond the budget")
   func cells() throws {
     var kinds = ResourceTable.kubernetes
-    let columns = String(repeating: "{name: c, type: string, jsonPath: .spec}, ", count: 100)
+    let columns = ByteString(repeating: "{name: c, type: string, jsonPath: .spec}, ", count: 100)
     kinds.define(try ObjectServer.boxCRD("{type: string}", columns: columns))
     let type = try #require(kinds.type(group: "a.example", plural: "boxes"))
-    let spec = Value.string(String(repeating: "a", count: 1_000_000))
+    let spec = Value.string(ByteString(repeating: "a", count: 1_000_000))
     var row: Bytes = []
     TableWriter(type, version: "v1", now: 0).appendCells(.object(["spec": spec]), to: &row)
     let cells = try Value(json: row).elements ?? []

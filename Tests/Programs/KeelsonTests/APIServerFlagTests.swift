@@ -1,6 +1,7 @@
 import APIMachinery
 import Admission
 import KubernetesAPI
+import Primitives
 import Registry
 import Testing
 

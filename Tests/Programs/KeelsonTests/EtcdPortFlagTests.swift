@@ -1,5 +1,6 @@
 import EtcdAPI
 import HTTPTransport
+import Primitives
 import Testing
 
 @testable import keelson

@@ -1,5 +1,6 @@
 import Foundation
 import KubernetesAPI
+import Primitives
 import Testing
 
 @testable import Authorization

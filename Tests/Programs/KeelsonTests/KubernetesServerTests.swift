@@ -23,7 +23,7 @@ struct KubernetesServerTests {
     let url = "https://127.0.0.1:\(LoopbackPorts.next())"
     let values = try FlagValues(
       [
-        "--data-dir", folder.path + "/data", "--listen-kube-urls", url, "--log-outputs",
+        "--data-dir", folder.path + "/data", "--listen-kube-urls", String(url), "--log-outputs",
         folder.path + "/log",
       ], environment: [:])
     var settings = try ServerSettings(values)

@@ -22,7 +22,7 @@ struct ManifestSetTests {
       let object = try #require(try reader.next()?.value)
       let kind = try #require(object["kind"]?.string)
       let name = try #require(object[path: "metadata", "name"]?.string)
-      kinds[kind, default: 0] += 1
+      kinds[String(kind), default: 0] += 1
       #expect(names.insert("\(kind)/\(name)").inserted)
     }
     #expect(kinds.count == 12)

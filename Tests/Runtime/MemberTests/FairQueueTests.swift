@@ -1,3 +1,4 @@
+import Primitives
 import Testing
 
 @testable import Member
@@ -19,7 +20,9 @@ import Testing
   func bounds() {
     var queue = FairQueue()
     func accepted(_ step: FairQueue.Step = .single, of user: (Int) -> String) -> Int {
-      (0..<500).count { queue.append(step, of: .init(user: user($0)), countMax: 128) {} }
+      (0..<500).count {
+        queue.append(step, of: .init(user: ByteString(user($0))), countMax: 128) {}
+      }
     }
     #expect(accepted(.first(waitingMax: 8, laterMax: 1)) { _ in "lister" } == 8)
     #expect(accepted { "busy\($0 % 3)" } == 120)

@@ -11,11 +11,11 @@ struct RememberedTokenTests {
       ("", IdentityLimits.verifiedTokens), (long, IdentityLimits.verifiedTokenBytes >> 20),
     ] {
       let tokens = TokenVerificationCache<Int>()
-      for number in 1..<count { tokens.note(number, for: "\(number)" + ending) }
-      #expect(tokens.finding(for: "1" + ending) == 1)
-      for number in count...count + 1 { tokens.note(number, for: "\(number)" + ending) }
-      #expect(tokens.finding(for: "1" + ending) == nil)
-      #expect(tokens.finding(for: "\(count + 1)" + ending) == count + 1)
+      for number in 1..<count { tokens.note(number, for: "\(number)\(ending)") }
+      #expect(tokens.finding(for: "1\(ending)") == 1)
+      for number in count...count + 1 { tokens.note(number, for: "\(number)\(ending)") }
+      #expect(tokens.finding(for: "1\(ending)") == nil)
+      #expect(tokens.finding(for: "\(count + 1)\(ending)") == count + 1)
     }
   }
 }

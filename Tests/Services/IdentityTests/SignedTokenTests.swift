@@ -29,7 +29,7 @@ struct SignedTokenTests {
     configuration.hashCost = 4
     configuration.tokens = .signed(
       SignedTokenConfiguration(
-        method: try #require(SigningMethod(method)),
+        method: try #require(SigningMethod(ByteString(method))),
         publicKeyFiles: try files(publicKeys, "public"),
         privateKeyFiles: try files(privateKeys, "private")))
     return try Authenticator(configuration, clock: clock)
@@ -57,11 +57,11 @@ struct SignedTokenTests {
     let authenticator = try authenticator(method, private: [key])
     let token = try token(authenticator, "an \"odd\"\n name")
     let proof = VerifiedCaller(user: "an \"odd\"\n name", revision: AuthRevision(7))
-    #expect(authenticator.proof(ofToken: token, in: ClusterID(1)) == proof)
+    #expect(authenticator.proof(ofToken: ByteString(token), in: ClusterID(1)) == proof)
     clock.advance(by: .seconds(299))
-    #expect(authenticator.proof(ofToken: token, in: ClusterID(1)) == proof)
+    #expect(authenticator.proof(ofToken: ByteString(token), in: ClusterID(1)) == proof)
     clock.advance(by: .seconds(2))
-    #expect(authenticator.proof(ofToken: token, in: ClusterID(1)) == nil)
+    #expect(authenticator.proof(ofToken: ByteString(token), in: ClusterID(1)) == nil)
   }
 
   @Test("a forged token is rejected: another key, any changed byte, another method, no signature")
@@ -69,22 +69,22 @@ struct SignedTokenTests {
     let own = try authenticator("ES256", private: [TestKeys.elliptic])
     let other = try authenticator("ES256", private: [TestKeys.otherElliptic])
     let token = try token(own)
-    #expect(own.proof(ofToken: try self.token(other), in: ClusterID(1)) == nil)
+    #expect(own.proof(ofToken: try ByteString(self.token(other)), in: ClusterID(1)) == nil)
     for place in stride(from: 0, to: token.utf8.count, by: 3) {
       var bytes = Array(token.utf8)
       bytes[place] = bytes[place] == 0x41 ? 0x42 : 0x41
       let changed = String(decoding: bytes, as: UTF8.self)
       if changed != token {
-        #expect(own.proof(ofToken: changed, in: ClusterID(1)) == nil, "byte \(place)")
+        #expect(own.proof(ofToken: ByteString(changed), in: ClusterID(1)) == nil, "byte \(place)")
       }
     }
     // {"alg":"none"}, and an HMAC whose secret is the public key.
     let claims = token.split(separator: ".")[1]
     #expect(own.proof(ofToken: "eyJhbGciOiJub25lIn0.\(claims).", in: ClusterID(1)) == nil)
     let secret = try authenticator("HS256", private: [TestKeys.ellipticPublic])
-    #expect(own.proof(ofToken: try self.token(secret), in: ClusterID(1)) == nil)
+    #expect(own.proof(ofToken: try ByteString(self.token(secret)), in: ClusterID(1)) == nil)
     for text in ["", ".", "..", "a.b.c", token + ".", String(repeating: "a", count: 100_000)] {
-      #expect(own.proof(ofToken: text, in: ClusterID(1)) == nil)
+      #expect(own.proof(ofToken: ByteString(text), in: ClusterID(1)) == nil)
     }
   }
 
@@ -94,12 +94,12 @@ struct SignedTokenTests {
     let new = try authenticator("ES256", private: [TestKeys.otherElliptic])
     let both = try authenticator(
       "ES256", private: [TestKeys.otherElliptic], public: [TestKeys.ellipticPublic])
-    #expect(both.proof(ofToken: try token(old), in: ClusterID(1)) != nil)
-    #expect(both.proof(ofToken: try token(new), in: ClusterID(1)) != nil)
+    #expect(both.proof(ofToken: try ByteString(token(old)), in: ClusterID(1)) != nil)
+    #expect(both.proof(ofToken: try ByteString(token(new)), in: ClusterID(1)) != nil)
     let made = try token(both)
     #expect(
-      new.proof(ofToken: made, in: ClusterID(1)) != nil
-        && old.proof(ofToken: made, in: ClusterID(1)) == nil)
+      new.proof(ofToken: ByteString(made), in: ClusterID(1)) != nil
+        && old.proof(ofToken: ByteString(made), in: ClusterID(1)) == nil)
   }
 
   @Test("a token is valid in the cluster that it names; one that names none is valid everywhere")
@@ -107,8 +107,8 @@ struct SignedTokenTests {
     let authenticator = try authenticator("HS256", private: [Self.secret])
     let token = try token(authenticator, of: 2)
     for _ in 0..<2 {
-      #expect(authenticator.proof(ofToken: token, in: ClusterID(1)) == nil)
-      #expect(authenticator.proof(ofToken: token, in: ClusterID(2)) != nil)
+      #expect(authenticator.proof(ofToken: ByteString(token), in: ClusterID(1)) == nil)
+      #expect(authenticator.proof(ofToken: ByteString(token), in: ClusterID(2)) != nil)
     }
     // A token in the released format: {"exp":99999999999,"revision":7,"username":"ann"}.
     let older =
@@ -116,7 +116,7 @@ struct SignedTokenTests {
       + ".eyJleHAiOjk5OTk5OTk5OTk5LCJyZXZpc2lvbiI6NywidXNlcm5hbWUiOiJhbm4ifQ"
       + ".hg_EJekbKESceU1ozrRDEQ4Qm5dXhnHviA-MyZAmzyM"
     for cluster in [1, 2] as [UInt64] {
-      let proof = authenticator.proof(ofToken: older, in: ClusterID(cluster))
+      let proof = authenticator.proof(ofToken: ByteString(older), in: ClusterID(cluster))
       #expect(proof == VerifiedCaller(user: "ann", revision: AuthRevision(7)))
     }
   }
@@ -139,7 +139,7 @@ struct SignedTokenTests {
   func keyKinds() throws {
     let checker = try authenticator("ES256", public: [TestKeys.ellipticPublic])
     let signer = try authenticator("ES256", private: [TestKeys.elliptic])
-    #expect(checker.proof(ofToken: try token(signer), in: ClusterID(1)) != nil)
+    #expect(checker.proof(ofToken: try ByteString(token(signer)), in: ClusterID(1)) != nil)
     #expect(throws: IdentityError.verifyOnly) { try token(checker) }
     for (method, key) in [
       ("RS256", TestKeys.elliptic), ("ES384", TestKeys.elliptic), ("EdDSA", TestKeys.rsa),

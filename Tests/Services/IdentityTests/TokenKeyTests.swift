@@ -22,11 +22,13 @@ struct TokenKeyTests {
       JSONSerialization.jsonObject(with: Data(written.utf8)) as? [String: String])
     #expect(members["use"] == "sig" && members["alg"] == "RS256" && members["e"] == "AQAB")
     let methods = try ["RS256", "PS256", "ES256"].map { try #require(SigningMethod($0)) }
-    let published = try #require(TokenKey(webKey: members, for: methods))
+    let published = try #require(TokenKey(webKey: byteStrings(members), for: methods))
     #expect(published.id == own.id && published.hasSigned(token))
     #expect(throws: IdentityError.self) { try published.sign(Self.claims) }
     // A method that is not allowed is rejected, whichever key has signed.
-    #expect(TokenKey(webKey: members, for: Array(methods.dropFirst()))?.hasSigned(token) == false)
+    #expect(
+      TokenKey(webKey: byteStrings(members), for: Array(methods.dropFirst()))?.hasSigned(token)
+        == false)
 
     let other = try TokenKey(privateKey: TokenKey.makePrivateKey())
     #expect(other.id != own.id && !other.hasSigned(token))
@@ -48,14 +50,18 @@ struct TokenKeyTests {
       "kty": "EC", "crv": "P-256", "x": text(point[..<32]), "y": text(point[32...]),
     ]
     let method = try #require(SigningMethod("ES256"))
-    let key = try #require(TokenKey(webKey: members, for: [method]))
+    let key = try #require(TokenKey(webKey: byteStrings(members), for: [method]))
     let signer = try SigningKey(
       privateKey: Bytes(TestKeys.elliptic.utf8), method: method, name: "")
     let token = try JSONWebToken.make(header: #"{"alg":"ES256"}"#, claims: Self.claims, by: signer)
     #expect(key.hasSigned(try #require(JSONWebToken(token))))
     for (name, value) in [("x", text(point[32...])), ("crv", "P-999"), ("y", "!"), ("kty", "oct")] {
       members[name] = value
-      #expect(TokenKey(webKey: members, for: [method]) == nil, "\(name)")
+      #expect(TokenKey(webKey: byteStrings(members), for: [method]) == nil, "\(name)")
     }
   }
+}
+
+private func byteStrings(_ members: [String: String]) -> [ByteString: ByteString] {
+  Dictionary(uniqueKeysWithValues: members.map { (ByteString($0), ByteString($1)) })
 }

@@ -1,7 +1,8 @@
 package import Documents
+package import Primitives
 
 extension OrderedValue {
-  package var text: String? { if case .scalar(let value) = self { value.string } else { nil } }
+  package var text: ByteString? { if case .scalar(let value) = self { value.string } else { nil } }
 
   package var elements: [OrderedValue]? {
     if case .array(let elements) = self { elements } else { nil }
@@ -9,5 +10,5 @@ extension OrderedValue {
 
   package var members: [Member]? { if case .object(let members) = self { members } else { nil } }
 
-  package var jsonText: String { String(decoding: json, as: UTF8.self) }
+  package var jsonText: ByteString { ByteString(decoding: json) }
 }

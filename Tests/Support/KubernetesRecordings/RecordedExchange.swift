@@ -6,15 +6,15 @@ internal import Serialization
 /// A request to a Kubernetes API server, with its response.
 package struct RecordedExchange: Sendable {
   /// The recording's name for the exchange, or the command that it belongs to.
-  package var title: String
+  package var title: ByteString
   /// The requesting user; empty for the administrator.
-  package var user: String
-  package var method: String
+  package var user: ByteString
+  package var method: ByteString
   /// The path without the query.
-  package var path: String
+  package var path: ByteString
   /// The query string, without the question mark.
-  package var queryText: String
-  package var headers: [String: String] = [:]
+  package var queryText: ByteString
+  package var headers: [ByteString: ByteString] = [:]
   package var status: Int
   /// The fields of the recording.
   package var line: OrderedValue
@@ -22,14 +22,14 @@ package struct RecordedExchange: Sendable {
   package var body: OrderedValue? { line["body"] }
 
   /// The path with the query.
-  package var target: String { line["path"]?.text ?? "" }
+  package var target: ByteString { line["path"]?.text ?? "" }
 
-  package init(_ line: OrderedValue, title: String, user: String) {
+  package init(_ line: OrderedValue, title: ByteString, user: ByteString) {
     self.title = title
     self.user = user
     self.line = line
     method = line["method"]?.text ?? ""
-    let parts = (line["path"]?.text ?? "").split(separator: "?", maxSplits: 1).map(String.init)
+    let parts = (line["path"]?.text ?? "").split(separator: "?", maxSplits: 1).map(ByteString.init)
     path = parts.first ?? ""
     queryText = parts.count > 1 ? parts[1] : ""
     for member in line["headers"]?.members ?? [] { headers[member.name] = member.value.text }
@@ -86,7 +86,7 @@ package struct RecordedExchange: Sendable {
     guard kind.hasSuffix("List"), let items = response["items"]?.elements else { return [response] }
     return items.map { item in
       guard case .object(var object) = item else { return item }
-      object["kind"] = item["kind"] ?? .string(String(kind.dropLast(4)))
+      object["kind"] = item["kind"] ?? .string(ByteString(kind.dropLast(4)))
       object["apiVersion"] = item["apiVersion"] ?? response["apiVersion"]
       return .object(object)
     }

@@ -9,19 +9,23 @@ package enum Recordings {
   package static let folder = TestSettings.dataFolder("apiserver")
 
   /// Returns the lines of a file, each as a document that preserves field order.
-  package static func lines(_ name: String, replacing masks: [String: String] = [:]) throws
+  package static func lines(_ name: ByteString, replacing masks: [ByteString: ByteString] = [:])
+    throws
     -> [OrderedValue]
   {
     guard let folder else { return [] }
-    return try lines(at: folder + "/" + name, replacing: masks)
+    return try lines(at: "\(folder)/\(name)", replacing: masks)
   }
 
   /// Like `lines(_:replacing:)`, for a file at any path.
-  package static func lines(at path: String, replacing masks: [String: String] = [:]) throws
+  package static func lines(at path: ByteString, replacing masks: [ByteString: ByteString] = [:])
+    throws
     -> [OrderedValue]
   {
-    var text = try String(contentsOfFile: path, encoding: .utf8)
-    for (mask, value) in masks { text = text.replacingOccurrences(of: mask, with: value) }
+    var text = try String(contentsOfFile: String(path), encoding: .utf8)
+    for (mask, value) in masks {
+      text = text.replacingOccurrences(of: String(mask), with: String(value))
+    }
     return try text.split(separator: "\n").map { expanded(try ordered(Bytes($0.utf8))) }
   }
 
@@ -32,7 +36,7 @@ package enum Recordings {
       guard text.hasPrefix("<x * "), let count = Int(text.dropFirst(5).dropLast()) else {
         return document
       }
-      return .scalar(.string(String(repeating: "x", count: count)))
+      return .scalar(.string(ByteString(repeating: "x", count: count)))
     case .scalar: return document
     case .array(let elements): return .array(elements.map(expanded))
     case .object(let members): return .object(members.map { .init($0.name, expanded($0.value)) })
@@ -40,15 +44,15 @@ package enum Recordings {
   }
 
   /// Reads a document, and decompresses it if necessary.
-  package static func document(_ name: String) throws -> OrderedValue {
-    let path = (folder ?? "") + "/" + name
+  package static func document(_ name: ByteString) throws -> OrderedValue {
+    let path = "\(folder ?? "")/\(name)"
     guard name.hasSuffix(".gz") else {
-      return try ordered(Bytes(Data(contentsOf: .init(filePath: path))))
+      return try ordered(Bytes(Data(contentsOf: .init(filePath: String(path)))))
     }
     let process = Process()
     let output = Pipe()
     process.executableURL = URL(filePath: "/usr/bin/env")
-    process.arguments = ["gzip", "-dc", path]
+    process.arguments = ["gzip", "-dc", String(path)]
     process.standardOutput = output
     try process.run()
     let data = output.fileHandleForReading.readDataToEndOfFile()
@@ -64,11 +68,11 @@ package enum Recordings {
   // MARK: Comparison
 
   /// Returns the first difference between two strings, with context; nil if they are equal.
-  package static func difference(_ ours: String, _ theirs: String) -> String? {
+  package static func difference(_ ours: ByteString, _ theirs: ByteString) -> ByteString? {
     if ours == theirs { return nil }
     let shared = zip(ours.utf8, theirs.utf8).prefix { $0 == $1 }.count
-    func part(_ text: String) -> String {
-      String(decoding: text.utf8.dropFirst(max(0, shared - 60)).prefix(160), as: UTF8.self)
+    func part(_ text: ByteString) -> ByteString {
+      ByteString(decoding: text.utf8.dropFirst(max(0, shared - 60)).prefix(160))
     }
     return "\n    ours:   \(part(ours))\n    theirs: \(part(theirs))"
   }
@@ -76,8 +80,10 @@ package enum Recordings {
   private static let masks = ["<uid>", "<time>", "<version>", "<ip>", "<port>", "<random>"]
 
   /// Returns the first difference, or nil. A mask matches any string or number.
-  package static func difference(_ wanted: Value, _ found: Value, _ path: String = "") -> String? {
-    if let text = wanted.string, masks.contains(where: text.contains) {
+  package static func difference(_ wanted: Value, _ found: Value, _ path: ByteString = "")
+    -> ByteString?
+  {
+    if let text = wanted.string, masks.contains(where: { text.contains(ByteString($0)) }) {
       return found.string != nil || found.integerValue != nil ? nil : "\(path): \(found)"
     }
     switch (wanted, found) {
@@ -97,8 +103,8 @@ package enum Recordings {
   }
 
   /// Masks what varies between runs: UIDs, times, revisions, and other values that a server chooses.
-  package static func masked(_ text: String) -> String {
-    text.replacing(
+  package static func masked(_ text: ByteString) -> ByteString {
+    let masked = String(text).replacing(
       #/[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/#, with: "<uid>"
     ).replacing(#/[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z/#, with: "<time>")
       .replacing(#/\([0-9]+\)/#, with: "(<version>)")
@@ -107,5 +113,6 @@ package enum Recordings {
       .replacing(#/("clusterIPs?":\[?")[0-9.]+/#) { "\($0.output.1)<ip>" }
       .replacing(#/("nodePort":)[0-9]+/#) { "\($0.output.1)<port>" }
       .replacing(#/("token":")[^"]+/#) { "\($0.output.1)<token>" }
+    return ByteString(masked)
   }
 }

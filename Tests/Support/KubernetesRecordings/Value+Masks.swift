@@ -1,4 +1,5 @@
 package import Documents
+import Primitives
 
 extension Value {
   /// The object without its managedFields.
@@ -21,14 +22,14 @@ extension Value {
     func cut(_ value: Value) -> Value {
       let text = value.string("message")
       let end = text.firstRange(of: "\n@@")?.lowerBound ?? text.endIndex
-      return value.changed { $0["message"] = .string(String(text[..<end])) }
+      return value.changed { $0["message"] = .string(ByteString(text[..<end])) }
     }
     return cut(self).changed { $0["causes"] = .array(list("causes").map(cut)) }
   }
 
   /// Returns the value with changed fields, at the top level or in the map under `name`. The value is unchanged if that
   /// is not a map.
-  private func changed(_ name: String? = nil, _ change: (inout Value.Object) -> Void) -> Value {
+  private func changed(_ name: ByteString? = nil, _ change: (inout Value.Object) -> Void) -> Value {
     guard case .object(var object) = self else { return self }
     if let name {
       guard let inner = object[name]?.object else { return self }
@@ -44,7 +45,7 @@ extension Value {
   package func unmasked(version: Int64?) -> Value {
     switch self {
     case "<port>": return 30_500
-    case "<version>": return version.map { .string(String($0)) } ?? .null
+    case "<version>": return version.map { .string(ByteString($0)) } ?? .null
     case .string(let text):
       return .string(
         text.replacing("<uid>", with: "11111111-2222-4333-8444-000000000000")

@@ -2,6 +2,7 @@ public import EtcdProtocol
 import Foundation
 public import HTTPTransport
 internal import NIOCore
+import Primitives
 public import SwiftProtobuf
 
 /// One HTTP/2 connection that exchanges the API's raw protobuf messages.

@@ -1,6 +1,7 @@
 import EtcdProtocol
 import Foundation
 import HTTPTransport
+import Primitives
 import ProcessHarness
 import SwiftProtobuf
 
@@ -73,7 +74,7 @@ struct AccessContent: Equatable {
         $0.name = user
         $0.password = password
       })
-    return [("token", reply.token)]
+    return [("token", ByteString(reply.token))]
   }
 
   /// Reads the content from a server as root.

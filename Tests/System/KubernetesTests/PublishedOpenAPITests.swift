@@ -1,9 +1,10 @@
 import Foundation
+import Primitives
 import ProcessHarness
 import TestSupport
 import Testing
 
-@testable import Documents
+import Documents
 
 @Suite(
   "The OpenAPI of custom resources",

@@ -1,6 +1,7 @@
 import NIOHTTP1
 import Documents
 import Foundation
+import Primitives
 import ProcessHarness
 import TestSupport
 import Testing
@@ -61,7 +62,7 @@ struct SelectorTests {
   /// Writes more than the log that a leader keeps for a lagging follower, and than the sockets hold.
   private func outrunRetainedLog(of cluster: KubernetesCluster, member: Int) async throws {
     let api = try await APIConnection(port: cluster.kubePorts[member])
-    let data = Value.string(String(repeating: "x", count: 1_000_000))
+    let data = Value.string(ByteString(repeating: "x", count: 1_000_000))
     // The release, which long runs start, always keeps 256 MiB.
     for _ in 0..<TestSettings.size(24, long: 400) {
       let object = Value.object([
@@ -109,8 +110,10 @@ struct SelectorTests {
           return response.status == 200 ? response.object : nil
         }
         let listed = list["items"]?.elements?.compactMap { $0[path: "metadata", "name"]?.string }
-        #expect(listed == model.labels.filter { $1 == app }.keys.sorted(), "\(app) \(replay)")
-        revision = list[path: "metadata", "resourceVersion"]?.string ?? ""
+        #expect(
+          listed?.map(String.init) == model.labels.filter { $1 == app }.keys.sorted(),
+          "\(app) \(replay)")
+        revision = String(list[path: "metadata", "resourceVersion"]?.string ?? "")
       }
       return revision
     }

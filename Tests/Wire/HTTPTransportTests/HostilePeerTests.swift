@@ -393,13 +393,13 @@ struct WireFormatTests {
     #expect(GRPCTimeout.parse("100m") == .milliseconds(100))
     #expect(GRPCTimeout.parse("99999999H") != nil)
     for text in ["", "S", "5", "123456789S", "-1S", "5x", "5 S", "٣S"] {
-      #expect(GRPCTimeout.parse(text) == nil)
+      #expect(GRPCTimeout.parse(ByteString(text)) == nil)
     }
     #expect(TimeAmount.lasting(.nan) == .zero && TimeAmount.lasting(-1) == .zero)
     #expect(TimeAmount.lasting(0.5) == .milliseconds(500))
     #expect(TimeAmount.lasting(.infinity) == .nanoseconds(GRPCTimeout.century))
     for amount: TimeAmount in [.seconds(3), .milliseconds(1_500), .hours(30), .nanoseconds(7)] {
-      #expect(GRPCTimeout.parse(GRPCTimeout.format(amount)) == amount)
+      #expect(GRPCTimeout.parse(ByteString(GRPCTimeout.format(amount))) == amount)
     }
   }
 

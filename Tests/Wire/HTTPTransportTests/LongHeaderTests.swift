@@ -5,7 +5,7 @@ import Testing
 
 @Suite("header blocks that exceed nghttp2's limit")
 struct LongHeaderTests {
-  private static let long: Headers = [("x-long", String(repeating: "a", count: 70_000))]
+  private static let long: Headers = [("x-long", ByteString(repeating: "a", count: 70_000))]
   private static let many: Headers = {
     var headers = Headers()
     for _ in 0..<6_000 { headers.append("x", "y") }
@@ -91,12 +91,5 @@ struct LongHeaderTests {
     let frames = raw.frames.filter { $0.stream == 1 }
     #expect(frames.map(\.type) == [3] && frames.first?.payload == [0, 0, 0, 2])
     #expect(raw.server.openStreams == 0 && raw.server.bufferedBytes == 0)
-  }
-
-  @Test("a request with a long run of combining marks is reset", arguments: ["\u{301}", "\u{f73}"])
-  func marks(mark: String) {
-    let longest = String(repeating: mark, count: TransportLimits.combiningMarks)
-    #expect(status(headers: [("a", longest + "b" + longest)]) { $0.finish() } == .ok)
-    #expect(status(headers: [("a", longest + mark)]) { $0.finish() }?.code == .internalError)
   }
 }

@@ -10,8 +10,8 @@ internal import Synchronization
 /// Source: https://kubernetes.io/docs/tasks/administer-cluster/kms-provider.
 struct KMSPlugin: Sendable {
   struct Settings: Hashable, Sendable {
-    var name: String
-    var path: String
+    var name: ByteString
+    var path: ByteString
     var timeoutNanoseconds: Int64
   }
 
@@ -52,13 +52,14 @@ struct KMSPlugin: Sendable {
     return seed
   }
 
-  func failure(_ reason: String, _ kind: EncryptionError.Kind = .kmsUnavailable) -> EncryptionError
+  func failure(_ reason: ByteString, _ kind: EncryptionError.Kind = .kmsUnavailable)
+    -> EncryptionError
   {
     EncryptionError(kind, "the KMS plugin \(settings.name) at \(settings.path) failed: \(reason)")
   }
 
-  private static func text(_ bytes: Bytes?) -> String {
-    String(decoding: bytes?.prefix(256) ?? [], as: UTF8.self)
+  private static func text(_ bytes: Bytes?) -> ByteString {
+    ByteString(decoding: bytes?.prefix(256) ?? [])
   }
 
   /// Starts a request with its payload, and the UID that plugins log.
@@ -72,7 +73,7 @@ struct KMSPlugin: Sendable {
   }
 
   /// Calls a method, and returns the length-delimited fields of the response by their numbers.
-  private func call(_ method: String, _ request: ByteWriter) throws(EncryptionError) -> [UInt64:
+  private func call(_ method: ByteString, _ request: ByteWriter) throws(EncryptionError) -> [UInt64:
     [Bytes]]
   {
     let outcome = Mutex<Result<Bytes, EncryptionError>?>(nil)
@@ -98,7 +99,8 @@ struct KMSPlugin: Sendable {
     return fields
   }
 
-  private func send(_ method: String, _ request: Bytes) async -> Result<Bytes, EncryptionError> {
+  private func send(_ method: ByteString, _ request: Bytes) async -> Result<Bytes, EncryptionError>
+  {
     var configuration = ClientConfiguration()
     configuration.connectSeconds = Double(settings.timeoutNanoseconds) / 1e9
     configuration.maxMessageBytes = 4 * EncryptionLimits.kmsAnnotationBytes
@@ -106,13 +108,13 @@ struct KMSPlugin: Sendable {
     let connection: ClientConnection
     do throws(TransportError) {
       connection = try await ClientConnection.connect(
-        to: .unix(path: settings.path), configuration: configuration)
-    } catch { return .failure(failure(error.message)) }
+        to: .unix(path: String(settings.path)), configuration: configuration)
+    } catch { return .failure(failure(ByteString(error.message))) }
     defer { withExtendedLifetime(connection) {} }
     do throws(CallStatus) {
       return .success(
         try await connection.unary(
-          "/v2.KeyManagementService/" + method, message: request, deadline: deadline))
+          "/v2.KeyManagementService/\(method)", message: request, deadline: deadline))
     } catch {
       let isOutage =
         method != "Decrypt" || [.unavailable, .deadlineExceeded, .cancelled].contains(error.code)

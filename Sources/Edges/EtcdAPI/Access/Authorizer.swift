@@ -118,11 +118,11 @@ final class Authorizer: Sendable {
     guard let rules else { return subject }
     return subject.held(
       to: rules.authority(
-        over: proof?.user.description ?? "", in: Self.groups(of: proof, for: call)))
+        over: ByteString(proof?.user.description ?? ""), in: Self.groups(of: proof, for: call)))
   }
 
   /// Returns the groups in the client certificate, if the caller was authenticated by it.
-  private static func groups(of proof: VerifiedCaller?, for call: ServerCall) -> [String] {
+  private static func groups(of proof: VerifiedCaller?, for call: ServerCall) -> [ByteString] {
     guard let proof, !proof.isToken, let certificate = call.peer.certificates.first else {
       return []
     }
@@ -131,10 +131,12 @@ final class Authorizer: Sendable {
 
   /// Returns the caller's identity without authorizing it: an empty name if it is anonymous, and nil if its credentials
   /// are invalid.
-  func identity(of call: ServerCall) -> (user: String, groups: [String])? {
+  func identity(of call: ServerCall) -> (user: ByteString, groups: [ByteString])? {
     do throws(CallStatus) {
       let proof = try proof(of: call)
-      return (proof?.user.description ?? "", Self.groups(of: proof, for: call))
+      return (
+        (proof?.user.description).map(ByteString.init) ?? "", Self.groups(of: proof, for: call)
+      )
     } catch { return nil }
   }
 
@@ -152,7 +154,9 @@ final class Authorizer: Sendable {
     if isEnabled,
       let text = call.headers.first(named: "token") ?? call.headers.first(named: "authorization")
     {
-      let token = text.hasPrefix(Self.bearer) ? String(text.dropFirst(Self.bearer.count)) : text
+      let token =
+        text.hasPrefix(ByteString(Self.bearer))
+        ? ByteString(text.dropFirst(Self.bearer.count)) : text
       guard let proof = authenticator.proof(ofToken: token, in: cluster) else {
         throw .invalidAuthToken
       }

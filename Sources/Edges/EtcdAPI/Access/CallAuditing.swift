@@ -46,7 +46,7 @@ struct CallAuditing: Sendable {
       (audited.user, audited.groups) = (user, groups)
     }
     audited.address = call.peer.remoteAddress
-    audited.program = call.headers.first(named: "user-agent") ?? ""
+    audited.program = String(call.headers.first(named: "user-agent") ?? "")
     return log.begin(audited)
   }
 }

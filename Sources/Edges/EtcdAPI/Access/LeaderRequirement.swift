@@ -1,5 +1,6 @@
 internal import HTTPTransport
 internal import Member
+internal import Primitives
 
 /// Rejects the calls that a member cannot serve without data, without a leader, or as a learner.
 extension APIContext {
@@ -59,6 +60,6 @@ extension APIContext {
   ]
 
   static func requiresLeader(_ call: ServerCall) -> Bool {
-    call.headers.first(named: leaderRequired) == "true"
+    call.headers.first(named: ByteString(leaderRequired)) == "true"
   }
 }

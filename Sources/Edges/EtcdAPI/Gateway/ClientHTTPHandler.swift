@@ -1,12 +1,12 @@
 internal import HTTPTransport
-internal import Primitives
+public import Primitives
 
 /// The allowed origins and host names of a listener (`--cors`, `--host-whitelist`).
 public struct AccessRules: Sendable, Hashable {
   /// The allowed CORS origins. `*` allows all.
-  public var origins: Set<String> = ["*"]
+  public var origins: Set<ByteString> = ["*"]
   /// The allowed host names of requests without TLS. `*` allows all.
-  public var hosts: Set<String> = ["*"]
+  public var hosts: Set<ByteString> = ["*"]
   /// Whether to reject every request from a disallowed origin, and allow only `localhost`, IP literals and `hosts`,
   /// against DNS rebinding. Set when the store holds the Kubernetes API's credentials.
   public var isStrict = false
@@ -14,18 +14,18 @@ public struct AccessRules: Sendable, Hashable {
   /// Creates rules that allow every origin and host, which is etcd's default.
   public init() {}
 
-  func allows(origin: String) -> Bool { origins.contains("*") || origins.contains(origin) }
+  func allows(origin: ByteString) -> Bool { origins.contains("*") || origins.contains(origin) }
 
-  func allows(host: String) -> Bool {
+  func allows(host: ByteString) -> Bool {
     if hosts.contains("*") || hosts.contains(host) { return true }
     guard isStrict else { return hosts.isEmpty }
     return Self.needsNoDNS(host) || hosts.contains { $0.lowercased() == host.lowercased() }
   }
 
   /// Whether a host is `localhost` or an IP literal. Browsers read a host of digits and dots as an IPv4 address.
-  static func needsNoDNS(_ host: String) -> Bool {
+  static func needsNoDNS(_ host: ByteString) -> Bool {
     host.lowercased() == "localhost" || host.contains(":")
-      || host.allSatisfy { "0123456789.".contains($0) }
+      || host.allSatisfy { $0.isASCIIDigit || $0 == "." }
   }
 }
 
@@ -39,7 +39,9 @@ struct ClientHTTPHandler: HTTPHandler {
   func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     var request = request
     let older = "/v3beta/"
-    if request.path.hasPrefix(older) { request.path = "/v3/" + request.path.dropFirst(older.count) }
+    if request.path.hasPrefix(ByteString(older)) {
+      request.path = "/v3/" + request.path.dropFirst(older.count)
+    }
     if let host = refusedHost(of: request) { return refuse(host, responder) }
     responder.commonHeaders = crossOriginHeaders(for: request)
     if let forbidden = forbiddenOrigin(of: request) { return refuse(origin: forbidden, responder) }
@@ -54,7 +56,7 @@ struct ClientHTTPHandler: HTTPHandler {
   }
 
   /// Returns the request's host name if it is not allowed, and otherwise nil.
-  func refusedHost(of request: HTTPRequest) -> String? {
+  func refusedHost(of request: HTTPRequest) -> ByteString? {
     // Exempt the status endpoints: probes and scrapers use arbitrary host names, and the responses contain no keys.
     let isExempt = request.peer.isSecure || rules.isStrict && StatusPages.isPage(request.path)
     let host = Self.hostName(of: request)
@@ -75,7 +77,7 @@ struct ClientHTTPHandler: HTTPHandler {
   ///
   /// CORS headers alone are not enough: browsers send form and plain-text requests from any page without a preflight,
   /// and only hide the response.
-  func forbiddenOrigin(of request: HTTPRequest) -> String? {
+  func forbiddenOrigin(of request: HTTPRequest) -> ByteString? {
     if !rules.isStrict, ["GET", "HEAD", "OPTIONS"].contains(request.method) { return nil }
     return request.headers.all(named: "origin").first {
       !rules.allows(origin: $0) && !isOwn(origin: $0, request)
@@ -86,8 +88,8 @@ struct ClientHTTPHandler: HTTPHandler {
   ///
   /// Because of DNS rebinding, a host name proves that only with TLS or if it is in `--host-whitelist`. An IP address
   /// always does.
-  private func isOwn(origin: String, _ request: HTTPRequest) -> Bool {
-    let scheme = request.peer.isSecure ? "https://" : "http://"
+  private func isOwn(origin: ByteString, _ request: HTTPRequest) -> Bool {
+    let scheme: ByteString = request.peer.isSecure ? "https://" : "http://"
     guard origin == scheme + Self.authority(of: request) else { return false }
     let host = Self.hostName(of: request)
     if request.peer.isSecure || AccessRules.needsNoDNS(host) { return true }
@@ -95,7 +97,7 @@ struct ClientHTTPHandler: HTTPHandler {
     return rules.isStrict ? rules.allows(host: host) : rules.hosts.contains(host)
   }
 
-  private func refuse(origin: String, _ responder: HTTPResponder) {
+  private func refuse(origin: ByteString, _ responder: HTTPResponder) {
     let text =
       "Pages of \"\(origin)\" may not use this server. Add the origin with --cors.\n"
     responder.respond(
@@ -104,7 +106,7 @@ struct ClientHTTPHandler: HTTPHandler {
   }
 
   /// Rejects an unknown host name, to prevent DNS rebinding attacks.
-  private func refuse(_ host: String, _ responder: HTTPResponder) {
+  private func refuse(_ host: ByteString, _ responder: HTTPResponder) {
     let text =
       "The Host header \"\(host)\" is not among the names that this server accepts without TLS.\n"
       + "Use TLS, or add the name with --host-whitelist.\n"
@@ -114,18 +116,18 @@ struct ClientHTTPHandler: HTTPHandler {
   }
 
   /// Returns the request's host and port. HTTP/2's `:authority` takes precedence over `Host` (RFC 9113, section 8.3.1).
-  private static func authority(of request: HTTPRequest) -> String {
+  private static func authority(of request: HTTPRequest) -> ByteString {
     [":authority", "host"].compactMap { request.headers.first(named: $0) }.first { !$0.isEmpty }
       ?? ""
   }
 
   /// Returns the request's host name without the port.
-  static func hostName(of request: HTTPRequest) -> String {
+  static func hostName(of request: HTTPRequest) -> ByteString {
     let authority = authority(of: request)
     if authority.hasPrefix("["), let close = authority.firstIndex(of: "]") {
-      return String(authority[authority.index(after: authority.startIndex)..<close])
+      return ByteString(authority[authority.index(after: authority.startIndex)..<close])
     }
     let parts = authority.split(separator: ":", omittingEmptySubsequences: false)
-    return parts.count == 2 ? String(parts[0]) : authority
+    return parts.count == 2 ? ByteString(parts[0]) : authority
   }
 }

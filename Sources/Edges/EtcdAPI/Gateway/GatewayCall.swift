@@ -51,7 +51,9 @@ final class GatewayCall: @unchecked Sendable {
     _ status: CallStatus, _ responder: HTTPResponder, isStream: Bool = false
   ) {
     var headers: Headers = [("content-type", "application/json")]
-    if status.code == .unauthenticated { headers.append("www-authenticate", status.message) }
+    if status.code == .unauthenticated {
+      headers.append("www-authenticate", ByteString(status.message))
+    }
     responder.respond(
       status: status.httpStatus.code, headers: headers,
       body: isStream ? status.gatewayLine : status.gatewayBody)

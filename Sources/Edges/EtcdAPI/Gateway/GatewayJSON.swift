@@ -24,7 +24,8 @@ enum GatewayJSON {
   static func protobuf<M: Message>(
     from text: Bytes, as type: M.Type
   ) throws(CallStatus) -> Bytes {
-    let text = JSONStringNormalizer.plain(text, bytesFields: bytesFields(of: type))
+    let text = JSONStringNormalizer.plain(
+      text, bytesFields: Set(bytesFields(of: type).map(ByteString.init)))
     do {
       return try M(jsonUTF8Bytes: text, options: decoding).serializedBytes()
     } catch {

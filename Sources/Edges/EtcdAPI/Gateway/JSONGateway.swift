@@ -13,22 +13,22 @@ struct JSONGateway: Sendable {
   }
 
   private let context: APIContext
-  private let routes: [String: Route]
+  private let routes: [ByteString: Route]
 
   init(context: APIContext, calls: CallRouter, transport: TransportMetrics) {
     self.context = context
-    var routes: [String: Route] = [:]
+    var routes: [ByteString: Route] = [:]
     for form in GatewayMethod.all {
       // An unregistered method is treated as an unknown path.
       guard let method = InProcessMethod(form.method, of: calls, metrics: transport) else {
         continue
       }
-      routes[form.path] = Route(form: form, method: method)
+      routes[ByteString(form.path)] = Route(form: form, method: method)
     }
     self.routes = routes
   }
 
-  var paths: [String] { routes.keys.sorted() }
+  var paths: [ByteString] { routes.keys.sorted() }
 
   /// Handles a request for a path under `/v3/`.
   func handle(_ request: HTTPRequest, responder: HTTPResponder) {
@@ -64,8 +64,8 @@ struct JSONGateway: Sendable {
     for (name, value) in request.headers.fields {
       if name == "authorization" || name == "user-agent" {
         metadata.append(name, value)
-      } else if name.hasPrefix(prefix) {
-        metadata.append(String(name.dropFirst(prefix.count)), value)
+      } else if name.hasPrefix(ByteString(prefix)) {
+        metadata.append(ByteString(name.dropFirst(prefix.count)), value)
       }
     }
     return metadata

@@ -6,17 +6,17 @@ internal import Primitives
 /// accepts all of these, but SwiftProtobuf accepts no escape in Base64 except for the slash.
 struct JSONStringNormalizer {
   private let text: Bytes
-  private let bytesFields: Set<String>
+  private let bytesFields: Set<ByteString>
   private var result: Bytes = []
   private var position = 0
   /// The key of the current value.
-  private var field = ""
+  private var field: ByteString = ""
 
   /// Normalizes a JSON document without validating it.
   ///
   /// Cost: a scan for a backslash, and a copy if there is one.
   /// - Parameter bytesFields: the Base64 fields, from which line breaks are removed.
-  static func plain(_ text: Bytes, bytesFields: Set<String>) -> Bytes {
+  static func plain(_ text: Bytes, bytesFields: Set<ByteString>) -> Bytes {
     guard text.contains(backslash) else { return text }
     var strings = JSONStringNormalizer(text: text, bytesFields: bytesFields)
     strings.rewrite()
@@ -26,7 +26,7 @@ struct JSONStringNormalizer {
   private static let backslash = UInt8(ascii: "\\")
   private static let quote = UInt8(ascii: "\"")
 
-  private init(text: Bytes, bytesFields: Set<String>) {
+  private init(text: Bytes, bytesFields: Set<ByteString>) {
     self.text = text
     self.bytesFields = bytesFields
     result.reserveCapacity(text.count)
@@ -69,7 +69,7 @@ struct JSONStringNormalizer {
     }
     result += text[position..<end]
     position = end
-    if isName { field = String(decoding: result[start...], as: UTF8.self) }
+    if isName { field = ByteString(decoding: result[start...]) }
     if end < text.count {
       result.append(Self.quote)
       position += 1
@@ -84,7 +84,7 @@ struct JSONStringNormalizer {
     case UInt8(ascii: "r"): return (0x0D, 2)
     case UInt8(ascii: "/"): return (0x2F, 2)
     case UInt8(ascii: "u") where index + 6 <= end:
-      let digits = String(decoding: text[(index + 2)..<(index + 6)], as: UTF8.self)
+      let digits = ByteString(decoding: text[(index + 2)..<(index + 6)])
       return (digits.first == "+" ? 0 : UInt32(digits, radix: 16) ?? 0, 6)
     default: return (0, 2)
     }

@@ -1,4 +1,5 @@
 package import Member
+internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
@@ -46,7 +47,7 @@ package final class MemberHealth: Sendable {
     registry.collected("keelson_problem", help: "1 while the member has the problem.") {
       let present = Set(self.problems(of: member).map(\.kind))
       return Problem.Kind.allCases.map {
-        ([("problem", $0.rawValue)], present.contains($0) ? 1 : 0)
+        ([("problem", ByteString($0.rawValue))], present.contains($0) ? 1 : 0)
       }
     }
   }

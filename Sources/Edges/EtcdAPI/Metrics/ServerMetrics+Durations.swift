@@ -1,5 +1,6 @@
 internal import HTTPTransport
 internal import Member
+internal import Primitives
 internal import Synchronization
 internal import Telemetry
 
@@ -19,7 +20,11 @@ extension ServerMetrics {
           ("unary", calls.unary.load(ordering: .relaxed)),
         ]
         for (kind, count) in counts {
-          samples.append(([("client_api_version", version), ("type", kind)], Double(count)))
+          samples.append(
+            (
+              [("client_api_version", ByteString(version)), ("type", ByteString(kind))],
+              Double(count)
+            ))
         }
       }
       return samples
@@ -31,7 +36,7 @@ extension ServerMetrics {
       var samples: [MetricRegistry.HistogramSample] = []
       for (path, method) in transport.methods.sorted(by: { $0.key < $1.key })
       where Self.isRequest(path) {
-        samples += Self.outcomes(of: method, [("type", Self.name(of: path))])
+        samples += Self.outcomes(of: method, [("type", ByteString(Self.name(of: path)))])
       }
       return samples
     }
@@ -66,7 +71,8 @@ extension ServerMetrics {
     for (success, counts, sum) in outcomes where counts.contains(where: { $0 > 0 }) {
       samples.append(
         MetricRegistry.HistogramSample(
-          labels: [("success", success)] + labels, bounds: CallDurations.bounds, counts: counts,
+          labels: [("success", ByteString(success))] + labels, bounds: CallDurations.bounds,
+          counts: counts,
           sum: sum))
     }
     return samples

@@ -55,7 +55,7 @@ struct ServerMetrics {
     ) { Double(member.statistics.lateHeartbeats) }
     registry.computed(
       "etcd_server_version", help: "The API level that is served.",
-      labels: [("server_version", Version.etcdAPI)]
+      labels: [("server_version", ByteString(Version.etcdAPI))]
     ) { 1 }
     registry.computed(
       "etcd_server_feature_enabled",
@@ -64,14 +64,14 @@ struct ServerMetrics {
     ) { member.configuration.comparesHistoryAtStart ? 1 : 0 }
     registry.computed(
       "etcd_cluster_version", help: "The API level of the cluster.",
-      labels: [("cluster_version", String(Version.etcdCluster.dropLast(2)))]
+      labels: [("cluster_version", "\(Version.etcdCluster.dropLast(2))")]
     ) { 1 }
     registry.computed(
       "etcd_server_id", help: "The identifier of the member.",
       labels: [("server_id", "\(member.id)")]
     ) { 1 }
     registry.computed(
-      "keelson_build_info", help: "The release.", labels: [("version", Version.keelson)]
+      "keelson_build_info", help: "The release.", labels: [("version", ByteString(Version.keelson))]
     ) { 1 }
   }
 
@@ -254,7 +254,7 @@ struct ServerMetrics {
         method.handled.merging([.ok: 0]) { count, _ in count }.sorted {
           $0.key.rawValue < $1.key.rawValue
         }.map {
-          ([("grpc_code", $0.key.prometheusName)] + labels, Double($0.value))
+          ([("grpc_code", ByteString($0.key.prometheusName))] + labels, Double($0.value))
         }
       }
     }
@@ -266,11 +266,11 @@ struct ServerMetrics {
     _ transport: TransportMetrics, _ body: (MetricRegistry.Labels, MethodMetrics) -> [Result]
   ) -> [Result] {
     transport.methods.sorted { $0.key < $1.key }.flatMap { path, method in
-      let parts = path.split(separator: "/").map(String.init)
+      let parts = ByteString(path).split(separator: "/").map(ByteString.init)
       return body(
         [
           ("grpc_method", parts.last ?? ""), ("grpc_service", parts.first ?? ""),
-          ("grpc_type", Self.kind(of: path)),
+          ("grpc_type", ByteString(Self.kind(of: path))),
         ], method)
     }
   }

@@ -1,3 +1,4 @@
+internal import Primitives
 internal import Synchronization
 internal import Telemetry
 
@@ -27,7 +28,10 @@ final class SlowRequestCounts: Sendable {
         ($0.key.method, $0.key.step.rawValue) < ($1.key.method, $1.key.step.rawValue)
       }
       return sorted.map { kind, count in
-        ([("step", kind.step.rawValue), ("type", kind.method)], Double(count))
+        (
+          [("step", ByteString(kind.step.rawValue)), ("type", ByteString(kind.method))],
+          Double(count)
+        )
       }
     }
   }

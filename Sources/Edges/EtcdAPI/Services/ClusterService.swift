@@ -27,7 +27,8 @@ struct ClusterService: Sendable {
     guard let author = author(of: call) else { return }
     context.member.addMember(
       peerURLs: request.peerUrls, isLearner: request.isLearner,
-      isAutoPromoted: call.headers.first(named: Self.promotionHeader) == "true", by: author
+      isAutoPromoted: call.headers.first(named: ByteString(Self.promotionHeader)) == "true",
+      by: author
     ) { result in
       finish(call, result) { member in
         Etcdserverpb_MemberAddResponse.with {

@@ -2,17 +2,18 @@ internal import EtcdProtocol
 internal import HTTPTransport
 internal import Member
 internal import NIOCore
+internal import Primitives
 internal import SwiftProtobuf
 
 /// `grpc.health.v1.Health`, for load balancers and client libraries.
 struct HealthService: Sendable {
   let context: APIContext
-  let services: Set<String>
+  let services: Set<ByteString>
 
   func register(in router: inout CallRouter) {
     router.unary("/grpc.health.v1.Health/Check") {
       (request: Grpc_Health_V1_HealthCheckRequest, call: ServerCall) in
-      guard let state = state(of: request.service) else {
+      guard let state = state(of: ByteString(request.service)) else {
         return call.finish(CallStatus(.notFound, "unknown service"))
       }
       call.respond(Grpc_Health_V1_HealthCheckResponse.with { $0.status = state })
@@ -23,7 +24,7 @@ struct HealthService: Sendable {
       call.onRequest { message in
         guard let request = call.decoded(message, as: Grpc_Health_V1_HealthCheckRequest.self)
         else { return }
-        sendStatus(request.service, call)
+        sendStatus(ByteString(request.service), call)
       }
     }
   }
@@ -31,7 +32,7 @@ struct HealthService: Sendable {
   /// Sends a service's status, and polls until a member that is not serving becomes ready. The stream then stays open
   /// until the member stops.
   private func sendStatus(
-    _ service: String, _ call: ServerCall,
+    _ service: ByteString, _ call: ServerCall,
     after last: Grpc_Health_V1_HealthCheckResponse.ServingStatus? = nil
   ) {
     if call.isFinished { return }
@@ -41,7 +42,7 @@ struct HealthService: Sendable {
     call.eventLoop?.scheduleTask(in: .milliseconds(500)) { sendStatus(service, call, after: state) }
   }
 
-  private func state(of service: String) -> Grpc_Health_V1_HealthCheckResponse.ServingStatus? {
+  private func state(of service: ByteString) -> Grpc_Health_V1_HealthCheckResponse.ServingStatus? {
     guard service.isEmpty || services.contains(service) else { return nil }
     if context.configuration.health.isReported(.shuttingDown) { return .notServing }
     return context.member.isReady ? .serving : .notServing

@@ -1,5 +1,6 @@
 internal import EtcdProtocol
 internal import HTTPTransport
+internal import Primitives
 internal import SwiftProtobuf
 
 /// Caches the auth token. Authenticates when the first call needs a token, and again when the server rejects it.
@@ -97,7 +98,7 @@ actor TokenCache {
             status: CallStatus(.internalError, "the Authenticate response cannot be decoded"),
             isSent: true)
         }
-        return [("token", response.token)]
+        return [("token", ByteString(response.token))]
       } catch {
         var failure = KeelsonError(error, endpoint: slot.address.text, changes: false)
         // With authentication disabled, calls need no token.

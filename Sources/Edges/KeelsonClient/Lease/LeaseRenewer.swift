@@ -103,7 +103,8 @@ final class LeaseRenewer: Sendable {
       do throws(KeelsonError) {
         let deadline = Deadline(after: renewalTimeout)
         var headers = try await tokens.current(within: deadline)
-        headers.append(StoreClient.leaderRequired.0, StoreClient.leaderRequired.1)
+        headers.append(
+          ByteString(StoreClient.leaderRequired.0), ByteString(StoreClient.leaderRequired.1))
         let (connection, slot) = try await pool.connection(within: deadline)
         do throws(CallStatus) {
           let stream = try await connection.openStream(Method.leaseKeepAlive, headers: headers)

@@ -16,7 +16,8 @@ final class ApplyAudit: Sendable {
   private let isDryRun: Bool
   private let logsReads: Bool
   /// The last attempt for each object. Its outcome is known only after the commit.
-  private let records = Mutex<[Bytes: (verb: String, record: AuditRecord, isRejected: Bool)]>([:])
+  private let records = Mutex<[Bytes: (verb: ByteString, record: AuditRecord, isRejected: Bool)]>(
+    [:])
 
   private static let methods = ["create": "POST", "patch": "PATCH", "delete": "DELETE"]
 
@@ -27,7 +28,7 @@ final class ApplyAudit: Sendable {
     (self.isDryRun, self.logsReads) = (isDryRun, logsReads)
   }
 
-  private func makeRecord(_ verb: String, _ object: ObjectReference) -> AuditRecord? {
+  private func makeRecord(_ verb: ByteString, _ object: ObjectReference) -> AuditRecord? {
     let type = object.type
     let parts =
       (type.group.isEmpty ? ["api"] : ["apis", type.group]) + [object.version]
@@ -39,7 +40,7 @@ final class ApplyAudit: Sendable {
       target: path + (isDryRun ? "?dryRun=All" : ""), log.policy)
   }
 
-  func recordDenial(of verb: String, _ object: ObjectReference, _ error: APIError) {
+  func recordDenial(of verb: ByteString, _ object: ObjectReference, _ error: APIError) {
     guard var record = makeRecord(verb, object) else { return }
     record.setRequestName(object.name)
     record.setError(error)

@@ -27,7 +27,8 @@ struct ServerAdmission: WriteAdmission {
     policies = try apply.store.context.policies.refresh()
   }
 
-  private func attributes(_ verb: String, _ object: ObjectReference) -> AuthorizationAttributes {
+  private func attributes(_ verb: ByteString, _ object: ObjectReference) -> AuthorizationAttributes
+  {
     // A POST has no name in its path, so rules with resourceNames do not allow it.
     var object = object
     if verb == "create" { object.name = "" }
@@ -36,7 +37,7 @@ struct ServerAdmission: WriteAdmission {
       namespace: object.authorizationScope)
   }
 
-  func authorize(_ verb: String, _ object: ObjectReference) throws(APIError) {
+  func authorize(_ verb: ByteString, _ object: ObjectReference) throws(APIError) {
     do throws(APIError) { try apply.check(attributes(verb, object)) } catch {
       apply.audit?.recordDenial(of: verb, object, error)
       throw error
@@ -172,18 +173,18 @@ private struct StagedRoles: Authorizer {
     stored.allows(request, to: user)
   }
 
-  func reason(for request: AuthorizationAttributes, of user: UserInfo) -> String {
+  func reason(for request: AuthorizationAttributes, of user: UserInfo) -> ByteString {
     stored.reason(for: request, of: user)
   }
 
   func rules(
-    for user: UserInfo, in namespace: String
-  ) -> (rules: [PolicyRule], resolutionError: String) {
+    for user: UserInfo, in namespace: ByteString
+  ) -> (rules: [PolicyRule], resolutionError: ByteString) {
     stored.rules(for: user, in: namespace)
   }
 
   /// Returns the rules before and after the apply, because the user must hold both.
-  func rules(ofRole name: String, in namespace: String) -> [PolicyRule]? {
+  func rules(ofRole name: ByteString, in namespace: ByteString) -> [PolicyRule]? {
     let key =
       namespace.isEmpty
       ? ResourceType.clusterRoles.key(namespace: nil, name: name)

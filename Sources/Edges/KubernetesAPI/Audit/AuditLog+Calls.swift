@@ -15,18 +15,19 @@ extension AuditLog: CallAudit {
     func record(_ attributes: RequestAttributes) -> AuditRecord? {
       AuditRecord(
         RequestIdentifier.make(), attributes, target: Self.target(of: call), by: sender,
-        from: RequestSource.addresses(forwardedFor: "", realAddress: "", peer: call.address),
-        userAgent: call.program, at: received, policy)
+        from: RequestSource.addresses(
+          forwardedFor: "", realAddress: "", peer: ByteString(call.address)),
+        userAgent: ByteString(call.program), at: received, policy)
     }
     // A transaction is audited if any of its operations would be, so that one cannot hide behind the others.
     var found =
       call.uses.isEmpty
-      ? record(RequestAttributes(call: call.path, verb: "post"))
+      ? record(RequestAttributes(call: ByteString(call.path), verb: "post"))
       : call.uses.lazy.compactMap { use, keys in
-        record(RequestAttributes(use, of: keys, by: call.path))
+        record(RequestAttributes(use, of: keys, by: ByteString(call.path)))
       }.first
     if let issued = Self.issuedCertificate(in: call) {
-      found = issued.record(by: sender, from: call.address, policy) ?? found
+      found = issued.record(by: sender, from: ByteString(call.address), policy) ?? found
     }
     guard let found else { return nil }
     return AuditedCallResponse(found, in: self, isUnlogged: !addAhead(found, at: received))
@@ -41,10 +42,10 @@ extension AuditLog: CallAudit {
   }
 
   /// Formats the gRPC method and the names in the request as a URL.
-  private static func target(of call: AuditedCall) -> String {
-    var target = call.path
+  private static func target(of call: AuditedCall) -> ByteString {
+    var target = ByteString(call.path)
     for (index, name) in call.names.enumerated() {
-      target += (index == 0 ? "?" : "&") + name.field + "=" + PercentEncoding.encoded(name.text)
+      target += (index == 0 ? "?" : "&") + "\(name.field)=" + PercentEncoding.encoded(name.text)
     }
     return target
   }
@@ -73,7 +74,9 @@ private final class AuditedCallResponse: AuditedResponse, @unchecked Sendable {
   deinit { log.add(record, .responseComplete) }
 
   func recordResponse(_ code: Int, _ message: String) {
-    if code >= 400 { record.setError(APIError(code, Self.reasons[code] ?? "", message)) }
+    if code >= 400 {
+      record.setError(APIError(code, Self.reasons[code] ?? "", ByteString(message)))
+    }
     record.setStatusCode(code)
     if record.isLongRunning, code < 400 { log.add(record, .responseStarted) }
   }
@@ -81,7 +84,7 @@ private final class AuditedCallResponse: AuditedResponse, @unchecked Sendable {
 
 extension RequestAttributes {
   /// Translates an operation on keys into Kubernetes request attributes.
-  fileprivate init(_ use: KeyUse, of keys: KeyRange, by method: String) {
+  fileprivate init(_ use: KeyUse, of keys: KeyRange, by method: ByteString) {
     let object = KeyedObject(keys)
     let isSingle = object.map { !$0.name.isEmpty } ?? keys.isSingleKey
     let verb =
@@ -116,7 +119,7 @@ private struct KeyedObject {
     }
     // Custom resources are stored under /registry/GROUP/PLURAL/, with or without a namespace.
     let parts = keys.key.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-      .map { String(decoding: $0, as: UTF8.self) }
+      .map { ByteString(decoding: $0) }
     guard (5...6).contains(parts.count), parts[2].contains(".") else { return }
     let prefix = parts.prefix(4).joined(separator: "/") + "/"
     guard KeyRequests.isRange(keys, below: Bytes(prefix.utf8)) else { return }

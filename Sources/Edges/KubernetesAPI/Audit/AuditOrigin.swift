@@ -1,18 +1,21 @@
 internal import APIMachinery
 internal import Authorization
+internal import Primitives
 internal import Requests
 
 /// Who sent a request, from where, and when.
 struct AuditOrigin: Sendable {
-  var id: String
+  var id: ByteString
   var sender: UserInfo
   var impersonated: UserInfo?
-  var addresses: [String] = []
+  var addresses: [ByteString] = []
   var userAgent = "keelson"
   var received = AuditLog.now
 
   /// Returns nil if the policy does not log the request.
-  func record(_ request: RequestAttributes, target: String, _ policy: AuditPolicy) -> AuditRecord? {
+  func record(_ request: RequestAttributes, target: ByteString, _ policy: AuditPolicy)
+    -> AuditRecord?
+  {
     var record = AuditRecord(
       id, request, target: target, by: sender, from: addresses, userAgent: userAgent, at: received,
       policy)

@@ -11,7 +11,7 @@ internal import Requests
 ///
 /// `@unchecked Sendable`: like its `KubernetesCall`, used by one thread at a time.
 final class AuditedRequest: @unchecked Sendable {
-  private let id: String
+  private let id: ByteString
   private let request: HTTPRequest
   private let query: QueryParameters
   private let log: AuditLog
@@ -22,7 +22,7 @@ final class AuditedRequest: @unchecked Sendable {
 
   static let unlogged = APIError.internalError("the audit log cannot be written")
 
-  init(_ id: String, _ request: HTTPRequest, _ query: QueryParameters, in log: AuditLog) {
+  init(_ id: ByteString, _ request: HTTPRequest, _ query: QueryParameters, in log: AuditLog) {
     self.id = id
     self.request = request
     self.query = query
@@ -57,12 +57,12 @@ final class AuditedRequest: @unchecked Sendable {
       userAgent: header("user-agent"), received: received)
   }
 
-  private func header(_ name: String) -> String { request.headers.first(named: name) ?? "" }
+  private func header(_ name: ByteString) -> ByteString { request.headers.first(named: name) ?? "" }
 
-  private var addresses: [String] {
+  private var addresses: [ByteString] {
     RequestSource.addresses(
       forwardedFor: header("x-forwarded-for"), realAddress: header("x-real-ip"),
-      peer: request.peer.remoteAddress)
+      peer: ByteString(request.peer.remoteAddress))
   }
 
   func impersonate(_ user: UserInfo) { record?.impersonated = user }

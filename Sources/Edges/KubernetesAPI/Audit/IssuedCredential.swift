@@ -9,11 +9,11 @@ internal import Requests
 /// A new certificate or token, as the audit log describes it. It holds nothing that authenticates.
 struct IssuedCredential {
   /// `certificates` or `tokens`.
-  private let resource: String
-  private let user: String
-  private let groups: [String]
+  private let resource: ByteString
+  private let user: ByteString
+  private let groups: [ByteString]
   /// The credential's ID in kube-apiserver's notation, if it has one.
-  private let id: String
+  private let id: ByteString
   private let expiry: Int64?
 
   /// Describes a service account token by its JSON claims.
@@ -46,7 +46,7 @@ struct IssuedCredential {
   }
 
   /// Returns the audit record of a `create` in the group `keelson.dev`, or nil if the policy does not log that.
-  func record(by issuer: UserInfo?, from address: String = "", _ policy: AuditPolicy)
+  func record(by issuer: UserInfo?, from address: ByteString = "", _ policy: AuditPolicy)
     -> AuditRecord?
   {
     let path = "/keelson.dev/" + resource

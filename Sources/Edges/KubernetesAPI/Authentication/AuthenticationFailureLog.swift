@@ -1,4 +1,5 @@
 internal import Member
+internal import Primitives
 
 /// Logs why credentials were rejected, with a rate limit. It never logs the credentials themselves.
 final class AuthenticationFailureLog: Sendable {
@@ -8,7 +9,7 @@ final class AuthenticationFailureLog: Sendable {
   init(_ log: @escaping @Sendable (MemberNotice) -> Void) { self.log = log }
 
   /// Logs that the client at `address` presented an invalid `credential`, such as `a bearer token`.
-  func note(_ credential: String, _ reason: String, from address: String) {
+  func note(_ credential: ByteString, _ reason: ByteString, from address: ByteString) {
     guard let suppressed = allowance.take() else { return }
     var details = [
       MemberNotice.Detail("reason", reason), MemberNotice.Detail("client", address),

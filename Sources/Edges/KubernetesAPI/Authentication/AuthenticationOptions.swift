@@ -1,7 +1,7 @@
 internal import APIMachinery
 public import Authorization
 public import Identity
-internal import Primitives
+public import Primitives
 internal import Synchronization
 
 public struct AuthenticationOptions: Sendable {
@@ -24,7 +24,7 @@ public struct AuthenticationOptions: Sendable {
   public var openID: [OpenIDConfiguration] = []
   package var tokenWebhook: ReviewWebhookOptions?
   /// The only paths on which anonymous requests are accepted; empty for all.
-  package var anonymousPaths: [String] = []
+  package var anonymousPaths: [ByteString] = []
   /// Whether bootstrap tokens, with which nodes join, are accepted.
   public var acceptsBootstrapTokens = false
   private let administrator: UserInfo
@@ -34,7 +34,8 @@ public struct AuthenticationOptions: Sendable {
   /// - Parameter administrator: the user name that `token` authenticates, which bypasses authorization.
   /// - Parameter token: the administrator's bearer token, if any.
   /// - Parameter others: the static tokens of other users.
-  public init(administrator: String, token: String?, others: StaticTokens = StaticTokens()) {
+  public init(administrator: ByteString, token: ByteString?, others: StaticTokens = StaticTokens())
+  {
     self.administrator = .administrator(administrator)
     administratorToken = SharedToken(token)
     tokens = others
@@ -42,13 +43,14 @@ public struct AuthenticationOptions: Sendable {
 
   /// Replaces the administrator's token in all copies of this value. The old token stops working.
   /// - Parameter notBefore: the time of the revocation that created the token, or zero. A later revocation ends it.
-  public func replaceAdministratorToken(_ token: String, notBefore: Int64 = 0) {
+  public func replaceAdministratorToken(_ token: ByteString, notBefore: Int64 = 0) {
     administratorToken.state.withLock { $0 = (Bytes(token.utf8), notBefore) }
   }
 
   /// Returns the user of a static token, or nil if the token is unknown. The timing does not reveal where tokens
   /// differ.
-  func requester(withToken text: String, unless revoked: RevokedCredentials? = nil) -> UserInfo? {
+  func requester(withToken text: ByteString, unless revoked: RevokedCredentials? = nil) -> UserInfo?
+  {
     if let notBefore = administratorToken.notBefore(ifSameAs: text) {
       return revoked?.administratorNotBefore ?? 0 > notBefore ? nil : administrator
     }
@@ -61,11 +63,10 @@ public struct AuthenticationOptions: Sendable {
 private final class SharedToken: Sendable {
   let state: Mutex<(bytes: Bytes, notBefore: Int64)?>
 
-  init(_ token: String?) { state = Mutex(token.map { (Bytes($0.utf8), 0) }) }
+  init(_ token: ByteString?) { state = Mutex(token.map { (Bytes($0.utf8), 0) }) }
 
   /// Compares in constant time, which reveals at most the token's length.
-  func notBefore(ifSameAs text: String) -> Int64? {
-    var text = text
+  func notBefore(ifSameAs text: ByteString) -> Int64? {
     return state.withLock { state in
       guard let (token, notBefore) = state else { return nil }
       return text.withUTF8 { given in

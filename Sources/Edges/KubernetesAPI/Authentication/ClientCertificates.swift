@@ -25,7 +25,7 @@ final class ClientCertificates: Sendable {
   ///
   /// It uses the cached revocations, so call `isUpToDate` or `refresh` first.
   /// - Parameter seconds: the current time, since 1970.
-  func errorMessage(about client: ConnectionIdentity, at seconds: Int64) -> String? {
+  func errorMessage(about client: ConnectionIdentity, at seconds: Int64) -> ByteString? {
     guard let user = client.user?.name else { return nil }
     if let lifetime = client.lifetime, lifetime.end < seconds {
       return "the certificate of \(user) has ended: renew it"

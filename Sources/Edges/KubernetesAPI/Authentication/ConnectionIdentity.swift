@@ -51,17 +51,17 @@ final class ConnectionIdentity: Sendable {
 /// The header values that nearly every request needs.
 final class ParsedHeaders: Sendable {
   let headers: Headers
-  let token: String?
+  let token: ByteString?
   /// The `Audit-ID` that the client chose, or empty.
-  let identifier: String
-  let accept: String
-  let userAgent: String
+  let identifier: ByteString
+  let accept: ByteString
+  let userAgent: ByteString
   let isImpersonating: Bool
   /// The response format for a built-in object if there is no query. Nil if no format is acceptable.
   let objectFormat: ResponseFormat?
 
   init(_ headers: Headers) {
-    func text(_ name: String) -> String { headers.first(named: name) ?? "" }
+    func text(_ name: ByteString) -> ByteString { headers.first(named: name) ?? "" }
     self.headers = headers
     token = Self.token(text("authorization")) ?? WebSocket(headers)?.token
     identifier = text(RequestIdentifier.header)
@@ -72,8 +72,8 @@ final class ParsedHeaders: Sendable {
       accept: accept, QueryParameters(""), userAgent: userAgent, for: .object)
   }
 
-  private static func token(_ field: String) -> String? {
+  private static func token(_ field: ByteString) -> ByteString? {
     let parts = field.split(separator: " ", maxSplits: 1)
-    return parts.count == 2 && parts[0].lowercased() == "bearer" ? String(parts[1]) : nil
+    return parts.count == 2 && parts[0].lowercased() == "bearer" ? ByteString(parts[1]) : nil
   }
 }

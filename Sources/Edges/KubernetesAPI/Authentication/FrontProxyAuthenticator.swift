@@ -4,7 +4,7 @@ package import Certificates
 internal import Documents
 internal import Glibc
 internal import HTTPTransport
-internal import Primitives
+package import Primitives
 internal import Synchronization
 
 /// Authenticates the users that a front proxy names in request headers.
@@ -26,8 +26,9 @@ package final class FrontProxyAuthenticator: Sendable {
   private let rules: PeerCertificateRules
   private let state: Mutex<State>
 
-  package init(_ proxy: FrontProxy, caFile: String) throws(CertificateError) {
-    let rules = PeerCertificateRules(authorityFile: caFile, commonNames: proxy.allowedNames)
+  package init(_ proxy: FrontProxy, caFile: ByteString) throws(CertificateError) {
+    let rules = PeerCertificateRules(
+      authorityFile: String(caFile), commonNames: proxy.allowedNames.map(String.init))
     let verifier = try PeerCertificateVerifier(rules)
     (self.proxy, self.rules) = (proxy, rules)
     state = Mutex(State(verifier: verifier))
@@ -35,7 +36,7 @@ package final class FrontProxyAuthenticator: Sendable {
 
   /// Returns nil unless the request comes from a front proxy, and names a user.
   func user(of request: HTTPRequest) -> UserInfo? {
-    func values(_ names: [String]) -> [String] {
+    func values(_ names: [ByteString]) -> [ByteString] {
       names.flatMap { request.headers.all(named: $0.lowercased()) }.filter { !$0.isEmpty }
     }
     let chain = request.peer.refusedCertificate.map { [$0] } ?? request.peer.certificates
@@ -43,11 +44,11 @@ package final class FrontProxyAuthenticator: Sendable {
       return nil
     }
 
-    var extra: [String: [String]] = [:]
+    var extra: [ByteString: [ByteString]] = [:]
     for prefix in proxy.extraPrefixes.map({ $0.lowercased() }) {
       for (header, value) in request.headers.fields where header.hasPrefix(prefix) {
         let key = header.dropFirst(prefix.count)
-        extra[(try? PercentEncoding.decoded(key)) ?? String(key), default: []].append(value)
+        extra[(try? PercentEncoding.decoded(key)) ?? ByteString(key), default: []].append(value)
       }
     }
     var user = UserInfo(

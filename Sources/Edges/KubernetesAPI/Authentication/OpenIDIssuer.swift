@@ -6,23 +6,23 @@ public import HTTPTransport
 internal import Identity
 internal import LinuxEnvironment
 internal import Member
-internal import Primitives
+public import Primitives
 internal import Synchronization
 
 public struct OpenIDConfiguration: Sendable {
   /// Maps a token's claims to a user.
   public var rules: OpenIDRules
   /// The accepted signing algorithms, by their JWS names.
-  public var allowedMethods: [String]
+  public var allowedMethods: [ByteString]
   /// The CAs that verify the issuer's TLS certificate.
   public var trust: ServerTrust
   /// Replaces the URL of the discovery document below the issuer.
-  package var discoveryURL: String?
+  package var discoveryURL: ByteString?
 
   public static let methods =
     ["RS", "PS", "ES"].flatMap { family in [256, 384, 512].map { "\(family)\($0)" } }
 
-  public init(_ rules: OpenIDRules, methods: [String], trust: ServerTrust) {
+  public init(_ rules: OpenIDRules, methods: [ByteString], trust: ServerTrust) {
     self.rules = rules
     allowedMethods = methods
     self.trust = trust
@@ -45,7 +45,7 @@ final class OpenIDIssuer: Sendable {
     /// The start time of the last key fetch.
     var attempt: MonotonicTime?
     /// The error of the last fetch, if it failed.
-    var failure: String?
+    var failure: ByteString?
     var isFetching = false
     /// The completions that wait for the current fetch.
     var waiting: [@Sendable () -> Void] = []
@@ -81,17 +81,17 @@ final class OpenIDIssuer: Sendable {
   }
 
   /// The `iss` claim of this issuer's tokens.
-  var name: String { configuration.rules.issuer }
+  var name: ByteString { configuration.rules.issuer }
 
   // MARK: Tokens
 
   /// Returns whether the token's signature is cached as valid.
-  func hasVerified(_ token: String) -> Bool { verified.finding(for: token) != nil }
+  func hasVerified(_ token: ByteString) -> Bool { verified.finding(for: token) != nil }
 
   /// Authenticates a token of this issuer. Returns nil if fetching the keys might change the result.
   /// - Parameter isFinalAttempt: whether a fetch was already attempted for this token.
   func review(
-    _ text: String, for audiences: [String], _ rules: TokenRules, isFinalAttempt: Bool
+    _ text: ByteString, for audiences: [ByteString], _ rules: TokenRules, isFinalAttempt: Bool
   ) -> TokenResult? {
     let now = clock.wallTime().seconds
     if areKeysStale { fetch() }
@@ -163,7 +163,7 @@ final class OpenIDIssuer: Sendable {
 
   private func fetchKeys() {
     let issuer = configuration.rules.issuer
-    let base = issuer.hasSuffix("/") ? String(issuer.dropLast()) : issuer
+    let base = issuer.hasSuffix("/") ? ByteString(issuer.dropLast()) : issuer
     get(configuration.discoveryURL ?? base + IssuerDocument.configuration.rawValue) { document in
       guard document["issuer"]?.string == issuer else {
         return self.end(nil, "its configuration names another issuer")
@@ -173,7 +173,7 @@ final class OpenIDIssuer: Sendable {
       }
       self.get(keysURL) { document in
         let keys = (document["keys"]?.elements ?? []).prefix(Self.keysMax).compactMap { key in
-          var members: [String: String] = [:]
+          var members: [ByteString: ByteString] = [:]
           for member in key.object?.members ?? [] { members[member.name] = member.value.string }
           return TokenKey(webKey: members, for: self.methods)
         }
@@ -183,13 +183,13 @@ final class OpenIDIssuer: Sendable {
   }
 
   /// Downloads a JSON document. A failure ends the fetch without calling `body`.
-  private func get(_ url: String, _ body: @escaping @Sendable (Value) -> Void) {
+  private func get(_ url: ByteString, _ body: @escaping @Sendable (Value) -> Void) {
     let address = HTTPSAddress(url)
-    var request = HTTP1Request("GET", address.path)
-    request.host = address.authority
+    var request = HTTP1Request("GET", String(address.path))
+    request.host = String(address.authority)
     request.headers = [("accept", "application/json")]
     request.send(
-      to: .tcp(host: address.host, port: address.port), trusting: configuration.trust,
+      to: .tcp(host: String(address.host), port: address.port), trusting: configuration.trust,
       seconds: Self.fetchSeconds, limit: KubernetesLimits.issuerDocumentBytes
     ) { result in
       switch result {
@@ -206,7 +206,7 @@ final class OpenIDIssuer: Sendable {
   }
 
   /// Completes a fetch. If it yielded no keys, the old ones stay in use.
-  private func end(_ keys: [TokenKey]?, _ problem: String?) {
+  private func end(_ keys: [TokenKey]?, _ problem: ByteString?) {
     let now = clock.now()
     let waiting = state.withLock { state in
       state.isFetching = false

@@ -1,6 +1,7 @@
 internal import Authorization
 internal import Documents
 internal import Member
+internal import Primitives
 internal import Synchronization
 
 /// The trusted OIDC issuers, which a reload of `--authentication-config` replaces.
@@ -20,11 +21,11 @@ final class OpenIDIssuers: Sendable {
     issuers.withLock { $0 = new }
   }
 
-  func named(_ name: String) -> OpenIDIssuer? {
-    issuers.withLock { $0 }.first { isSame($0.name, name) }
+  func named(_ name: ByteString) -> OpenIDIssuer? {
+    issuers.withLock { $0 }.first { $0.name == name }
   }
 
-  func havingVerified(_ token: String) -> OpenIDIssuer? {
+  func havingVerified(_ token: ByteString) -> OpenIDIssuer? {
     issuers.withLock { $0 }.first { $0.hasVerified(token) }
   }
 }

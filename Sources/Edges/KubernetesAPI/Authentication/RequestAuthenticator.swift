@@ -25,7 +25,7 @@ final class RequestAuthenticator: Sendable {
   private let metrics: AuthenticationMetrics
   private let failureLog: AuthenticationFailureLog
   /// The audiences that a token must match to authenticate a request.
-  private let audiences: [String]
+  private let audiences: [ByteString]
 
   /// Creates an authenticator that reports authentication failures to `log`.
   init(
@@ -73,18 +73,19 @@ final class RequestAuthenticator: Sendable {
     var errorMessage = request.peer.refusal
     if let user = configuration.frontProxy?.user(of: request) ?? client.user {
       guard certificates.isUpToDate else { return nil }
-      errorMessage = certificates.errorMessage(about: client, at: seconds ?? Int64(time(nil)))
+      errorMessage = certificates.errorMessage(about: client, at: seconds ?? Int64(time(nil))).map(
+        String.init)
       if errorMessage == nil {
         metrics.note(isSuccess: true)
         return user
       }
     }
     guard let token = fields.token else {
-      if let errorMessage { throw unauthorized(of: request, certificate: errorMessage) }
+      if let errorMessage { throw unauthorized(of: request, certificate: ByteString(errorMessage)) }
       // Not logged, because probes and scanners send such requests all the time.
       let paths = configuration.anonymousPaths
       if configuration.anonymous == .rejected
-        || !paths.isEmpty && !containsExact(paths, request.path)
+        || !paths.isEmpty && !paths.contains(request.path)
       {
         throw APIError(401, "Unauthorized", "Unauthorized")
       }
@@ -140,20 +141,20 @@ final class RequestAuthenticator: Sendable {
   }
 
   /// Logs the reason for an authentication failure, and returns a 401 that does not reveal it.
-  private func unauthorized(of request: HTTPRequest, _ credential: String, _ reason: String)
+  private func unauthorized(of request: HTTPRequest, _ credential: ByteString, _ reason: ByteString)
     -> APIError
   {
     metrics.note(isSuccess: false)
-    failureLog.note(credential, reason, from: request.peer.remoteAddress)
+    failureLog.note(credential, reason, from: ByteString(request.peer.remoteAddress))
     return APIError(401, "Unauthorized", "Unauthorized")
   }
 
   /// Returns a 401 with the reason. The client has proved that it holds the certificate's key, so it may learn why.
-  private func unauthorized(of request: HTTPRequest, certificate reason: String) -> APIError {
+  private func unauthorized(of request: HTTPRequest, certificate reason: ByteString) -> APIError {
     var error = unauthorized(of: request, "a client certificate", reason)
     // Omit the text after the colon, which is advice for the server's operator.
     let end = reason.firstRange(of: ": ")?.lowerBound ?? reason.endIndex
-    error.message = String(reason[..<end])
+    error.message = ByteString(reason[..<end])
     return error
   }
 
@@ -170,7 +171,7 @@ final class RequestAuthenticator: Sendable {
       (user.name, user.uid, user.groups) == (sender.name, sender.uid, sender.groups)
     }
     let client = ConnectionIdentity.at(request.peer)
-    var errorMessage: String?
+    var errorMessage: ByteString?
     if let user = configuration.frontProxy?.user(of: request) ?? client.user, isSender(user) {
       if isFinalAttempt {
         try certificates.refresh()
@@ -180,7 +181,7 @@ final class RequestAuthenticator: Sendable {
       errorMessage = certificates.errorMessage(about: client, at: Int64(time(nil)))
       if errorMessage == nil { return true }
     }
-    var reason: String?
+    var reason: ByteString?
     if let token = client.fields(of: request.headers).token {
       switch review(token, for: audiences, isFinalAttempt: isFinalAttempt) {
       case .user(let user, _)? where isSender(user): return true
@@ -201,7 +202,7 @@ final class RequestAuthenticator: Sendable {
   /// Authenticates a token for `audiences`, and waits for the store or the OIDC issuer if necessary.
   /// - Parameter completion: called once, on any thread. A failure means that the token could not be checked.
   func reviewToken(
-    _ token: String, for audiences: [String],
+    _ token: ByteString, for audiences: [ByteString],
     completion: @escaping @Sendable (Result<TokenResult, APIError>) -> Void
   ) {
     if let result = review(token, for: audiences, isFinalAttempt: false) {
@@ -213,7 +214,7 @@ final class RequestAuthenticator: Sendable {
 
   /// Authenticates a token after a fetch of the OIDC keys or after a read barrier.
   private func reviewAfterSync(
-    _ token: String, for audiences: [String],
+    _ token: ByteString, for audiences: [ByteString],
     completion: @escaping @Sendable (Result<TokenResult, APIError>) -> Void
   ) {
     let last: @Sendable () -> Void = {
@@ -240,7 +241,7 @@ final class RequestAuthenticator: Sendable {
 
   /// Authenticates a token. Returns nil if the result must wait, which never happens with `isFinalAttempt`.
   private func review(
-    _ token: String, for audiences: [String], isFinalAttempt: Bool
+    _ token: ByteString, for audiences: [ByteString], isFinalAttempt: Bool
   ) -> TokenResult? {
     let result = reviewLocally(token, for: audiences, isFinalAttempt: isFinalAttempt)
     guard case .unauthenticated? = result, let webhook else { return result }
@@ -248,7 +249,7 @@ final class RequestAuthenticator: Sendable {
       ? webhook.latest(token, for: audiences) ?? result : webhook.cached(token, for: audiences)
   }
 
-  private func reviewLocally(_ token: String, for audiences: [String], isFinalAttempt: Bool)
+  private func reviewLocally(_ token: ByteString, for audiences: [ByteString], isFinalAttempt: Bool)
     -> TokenResult?
   {
     if let requester = configuration.requester(withToken: token, unless: revoked) {
@@ -267,7 +268,7 @@ final class RequestAuthenticator: Sendable {
 
   /// Authenticates a bootstrap token. Its Secret is not cached, because such requests are rare.
   private func review(
-    _ token: BootstrapToken, for audiences: [String], isFinalAttempt: Bool
+    _ token: BootstrapToken, for audiences: [ByteString], isFinalAttempt: Bool
   ) -> TokenResult? {
     let key = token.key
     let found = member.store.get(key, in: 0..<key.count).record
@@ -288,7 +289,7 @@ final class RequestAuthenticator: Sendable {
   }
 
   /// Returns the issuer that a JWT claims, without verifying it. Nil if the issuer is not trusted.
-  private func issuer(of token: String) -> Issuer? {
+  private func issuer(of token: ByteString) -> Issuer? {
     // A token in a verification cache needs no parsing.
     if accounts.hasVerified(token) { return .accounts }
     if let issuer = openID.havingVerified(token) { return .openID(issuer) }

@@ -4,7 +4,7 @@ internal import Dispatch
 internal import Documents
 package import HTTPTransport
 internal import Member
-internal import Primitives
+package import Primitives
 internal import Synchronization
 
 /// How to reach a token or authorization webhook, and how long its responses are cached.
@@ -57,7 +57,7 @@ final class ReviewWebhook: Sendable {
     idleSeconds: Double(KubernetesLimits.idleWebhookSeconds))
 
   init(
-    _ options: ReviewWebhookOptions, kind: String, group: String,
+    _ options: ReviewWebhookOptions, kind: ByteString, group: ByteString,
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
     (self.options, self.log) = (options, log)
@@ -101,7 +101,7 @@ final class ReviewWebhook: Sendable {
       seconds: max(1, (deadline - .now) / .seconds(1)),
       limit: KubernetesLimits.webhookReviewBytes, over: connections
     ) { [self] result in
-      let problem: String
+      let problem: ByteString
       let isTransient: Bool
       switch result {
       case .success(let response) where (200..<300).contains(response.status):
@@ -114,7 +114,8 @@ final class ReviewWebhook: Sendable {
         isTransient =
           [429, 500, 504].contains(response.status)
           || response.headers.first(named: "retry-after") != nil
-      case .failure(let error): (problem, isTransient) = (error.message, error.code == .closed)
+      case .failure(let error):
+        (problem, isTransient) = (ByteString(error.message), error.code == .closed)
       }
 
       if isTransient, let pause = retries.first, .now + .seconds(pause) < deadline {
@@ -123,7 +124,9 @@ final class ReviewWebhook: Sendable {
         }
       }
       let title = "the \(envelope.string("kind")) webhook failed"
-      if logLimit.take() != nil { log(MemberNotice(.warning, title, [.init("error", problem)])) }
+      if logLimit.take() != nil {
+        log(MemberNotice(.warning, String(title), [.init("error", problem)]))
+      }
       finish(key, .failure(.internalError("\(title): \(problem)")))
     }
   }

@@ -13,7 +13,7 @@ internal import Serialization
 final class ServiceAccountTokens: Sendable {
   private struct Verified: Sendable {
     let claims: ServiceAccountClaims
-    let keyID: String?
+    let keyID: ByteString?
     /// The store keys of the objects that the token is bound to.
     let requiredKeys: [Bytes]
     let requester: UserInfo
@@ -41,12 +41,13 @@ final class ServiceAccountTokens: Sendable {
   }
 
   /// Returns whether the token's signature is cached as valid.
-  func hasVerified(_ token: String) -> Bool { verified.finding(for: token) != nil }
+  func hasVerified(_ token: ByteString) -> Bool { verified.finding(for: token) != nil }
 
   /// Authenticates a token for `audiences`. Returns nil if the result must wait.
   /// - Parameter isFinalAttempt: whether a read barrier has passed and this thread may block on disk I/O. Otherwise a
   ///   rejection that depends on the store is not final.
-  func review(_ text: String, for audiences: [String], isFinalAttempt: Bool) -> TokenResult? {
+  func review(_ text: ByteString, for audiences: [ByteString], isFinalAttempt: Bool) -> TokenResult?
+  {
     do throws(APIError) {
       guard let keys = isFinalAttempt ? try keyring.refresh() : keyring.current else { return nil }
       if var cached = verified.finding(for: text), keys.contains(where: { $0.id == cached.keyID }) {
@@ -66,7 +67,7 @@ final class ServiceAccountTokens: Sendable {
       guard let claims = ServiceAccountClaims(token.claims), rules.accepts(issuer: claims.issuer)
       else { return .unauthenticated("service account token claims could not be validated") }
       var new = Verified(
-        claims: claims, keyID: key.id, requiredKeys: claims.requiredKeys,
+        claims: claims, keyID: key.id.map(ByteString.init), requiredKeys: claims.requiredKeys,
         requester: claims.requester)
       return try review(text, &new, for: audiences, isFinalAttempt: isFinalAttempt)
     } catch {
@@ -75,11 +76,11 @@ final class ServiceAccountTokens: Sendable {
   }
 
   private func review(
-    _ text: String, _ cached: inout Verified, for audiences: [String], isFinalAttempt: Bool
+    _ text: ByteString, _ cached: inout Verified, for audiences: [ByteString], isFinalAttempt: Bool
   ) throws(APIError) -> TokenResult? {
     let claims = cached.claims
     let shared = (claims.isStored ? rules.audiences : claims.audiences)
-      .filter { containsExact(audiences, $0) }
+      .filter { audiences.contains($0) }
     guard !shared.isEmpty else {
       return .unauthenticated(
         "token audiences \(Self.list(claims.audiences)) is invalid for the target audiences "
@@ -108,7 +109,7 @@ final class ServiceAccountTokens: Sendable {
     return .user(cached.requester, audiences: shared)
   }
 
-  private static func list(_ audiences: [String]) -> String {
+  private static func list(_ audiences: [ByteString]) -> ByteString {
     "[" + audiences.map { "\"\($0)\"" }.joined(separator: " ") + "]"
   }
 }

@@ -42,7 +42,7 @@ final class TokenKeyring: Sendable {
   func refresh() throws(APIError) -> [TokenKey] { try cache.refresh() }
 
   /// Signs `claims` as a JWT. If there is no key yet, generates one and returns nil. May block on disk I/O.
-  func sign(_ claims: Bytes) -> String? {
+  func sign(_ claims: Bytes) -> ByteString? {
     guard let keys = try? refresh() else { return nil }
     if !keys.canSign { prepare { _ in } }
     return keys.first.flatMap { try? $0.sign(claims) }

@@ -2,35 +2,36 @@ internal import APIMachinery
 internal import Authorization
 internal import Documents
 internal import Member
+internal import Primitives
 
 /// Authenticates the bearer tokens that no other authenticator accepts.
 struct TokenWebhook: Sendable {
   private let webhook: ReviewWebhook
-  private let apiAudiences: [String]
+  private let apiAudiences: [ByteString]
 
   init(
-    _ options: ReviewWebhookOptions, apiAudiences: [String],
+    _ options: ReviewWebhookOptions, apiAudiences: [ByteString],
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
     webhook = ReviewWebhook(options, kind: "TokenReview", group: "authentication.k8s.io", log: log)
     self.apiAudiences = apiAudiences
   }
 
-  func cached(_ token: String, for audiences: [String]) -> TokenResult? {
+  func cached(_ token: ByteString, for audiences: [ByteString]) -> TokenResult? {
     webhook.cached(spec(token, audiences)).flatMap {
       $0.isFresh ? result($0.status, audiences) : nil
     }
   }
 
   /// Returns the last result, however old, and renews it for the next check of a running watch.
-  func latest(_ token: String, for audiences: [String]) -> TokenResult? {
+  func latest(_ token: ByteString, for audiences: [ByteString]) -> TokenResult? {
     guard let (status, isFresh) = webhook.cached(spec(token, audiences)) else { return nil }
     if !isFresh { webhook.review(spec(token, audiences)) { _ in } }
     return result(status, audiences)
   }
 
   func review(
-    _ token: String, for audiences: [String],
+    _ token: ByteString, for audiences: [ByteString],
     completion: @escaping @Sendable (Result<TokenResult, APIError>) -> Void
   ) {
     if let cached = cached(token, for: audiences) { return completion(.success(cached)) }
@@ -43,11 +44,11 @@ struct TokenWebhook: Sendable {
     }
   }
 
-  private func spec(_ token: String, _ audiences: [String]) -> Value {
+  private func spec(_ token: ByteString, _ audiences: [ByteString]) -> Value {
     .object(["audiences": .array(audiences.map(Value.string)), "token": .string(token)])
   }
 
-  private func result(_ status: Value, _ audiences: [String]) -> TokenResult {
+  private func result(_ status: Value, _ audiences: [ByteString]) -> TokenResult {
     guard status["authenticated"] == true, let found = status["user"],
       !found.string("username").isEmpty
     else {
@@ -55,7 +56,7 @@ struct TokenWebhook: Sendable {
     }
     // A webhook that knows nothing of audiences vouches only for those of this API.
     let named = status.list("audiences").compactMap(\.string)
-    let shared = audiences.filter { containsExact(named.isEmpty ? apiAudiences : named, $0) }
+    let shared = audiences.filter { (named.isEmpty ? apiAudiences : named).contains($0) }
     if shared.isEmpty { return .unauthenticated("the token webhook names other audiences") }
 
     var user = UserInfo(

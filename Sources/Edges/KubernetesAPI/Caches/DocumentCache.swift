@@ -23,7 +23,7 @@ final class DocumentCache: Sendable {
 
   private struct Key: Hashable {
     var document: APIDocument
-    var form: String
+    var form: ByteString
     var extensions: [ExtensionVersion]
   }
 
@@ -58,12 +58,12 @@ final class DocumentCache: Sendable {
   private static let bytesMax = 32 * 1024 * 1024
   private static let overheadBytes = 512
 
-  private let serverAddress: String
+  private let serverAddress: ByteString
   private let run: Threads
   private let fragments = OpenAPIFragmentCache()
   private let state = Mutex(State())
 
-  init(serverAddress: String, _ run: @escaping Threads) {
+  init(serverAddress: ByteString, _ run: @escaping Threads) {
     self.serverAddress = serverAddress
     self.run = run
   }
@@ -74,7 +74,7 @@ final class DocumentCache: Sendable {
   /// Passes a document to `completion`: immediately if it is cached, and otherwise after its build. Call it on a reader
   /// thread, because comparing resource tables can be slow.
   func get(
-    _ document: APIDocument, accept: String, _ kinds: ResourceTable,
+    _ document: APIDocument, accept: ByteString, _ kinds: ResourceTable,
     extensions: [ExtensionVersion] = [],
     _ completion: @escaping Completion
   ) {

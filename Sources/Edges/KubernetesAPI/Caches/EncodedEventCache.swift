@@ -10,7 +10,7 @@ final class EncodedEventCache: Sendable {
   /// A watch event, encoded in one API version and format.
   private struct Event {
     var kind: ChangeKind
-    var apiVersion: String
+    var apiVersion: ByteString
     /// Identifies the CRD with which a custom resource was pruned, defaulted and converted.
     var specDigest: Bytes
     var form: ResponseFormat

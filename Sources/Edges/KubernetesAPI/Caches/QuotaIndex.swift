@@ -23,7 +23,7 @@ final class QuotaIndex: Sendable {
 
   /// Returns the namespace whose quotas apply to a write, or nil if none apply. Cheap enough for an event loop.
   /// - Parameter exists: whether the object exists. With nil, it is looked up.
-  func namespace(limiting write: @autoclosure () -> WriteRequest, exists: Bool?) -> String? {
+  func namespace(limiting write: @autoclosure () -> WriteRequest, exists: Bool?) -> ByteString? {
     // Read the change counter first, so that a concurrently created quota invalidates the cached result.
     let count = changes.count
     if emptyCount.load(ordering: .relaxed) == count { return nil }

@@ -66,7 +66,7 @@ final class ResourceTableCache: Sendable {
   }
 
   /// Returns a resource table that can resolve `path`, or nil if CRDs must be read first. Does not block.
-  func version(for path: String) -> Version? {
+  func version(for path: ByteString) -> Version? {
     Self.isBuiltInGroup(path) ? cache.last : cache.current
   }
 
@@ -150,15 +150,15 @@ final class ResourceTableCache: Sendable {
   }
 
   /// Returns whether a path is in a built-in API group, which CRDs cannot change.
-  static func isBuiltInGroup(_ path: String) -> Bool {
+  static func isBuiltInGroup(_ path: ByteString) -> Bool {
     if path.begins(with: "/api/v1/") { return true }
     var rest = path.utf8[...]
     /// Returns the next path segment, or an empty string.
-    func next() -> String {
+    func next() -> ByteString {
       rest = rest.drop { $0 == UInt8(ascii: "/") }
       let part = rest.prefix { $0 != UInt8(ascii: "/") }
       rest = rest[part.endIndex...]
-      return String(Substring(part))
+      return ByteString(ByteSubstring(part))
     }
     switch next() {
     case "api": return !next().isEmpty
@@ -168,12 +168,12 @@ final class ResourceTableCache: Sendable {
   }
 }
 
-extension String {
+extension ByteString {
   /// Compares a prefix bytewise. `hasPrefix` compares characters, which is several times slower.
   func begins(with start: StaticString) -> Bool {
     let count = start.utf8CodeUnitCount
     guard utf8.count >= count else { return false }
-    var text = self
+    let text = self
     return text.withUTF8 { text in
       unsafe text.baseAddress.map { unsafe memcmp($0, start.utf8Start, count) == 0 } ?? false
     }

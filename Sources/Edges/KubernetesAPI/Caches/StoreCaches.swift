@@ -120,7 +120,7 @@ final class RecordCache<Value: Sendable>: Sendable {
     var new = Entry(value: absent)
     if let record = try store.readRecord(key) {
       guard let value = decode(record.value) else {
-        throw .internalError("the value of \(String(decoding: key, as: UTF8.self)) cannot be read")
+        throw .internalError("the value of \(ByteString(decoding: key)) cannot be read")
       }
       new = Entry(value: value, modRevision: record.modRevision)
     }

@@ -317,17 +317,17 @@ extension StoredRBACIndex: Authorizer {
     query { $0.allows(request, to: requester) }
   }
 
-  func reason(for request: AuthorizationAttributes, of requester: UserInfo) -> String {
+  func reason(for request: AuthorizationAttributes, of requester: UserInfo) -> ByteString {
     query { $0.reason(for: request, of: requester) }
   }
 
   func rules(
-    for requester: UserInfo, in namespace: String
-  ) -> (rules: [PolicyRule], resolutionError: String) {
+    for requester: UserInfo, in namespace: ByteString
+  ) -> (rules: [PolicyRule], resolutionError: ByteString) {
     query { $0.rules(for: requester, in: namespace) }
   }
 
-  func rules(ofRole name: String, in namespace: String) -> [PolicyRule]? {
+  func rules(ofRole name: ByteString, in namespace: ByteString) -> [PolicyRule]? {
     query { $0.rules(ofRole: name, in: namespace) }
   }
 }
@@ -336,7 +336,7 @@ extension StoredRBACIndex: Authorizer {
 typealias StoredNodeIndex = StoredIndex<NodeIndex>
 
 extension StoredNodeIndex: NodeGraph {
-  func isReferenced(_ key: Bytes, by node: String) -> Bool {
+  func isReferenced(_ key: Bytes, by node: ByteString) -> Bool {
     query { $0.isReferenced(key, by: node) }
   }
 }

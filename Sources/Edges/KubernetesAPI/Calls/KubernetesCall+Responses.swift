@@ -10,7 +10,7 @@ extension KubernetesCall {
   private static let longCompressedBytes = 4 * 1024 * 1024
 
   /// Returns the value of a request header, or an empty string.
-  func header(_ name: String) -> String { request.headers.first(named: name) ?? "" }
+  func header(_ name: ByteString) -> ByteString { request.headers.first(named: name) ?? "" }
 
   /// Negotiates the response format from the `Accept` header and the query.
   func negotiateFormat(
@@ -39,8 +39,8 @@ extension KubernetesCall {
 
   /// Sends a complete response, compressed if it is large. Callable from any thread.
   func respond(
-    _ status: Int, _ body: Bytes, contentType: String? = nil, headers: Headers = [],
-    warnings: [String] = []
+    _ status: Int, _ body: Bytes, contentType: ByteString? = nil, headers: Headers = [],
+    warnings: [ByteString] = []
   ) {
     var all = responseHeaders(contentType: contentType, warnings: warnings)
     all.append(headers)
@@ -79,7 +79,7 @@ extension KubernetesCall {
   ]
 
   /// Returns the headers that every response has, and the `Warning` headers.
-  func responseHeaders(contentType: String? = nil, warnings: [String] = []) -> Headers {
+  func responseHeaders(contentType: ByteString? = nil, warnings: [ByteString] = []) -> Headers {
     let type = contentType ?? form.contentType
     var headers = type == ObjectEncoding.json.mediaType ? Self.jsonHeaders : Self.headers(type)
     if deprecation == nil, warnings.isEmpty { return headers }
@@ -90,7 +90,7 @@ extension KubernetesCall {
     return headers
   }
 
-  private static func headers(_ contentType: String) -> Headers {
+  private static func headers(_ contentType: ByteString) -> Headers {
     [("content-type", contentType), ("cache-control", "no-cache, private")]
   }
 
@@ -128,11 +128,11 @@ extension KubernetesCall {
   }
 
   /// Returns a quoted-string (RFC 9110), with control characters replaced so that they cannot end the header line.
-  private static func quoted(_ text: String) -> String {
+  private static func quoted(_ text: ByteString) -> ByteString {
     var quoted = "\""
-    for scalar in text.unicodeScalars {
+    for scalar in text {
       if scalar == "\"" || scalar == "\\" { quoted += "\\" }
-      quoted.unicodeScalars.append(scalar.value < 32 || scalar.value == 127 ? " " : scalar)
+      quoted.append(scalar.value < 32 || scalar.value == 127 ? " " : scalar)
     }
     return quoted + "\""
   }

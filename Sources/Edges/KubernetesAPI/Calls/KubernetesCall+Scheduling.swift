@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import HTTPTransport
 internal import Member
+internal import Primitives
 
 /// Where a request's work runs. Whatever is too long for the event loop waits for a reader thread
 /// in its user's turn, and is dropped if the client has left by then.

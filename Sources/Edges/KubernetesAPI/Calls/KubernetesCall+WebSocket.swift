@@ -10,7 +10,7 @@ extension KubernetesCall {
   func negotiateWebSocket() throws(APIError) {
     guard let socket = WebSocket(request.headers) else { return }
     // The token must not be echoed.
-    let chosen = socket.protocols.first { !$0.hasPrefix(WebSocket.tokenPrefix) }
+    let chosen = socket.protocols.first { !$0.hasPrefix(ByteString(WebSocket.tokenPrefix)) }
     guard let headers = socket.responseHeaders(protocol: chosen) else {
       throw .badRequest(
         "a WebSocket handshake needs Sec-WebSocket-Key, and Sec-WebSocket-Version 13")
@@ -45,10 +45,10 @@ extension KubernetesCall {
 
 extension WebSocket {
   /// The bearer token that a browser sends as a subprotocol, because it cannot set headers. A malformed one is empty.
-  var token: String? {
-    protocols.first { $0.hasPrefix(Self.tokenPrefix) }.map {
+  var token: ByteString? {
+    protocols.first { $0.hasPrefix(ByteString(Self.tokenPrefix)) }.map {
       let bytes = Base64.urlDecoded(Bytes($0.utf8).dropFirst(Self.tokenPrefix.utf8.count))
-      return String(decoding: bytes ?? [], as: UTF8.self)
+      return ByteString(decoding: bytes ?? [])
     }
   }
 }

@@ -30,7 +30,7 @@ final class KubernetesCall: @unchecked Sendable {
   var rerun: (@Sendable (KubernetesCall) -> Void)?
   var rerunCount = 0
   /// The resource's deprecation warning, which error responses carry too.
-  var deprecation: String?
+  var deprecation: ByteString?
   let arrival: MonotonicTime
   var subject: RequestSubject?
   /// Whether the response has not started yet.
@@ -119,7 +119,7 @@ final class KubernetesCall: @unchecked Sendable {
     SlowRequestLog.Request(
       verb: RequestMetrics.verb(of: request, subject?.verb), resource: subject?.resource.name ?? "",
       target: request.path + (request.query.map { "?\($0)" } ?? ""), user: sender.name,
-      remoteAddress: request.peer.remoteAddress)
+      remoteAddress: ByteString(request.peer.remoteAddress))
   }
 
   /// Runs `body`, and responds with the error if it throws.
@@ -168,7 +168,7 @@ final class KubernetesCall: @unchecked Sendable {
 }
 
 extension RecordConverter {
-  init?(_ type: ResourceType, version: String, for call: KubernetesCall) {
+  init?(_ type: ResourceType, version: ByteString, for call: KubernetesCall) {
     guard let conversion = RecordConversion(type, version: version, in: call.kinds) else {
       return nil
     }

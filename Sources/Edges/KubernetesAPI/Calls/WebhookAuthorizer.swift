@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import Authorization
 internal import Dispatch
 internal import Documents
+internal import Primitives
 internal import Requests
 internal import Synchronization
 
@@ -115,21 +116,21 @@ final class WebhookAuthorizer: Authorizer {
       || status(of: request, by: user)["allowed"] == true
   }
 
-  func reason(for request: AuthorizationAttributes, of user: UserInfo) -> String {
+  func reason(for request: AuthorizationAttributes, of user: UserInfo) -> ByteString {
     status(of: request, by: user).string("reason")
   }
 
-  func rules(for user: UserInfo, in namespace: String) -> (
-    rules: [PolicyRule], resolutionError: String
+  func rules(for user: UserInfo, in namespace: ByteString) -> (
+    rules: [PolicyRule], resolutionError: ByteString
   ) {
     chain.roles.rules(for: user, in: namespace)
   }
 
-  func rules(ofRole name: String, in namespace: String) -> [PolicyRule]? {
+  func rules(ofRole name: ByteString, in namespace: ByteString) -> [PolicyRule]? {
     chain.roles.rules(ofRole: name, in: namespace)
   }
 
-  func incompletenessReason(for user: UserInfo) -> String? {
+  func incompletenessReason(for user: UserInfo) -> ByteString? {
     "webhook authorizer does not support user rule resolution"
   }
 
@@ -175,7 +176,9 @@ final class WebhookAuthorizer: Authorizer {
       })
   }
 
-  private static func selector(_ terms: [(key: String, relation: String, values: [String])])
+  private static func selector(
+    _ terms: [(key: ByteString, relation: ByteString, values: [ByteString])]
+  )
     -> Value?
   {
     let requirements = terms.map {

@@ -5,13 +5,13 @@ internal import Authorization
 internal import HTTPTransport
 internal import MVCC
 internal import Member
-internal import Primitives
+public import Primitives
 internal import Proxy
 internal import Serialization
 internal import Synchronization
 
 /// The authorization modes. `RBAC`, `AlwaysDeny` and `AlwaysAllow` are kube-apiserver's names.
-public enum AuthorizationMode: String, CaseIterable, Sendable {
+public enum AuthorizationMode: ByteString, CaseIterable, Sendable {
   /// RBAC, and the Node authorizer for kubelets.
   case rbac = "RBAC"
   /// Like `rbac`, and RBAC also governs the `/registry/` keys in the etcd API.
@@ -72,7 +72,7 @@ final class KubernetesContext: Sendable {
   let bufferedChunks = ByteBudget(limit: ChunkLimits.totalBufferedBytes)
   let objects = ObjectCache()
   let applies = ApplyQueue()
-  let serverAddress: String
+  let serverAddress: ByteString
   /// Whether the ResourceQuota controller is enabled and started on this member.
   let countsQuotas = Atomic<Bool>(false)
   /// Serializes the Service writes that may allocate a ClusterIP or NodePort.
@@ -94,7 +94,8 @@ final class KubernetesContext: Sendable {
   init(
     member: Member, _ encryption: StorageEncryption, clients: AuthenticationOptions,
     _ authorization: AuthorizationMode,
-    _ keyAuthorizer: RegistryKeyAuthorizer?, serverAddress: String, _ options: KubernetesOptions,
+    _ keyAuthorizer: RegistryKeyAuthorizer?, serverAddress: ByteString,
+    _ options: KubernetesOptions,
     metrics: RequestMetrics,
     _ auditLog: AuditLog?, _ slowRequests: SlowRequestLog, revisionWindow: Duration?,
     log: @escaping @Sendable (MemberNotice) -> Void

@@ -2,6 +2,7 @@ public import APIMachinery
 public import Admission
 public import Controllers
 package import Documents
+public import Primitives
 package import Proxy
 public import Registry
 
@@ -14,7 +15,7 @@ public struct KubernetesOptions: Sendable {
   /// This member's endpoint in the `kubernetes` Service; nil if other machines cannot reach it.
   public var endpoint: ServerRecord?
   /// Returns the text of `/metrics`.
-  public var exposition: @Sendable () -> String = { "" }
+  public var exposition: @Sendable () -> ByteString = { "" }
   /// Returns the response of `InspectionEndpoint.health`. It must not block.
   package var health: @Sendable () -> Value = { .emptyObject }
   package var authorizationWebhook: (options: ReviewWebhookOptions, order: [AuthorizerName])?

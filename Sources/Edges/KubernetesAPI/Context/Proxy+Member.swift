@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Member
+internal import Primitives
 internal import Proxy
 internal import ReplicaCore
 internal import Serialization
@@ -9,7 +10,7 @@ extension ReverseProxy {
     self.init(options) {
       member.members.flatMap { $0.clientURLs + $0.peerURLs }.compactMap {
         guard case .host(let host, let port)? = (try? MemberURL($0))?.place else { return nil }
-        return (host, port)
+        return (ByteString(host), port)
       }
     } audit: {
       auditLog?.recordCertificate($0) ?? true

@@ -1,8 +1,9 @@
 internal import Authorization
 internal import Member
+package import Primitives
 
 /// An entry of an `--authorization-mode` that has a webhook.
-package enum AuthorizerName: String, Sendable {
+package enum AuthorizerName: ByteString, Sendable {
   case node = "Node"
   case rbac = "RBAC"
   case webhook = "Webhook"

@@ -178,7 +178,7 @@ final class ControllerThread: Sendable {
     }
     let writes = ControllerWrites { [self] write, completion in execute(write, completion) }
     defer { writes.stop() }
-    var skipped: Set<String> = []
+    var skipped: Set<ByteString> = []
     var polledAt = RequestStamp.currentSeconds
     let startedAt = clock.now()
     var fetchedAt = startedAt
@@ -339,10 +339,10 @@ final class ControllerThread: Sendable {
 
 extension ClusterDescription {
   mutating func use(_ authorities: CABundle) {
-    rootCertificates = String(decoding: authorities.published, as: UTF8.self)
-    clientCAs = String(decoding: authorities.otherClientCAs + authorities.clientCAs, as: UTF8.self)
+    rootCertificates = ByteString(decoding: authorities.published)
+    clientCAs = ByteString(decoding: authorities.otherClientCAs + authorities.clientCAs)
     signer = authorities.clientSigner
-    proxyCertificates = String(decoding: FrontProxy.certificates(of: authorities), as: UTF8.self)
+    proxyCertificates = ByteString(decoding: FrontProxy.certificates(of: authorities))
   }
 }
 

@@ -1,4 +1,5 @@
 internal import Controllers
+internal import Primitives
 internal import Registry
 
 /// Executes the controllers' writes: in order for each controller, and concurrently across controllers.
@@ -14,7 +15,7 @@ final class ControllerWrites {
   }
 
   private let execute: (ControllerWrite, _ completion: @escaping () -> Void) -> Void
-  private var queues: [String: Queue] = [:]
+  private var queues: [ByteString: Queue] = [:]
 
   /// The maximum number of independent writes in flight for one controller.
   static let independentMax = 64
@@ -25,7 +26,7 @@ final class ControllerWrites {
   }
 
   /// The names of the controllers that have unfinished writes.
-  var controllers: Set<String> { Set(queues.keys) }
+  var controllers: Set<ByteString> { Set(queues.keys) }
 
   func add(_ writes: [ControllerWrite]) {
     for write in writes { queues[write.controller, default: Queue()].waiting.append(write) }
@@ -35,7 +36,7 @@ final class ControllerWrites {
   /// Drops the queued writes. Writes in flight continue.
   func stop() { for controller in queues.keys { queues[controller]?.waiting = [] } }
 
-  private func startNext(_ controller: String) {
+  private func startNext(_ controller: ByteString) {
     while let queue = queues[controller], queue.inFlight == 0, !queue.isStarting {
       if queue.waiting.isEmpty {
         queues[controller] = nil
@@ -53,7 +54,7 @@ final class ControllerWrites {
     }
   }
 
-  private func finish(_ controller: String) {
+  private func finish(_ controller: ByteString) {
     queues[controller]?.inFlight -= 1
     startNext(controller)
   }

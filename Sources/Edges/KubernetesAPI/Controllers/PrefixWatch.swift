@@ -24,7 +24,7 @@ final class PrefixWatch: Sendable {
       case .created(_, let revision): start = revision
       case .refused(let reason, _):
         stream.close()
-        throw StoreFailure(reason, isFinal: false)
+        throw StoreFailure(ByteString(reason), isFinal: false)
       }
     }
     startRevision = start
@@ -39,7 +39,7 @@ final class PrefixWatch: Sendable {
       case .none: return []
       case .progress: continue
       case .events(_, _, let events, _): return events
-      case .canceled(_, _, _, let reason): throw StoreFailure(reason, isFinal: false)
+      case .canceled(_, _, _, let reason): throw StoreFailure(ByteString(reason), isFinal: false)
       case .needsHistory:
         // The last history read yielded nothing. `onReady` reports further events.
         if isReading { return [] }

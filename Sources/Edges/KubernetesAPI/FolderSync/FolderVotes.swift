@@ -16,7 +16,7 @@ struct FolderVotes {
   private static let prefix = Bytes("/keelson/kubernetes/manifests/".utf8)
 
   private let store: MemberObjectStore
-  private var digests: [Bytes: String] = [:]
+  private var digests: [Bytes: ByteString] = [:]
   /// The keys of members that have left the cluster.
   private var obsolete: [Bytes] = []
 
@@ -37,12 +37,12 @@ struct FolderVotes {
 
   var areUnanimous: Bool { Set(digests.values).count <= 1 }
 
-  func hasMajority(_ digest: String) -> Bool {
+  func hasMajority(_ digest: ByteString) -> Bool {
     2 * digests.values.count { $0 == digest } > digests.count
   }
 
   /// Stores this member's digest, unless it is stored already. Nil removes it.
-  mutating func publish(_ digest: String?) async throws(StoreFailure) {
+  mutating func publish(_ digest: ByteString?) async throws(StoreFailure) {
     let key = Self.key(of: store.context.member.id)
     if digests[key] == digest { return }
     var transaction = RecordTransaction()

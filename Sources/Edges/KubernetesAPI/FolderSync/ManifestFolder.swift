@@ -2,17 +2,17 @@ internal import Certificates
 internal import Documents
 internal import ManifestFolders
 internal import Manifests
-internal import Primitives
+package import Primitives
 
 /// The folder of `--manifests-dir`. It is polled, because inotify misses the swap of a link above it.
 package struct ManifestFolder: Sendable {
   struct Contents {
     var files: [LoadedFile]
     /// Equal on members whose files have the same contents and order.
-    var digest: String
+    var digest: ByteString
   }
 
-  let path: String
+  let path: ByteString
   let prunes: Bool
   /// The time between applies of an unchanged folder, which undo drift.
   let interval: Duration
@@ -21,13 +21,16 @@ package struct ManifestFolder: Sendable {
   private var seen: Int?
   private var settled: Int?
 
-  package init(path: String, excluding patterns: [String], prunes: Bool, interval: Duration) {
+  package init(path: ByteString, excluding patterns: [ByteString], prunes: Bool, interval: Duration)
+  {
     (self.path, self.prunes, self.interval) = (path, prunes, interval)
-    (search.isRecursive, search.followsLinks, search.excluded) = (true, true, patterns)
+    (search.isRecursive, search.followsLinks, search.excluded) = (
+      true, true, patterns.map(String.init)
+    )
   }
 
   private var fingerprint: Int {
-    do { return try search.fingerprint(of: path) } catch { return error.message.hashValue }
+    do { return try search.fingerprint(of: String(path)) } catch { return error.message.hashValue }
   }
 
   /// Returns the folder's new state, once it has stayed the same since the last poll.
@@ -44,10 +47,12 @@ package struct ManifestFolder: Sendable {
 
   private func read() throws(SourceError) -> Contents {
     let found: [PathFile]
-    do { found = try search.files(in: path) } catch { throw SourceError(error.message) }
+    do { found = try search.files(in: String(path)) } catch {
+      throw SourceError(ByteString(error.message))
+    }
     let files = try LoadedFile.all(found)
     // Members that disagree on pruning must not take turns either.
     let digest = sha256(files.flatMap { sha256($0.bytes) } + [prunes ? 1 : 0])
-    return Contents(files: files, digest: Base64.encoded(digest))
+    return Contents(files: files, digest: ByteString(Base64.encoded(digest)))
   }
 }

@@ -5,7 +5,7 @@ internal import Documents
 internal import MVCC
 internal import Manifests
 package import Member
-internal import Primitives
+package import Primitives
 internal import Registry
 internal import Serialization
 
@@ -13,7 +13,7 @@ internal import Serialization
 package struct ManifestSync: Sendable {
   package struct Status: Equatable, Sendable {
     /// Why the folder is not applied.
-    package var error: String?
+    package var error: ByteString?
     /// Whether the members' folders differ.
     package var differs = false
   }
@@ -134,7 +134,7 @@ package struct ManifestSync: Sendable {
     emit("Normal", "ManifestsApplied", "Applied \(text).")
   }
 
-  private mutating func fail(_ error: String, publicly summary: String) {
+  private mutating func fail(_ error: ByteString, publicly summary: ByteString) {
     nextApply = .now + min(Self.retryInterval, folder?.interval ?? .zero)
     guard error != status.error || .now >= nextEvent else { return }
     status.error = error
@@ -144,7 +144,7 @@ package struct ManifestSync: Sendable {
 
   /// Creates an Event about the apply set, and returns whether that succeeded.
   @discardableResult
-  private func emit(_ type: Value, _ reason: Value, _ message: String) -> Bool {
+  private func emit(_ type: Value, _ reason: Value, _ message: ByteString) -> Bool {
     let time = Value.string(Timestamp.text(RequestStamp.currentSeconds))
     let subject: Value.Object = [
       "apiVersion": "v1", "kind": "ConfigMap", "name": .string(Self.setName),

@@ -10,7 +10,7 @@ enum HealthEndpoints {
   static func serve(_ call: KubernetesCall, isAuthorized: Bool) -> Bool {
     // The fast path for nearly all requests.
     if call.request.path.begins(with: "/api") { return false }
-    let parts = call.request.path.split(separator: "/", maxSplits: 1).map(String.init)
+    let parts = call.request.path.split(separator: "/", maxSplits: 1).map(ByteString.init)
     guard let page = parts.first, ["healthz", "livez", "readyz"].contains(page) else {
       return false
     }
@@ -40,7 +40,7 @@ enum HealthEndpoints {
       for name in checks where !excluded.contains(name) {
         call.context.healthChecks.note(name, of: page, isHealthy: !failed.contains(name))
       }
-      let lines = checks.map { name in
+      let lines: ByteString = checks.map { name in
         if excluded.contains(name) { return "[+]\(name) excluded: ok\n" }
         return failed.contains(name) ? "[-]\(name) failed: reason withheld\n" : "[+]\(name) ok\n"
       }.joined()

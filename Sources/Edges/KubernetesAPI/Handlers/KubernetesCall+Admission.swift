@@ -23,7 +23,7 @@ extension KubernetesCall {
   func admit(
     _ verb: WriteRequest.Verb, _ object: Value, _ path: ObjectPath, options: WriteOptions,
     prepare: WriteRequest.Preparation?,
-    then body: @escaping @Sendable (Value, [String]) throws(APIError) -> Void
+    then body: @escaping @Sendable (Value, [ByteString]) throws(APIError) -> Void
   ) throws(APIError) {
     let type = path.resource.admittedType
     var write = try WriteRequest(

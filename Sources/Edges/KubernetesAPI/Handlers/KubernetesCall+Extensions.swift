@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Encoding
 internal import HTTPTransport
+internal import Primitives
 internal import Proxy
 internal import Requests
 
@@ -24,9 +25,9 @@ extension KubernetesCall {
   }
 
   /// Returns false unless an extension serves a decoded path `/apis/GROUP/VERSION…`. May block.
-  func relayToExtension(_ path: String) throws(APIError) -> Bool {
+  func relayToExtension(_ path: ByteString) throws(APIError) -> Bool {
     let parts = path.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-      .dropFirst().map { String(decoding: $0, as: UTF8.self) }
+      .dropFirst().map { ByteString(decoding: $0) }
     // An extension that normalizes the path would serve something else than was authorized.
     let isNormal = !parts.dropLast().contains("") && !parts.contains(".") && !parts.contains("..")
     guard parts.count >= 3, parts[0] == "apis", isNormal,

@@ -28,7 +28,7 @@ extension KubernetesCall {
 
   /// - Parameter requested: the minimum revision of the store, if any.
   private func read(
-    _ key: Bytes, since requested: Revision?, _ name: String, _ type: ResourceType
+    _ key: Bytes, since requested: Revision?, _ name: ByteString, _ type: ResourceType
   ) throws(APIError) -> StageOutcome {
     let (record, revision) = context.member.store.get(key, in: 0..<key.count)
     try checkCRD()

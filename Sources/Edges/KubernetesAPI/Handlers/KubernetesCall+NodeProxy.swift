@@ -12,7 +12,7 @@ internal import Serialization
 
 /// The subresources that are proxied to a kubelet or a pod.
 extension KubernetesCall {
-  private static let nodeProxySubresources: Set<String> = [
+  private static let nodeProxySubresources: Set<ByteString> = [
     "attach", "exec", "log", "portforward", "proxy",
   ]
 
@@ -42,7 +42,7 @@ extension KubernetesCall {
   /// Returns the query as the object of a CONNECT, such as `PodExecOptions`.
   private func connectOptions(_ path: ObjectPath) -> Value {
     var options: Value.Object = ["apiVersion": "v1", "kind": .string(path.resource.kind.kind)]
-    func list(_ name: String) -> [String]? {
+    func list(_ name: ByteString) -> [ByteString]? {
       query[name].map { _ in query.all.filter { $0.name == name }.map(\.value) }
     }
     switch path.subresource {
@@ -63,7 +63,7 @@ extension KubernetesCall {
     return .object(options)
   }
 
-  private func route(_ path: ObjectPath, _ options: Value, warnings: [String]) {
+  private func route(_ path: ObjectPath, _ options: Value, warnings: [ByteString]) {
     onReaderThread {
       do throws(APIError) {
         guard let route = try self.findRoute(path, options) else { return self.send(204, []) }

@@ -6,7 +6,7 @@ internal import Requests
 
 extension KubernetesCall {
   /// Passes an authorized and admitted request to the proxy. Callable from any thread.
-  func relay(_ route: ProxyRoute, warnings: [String] = []) {
+  func relay(_ route: ProxyRoute, warnings: [ByteString] = []) {
     responder.execute { [self] in
       let client = RelayedCall(
         call: self, user: requester, isLongRunning: attributes.isLongRunning || request.isUpgrade,
@@ -37,7 +37,7 @@ private struct RelayedCall: ProxyClient {
   let call: KubernetesCall
   let user: UserInfo
   let isLongRunning: Bool
-  let warnings: [String]
+  let warnings: [ByteString]
 
   var request: HTTPRequest { call.request }
   var responder: HTTPResponder { call.responder }

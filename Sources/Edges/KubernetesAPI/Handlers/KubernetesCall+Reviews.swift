@@ -56,12 +56,12 @@ extension KubernetesCall {
     try negotiateFormat(for: path.name == nil ? .list : .object)
     context.storeHealth.run(for: responder) { failure in
       self.rejectingErrors { () throws(APIError) in
-        try self.serveStoreStatus(path, failure: failure)
+        try self.serveStoreStatus(path, failure: failure.map(ByteString.init))
       }
     }
   }
 
-  private func serveStoreStatus(_ path: ObjectPath, failure: String?) throws(APIError) {
+  private func serveStoreStatus(_ path: ObjectPath, failure: ByteString?) throws(APIError) {
     let name = "etcd-0"
     let component: Value.Object = [
       "metadata": .object(["name": .string(name)]),

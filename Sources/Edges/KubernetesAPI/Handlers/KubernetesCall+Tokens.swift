@@ -28,8 +28,8 @@ extension KubernetesCall {
           key throws(APIError) in
           try self.context.store.readRecord(key)
         } sign: { claims throws(APIError) in
-          let token: String
-          do throws(IdentityError) { token = try keys[0].sign(claims) } catch {
+          let token: ByteString
+          do throws(IdentityError) { token = try ByteString(keys[0].sign(claims)) } catch {
             throw .internalError("failed to generate token: \(error)")
           }
           try self.audit?.note(issued: claims)
@@ -46,7 +46,7 @@ extension KubernetesCall {
   func serve(_ document: IssuerDocument) {
     withTokenKeys { keys throws(APIError) in
       let text = document.text(
-        self.context.authenticator.rules, keys: keys.compactMap(\.webKey),
+        self.context.authenticator.rules, keys: keys.compactMap(\.webKey).map(ByteString.init),
         algorithms: Set(keys.map(\.algorithm)),
         serverAddress: self.context.serverAddress)
       guard let text else { throw .unknownResource }

@@ -192,7 +192,7 @@ final class WatchHandler: @unchecked Sendable {
         WatchPartition($0.scope.classifier, $0.values)
       }
     if case .refused(let reason, _) = stream.create(request, in: partition) {
-      return fail(.badRequest(reason))
+      return fail(.badRequest(ByteString(reason)))
     }
     if let crd = call.crd {
       if case .created(let id, _) = stream.create(WatchRequest(KeyRange(crd.key))) {
@@ -275,7 +275,7 @@ final class WatchHandler: @unchecked Sendable {
       case .canceled(_, _, let compacted, let reason):
         return fail(
           compacted == .zero
-            ? .unavailable(reason) : .expiredWatch(revision, oldest: compacted))
+            ? .unavailable(ByteString(reason)) : .expiredWatch(revision, oldest: compacted))
       case .needsHistory: return readHistory(stream)
       }
     }

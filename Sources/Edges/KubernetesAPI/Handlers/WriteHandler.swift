@@ -12,9 +12,9 @@ internal import Requests
 struct WriteHandler {
   private let call: KubernetesCall
   private let type: ResourceType
-  private let version: String
+  private let version: ByteString
   private let transaction: ObjectTransaction
-  private let warnings: [String]
+  private let warnings: [ByteString]
 
   /// Decodes the request's options and body.
   init(
@@ -30,7 +30,7 @@ struct WriteHandler {
     self.version = version
     var body: Value?
     var patch: ObjectPatch?
-    var warnings: [String] = []
+    var warnings: [ByteString] = []
     let action: WriteRequest.Verb
     switch verb {
     case .delete:

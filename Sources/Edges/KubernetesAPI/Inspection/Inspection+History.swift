@@ -93,7 +93,8 @@ extension Inspection {
     let found = try context.store.range(page)
     let items = found.records.compactMap { StoredObject(.init($0), type: type)?.stored.object }
     let next =
-      found.more ? found.records.last.map { Value.string(Base64.encoded($0.key + [0])) } : nil
+      found.more
+      ? found.records.last.map { Value.string(ByteString(Base64.encoded($0.key + [0]))) } : nil
     return Value.object(["items": .array(items.map { ObjectChange.redacted($0, type) })])
       .withMetadata { $0["continue"] = next }
   }

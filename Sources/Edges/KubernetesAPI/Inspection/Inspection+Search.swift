@@ -10,7 +10,7 @@ extension Inspection {
   /// Finds objects by a part of their name, or by their owner's UID, in the resources that the user
   /// may list. With `kinds`, it returns the resources instead.
   func search() throws(APIError) -> Value {
-    var seen: Set<String> = []
+    var seen: Set<ByteString> = []
     let types = table.types.filter { seen.insert($0.storagePath).inserted }
       .sorted { isOrdered($0.prefix(), before: $1.prefix()) }
     if query.flag("kinds") == true {
@@ -27,7 +27,7 @@ extension Inspection {
     return Value.object([
       "deniedKinds": .integer(Int64(wanted.count - allowed.count)), "items": .array(items),
       "searchedKinds": .integer(Int64(allowed.count)),
-    ]).with("continue", next.map { .string(Base64.encoded($0)) })
+    ]).with("continue", next.map { .string(ByteString(Base64.encoded($0))) })
   }
 
   private static func kind(_ type: ResourceType) -> Value? {

@@ -13,7 +13,7 @@ struct Inspection {
   let query: QueryParameters
   let table: ResourceTable
   /// If set, the response has only objects in this namespace, for which the request was authorized.
-  let namespace: String?
+  let namespace: ByteString?
   let type: ResourceType?
   private let check: (AuthorizationAttributes) throws(APIError) -> Void
   private let deadline =
@@ -42,7 +42,9 @@ struct Inspection {
 
   var hasTimeLeft: Bool { .now < deadline }
 
-  func authorize(_ verb: String, _ type: ResourceType, in namespace: String?, name: String = "")
+  func authorize(
+    _ verb: ByteString, _ type: ResourceType, in namespace: ByteString?, name: ByteString = ""
+  )
     throws(APIError)
   {
     try check(
@@ -50,11 +52,11 @@ struct Inspection {
         verb, type.plural, apiGroup: type.group, name: name, namespace: namespace ?? ""))
   }
 
-  func mayList(_ type: ResourceType, in namespace: String?) -> Bool {
+  func mayList(_ type: ResourceType, in namespace: ByteString?) -> Bool {
     (try? authorize("list", type, in: namespace)) != nil
   }
 
-  func revision(_ parameter: String) throws(APIError) -> Revision? {
+  func revision(_ parameter: ByteString) throws(APIError) -> Revision? {
     guard let text = query[parameter], !text.isEmpty else { return nil }
     guard let number = Int64(text), (1..<Int64.max).contains(number) else {
       throw .badRequest("\(parameter) must be a revision")
@@ -75,7 +77,9 @@ struct Inspection {
     (try? context.store.decrypted(record)).flatMap { StoredValue($0.value).object }
   }
 
-  static func reference(_ type: ResourceType, _ identity: (namespace: String?, name: String))
+  static func reference(
+    _ type: ResourceType, _ identity: (namespace: ByteString?, name: ByteString)
+  )
     -> Value
   {
     Value.object([

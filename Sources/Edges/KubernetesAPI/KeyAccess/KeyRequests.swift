@@ -58,7 +58,7 @@ struct KeyRequests {
     }
   }
 
-  private static func request(_ verb: String, _ location: Location) -> AuthorizationAttributes {
+  private static func request(_ verb: ByteString, _ location: Location) -> AuthorizationAttributes {
     guard let type = location.type else { return AuthorizationAttributes(verb, "*", apiGroup: "*") }
     // A Namespace counts as being in itself, so that a Role in it can grant access to it.
     let isNamespace = type.isA(.namespaces)
@@ -79,7 +79,7 @@ struct KeyRequests {
     }
     let rest = keys.key.dropFirst(type.prefix().count)
     guard type.isNamespaced, let end = rest.firstIndex(of: UInt8(ascii: "/")),
-      let namespace = String(validating: rest[..<end], as: UTF8.self),
+      let namespace = ByteString(validating: rest[..<end]),
       Self.isRange(keys, below: type.prefix(namespace: namespace))
     else { return Location(type: type) }
     return Location(type: type, namespace: namespace)
@@ -123,12 +123,12 @@ struct KeyRequests {
   private static func isForeign(_ value: Bytes, to location: Location) -> Bool {
     guard let type = location.type else { return false }
     guard let object = StoredValue(value).object else { return true }
-    func group(_ apiVersion: String) -> Substring {
+    func group(_ apiVersion: ByteString) -> ByteSubstring {
       apiVersion.contains("/") ? apiVersion.prefix { $0 != "/" } : ""
     }
     return object.string("kind") != type.kind
       || group(object.string("apiVersion")) != group(type.storageVersion)
-      || !isSame(object.string("metadata", "name"), location.name)
-      || !isSame(object.string("metadata", "namespace"), location.namespace)
+      || object.string("metadata", "name") != location.name
+      || object.string("metadata", "namespace") != location.namespace
   }
 }

@@ -31,7 +31,7 @@ public final class RegistryKeyAuthorizer: KeyAuthorizerSource {
     } catch { return false }
   }
 
-  public func authority(over user: String, in groups: [String]) -> any KeyAuthorizer {
+  public func authority(over user: ByteString, in groups: [ByteString]) -> any KeyAuthorizer {
     CallerAuthorizer(
       source: self, requester: UserInfo(user, groups: groups),
       isReady: isUpToDate(through: .zero))

@@ -1,3 +1,4 @@
+internal import Primitives
 internal import Synchronization
 internal import Telemetry
 

@@ -1,3 +1,4 @@
+internal import Primitives
 internal import Requests
 internal import Synchronization
 internal import Telemetry
@@ -12,7 +13,7 @@ final class ConversionMetrics: Sendable {
   ]
 
   /// The webhook latencies by failure type, which is empty for success.
-  private let durations = Mutex<[String: BucketedDurations]>([:])
+  private let durations = Mutex<[ByteString: BucketedDurations]>([:])
 
   func note(_ reply: ConversionReply, seconds: Double) {
     durations.withLock {
@@ -36,7 +37,7 @@ final class ConversionMetrics: Sendable {
     }
   }
 
-  private static func labels(_ failure: String) -> MetricRegistry.Labels {
+  private static func labels(_ failure: ByteString) -> MetricRegistry.Labels {
     [("failure_type", failure), ("result", failure.isEmpty ? "success" : "failure")]
   }
 }

@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Primitives
 internal import Synchronization
 internal import Telemetry
 
@@ -16,7 +17,7 @@ final class DecodeErrorMetrics: Sendable {
 
   private let counts = Mutex<[Resource: Int]>([:])
 
-  func note(group: String, resource name: String) {
+  func note(group: ByteString, resource name: ByteString) {
     let resource = Resource(group: group, name: name)
     counts.withLock { counts in
       let hasRoom = counts.count < Self.resourcesMax || counts[resource] != nil
@@ -39,7 +40,12 @@ final class DecodeErrorMetrics: Sendable {
       isCounter: true
     ) { [self] in
       counts.withLock { $0 }.sorted { ($0.key.group, $0.key.name) < ($1.key.group, $1.key.name) }
-        .map { ([("group", $0.key.group), ("resource", $0.key.name)], Double($0.value)) }
+        .map {
+          (
+            [("group", $0.key.group), ("resource", $0.key.name)] as MetricRegistry.Labels,
+            Double($0.value)
+          )
+        }
     }
   }
 }

@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Primitives
 internal import Synchronization
 
 /// The results of the health checks, which `/metrics/slis` serves under kube-apiserver's metric names.
@@ -10,10 +11,10 @@ final class HealthCheckMetrics: Sendable {
   }
 
   /// The results by check and endpoint. Both come from fixed lists.
-  private let results = Mutex<[[String]: Results]>([:])
+  private let results = Mutex<[[ByteString]: Results]>([:])
   private let startSeconds = RequestStamp.currentSeconds
 
-  func note(_ check: String, of endpoint: String, isHealthy: Bool) {
+  func note(_ check: ByteString, of endpoint: ByteString, isHealthy: Bool) {
     results.withLock { all in
       var results = all[[check, endpoint]] ?? Results()
       results.isHealthy = isHealthy
@@ -22,7 +23,7 @@ final class HealthCheckMetrics: Sendable {
     }
   }
 
-  var exposition: String {
+  var exposition: ByteString {
     var gauges = """
       # HELP kubernetes_healthcheck 1 if the last run of a health check passed.
       # TYPE kubernetes_healthcheck gauge

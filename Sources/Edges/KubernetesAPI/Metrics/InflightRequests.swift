@@ -1,3 +1,4 @@
+internal import Primitives
 internal import Synchronization
 internal import Telemetry
 
@@ -6,12 +7,12 @@ final class InflightRequests: Sendable {
   private let readOnly = Atomic<Int>(0)
   private let mutations = Atomic<Int>(0)
 
-  func begin(method: String) { add(1, method) }
+  func begin(method: ByteString) { add(1, method) }
 
   /// Stops counting a request, when its response starts or it is abandoned.
-  func end(method: String) { add(-1, method) }
+  func end(method: ByteString) { add(-1, method) }
 
-  private func add(_ count: Int, _ method: String) {
+  private func add(_ count: Int, _ method: ByteString) {
     switch method {
     case "GET", "HEAD", "OPTIONS": readOnly.add(count, ordering: .relaxed)
     default: mutations.add(count, ordering: .relaxed)

@@ -11,14 +11,14 @@ public import Telemetry
 public final class RequestMetrics: Sendable {
   /// The labels of one time series.
   private struct Series: Hashable {
-    var verb: String
-    var scope: String
+    var verb: ByteString
+    var scope: ByteString
     var group = ""
     var version = ""
     /// The resource, with its subresource.
     var resource = ""
     /// The plural of a custom resource.
-    var customPlural: String?
+    var customPlural: ByteString?
 
     /// Hashes only the resource and the verb, because few series share both.
     func hash(into hasher: inout Hasher) {
@@ -180,7 +180,7 @@ public final class RequestMetrics: Sendable {
   }
 
   private static func labels(_ series: Series) -> MetricRegistry.Labels {
-    let names = series.resource.split(separator: "/", maxSplits: 1).map(String.init)
+    let names = series.resource.split(separator: "/", maxSplits: 1).map(ByteString.init)
     return [
       ("verb", series.verb), ("group", series.group), ("version", series.version),
       ("resource", names.first ?? ""), ("subresource", names.count > 1 ? names[1] : ""),
@@ -189,7 +189,7 @@ public final class RequestMetrics: Sendable {
   }
 
   /// Returns the `verb` label, which is the HTTP method unless that is ambiguous.
-  static func verb(of request: HTTPRequest, _ verb: Verb?) -> String {
+  static func verb(of request: HTTPRequest, _ verb: Verb?) -> ByteString {
     switch verb {
     case .list: return "LIST"
     case .watch: return "WATCH"

@@ -1,3 +1,4 @@
+internal import Primitives
 internal import Requests
 
 /// The parts of a resource request that metrics and logs need. It is cheaper to copy than an `ObjectPath`.
@@ -5,7 +6,7 @@ struct RequestSubject {
   let verb: Verb
   let resource: ServedResource
   /// The `scope` label: `resource` for a single object, and otherwise `namespace` or `cluster`.
-  let scope: String
+  let scope: ByteString
 
   init(_ verb: Verb, _ path: ObjectPath) {
     self.verb = verb

@@ -1,16 +1,17 @@
 internal import Member
+internal import Primitives
 
 /// Logs requests that exceed a latency threshold, with a breakdown of their time. Rate-limited.
 final class SlowRequestLog: Sendable {
   struct Request {
     /// The `verb` label of the request metrics.
-    var verb: String
+    var verb: ByteString
     /// The resource with its subresource. Empty for a non-resource request.
-    var resource: String
+    var resource: ByteString
     /// The path with the query.
-    var target: String
-    var user: String
-    var remoteAddress: String
+    var target: ByteString
+    var user: ByteString
+    var remoteAddress: ByteString
   }
 
   let nanosecondsMax: Int64
@@ -63,8 +64,8 @@ final class SlowRequestLog: Sendable {
   }
 
   /// Quotes, escapes and truncates a client-supplied string.
-  private static func quoted(_ text: String) -> String {
-    if text.utf8.count <= textMax { return text.debugDescription }
-    return String(decoding: text.utf8.prefix(textMax), as: UTF8.self).debugDescription + "…"
+  private static func quoted(_ text: ByteString) -> ByteString {
+    if text.utf8.count <= textMax { return ByteString(text.debugDescription) }
+    return ByteString(ByteString(decoding: text.utf8.prefix(textMax)).debugDescription) + "…"
   }
 }

@@ -1,4 +1,5 @@
 internal import Admission
+internal import Primitives
 internal import Synchronization
 internal import Telemetry
 
@@ -8,10 +9,10 @@ internal import Telemetry
 final class WebhookMetrics: Sendable {
   /// The labels of one time series.
   private struct Series: Hashable {
-    var webhook: String
+    var webhook: ByteString
     /// `admit` for a mutating webhook, and otherwise `validating`.
-    var step: String
-    var operation: String
+    var step: ByteString
+    var operation: ByteString
 
     var labels: MetricRegistry.Labels { [("name", webhook), ("type", step)] }
   }
@@ -93,7 +94,7 @@ final class WebhookMetrics: Sendable {
     _ labels: @escaping @Sendable (Series, WebhookReply.Outcome) -> MetricRegistry.Labels?
   ) {
     registry.collected(name, help: help, isCounter: true) { [self] in
-      var sums: [[String]: (labels: MetricRegistry.Labels, value: Double)] = [:]
+      var sums: [[ByteString]: (labels: MetricRegistry.Labels, value: Double)] = [:]
       for (series, counts) in counts.withLock({ $0 }) {
         for (outcome, count) in counts.outcomes {
           guard let labels = labels(series, outcome) else { continue }

@@ -8,7 +8,7 @@ internal import Synchronization
 extension KubernetesContext {
   /// Returns the quotas that apply to a write, without blocking. Nil if they are too many, too large, not in memory, or
   /// need a recount.
-  func cachedQuotas(in namespace: String, for write: WriteRequest) -> NamespaceQuotas? {
+  func cachedQuotas(in namespace: ByteString, for write: WriteRequest) -> NamespaceQuotas? {
     guard let records = admissionRecords.records(at: [QuotaIndex.type.prefix(namespace: namespace)])
     else {
       return nil

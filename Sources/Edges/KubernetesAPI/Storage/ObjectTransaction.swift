@@ -63,9 +63,9 @@ final class ObjectTransaction: @unchecked Sendable {
   private var isCleanup = false
   private var holdsServiceLock = false
   /// The key whose retry lock this write holds, if any. A generated name can change while the lock is held.
-  private var lockedKey: String?
+  private var lockedKey: ByteString?
   /// The namespace whose quota lock this write holds, if any.
-  private var quotaNamespace: String?
+  private var quotaNamespace: ByteString?
   /// When waiting for a lock, or retrying after conflicts, times out.
   private lazy var deadline = ContinuousClock.now + Self.waitTimeout
   /// The deadline for all webhooks of this write. Nil until the first one is called.
@@ -166,7 +166,7 @@ final class ObjectTransaction: @unchecked Sendable {
 
   /// Acquires a lock. `onAcquire` records that it is held and must be released.
   private func acquire(
-    in queue: KeyedMutex, for name: String = "", onAcquire: @escaping @Sendable () -> Void,
+    in queue: KeyedMutex, for name: ByteString = "", onAcquire: @escaping @Sendable () -> Void,
     then body: @escaping @Sendable () -> Void
   ) {
     let deadline = deadline
@@ -439,7 +439,7 @@ final class ObjectTransaction: @unchecked Sendable {
     {
       return begin(.found(current))
     }
-    let key = String(decoding: write.key, as: UTF8.self)
+    let key = ByteString(decoding: write.key)
     acquire(in: context.objectLocks, for: key) {
       self.lockedKey = key
     } then: {

@@ -13,7 +13,7 @@ struct WatchEventEncoder {
   /// The revisions of a watch that starts before the oldest readable revision. It fails only if it has an event from
   /// that interval, so that an idle watch can resume.
   var expired: (start: Revision, oldestReadable: Revision)?
-  private let version: String
+  private let version: ByteString
   private let selector: ObjectSelector
   private let events: EncodedEventCache
 
@@ -21,7 +21,7 @@ struct WatchEventEncoder {
   private static let sharedBytes = 16_384
 
   init(
-    _ type: ResourceType, version: String, form: ResponseFormat, selector: ObjectSelector,
+    _ type: ResourceType, version: ByteString, form: ResponseFormat, selector: ObjectSelector,
     _ events: EncodedEventCache
   ) {
     writer = ResponseEncoder(type, version: version, form: form)

@@ -7,7 +7,7 @@ internal import ReplicaCore
 
 extension APIError {
   /// Returns a 503 for a temporary failure.
-  static func unavailable(_ message: String) -> APIError {
+  static func unavailable(_ message: ByteString) -> APIError {
     APIError(503, "ServiceUnavailable", message)
   }
 
@@ -32,7 +32,9 @@ extension APIError {
     429, "TooManyRequests", "the server has received too many requests; try again later")
 
   /// Returns an error with `Retry-After`, for a request that had no effect.
-  private static func retryable(_ code: Int, _ reason: String, _ message: String) -> APIError {
+  private static func retryable(_ code: Int, _ reason: ByteString, _ message: ByteString)
+    -> APIError
+  {
     var details = Details()
     details.retryAfterSeconds = 1
     return APIError(code, reason, message, details)
@@ -50,10 +52,10 @@ extension APIError {
       member.status.errors.first
       ?? "the request does not fit into the store's quota of \(member.configuration.quotaBytes) bytes: "
       + member.configuration.fullStoreRemedy
-    return storeFull(cause)
+    return storeFull(ByteString(cause))
   }
 
-  private static func storeFull(_ cause: String) -> APIError {
+  private static func storeFull(_ cause: ByteString) -> APIError {
     APIError(500, "InternalError", "etcdserver: mvcc: database space exceeded: \(cause)")
   }
 

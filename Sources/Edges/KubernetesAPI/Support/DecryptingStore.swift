@@ -78,7 +78,7 @@ public struct DecryptingStore: Sendable {
     if let mismatch = encryption.mismatch { throw .unavailable(mismatch) }
     guard let keys = encryption.keys else { return value }
     do throws(EncryptionError) { return try keys.encrypt(value, at: key) } catch {
-      throw .unavailable("\(String(decoding: key, as: UTF8.self)) cannot be encrypted: \(error)")
+      throw .unavailable("\(ByteString(decoding: key)) cannot be encrypted: \(error)")
     }
   }
 }
@@ -103,13 +103,13 @@ extension APIError {
     switch error.kind {
     case .wouldBlock: self = .needsKMS
     case .kmsUnavailable, .kmsRejected:
-      self = .unavailable("\(String(decoding: key, as: UTF8.self)) cannot be decrypted: \(error)")
+      self = .unavailable("\(ByteString(decoding: key)) cannot be decrypted: \(error)")
     case .configuration:
       var details = Details()
       let resource = ResourcePattern(key: key)
       (details.group, details.kind) = (resource?.group ?? "", resource?.plural ?? "")
-      details.name = String(
-        decoding: key.split(separator: UInt8(ascii: "/")).last ?? [], as: UTF8.self)
+      details.name = ByteString(
+        decoding: key.split(separator: UInt8(ascii: "/")).last ?? [])
       self = .undecodable(key, because: error.description, details)
     }
   }

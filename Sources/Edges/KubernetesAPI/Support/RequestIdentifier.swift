@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Primitives
 internal import Synchronization
 
 /// The audit ID, which identifies a request in its response header and in the audit log.
@@ -12,12 +13,12 @@ enum RequestIdentifier {
   private static let count = Atomic<UInt64>(0)
 
   /// Returns the ID that the client requested if it is usable, and otherwise a new one.
-  static func of(requested: String) -> String {
+  static func of(requested: ByteString) -> ByteString {
     requested.isEmpty || requested.utf8.count > bytesMax ? make() : requested
   }
 
   /// Returns a unique ID. It need not be unpredictable.
-  static func make() -> String {
+  static func make() -> ByteString {
     let number = count.add(1, ordering: .relaxed).newValue
     // Multiplication by an odd number is a bijection, so IDs stay distinct.
     return RequestStamp.uniqueIdentifier(process, number &* 0x9e37_79b9_7f4a_7c15)

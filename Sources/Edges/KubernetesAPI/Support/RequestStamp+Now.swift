@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import Encoding
 internal import Environment
 internal import LinuxEnvironment
+internal import Primitives
 
 extension RequestStamp {
   /// The current time, in seconds since 1970. `time` would not do: it lags by up to a kernel tick,
@@ -19,7 +20,7 @@ extension RequestStamp {
 
 extension ResponseEncoder {
   /// Creates an encoder with the current time, from which Tables compute the age of objects.
-  init(_ type: ResourceType, version: String, form: ResponseFormat) {
+  init(_ type: ResourceType, version: ByteString, form: ResponseFormat) {
     self.init(type, version: version, form: form, now: RequestStamp.currentSeconds)
   }
 }

@@ -1,9 +1,10 @@
+internal import Primitives
 internal import Synchronization
 
 /// Runs each user's applies one at a time, and bounds the bodies of those that wait or run.
 final class ApplyQueue: Sendable {
   /// The bytes that each user holds.
-  private let held = Mutex<[String: Int]>([:])
+  private let held = Mutex<[ByteString: Int]>([:])
   private let locks = KeyedMutex(waitingMax: .max)
 
   /// Even a small body can read and write large objects.
@@ -12,7 +13,7 @@ final class ApplyQueue: Sendable {
   /// Calls `body` when it is the user's turn. It must call its argument when the apply has ended.
   /// - Returns: false if the queue is full.
   func submit(
-    bytes: Int, of user: String,
+    bytes: Int, of user: ByteString,
     _ body: @escaping @Sendable (@escaping @Sendable () -> Void) -> Void
   ) -> Bool {
     let (share, limit) = (max(bytes, Self.shareMin), KubernetesLimits.queuedApplyBytes)

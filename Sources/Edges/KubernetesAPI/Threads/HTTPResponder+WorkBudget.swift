@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Documents
 internal import HTTPTransport
+internal import Primitives
 
 extension HTTPResponder {
   /// Runs work that has no side effects within a `WorkBudget`. On a reader thread, it stops when the

@@ -1,19 +1,20 @@
 internal import DequeModule
 internal import Member
+internal import Primitives
 internal import Synchronization
 
 /// An asynchronous FIFO mutex for each name.
 final class KeyedMutex: Sendable {
   private let waitingMax: Int
   /// The waiters for each locked name. A name without an entry is unlocked.
-  private let waiting = Mutex<[String: Deque<@Sendable () -> Void>]>([:])
+  private let waiting = Mutex<[ByteString: Deque<@Sendable () -> Void>]>([:])
 
   /// - Parameter waitingMax: the maximum number of waiters for each name.
   init(waitingMax: Int) { self.waitingMax = waitingMax }
 
   /// Calls `body` once the lock is acquired, on this thread or on the one that unlocks it. `unlock` must follow.
   /// - Returns: false if there are too many waiters.
-  func lock(for name: String = "", _ body: @escaping @Sendable () -> Void) -> Bool {
+  func lock(for name: ByteString = "", _ body: @escaping @Sendable () -> Void) -> Bool {
     let isAcquired = waiting.withLock { waiting -> Bool? in
       guard let count = waiting[name]?.count else {
         waiting[name] = Deque<@Sendable () -> Void>()
@@ -28,7 +29,7 @@ final class KeyedMutex: Sendable {
   }
 
   /// Releases the lock, or passes it to the next waiter.
-  func unlock(for name: String = "") {
+  func unlock(for name: ByteString = "") {
     let next = waiting.withLock { waiting in
       let next = waiting[name]?.popFirst()
       if next == nil { waiting[name] = nil }

@@ -10,7 +10,7 @@ internal import Synchronization
 final class ConvertedRecordCache: Sendable {
   /// Identifies one record in one API version.
   private struct Item: Hashable {
-    var conversion: String
+    var conversion: ByteString
     var revision: SubRevision
   }
 

@@ -16,7 +16,7 @@ struct RecordConverter: Sendable {
   let webhooks: WebhookClient
 
   /// The cache key of this conversion. It differs between conversions that may yield different objects.
-  var identity: String { conversion.identity }
+  var identity: ByteString { conversion.identity }
 
   /// Whether the storage version differs from the requested one, so that most objects need the webhook.
   var expectsWebhook: Bool { conversion.expectsWebhook }

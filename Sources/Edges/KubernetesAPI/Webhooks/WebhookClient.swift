@@ -18,7 +18,7 @@ final class WebhookClient: Sendable {
   private struct State {
     /// The number of calls in flight, in total and for each webhook.
     var count = 0
-    var counts: [String: Int] = [:]
+    var counts: [ByteString: Int] = [:]
     /// Parsed CA bundles, keyed by their PEM.
     var trusts: [Bytes: ServerTrust] = [:]
   }
@@ -147,9 +147,9 @@ final class WebhookClient: Sendable {
     do throws(WebhookFailure) { endpoint = try self.endpoint(address) } catch {
       return completion(.none(title + error.message))
     }
-    var request = HTTP1Request("POST", path)
-    request.host = address.authority
-    request.serverName = address.serverName
+    var request = HTTP1Request("POST", String(path))
+    request.host = String(address.authority)
+    request.serverName = address.serverName.map(String.init)
     request.headers = [
       ("content-type", "application/json"), ("accept", "application/json, */*"),
     ]
@@ -172,12 +172,12 @@ final class WebhookClient: Sendable {
   }
 
   /// Describes a transport error in kube-apiserver's words.
-  private static func reason(_ error: TransportError, _ endpoint: Endpoint) -> String {
+  private static func reason(_ error: TransportError, _ endpoint: Endpoint) -> ByteString {
     switch error.code {
     case .timeout: "context deadline exceeded"
     case .connect: "dial tcp \(endpoint): connect: \(error.message)"
     case .tls: "tls: \(error.message)"
-    case .bind, .closed: error.message
+    case .bind, .closed: ByteString(error.message)
     }
   }
 
@@ -187,7 +187,7 @@ final class WebhookClient: Sendable {
       throw WebhookFailure(error.message)
     }
     let target = try address.resolve(records, random: LinuxEntropy().next())
-    return .tcp(host: target.host, port: target.port)
+    return .tcp(host: String(target.host), port: target.port)
   }
 
   private func trust(_ authorities: Bytes) throws(TransportError) -> ServerTrust {

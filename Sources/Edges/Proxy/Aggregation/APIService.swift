@@ -25,10 +25,10 @@ package struct APIService: Hashable, Sendable {
     }
   }
 
-  var group: String { spec.string("group") }
-  var version: String { spec.string("version") }
-  var name: String { "\(version).\(group)" }
-  var path: String { "/apis/\(group)/\(version)" }
+  var group: ByteString { spec.string("group") }
+  var version: ByteString { spec.string("version") }
+  var name: ByteString { "\(version).\(group)" }
+  var path: ByteString { "/apis/\(group)/\(version)" }
 
   /// Returns at least one backend, in a stable order.
   func backends(in view: any StoreView, atEndpoints: Bool) throws(ExtensionAvailability)
@@ -39,7 +39,7 @@ package struct APIService: Hashable, Sendable {
     let title = "service/\(name) in \(GoText.quoted(namespace))"
     let bundle =
       spec["insecureSkipTLSVerify"] == true ? nil : Base64.decoded(spec.string("caBundle")) ?? []
-    func backend(_ host: String, _ port: Int64) -> Backend {
+    func backend(_ host: ByteString, _ port: Int64) -> Backend {
       Backend(
         host: host, port: Int(port), tls: .frontProxy(caBundle: bundle),
         serviceName: "\(name).\(namespace).svc")

@@ -3,6 +3,7 @@ package import Controllers
 internal import Documents
 package import Encoding
 package import HTTPTransport
+package import Primitives
 internal import Requests
 package import Serialization
 internal import Synchronization
@@ -18,7 +19,7 @@ package final class Aggregator: ExtensionAPIs {
     var availability: ExtensionAvailability?
     /// The results of the last successful probe.
     var resources: [Value]?
-    var openAPIHash: String?
+    var openAPIHash: ByteString?
     /// Nil while a probe is running.
     var nextProbe: ContinuousClock.Instant? = .now
   }
@@ -37,9 +38,9 @@ package final class Aggregator: ExtensionAPIs {
   private let proxy: ReverseProxy
   private let services: @Sendable () throws(APIError) -> [APIService]
   private let view: @Sendable () throws(APIError) -> any StoreView
-  private let entries = Mutex<[String: Entry]>([:])
+  private let entries = Mutex<[ByteString: Entry]>([:])
   /// By the UID of the namespace.
-  private let sweeps = Mutex<[String: Sweep]>([:])
+  private let sweeps = Mutex<[ByteString: Sweep]>([:])
 
   package init(
     _ proxy: ReverseProxy, services: @escaping @Sendable () throws(APIError) -> [APIService],
@@ -78,7 +79,7 @@ package final class Aggregator: ExtensionAPIs {
 
   /// Returns nil if no extension serves the group version.
   package func route(
-    _ request: HTTPRequest, group: String, version: String, besides kinds: ResourceTable
+    _ request: HTTPRequest, group: ByteString, version: ByteString, besides kinds: ResourceTable
   )
     throws(APIError) -> ProxyRoute?
   {
@@ -126,7 +127,7 @@ package final class Aggregator: ExtensionAPIs {
 
   private func probe(_ service: APIService) async {
     var availability = ExtensionAvailability.passed
-    var found: ([Value]?, String?)?
+    var found: ([Value]?, ByteString?)?
     do throws(ExtensionAvailability) {
       let (client, resources) = try await discover(service)
       found = (resources, await client.openAPIHash())
@@ -159,13 +160,13 @@ package final class Aggregator: ExtensionAPIs {
     throw .init("FailedDiscoveryCheck", message)
   }
 
-  package func availability(ofAPIService name: String) -> ExtensionAvailability? {
+  package func availability(ofAPIService name: ByteString) -> ExtensionAvailability? {
     entries.withLock { $0[name]?.availability }
   }
 
   // MARK: Namespaces
 
-  package func sweep(namespace: String, uid: String) -> ExtensionSweep? {
+  package func sweep(namespace: ByteString, uid: ByteString) -> ExtensionSweep? {
     guard let all = try? current(besides: view().kinds) else { return nil }
     // An extension that is known to store nothing, as a metrics API, holds no namespace while it is down.
     let services = all.filter { $0.resources?.contains(where: ExtensionClient.isSwept) ?? true }
@@ -193,7 +194,8 @@ package final class Aggregator: ExtensionAPIs {
     }
   }
 
-  private func deleteObjects(of services: [APIService], in namespace: String, uid: String) async
+  private func deleteObjects(of services: [APIService], in namespace: ByteString, uid: ByteString)
+    async
     -> ExtensionSweep
   {
     var result = ExtensionSweep()

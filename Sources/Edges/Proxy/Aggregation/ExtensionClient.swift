@@ -7,7 +7,7 @@ internal import Requests
 /// Sends a member's own requests to one server of an extension.
 struct ExtensionClient: Sendable {
   struct Failure: Error {
-    var message: String
+    var message: ByteString
     var status: Int?
   }
 
@@ -24,9 +24,11 @@ struct ExtensionClient: Sendable {
   }
 
   /// Returns the hash of the group version's OpenAPI v3 document, or nil if it has none.
-  func openAPIHash() async -> String? {
+  func openAPIHash() async -> ByteString? {
     let index = try? await get("/openapi/v3", seconds: 5)
-    guard let entry = index?[path: "paths", String(service.path.dropFirst())] else { return nil }
+    guard let entry = index?[path: "paths", ByteString(service.path.dropFirst())] else {
+      return nil
+    }
     return escaped(
       QueryParameters(entry.string("serverRelativeURL").parts("?").last ?? "")["hash"] ?? "")
   }
@@ -39,7 +41,7 @@ struct ExtensionClient: Sendable {
   }
 
   /// Deletes a resource's objects in a namespace, and returns how many remain.
-  func deleteAll(_ resource: Value, in namespace: String) async throws(Failure) -> Int {
+  func deleteAll(_ resource: Value, in namespace: ByteString) async throws(Failure) -> Int {
     let path =
       "\(service.path)/namespaces/\(escaped(namespace))/\(escaped(resource.string("name")))"
     let verbs = resource.list("verbs")
@@ -61,13 +63,14 @@ struct ExtensionClient: Sendable {
     return try await list().count
   }
 
-  private func get(_ target: String, seconds: Double = 60) async throws(Failure) -> Value {
+  private func get(_ target: ByteString, seconds: Double = 60) async throws(Failure) -> Value {
     let body = try await send("GET", target, seconds: seconds)
     guard let value = try? Value(json: body) else { throw failure(target, "it is not JSON") }
     return value
   }
 
-  private func send(_ method: String, _ target: String, seconds: Double = 60) async throws(Failure)
+  private func send(_ method: ByteString, _ target: ByteString, seconds: Double = 60)
+    async throws(Failure)
     -> Bytes
   {
     let response: HTTPResponse
@@ -88,7 +91,7 @@ struct ExtensionClient: Sendable {
     let trust = try backend.tls.map { try proxy.credentials.trust(for: $0) }
 
     while true {
-      let endpoint = Endpoint.tcp(host: addresses.removeFirst(), port: backend.port)
+      let endpoint = Endpoint.tcp(host: String(addresses.removeFirst()), port: backend.port)
       let result = await withCheckedContinuation { caller in
         request.send(
           to: endpoint, trusting: trust, seconds: seconds, limit: ProxyLimits.extensionDocumentBytes
@@ -101,7 +104,7 @@ struct ExtensionClient: Sendable {
     }
   }
 
-  private func failure(_ target: String, _ reason: String, status: Int? = nil) -> Failure {
+  private func failure(_ target: ByteString, _ reason: ByteString, status: Int? = nil) -> Failure {
     Failure(
       message: "failing or missing response from https://\(backend.authority)\(target): \(reason)",
       status: status)

@@ -2,6 +2,7 @@ internal import Dispatch
 internal import Documents
 internal import Glibc
 internal import HTTPTransport
+internal import Primitives
 internal import ServiceRecords
 internal import Synchronization
 
@@ -9,10 +10,10 @@ internal import Synchronization
 /// because a second lookup could return another one (CVE-2020-8562).
 final class AddressResolver: Sendable {
   enum Failure: Error, Equatable {
-    case refused(String)
-    case unresolved(String)
+    case refused(ByteString)
+    case unresolved(ByteString)
 
-    var message: String {
+    var message: ByteString {
       switch self {
       case .refused(let reason): "address not allowed: \(reason)"
       case .unresolved(let host): "the name \(host) cannot be resolved"
@@ -21,21 +22,23 @@ final class AddressResolver: Sendable {
   }
 
   private let rules: AddressRules
-  private let members: @Sendable () -> [(host: String, port: Int)]
-  private let lookUp: @Sendable (String) -> Set<String>
+  private let members: @Sendable () -> [(host: ByteString, port: Int)]
+  private let lookUp: @Sendable (ByteString) -> Set<ByteString>
   /// The callers that wait for each name.
-  private let lookups = Mutex<[String: [CheckedContinuation<[String], Never>]]>([:])
+  private let lookups = Mutex<[ByteString: [CheckedContinuation<[ByteString], Never>]]>([:])
 
   /// - Parameter members: returns the etcd and peer addresses that the members advertise.
   init(
-    _ rules: AddressRules, members: @escaping @Sendable () -> [(host: String, port: Int)],
-    lookUp: @escaping @Sendable (String) -> Set<String> = ServiceLookup.addresses
+    _ rules: AddressRules, members: @escaping @Sendable () -> [(host: ByteString, port: Int)],
+    lookUp: @escaping @Sendable (ByteString) -> Set<ByteString> = {
+      Set(ServiceLookup.addresses(of: String($0)).map(ByteString.init))
+    }
   ) {
     (self.rules, self.members, self.lookUp) = (rules, members, lookUp)
   }
 
   /// Returns at least one address, if all addresses of the host are allowed.
-  func addresses(of host: String, port: Int) async throws(Failure) -> [String] {
+  func addresses(of host: ByteString, port: Int) async throws(Failure) -> [ByteString] {
     let members = members()
     var rules = rules
     rules.storePorts.formUnion(members.map(\.port))
@@ -55,12 +58,14 @@ final class AddressResolver: Sendable {
       let refusal = rules.refusal(of: address, port: port) {
         !isOwnComplete || own.contains($0) || Self.isLocal($0)
       }
-      if let refusal { throw .refused("\(Endpoint.tcp(host: text, port: port)): \(refusal)") }
+      if let refusal {
+        throw .refused("\(Endpoint.tcp(host: String(text), port: port)): \(refusal)")
+      }
       return address.text
     }
   }
 
-  private func resolve(_ host: String) async -> [String] {
+  private func resolve(_ host: ByteString) async -> [ByteString] {
     if IPAddress(host) != nil { return [host] }
     return await withCheckedContinuation { caller in
       let position = lookups.withLock { lookups -> Int? in
@@ -87,7 +92,7 @@ final class AddressResolver: Sendable {
     var hints = unsafe addrinfo()
     unsafe hints.ai_flags = AI_NUMERICHOST
     var list: UnsafeMutablePointer<addrinfo>?
-    guard unsafe getaddrinfo(address.text, nil, &hints, &list) == 0,
+    guard unsafe getaddrinfo(String(address.text), nil, &hints, &list) == 0,
       let entry = unsafe list?.pointee
     else { return true }
     defer { unsafe freeaddrinfo(list) }

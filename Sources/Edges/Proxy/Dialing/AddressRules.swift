@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// Decides where a member may connect for a client. Users write the addresses of Nodes, pods and
 /// Services, and must not reach through them what trusts the member's machine.
@@ -25,7 +26,7 @@ package struct AddressRules: Sendable {
   func isMemberPort(_ port: Int) -> Bool { storePorts.contains(port) || otherPorts.contains(port) }
 
   /// Returns why a connection is refused, or nil.
-  func refusal(of address: IPAddress, port: Int, isMember: (IPAddress) -> Bool) -> String? {
+  func refusal(of address: IPAddress, port: Int, isMember: (IPAddress) -> Bool) -> ByteString? {
     let address = address.embeddedVersion4 ?? address
     if !(1...65_535).contains(port) { return "the port is invalid" }
     if address.isLinkLocalUnicast { return "it is link-local" }

@@ -13,28 +13,29 @@ struct Backend: Hashable, Sendable {
     case frontProxy(caBundle: Bytes?)
   }
 
-  var host: String
+  var host: ByteString
   var port: Int
   var tls: TLS?
   /// The name in its certificate, if that is not `host`.
-  var serviceName: String?
+  var serviceName: ByteString?
 
-  var authority: String { Endpoint.tcp(host: host, port: port).description }
+  var authority: ByteString { ByteString(Endpoint.tcp(host: String(host), port: port).description) }
 
-  func request(_ method: String, _ target: String) -> HTTP1Request {
+  func request(_ method: ByteString, _ target: ByteString) -> HTTP1Request {
     // HTTP/2 allows spaces in a path, which would end it in HTTP/1.1.
-    var request = HTTP1Request(method, escaped(target) { $0 > 0x20 && $0 < 0x7f })
-    request.host = authority
-    request.serverName = serviceName ?? (IPAddress(host) == nil ? host : nil)
+    var request = HTTP1Request(String(method), String(escaped(target) { $0 > 0x20 && $0 < 0x7f }))
+    request.host = String(authority)
+    request.serverName = (serviceName ?? (IPAddress(host) == nil ? host : nil)).map(String.init)
     return request
   }
 }
 
 /// Percent-encodes a text. By default, only the unreserved characters of RFC 3986 are kept.
-func escaped(_ text: String, keeping isKept: (UInt8) -> Bool = isUnreserved) -> String {
+func escaped(_ text: ByteString, keeping isKept: (UInt8) -> Bool = isUnreserved) -> ByteString {
   text.utf8.map {
     isKept($0)
-      ? String(Unicode.Scalar($0)) : ($0 < 16 ? "%0" : "%") + String($0, radix: 16, uppercase: true)
+      ? ByteString(Unicode.Scalar($0))
+      : ($0 < 16 ? "%0" : "%") + ByteString($0, radix: 16, uppercase: true)
   }.joined()
 }
 
@@ -42,10 +43,10 @@ func isUnreserved(_ byte: UInt8) -> Bool {
   (0x61...0x7a).contains(byte | 0x20) || (0x30...0x39).contains(byte) || "-._~".utf8.contains(byte)
 }
 
-extension String {
+extension ByteString {
   /// Splits at each occurrence of an ASCII character.
-  func parts(_ separator: Unicode.Scalar) -> [String] {
+  func parts(_ separator: Unicode.Scalar) -> [ByteString] {
     utf8.split(separator: UInt8(ascii: separator), omittingEmptySubsequences: false)
-      .map { String(decoding: $0, as: UTF8.self) }
+      .map { ByteString(decoding: $0) }
   }
 }

@@ -16,7 +16,7 @@ package final class ProxyCredentials: Sendable {
   private struct State {
     var bundle: CABundle?
     /// The member's own certificates by common name, and the period in which each is used.
-    var issued: [String: (pair: CertifiedKey, period: Range<Int64>)] = [:]
+    var issued: [ByteString: (pair: CertifiedKey, period: Range<Int64>)] = [:]
     var trusts: [Backend.TLS: (inputs: Inputs, trust: ServerTrust, checkedAt: Int64)] = [:]
   }
 
@@ -79,7 +79,7 @@ package final class ProxyCredentials: Sendable {
       privateKey: BinaryFile.contents(of: files.key))
   }
 
-  private func own(_ name: String, at now: Int64, _ state: inout State) throws -> CertifiedKey {
+  private func own(_ name: ByteString, at now: Int64, _ state: inout State) throws -> CertifiedKey {
     if let last = state.issued[name], last.period.contains(now) { return last.pair }
     guard let bundle = state.bundle else { throw TransportError(.tls, "the member has no CA yet") }
 
@@ -90,7 +90,8 @@ package final class ProxyCredentials: Sendable {
     let seconds = min(
       Self.validSeconds, try CertificateIssuer.secondsLeft(of: signer.certificate) - 60)
     var pair = try CertificateIssuer.issue(
-      CertificateDescription(commonName: name, usage: [.client], validSeconds: seconds), by: signer)
+      CertificateDescription(commonName: String(name), usage: [.client], validSeconds: seconds),
+      by: signer)
     guard audit(pair.certificate) else {
       throw TransportError(.tls, "the audit log cannot be written")
     }

@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Authorization
 package import HTTPTransport
+package import Primitives
 
 extension HTTPRequest {
   /// The query with its question mark, or an empty string.
-  package var querySuffix: String { query.map { "?" + $0 } ?? "" }
+  package var querySuffix: ByteString { query.map { "?" + $0 } ?? "" }
 
   /// Whether the client asks to switch protocols. An upgrade to HTTP/2 is ignored: it would carry
   /// further requests, which no one has authorized.
@@ -35,7 +36,7 @@ extension HTTPRequest {
     if !offered.isEmpty { result.append("sec-websocket-protocol", offered.joined(separator: ", ")) }
 
     let client = RequestSource.addresses(
-      forwardedFor: "", realAddress: "", peer: peer.remoteAddress)
+      forwardedFor: "", realAddress: "", peer: ByteString(peer.remoteAddress))
     result.append(
       "x-forwarded-for", (headers.items(of: "x-forwarded-for") + client).joined(separator: ", "))
     if purpose == .session { return result }
@@ -56,12 +57,12 @@ extension Headers {
   ]
 
   /// Returns the elements of a header that is a list of tokens.
-  func items(of name: String) -> [String] {
+  func items(of name: ByteString) -> [ByteString] {
     all(named: name).flatMap { $0.utf8.split(whereSeparator: ", \t".utf8.contains) }
-      .map { String(decoding: $0, as: UTF8.self) }
+      .map { ByteString(decoding: $0) }
   }
 
-  func endToEnd(keepingUpgrade: Bool, except isDropped: (String) -> Bool) -> Headers {
+  func endToEnd(keepingUpgrade: Bool, except isDropped: (ByteString) -> Bool) -> Headers {
     let dropped = Self.local.union(items(of: "connection").map { $0.lowercased() })
     var result = Headers()
     for (name, value) in fields where !dropped.contains(name) && !isDropped(name) {

@@ -30,7 +30,7 @@ package final class Relay: @unchecked Sendable {
   private let weight: Int
   private var stream: HTTP1Stream?
   /// A kubelet's refusal to send a log, as far as it has arrived.
-  private var refusal: (status: Int, pod: String, text: Bytes)?
+  private var refusal: (status: Int, pod: ByteString, text: Bytes)?
   private var silentSeconds = 0.0
   private var isRechecking = false
   private var hasEnded = false
@@ -107,12 +107,12 @@ package final class Relay: @unchecked Sendable {
     return request
   }
 
-  private func send(_ request: HTTP1Request, to addresses: [String], _ trust: ServerTrust?) {
+  private func send(_ request: HTTP1Request, to addresses: [ByteString], _ trust: ServerTrust?) {
     if hasEnded { return }
     let stream = HTTP1Stream(onEvent: handle)
     self.stream = stream
     stream.send(
-      request, to: addresses[...], port: route.backend.port, trusting: trust,
+      request, to: addresses.map(String.init)[...], port: route.backend.port, trusting: trust,
       connectSeconds: proxy.options.connectSeconds, on: responder.loop)
   }
 
@@ -132,10 +132,10 @@ package final class Relay: @unchecked Sendable {
     case .writable: responder.setReading(true)
     case .end(let error?):
       let context = error.code == .connect ? "dial tcp \(route.backend.authority): connect: " : ""
-      fail(route.unreachable(context + error.message))
+      fail(route.unreachable(context + ByteString(error.message)))
     case .end(nil):
       if let (status, pod, text) = refusal {
-        let text = String(decoding: text.prefix(Self.refusalBytes), as: UTF8.self)
+        let text = ByteString(decoding: text.prefix(Self.refusalBytes))
         return fail(APIError(kubeletStatus: status, text, pod: pod))
       }
       responder.end()
@@ -174,10 +174,10 @@ package final class Relay: @unchecked Sendable {
   }
 
   /// Makes a backend's reference to itself lead through the proxy.
-  private func rewritten(_ location: String, below prefix: String) -> String {
+  private func rewritten(_ location: ByteString, below prefix: ByteString) -> ByteString {
     let origin = "\(route.backend.tls == nil ? "http" : "https")://\(route.backend.authority)"
     let path =
-      location.hasPrefix(origin + "/") ? String(location.dropFirst(origin.count)) : location
+      location.hasPrefix(origin + "/") ? ByteString(location.dropFirst(origin.count)) : location
     let isOwn = path.hasPrefix("/") && !path.hasPrefix("//") && !path.hasPrefix(prefix + "/")
     return isOwn ? prefix + path : path
   }

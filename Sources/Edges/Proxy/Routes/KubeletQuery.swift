@@ -1,18 +1,19 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 internal import Requests
 
 /// The query of a request to a kubelet. It is built from validated options, and never copied.
 struct KubeletQuery {
-  private var parameters: [(name: String, value: String)] = []
+  private var parameters: [(name: ByteString, value: ByteString)] = []
 
   /// The query with its question mark, or an empty string.
-  var text: String {
+  var text: ByteString {
     parameters.isEmpty
       ? "" : "?" + parameters.map { "\($0.name)=\(escaped($0.value))" }.joined(separator: "&")
   }
 
-  init(log query: QueryParameters, pod: String) throws(APIError) {
+  init(log query: QueryParameters, pod: ByteString) throws(APIError) {
     var errors: [FieldError] = []
     for name in ["follow", "previous", "timestamps"] where query.flag(name) == true {
       parameters.append((name, "true"))

@@ -1,23 +1,24 @@
 internal import APIMachinery
+internal import Primitives
 
 /// Where a request is sent, and how the response is treated.
 package struct ProxyRoute: Sendable {
   enum Purpose: Equatable {
-    case log(pod: String)
+    case log(pod: ByteString)
     /// Exec, attach or port forwarding.
     case session
     /// The `proxy` subresource, which clients reach below this path.
-    case proxy(prefix: String)
+    case proxy(prefix: ByteString)
     case extensionAPI
   }
 
   var purpose: Purpose
   var backend: Backend
   /// The path and query, percent-encoded.
-  var target: String
+  var target: ByteString
 
   /// Returns kube-apiserver's error for a backend that gave no response.
-  func unreachable(_ reason: String) -> APIError {
+  func unreachable(_ reason: ByteString) -> APIError {
     switch purpose {
     case .log: .unknown("Get \"https://\(backend.authority)\(target)\": \(reason)")
     case .session: .unknown("error dialing backend: \(reason)")
@@ -27,14 +28,14 @@ package struct ProxyRoute: Sendable {
 }
 
 extension APIError {
-  static func serviceUnavailable(_ message: String) -> APIError {
+  static func serviceUnavailable(_ message: ByteString) -> APIError {
     APIError(503, "ServiceUnavailable", message)
   }
 
-  static func badGateway(_ message: String) -> APIError { APIError(502, "", message) }
+  static func badGateway(_ message: ByteString) -> APIError { APIError(502, "", message) }
 
   /// Converts a kubelet's refusal to send a log.
-  init(kubeletStatus code: Int, _ text: String, pod: String) {
+  init(kubeletStatus code: Int, _ text: ByteString, pod: ByteString) {
     var details = Details()
     (details.kind, details.name) = ("pods/log", pod)
     self =

@@ -8,7 +8,7 @@ package import Serialization
 /// Finds the kubelet or the pod behind a subresource of a pod, a Service or a Node.
 package struct SubresourceRouter {
   private let path: ObjectPath
-  private let addressTypes: [String]
+  private let addressTypes: [ByteString]
   private let read: (Bytes) throws(APIError) -> StoredRecord?
 
   private static let endpoints = ResourceType.builtIn("endpoints")
@@ -20,10 +20,10 @@ package struct SubresourceRouter {
     (self.path, addressTypes, self.read) = (path, options.addressTypes, read)
   }
 
-  private var name: String { path.name ?? "" }
-  private var podPath: String { "\(escaped(path.namespace ?? ""))/\(escaped(name))" }
+  private var name: ByteString { path.name ?? "" }
+  private var podPath: ByteString { "\(escaped(path.namespace ?? ""))/\(escaped(name))" }
 
-  private func object(_ type: ResourceType, _ name: String) throws(APIError) -> Value {
+  private func object(_ type: ResourceType, _ name: ByteString) throws(APIError) -> Value {
     let key = type.key(namespace: type.isNamespaced ? path.namespace : nil, name: name)
     // For a missing Node or Endpoints, kube-apiserver names the requested resource too.
     guard let record = try read(key) else { throw .notFound(path.resource.type ?? type, name) }
@@ -63,8 +63,10 @@ package struct SubresourceRouter {
       target: target + KubeletQuery(session: options).text)
   }
 
-  private func container(_ requested: String, of pod: Value) throws(APIError) -> String {
-    func names(_ field: String) -> [String] { pod.list("spec", field).map { $0.string("name") } }
+  private func container(_ requested: ByteString, of pod: Value) throws(APIError) -> ByteString {
+    func names(_ field: ByteString) -> [ByteString] {
+      pod.list("spec", field).map { $0.string("name") }
+    }
     let all = ["initContainers", "containers", "ephemeralContainers"].flatMap(names)
     if all.contains(requested) { return requested }
     guard requested.isEmpty else {
@@ -76,7 +78,7 @@ package struct SubresourceRouter {
     )
   }
 
-  private func kubelet(_ name: String) throws(APIError) -> Backend {
+  private func kubelet(_ name: ByteString) throws(APIError) -> Backend {
     let node = try object(.nodes, name)
     let addresses = node.list("status", "addresses")
     let preferred = addressTypes.flatMap { type in addresses.filter { $0.string("type") == type } }
@@ -114,16 +116,17 @@ package struct SubresourceRouter {
     var prefix = request.path.utf8.dropLast(path.proxiedPath.utf8.count)
     if prefix.last == UInt8(ascii: "/") { prefix = prefix.dropLast() }
     return ProxyRoute(
-      purpose: .proxy(prefix: String(decoding: prefix, as: UTF8.self)), backend: backend,
+      purpose: .proxy(prefix: ByteString(decoding: prefix)), backend: backend,
       target: "/" + path.proxiedPath + request.querySuffix)
   }
 
-  private static func addresses(of pod: Value) -> [String] {
+  private static func addresses(of pod: Value) -> [ByteString] {
     ([pod.string("status", "podIP")] + pod.list("status", "podIPs").map { $0.string("ip") })
       .filter(IPAddressText.isValid)
   }
 
-  private func pod(_ name: String, port: String, otherwise usual: Int64) throws(APIError) -> Backend
+  private func pod(_ name: ByteString, port: ByteString, otherwise usual: Int64) throws(APIError)
+    -> Backend
   {
     let pod = try object(.pods, name)
     guard let host = Self.addresses(of: pod).first else { throw .badRequest("address not allowed") }
@@ -133,14 +136,14 @@ package struct SubresourceRouter {
       port: port.isEmpty ? Int(declared?.number("containerPort") ?? usual) : Int(port) ?? 0)
   }
 
-  private func node(_ name: String, port: String) throws(APIError) -> Backend {
+  private func node(_ name: ByteString, port: ByteString) throws(APIError) -> Backend {
     let kubelet = try kubelet(name)
     // Only the kubelet's port gets the client certificate.
     return port.isEmpty || Int(port) == kubelet.port
       ? kubelet : Backend(host: kubelet.host, port: Int(port) ?? 0)
   }
 
-  private func service(_ service: String, port: String) throws(APIError) -> Backend {
+  private func service(_ service: ByteString, port: ByteString) throws(APIError) -> Backend {
     var portName = port
     if let number = Int64(port) {
       let ports = try object(.services, service).list("spec", "ports")

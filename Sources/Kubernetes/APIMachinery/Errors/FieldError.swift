@@ -1,9 +1,10 @@
 public import Documents
+public import Primitives
 
 /// A validation error of one field, as `field.Error` in apimachinery and as a cause in a `Status`.
-public struct FieldError: Error, Hashable, Sendable, CustomStringConvertible {
+public struct FieldError: Error, Hashable, Sendable, ByteStringConvertible {
   /// The cause types that clients distinguish.
-  public enum Reason: String, Hashable, Sendable {
+  public enum Reason: ByteString, Hashable, Sendable {
     case required = "FieldValueRequired"
     case invalid = "FieldValueInvalid"
     case notSupported = "FieldValueNotSupported"
@@ -33,16 +34,17 @@ public struct FieldError: Error, Hashable, Sendable, CustomStringConvertible {
 
   public var reason: Reason
   /// The field's path, such as `spec.containers[0].image`.
-  public var field: String
+  public var field: ByteString
   /// The message in kube-apiserver's wording: `Invalid value: -1: must be greater than or equal to 0`.
-  public var message: String
+  public var message: ByteString
   /// Advice for the manifest's author that kube-apiserver's message does not include.
   public var hint = ""
   /// The offending string, which locates the error if `field` names the enclosing map or list.
-  var badValue: String?
+  var badValue: ByteString?
 
   public init(
-    reason: Reason, field: String, message: String, hint: String = "", badValue: String? = nil
+    reason: Reason, field: ByteString, message: ByteString, hint: ByteString = "",
+    badValue: ByteString? = nil
   ) {
     // `countMax` bounds the memory of short errors, and many of them are discarded again.
     let size = field.utf8.count + message.utf8.count
@@ -54,11 +56,11 @@ public struct FieldError: Error, Hashable, Sendable, CustomStringConvertible {
     self.badValue = badValue
   }
 
-  public init(_ reason: Reason, _ field: String, _ message: String) {
+  public init(_ reason: Reason, _ field: ByteString, _ message: ByteString) {
     self.init(reason: reason, field: field, message: message)
   }
 
-  public var description: String { field.isEmpty ? message : "\(field): \(message)" }
+  public var description: ByteString { field.isEmpty ? message : "\(field): \(message)" }
 }
 
 extension [FieldError] {
@@ -104,8 +106,8 @@ extension FieldError {
   private static let otherNames = ["clusterIPs": "clusterIP", "validation": "versions"]
 
   /// Splits a field path: `a.b[c.d][0]` becomes a, b, c.d and 0.
-  public static func steps(of field: String) -> [String] {
-    var steps: [String] = []
+  public static func steps(of field: ByteString) -> [ByteString] {
+    var steps: [ByteString] = []
     var step = ""
     var isInBrackets = false
     for character in field {
@@ -120,20 +122,21 @@ extension FieldError {
     return step.isEmpty ? steps : steps + [step]
   }
 
-  public static func required(_ field: String, _ rule: String = "") -> FieldError {
+  public static func required(_ field: ByteString, _ rule: ByteString = "") -> FieldError {
     FieldError(.required, field, rule.isEmpty ? "Required value" : "Required value: \(rule)")
   }
 
-  public static func invalid(_ field: String, _ value: Value?, _ rule: String) -> FieldError {
+  public static func invalid(_ field: ByteString, _ value: Value?, _ rule: ByteString) -> FieldError
+  {
     FieldError(.invalid, field, "Invalid value: \(text(value)): \(rule)")
   }
 
-  public static func forbidden(_ field: String, _ rule: String) -> FieldError {
+  public static func forbidden(_ field: ByteString, _ rule: ByteString) -> FieldError {
     FieldError(.forbidden, field, "Forbidden: \(rule)")
   }
 
   public static func unsupported(
-    _ field: String, _ value: Value?, _ supported: [String]
+    _ field: ByteString, _ value: Value?, _ supported: [ByteString]
   ) -> FieldError {
     let texts = supported.map(GoText.quoted).joined(separator: ", ")
     return FieldError(
@@ -141,14 +144,14 @@ extension FieldError {
   }
 
   /// Formats a value for an error message. A long value is truncated so that it does not hide the explanation.
-  public static func text(_ value: Value?) -> String {
+  public static func text(_ value: Value?) -> ByteString {
     if case .string(let text)? = value, text.utf8.count <= 1000 { return GoText.quoted(text) }
     return WorkBudget.isExceeded ? "" : shortened((value ?? .null).json)
   }
 
   /// Truncates a formatted value to 1024 bytes.
-  public static func shortened(_ text: some Collection<UInt8>) -> String {
-    if text.count <= 1024 { return String(decoding: text, as: UTF8.self) }
-    return String(decoding: text.prefix(1024), as: UTF8.self) + "..."
+  public static func shortened(_ text: some Collection<UInt8>) -> ByteString {
+    if text.count <= 1024 { return ByteString(decoding: text) }
+    return ByteString(decoding: text.prefix(1024)) + "..."
   }
 }

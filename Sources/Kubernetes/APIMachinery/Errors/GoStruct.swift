@@ -1,30 +1,31 @@
 public import Documents
+public import Primitives
 
 /// Formats values as kube-apiserver prints its internal structs in errors: with Go field names and all unset fields.
 public enum GoStruct {
   /// The fields of a Go struct in declaration order, each with its zero value.
   public struct Structure: Sendable {
-    fileprivate let fields: [(name: String, absent: String)]
+    fileprivate let fields: [(name: ByteString, absent: ByteString)]
 
-    public init(_ text: String) {
+    public init(_ text: ByteString) {
       fields = text.split(separator: " ").map { word in
         let parts = word.split(separator: "=")
-        return (String(parts[0]), parts.count > 1 ? String(parts[1]) : "null")
+        return (ByteString(parts[0]), parts.count > 1 ? ByteString(parts[1]) : "null")
       }
     }
   }
 
-  public static func text(_ value: Value, as structure: Structure) -> String {
+  public static func text(_ value: Value, as structure: Structure) -> ByteString {
     let members = structure.fields.map { name, absent in
-      let value = value[jsonName(name)].map { String(decoding: $0.goJSON, as: UTF8.self) }
+      let value = value[jsonName(name)].map { ByteString(decoding: $0.goJSON) }
       return "\"\(name)\":\(value ?? absent)"
     }
     return "{\(members.joined(separator: ","))}"
   }
 
   /// Returns the JSON name of a Go field. A leading acronym is lowercased as a whole.
-  private static func jsonName(_ name: String) -> String {
-    let capitals = name.prefix(while: \.isUppercase).count
+  private static func jsonName(_ name: ByteString) -> ByteString {
+    let capitals = name.prefix(while: \.isASCIIUppercase).count
     let count = capitals > 1 && capitals < name.count ? capitals - 1 : capitals
     return name.prefix(count).lowercased() + name.dropFirst(count)
   }

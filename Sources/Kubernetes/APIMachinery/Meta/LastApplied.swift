@@ -1,5 +1,5 @@
 public import Documents
-internal import Primitives
+public import Primitives
 
 /// The annotation in which client-side `kubectl apply` records the last applied configuration.
 public enum LastApplied {
@@ -23,7 +23,7 @@ public enum LastApplied {
       $0 + $1.name.utf8.count + ($1.value.string?.utf8.count ?? 0)
     }
     guard bytes <= annotationBytesMax else { return .object(root) }
-    annotations[annotation] = .string(String(decoding: configuration, as: UTF8.self))
+    annotations[annotation] = .string(ByteString(decoding: configuration))
     metadata["annotations"] = .object(annotations)
     root["metadata"] = .object(metadata)
     return .object(root)
@@ -50,7 +50,7 @@ public enum LastApplied {
     of object: Value, besides manifest: Value, with applied: Value?
   ) -> Value? {
     if let applied, let old = object[path: "metadata", "annotations", annotation]?.string,
-      let new = manifest[path: "metadata", "annotations", annotation]?.string, isSame(old, new)
+      let new = manifest[path: "metadata", "annotations", annotation]?.string, old == new
     {
       return noted(applied)
     }

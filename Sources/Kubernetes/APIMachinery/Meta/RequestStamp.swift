@@ -1,4 +1,4 @@
-internal import Primitives
+public import Primitives
 
 /// The nondeterministic inputs of a request: the time and randomness.
 public struct RequestStamp: Hashable, Sendable {
@@ -13,7 +13,7 @@ public struct RequestStamp: Hashable, Sendable {
   }
 
   /// A value for `metadata.uid`.
-  public var uniqueIdentifier: String {
+  public var uniqueIdentifier: ByteString {
     RequestStamp.uniqueIdentifier(
       UInt64(truncatingIfNeeded: random >> 64), UInt64(truncatingIfNeeded: random))
   }
@@ -22,7 +22,7 @@ public struct RequestStamp: Hashable, Sendable {
   private static let letters = Array("bcdfghjklmnpqrstvwxz2456789".utf8)
 
   /// Returns a five-character suffix for `generateName`. Each `number` selects another suffix.
-  public func nameSuffix(_ number: Int) -> String {
+  public func nameSuffix(_ number: Int) -> ByteString {
     // Multiplication by an odd constant mixes the upper half of the product well enough for names.
     var bits = UInt64(truncatingIfNeeded: random >> 64) &+ UInt64(number)
     bits = (bits ^ UInt64(truncatingIfNeeded: random)) &* 0x9e37_79b9_7f4a_7c15
@@ -32,7 +32,7 @@ public struct RequestStamp: Hashable, Sendable {
       ending.append(Self.letters[Int(bits % UInt64(Self.letters.count))])
       bits /= UInt64(Self.letters.count)
     }
-    return String(decoding: ending, as: UTF8.self)
+    return ByteString(decoding: ending)
   }
 }
 
@@ -48,10 +48,10 @@ extension RequestStamp {
   }
 
   /// Formats random bits as a version 4 UUID (RFC 9562).
-  public static func uniqueIdentifier(_ high: UInt64, _ low: UInt64) -> String {
+  public static func uniqueIdentifier(_ high: UInt64, _ low: UInt64) -> ByteString {
     let high = high & ~0xf000 | 0x4000
     let low = low & ~(3 << 62) | (2 << 62)
-    return unsafe String(unsafeUninitializedCapacity: 36) { buffer in
+    return unsafe ByteString(unsafeUninitializedCapacity: 36) { buffer in
       let text = UnsafeMutableRawBufferPointer(buffer)
       // Writes eight digits at a time. After a group of four, the next write overwrites the surplus.
       func write(_ bits: UInt64, at offset: Int) {

@@ -1,11 +1,12 @@
 public import Documents
+public import Primitives
 
 public struct UserInfo: Sendable {
   public var name = ""
   public var uid = ""
-  public var groups: [String] = []
+  public var groups: [ByteString] = []
   /// Additional attributes from the authenticator, sorted by name.
-  public var extra: [(name: String, values: [String])] = []
+  public var extra: [(name: ByteString, values: [ByteString])] = []
 
   public init() {}
 
@@ -15,11 +16,11 @@ public struct UserInfo: Sendable {
   static let authenticated = "system:authenticated"
   static let unauthenticated = "system:unauthenticated"
 
-  public var isAdministrator: Bool { containsExact(groups, Self.administrators) }
+  public var isAdministrator: Bool { groups.contains(Self.administrators) }
 
   public var isAnonymous: Bool { name == Self.anonymous.name }
 
-  public static func administrator(_ name: String) -> UserInfo {
+  public static func administrator(_ name: ByteString) -> UserInfo {
     UserInfo(name, groups: [administrators])
   }
 
@@ -31,7 +32,7 @@ public struct UserInfo: Sendable {
   }()
 
   /// Creates an authenticated user, and adds the group `system:authenticated`.
-  public init(_ name: String, uid: String = "", groups: [String]) {
+  public init(_ name: ByteString, uid: ByteString = "", groups: [ByteString]) {
     self.name = name
     self.uid = uid
     self.groups = groups
@@ -66,10 +67,10 @@ extension UserInfo {
   public static let nodeUserPrefix = "system:node:"
 
   /// The name of the kubelet's node, which may be empty; nil if the user is not a kubelet.
-  public var node: String? {
-    guard name.utf8.starts(with: Self.nodeUserPrefix.utf8), containsExact(groups, Self.nodes) else {
+  public var node: ByteString? {
+    guard name.utf8.starts(with: Self.nodeUserPrefix.utf8), groups.contains(Self.nodes) else {
       return nil
     }
-    return String(decoding: name.utf8.dropFirst(Self.nodeUserPrefix.utf8.count), as: UTF8.self)
+    return ByteString(decoding: name.utf8.dropFirst(Self.nodeUserPrefix.utf8.count))
   }
 }

@@ -7,11 +7,11 @@ public import Primitives
 public struct APIError: Error, Hashable, Sendable {
   public var code: Int
   /// The machine-readable reason, such as `NotFound`.
-  public var reason: String
-  public var message: String
+  public var reason: ByteString
+  public var message: ByteString
   public var details: Details?
   /// The `Warning` headers of the response.
-  public var warnings: [String] = []
+  public var warnings: [ByteString] = []
 
   /// The object that a failure concerns. Empty fields are omitted from the response.
   public struct Details: Hashable, Sendable {
@@ -28,14 +28,14 @@ public struct APIError: Error, Hashable, Sendable {
     public init() {}
   }
 
-  public init(_ code: Int, _ reason: String, _ message: String, _ details: Details? = nil) {
+  public init(_ code: Int, _ reason: ByteString, _ message: ByteString, _ details: Details? = nil) {
     self.code = code
     self.reason = reason
     self.message = message
     self.details = details
   }
 
-  public static func badRequest(_ message: String) -> APIError {
+  public static func badRequest(_ message: ByteString) -> APIError {
     APIError(400, "BadRequest", message)
   }
 
@@ -44,18 +44,19 @@ public struct APIError: Error, Hashable, Sendable {
   }
 
   /// Returns the error for a request that exceeds a limit such as the number of operations in a patch.
-  public static func tooLarge(_ message: String) -> APIError {
+  public static func tooLarge(_ message: ByteString) -> APIError {
     APIError(413, "RequestEntityTooLarge", "Request entity is too large: \(message)")
   }
 
-  public static func unsupportedMediaType(accepted: [String]) -> APIError {
+  public static func unsupportedMediaType(accepted: [ByteString]) -> APIError {
     APIError(
       415, "UnsupportedMediaType",
       "the body of the request was in an unknown format - accepted media types include: "
         + accepted.joined(separator: ", "))
   }
 
-  public static func forbidden(_ type: ResourceType, _ name: String, _ message: String) -> APIError
+  public static func forbidden(_ type: ResourceType, _ name: ByteString, _ message: ByteString)
+    -> APIError
   {
     APIError(
       403, "Forbidden", "\(type.qualifiedName) \"\(name)\" is forbidden: \(message)",
@@ -63,39 +64,39 @@ public struct APIError: Error, Hashable, Sendable {
   }
 
   /// Returns a 500 error with an empty reason (`StatusReasonUnknown` in apimachinery).
-  public static func unknown(_ message: String) -> APIError { APIError(500, "", message) }
+  public static func unknown(_ message: ByteString) -> APIError { APIError(500, "", message) }
 
   /// The reason of the error for a stored value that cannot be decoded.
   public static let undecodableReason = "StorageReadError"
 
   /// Returns the error for a stored value that cannot be decoded. `format` describes the value.
-  public static func undecodable(_ type: ResourceType, key: Bytes, format: String) -> APIError {
+  public static func undecodable(_ type: ResourceType, key: Bytes, format: ByteString) -> APIError {
     undecodable(
       key, because: "the value is \(format)",
       Details(type, name: type.identity(ofKey: key)?.name ?? ""))
   }
 
-  public static func undecodable(_ key: Bytes, because reason: String, _ details: Details)
+  public static func undecodable(_ key: Bytes, because reason: ByteString, _ details: Details)
     -> APIError
   {
     let message =
-      "\(String(decoding: key, as: UTF8.self)) cannot be decoded: \(reason); "
+      "\(ByteString(decoding: key)) cannot be decoded: \(reason); "
       + "it can be deleted with the option ignoreStoreReadErrorWithClusterBreakingPotential=true"
     return APIError(500, undecodableReason, message, details)
   }
 
-  public static func internalError(_ message: String) -> APIError {
+  public static func internalError(_ message: ByteString) -> APIError {
     var details = Details()
     details.causes = [FieldError(.unexpected, "", message)]
     return APIError(500, "InternalError", "Internal error occurred: \(message)", details)
   }
 
-  public static func notFound(_ type: ResourceType, _ name: String) -> APIError {
+  public static func notFound(_ type: ResourceType, _ name: ByteString) -> APIError {
     APIError(
       404, "NotFound", "\(type.qualifiedName) \"\(name)\" not found", .init(type, name: name))
   }
 
-  public static func alreadyExists(_ type: ResourceType, _ name: String) -> APIError {
+  public static func alreadyExists(_ type: ResourceType, _ name: ByteString) -> APIError {
     APIError(
       409, "AlreadyExists", "\(type.qualifiedName) \"\(name)\" already exists",
       .init(type, name: name))
@@ -103,7 +104,7 @@ public struct APIError: Error, Hashable, Sendable {
 
   /// Returns the error for a precondition, such as the UID or resourceVersion, that the stored object does not meet.
   public static func conflict(
-    _ type: ResourceType, _ name: String, _ message: String
+    _ type: ResourceType, _ name: ByteString, _ message: ByteString
   ) -> APIError {
     APIError(
       409, "Conflict",
@@ -113,13 +114,13 @@ public struct APIError: Error, Hashable, Sendable {
 
   /// Returns the error for an object that failed validation. `errors` must not be empty.
   public static func invalid(
-    group: String, kind: String, name: String, _ errors: [FieldError]
+    group: ByteString, kind: ByteString, name: ByteString, _ errors: [FieldError]
   ) -> APIError {
     var details = Details()
     (details.group, details.kind, details.name, details.causes) = (group, kind, name, errors)
     // The message lists each distinct error once.
-    var seen: Set<String> = []
-    let all = errors.map(\.description).filter { seen.insert($0).inserted }
+    var seen: Set<ByteString> = []
+    let all = errors.map(\.description).filter { seen.insert(ByteString($0)).inserted }
     let title = group.isEmpty ? kind : "\(kind).\(group)"
     let list = all.count == 1 ? all[0] : "[\(all.joined(separator: ", "))]"
     return APIError(422, "Invalid", "\(title) \"\(name)\" is invalid: \(list)", details)
@@ -142,7 +143,7 @@ public struct APIError: Error, Hashable, Sendable {
 
 extension APIError.Details {
   /// Identifies an object, or a whole resource if `name` is empty.
-  public init(_ type: ResourceType, name: String) {
+  public init(_ type: ResourceType, name: ByteString) {
     self.init()
     self.name = name
     group = type.group

@@ -1,4 +1,5 @@
 public import Documents
+public import Primitives
 
 /// The webhook that converts custom resources between the versions of their CRD.
 ///
@@ -7,7 +8,7 @@ public struct ConversionWebhook: Hashable, Sendable {
   /// The webhook's `clientConfig`.
   public let client: Value
   /// The supported versions of `ConversionReview`, in order of preference.
-  public let reviewVersions: [String]
+  public let reviewVersions: [ByteString]
 
   /// Reads a v1 or v1beta1 CRD; nil unless its conversion strategy is `Webhook`.
   init?(crd: Value) {

@@ -1,6 +1,8 @@
+public import Primitives
+
 public enum NamespaceName {
   /// Returns why a namespace name is invalid, phrased to follow the name; nil if it is valid.
-  public static func errorMessage(_ name: String) -> String? {
+  public static func errorMessage(_ name: ByteString) -> ByteString? {
     let errorMessages = NameRules.errorMessages(label: name)
     if errorMessages.isEmpty { return nil }
     return errorMessages.first { $0.hasPrefix("must ") }
@@ -20,27 +22,26 @@ public enum NameRules {
     case pathSegment
   }
 
-  public static func errorMessages(name: String, rule: Rule) -> [String] {
+  public static func errorMessages(name: ByteString, rule: Rule) -> [ByteString] {
     switch rule {
     case .subdomain: return errorMessages(subdomain: name)
     case .label: return errorMessages(label: name)
     case .pathSegment:
       if name == "." || name == ".." { return ["may not be '\(name)'"] }
-      return ["/", "%"].filter { (mark: Unicode.Scalar) in name.unicodeScalars.contains(mark) }
+      return ["/", "%"].filter { (mark: Unicode.Scalar) in name.contains(mark) }
         .map { "may not contain '\($0)'" }
     }
   }
 
-  public static func isSubdomain(_ text: String) -> Bool {
+  public static func isSubdomain(_ text: ByteString) -> Bool {
     unsafe withBytes(text) { unsafe $0.count <= 253 && isLabels($0) }
   }
 
   /// Evaluates a predicate on the contiguous UTF-8 bytes of a string.
   @inline(__always)
   private static func withBytes(
-    _ text: String, _ predicate: (UnsafeBufferPointer<UInt8>) -> Bool
+    _ text: ByteString, _ predicate: (UnsafeBufferPointer<UInt8>) -> Bool
   ) -> Bool {
-    var text = text
     return text.withUTF8(predicate)
   }
 
@@ -60,7 +61,7 @@ public enum NameRules {
   }
 
   /// Returns whether a string is valid as the key of a label or an annotation.
-  public static func isQualifiedName(_ text: String) -> Bool {
+  public static func isQualifiedName(_ text: ByteString) -> Bool {
     unsafe withBytes(text) { text in
       guard let slash = unsafe text.firstIndex(of: UInt8(ascii: "/")) else {
         return unsafe text.count <= 63 && isWord(text)
@@ -71,7 +72,7 @@ public enum NameRules {
     }
   }
 
-  public static func errorMessages(label text: String) -> [String] {
+  public static func errorMessages(label text: ByteString) -> [ByteString] {
     let isLabel = unsafe withBytes(text) { text in
       unsafe text.count <= 63 && isLabels(text) && !text.contains(UInt8(ascii: "."))
     }
@@ -86,7 +87,7 @@ public enum NameRules {
   }
 
   /// Validates an RFC 1035 label, which must start with a letter.
-  public static func errorMessages(label1035 text: String) -> [String] {
+  public static func errorMessages(label1035 text: ByteString) -> [ByteString] {
     var errorMessages = text.utf8.count > 63 ? ["must be no more than 63 characters"] : []
     let beginsWithLetter = text.utf8.first.map { (0x61...0x7a).contains($0) } ?? false
     if !beginsWithLetter || !isLabels(text.utf8[...]) || text.utf8.contains(UInt8(ascii: ".")) {
@@ -95,30 +96,30 @@ public enum NameRules {
     return errorMessages
   }
 
-  public static func errorMessages(subdomain text: String) -> [String] {
+  public static func errorMessages(subdomain text: ByteString) -> [ByteString] {
     if unsafe withBytes(text, { unsafe $0.count <= 253 && isLabels($0) }) { return [] }
     return (text.utf8.count > 253 ? ["must be no more than 253 characters"] : [])
       + (isLabels(text.utf8[...]) ? [] : [subdomainRule])
   }
 
   /// Validates a DNS subdomain with the prefix `*.`.
-  public static func errorMessages(wildcard text: String) -> [String] {
+  public static func errorMessages(wildcard text: ByteString) -> [ByteString] {
     (text.utf8.count > 253 ? ["must be no more than 253 characters"] : [])
       + (text.hasPrefix("*.") && isLabels(text.utf8.dropFirst(2)) ? [] : [wildcardRule])
   }
 
-  public static func errorMessages(qualifiedName text: String) -> [String] {
+  public static func errorMessages(qualifiedName text: ByteString) -> [ByteString] {
     if isQualifiedName(text) { return [] }
     let parts = text.split(
       separator: "/", maxSplits: 2, omittingEmptySubsequences: false
-    ).map(String.init)
+    ).map(ByteString.init)
     guard parts.count <= 2, let name = parts.last else {
       return [
         "a valid label key " + wordRule
           + " with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')"
       ]
     }
-    var errorMessages: [String] = []
+    var errorMessages: [ByteString] = []
     if parts.count == 2 {
       errorMessages +=
         parts[0].isEmpty
@@ -131,16 +132,16 @@ public enum NameRules {
     return errorMessages
   }
 
-  public static func errorMessages(labelValue text: String) -> [String] {
+  public static func errorMessages(labelValue text: ByteString) -> [ByteString] {
     if text.isEmpty { return [] }
     if unsafe withBytes(text, { unsafe $0.count <= 63 && isWord($0) }) { return [] }
     return (text.utf8.count > 63 ? ["must be no more than 63 bytes"] : [])
       + (isWord(text) ? [] : [labelValueRule])
   }
 
-  public static func errorMessages(portName text: String) -> [String] {
+  public static func errorMessages(portName text: ByteString) -> [ByteString] {
     let bytes = text.utf8
-    var errorMessages: [String] = []
+    var errorMessages: [ByteString] = []
     if bytes.count > 15 { errorMessages.append("must be no more than 15 characters") }
     if !bytes.allSatisfy({ isLowerOrDigit($0) || $0 == UInt8(ascii: "-") }) {
       errorMessages.append(
@@ -159,7 +160,7 @@ public enum NameRules {
   }
 
   /// Validates a key of a ConfigMap or a Secret.
-  public static func errorMessages(dataKey text: String) -> [String] {
+  public static func errorMessages(dataKey text: ByteString) -> [ByteString] {
     let isKey = unsafe withBytes(text) { text in
       unsafe (1...253).contains(text.count) && text[0] != UInt8(ascii: ".")
         && text.allSatisfy(isInWord)
@@ -178,7 +179,9 @@ public enum NameRules {
   // MARK: kube-apiserver's messages
 
   /// Formats a syntax rule as kube-apiserver does, with examples and the regular expression.
-  private static func rule(_ text: String, _ pattern: String, _ examples: String...) -> String {
+  private static func rule(_ text: ByteString, _ pattern: ByteString, _ examples: ByteString...)
+    -> ByteString
+  {
     "\(text) (e.g. " + examples.map { "'\($0)', " }.joined(separator: " or ")
       + "regex used for validation is '\(pattern)')"
   }
@@ -212,7 +215,7 @@ public enum NameRules {
     "[-._a-zA-Z0-9]+", "key.name", "KEY_NAME", "key-name")
 
   /// Returns whether a string consists of letters, digits, `-`, `_` and `.`, with a letter or digit at both ends.
-  public static func isWord(_ text: String) -> Bool { isWord(text.utf8[...]) }
+  public static func isWord(_ text: ByteString) -> Bool { isWord(text.utf8[...]) }
 
   private static func isWord(_ text: some BidirectionalCollection<UInt8>) -> Bool {
     guard let first = text.first, let last = text.last else { return false }

@@ -10,9 +10,9 @@ public struct ResourceTable: Equatable, Sendable {
     var schema = Schema.kubernetes
     var runtimeConfig = RuntimeConfig()
     var byKind: [GroupKind: Int] = [:]
-    var byGroup: [String: [Int]] = [:]
+    var byGroup: [ByteString: [Int]] = [:]
     var byResource: [GroupResource: Int] = [:]
-    var byStoragePath: [String: Int] = [:]
+    var byStoragePath: [ByteString: Int] = [:]
   }
 
   /// Copy-on-write storage. A request passes its table around often, and each copy then costs a single retain.
@@ -45,7 +45,7 @@ public struct ResourceTable: Equatable, Sendable {
     set { if newValue != runtimeConfig { change { $0.runtimeConfig = newValue } } }
   }
 
-  public func types(inGroup group: String) -> [ResourceType] {
+  public func types(inGroup group: ByteString) -> [ResourceType] {
     shared.contents.byGroup[group]?.map { types[$0] } ?? []
   }
 
@@ -53,7 +53,7 @@ public struct ResourceTable: Equatable, Sendable {
   public static let kubernetes = ResourceTable()
 
   /// Kinds that the API serves but never stores.
-  private static let unstored: Set<String> = [
+  private static let unstored: Set<ByteString> = [
     "Binding", "ComponentStatus", "Eviction", "LocalSubjectAccessReview", "SelfSubjectAccessReview",
     "SelfSubjectReview", "SelfSubjectRulesReview", "SubjectAccessReview", "TokenRequest",
     "TokenReview",
@@ -77,11 +77,11 @@ public struct ResourceTable: Equatable, Sendable {
   }
 
   /// Orders versions: stable before beta before alpha, higher numbers first, and other names last, alphabetically.
-  public static func isPreferred(_ left: String, _ right: String) -> Bool {
-    func rank(_ version: String) -> [Int]? {
+  public static func isPreferred(_ left: ByteString, _ right: ByteString) -> Bool {
+    func rank(_ version: ByteString) -> [Int]? {
       guard version.utf8.first == UInt8(ascii: "v") else { return nil }
-      let words = version.dropFirst().split { $0.isASCII && $0.isNumber }
-      let numbers = version.split { !($0.isASCII && $0.isNumber) }.compactMap { Int($0) }
+      let words = version.dropFirst().split { $0.isASCIIDigit }
+      let numbers = version.split { !($0.isASCIIDigit) }.compactMap { Int($0) }
       switch (words, numbers.count) {
       case ([], 1): return [2] + numbers
       case (["beta"], 2): return [1] + numbers
@@ -108,13 +108,13 @@ public struct ResourceTable: Equatable, Sendable {
   public mutating func define(_ type: ResourceType) -> Bool { change { $0.define(type) } }
 
   /// Returns the built-in resource whose keys or URL path a custom resource of this name would share.
-  public static func builtInType(group: String, plural: String) -> ResourceType? {
+  public static func builtInType(group: ByteString, plural: ByteString) -> ResourceType? {
     kubernetes.type(ofKey: Bytes("\(ResourceType.root)\(group)/\(plural)/".utf8))
       ?? kubernetes.type(group: group, plural: plural)
   }
 
   /// Returns the type of a manifest; nil if the kind does not exist in this version.
-  public func type(apiVersion: String, kind: String) -> ResourceType? {
+  public func type(apiVersion: ByteString, kind: ByteString) -> ResourceType? {
     let (group, version) = Self.groupAndVersion(apiVersion)
     guard let index = shared.contents.byKind[GroupKind(group: group, kind: kind)],
       types[index].versions.contains(version)
@@ -122,14 +122,14 @@ public struct ResourceTable: Equatable, Sendable {
     return types[index]
   }
 
-  public func type(group: String, plural: String) -> ResourceType? {
+  public func type(group: ByteString, plural: ByteString) -> ResourceType? {
     index(group: group, plural: plural).map { types[$0] }
   }
 
   /// Returns the type's index in `types`. A built-in type has the same index in every table.
-  public func index(group: String, plural: String) -> Int? {
+  public func index(group: ByteString, plural: ByteString) -> Int? {
     guard let index = shared.contents.byResource[GroupResource(group: group, plural: plural)],
-      isSame(types[index].plural, plural)
+      types[index].plural == plural
     else { return nil }
     return index
   }
@@ -143,7 +143,7 @@ public struct ResourceTable: Equatable, Sendable {
     let second = path[(first + 1)...].firstIndex(of: slash)
     // Some kinds share the first key segment, as Services and Endpoints do.
     for end in [second, first].compactMap(\.self) {
-      let name = String(decoding: path[..<end], as: UTF8.self)
+      let name = ByteString(decoding: path[..<end])
       if let index = shared.contents.byStoragePath[name], types[index].storagePath == name {
         return types[index]
       }
@@ -153,20 +153,20 @@ public struct ResourceTable: Equatable, Sendable {
 
   /// Resolves a resource name as kubectl does: a plural, singular, kind or short name, optionally followed by `.group`
   /// or `.version.group`. Case is ignored, and the first matching type wins. Cost: O(1) for a built-in type without its group.
-  public func type(named word: String) -> ResourceType? {
+  public func type(named word: ByteString) -> ResourceType? {
     let word = word.lowercased()
     if let index = Self.builtInIndexByName[word] { return types[index] }
-    let parts = word.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
+    let parts = word.split(separator: ".", omittingEmptySubsequences: false).map(ByteString.init)
     func isNamed(_ type: ResourceType) -> Bool { Self.names(of: type).contains(parts[0]) }
     if parts.count == 1 { return types.first(where: isNamed) }
-    func type(in group: ArraySlice<String>) -> ResourceType? {
+    func type(in group: ArraySlice<ByteString>) -> ResourceType? {
       types(inGroup: group.joined(separator: ".")).first(where: isNamed)
     }
     return type(in: parts[1...])
       ?? type(in: parts[2...]).flatMap { $0.versions.contains(parts[1]) ? $0 : nil }
   }
 
-  private static func names(of type: ResourceType) -> [String] {
+  private static func names(of type: ResourceType) -> [ByteString] {
     [type.plural, type.singular, type.kind.lowercased()] + type.shortNames
   }
 
@@ -175,13 +175,15 @@ public struct ResourceTable: Equatable, Sendable {
   ) { first, _ in first }
 
   /// Splits an `apiVersion`. The group is empty if there is no slash.
-  public static func groupAndVersion(_ apiVersion: String) -> (group: String, version: String) {
+  public static func groupAndVersion(_ apiVersion: ByteString) -> (
+    group: ByteString, version: ByteString
+  ) {
     let parts = apiVersion.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
-    return parts.count == 2 ? (String(parts[0]), String(parts[1])) : ("", apiVersion)
+    return parts.count == 2 ? (ByteString(parts[0]), ByteString(parts[1])) : ("", apiVersion)
   }
 
   /// Explains why a manifest's kind is unknown, with spelling suggestions.
-  public func errorMessage(apiVersion: String, kind: String) -> String {
+  public func errorMessage(apiVersion: ByteString, kind: ByteString) -> ByteString {
     if Self.unstored.contains(kind) { return "objects of the kind \(kind) are never stored" }
     let title = "there is no kind \(kind) in \(apiVersion)"
     let sameKind = types.filter { $0.kind == kind }
@@ -206,7 +208,7 @@ public struct ResourceTable: Equatable, Sendable {
   }
 
   /// Explains why a resource name on the command line is unknown, with spelling suggestions.
-  public func errorMessage(word: String) -> String {
+  public func errorMessage(word: ByteString) -> ByteString {
     let near = EditDistance.nearest(
       word.lowercased(), among: types.flatMap { [$0.plural] + $0.shortNames })
     return "the store knows no kind \"\(word)\""
@@ -249,13 +251,13 @@ extension ResourceTable.Contents {
 }
 
 private struct GroupKind: Hashable {
-  var group: String
-  var kind: String
+  var group: ByteString
+  var kind: ByteString
 }
 
 private struct GroupResource: Hashable {
-  var group: String
-  var plural: String
+  var group: ByteString
+  var plural: ByteString
 
   /// Hashes only the plural, which is rarely the same in two groups.
   func hash(into hasher: inout Hasher) { hasher.combine(plural) }

@@ -1,3 +1,5 @@
+public import Primitives
+
 extension ResourceType {
   /// The `groupedKind` of every built-in resource, once for each version.
   public static let builtInKinds = KubernetesSchema.shared.resources.map {
@@ -16,7 +18,7 @@ extension ResourceType {
   public static func ~= (pattern: ResourceType, type: ResourceType) -> Bool { type.isA(pattern) }
 
   /// Returns a built-in type. An unknown name is a programming error.
-  public static func builtIn(_ name: String) -> ResourceType {
+  public static func builtIn(_ name: ByteString) -> ResourceType {
     guard let type = ResourceTable.kubernetes.type(named: name) else {
       fatalError("the table has no \(name)")
     }

@@ -5,29 +5,29 @@ public import Primitives
 /// An API resource: its kind, names, versions and storage keys.
 public struct ResourceType: Hashable, Sendable {
   private struct Contents: Hashable {
-    var group: String = ""
-    var versions: [String] = []
-    var kind: String = ""
-    var listKind: String = ""
-    var plural: String = ""
-    var singular: String = ""
-    var shortNames: [String] = []
+    var group: ByteString = ""
+    var versions: [ByteString] = []
+    var kind: ByteString = ""
+    var listKind: ByteString = ""
+    var plural: ByteString = ""
+    var singular: ByteString = ""
+    var shortNames: [ByteString] = []
     var isNamespaced: Bool = false
-    var storagePath: String = ""
-    var subresources: [String] = []
-    var categories: [String] = []
-    var verbs: [String] = []
-    var storageVersion: String = ""
+    var storagePath: ByteString = ""
+    var subresources: [ByteString] = []
+    var categories: [ByteString] = []
+    var verbs: [ByteString] = []
+    var storageVersion: ByteString = ""
     var isStoredAsProtobuf: Bool = false
-    var columns: [String: [ResourceColumn]] = [:]
+    var columns: [ByteString: [ResourceColumn]] = [:]
     var isCustom: Bool = false
     var isTerminating: Bool = false
-    var customSubresources: [String: [String]] = [:]
-    var customSelectors: [String: [String]] = [:]
+    var customSubresources: [ByteString: [ByteString]] = [:]
+    var customSelectors: [ByteString: [ByteString]] = [:]
     var conversion: ConversionWebhook?
-    var schemas: [String: SchemaType] = [:]
-    var customScales: [String: ScalePaths] = [:]
-    var deprecations: [String: String] = [:]
+    var schemas: [ByteString: SchemaType] = [:]
+    var customScales: [ByteString: ScalePaths] = [:]
+    var deprecations: [ByteString: ByteString] = [:]
     var specDigest: Bytes = []
   }
 
@@ -36,7 +36,7 @@ public struct ResourceType: Hashable, Sendable {
     let contents: Contents
     let prefix: Bytes
     let storageSchema: SchemaType?
-    let groupedKind: String
+    let groupedKind: ByteString
     let builtInIndex: Int?
 
     init(_ contents: Contents) {
@@ -67,75 +67,79 @@ public struct ResourceType: Hashable, Sendable {
   }
 
   /// The API group; empty for the core group.
-  public var group: String { shared.contents.group }
+  public var group: ByteString { shared.contents.group }
   /// The versions of the resource. The first is the preferred version.
-  public var versions: [String] {
+  public var versions: [ByteString] {
     get { shared.contents.versions }
     set { change { $0.versions = newValue } }
   }
-  public var kind: String { shared.contents.kind }
+  public var kind: ByteString { shared.contents.kind }
   /// The kind with its group in front, such as `apps/Deployment` or `/Pod`.
-  public var groupedKind: String { shared.groupedKind }
+  public var groupedKind: ByteString { shared.groupedKind }
 
   /// The index of the kind in `builtInKinds`; nil for custom resources.
   public var builtInIndex: Int? { shared.builtInIndex }
-  public var listKind: String { shared.contents.listKind }
-  public var plural: String { shared.contents.plural }
-  public var singular: String { shared.contents.singular }
-  public var shortNames: [String] { shared.contents.shortNames }
+  public var listKind: ByteString { shared.contents.listKind }
+  public var plural: ByteString { shared.contents.plural }
+  public var singular: ByteString { shared.contents.singular }
+  public var shortNames: [ByteString] { shared.contents.shortNames }
   public var isNamespaced: Bool { shared.contents.isNamespaced }
   /// The key segment after `/registry/`, without a trailing slash.
-  public var storagePath: String { shared.contents.storagePath }
-  public var subresources: [String] { shared.contents.subresources }
+  public var storagePath: ByteString { shared.contents.storagePath }
+  public var subresources: [ByteString] { shared.contents.subresources }
   /// The kubectl categories that include the resource, such as `all`.
-  public var categories: [String] { shared.contents.categories }
-  public var verbs: [String] { shared.contents.verbs }
+  public var categories: [ByteString] { shared.contents.categories }
+  public var verbs: [ByteString] { shared.contents.verbs }
   /// The `apiVersion` in which kube-apiserver stores objects.
-  public var storageVersion: String { shared.contents.storageVersion }
+  public var storageVersion: ByteString { shared.contents.storageVersion }
   /// Whether objects are stored as protobuf instead of JSON. It is true only if the schema has their message.
   public var isStoredAsProtobuf: Bool { shared.contents.isStoredAsProtobuf }
   /// The table columns, by version.
-  public internal(set) var columns: [String: [ResourceColumn]] {
+  public internal(set) var columns: [ByteString: [ResourceColumn]] {
     get { shared.contents.columns }
     set { change { $0.columns = newValue } }
   }
   public var isCustom: Bool { shared.contents.isCustom }
   /// Whether the type's CRD is being deleted, together with its custom resources.
   public var isTerminating: Bool { shared.contents.isTerminating }
-  private var customSubresources: [String: [String]] { shared.contents.customSubresources }
-  private var customSelectors: [String: [String]] { shared.contents.customSelectors }
+  private var customSubresources: [ByteString: [ByteString]] { shared.contents.customSubresources }
+  private var customSelectors: [ByteString: [ByteString]] { shared.contents.customSelectors }
   /// The CRD's conversion webhook; nil if all versions have the same fields.
   public var conversion: ConversionWebhook? { shared.contents.conversion }
   /// The schema of each `apiVersion` of a CRD, served or not, because objects may still be stored in any of them.
-  public var schemas: [String: SchemaType] { shared.contents.schemas }
+  public var schemas: [ByteString: SchemaType] { shared.contents.schemas }
   /// Identifies everything in the CRD that affects how objects are served; empty for built-in resources.
   public var specDigest: Bytes { shared.contents.specDigest }
-  private var customScales: [String: ScalePaths] { shared.contents.customScales }
+  private var customScales: [ByteString: ScalePaths] { shared.contents.customScales }
 
   public static let root = "/registry/"
 
   /// Returns `group/version`, or only `version` in the core group.
-  public func apiVersion(_ version: String) -> String {
+  public func apiVersion(_ version: ByteString) -> ByteString {
     group.isEmpty ? version : "\(group)/\(version)"
   }
 
   /// Returns whether the version is served by default. Older built-in versions are only decoded, and have no columns.
-  public func isServed(_ version: String) -> Bool {
+  public func isServed(_ version: ByteString) -> Bool {
     isCustom ? versions.contains(version) : columns[version] != nil
   }
 
   /// Returns the warning for a version that the CRD marks as deprecated.
-  public func deprecation(of version: String) -> String? { shared.contents.deprecations[version] }
+  public func deprecation(of version: ByteString) -> ByteString? {
+    shared.contents.deprecations[version]
+  }
 
   /// Returns the CRD's `selectableFields`, which field selectors may use besides the name and namespace.
-  public func selectableFields(in version: String) -> [String] { customSelectors[version] ?? [] }
+  public func selectableFields(in version: ByteString) -> [ByteString] {
+    customSelectors[version] ?? []
+  }
 
-  public func subresources(in version: String) -> [String] {
+  public func subresources(in version: ByteString) -> [ByteString] {
     isCustom ? customSubresources[version] ?? [] : subresources
   }
 
   /// Returns the fields behind the `scale` subresource; nil if the version lacks that subresource.
-  public func scalePaths(in version: String) -> ScalePaths? {
+  public func scalePaths(in version: ByteString) -> ScalePaths? {
     if isCustom { return customScales[version] }
     return subresources.contains("scale") ? ScalePaths() : nil
   }
@@ -144,28 +148,28 @@ public struct ResourceType: Hashable, Sendable {
   public var storageSchema: SchemaType? { shared.storageSchema }
 
   /// `plural.group`, or `plural` in the core group.
-  public var qualifiedName: String { group.isEmpty ? plural : "\(plural).\(group)" }
+  public var qualifiedName: ByteString { group.isEmpty ? plural : "\(plural).\(group)" }
 
   /// Returns an object's name as kubectl prints it: `deployment.apps/web`.
-  public func title(of name: String) -> String {
+  public func title(of name: ByteString) -> ByteString {
     (group.isEmpty ? singular : "\(singular).\(group)") + "/" + name
   }
 
   /// Returns the key prefix of all objects, or of those in one namespace.
-  public func prefix(namespace: String? = nil) -> Bytes {
+  public func prefix(namespace: ByteString? = nil) -> Bytes {
     guard isNamespaced, let namespace else { return shared.prefix }
     return key(namespace, "")
   }
 
   /// Returns an object's storage key. `namespace` is ignored for cluster-scoped resources.
-  public func key(namespace: String?, name: String) -> Bytes {
+  public func key(namespace: ByteString?, name: ByteString) -> Bytes {
     guard isNamespaced else { return key(nil, name) }
     // A stored CRD decides the scope, so a missing namespace must not trap. No object has this key.
     return key(namespace ?? "", name)
   }
 
-  private func key(_ namespace: String?, _ name: String) -> Bytes {
-    var (namespace, name) = (namespace, name)
+  private func key(_ namespace: ByteString?, _ name: ByteString) -> Bytes {
+    let (namespace, name) = (namespace, name)
     var key: Bytes = []
     key.reserveCapacity(
       shared.prefix.count + (namespace?.utf8.count ?? 0) + 1 + name.utf8.count)
@@ -177,17 +181,17 @@ public struct ResourceType: Hashable, Sendable {
   }
 
   /// Returns the namespace and name in a storage key; nil if the key does not belong to this resource.
-  public func identity(ofKey key: Bytes) -> (namespace: String?, name: String)? {
+  public func identity(ofKey key: Bytes) -> (namespace: ByteString?, name: ByteString)? {
     let prefix = prefix()
     guard key.starts(with: prefix) else { return nil }
     // The key is split at bytes, because a slash forms one `Character` with a combining mark that follows it.
     let parts = key[prefix.count...].split(
       separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
     guard parts.count == (isNamespaced ? 2 : 1),
-      let name = String(validating: parts[parts.count - 1], as: UTF8.self)
+      let name = ByteString(validating: parts[parts.count - 1])
     else { return nil }
     if !isNamespaced { return (nil, name) }
-    return String(validating: parts[0], as: UTF8.self).map { ($0, name) }
+    return ByteString(validating: parts[0]).map { ($0, name) }
   }
 
   /// Returns the `specDigest` of a CRD's type, at a small part of the cost of creating the type.
@@ -223,7 +227,7 @@ public struct ResourceType: Hashable, Sendable {
       contents.customScales[version] = parts?["scale"].map(ScalePaths.init)
       let selectable = own?["selectableFields"] ?? spec["selectableFields"]
       contents.customSelectors[version] = (selectable?.elements ?? []).compactMap {
-        $0["jsonPath"]?.string.map { String($0.drop { $0 == "." }) }
+        $0["jsonPath"]?.string.map { ByteString($0.drop { $0 == "." }) }
       }
     }
     let parts = Set(contents.customSubresources.values.joined())
@@ -247,7 +251,7 @@ public struct ResourceType: Hashable, Sendable {
   }
 
   /// Creates the type of a resource that is never stored, such as a review.
-  package init(virtual plural: String, _ kind: GroupVersionKind, isNamespaced: Bool) {
+  package init(virtual plural: ByteString, _ kind: GroupVersionKind, isNamespaced: Bool) {
     let (group, version) = ResourceTable.groupAndVersion(kind.apiVersion)
     shared = Shared(
       Contents(
@@ -288,14 +292,14 @@ public struct ScalePaths: Hashable, Sendable {
   public var replicas = ["spec", "replicas"]
   public var currentReplicas = ["status", "replicas"]
   /// The path of the serialized label selector; nil for built-in kinds, which use `spec.selector`.
-  public var selector: [String]?
+  public var selector: [ByteString]?
 
   init() {}
 
   /// Reads `subresources.scale` of a CRD.
   init(_ scale: Value) {
-    func path(_ field: String) -> [String]? {
-      let names = scale[field]?.string?.split(separator: ".").map(String.init)
+    func path(_ field: ByteString) -> [ByteString]? {
+      let names = scale[field]?.string?.split(separator: ".").map(ByteString.init)
       // Ignore a path that is deeper than the nesting limit of objects.
       return names.flatMap { $0.count <= DocumentLimits().depth ? $0 : nil }
     }

@@ -1,11 +1,11 @@
-internal import Primitives
+public import Primitives
 
 /// Resolves field paths against the schema.
 public enum SchemaPath {
   /// Returns why a path does not name a scalar field; nil if it does, or if the kind has no schema.
   public static func errorMessage(
-    _ path: [String], type: ResourceType, schema: Schema
-  ) -> String? {
+    _ path: [ByteString], type: ResourceType, schema: Schema
+  ) -> ByteString? {
     guard let start = structure(of: type, schema: schema) else { return nil }
     var field = FieldType.structure(start)
     for (depth, name) in path.enumerated() {

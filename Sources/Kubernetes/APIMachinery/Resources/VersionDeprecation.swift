@@ -1,14 +1,15 @@
 internal import Documents
+internal import Primitives
 
 /// The warnings for the deprecated versions of a CRD.
 enum VersionDeprecation {
   /// Returns the warning of each deprecated version. The default one recommends the best newer version, if there is one.
-  static func warnings(in spec: Value) -> [String: String] {
+  static func warnings(in spec: Value) -> [ByteString: ByteString] {
     let (group, kind) = (spec.string("group"), spec.string("names", "kind"))
     let versions = spec.list("versions")
     let best = versions.filter { $0["served"] == true && $0["deprecated"] != true }
       .map { $0.string("name") }.min(by: ResourceTable.isPreferred)
-    var warnings: [String: String] = [:]
+    var warnings: [ByteString: ByteString] = [:]
     for version in versions where version["deprecated"] == true {
       let name = version.string("name")
       var standard = "\(group)/\(name) \(kind) is deprecated"

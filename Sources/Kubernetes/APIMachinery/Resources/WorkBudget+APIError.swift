@@ -1,4 +1,5 @@
 package import Documents
+internal import Primitives
 
 extension WorkBudget {
   /// Runs `body` with this budget. If it exceeds a limit, that error replaces its result or error.

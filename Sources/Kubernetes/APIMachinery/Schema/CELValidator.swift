@@ -1,5 +1,6 @@
 public import CEL
 public import Documents
+public import Primitives
 internal import Synchronization
 
 /// The CEL validation rules (`x-kubernetes-validations`) of a CRD's schema, compiled on first use.
@@ -51,7 +52,7 @@ public final class CELValidator: Hashable, Sendable {
 
 extension SchemaRules {
   /// Evaluates the rules for the `default` at a field, as the value of a create and of an update that keeps it.
-  public func errors(inDefault value: Value, at field: String, budget: inout CostBudget)
+  public func errors(inDefault value: Value, at field: ByteString, budget: inout CostBudget)
     -> [FieldError]
   {
     let node = ExpressionNode(value)
@@ -65,7 +66,7 @@ extension SchemaRules {
 
 extension FieldError {
   /// - Parameter base: the path of `object` itself.
-  fileprivate init(_ violation: SchemaRules.Violation, in object: Value, at base: String = "") {
+  fileprivate init(_ violation: SchemaRules.Violation, in object: Value, at base: ByteString = "") {
     let path = violation.path.text
     let field = base + (base.isEmpty || path.isEmpty || path.hasPrefix("[") ? "" : ".") + path
     let shown = violation.failedType.map(Value.string) ?? object.scalar(at: violation.valuePath)
@@ -100,11 +101,11 @@ extension Value {
 public enum PatternCache {
   /// The cache's capacity, in instructions and bytes of patterns. A full cache is cleared.
   private static let sizeMax = 500_000
-  private static let compiled = Mutex((expressions: [String: RegularExpression](), size: 0))
+  private static let compiled = Mutex((expressions: [ByteString: RegularExpression](), size: 0))
 
   /// Returns whether the pattern matches anywhere in the string. An invalid pattern, which kube-apiserver would not
   /// have stored, matches everything.
-  public static func matches(_ pattern: String, _ text: String) -> Bool {
+  public static func matches(_ pattern: ByteString, _ text: ByteString) -> Bool {
     guard WorkBudget.spend(steps: pattern.utf8.count / 4) else { return false }
     let cached = compiled.withLock { $0.expressions[pattern] }
     guard let expression = cached ?? (try? RegularExpression(pattern)) else { return true }

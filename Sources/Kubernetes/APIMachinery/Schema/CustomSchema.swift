@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// Builds schema types from the OpenAPI schemas of a CRD.
 ///
@@ -6,7 +7,7 @@ internal import Documents
 /// have one schema for all versions.
 struct CustomSchema {
   /// The full name of the type that is being built.
-  private let name: String
+  private let name: ByteString
 
   /// Returns a type for each version of a CRD, served or not; empty if the CRD lacks a group or kind.
   static func types(of crd: Value) -> [(GroupVersionKind, SchemaType)] {
@@ -40,7 +41,7 @@ struct CustomSchema {
   }
 
   /// Returns the `additionalPrinterColumns` of a version; nil if it has none.
-  static func columns(of crd: Value, version: String) -> [ResourceColumn]? {
+  static func columns(of crd: Value, version: ByteString) -> [ResourceColumn]? {
     let spec = crd["spec"]
     let own = spec?["versions"]?.elements?.first { $0["name"]?.string == version }
     let listed =
@@ -80,17 +81,17 @@ struct CustomSchema {
     }
     if isResource {
       let names = ["apiVersion", "kind", "metadata"]
-      fields.removeAll { field in names.contains { isSame($0, field.name) } }
+      fields.removeAll { field in names.contains { $0 == field.name } }
       fields += [SchemaField("apiVersion", .string), SchemaField("kind", .string)]
       if let metadata = Schema.type(named: "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta") {
         fields.append(SchemaField("metadata", .structure(metadata)))
       }
-      fields.sort { isOrdered($0.name, before: $1.name) }
+      fields.sort { $0.name < $1.name }
     }
     return fields
   }
 
-  private func field(_ name: String, _ schema: Value) -> SchemaField {
+  private func field(_ name: ByteString, _ schema: Value) -> SchemaField {
     var field = SchemaField(name, type(of: schema))
     field.listType =
       switch schema["x-kubernetes-list-type"]?.string {

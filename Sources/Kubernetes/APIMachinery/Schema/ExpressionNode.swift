@@ -1,5 +1,6 @@
 public import CEL
 public import Documents
+public import Primitives
 
 /// Exposes a `Value` to CEL expressions without copying it.
 public struct ExpressionNode: DataNode {
@@ -23,12 +24,12 @@ public struct ExpressionNode: DataNode {
     ExpressionNode(value.elements?[index] ?? .null)
   }
 
-  public func member(at index: Int) -> (name: String, value: any DataNode) {
+  public func member(at index: Int) -> (name: ByteString, value: any DataNode) {
     guard let member = value.object?.members[index] else { return ("", ExpressionNode(.null)) }
     return (member.name, ExpressionNode(member.value))
   }
 
-  public func member(named name: String) -> (any DataNode)? {
+  public func member(named name: ByteString) -> (any DataNode)? {
     value[name].map(ExpressionNode.init)
   }
 }

@@ -1,4 +1,5 @@
 public import Documents
+public import Primitives
 
 /// The type of a field's value.
 public indirect enum FieldType: Hashable, Sendable {
@@ -36,7 +37,7 @@ public indirect enum FieldType: Hashable, Sendable {
   }
 
   /// Returns the type of an object's member; nil if the schema does not declare it.
-  public func member(_ name: String) -> FieldType? {
+  public func member(_ name: ByteString) -> FieldType? {
     switch self {
     case .structure(let type): type.field(named: name)?.type
     case .map(let value): value
@@ -62,7 +63,7 @@ public enum ListType: Hashable, Sendable {
   /// Elements are identified by their value.
   case set
   /// Elements are identified by the values of the key fields.
-  case map(keys: [String])
+  case map(keys: [ByteString])
 }
 
 /// How a strategic merge patch treats a list or a map.
@@ -72,11 +73,11 @@ public struct PatchStrategy: Hashable, Sendable {
   /// Whether members that the patch does not name are removed.
   public var retainsKeys: Bool
   /// The field that identifies list elements; nil for maps and for lists of scalars.
-  public var mergeKey: String?
+  public var mergeKey: ByteString?
 }
 
 public struct SchemaField: Hashable, Sendable {
-  public var name: String
+  public var name: ByteString
   public var type: FieldType
   public var isRequired = false
   /// The list's merge behaviour; nil means atomic.
@@ -90,7 +91,7 @@ public struct SchemaField: Hashable, Sendable {
   /// The field's default value. A zero value or an empty map means only that responses never omit the field.
   public var defaultValue: Value?
   /// The allowed strings; empty if any string is allowed.
-  public var enumeration: [String] = []
+  public var enumeration: [ByteString] = []
   /// Whether null is preserved. Otherwise null is equivalent to an absent field.
   public var isNullable = false
   /// Whether 0, false and the empty string differ from an absent field, as for a pointer in Go.
@@ -103,7 +104,7 @@ public struct SchemaField: Hashable, Sendable {
   /// Whether the field belongs to an embedded Go struct, which JSON inlines.
   public var isInInnerStructure: Bool { (wire?.path.count ?? 0) > 1 }
 
-  init(_ name: String, _ type: FieldType) {
+  init(_ name: ByteString, _ type: FieldType) {
     self.name = name
     self.type = type
   }

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The type of a built-in field, encoded as plain integers.
 ///
 /// Inspecting a `FieldType` incurs reference counting, which costs more than most operations on the field's value.

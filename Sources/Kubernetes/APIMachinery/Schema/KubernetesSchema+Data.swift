@@ -1,3 +1,5 @@
+internal import Primitives
+
 // Written by scripts/generate-schema: do not edit.
 
 extension KubernetesSchema {

@@ -1,4 +1,5 @@
 internal import Documents
+public import Primitives
 
 /// The built-in types and resources, parsed from the text that `scripts/generate-schema` writes.
 ///
@@ -7,13 +8,13 @@ public final class KubernetesSchema: Sendable {
   public static let shared = KubernetesSchema()
 
   /// The Kubernetes release from which the schema was generated, such as `1.36.2`.
-  let release: String
+  let release: ByteString
   /// The built-in types, indexed by `SchemaType.builtInIndex`.
   public let types: [SchemaFields]
   /// The top-level type of each kind.
   let kinds: [GroupVersionKind: SchemaType]
   /// The types by their full names.
-  let names: [String: SchemaType]
+  let names: [ByteString: SchemaType]
   /// The built-in resources, with one entry for each kind and version.
   let resources: [ResourceLine]
 
@@ -24,7 +25,7 @@ public final class KubernetesSchema: Sendable {
     types = reader.types.map(Self.withoutNeedlessDefaults)
     resources = reader.resources
     var kinds: [GroupVersionKind: SchemaType] = [:]
-    var names: [String: SchemaType] = [:]
+    var names: [ByteString: SchemaType] = [:]
     names.reserveCapacity(types.count)
     for (index, type) in types.enumerated() {
       names[type.name] = SchemaType(kubernetes: index)
@@ -35,7 +36,7 @@ public final class KubernetesSchema: Sendable {
   }
 
   /// Fields that responses omit when empty, although the published schema gives them a zero default.
-  private static let omittedWhenEmpty: [String: Set<String>] = [
+  private static let omittedWhenEmpty: [ByteString: Set<ByteString>] = [
     "name": [
       "LocalObjectReference", "ConfigMapEnvSource", "ConfigMapKeySelector", "ConfigMapProjection",
       "ConfigMapVolumeSource", "SecretEnvSource", "SecretKeySelector", "SecretProjection",
@@ -49,7 +50,7 @@ public final class KubernetesSchema: Sendable {
     var fields = type.fields
     var hasChanged = false
     for (field, names) in omittedWhenEmpty
-    where names.contains(String(type.name.dropFirst(core.count))) {
+    where names.contains(ByteString(type.name.dropFirst(core.count))) {
       guard let index = type.fieldIndex(of: field) else { continue }
       fields[index].defaultValue = nil
       hasChanged = true
@@ -85,7 +86,7 @@ public final class KubernetesSchema: Sendable {
   }
 
   /// Returns the index of the type with a short name such as `core.v1.PodSpec`.
-  public static func typeIndex(of name: String) -> Int {
+  public static func typeIndex(of name: ByteString) -> Int {
     guard let index = shared.names[fullName(name)]?.builtInIndex else {
       fatalError("the schema has no type \(name)")
     }
@@ -93,7 +94,7 @@ public final class KubernetesSchema: Sendable {
   }
 
   /// Expands a short type name such as `core.v1.PodSpec`.
-  public static func fullName(_ name: some StringProtocol) -> String {
+  public static func fullName(_ name: some ByteStringProtocol) -> ByteString {
     let package =
       switch name.prefix(while: { $0 != "." }) {
       case "meta": "io.k8s.apimachinery.pkg.apis."
@@ -107,19 +108,19 @@ public final class KubernetesSchema: Sendable {
 
 /// One `resource` line of the schema text: a kind in one version.
 struct ResourceLine: Sendable {
-  var group: String
-  var version: String
-  var kind: String
-  var plural: String
-  var singular: String
+  var group: ByteString
+  var version: ByteString
+  var kind: ByteString
+  var plural: ByteString
+  var singular: ByteString
   var isNamespaced: Bool
-  var storagePath: String
-  var storedAs: String
+  var storagePath: ByteString
+  var storedAs: ByteString
   var isStoredAsProtobuf: Bool
-  var shortNames: [String]
-  var subresources: [String]
-  var categories: [String]
+  var shortNames: [ByteString]
+  var subresources: [ByteString]
+  var categories: [ByteString]
   /// The supported verbs; empty if the resource has the standard ones.
-  var verbs: [String]
+  var verbs: [ByteString]
   var columns: [ResourceColumn]
 }

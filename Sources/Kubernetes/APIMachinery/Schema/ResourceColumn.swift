@@ -1,5 +1,7 @@
+public import Primitives
+
 public struct ResourceColumn: Hashable, Sendable {
-  public enum Kind: String, Hashable, Sendable {
+  public enum Kind: ByteString, Hashable, Sendable {
     case string
     case integer
     case number
@@ -8,7 +10,7 @@ public struct ResourceColumn: Hashable, Sendable {
     case date
   }
 
-  public var name: String
+  public var name: ByteString
   public var kind: Kind
   /// The OpenAPI format of the cells; `name` for the column with the object's name.
   public var format = ""
@@ -16,11 +18,12 @@ public struct ResourceColumn: Hashable, Sendable {
   /// 0 for columns that are always printed, and higher for those of `-o wide`.
   public var priority = 0
   /// The JSONPath of the value; nil for built-in kinds, whose cells are computed.
-  public var jsonPath: String?
+  public var jsonPath: ByteString?
 
   public init(
-    name: String, kind: Kind, format: String = "", description: String = "", priority: Int = 0,
-    jsonPath: String? = nil
+    name: ByteString, kind: Kind, format: ByteString = "", description: ByteString = "",
+    priority: Int = 0,
+    jsonPath: ByteString? = nil
   ) {
     self.name = name
     self.kind = kind

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// The schemas of all kinds: the built-in ones and those that CRDs add.
 public struct Schema: Equatable, Sendable {
   private var custom: [GroupVersionKind: SchemaType] = [:]
@@ -8,9 +10,9 @@ public struct Schema: Equatable, Sendable {
   public static let kubernetes = Schema()
 
   /// The Kubernetes release of the built-in types, such as `1.36.2`.
-  public static var release: String { KubernetesSchema.shared.release }
+  public static var release: ByteString { KubernetesSchema.shared.release }
 
-  public func type(apiVersion: String, kind: String) -> SchemaType? {
+  public func type(apiVersion: ByteString, kind: ByteString) -> SchemaType? {
     type(GroupVersionKind(apiVersion: apiVersion, kind: kind))
   }
 
@@ -19,7 +21,7 @@ public struct Schema: Equatable, Sendable {
   }
 
   /// Returns a built-in type by its full name, such as `io.k8s.api.core.v1.PodSpec`.
-  public static func type(named name: String) -> SchemaType? {
+  public static func type(named name: ByteString) -> SchemaType? {
     KubernetesSchema.shared.names[name]
   }
 

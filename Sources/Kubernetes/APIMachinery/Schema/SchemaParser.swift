@@ -13,9 +13,9 @@ struct SchemaParser {
   private var offset = 0
   /// The line range and the package index of each type, by type index.
   private var lines: [(range: Range<Int>, package: Int)] = []
-  private var packages: [(name: String, version: String, types: [String: Int])] = []
+  private var packages: [(name: ByteString, version: ByteString, types: [ByteString: Int])] = []
 
-  init(_ text: String) { bytes = Bytes(text.utf8) }
+  init(_ text: ByteString) { bytes = Bytes(text.utf8) }
 
   mutating func read() {
     index()
@@ -39,7 +39,7 @@ struct SchemaParser {
       case "resource": resources.append(resource(until: end))
       default:
         let name = first.prefix { $0 != "!" && $0 != "-" }
-        packages[packages.count - 1].types[String(name)] = lines.count
+        packages[packages.count - 1].types[ByteString(name)] = lines.count
         lines.append((start..<end, packages.count - 1))
       }
       start = end + 1
@@ -47,24 +47,26 @@ struct SchemaParser {
   }
 
   /// Consumes the next word and the space after it. Returns an empty string at the end of the line.
-  private mutating func word(in end: Int) -> String {
+  private mutating func word(in end: Int) -> ByteString {
     let start = offset
     while offset < end, bytes[offset] != UInt8(ascii: " ") { offset += 1 }
     defer { offset += 1 }
     return text(start..<offset)
   }
 
-  private func text(_ range: Range<Int>) -> String {
-    range.isEmpty ? "" : String(decoding: bytes[range], as: UTF8.self)
+  private func text(_ range: Range<Int>) -> ByteString {
+    range.isEmpty ? "" : ByteString(decoding: bytes[range])
   }
 
   private mutating func resource(until end: Int) -> ResourceLine {
-    var words: [String] = []
+    var words: [ByteString] = []
     for _ in 0..<13 {
       let next = word(in: end)
       words.append(next == "-" ? "" : next)
     }
-    func list(_ word: String) -> [String] { word.split(separator: ",").map(String.init) }
+    func list(_ word: ByteString) -> [ByteString] {
+      word.split(separator: ",").map(ByteString.init)
+    }
     let columns = offset < end ? text(offset..<end).split(separator: "|").map(Self.column) : []
     return ResourceLine(
       group: words[0], version: words[1], kind: words[2], plural: words[3], singular: words[4],
@@ -75,7 +77,7 @@ struct SchemaParser {
   }
 
   /// Parses `Name:type@priority`, where the type and the priority are optional.
-  private static func column(_ text: Substring) -> ResourceColumn {
+  private static func column(_ text: ByteSubstring) -> ResourceColumn {
     let parts = text.split(separator: "@")
     let names = parts[0].split(separator: ":")
     let type: ResourceColumn.Kind =
@@ -86,7 +88,8 @@ struct SchemaParser {
       default: .string
       }
     return ResourceColumn(
-      name: String(names[0]), kind: type, format: names.count > 1 && names[1] == "n" ? "name" : "",
+      name: ByteString(names[0]), kind: type,
+      format: names.count > 1 && names[1] == "n" ? "name" : "",
       priority: parts.count > 1 ? Int(parts[1]) ?? 0 : 0)
   }
 
@@ -94,12 +97,12 @@ struct SchemaParser {
     offset = range.lowerBound
     let first = word(in: range.upperBound)
     let isKind = first.contains("!")
-    let name = String(first.prefix { $0 != "!" && $0 != "-" })
+    let name = ByteString(first.prefix { $0 != "!" && $0 != "-" })
     var written: [SchemaField] =
       isKind ? [.init("kind", .string), .init("apiVersion", .string)] : []
     while offset < range.upperBound { written.append(field(package, range.upperBound)) }
     let order = written.indices.sorted {
-      isOrdered(written[$0].name, before: written[$1].name)
+      written[$0].name < written[$1].name
     }
     var writtenOrder = [Int](repeating: 0, count: order.count)
     for (offset, index) in order.enumerated() { writtenOrder[index] = offset }
@@ -204,7 +207,7 @@ struct SchemaParser {
       while offset < end, next != UInt8(ascii: " ") { offset += 1 }
       field.enumeration = text(start..<offset).split(
         separator: "|", omittingEmptySubsequences: false
-      ).map(String.init)
+      ).map(ByteString.init)
       return
     }
     if mark == UInt8(ascii: "#") {
@@ -225,11 +228,11 @@ struct SchemaParser {
         switch word.utf8.first {
         case UInt8(ascii: "a"): .atomic
         case UInt8(ascii: "s"): .set
-        default: .map(keys: word.dropFirst().split(separator: ",").map(String.init))
+        default: .map(keys: word.dropFirst().split(separator: ",").map(ByteString.init))
         }
     case UInt8(ascii: "+"):
       let code = word.utf8.first
-      let key = String(word.dropFirst())
+      let key = ByteString(word.dropFirst())
       field.patchStrategy = PatchStrategy(
         merges: code == UInt8(ascii: "m") || code == UInt8(ascii: "k"),
         retainsKeys: code == UInt8(ascii: "k") || code == UInt8(ascii: "r"),

@@ -1,4 +1,5 @@
 public import Documents
+public import Primitives
 
 /// A lightweight handle to an object type, which may be recursive.
 ///
@@ -30,13 +31,13 @@ public struct SchemaType: Hashable, Sendable {
   }
 
   /// The full name, such as `io.k8s.api.core.v1.PodSpec`.
-  public var name: String { contents.name }
+  public var name: ByteString { contents.name }
 
   /// Whether the type's CRD enables the `status` subresource; false for built-in types.
   public var hasStatusSubresource: Bool { contents.hasStatusSubresource }
 
   /// The name without its package, such as `PodSpec`.
-  public var shortName: String { contents.shortName }
+  public var shortName: ByteString { contents.shortName }
 
   /// The fields, sorted bytewise by name like the members of a `Value.Object`.
   public var fields: [SchemaField] { contents.fields }
@@ -45,19 +46,19 @@ public struct SchemaType: Hashable, Sendable {
   public var writtenFields: [SchemaField] { contents.writtenFields }
 
   /// Looks up a field. Cost: O(log fields).
-  public func field(named name: String) -> SchemaField? {
+  public func field(named name: ByteString) -> SchemaField? {
     let contents = contents
     return contents.fieldIndex(of: name).map { contents.fields[$0] }
   }
 
   /// Looks up a field's type. Cost: O(log fields).
-  public func type(ofField name: String) -> FieldType? {
+  public func type(ofField name: ByteString) -> FieldType? {
     let contents = contents
     return contents.fieldIndex(of: name).map { contents.fields[$0].type }
   }
 
   /// Returns a field's index in `fields`. Cost: O(log fields).
-  public func index(ofField name: String) -> Int? { contents.fieldIndex(of: name) }
+  public func index(ofField name: ByteString) -> Int? { contents.fieldIndex(of: name) }
 
   /// Appends the index in `fields` of each member of an object, or -1 if it is unknown. Cost: O(members + fields).
   public func appendFieldIndices(of object: Value.Object, to indices: inout [Int32]) {
@@ -92,10 +93,10 @@ public struct SchemaType: Hashable, Sendable {
 
 public struct GroupVersionKind: Hashable, Sendable {
   /// `v1` in the core group, otherwise with the group, as in `apps/v1`.
-  public var apiVersion: String
-  public var kind: String
+  public var apiVersion: ByteString
+  public var kind: ByteString
 
-  public init(apiVersion: String, kind: String) {
+  public init(apiVersion: ByteString, kind: ByteString) {
     self.apiVersion = apiVersion
     self.kind = kind
   }
@@ -103,7 +104,7 @@ public struct GroupVersionKind: Hashable, Sendable {
 
 /// The contents of a `SchemaType`. It is a class so that traversing a value copies no part of its schema.
 public final class SchemaFields: Sendable {
-  public let name: String
+  public let name: ByteString
   /// The fields, sorted bytewise by name.
   public let fields: [SchemaField]
   /// Indices into `fields`, in kube-apiserver's serialization order; empty if that is the order of `fields`.
@@ -151,7 +152,8 @@ public final class SchemaFields: Sendable {
   }
 
   init(
-    name: String, fields: [SchemaField], writtenOrder: [Int] = [], keepsUnknownFields: Bool = false,
+    name: ByteString, fields: [SchemaField], writtenOrder: [Int] = [],
+    keepsUnknownFields: Bool = false,
     kind: GroupVersionKind? = nil, hasMessage: Bool = false, hasStatusSubresource: Bool = false,
     rules: CELValidator? = nil, openAPI: Value? = nil, structural: StructuralSchema? = nil
   ) {
@@ -170,8 +172,8 @@ public final class SchemaFields: Sendable {
     flags = fields.map { Flags($0) }
   }
 
-  public var shortName: String {
-    name.lastIndex(of: ".").map { String(name[name.index(after: $0)...]) } ?? name
+  public var shortName: ByteString {
+    name.lastIndex(of: ".").map { ByteString(name[name.index(after: $0)...]) } ?? name
   }
 
   /// The fields in the order in which kube-apiserver serializes and validates them.
@@ -205,12 +207,12 @@ public final class SchemaFields: Sendable {
     Value.Object.Member(fields[index].name, value, key: keys[index], at: index)
   }
 
-  public func fieldIndex(of name: String) -> Int? {
+  public func fieldIndex(of name: ByteString) -> Int? {
     let key = StringKey(name)
     guard var fieldIndex = firstFieldIndex(of: key) else { return nil }
     if key.isComplete { return fieldIndex }
     // Long names can have the same `StringKey`, so compare the full names.
-    while !isSame(fields[fieldIndex].name, name) {
+    while fields[fieldIndex].name != name {
       fieldIndex += 1
       guard fieldIndex < keys.count, keys[fieldIndex] == key else { return nil }
     }
@@ -222,7 +224,7 @@ public final class SchemaFields: Sendable {
     let key = StringKey(bytes, in: name)
     guard var fieldIndex = firstFieldIndex(of: key) else { return nil }
     if key.isComplete { return fieldIndex }
-    while !isSame(fields[fieldIndex].name, bytes, name) {
+    while !fields[fieldIndex].name.equals(bytes, in: name) {
       fieldIndex += 1
       guard fieldIndex < keys.count, keys[fieldIndex] == key else { return nil }
     }
@@ -251,7 +253,7 @@ public final class SchemaFields: Sendable {
     // Try the member's cached field index first.
     let guess = Int(members[index].fieldIndexHint)
     if guess < keys.count, keys[guess] == members[index].key,
-      keys[guess].isComplete || isSame(fields[guess].name, members[index].name)
+      keys[guess].isComplete || fields[guess].name == members[index].name
     {
       next = guess + 1
       return guess
@@ -261,7 +263,7 @@ public final class SchemaFields: Sendable {
 
   /// Searches linearly from the cursor `next`, which starts at zero. Names must be looked up in sorted order.
   @usableFromInline @inline(never)
-  func fieldIndex(of name: String, _ key: StringKey, from next: inout Int) -> Int? {
+  func fieldIndex(of name: ByteString, _ key: StringKey, from next: inout Int) -> Int? {
     var fieldIndex = next
     let found = unsafe keys.withUnsafeBufferPointer { keys in
       while unsafe fieldIndex < keys.count && keys[fieldIndex] < key { fieldIndex &+= 1 }
@@ -271,7 +273,7 @@ public final class SchemaFields: Sendable {
     if !found { return nil }
     if !key.isComplete {
       // Long names can have the same `StringKey`, so compare the full names.
-      while !isSame(fields[fieldIndex].name, name) {
+      while fields[fieldIndex].name != name {
         fieldIndex += 1
         guard fieldIndex < keys.count, keys[fieldIndex] == key else { return nil }
       }

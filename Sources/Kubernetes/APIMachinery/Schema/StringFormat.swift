@@ -1,32 +1,32 @@
 internal import CEL
 internal import Documents
-internal import Primitives
+public import Primitives
 
 /// The values of `format` that kube-apiserver checks in custom resources. It ignores all others.
 ///
 /// Source: `JSONSchemaProps.format` in
 /// https://kubernetes.io/docs/reference/kubernetes-api/extend-resources/custom-resource-definition-v1.
-public enum StringFormat: String, Sendable {
+public enum StringFormat: ByteString, Sendable {
   case bsonobjectid, byte, cidr, creditcard, date, datetime, duration, email, hexcolor, hostname
   case ipv4, ipv6, isbn, isbn10, isbn13, k8slongname, k8sshortname, mac, password, rgbcolor, ssn
   case uri, uuid, uuid3, uuid4, uuid5
 
   /// Looks up a format. Dashes in its name are ignored, so `date-time` is `datetime`.
-  public init?(name: String) { self.init(rawValue: name.filter { $0 != "-" }) }
+  public init?(name: ByteString) { self.init(rawValue: name.filter { $0 != "-" }) }
 
-  func matches(_ text: String) -> Bool {
-    func isAll(_ pattern: String) -> Bool { PatternCache.matches("^(?:\(pattern))$", text) }
+  func matches(_ text: ByteString) -> Bool {
+    func isAll(_ pattern: ByteString) -> Bool { PatternCache.matches("^(?:\(pattern))$", text) }
     switch self {
     case .bsonobjectid: return isAll("[[:xdigit:]]{24}")
     case .byte:
-      return !text.isEmpty && isSame(Base64.unbroken(text), text)
+      return !text.isEmpty && Base64.unbroken(text) == text
         && Base64.firstInvalidOffset(in: text) == nil
     case .cidr: return IPRange(Self.withoutLeadingZeros(text)) != nil
     case .creditcard: return Self.isCardNumber(text.utf8.filter(Self.isDigit))
     case .date: return text.utf8.count == 10 && Timestamp.seconds(text + "T00:00:00Z") != nil
     case .datetime:
       return isAll(Self.dateTime)
-        && Self.date.matches(String(decoding: text.utf8.prefix(10), as: UTF8.self))
+        && Self.date.matches(ByteString(decoding: text.utf8.prefix(10)))
     case .duration: return isAll(Self.goDuration) || PatternCache.matches(Self.amountOfTime, text)
     case .email: return isAll(Self.mailAddress)
     case .hexcolor: return isAll("#?([[:xdigit:]]{3}){1,2}")
@@ -76,7 +76,7 @@ public enum StringFormat: String, Sendable {
     #"x-?x*|(x((x|-)*x)?\.)+\p{L}{2,}"#.replacing("x", with: #"[0-9\p{L}\p{S}]"#)
 
   /// One address of RFC 5322, with or without a display name.
-  private static let mailAddress: String = {
+  private static let mailAddress: ByteString = {
     let atom = #"[^\x00-\x20\x7f()<>\[\]:;@\\,."]+"#
     let dotted = #"\#(atom)(\.\#(atom))*"#
     let quoted = #""([^"\\\x00-\x08\x0a-\x1f\x7f]|\\.)+""#
@@ -87,7 +87,7 @@ public enum StringFormat: String, Sendable {
     return "\(mailbox)|\(name)+:\(mailbox);\(gap)*"
   }()
 
-  private static func uuid(version: String, variant: String) -> String {
+  private static func uuid(version: ByteString, variant: ByteString) -> ByteString {
     "(?i)[0-9a-f]{8}-?[0-9a-f]{4}-?\(version)[0-9a-f]{3}-?\(variant)[0-9a-f]{3}-?[0-9a-f]{12}"
   }
 
@@ -96,7 +96,7 @@ public enum StringFormat: String, Sendable {
   private static func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }
 
   /// Removes the leading zeros of each number in an address. Kubernetes accepts them in `ipv4` and `cidr`.
-  private static func withoutLeadingZeros(_ text: String) -> String {
+  private static func withoutLeadingZeros(_ text: ByteString) -> ByteString {
     let separators = ".:/".utf8
     var result: Bytes = []
     for byte in text.utf8 {
@@ -107,7 +107,7 @@ public enum StringFormat: String, Sendable {
       }
       result.append(byte)
     }
-    return String(decoding: result, as: UTF8.self)
+    return ByteString(decoding: result)
   }
 
   /// Checks the issuer's prefix, the length and the Luhn checksum.
@@ -119,11 +119,11 @@ public enum StringFormat: String, Sendable {
       let value = Int(digit.element - 0x30) * (1 + digit.offset % 2)
       return sum + value / 10 + value % 10
     }
-    return sum % 10 == 0 && PatternCache.matches(issuers, String(decoding: digits, as: UTF8.self))
+    return sum % 10 == 0 && PatternCache.matches(issuers, ByteString(decoding: digits))
   }
 
   /// Checks an ISBN's length and check digit (ISO 2108). Dashes and whitespace are ignored.
-  private static func isBookNumber(_ text: String, length: Int) -> Bool {
+  private static func isBookNumber(_ text: ByteString, length: Int) -> Bool {
     let characters: Bytes = text.utf8.filter { !"- \t\n\r\u{c}".utf8.contains($0) }
     guard characters.count == length else { return false }
     var sum = 0

@@ -1,4 +1,5 @@
 public import Documents
+internal import Primitives
 
 // The private functions return nil for an unchanged value, which is the usual case and allocates nothing.
 extension StructuralSchema {

@@ -34,14 +34,14 @@ extension StructuralSchema {
     _ defaults: inout Int
   ) -> Bool {
     let declared = property(
-      StringKey(bytes.span, in: name), hasName: { isSame($0, bytes.span, name) },
+      StringKey(bytes.span, in: name), hasName: { $0.equals(bytes.span, in: name) },
       precedes: { $0.utf8.lexicographicallyPrecedes(bytes[name]) })
     if declared?.defaultValue != nil { defaults += 1 }
     if isResource {
-      if isSame("apiVersion", bytes.span, name) || isSame("kind", bytes.span, name) {
+      if "apiVersion".equals(bytes.span, in: name) || "kind".equals(bytes.span, in: name) {
         return Self.skipText(&scanner)
       }
-      if isSame("metadata", bytes.span, name) {
+      if "metadata".equals(bytes.span, in: name) {
         return declared?.hasDefaults != true
           && (isEmbeddedResource ? Self.skipPlainMetadata(&scanner, bytes) : scanner.skipValue())
       }
@@ -61,10 +61,10 @@ extension StructuralSchema {
     scanner.skipMembers { scanner, name in
       let start = scanner.offset
       let isPlain =
-        if isSame("labels", bytes.span, name) || isSame("annotations", bytes.span, name) {
+        if "labels".equals(bytes.span, in: name) || "annotations".equals(bytes.span, in: name) {
           scanner.skipMembers { scanner, _ in skipText(&scanner) }
         } else {
-          (isSame("name", bytes.span, name) || isSame("namespace", bytes.span, name))
+          ("name".equals(bytes.span, in: name) || "namespace".equals(bytes.span, in: name))
             && skipText(&scanner)
         }
       // An empty string or map would be omitted.

@@ -1,4 +1,5 @@
 public import Documents
+public import Primitives
 
 /// One node of a CRD's OpenAPI schema, prepared for pruning, defaulting and validation.
 ///
@@ -15,7 +16,7 @@ public final class StructuralSchema: Sendable {
   }
 
   struct Property: Sendable {
-    let name: String
+    let name: ByteString
     let key: StringKey
     let schema: StructuralSchema
   }
@@ -23,7 +24,7 @@ public final class StructuralSchema: Sendable {
   /// The schema as the CRD has it.
   let source: Value
   /// The allowed JSON types; empty if any is allowed.
-  let types: [String]
+  let types: [ByteString]
   let format: StringFormat?
   let isNullable: Bool
   public let isEmbeddedResource: Bool
@@ -118,17 +119,17 @@ public final class StructuralSchema: Sendable {
   }
 
   /// Returns the schema of a declared member. Cost: O(log properties).
-  public func property(_ name: String) -> StructuralSchema? {
+  public func property(_ name: ByteString) -> StructuralSchema? {
     property(StringKey(name), named: name)
   }
 
-  private func property(_ key: StringKey, named name: String) -> StructuralSchema? {
-    property(key, hasName: { isSame($0, name) }, precedes: { isOrdered($0, before: name) })
+  private func property(_ key: StringKey, named name: ByteString) -> StructuralSchema? {
+    property(key, hasName: { $0 == name }, precedes: { $0 < name })
   }
 
   /// Looks up a property by its key. Long names can share a key, so `hasName` and `precedes`
   /// compare a property's name with the wanted one.
-  func property(_ key: StringKey, hasName: (String) -> Bool, precedes: (String) -> Bool)
+  func property(_ key: StringKey, hasName: (ByteString) -> Bool, precedes: (ByteString) -> Bool)
     -> StructuralSchema?
   {
     var (low, high) = (0, properties.count)

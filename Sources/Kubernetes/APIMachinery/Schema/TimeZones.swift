@@ -1,16 +1,16 @@
-internal import Primitives
+public import Primitives
 
 /// The names in the IANA time zone database, which a CronJob's `timeZone` may use.
 public enum TimeZones {
-  public static func contains(_ name: String) -> Bool { name == "UTC" || names.contains(name) }
+  public static func contains(_ name: ByteString) -> Bool { name == "UTC" || names.contains(name) }
 
   /// Returns a spelling suggestion for an unknown zone.
-  public static func nearest(_ name: String) -> String? {
+  public static func nearest(_ name: ByteString) -> ByteString? {
     EditDistance.nearest(name, among: names.sorted()).first
   }
 
-  private static let names: Set<String> = {
-    var names: Set<String> = []
+  private static let names: Set<ByteString> = {
+    var names: Set<ByteString> = []
     for line in areas.split(separator: "\n") {
       let words = line.split(separator: " ")
       let area = words[0] == "-" ? "" : "\(words[0])/"

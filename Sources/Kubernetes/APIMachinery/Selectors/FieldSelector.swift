@@ -1,4 +1,5 @@
 public import Documents
+public import Primitives
 
 /// A field selector, such as `status.phase=Running,spec.nodeName!=n1`.
 ///
@@ -7,13 +8,13 @@ public import Documents
 public struct FieldSelector: Hashable, Sendable {
   private let terms: [FieldTerm]
   /// The field path of each term.
-  public let paths: [[String]]
+  public let paths: [[ByteString]]
 
   /// Parses the syntax of kubectl's `--field-selector`. In values, a backslash escapes `,`, `=` and `\`.
-  public init(_ text: String) throws(SelectionError) {
+  public init(_ text: ByteString) throws(SelectionError) {
     terms = try FieldTerm.terms(text)
     paths = terms.map { term in
-      term.field.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
+      term.field.split(separator: ".", omittingEmptySubsequences: false).map(ByteString.init)
     }
     for (term, path) in zip(terms, paths) where path.contains("") {
       throw SelectionError("\"\(term.field)\" is no field, such as status.phase")
@@ -22,17 +23,17 @@ public struct FieldSelector: Hashable, Sendable {
 
   public func matches(_ object: Value) -> Bool {
     zip(terms, paths).allSatisfy { term, path in
-      isSame(Self.text(object, path), term.value) == term.isEqual
+      (Self.text(object, path) == term.value) == term.isEqual
     }
   }
 
-  private static func text(_ object: Value, _ path: [String]) -> String {
+  private static func text(_ object: Value, _ path: [ByteString]) -> ByteString {
     var value: Value? = object
     for name in path { value = value?[name] }
     return switch value {
     case .string(let text)?: text
     case .bool(let boolValue)?: boolValue ? "true" : "false"
-    case .integer(let number)?: String(number)
+    case .integer(let number)?: ByteString(number)
     case .number(let number)?: NumberText.text(number)
     case .null?, .array?, .object?, nil: ""
     }

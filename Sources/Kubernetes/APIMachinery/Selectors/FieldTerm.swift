@@ -1,12 +1,13 @@
 public import Documents
+public import Primitives
 
 /// One requirement of a field selector: `FIELD=VALUE` or `FIELD!=VALUE`.
 public struct FieldTerm: Hashable, Sendable {
-  public var field: String
-  public var value: String
+  public var field: ByteString
+  public var value: ByteString
   public var isEqual: Bool
 
-  public init(field: String, value: String, isEqual: Bool) {
+  public init(field: ByteString, value: ByteString, isEqual: Bool) {
     self.field = field
     self.value = value
     self.isEqual = isEqual
@@ -14,11 +15,11 @@ public struct FieldTerm: Hashable, Sendable {
 
   /// Compares the values bytewise.
   public static func == (left: FieldTerm, right: FieldTerm) -> Bool {
-    left.field == right.field && isSame(left.value, right.value) && left.isEqual == right.isEqual
+    left.field == right.field && left.value == right.value && left.isEqual == right.isEqual
   }
 
   /// Parses a field selector. In values, a backslash escapes `,`, `=` and `\`.
-  public static func terms(_ selector: String) throws(SelectionError) -> [FieldTerm] {
+  public static func terms(_ selector: ByteString) throws(SelectionError) -> [FieldTerm] {
     var parts: [Substring.UTF8View] = []
     var start = selector.utf8.startIndex
     var isEscaped = false
@@ -38,33 +39,33 @@ public struct FieldTerm: Hashable, Sendable {
     return terms
   }
 
-  private init(_ part: Substring.UTF8View, of selector: String) throws(SelectionError) {
+  private init(_ part: Substring.UTF8View, of selector: ByteString) throws(SelectionError) {
     var position = part.startIndex
     while position < part.endIndex {
       let rest = part[position...]
       for (mark, isEqual) in [("!=", false), ("==", true), ("=", true)]
       where rest.starts(with: mark.utf8) {
-        field = String(decoding: part[..<position], as: UTF8.self)
+        field = ByteString(decoding: part[..<position])
         value = try Self.unescaped(rest.dropFirst(mark.utf8.count))
         self.isEqual = isEqual
         return
       }
       position = part.index(after: position)
     }
-    let text = String(decoding: part, as: UTF8.self)
+    let text = ByteString(decoding: part)
     throw SelectionError("invalid selector: '\(selector)'; can't understand '\(text)'")
   }
 
-  private static func unescaped(_ text: Substring.UTF8View) throws(SelectionError) -> String {
+  private static func unescaped(_ text: Substring.UTF8View) throws(SelectionError) -> ByteString {
     var plain = ""
     var isEscaped = false
-    for scalar in String(decoding: text, as: UTF8.self).unicodeScalars {
+    for scalar in ByteString(decoding: text) {
       let isSpecial = ["\\", ",", "="].contains(scalar)
       if isEscaped {
         guard isSpecial else {
           throw SelectionError("invalid field selector: invalid escape sequence: \\\(scalar)")
         }
-        plain.unicodeScalars.append(scalar)
+        plain.append(scalar)
         isEscaped = false
       } else if scalar == "\\" {
         isEscaped = true
@@ -72,7 +73,7 @@ public struct FieldTerm: Hashable, Sendable {
         throw SelectionError(
           "invalid field selector: unescaped character in value: \(scalar.value)")
       } else {
-        plain.unicodeScalars.append(scalar)
+        plain.append(scalar)
       }
     }
     if isEscaped { throw SelectionError("invalid field selector: invalid escape sequence: \\") }

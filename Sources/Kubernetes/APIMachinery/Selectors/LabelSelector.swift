@@ -1,21 +1,22 @@
 public import Documents
+public import Primitives
 
 /// A label selector, such as `app=web,tier!=db,env in (a,b),!old`.
 public struct LabelSelector: Hashable, Sendable {
   public enum Requirement: Hashable, Sendable {
-    case exists(String)
-    case isAbsent(String)
-    case isOneOf(String, [String])
+    case exists(ByteString)
+    case isAbsent(ByteString)
+    case isOneOf(ByteString, [ByteString])
     /// The `notin` or `!=` operator, which also matches an object that lacks the label.
-    case isNoneOf(String, [String])
-    case isGreater(String, Int64)
-    case isLess(String, Int64)
+    case isNoneOf(ByteString, [ByteString])
+    case isGreater(ByteString, Int64)
+    case isLess(ByteString, Int64)
   }
 
   public let requirements: [Requirement]
 
   /// Parses the syntax of kubectl's `-l`. An empty selector matches every object.
-  public init(_ text: String) throws(SelectionError) {
+  public init(_ text: ByteString) throws(SelectionError) {
     var parser = LabelSelectorParser(text)
     requirements = try parser.requirements()
   }
@@ -33,9 +34,9 @@ public struct LabelSelector: Hashable, Sendable {
     case .exists(let key): labels?[key] != nil
     case .isAbsent(let key): labels?[key] == nil
     case .isOneOf(let key, let values):
-      labels?[key]?.string.map { value in values.contains { isSame($0, value) } } ?? false
+      labels?[key]?.string.map { value in values.contains { $0 == value } } ?? false
     case .isNoneOf(let key, let values):
-      labels?[key]?.string.map { value in !values.contains { isSame($0, value) } } ?? true
+      labels?[key]?.string.map { value in !values.contains { $0 == value } } ?? true
     case .isGreater(let key, let bound): number(labels?[key]).map { $0 > bound } ?? false
     case .isLess(let key, let bound): number(labels?[key]).map { $0 < bound } ?? false
     }

@@ -1,16 +1,17 @@
 internal import Documents
+internal import Primitives
 
 /// Parses a label selector with kube-apiserver's grammar and error messages.
 ///
 /// Source: https://kubernetes.io/docs/concepts/overview/working-with-objects/labels.
 struct LabelSelectorParser {
   private enum Token: Hashable {
-    case word(String)
-    case symbol(String)
+    case word(ByteString)
+    case symbol(ByteString)
     case end
 
     /// The token as error messages quote it.
-    var text: String {
+    var text: ByteString {
       switch self {
       case .word(let text), .symbol(let text): text
       case .end: ""
@@ -24,7 +25,7 @@ struct LabelSelectorParser {
   private static let symbols = Set("=!(),><".utf8)
   private static let space = Set(" \t\r\n".utf8)
 
-  init(_ text: String) {
+  init(_ text: ByteString) {
     // A zero byte terminates the input, as in kube-apiserver.
     var rest = text.utf8.prefix { $0 != 0 }
     while true {
@@ -34,11 +35,11 @@ struct LabelSelectorParser {
         let isPair =
           rest.dropFirst().first == UInt8(ascii: "=")
           && (first == UInt8(ascii: "=") || first == UInt8(ascii: "!"))
-        tokens.append(.symbol(String(decoding: rest.prefix(isPair ? 2 : 1), as: UTF8.self)))
+        tokens.append(.symbol(ByteString(decoding: rest.prefix(isPair ? 2 : 1))))
         rest = rest.dropFirst(isPair ? 2 : 1)
       } else {
         let word = rest.prefix { !Self.symbols.contains($0) && !Self.space.contains($0) }
-        tokens.append(.word(String(decoding: word, as: UTF8.self)))
+        tokens.append(.word(ByteString(decoding: word)))
         rest = rest[word.endIndex...]
       }
     }
@@ -103,7 +104,7 @@ struct LabelSelectorParser {
     }
   }
 
-  private mutating func value(of key: String) throws(SelectionError) -> String {
+  private mutating func value(of key: ByteString) throws(SelectionError) -> ByteString {
     if next == .end || next == .symbol(",") { return "" }
     let token = take()
     guard case .word(let value) = token else {
@@ -113,7 +114,7 @@ struct LabelSelectorParser {
     return value
   }
 
-  private mutating func number(_ key: String) throws(SelectionError) -> Int64 {
+  private mutating func number(_ key: ByteString) throws(SelectionError) -> Int64 {
     let value = try value(of: key)
     if let number = Int64(value) { return number }
     throw SelectionError(
@@ -121,12 +122,12 @@ struct LabelSelectorParser {
     )
   }
 
-  private mutating func values(of key: String) throws(SelectionError) -> [String] {
+  private mutating func values(of key: ByteString) throws(SelectionError) -> [ByteString] {
     let opening = take()
     guard opening == .symbol("(") else {
       throw SelectionError("found '\(opening.text)' expected: '('")
     }
-    var values: [String] = []
+    var values: [ByteString] = []
     while true {
       var value = ""
       switch next {
@@ -149,7 +150,7 @@ struct LabelSelectorParser {
   }
 
   private static func check(
-    _ errorMessages: [String], _ text: String, path: String
+    _ errorMessages: [ByteString], _ text: ByteString, path: ByteString
   ) throws(SelectionError) {
     if errorMessages.isEmpty { return }
     throw SelectionError(

@@ -1,7 +1,8 @@
 public import Documents
+public import Primitives
 
 /// How unknown and duplicate fields are handled: the `fieldValidation` parameter.
-public enum ValidationMode: String, Hashable, Sendable, CaseIterable {
+public enum ValidationMode: ByteString, Hashable, Sendable, CaseIterable {
   /// Unknown and duplicate fields cause the request to be rejected.
   case strict
   /// Unknown fields are dropped. Unknown and duplicate fields cause warnings.
@@ -13,14 +14,14 @@ public enum ValidationMode: String, Hashable, Sendable, CaseIterable {
 /// A problem in a manifest, with its source position.
 public struct Diagnostic: Hashable, Sendable {
   public var position: Position
-  public var message: String
+  public var message: ByteString
   /// Whether only strict validation rejects the object. Other modes drop the offending field.
   public var isStrictOnly = false
   /// The equivalent API error; nil for problems that kube-apiserver rejects while decoding.
   public var cause: FieldError?
 
   public init(
-    position: Position, message: String, isStrictOnly: Bool = false, cause: FieldError? = nil
+    position: Position, message: ByteString, isStrictOnly: Bool = false, cause: FieldError? = nil
   ) {
     self.position = position
     self.message = message

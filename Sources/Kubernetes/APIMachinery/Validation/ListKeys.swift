@@ -1,10 +1,11 @@
 public import Documents
+public import Primitives
 
 /// Computes the keys that identify list elements in a merge.
 public enum ListKeys {
   /// Returns the values of an element's key fields. An absent field yields its default, unless that is a zero value.
   public static func key(
-    of keys: [String], _ type: FieldType, value: (String) -> Value?
+    of keys: [ByteString], _ type: FieldType, value: (ByteString) -> Value?
   ) -> [Value?] {
     keys.map { name in
       if let value = value(name), !value.isNull { return value }

@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 extension SchemaChecker {
   /// Checks a value against the OpenAPI constraints of its CRD.
@@ -32,7 +33,7 @@ extension SchemaChecker {
   }
 
   /// Reports violated constraints. `unit` is the noun for a size constraint's message.
-  private mutating func report(_ violations: [OpenAPIViolation], _ node: Node, unit: String) {
+  private mutating func report(_ violations: [OpenAPIViolation], _ node: Node, unit: ByteString) {
     for violation in violations {
       let message =
         switch violation {

@@ -1,23 +1,24 @@
 public import Documents
+public import Primitives
 
 /// A violated OpenAPI constraint on a number, a string or a size.
 ///
 /// The API server and keelsonctl check the same constraints, but word their messages differently.
 public enum OpenAPIViolation {
-  case multipleOf(String)
+  case multipleOf(ByteString)
   /// `multipleOf` is not positive, or is below one while the value is an integer.
-  case unusableFactor(String)
-  case maximum(String, isExclusive: Bool)
-  case minimum(String, isExclusive: Bool)
+  case unusableFactor(ByteString)
+  case maximum(ByteString, isExclusive: Bool)
+  case minimum(ByteString, isExclusive: Bool)
   case maxCount(Int64, actual: Int)
   case minCount(Int64, actual: Int)
-  case pattern(String)
+  case pattern(ByteString)
 
   /// Checks a number or a string. The order of the result is kube-apiserver's.
   public static func all(inScalar value: Value, _ schema: Value) -> [OpenAPIViolation] {
     var found: [OpenAPIViolation] = []
     if let text = value.string {
-      found = all(inCount: text.unicodeScalars.count, schema, "minLength", "maxLength").reversed()
+      found = all(inCount: text.count, schema, "minLength", "maxLength").reversed()
       if let pattern = schema["pattern"]?.string, !PatternCache.matches(pattern, text) {
         found.append(.pattern(pattern))
       }
@@ -67,7 +68,7 @@ public enum OpenAPIViolation {
 
   /// Checks a size against the schema's keywords `min` and `max`, such as `minItems` and `maxItems`.
   public static func all(
-    inCount count: Int, _ schema: Value, _ min: String, _ max: String
+    inCount count: Int, _ schema: Value, _ min: ByteString, _ max: ByteString
   ) -> [OpenAPIViolation] {
     var found: [OpenAPIViolation] = []
     if let low = schema[min]?.integerValue, count < low { found = [.minCount(low, actual: count)] }

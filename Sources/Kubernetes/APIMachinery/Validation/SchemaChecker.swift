@@ -1,5 +1,5 @@
 public import Documents
-internal import Primitives
+public import Primitives
 
 /// Checks a manifest against its kind's schema: value types, unknown fields and, for custom resources, the OpenAPI
 /// constraints. `RuleChecker` has the further validation of built-in kinds.
@@ -9,9 +9,9 @@ public struct SchemaChecker {
   /// Whether the manifest is a custom resource. Its nulls are left to defaulting and to validation by the CRD.
   private var isCustomResource = false
   /// The advice that is appended to an error about invalid Base64.
-  public let bytesHint: String
+  public let bytesHint: ByteString
 
-  public init(bytesHint: String = "") { self.bytesHint = bytesHint }
+  public init(bytesHint: ByteString = "") { self.bytesHint = bytesHint }
 
   /// Checks a whole object. Required fields of `status` may be absent, because controllers write them.
   public mutating func check(_ root: Node, as type: SchemaType) {
@@ -20,27 +20,28 @@ public struct SchemaChecker {
   }
 
   /// Checks a single top-level field of an object.
-  public mutating func check(_ part: Node, as type: SchemaType, at field: String) {
+  public mutating func check(_ part: Node, as type: SchemaType, at field: ByteString) {
     path.push(.field(field))
     checkStructure(part, type)
     path.pop()
   }
 
-  mutating func report(_ position: Position, _ message: String, isStrictOnly: Bool = false) {
+  mutating func report(_ position: Position, _ message: ByteString, isStrictOnly: Bool = false) {
     WorkBudget.charge(bytes: 100 + message.utf8.count)
     diagnostics.append(Diagnostic(position: position, message: message, isStrictOnly: isStrictOnly))
   }
 
   /// Reports a problem that kube-apiserver would return as a field error.
   mutating func report(
-    _ reason: FieldError.Reason, _ position: Position, _ message: String, field: String? = nil
+    _ reason: FieldError.Reason, _ position: Position, _ message: ByteString,
+    field: ByteString? = nil
   ) {
     let cause = FieldError(reason: reason, field: field ?? path.text, message: message)
     diagnostics.append(Diagnostic(position: position, message: message, cause: cause))
   }
 
   /// Names the current location in messages: the field path, or the kind at the root.
-  private func title(_ type: SchemaType) -> String {
+  private func title(_ type: SchemaType) -> ByteString {
     path.isRoot ? "a \(type.kind?.kind ?? type.shortName)" : path.text
   }
 
@@ -170,7 +171,7 @@ public struct SchemaChecker {
     }
   }
 
-  private static func name(of type: FieldType) -> String {
+  private static func name(of type: FieldType) -> ByteString {
     switch type {
     case .string: "a string"
     case .bytes: "a base64 string"
@@ -205,10 +206,12 @@ public struct SchemaChecker {
     if let rules = field.openAPI { check(node, openAPI: rules) }
   }
 
-  private mutating func checkAllowed(_ text: String, at position: Position, _ allowed: [String]) {
+  private mutating func checkAllowed(
+    _ text: ByteString, at position: Position, _ allowed: [ByteString]
+  ) {
     guard WorkBudget.spend(steps: allowed.count) else { return }
     // The API treats an empty string as an absent field.
-    if text.isEmpty || allowed.contains(where: { isSame($0, text) }) { return }
+    if text.isEmpty || allowed.contains(where: { $0 == text }) { return }
     let near = EditDistance.nearest(text, among: allowed)
     let hint = near.isEmpty || allowed.count <= 4 ? "" : "; did you mean \(near[0])?"
     report(
@@ -216,7 +219,7 @@ public struct SchemaChecker {
       "\(path.text) \"\(text)\" must be one of \(allowed.joined(separator: ", "))\(hint)")
   }
 
-  private mutating func checkKeys(_ elements: [Node], _ keys: [String], _ type: FieldType) {
+  private mutating func checkKeys(_ elements: [Node], _ keys: [ByteString], _ type: FieldType) {
     guard elements.count > 1 else { return }
     var seen: Set<[Value?]> = []
     for (index, element) in elements.enumerated() where WorkBudget.spend(steps: 20 * keys.count) {

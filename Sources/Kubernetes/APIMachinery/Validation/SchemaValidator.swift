@@ -1,10 +1,11 @@
 public import Documents
+public import Primitives
 
 extension StructuralSchema {
   /// Validates a pruned and defaulted value against all keywords except list types and CEL rules.
   /// - Parameter old: the value that an update replaces. Errors in the parts that it leaves unchanged are ignored.
   /// - Parameter field: the value's own path, which prefixes the field of each error.
-  public func errors(in value: Value, replacing old: Value? = nil, at field: String = "")
+  public func errors(in value: Value, replacing old: Value? = nil, at field: ByteString = "")
     -> [FieldError]
   {
     var validator = SchemaValidator(base: field)
@@ -37,10 +38,10 @@ private struct SchemaValidator {
     }
   }
 
-  let base: String
+  let base: ByteString
   private var path = FieldPath()
 
-  init(base: String) { self.base = base }
+  init(base: ByteString) { self.base = base }
 
   mutating func check(_ value: Value, _ schema: StructuralSchema, replacing old: Value? = nil)
     -> Outcome
@@ -76,7 +77,7 @@ private struct SchemaValidator {
   // MARK: Messages
 
   /// The current path as messages name it, without the base. A key of a top-level map starts with a dot.
-  private var name: String {
+  private var name: ByteString {
     path.steps.reduce(into: "") { name, step in
       switch step {
       case .field(let field): name += name.isEmpty ? field : ".\(field)"
@@ -86,21 +87,23 @@ private struct SchemaValidator {
     }
   }
 
-  private var baseField: String { base.isEmpty ? "<nil>" : base }
+  private var baseField: ByteString { base.isEmpty ? "<nil>" : base }
 
-  private var field: String {
-    let own = String(name.trimmingPrefix("."))
+  private var field: ByteString {
+    let own = ByteString(name.trimmingPrefix("."))
     return own.isEmpty ? baseField : base.isEmpty ? own : "\(base).\(own)"
   }
 
-  private func invalid(_ value: Value, _ rule: String) -> FieldError {
+  private func invalid(_ value: Value, _ rule: ByteString) -> FieldError {
     FieldError(.invalid, field, "Invalid value: \(value.causeText): \(name) in body \(rule)")
   }
 
   /// Returns an error that kube-apiserver attributes to no particular field.
-  private func invalidWhole(_ message: String) -> FieldError { .invalid(baseField, "", message) }
+  private func invalidWhole(_ message: ByteString) -> FieldError {
+    .invalid(baseField, "", message)
+  }
 
-  private func typeError(_ wanted: String, found: String) -> FieldError {
+  private func typeError(_ wanted: ByteString, found: ByteString) -> FieldError {
     let text = FieldError.text(.string(found))
     return FieldError(
       .typeInvalid, field,
@@ -191,7 +194,8 @@ private struct SchemaValidator {
 
   // MARK: Scalars
 
-  private func checkString(_ text: String, _ schema: StructuralSchema, _ outcome: inout Outcome) {
+  private func checkString(_ text: ByteString, _ schema: StructuralSchema, _ outcome: inout Outcome)
+  {
     outcome.score += schema.format == nil ? 1 : 2
     if let first = OpenAPIViolation.all(inScalar: .string(text), schema.source).first {
       outcome.add(error(first, .string(text), unit: "chars"))
@@ -224,7 +228,8 @@ private struct SchemaValidator {
   }
 
   /// Returns the error for a violation. `unit` is what a size constraint counts.
-  private func error(_ violation: OpenAPIViolation, _ value: Value, unit: String = "") -> FieldError
+  private func error(_ violation: OpenAPIViolation, _ value: Value, unit: ByteString = "")
+    -> FieldError
   {
     switch violation {
     case .multipleOf(let step): return invalid(value, "should be a multiple of \(step)")
@@ -289,7 +294,7 @@ private struct SchemaValidator {
       guard let (inner, step) = schema.child(member) else { continue }
       if inner === StructuralSchema.unspecified {
         if source["additionalProperties"] == false {
-          var rule: String { "\(name).\(member.name) in body is a forbidden property" }
+          var rule: ByteString { "\(name).\(member.name) in body is a forbidden property" }
           outcome.add(.invalid(field, .string(member.name), rule))
         }
         continue
@@ -310,7 +315,7 @@ private struct SchemaValidator {
 
 extension Value {
   /// The value as the causes of custom resources show it.
-  public var causeText: String {
+  public var causeText: ByteString {
     switch self {
     case .number: GoText.text(self)
     case .array, .object: causeJSON
@@ -318,5 +323,5 @@ extension Value {
     }
   }
 
-  fileprivate var causeJSON: String { FieldError.shortened(goJSON) }
+  fileprivate var causeJSON: ByteString { FieldError.shortened(goJSON) }
 }

@@ -1,6 +1,7 @@
 public import APIMachinery
 internal import Authorization
 public import Documents
+public import Primitives
 internal import Requests
 internal import Serialization
 
@@ -52,7 +53,7 @@ extension AdmissionChain {
   public func validateDynamically(
     _ operation: AdmissionAttributes.Operation, _ object: Value?,
     replacing old: @autoclosure () -> Value?
-  ) throws(APIError) -> [String] {
+  ) throws(APIError) -> [ByteString] {
     if !needsSlowAdmission(operation) { return [] }
     let request = attributes(operation, object, replacing: old())
     let namespace = namespaceObject

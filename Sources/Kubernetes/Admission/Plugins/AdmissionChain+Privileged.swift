@@ -1,6 +1,7 @@
 public import APIMachinery
 public import Documents
 internal import Kinds
+internal import Primitives
 internal import Requests
 
 extension AdmissionChain {

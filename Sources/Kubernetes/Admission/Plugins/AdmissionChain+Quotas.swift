@@ -1,11 +1,12 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 internal import Requests
 public import Serialization
 
 extension AdmissionChain {
   /// Whether an update can increase an object's quota usage.
-  public static func canIncreaseUsage(_ type: ResourceType, subresource: String?) -> Bool {
+  public static func canIncreaseUsage(_ type: ResourceType, subresource: ByteString?) -> Bool {
     switch (type, subresource) {
     case (.pods, nil), (.pods, "resize"), (.services, nil): true
     case (.persistentVolumeClaims, nil), (.persistentVolumeClaims, "status"): true
@@ -14,7 +15,7 @@ extension AdmissionChain {
   }
 
   /// Whether an update affects quotas only by setting a deadline, which moves a Pod to the scope `Terminating`.
-  public static func countsDeadline(_ type: ResourceType, subresource: String?) -> Bool {
+  public static func countsDeadline(_ type: ResourceType, subresource: ByteString?) -> Bool {
     type.isA(.pods) && subresource == nil
   }
 

@@ -9,7 +9,7 @@ public import Serialization
 /// for the order of the steps.
 public struct AdmissionChain: Sendable {
   public let target: WriteTarget
-  let subresource: String?
+  let subresource: ByteString?
   /// The record at the target's key, if it exists.
   private let current: StoredRecord?
   public var records: [Bytes: StoredRecord]
@@ -26,14 +26,14 @@ public struct AdmissionChain: Sendable {
   public var quotas: NamespaceQuotas?
   public var auditAnnotations: AuditAnnotations?
   /// The authorizer and the request's verb, for permissions that depend on the object; nil if the user is exempt.
-  public var authorization: (authorizer: any Authorizer, verb: String)?
+  public var authorization: (authorizer: any Authorizer, verb: ByteString)?
   /// Reads at most so many records at a key or below a prefix. Nil unless `looksUp` asks for it.
   public var lookUp: RecordLookUp?
   /// The target's Namespace, decoded once because several plugins read it.
   let namespace: (record: StoredRecord, object: Value?)?
 
   public init(
-    target: WriteTarget, subresource: String?, current: StoredRecord?,
+    target: WriteTarget, subresource: ByteString?, current: StoredRecord?,
     records: [Bytes: StoredRecord], read: @escaping StoredRecord.Reader,
     policies: AdmissionPolicies
   ) {
@@ -54,13 +54,13 @@ public struct AdmissionChain: Sendable {
     target.namespace.map { [ResourceType.namespaces.key(namespace: nil, name: $0)] } ?? []
   }
 
-  func object(_ type: ResourceType, _ name: String) -> Value? {
+  func object(_ type: ResourceType, _ name: ByteString) -> Value? {
     let key = type.key(namespace: type.isNamespaced ? target.namespace : nil, name: name)
     return records[key].flatMap(read)
   }
 
   /// Like `object`, for one whose key is not known before planning.
-  func storedObject(_ type: ResourceType, _ name: String) throws(APIError) -> Value? {
+  func storedObject(_ type: ResourceType, _ name: ByteString) throws(APIError) -> Value? {
     if name.isEmpty { return nil }
     return try lookUp?(
       type.key(namespace: type.isNamespaced ? target.namespace : nil, name: name), 1
@@ -94,7 +94,7 @@ public struct AdmissionChain: Sendable {
     authorization?.authorizer.allows(request, to: target.options.requester) ?? true
   }
 
-  func forbidden(_ message: String) -> APIError { target.denial(message) }
+  func forbidden(_ message: ByteString) -> APIError { target.denial(message) }
 
   var namespaceLabels: Value? { namespace?.object?[path: "metadata", "labels"] }
 
@@ -106,8 +106,8 @@ public struct AdmissionChain: Sendable {
   }
 
   /// Returns the names of the classes that are annotated as the default, newest first.
-  func defaults(_ type: ResourceType, _ annotation: String) -> [String] {
-    var classes: [(time: String, name: String)] = []
+  func defaults(_ type: ResourceType, _ annotation: ByteString) -> [ByteString] {
+    var classes: [(time: ByteString, name: ByteString)] = []
     for object in objects(type)
     where object[path: "metadata", "annotations", annotation] == "true" {
       classes.append(

@@ -1,6 +1,7 @@
 public import APIMachinery
 internal import Authorization
 public import Documents
+internal import Primitives
 
 /// Validates admission policies and webhook configurations, so that none is accepted that this server cannot
 /// enforce.

@@ -11,41 +11,41 @@ protocol AdmissionPlugin: Sendable {
   var resources: [ResourceType]? { get }
 
   /// The subresources whose creates it handles. "" is the object itself, and "*" everything.
-  var creates: [String] { get }
+  var creates: [ByteString] { get }
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes]
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError)
   /// Returns warnings, or throws to reject the request.
-  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String]
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString]
 
   /// The subresources whose updates it handles, in the notation of `creates`.
-  var updates: [String] { get }
-  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes]
+  var updates: [ByteString] { get }
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: ByteString) -> [Bytes]
   /// Checks an update as it was sent, including the fields that its subresource ignores.
   func checkUpdate(_ sent: Value, replacing old: Value, _ chain: AdmissionChain) throws(APIError)
   func mutate(
-    _ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain)
+    _ object: inout Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain)
   func validate(
-    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
-  ) throws(APIError) -> [String]
+    _ object: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
+  ) throws(APIError) -> [ByteString]
 
   func checkDeletion(_ chain: AdmissionChain) throws(APIError)
 }
 
 extension AdmissionPlugin {
-  var creates: [String] { [""] }
+  var creates: [ByteString] { [""] }
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] { [] }
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {}
-  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] { [] }
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] { [] }
 
-  var updates: [String] { [] }
-  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] { [] }
+  var updates: [ByteString] { [] }
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: ByteString) -> [Bytes] { [] }
   func checkUpdate(_ sent: Value, replacing old: Value, _ chain: AdmissionChain) throws(APIError) {}
   func mutate(
-    _ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+    _ object: inout Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
   ) {}
   func validate(
-    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
-  ) throws(APIError) -> [String] { [] }
+    _ object: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
+  ) throws(APIError) -> [ByteString] { [] }
 
   func checkDeletion(_ chain: AdmissionChain) throws(APIError) {}
 }

@@ -47,7 +47,7 @@ extension AdmissionChain {
   /// Returns the keys that admission reads for a create. A key that ends with a slash is a prefix.
   /// - Parameter mayChange: whether policies or webhooks may make the object refer to others.
   public static func requiredKeys(
-    for object: Value, _ target: WriteTarget, _ subresource: String?, mayChange: Bool
+    for object: Value, _ target: WriteTarget, _ subresource: ByteString?, mayChange: Bool
   ) -> [Bytes] {
     var keys = namespace(of: target)
     for plugin in onCreate[target.type, subresource] {
@@ -64,8 +64,8 @@ extension AdmissionChain {
   }
 
   /// Returns warnings, or throws to reject the create.
-  public func validate(_ object: Value) throws(APIError) -> [String] {
-    var warnings: [String] = []
+  public func validate(_ object: Value) throws(APIError) -> [ByteString] {
+    var warnings: [ByteString] = []
     for plugin in Self.onCreate[target.type, subresource] where settings.enables(plugin.name) {
       warnings += try plugin.validate(object, self)
     }
@@ -76,7 +76,7 @@ extension AdmissionChain {
   package func admit(
     _ body: Value, by operation: AdmissionAttributes.Operation,
     prepare: (Value) throws(APIError) -> Value
-  ) throws(APIError) -> (body: Value, warnings: [String]) {
+  ) throws(APIError) -> (body: Value, warnings: [ByteString]) {
     var body = body
     // No built-in plugin handles CONNECT, whose options have no metadata.
     if operation == .create {
@@ -90,7 +90,7 @@ extension AdmissionChain {
   // MARK: Updates and deletions
 
   /// Returns the keys that admission reads for an update. A key that ends with a slash is a prefix.
-  public static func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String?)
+  public static func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: ByteString?)
     -> [Bytes]
   {
     var keys: [Bytes] = []
@@ -101,7 +101,8 @@ extension AdmissionChain {
   }
 
   /// Whether a plugin may call `lookUp`, for records whose keys depend on stored objects.
-  public static func looksUp(_ target: WriteTarget, _ subresource: String?, isUpdate: Bool) -> Bool
+  public static func looksUp(_ target: WriteTarget, _ subresource: ByteString?, isUpdate: Bool)
+    -> Bool
   {
     guard let subresource else { return isUpdate && target.type.isA(.namespaces) }
     return isUpdate
@@ -122,8 +123,8 @@ extension AdmissionChain {
   }
 
   /// Returns warnings, or throws to reject the update.
-  public func validate(_ object: Value, replacing old: Value) throws(APIError) -> [String] {
-    var warnings: [String] = []
+  public func validate(_ object: Value, replacing old: Value) throws(APIError) -> [ByteString] {
+    var warnings: [ByteString] = []
     for plugin in Self.onUpdate[target.type, subresource] where settings.enables(plugin.name) {
       warnings += try plugin.validate(object, replacing: old, subresource ?? "", self)
     }
@@ -139,13 +140,13 @@ extension AdmissionChain {
 
 /// The plugins that handle one operation, by resource and subresource.
 private struct PluginTable {
-  private typealias Entry = (subresource: String, plugins: [any AdmissionPlugin])
+  private typealias Entry = (subresource: ByteString, plugins: [any AdmissionPlugin])
 
   /// Indexed by `ResourceType.builtInIndex`, with a last row for all other resources. A row starts
   /// with the entries for "" and "*".
   private let rows: [[Entry]]
 
-  init(_ plugins: [any AdmissionPlugin], subresources: (any AdmissionPlugin) -> [String]) {
+  init(_ plugins: [any AdmissionPlugin], subresources: (any AdmissionPlugin) -> [ByteString]) {
     rows = (0...ResourceType.builtInKinds.count).map { index in
       let own = plugins.filter { $0.resources?.contains { $0.builtInIndex == index } ?? true }
       let named = Set(own.flatMap(subresources)).subtracting(["", "*"])
@@ -155,7 +156,7 @@ private struct PluginTable {
     }
   }
 
-  subscript(type: ResourceType, subresource: String?) -> [any AdmissionPlugin] {
+  subscript(type: ResourceType, subresource: ByteString?) -> [any AdmissionPlugin] {
     let row = rows[type.builtInIndex ?? rows.count - 1]
     guard let subresource else { return row[0].plugins }
     return row[row.lastIndex { $0.subresource == subresource } ?? 1].plugins

@@ -53,7 +53,7 @@ public struct AdmissionPolicies: Sendable {
 
   /// Whether any policy or webhook may match a request, without examining the request's objects.
   public func mayMatch(
-    _ target: WriteTarget, _ subresource: String?, _ operations: [AdmissionAttributes.Operation]
+    _ target: WriteTarget, _ subresource: ByteString?, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
     guard let stored = stored(for: target) else { return false }
     let subresource = subresource ?? ""
@@ -65,7 +65,7 @@ public struct AdmissionPolicies: Sendable {
 
   /// Returns the keys that policies and webhooks read for a request: its namespace and the policy parameters.
   public func requiredKeys(
-    _ target: WriteTarget, _ subresource: String?, _ operations: [AdmissionAttributes.Operation]
+    _ target: WriteTarget, _ subresource: ByteString?, _ operations: [AdmissionAttributes.Operation]
   ) -> [Bytes] {
     guard let stored = stored(for: target), mayMatch(target, subresource, operations) else {
       return []
@@ -80,7 +80,7 @@ public struct AdmissionPolicies: Sendable {
   func validate(
     _ request: AdmissionAttributes, in namespace: Value?, _ records: [Bytes: StoredRecord],
     auditingTo annotations: AuditAnnotations?
-  ) throws(APIError) -> [String] {
+  ) throws(APIError) -> [ByteString] {
     guard let stored = stored(for: request.target) else { return [] }
     var evaluation = PolicyEvaluation(
       request: request, namespace: namespace, records: records, annotations: annotations)

@@ -1,5 +1,7 @@
+public import Primitives
+
 /// The built-in admission plugins that flags can disable, under kube-apiserver's names.
-public enum AdmissionPluginName: String, CaseIterable, Sendable {
+public enum AdmissionPluginName: ByteString, CaseIterable, Sendable {
   case certificateApproval = "CertificateApproval"
   case certificateSigning = "CertificateSigning"
   case certificateSubjectRestriction = "CertificateSubjectRestriction"

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Authorization
 internal import Documents
+internal import Primitives
 
 /// Requires a permission on a CSR's signer to approve or to sign the CSR.
 enum CertificateSignerPlugin: AdmissionPlugin {
@@ -9,12 +10,12 @@ enum CertificateSignerPlugin: AdmissionPlugin {
 
   var name: AdmissionPluginName? { self == .approval ? .certificateApproval : .certificateSigning }
   var resources: [ResourceType]? { [.certificateSigningRequests] }
-  var creates: [String] { [] }
-  var updates: [String] { [self == .approval ? "approval" : "status"] }
+  var creates: [ByteString] { [] }
+  var updates: [ByteString] { [self == .approval ? "approval" : "status"] }
 
   func validate(
-    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
-  ) throws(APIError) -> [String] {
+    _ object: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
+  ) throws(APIError) -> [ByteString] {
     let isUnchanged =
       object.string("status", "certificate") == old.string("status", "certificate")
       && object.list("status", "conditions") == old.list("status", "conditions")

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Documents
 internal import Kinds
+internal import Primitives
 internal import Requests
 
 /// Records the authenticated user in a CertificateSigningRequest, and rejects client certificates for `system:masters`.
@@ -15,7 +16,7 @@ struct CertificateSubjectRestrictionPlugin: AdmissionPlugin {
     }
   }
 
-  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
     let wanted = SigningRequest(object)
     guard wanted.signer == .user, let request = try? wanted.request(),
       SigningRequest.isForAdministrator(request)

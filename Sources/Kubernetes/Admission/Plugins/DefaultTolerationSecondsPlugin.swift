@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Documents
 internal import Kinds
+internal import Primitives
 
 /// Adds five-minute tolerations for the `not-ready` and `unreachable` taints to a Pod that lacks them.
 struct DefaultTolerationSecondsPlugin: AdmissionPlugin {

@@ -11,11 +11,11 @@ internal import Requests
 struct DeviceAccessPlugin: AdmissionPlugin {
   var name: AdmissionPluginName? { nil }
   var resources: [ResourceType]? { [.resourceClaims, .resourceClaimTemplates] }
-  var updates: [String] { ["status"] }
+  var updates: [ByteString] { ["status"] }
 
   private static let label = "resource.kubernetes.io/admin-access"
 
-  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
     let requests =
       (object[path: "spec", "spec"] ?? object["spec"])?.list("devices", "requests").map {
         $0["exactly"] ?? .null
@@ -23,13 +23,13 @@ struct DeviceAccessPlugin: AdmissionPlugin {
     return try finish(adminErrors(in: requests, at: "spec.devices.requests", chain), object, chain)
   }
 
-  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: ByteString) -> [Bytes] {
     AdmissionChain.namespace(of: target)
   }
 
   func validate(
-    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
-  ) throws(APIError) -> [String] {
+    _ object: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
+  ) throws(APIError) -> [ByteString] {
     let (status, before) = (object["status"] ?? .emptyObject, old["status"] ?? .emptyObject)
     var errors: [FieldError] = []
     if !before.list("allocation", "devices", "results").contains(where: {
@@ -44,8 +44,11 @@ struct DeviceAccessPlugin: AdmissionPlugin {
     }
     let user = chain.target.options.requester
     /// Returns why the first verb is denied, if all are.
-    func denial(_ verbs: [String], _ subresource: String, name: String = "", namespace: String = "")
-      -> String?
+    func denial(
+      _ verbs: [ByteString], _ subresource: ByteString, name: ByteString = "",
+      namespace: ByteString = ""
+    )
+      -> ByteString?
     {
       let requests = verbs.map {
         AuthorizationAttributes(
@@ -82,7 +85,7 @@ struct DeviceAccessPlugin: AdmissionPlugin {
     return try finish(errors, object, chain)
   }
 
-  private func adminErrors(in items: [Value], at path: String, _ chain: AdmissionChain)
+  private func adminErrors(in items: [Value], at path: ByteString, _ chain: AdmissionChain)
     -> [FieldError]
   {
     guard chain.namespaceLabels?[Self.label] != "true",
@@ -97,7 +100,7 @@ struct DeviceAccessPlugin: AdmissionPlugin {
   }
 
   private func finish(_ errors: [FieldError], _ object: Value, _ chain: AdmissionChain)
-    throws(APIError) -> [String]
+    throws(APIError) -> [ByteString]
   {
     if errors.isEmpty { return [] }
     throw chain.target.invalid(errors, object)

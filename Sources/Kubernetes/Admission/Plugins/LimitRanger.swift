@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// Applies the defaults and bounds of LimitRanges.
 enum LimitRanger {
@@ -9,7 +10,7 @@ enum LimitRanger {
   static func defaulted(_ pod: Value, _ ranges: [Value]) -> Value {
     var pod = pod
     for range in ranges {
-      var notes: [String] = []
+      var notes: [ByteString] = []
       for item in range.list("spec", "limits") where item["type"] == "Container" {
         pod = defaulted(pod, item, &notes)
       }
@@ -22,7 +23,7 @@ enum LimitRanger {
     return pod
   }
 
-  private static func defaulted(_ pod: Value, _ item: Value, _ notes: inout [String]) -> Value {
+  private static func defaulted(_ pod: Value, _ item: Value, _ notes: inout [ByteString]) -> Value {
     guard case .object(var spec)? = pod["spec"] else { return pod }
     for (list, title) in [("containers", "container"), ("initContainers", "init container")] {
       guard let containers = spec[list]?.elements else { continue }
@@ -52,12 +53,12 @@ enum LimitRanger {
   }
 
   private struct Amounts {
-    var requests: [String: Quantity] = [:]
-    var limits: [String: Quantity] = [:]
+    var requests: [ByteString: Quantity] = [:]
+    var limits: [ByteString: Quantity] = [:]
 
     /// Computes a pod's totals: the sum over its containers, or the largest init container if that is greater.
     init(ofPod containers: [Amounts], _ first: [Amounts]) {
-      let lists: [WritableKeyPath<Amounts, [String: Quantity]>] = [\.requests, \.limits]
+      let lists: [WritableKeyPath<Amounts, [ByteString: Quantity]>] = [\.requests, \.limits]
       for list in lists {
         for amounts in containers {
           self[keyPath: list].merge(amounts[keyPath: list]) { $0.adding($1) }
@@ -82,7 +83,7 @@ enum LimitRanger {
 
   /// Returns the object's violations of the ranges, in kube-apiserver's wording.
   static func errorMessages(about object: Value, _ type: ResourceType, _ ranges: [Value])
-    -> [String]
+    -> [ByteString]
   {
     let items = ranges.flatMap { $0.list("spec", "limits") }
     if items.isEmpty { return [] }
@@ -91,7 +92,7 @@ enum LimitRanger {
       let main = object.list("spec", "containers").map { Amounts($0["resources"]) }
       let first = object.list("spec", "initContainers").map { Amounts($0["resources"]) }
       let total = Amounts(ofPod: main, first)
-      return items.flatMap { item -> [String] in
+      return items.flatMap { item -> [ByteString] in
         if WorkBudget.isExceeded { return [] }
         switch item["type"] {
         case "Container":
@@ -110,11 +111,11 @@ enum LimitRanger {
   }
 
   private static func errorMessages(
-    _ amounts: Amounts, _ item: Value, _ title: String
-  ) -> [String] {
+    _ amounts: Amounts, _ item: Value, _ title: ByteString
+  ) -> [ByteString] {
     let bounds = item.object?.members.reduce(1) { $0 + ($1.value.object?.count ?? 0) } ?? 1
     guard WorkBudget.spend(steps: 100 * bounds) else { return [] }
-    var errorMessages: [String] = []
+    var errorMessages: [ByteString] = []
     defer { WorkBudget.charge(bytes: errorMessages.reduce(0) { $0 + $1.utf8.count }) }
     for member in item["min"]?.object?.members ?? [] {
       guard let bound = Quantity(member.value.string ?? "") else { continue }
@@ -142,10 +143,10 @@ enum LimitRanger {
       } else if Double(limit) / Double(request) > Double(bound.billionths) / 1e9 {
         let ratio = (Double(limit) / Double(request) * 1e6).rounded()
         let millionths = Int128(exactly: ratio) ?? .max
-        let fraction = String(millionths.magnitude % 1_000_000)
+        let fraction = ByteString(millionths.magnitude % 1_000_000)
         errorMessages.append(
           "\(start)provided ratio is \(millionths / 1_000_000)."
-            + String(repeating: "0", count: 6 - fraction.utf8.count) + fraction)
+            + ByteString(repeating: "0", count: 6 - fraction.utf8.count) + fraction)
       }
     }
     for member in item["max"]?.object?.members ?? [] {
@@ -165,9 +166,9 @@ enum LimitRanger {
     return errorMessages
   }
 
-  private static func errorMessages(ofClaim amounts: Amounts, _ item: Value) -> [String] {
+  private static func errorMessages(ofClaim amounts: Amounts, _ item: Value) -> [ByteString] {
     guard let request = amounts.requests["storage"] else { return [] }
-    var errorMessages: [String] = []
+    var errorMessages: [ByteString] = []
     for (list, word) in [("min", "minimum"), ("max", "maximum")] {
       guard let bound = Quantity(item.string(list, "storage")) else { continue }
       let isKept =

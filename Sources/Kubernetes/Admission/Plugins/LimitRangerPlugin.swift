@@ -18,7 +18,7 @@ struct LimitRangerPlugin: AdmissionPlugin {
     }
   }
 
-  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
     let messages = LimitRanger.errorMessages(
       about: object, chain.target.type, chain.objects(.limitRanges))
     if messages.isEmpty { return [] }
@@ -29,23 +29,23 @@ struct LimitRangerPlugin: AdmissionPlugin {
 
 /// Of a Pod's updates, only a resize can change its resources.
 extension LimitRangerPlugin {
-  var updates: [String] { ["", "resize"] }
+  var updates: [ByteString] { ["", "resize"] }
 
-  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: ByteString) -> [Bytes] {
     subresource.isEmpty && target.type.isA(.pods)
       ? [] : [ResourceType.limitRanges.prefix(namespace: target.namespace)]
   }
 
   func mutate(
-    _ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+    _ object: inout Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
   ) {
     guard subresource == "resize", old[path: "metadata", "deletionTimestamp"] == nil else { return }
     object = object.with("spec", LimitRanger.defaulted(object, chain.objects(.limitRanges))["spec"])
   }
 
   func validate(
-    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
-  ) throws(APIError) -> [String] {
+    _ object: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
+  ) throws(APIError) -> [ByteString] {
     let isExempt =
       subresource.isEmpty && chain.target.type.isA(.pods)
       || old[path: "metadata", "deletionTimestamp"] != nil

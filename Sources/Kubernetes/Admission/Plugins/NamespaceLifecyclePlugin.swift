@@ -1,12 +1,13 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 internal import Requests
 
 /// Rejects creates in a missing or terminating namespace, and protects the system's namespaces.
 struct NamespaceLifecyclePlugin: AdmissionPlugin {
   var name: AdmissionPluginName? { .namespaceLifecycle }
   var resources: [ResourceType]? { nil }
-  var creates: [String] { ["*"] }
+  var creates: [ByteString] { ["*"] }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
     // An access review must not reveal whether its namespace exists.

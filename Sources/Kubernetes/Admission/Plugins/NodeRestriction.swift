@@ -11,9 +11,9 @@ internal import Requests
 /// Source: "NodeRestriction" in https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers. The
 /// error messages match kube-apiserver's.
 struct NodeRestriction: Sendable {
-  private let node: String
+  private let node: ByteString
   private let target: WriteTarget
-  private let subresource: String
+  private let subresource: ByteString
 
   /// Creates the restriction for a kubelet's write; nil if the user is not a kubelet.
   init?(_ chain: AdmissionChain) {
@@ -23,9 +23,9 @@ struct NodeRestriction: Sendable {
     subresource = chain.subresource ?? ""
   }
 
-  private var title: String { "node \(GoText.quoted(node))" }
+  private var title: ByteString { "node \(GoText.quoted(node))" }
 
-  private func forbidden(_ message: String) -> APIError { target.denial(message) }
+  private func forbidden(_ message: ByteString) -> APIError { target.denial(message) }
 
   func checkCreation(_ object: Value, _ chain: AdmissionChain) throws(APIError) {
     try check(.create)
@@ -93,17 +93,17 @@ struct NodeRestriction: Sendable {
           "unexpected operation \"UPDATE\", \(title) can only create and delete mirror pods")
       }
     case .nodes:
-      if isSame(target.name, node) { return }
+      if target.name == node { return }
       throw forbidden("\(title) is not allowed to modify node \(GoText.quoted(target.name))")
     case .persistentVolumeClaims:
       if subresource != "status" { throw forbidden("may only update PVC status") }
     case .leases:
       if target.namespace != NodeRules.leases { throw forbidden(NodeRules.leasesMessage) }
-      if !isSame(target.name, node) {
+      if target.name != node {
         throw forbidden(NodeRules.errorMessage(aboutNameOf: "node lease"))
       }
     case .csiNodes:
-      if !isSame(target.name, node) {
+      if target.name != node {
         throw forbidden(NodeRules.errorMessage(aboutNameOf: "CSINode"))
       }
     default: return
@@ -112,7 +112,7 @@ struct NodeRestriction: Sendable {
 
   // MARK: Pods
 
-  private func isOnNode(_ object: Value) -> Bool { isSame(object.string("spec", "nodeName"), node) }
+  private func isOnNode(_ object: Value) -> Bool { object.string("spec", "nodeName") == node }
 
   /// A kubelet may create only mirror pods for its own node, and they must not reference other objects.
   private func checkPod(_ pod: Value, _ owner: Value?) throws(APIError) {
@@ -126,7 +126,7 @@ struct NodeRestriction: Sendable {
     let owners = pod.list("metadata", "ownerReferences")
     if owners.count > 1 { throw forbidden("\(only) a single owner reference set to itself") }
     guard let reference = owners.first, reference.string("apiVersion") == "v1",
-      reference.string("kind") == "Node", isSame(reference.string("name"), node)
+      reference.string("kind") == "Node", reference.string("name") == node
     else { throw forbidden("\(only) an owner reference set to itself") }
     if reference["controller"] != true {
       throw forbidden("\(only) a controller owner reference set to itself")
@@ -161,7 +161,7 @@ struct NodeRestriction: Sendable {
   ]
 
   /// Returns the first resource that a pod references, or nil if there is none.
-  private static func reference(in pod: Value) -> String? {
+  private static func reference(in pod: Value) -> ByteString? {
     for type in ["serviceaccounts", "secrets", "configmaps"] where PodReferences.has(type, in: pod)
     {
       return type
@@ -211,7 +211,7 @@ struct NodeRestriction: Sendable {
   }
 
   /// The Kubernetes labels that a kubelet may set. Others could be used to attract pods to the node.
-  private static let kubeletLabels: Set<String> = [
+  private static let kubeletLabels: Set<ByteString> = [
     "beta.kubernetes.io/arch", "beta.kubernetes.io/instance-type", "beta.kubernetes.io/os",
     "failure-domain.beta.kubernetes.io/region", "failure-domain.beta.kubernetes.io/zone",
     "kubernetes.io/arch", "kubernetes.io/hostname", "kubernetes.io/os",
@@ -220,30 +220,30 @@ struct NodeRestriction: Sendable {
   ]
 
   /// Returns the changed labels that a kubelet may not set, separated by commas.
-  private func forbiddenLabels(_ new: Value, replacing old: Value) -> String {
+  private func forbiddenLabels(_ new: Value, replacing old: Value) -> ByteString {
     let (new, old) = (Self.labels(new), Self.labels(old))
     let changed = Set(new.keys).union(old.keys).filter { new[$0] != old[$0] }
-    return changed.filter(Self.isForbiddenLabel).sorted { isOrdered($0, before: $1) }
+    return changed.filter(Self.isForbiddenLabel).sorted()
       .joined(separator: ", ")
   }
 
-  private static func isForbiddenLabel(_ label: String) -> Bool {
+  private static func isForbiddenLabel(_ label: ByteString) -> Bool {
     guard let end = label.utf8.firstIndex(of: UInt8(ascii: "/")) else { return false }
-    let domain = String(label[..<end])
-    func lies(below other: String) -> Bool { domain == other || domain.hasSuffix("." + other) }
+    let domain = ByteString(label[..<end])
+    func lies(below other: ByteString) -> Bool { domain == other || domain.hasSuffix("." + other) }
     if lies(below: "node-restriction.kubernetes.io") { return true }
     return (lies(below: "kubernetes.io") || lies(below: "k8s.io")) && !kubeletLabels.contains(label)
       && !lies(below: "kubelet.kubernetes.io") && !lies(below: "node.kubernetes.io")
   }
 
-  private static func labels(_ object: Value) -> [String: String] {
+  private static func labels(_ object: Value) -> [ByteString: ByteString] {
     let labels = object[path: "metadata", "labels"]?.object?.members ?? []
     return Dictionary(labels.map { ($0.name, $0.value.string ?? "") }) { $1 }
   }
 
   // MARK: Other objects
 
-  private func checkSlice(_ slice: Value, _ verb: String) throws(APIError) {
+  private func checkSlice(_ slice: Value, _ verb: ByteString) throws(APIError) {
     if isOnNode(slice) { return }
     throw forbidden("can only \(verb) ResourceSlice with the same NodeName as the requesting node")
   }
@@ -252,7 +252,7 @@ struct NodeRestriction: Sendable {
     guard wanted.signer == .kubelet || wanted.signer == .kubeletServer else { return }
     let name = UserInfo.nodeUserPrefix + node
     do throws(CertificateError) {
-      if let found = try wanted.request().commonName, isSame(found, name) { return }
+      if let found = try wanted.request().commonName, ByteString(found) == name { return }
     } catch { throw forbidden("unable to parse csr: \(error.description)") }
     throw forbidden("can only create a node CSR with CN=\(name)")
   }
@@ -269,14 +269,14 @@ struct NodeRestriction: Sendable {
   }
 
   /// Whether a field is equal in two objects, treating null, an empty string and an empty list as absent.
-  private static func agree(on field: String, _ object: Value?, _ other: Value?) -> Bool {
+  private static func agree(on field: ByteString, _ object: Value?, _ other: Value?) -> Bool {
     func plain(_ value: Value?) -> Value? {
       switch value {
       case .array(let elements)?:
         return elements.isEmpty ? nil : .array(elements.map { plain($0) ?? .null })
       case .object(let object)?:
         var members = Value.Object()
-        for member in object.members.sorted(by: { isOrdered($0.name, before: $1.name) }) {
+        for member in object.members.sorted(by: { $0.name < $1.name }) {
           members[member.name] = plain(member.value)
         }
         return .object(members)

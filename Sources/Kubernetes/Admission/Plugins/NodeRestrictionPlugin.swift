@@ -7,8 +7,8 @@ internal import Requests
 struct NodeRestrictionPlugin: AdmissionPlugin {
   var name: AdmissionPluginName? { .nodeRestriction }
   var resources: [ResourceType]? { nil }
-  var creates: [String] { ["*"] }
-  var updates: [String] { ["*"] }
+  var creates: [ByteString] { ["*"] }
+  var updates: [ByteString] { ["*"] }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
     guard target.type.isA(.pods), let node = target.options.requester.node else { return [] }

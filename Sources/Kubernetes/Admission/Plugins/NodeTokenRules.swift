@@ -9,7 +9,7 @@ internal import Requests
 /// Source: "NodeRestriction" in https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers. The
 /// error messages match kube-apiserver's.
 struct NodeTokenRules {
-  let node: String
+  let node: ByteString
   let chain: AdmissionChain
 
   func check(_ spec: Value) throws(APIError) {
@@ -29,7 +29,7 @@ struct NodeTokenRules {
         "the UID in the bound object reference (\(uid)) does not match the UID in record. The object "
           + "might have been deleted and then recreated")
     }
-    if !isSame(pod.string("spec", "nodeName"), node) {
+    if pod.string("spec", "nodeName") != node {
       throw chain.forbidden("node requested token bound to a pod scheduled on a different node")
     }
     let audiences = spec.list("audiences").compactMap(\.string)
@@ -45,13 +45,13 @@ struct NodeTokenRules {
     "vsphereVolume": "csi.vsphere.vmware.com",
   ]
 
-  private static func driver(_ source: Value) -> String {
+  private static func driver(_ source: Value) -> ByteString {
     let name = source.string("csi", "driver")
     return name.isEmpty ? drivers.first { source[$0.key] != nil }?.value ?? "" : name
   }
 
   /// Checks that a projected volume or CSI driver of the pod uses the audience, or that the authorizer allows it.
-  private func check(audience: String, of pod: Value) throws(APIError) {
+  private func check(audience: ByteString, of pod: Value) throws(APIError) {
     for volume in pod.list("spec", "volumes") {
       let isNamed = volume.list("projected", "sources").contains {
         $0["serviceAccountToken"] != nil && $0.string("serviceAccountToken", "audience") == audience

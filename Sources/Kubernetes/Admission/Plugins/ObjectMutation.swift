@@ -2,6 +2,7 @@ public import APIMachinery
 public import Documents
 internal import Encoding
 internal import FieldManager
+internal import Primitives
 internal import Requests
 
 /// Runs one object through the mutating policies and webhooks in order.
@@ -19,9 +20,9 @@ public struct ObjectMutation {
   /// The mutated object; nil until a policy or webhook changes it.
   private(set) var changed: Value?
   /// The reinvocable policies and webhooks that have run since the last mutation.
-  private var invoked: Set<String> = []
+  private var invoked: Set<ByteString> = []
   /// The policies and webhooks that must be reinvoked, because the object changed after they ran.
-  private var toReinvoke: Set<String> = []
+  private var toReinvoke: Set<ByteString> = []
 
   init(_ admission: AdmissionChain, _ request: AdmissionAttributes, in namespace: Value?) {
     self.admission = admission
@@ -87,7 +88,7 @@ public struct ObjectMutation {
     var matched: MatchedResource
     var parameters: Value?
 
-    var identity: String {
+    var identity: ByteString {
       let metadata = parameters?["metadata"]
       return [
         "policy", policy.base.name, binding.name, metadata?.string("namespace") ?? "",
@@ -197,12 +198,12 @@ public struct ObjectMutation {
 }
 
 private struct PolicyFailures {
-  private var messages: [String] = []
+  private var messages: [ByteString] = []
   private var reason = ""
 
   mutating func add(
     _ problem: PolicyError, _ policy: PolicyBase, _ binding: PolicyBinding,
-    reason: String = "Invalid"
+    reason: ByteString = "Invalid"
   ) {
     if policy.ignoresFailures { return }
     WorkBudget.charge(bytes: problem.message.utf8.count)

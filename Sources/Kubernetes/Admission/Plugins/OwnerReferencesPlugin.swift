@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Authorization
 internal import Documents
+internal import Primitives
 internal import Requests
 
 /// Keeps users from doing through the garbage collector what they may not do themselves: deleting
@@ -8,16 +9,16 @@ internal import Requests
 struct OwnerReferencesPlugin: AdmissionPlugin {
   var name: AdmissionPluginName? { .ownerReferencesPermissionEnforcement }
   var resources: [ResourceType]? { nil }
-  var updates: [String] { [""] }
+  var updates: [ByteString] { [""] }
 
-  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
     for owner in blockedOwners(of: object) { try checkBlocking(owner, chain) }
     return []
   }
 
   func validate(
-    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
-  ) throws(APIError) -> [String] {
+    _ object: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
+  ) throws(APIError) -> [ByteString] {
     if owners(of: object) == owners(of: old) { return [] }
     let target = chain.target
     let deletion = AuthorizationAttributes(
@@ -63,7 +64,7 @@ struct OwnerReferencesPlugin: AdmissionPlugin {
   }
 
   private func require(
-    _ request: AuthorizationAttributes, _ chain: AdmissionChain, or message: String
+    _ request: AuthorizationAttributes, _ chain: AdmissionChain, or message: ByteString
   ) throws(APIError) {
     guard let authorizer = chain.authorization?.authorizer, !chain.isAuthorized(request) else {
       return

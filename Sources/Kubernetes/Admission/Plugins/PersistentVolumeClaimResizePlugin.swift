@@ -7,20 +7,20 @@ internal import Requests
 struct PersistentVolumeClaimResizePlugin: AdmissionPlugin {
   var name: AdmissionPluginName? { .persistentVolumeClaimResize }
   var resources: [ResourceType]? { [.persistentVolumeClaims] }
-  var creates: [String] { [] }
-  var updates: [String] { [""] }
+  var creates: [ByteString] { [] }
+  var updates: [ByteString] { [""] }
 
-  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: ByteString) -> [Bytes] {
     [ResourceType.storageClasses.prefix()]
   }
 
   func validate(
-    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
-  ) throws(APIError) -> [String] {
+    _ object: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
+  ) throws(APIError) -> [ByteString] {
     func size(_ claim: Value) -> Int128 {
       Quantity(claim.string("spec", "resources", "requests", "storage"))?.billionths ?? 0
     }
-    func storageClass(_ claim: Value) -> String {
+    func storageClass(_ claim: Value) -> ByteString {
       claim[path: "metadata", "annotations", "volume.beta.kubernetes.io/storage-class"]?.string
         ?? claim.string("spec", "storageClassName")
     }

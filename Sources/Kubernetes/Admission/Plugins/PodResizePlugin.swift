@@ -1,18 +1,21 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// Rejects a resize that a Pod's node cannot carry out: kube-apiserver's NodeDeclaredFeatureValidator and PodResizeValidator.
 struct PodResizePlugin: AdmissionPlugin {
   /// Nil, because it stands for two plugins, each of which `validate` checks.
   var name: AdmissionPluginName? { nil }
   var resources: [ResourceType]? { [.pods] }
-  var creates: [String] { [] }
-  var updates: [String] { ["resize"] }
+  var creates: [ByteString] { [] }
+  var updates: [ByteString] { ["resize"] }
 
   private static let initContainerFeature = "InPlacePodVerticalScalingInitContainers"
 
-  func validate(_ pod: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain)
-    throws(APIError) -> [String]
+  func validate(
+    _ pod: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
+  )
+    throws(APIError) -> [ByteString]
   {
     let name = pod.string("spec", "nodeName")
     let checksFeatures = chain.settings.enables(.nodeDeclaredFeatureValidator)
@@ -34,7 +37,7 @@ struct PodResizePlugin: AdmissionPlugin {
       )
     }
     guard checksNode else { return [] }
-    func refusal(_ reason: FieldError.Reason, _ message: String) -> APIError {
+    func refusal(_ reason: FieldError.Reason, _ message: ByteString) -> APIError {
       var error = chain.forbidden(message)
       error.details?.causes = [FieldError(reason: reason, field: "", message: "")]
       return error
@@ -51,7 +54,7 @@ struct PodResizePlugin: AdmissionPlugin {
     )
     // CPU is shown in millicores, and memory in bytes.
     let shortages = [("cpu", 1_000_000 as Int128), ("memory", 1_000_000_000)].compactMap {
-      resource, unit -> String? in
+      resource, unit -> ByteString? in
       let (wanted, available) = (
         requested[resource]?.billionths ?? 0, allocatable[resource]?.billionths ?? 0
       )

@@ -14,12 +14,12 @@ struct PodSecurityPlugin: AdmissionPlugin {
     [.pods, .namespaces, .podTemplates]
       + ResourceTable.kubernetes.types.filter { $0.strategy.podTemplatePath != nil }
   }
-  var updates: [String] { ["", "ephemeralcontainers"] }
+  var updates: [ByteString] { ["", "ephemeralcontainers"] }
 
   /// The number of a namespace's Pods that are checked against a new standard.
   private static let podsMax = 3_000
 
-  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
     if chain.target.type.isA(.namespaces) {
       return try validate(namespace: object, replacing: nil, chain)
     }
@@ -43,13 +43,13 @@ struct PodSecurityPlugin: AdmissionPlugin {
     return warned.violation(by: pod).map { ["would violate \($0)"] } ?? []
   }
 
-  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: ByteString) -> [Bytes] {
     AdmissionChain.namespace(of: target)
   }
 
   func validate(
-    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
-  ) throws(APIError) -> [String] {
+    _ object: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
+  ) throws(APIError) -> [ByteString] {
     if chain.target.type.isA(.namespaces) {
       return try validate(namespace: object, replacing: old, chain)
     }
@@ -64,7 +64,7 @@ struct PodSecurityPlugin: AdmissionPlugin {
   }
 
   private func validate(namespace: Value, replacing old: Value?, _ chain: AdmissionChain)
-    throws(APIError) -> [String]
+    throws(APIError) -> [ByteString]
   {
     let (labels, oldLabels) = (
       namespace[path: "metadata", "labels"], old?[path: "metadata", "labels"]
@@ -82,7 +82,7 @@ struct PodSecurityPlugin: AdmissionPlugin {
       let page = try chain.lookUp?(
         ResourceType.pods.prefix(namespace: chain.target.name), Self.podsMax)
     else { return [] }
-    var violators: [String: [String]] = [:]
+    var violators: [ByteString: [ByteString]] = [:]
     for pod in page.records.lazy.compactMap({ StoredValue($0.value).object }) {
       let controls = PodSecurityControls.findings(in: pod, standard).map(\.control).joined(
         separator: ", ")
@@ -102,6 +102,6 @@ struct PodSecurityPlugin: AdmissionPlugin {
     return warnings
       + violators.map { controls, names in
         "\(names[0])\(names.count == 1 ? "" : " (and \(names.count - 1) other pod\(names.count == 2 ? "" : "s"))"): \(controls)"
-      }.sorted { isOrdered($0, before: $1) }
+      }.sorted()
   }
 }

@@ -7,7 +7,7 @@ internal import Requests
 struct PodTopologyLabelsPlugin: AdmissionPlugin {
   var name: AdmissionPluginName? { .podTopologyLabels }
   var resources: [ResourceType]? { [.pods] }
-  var creates: [String] { ["", "binding"] }
+  var creates: [ByteString] { ["", "binding"] }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
     let node = Self.node(of: object)
@@ -17,7 +17,7 @@ struct PodTopologyLabelsPlugin: AdmissionPlugin {
   }
 
   /// Returns the node that a Pod or a Binding names, or an empty string.
-  private static func node(of object: Value) -> String {
+  private static func node(of object: Value) -> ByteString {
     guard let target = object["target"] else { return object.string("spec", "nodeName") }
     return target["kind"] == "Node" ? target.string("name") : ""
   }

@@ -44,7 +44,7 @@ struct PriorityPlugin: AdmissionPlugin {
     }
   }
 
-  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
     guard chain.target.type.isA(.priorityClasses), object["globalDefault"] == true else {
       return []
     }
@@ -59,15 +59,15 @@ struct PriorityPlugin: AdmissionPlugin {
 }
 
 extension PriorityPlugin {
-  var updates: [String] { [""] }
+  var updates: [ByteString] { [""] }
 
-  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: String) -> [Bytes] {
+  func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: ByteString) -> [Bytes] {
     target.type.isA(.pods) ? [] : [ResourceType.priorityClasses.prefix()]
   }
 
   /// Keeps what the plugin has set, so that a client can send its original manifest again.
   func mutate(
-    _ object: inout Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
+    _ object: inout Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
   ) {
     for field in ["priority", "preemptionPolicy"] where object[path: "spec", field] == nil {
       if let value = old[path: "spec", field] {
@@ -77,8 +77,8 @@ extension PriorityPlugin {
   }
 
   func validate(
-    _ object: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain
-  ) throws(APIError) -> [String] {
+    _ object: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
+  ) throws(APIError) -> [ByteString] {
     try validate(object, chain)
   }
 }

@@ -49,7 +49,7 @@ struct RuntimeClassPlugin: AdmissionPlugin {
     }
   }
 
-  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
     guard let spec = object["spec"], spec["overhead"] != nil else { return [] }
     let runtime = spec["runtimeClassName"]?.string.flatMap { chain.object(.runtimeClasses, $0) }
     if runtime?["overhead"] != nil { return [] }

@@ -1,11 +1,12 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// A ServiceAccount with the annotation `kubernetes.io/enforce-mountable-secrets` limits its Pods to the Secrets that it lists.
 extension ServiceAccountPlugin {
-  var updates: [String] { ["ephemeralcontainers"] }
+  var updates: [ByteString] { ["ephemeralcontainers"] }
 
-  func validate(_ pod: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
+  func validate(_ pod: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
     guard let account = chain.object(.serviceAccounts, pod.string("spec", "serviceAccountName")),
       Self.limitsSecrets(account)
     else { return [] }
@@ -25,8 +26,10 @@ extension ServiceAccountPlugin {
     return []
   }
 
-  func validate(_ pod: Value, replacing old: Value, _ subresource: String, _ chain: AdmissionChain)
-    throws(APIError) -> [String]
+  func validate(
+    _ pod: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
+  )
+    throws(APIError) -> [ByteString]
   {
     let (name, uses) = (
       pod.string("spec", "serviceAccountName"),
@@ -49,8 +52,8 @@ extension ServiceAccountPlugin {
   }
 
   /// Returns the Secrets in the environment of one list of containers.
-  private static func uses(in pod: Value, _ list: String, _ title: String) -> [(
-    user: String, secret: String
+  private static func uses(in pod: Value, _ list: ByteString, _ title: ByteString) -> [(
+    user: ByteString, secret: ByteString
   )] {
     pod.list("spec", list).flatMap { container in
       let user = "\(title) \(container.string("name")) with"
@@ -67,7 +70,7 @@ extension ServiceAccountPlugin {
   }
 
   private func check(
-    _ uses: [(user: String, secret: String)], _ account: Value, _ chain: AdmissionChain
+    _ uses: [(user: ByteString, secret: ByteString)], _ account: Value, _ chain: AdmissionChain
   ) throws(APIError) {
     let listed = Set(account.list("secrets").map { $0.string("name") })
     guard let use = uses.first(where: { !listed.contains($0.secret) }) else { return }

@@ -12,7 +12,7 @@ struct ServiceAccountPlugin: AdmissionPlugin {
 
   private static let tokenPath = "/var/run/secrets/kubernetes.io/serviceaccount"
 
-  private static func account(of pod: Value) -> String {
+  private static func account(of pod: Value) -> ByteString {
     let name = pod.string("spec", "serviceAccountName")
     return name.isEmpty ? pod.string("spec", "serviceAccount", or: "default") : name
   }
@@ -45,7 +45,7 @@ struct ServiceAccountPlugin: AdmissionPlugin {
     }
   }
 
-  static func missingAccount(_ name: String, _ chain: AdmissionChain) -> APIError {
+  static func missingAccount(_ name: ByteString, _ chain: AdmissionChain) -> APIError {
     chain.forbidden(
       "error looking up service account \(chain.target.namespace ?? "")/\(name): serviceaccount \"\(name)\" not found"
     )

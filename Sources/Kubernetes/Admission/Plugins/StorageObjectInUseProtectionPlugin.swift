@@ -1,3 +1,4 @@
+internal import Primitives
 internal import Requests
 internal import APIMachinery
 internal import Documents

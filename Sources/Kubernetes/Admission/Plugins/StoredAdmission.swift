@@ -108,7 +108,7 @@ extension MutatingPolicy: CompiledPolicy {}
 extension StoredAdmission.Entry {
   /// Whether the policy may match a request, without examining the request's objects.
   func mayMatch(
-    _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
+    _ target: WriteTarget, _ subresource: ByteString, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
     // Reviews are exempt, so that no policy can break authentication or authorization.
     !target.type.isVirtual && policy.base.matcher.mayMatch(target, subresource, operations)
@@ -120,7 +120,7 @@ extension StoredAdmission.Entry {
 
   /// Returns the keys of the policy's parameter objects.
   func parameters(
-    _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
+    _ target: WriteTarget, _ subresource: ByteString, _ operations: [AdmissionAttributes.Operation]
   ) -> [Bytes] {
     guard mayMatch(target, subresource, operations) else { return [] }
     return bindings.compactMap { $0.parametersKey(policy.base.parameterKind, target) }

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// Adds the `not-ready` taint to a new Node, so that no pod is scheduled there before its conditions are known.
 struct TaintNodesByConditionPlugin: AdmissionPlugin {

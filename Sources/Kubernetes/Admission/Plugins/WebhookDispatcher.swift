@@ -1,6 +1,7 @@
 public import APIMachinery
 internal import Authorization
 internal import Documents
+public import Primitives
 internal import Requests
 
 /// Supplies webhook replies while a write is planned (its transaction is computed). It is used by one thread, for one
@@ -13,7 +14,7 @@ public final class WebhookDispatcher: @unchecked Sendable {
   private let stamp: RequestStamp
   /// The calls that must complete before planning can continue.
   public private(set) var pendingCalls: [WebhookCall] = []
-  public var warnings: [String] = []
+  public var warnings: [ByteString] = []
 
   public init(_ received: [WebhookReply], _ stamp: RequestStamp) {
     self.received = received

@@ -5,7 +5,7 @@ internal import Primitives
 ///
 /// Source: https://kubernetes.io/docs/concepts/security/pod-security-standards.
 struct PodSecurityControls {
-  typealias Finding = (control: String, detail: String)
+  typealias Finding = (control: ByteString, detail: ByteString)
 
   private let spec: Value
   private let annotations: Value?
@@ -71,7 +71,7 @@ struct PodSecurityControls {
     "": 0, "container_t": 0, "container_init_t": 0, "container_kvm_t": 0, "container_engine_t": 31,
   ]
 
-  private func isAllowed(_ value: String, by table: [String: Int]) -> Bool {
+  private func isAllowed(_ value: ByteString, by table: [ByteString: Int]) -> Bool {
     table[value].map { $0 <= version } ?? false
   }
 
@@ -147,10 +147,10 @@ struct PodSecurityControls {
   }
 
   private mutating func checkSELinux() {
-    func types(_ context: Value) -> [String] {
+    func types(_ context: Value) -> [ByteString] {
       [context.string("seLinuxOptions", "type")].filter { !isAllowed($0, by: Self.seLinuxTypes) }
     }
-    func fields(_ context: Value) -> [String] {
+    func fields(_ context: Value) -> [ByteString] {
       ["user", "role"].filter { !context.string("seLinuxOptions", $0).isEmpty }
     }
     guard let subject = violators({ types($0) + fields($0) })?.subject else { return }
@@ -240,13 +240,13 @@ struct PodSecurityControls {
 
   // MARK: Shared rules
 
-  private mutating func report(_ control: String, _ detail: String) {
+  private mutating func report(_ control: ByteString, _ detail: ByteString) {
     if !detail.isEmpty { findings.append((control, detail)) }
   }
 
   /// Returns the names of the containers or volumes that have forbidden values, and those values.
-  private func offenders(in items: [Value], _ forbidden: (Value) -> [String]) -> (
-    names: [String], values: [String]
+  private func offenders(in items: [Value], _ forbidden: (Value) -> [ByteString]) -> (
+    names: [ByteString], values: [ByteString]
   )? {
     let found = items.map { (name: $0.string("name"), values: forbidden($0)) }.filter {
       !$0.values.isEmpty
@@ -255,8 +255,8 @@ struct PodSecurityControls {
   }
 
   /// Returns who has forbidden values in their `securityContext`, as in `pod and container "a"`, and those values.
-  private func violators(onPod: Bool = true, _ forbidden: (Value) -> [String]) -> (
-    subject: String, values: [String]
+  private func violators(onPod: Bool = true, _ forbidden: (Value) -> [ByteString]) -> (
+    subject: ByteString, values: [ByteString]
   )? {
     let own = onPod ? forbidden(spec["securityContext"] ?? .emptyObject) : []
     let others = offenders(in: containers) { forbidden($0["securityContext"] ?? .emptyObject) }
@@ -268,10 +268,12 @@ struct PodSecurityControls {
 
   /// Reports a flag in a `securityContext`. Returns whether it is set anywhere.
   @discardableResult
-  private mutating func forbid(_ control: String, path: String, _ value: Bool, onPod: Bool = true)
+  private mutating func forbid(
+    _ control: ByteString, path: ByteString, _ value: Bool, onPod: Bool = true
+  )
     -> Bool
   {
-    let steps = path.split(separator: ".").map(String.init)
+    let steps = path.split(separator: ".").map(ByteString.init)
     guard
       let found = violators(onPod: onPod, { $0.value(at: steps)?.boolValue == value ? [""] : [] })
     else { return false }
@@ -280,14 +282,14 @@ struct PodSecurityControls {
   }
 
   /// Reports the containers that neither set a field of `securityContext` nor inherit it from the pod.
-  private mutating func require(_ control: String, field: String, _ setting: String) {
+  private mutating func require(_ control: ByteString, field: ByteString, _ setting: ByteString) {
     guard spec[path: "securityContext", field] == nil,
       let found = violators(onPod: false, { $0[field] == nil ? [""] : [] })
     else { return }
     report(control, "pod or \(found.subject) must set securityContext.\(field)\(setting)")
   }
 
-  private func addedCapabilities(beyond allowed: Set<String>) -> String? {
+  private func addedCapabilities(beyond allowed: Set<ByteString>) -> ByteString? {
     violators(onPod: false) {
       $0.list("capabilities", "add").compactMap(\.string).filter { !allowed.contains($0) }
     }
@@ -297,14 +299,16 @@ struct PodSecurityControls {
   }
 
   /// Returns the type of an AppArmor or seccomp profile, unless it confines the container.
-  private static func unconfined(_ profile: Value?) -> [String] {
+  private static func unconfined(_ profile: Value?) -> [ByteString] {
     [profile?.string("type")].compactMap(\.self).filter {
       $0 != "RuntimeDefault" && $0 != "Localhost"
     }
   }
 
   /// Returns the profile annotations that name neither an allowed nor a local profile.
-  private func legacyProfiles(_ allowed: [String], under isProfile: (String) -> Bool) -> [String] {
+  private func legacyProfiles(_ allowed: [ByteString], under isProfile: (ByteString) -> Bool)
+    -> [ByteString]
+  {
     sorted(
       (annotations?.object?.members ?? []).compactMap { member in
         guard isProfile(member.name), let text = member.value.string, !allowed.contains(text),
@@ -315,19 +319,19 @@ struct PodSecurityControls {
   }
 }
 
-private func sorted(_ texts: [String]) -> [String] {
-  Set(texts).sorted { isOrdered($0, before: $1) }
+private func sorted(_ texts: [ByteString]) -> [ByteString] {
+  Set(texts).sorted()
 }
-private func quoted(_ texts: [String]) -> String {
+private func quoted(_ texts: [ByteString]) -> ByteString {
   texts.map { "\"\($0)\"" }.joined(separator: ", ")
 }
-private func plural(_ noun: String, _ items: [String]) -> String {
+private func plural(_ noun: ByteString, _ items: [ByteString]) -> ByteString {
   items.count == 1 ? noun : noun + "s"
 }
 /// Returns `container "a"` or `containers "a", "b"`.
-private func counted(_ noun: String, _ names: [String]) -> String {
+private func counted(_ noun: ByteString, _ names: [ByteString]) -> ByteString {
   "\(plural(noun, names)) \(quoted(names))"
 }
-private func using(_ noun: String, _ names: [String]) -> String {
+private func using(_ noun: ByteString, _ names: [ByteString]) -> ByteString {
   counted(noun, names) + (names.count == 1 ? " uses" : " use")
 }

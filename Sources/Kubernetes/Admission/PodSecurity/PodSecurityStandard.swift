@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// A level of the Pod Security Standards in one Kubernetes version, as a namespace's labels select it.
-struct PodSecurityStandard: Equatable, CustomStringConvertible {
+struct PodSecurityStandard: Equatable, ByteStringConvertible {
   enum Level: Int, CaseIterable { case privileged, baseline, restricted }
-  enum Mode: String, CaseIterable { case enforce, audit, warn }
+  enum Mode: ByteString, CaseIterable { case enforce, audit, warn }
 
   static let prefix = "pod-security.kubernetes.io/"
   static let latest = Int.max
@@ -26,7 +27,7 @@ struct PodSecurityStandard: Equatable, CustomStringConvertible {
     if let versionText { version = Self.version(versionText) ?? Self.latest }
   }
 
-  var description: String { "\(level):\(version == Self.latest ? "latest" : "v1.\(version)")" }
+  var description: ByteString { "\(level):\(version == Self.latest ? "latest" : "v1.\(version)")" }
 
   /// Returns the errors in the version labels. The Namespace's strategy validates the levels.
   static func versionErrors(in labels: Value?) -> [FieldError] {
@@ -36,19 +37,21 @@ struct PodSecurityStandard: Equatable, CustomStringConvertible {
     }
   }
 
-  private static func versionLabel(_ mode: Mode) -> String { "\(prefix)\(mode.rawValue)-version" }
+  private static func versionLabel(_ mode: Mode) -> ByteString {
+    "\(prefix)\(mode.rawValue)-version"
+  }
 
-  private static func level(_ name: String) -> Level? {
+  private static func level(_ name: ByteString) -> Level? {
     ["privileged", "baseline", "restricted"].firstIndex(of: name).flatMap(Level.init)
   }
 
-  private static func version(_ text: String) -> Int? {
+  private static func version(_ text: ByteString) -> Int? {
     if text == "latest" { return latest }
     return UInt32(text.dropFirst(3)).flatMap { text == "v1.\($0)" ? Int($0) : nil }
   }
 
   /// Describes how a pod or a pod template violates the standard; nil if it complies.
-  func violation(by pod: Value) -> String? {
+  func violation(by pod: Value) -> ByteString? {
     let findings = PodSecurityControls.findings(in: pod, self).map {
       "\($0.control) (\($0.detail))"
     }

@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+public import Primitives
 internal import Requests
 
 /// A request as admission policies and webhooks see it.
 public struct AdmissionAttributes: Sendable {
-  public enum Operation: String, Sendable {
+  public enum Operation: ByteString, Sendable {
     case create = "CREATE"
     case update = "UPDATE"
     case delete = "DELETE"
@@ -25,7 +26,7 @@ public struct AdmissionAttributes: Sendable {
   var isNamespace: Bool { target.type.isA(.namespaces) }
 
   /// The object's namespace, or its name if it is a Namespace. Empty for other cluster-scoped objects.
-  var namespace: String { isNamespace ? target.name : target.namespace ?? "" }
+  var namespace: ByteString { isNamespace ? target.name : target.namespace ?? "" }
 
   /// Returns the `AdmissionRequest` without its objects, for the resource and version that a rule matched.
   func request(as matched: MatchedResource) -> Value {
@@ -59,7 +60,7 @@ public struct AdmissionAttributes: Sendable {
   }
 
   private static func kind(_ kind: GroupVersionKind) -> Value {
-    let parts = kind.apiVersion.split(separator: "/").map(String.init)
+    let parts = kind.apiVersion.split(separator: "/").map(ByteString.init)
     return .object([
       "group": .string(parts.count > 1 ? parts[0] : ""), "version": .string(parts.last ?? ""),
       "kind": .string(kind.kind),
@@ -97,7 +98,7 @@ public struct AdmissionAttributes: Sendable {
 
 extension WriteTarget {
   /// Returns the error with which admission rejects the request. It names the resource in the path.
-  func denial(_ message: String) -> APIError {
+  func denial(_ message: ByteString) -> APIError {
     let type =
       isLegacyBinding
       ? ResourceType(
@@ -109,11 +110,11 @@ extension WriteTarget {
 
 /// The group, version and resource under which a rule matched a request.
 struct MatchedResource: Hashable, Sendable {
-  var group: String
-  var version: String
-  var plural: String
+  var group: ByteString
+  var version: ByteString
+  var plural: ByteString
 
-  init(_ type: ResourceType, version: String) {
+  init(_ type: ResourceType, version: ByteString) {
     (group, self.version, plural) = (type.group, version, type.plural)
   }
 
@@ -122,7 +123,7 @@ struct MatchedResource: Hashable, Sendable {
     if target.isLegacyBinding { plural = "bindings" }
   }
 
-  var apiVersion: String { group.isEmpty ? version : "\(group)/\(version)" }
+  var apiVersion: ByteString { group.isEmpty ? version : "\(group)/\(version)" }
 
   var value: Value {
     .object([

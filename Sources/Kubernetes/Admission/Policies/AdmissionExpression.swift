@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 /// A compiled CEL expression of a policy or webhook.
 ///
@@ -16,13 +17,13 @@ struct AdmissionExpression: Sendable {
     var allowsPatchTypes = false
   }
 
-  let source: String
+  let source: ByteString
   /// The compiled expression; nil if it cannot be evaluated.
   let code: Expression?
-  let problem: String?
+  let problem: ByteString?
 
   /// Compiles an expression. `results` lists the allowed result types, and allows any type if empty.
-  init(_ source: String, _ names: Names, results: [ExpressionType]) {
+  init(_ source: ByteString, _ names: Names, results: [ExpressionType]) {
     self.source = source
     let variables = WorkBudget.spend(steps: 30 * names.variables.count) ? Self.variables(names) : []
     do throws(ExpressionIssues) {
@@ -39,7 +40,7 @@ struct AdmissionExpression: Sendable {
 
   private static func errorMessage(
     about type: ExpressionType, _ results: [ExpressionType]
-  ) -> String? {
+  ) -> ByteString? {
     if results.isEmpty || results.contains(type) { return nil }
     let wanted = results.map(\.description)
     return wanted.count == 1
@@ -47,7 +48,7 @@ struct AdmissionExpression: Sendable {
       : "must evaluate to one of [\(wanted.joined(separator: " "))] but got \(type.description)"
   }
 
-  func errors(at field: String) -> [FieldError] {
+  func errors(at field: ByteString) -> [FieldError] {
     // The kind's own rules report a missing expression.
     guard let problem, !source.allSatisfy(\.isWhitespace) else { return [] }
     return [.invalid(field, .string(source), problem)]
@@ -73,7 +74,7 @@ struct AdmissionExpression: Sendable {
   }
 
   private static func object(
-    _ name: String, _ fields: KeyValuePairs<String, ExpressionType>
+    _ name: ByteString, _ fields: KeyValuePairs<ByteString, ExpressionType>
   ) -> ObjectType {
     ObjectType(
       name: "kubernetes.\(name)",

@@ -1,17 +1,18 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 /// The variables and the shared cost budget of one policy evaluation. It is used by one thread, for one request.
 final class AdmissionScope: @unchecked Sendable {
-  private let variables: [String: AdmissionExpression]
-  private var values: [String: Result<ExpressionValue, EvaluationError>] = [:]
+  private let variables: [ByteString: AdmissionExpression]
+  private var values: [ByteString: Result<ExpressionValue, EvaluationError>] = [:]
   private var inputs: [ExpressionValue?] = []
   private var budget = CostBudget()
 
   init(
     _ request: AdmissionAttributes, as matched: MatchedResource, in namespace: Value?,
-    parameters: Value? = nil, variables: [String: AdmissionExpression] = [:]
+    parameters: Value? = nil, variables: [ByteString: AdmissionExpression] = [:]
   ) {
     self.variables = variables
     WorkBudget.charge(steps: 1_000 + 50 * variables.count)
@@ -65,7 +66,7 @@ final class AdmissionScope: @unchecked Sendable {
   }
 
   /// Evaluates a variable on first use, and caches the result.
-  fileprivate func variable(_ name: String) throws(EvaluationError) -> ExpressionValue? {
+  fileprivate func variable(_ name: ByteString) throws(EvaluationError) -> ExpressionValue? {
     guard let variable = variables[name] else { return nil }
     if let known = values[name] { return try known.get() }
     let result: Result<ExpressionValue, EvaluationError>
@@ -87,7 +88,7 @@ private final class ScopeVariables: DeferredMembers {
 
   init(_ scope: AdmissionScope) { self.scope = scope }
 
-  func value(named name: String) throws(EvaluationError) -> ExpressionValue? {
+  func value(named name: ByteString) throws(EvaluationError) -> ExpressionValue? {
     try scope.variable(name)
   }
 }

@@ -1,5 +1,6 @@
 internal import CEL
 internal import Documents
+internal import Primitives
 
 /// The `matchConditions` of a policy or webhook, which must all be true for it to run.
 struct MatchConditions: Sendable {
@@ -7,7 +8,7 @@ struct MatchConditions: Sendable {
     case met
     case unmet
     /// No condition is false, but at least one failed to evaluate.
-    case failed(String)
+    case failed(ByteString)
   }
 
   let expressions: [AdmissionExpression]
@@ -24,7 +25,7 @@ struct MatchConditions: Sendable {
   func outcome(_ scope: AdmissionScope) -> Outcome {
     if expressions.isEmpty { return .met }
     return scope.withBudget(Self.cost) {
-      var failures: [String] = []
+      var failures: [ByteString] = []
       for expression in expressions {
         switch scope.result(of: expression) {
         case .success(.bool(false)): return .unmet

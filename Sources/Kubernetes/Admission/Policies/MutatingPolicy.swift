@@ -78,7 +78,7 @@ extension MutatingPolicy.Mutation {
     _ fields: Value, into object: Value, _ schema: ValueSchema
   ) throws(PolicyError) -> Value {
     let fields = fields.with("apiVersion", object["apiVersion"]).with("kind", object["kind"])
-    func problem(_ message: String) -> PolicyError {
+    func problem(_ message: ByteString) -> PolicyError {
       PolicyError("error applying patch: \(message)")
     }
     if let errorMessage = ConfigurationChecker.errorMessage(about: fields, schema) {
@@ -95,8 +95,8 @@ extension MutatingPolicy.Mutation {
 
   /// Returns the paths of atomic maps and lists, which a merge would replace entirely, dropping unspecified entries.
   private static func atomicParts(
-    of value: Value, _ schema: ValueSchema, at path: String
-  ) -> [String] {
+    of value: Value, _ schema: ValueSchema, at path: ByteString
+  ) -> [ByteString] {
     let children = value.elements?.count ?? value.object?.count ?? 0
     guard WorkBudget.spend(bytes: children * path.utf8.count) else { return [] }
     let own = schema.parts(of: value) == .none ? [path] : []
@@ -142,7 +142,7 @@ extension Value {
       self = .string(text)
     case .bytes(let bytes):
       WorkBudget.charge(bytes: bytes.count)
-      self = .string(Base64.encoded(bytes))
+      self = .string(ByteString(Base64.encoded(bytes)))
     case .list(let list):
       var elements: [Value] = []
       elements.reserveCapacity(list.count)

@@ -2,12 +2,13 @@ public import APIMachinery
 public import Authorization
 internal import CEL
 internal import Documents
+public import Primitives
 internal import Requests
 
 /// Decides the checks of `authorizer` in policies and match conditions. It may block while roles are loaded.
 public typealias PolicyAuthorizer =
   @Sendable (AuthorizationAttributes, UserInfo) throws(APIError) -> (
-    isAllowed: Bool, reason: String
+    isAllowed: Bool, reason: ByteString
   )
 
 extension AdmissionAttributes {
@@ -30,14 +31,16 @@ extension AdmissionAttributes {
     return [root, own]
   }
 
-  private static func user(_ account: (namespace: String, name: String)) -> UserInfo {
+  private static func user(_ account: (namespace: ByteString, name: ByteString)) -> UserInfo {
     var user = UserInfo()
     user.name = "system:serviceaccount:\(account.namespace):\(account.name)"
     user.groups = ["system:serviceaccounts", "system:serviceaccounts:\(account.namespace)"]
     return user
   }
 
-  private static func attributes(of check: AccessCheck, _ verb: String) -> AuthorizationAttributes {
+  private static func attributes(of check: AccessCheck, _ verb: ByteString)
+    -> AuthorizationAttributes
+  {
     if !check.path.isEmpty { return AuthorizationAttributes(verb, path: check.path) }
     return AuthorizationAttributes(
       verb, check.resource, subresource: check.subresource, apiGroup: check.group, name: check.name,
@@ -46,6 +49,6 @@ extension AdmissionAttributes {
   }
 }
 
-private struct UndecidedCheck: Error, CustomStringConvertible {
-  let description: String
+private struct UndecidedCheck: Error, ByteStringConvertible {
+  let description: ByteString
 }

@@ -1,14 +1,15 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 struct PolicyBase: Sendable {
-  let name: String
+  let name: ByteString
   let matcher: RequestMatcher
   let ignoresFailures: Bool
   let parameterKind: GroupVersionKind?
   let conditions: MatchConditions
-  let variables: [String: AdmissionExpression]
+  let variables: [ByteString: AdmissionExpression]
   /// The declarations available to the policy's other expressions.
   let names: AdmissionExpression.Names
   /// The validation errors in variables and match conditions.
@@ -31,7 +32,7 @@ struct PolicyBase: Sendable {
     var errors = conditions.expressions.enumerated().flatMap { index, expression in
       expression.errors(at: "spec.matchConditions[\(index)].expression")
     }
-    var variables: [String: AdmissionExpression] = [:]
+    var variables: [ByteString: AdmissionExpression] = [:]
     let written = spec.list("variables")
     if written.count > Self.variablesMax {
       errors.append(
@@ -61,7 +62,7 @@ struct PolicyBase: Sendable {
   }
 
   /// Whether a name is a valid CEL identifier.
-  private static func isName(_ name: String) -> Bool {
+  private static func isName(_ name: ByteString) -> Bool {
     let expression = try? Expression(name, variables: [ExpressionVariable(name)])
     return expression?.uses(name) == true && !name.utf8.contains(UInt8(ascii: "."))
   }

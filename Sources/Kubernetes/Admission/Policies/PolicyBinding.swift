@@ -9,18 +9,18 @@ internal import Serialization
 struct PolicyBinding: Sendable {
   struct Parameters: Sendable {
     /// The name of the parameter object; empty if `selector` is used.
-    var name: String
+    var name: ByteString
     /// The namespace of the parameter objects; empty for the request's namespace.
-    var namespace: String
+    var namespace: ByteString
     var selector: Value?
     /// Whether `parameterNotFoundAction` is `Deny`.
     var areRequired: Bool
   }
 
-  let name: String
-  let policy: String
+  let name: ByteString
+  let policy: ByteString
   let matcher: RequestMatcher
-  let actions: Set<String>
+  let actions: Set<ByteString>
   let parameters: Parameters?
 
   init(_ binding: Value) {
@@ -99,14 +99,14 @@ struct PolicyBinding: Sendable {
 }
 
 struct PolicyError: Error {
-  let message: String
+  let message: ByteString
 
-  init(_ message: String) { self.message = message }
+  init(_ message: ByteString) { self.message = message }
 }
 
 extension GroupVersionKind {
   /// The kind as kube-apiserver's messages format it.
-  fileprivate var goText: String {
+  fileprivate var goText: ByteString {
     apiVersion.contains("/") ? "\(apiVersion), Kind=\(kind)" : "/\(apiVersion), Kind=\(kind)"
   }
 }

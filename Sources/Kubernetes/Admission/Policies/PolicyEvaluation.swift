@@ -11,7 +11,7 @@ struct PolicyEvaluation {
   let namespace: Value?
   let records: [Bytes: StoredRecord]
   let annotations: AuditAnnotations?
-  private(set) var warnings: [String] = []
+  private(set) var warnings: [ByteString] = []
   private(set) var rejection: APIError?
 
   init(

@@ -1,5 +1,6 @@
 internal import Documents
 internal import Kinds
+internal import Primitives
 internal import Requests
 
 /// Matches requests against the rules and selectors of a policy, binding or webhook.
@@ -8,16 +9,16 @@ internal import Requests
 /// https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers.
 struct RequestMatcher: Sendable {
   private struct Rule: Sendable {
-    var operations: [String]
-    var groups: [String]
-    var versions: [String]
-    var resources: [(name: Substring, subresource: Substring)]
-    var scope: String
+    var operations: [ByteString]
+    var groups: [ByteString]
+    var versions: [ByteString]
+    var resources: [(name: ByteSubstring, subresource: ByteSubstring)]
+    var scope: ByteString
     /// The rule's `resourceNames`. An empty list matches all names.
-    var names: [String]
+    var names: [ByteString]
 
     init(_ rule: Value) {
-      func texts(_ field: String) -> [String] { rule.list(field).compactMap(\.string) }
+      func texts(_ field: ByteString) -> [ByteString] { rule.list(field).compactMap(\.string) }
       operations = texts("operations")
       groups = texts("apiGroups")
       versions = texts("apiVersions")
@@ -29,7 +30,8 @@ struct RequestMatcher: Sendable {
       names = texts("resourceNames")
     }
 
-    func matches(_ matched: MatchedResource, _ subresource: String, isNamespaced: Bool) -> Bool {
+    func matches(_ matched: MatchedResource, _ subresource: ByteString, isNamespaced: Bool) -> Bool
+    {
       (scope == "*" || (scope == "Namespaced") == isNamespaced)
         && Self.has(groups, matched.group) && Self.has(versions, matched.version)
         && resources.contains {
@@ -42,7 +44,7 @@ struct RequestMatcher: Sendable {
       operations.contains { Self.has(self.operations, $0.rawValue) }
     }
 
-    private static func has(_ items: [String], _ item: String) -> Bool {
+    private static func has(_ items: [ByteString], _ item: ByteString) -> Bool {
       items.contains { $0 == "*" || $0 == item }
     }
   }
@@ -56,7 +58,7 @@ struct RequestMatcher: Sendable {
   private let matchesAllWithoutRules: Bool
 
   /// Reads a policy's `matchConstraints`, a binding's `matchResources`, or a webhook. `field` names the rule list.
-  init(_ constraints: Value?, rules field: String = "resourceRules") {
+  init(_ constraints: Value?, rules field: ByteString = "resourceRules") {
     rules = (constraints?.list(field) ?? []).map(Rule.init)
     exclusions = (constraints?.list("excludeResourceRules") ?? []).map(Rule.init)
     namespaceSelector = Self.selector(constraints?["namespaceSelector"])
@@ -75,7 +77,7 @@ struct RequestMatcher: Sendable {
 
   /// Whether a request may match as any of `operations`, without examining the request's objects.
   func mayMatch(
-    _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
+    _ target: WriteTarget, _ subresource: ByteString, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
     if rules.isEmpty { return matchesAllWithoutRules }
     let candidates = rules.filter { $0.matches(operations) }
@@ -88,7 +90,7 @@ struct RequestMatcher: Sendable {
     func fitting(_ rules: [Rule]) -> [Rule] {
       rules.filter {
         $0.matches([request.operation])
-          && ($0.names.isEmpty || containsExact($0.names, request.target.name))
+          && ($0.names.isEmpty || $0.names.contains(request.target.name))
       }
     }
     if matchedResource(of: request.target, request.subresource, in: fitting(exclusions)) != nil {
@@ -99,7 +101,7 @@ struct RequestMatcher: Sendable {
   }
 
   private func matchedResource(
-    of target: WriteTarget, _ subresource: String, in rules: [Rule]
+    of target: WriteTarget, _ subresource: ByteString, in rules: [Rule]
   ) -> MatchedResource? {
     if rules.isEmpty { return nil }
     let (isNamespaced, subresource) = (

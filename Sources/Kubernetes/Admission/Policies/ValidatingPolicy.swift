@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import Authorization
 internal import CEL
 internal import Documents
+internal import Primitives
 
 /// A `ValidatingAdmissionPolicy`, compiled once for all requests.
 ///
@@ -9,13 +10,13 @@ internal import Documents
 struct ValidatingPolicy: Sendable {
   private struct Validation: Sendable {
     let expression: AdmissionExpression
-    let message: String
+    let message: ByteString
     let messageExpression: AdmissionExpression?
-    let reason: String
+    let reason: ByteString
   }
 
   struct Denial: Sendable {
-    var message: String
+    var message: ByteString
     var reason = "Invalid"
     var index = 0
   }
@@ -23,7 +24,7 @@ struct ValidatingPolicy: Sendable {
   let base: PolicyBase
   private let validations: [Validation]
   /// The `auditAnnotations`. They are evaluated even without an audit log, because an error can deny the request.
-  private let annotations: [(name: String, expression: AdmissionExpression)]
+  private let annotations: [(name: ByteString, expression: AdmissionExpression)]
 
   /// The maximum size of a `messageExpression` result. The static message replaces a longer result.
   private static let messageBytesMax = 5 * 1024
@@ -99,7 +100,7 @@ struct ValidatingPolicy: Sendable {
   }
 
   /// Applies `failurePolicy` to an evaluation error.
-  func failure(_ message: String) -> [Denial] {
+  func failure(_ message: ByteString) -> [Denial] {
     base.ignoresFailures ? [] : [Denial(message: message)]
   }
 
@@ -118,10 +119,10 @@ struct ValidatingPolicy: Sendable {
   }
 }
 
-extension String {
-  fileprivate var trimmed: String {
+extension ByteString {
+  fileprivate var trimmed: ByteString {
     let start = drop { $0.isWhitespace }
     guard let end = start.lastIndex(where: { !$0.isWhitespace }) else { return "" }
-    return String(start[...end])
+    return ByteString(start[...end])
   }
 }

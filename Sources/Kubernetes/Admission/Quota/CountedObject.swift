@@ -1,5 +1,6 @@
 internal import APIMachinery
 public import Documents
+internal import Primitives
 
 /// The quota usage and quota scopes of one object.
 ///
@@ -11,9 +12,9 @@ public struct CountedObject: Equatable, Sendable {
   private var activeUsage = ResourceList()
   /// When a deleted pod's grace period ends, in seconds since 1970.
   private var endSeconds: Int64?
-  private var scopes: Set<String> = []
+  private var scopes: Set<ByteString> = []
   /// The object's class names by scope, such as `PriorityClass`.
-  private var classes: [String: [String]] = [:]
+  private var classes: [ByteString: [ByteString]] = [:]
 
   /// Computes the usage of an object, which must be defaulted and of a countable type.
   init(_ object: Value, _ type: ResourceType) {
@@ -146,8 +147,8 @@ public struct CountedObject: Equatable, Sendable {
 
 /// One scope of a quota. An object must match all of a quota's scopes.
 struct QuotaSelector: Sendable {
-  var scope: String
+  var scope: ByteString
   /// The scope selector's operator, which applies only to scopes with classes.
   var comparison = "Exists"
-  var classes: Set<String> = []
+  var classes: Set<ByteString> = []
 }

@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// Computes a pod's usage by quota resource name.
 enum PodResources {
@@ -23,15 +24,15 @@ enum PodResources {
   }
 
   /// Returns an error message naming the limited resources that containers omit, or nil if there are none.
-  static func missing(in pod: Value, where isLimited: (String) -> Bool) -> String? {
+  static func missing(in pod: Value, where isLimited: (ByteString) -> Bool) -> ByteString? {
     // Pod-level resources replace the per-container requirement.
     let own = pod[path: "spec", "resources"]
     let ownNames = ["requests", "limits"].flatMap { ResourceList(own?[$0]).names }
     if ownNames.contains(where: isPodLevel) { return nil }
     let containers = pod.list("spec", "containers") + pod.list("spec", "initContainers")
-    let errorMessages = required.filter(isLimited).compactMap { name -> String? in
+    let errorMessages = required.filter(isLimited).compactMap { name -> ByteString? in
       let list = name.hasPrefix("limits.") ? "limits" : "requests"
-      let resource = String(name.split(separator: ".").last ?? "")
+      let resource = ByteString(name.split(separator: ".").last ?? "")
       let silent = containers.filter { $0[path: "resources", list, resource] == nil }
         .map { $0.string("name") }.sorted()
       return silent.isEmpty ? nil : "\(name) for: \(silent.joined(separator: ","))"
@@ -39,13 +40,13 @@ enum PodResources {
     return errorMessages.isEmpty ? nil : "must specify " + errorMessages.joined(separator: "; ")
   }
 
-  private static func isPodLevel(_ name: String) -> Bool {
+  private static func isPodLevel(_ name: ByteString) -> Bool {
     ["cpu", "memory"].contains(name) || name.hasPrefix("hugepages-")
   }
 
   /// Returns a pod's effective `requests` or `limits`: the sum over its containers, or the init peak if that is
   /// greater.
-  private static func total(_ list: String, of pod: Value) -> ResourceList {
+  private static func total(_ list: ByteString, of pod: Value) -> ResourceList {
     let all = pod.list("status", "containerStatuses") + pod.list("status", "initContainerStatuses")
     let statuses = Dictionary(all.map { ($0["name"], $0) }) { first, _ in first }
     let isInfeasible = pod.list("status", "conditions").contains {

@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+internal import Primitives
 public import Serialization
 
 public struct Quota: Sendable {
@@ -29,7 +30,7 @@ public struct Quota: Sendable {
       }
   }
 
-  var name: String { object.string("metadata", "name") }
+  var name: ByteString { object.string("metadata", "name") }
 
   /// Whether the status is up to date with the spec.
   public var isCounted: Bool {
@@ -47,7 +48,7 @@ public struct Quota: Sendable {
   }
 
   /// Whether any kind contributes to a quota resource name.
-  static func isCountable(_ name: String) -> Bool {
+  static func isCountable(_ name: ByteString) -> Bool {
     if name.hasPrefix("count/") {
       return !["count/events", "count/events.events.k8s.io"].contains(name)
     }

@@ -1,6 +1,6 @@
 public import APIMachinery
 internal import Documents
-internal import Primitives
+public import Primitives
 public import Serialization
 internal import Synchronization
 
@@ -13,7 +13,7 @@ public final class QuotaCounter: Sendable {
   public var size: Int { count.withLock { $0.size } }
 
   public func used(
-    by quota: Quota, in namespace: String, of view: some StoreView, at stamp: RequestStamp
+    by quota: Quota, in namespace: ByteString, of view: some StoreView, at stamp: RequestStamp
   ) throws(StoreFailure) -> ResourceList {
     try count.withLock { (count) throws(StoreFailure) in
       try count.used(by: quota, in: namespace, of: view, at: stamp.seconds)
@@ -22,7 +22,8 @@ public final class QuotaCounter: Sendable {
 
   /// Caches object usage up to the read limit of `pass`, to speed up the first recount. Returns true when done.
   public func prepare(
-    for quota: Quota, in namespace: String, of view: some StoreView, _ pass: inout some ReadBudget
+    for quota: Quota, in namespace: ByteString, of view: some StoreView,
+    _ pass: inout some ReadBudget
   ) throws(StoreFailure) -> Bool {
     try count.withLock { (count) throws(StoreFailure) in
       try count.prepare(for: quota, in: namespace, of: view, &pass)
@@ -64,13 +65,13 @@ public struct QuotaCount: Sendable {
     }
   }
 
-  private var kinds: [String: Kind] = [:]
+  private var kinds: [ByteString: Kind] = [:]
 
   var size: Int { kinds.values.reduce(0) { $0 + $1.objects.count } }
 
   /// Returns the number of objects that a recount must decode, without decoding any.
   public static func size(
-    of quota: Quota, in namespace: String, of view: some StoreView
+    of quota: Quota, in namespace: ByteString, of view: some StoreView
   ) throws(StoreFailure) -> Int {
     var size = 0
     for type in view.kinds.types where type.isMeasured && quota.tracks(type) {
@@ -80,7 +81,7 @@ public struct QuotaCount: Sendable {
   }
 
   mutating func used(
-    by quota: Quota, in namespace: String, of view: some StoreView, at seconds: Int64
+    by quota: Quota, in namespace: ByteString, of view: some StoreView, at seconds: Int64
   ) throws(StoreFailure) -> ResourceList {
     var used = ResourceList()
     let names = quota.specHard.names
@@ -137,7 +138,8 @@ public struct QuotaCount: Sendable {
 
   /// Caches the usage of more objects, up to the read limit. Returns false if some remain.
   mutating func prepare(
-    for quota: Quota, in namespace: String, of view: some StoreView, _ pass: inout some ReadBudget
+    for quota: Quota, in namespace: ByteString, of view: some StoreView,
+    _ pass: inout some ReadBudget
   ) throws(StoreFailure) -> Bool {
     for type in view.kinds.types where type.isMeasured && quota.tracks(type) {
       let prefix = type.prefix(namespace: namespace)

@@ -1,7 +1,8 @@
 internal import Documents
+internal import Primitives
 
 public struct ResourceList: Equatable, Sendable {
-  private var quantities: [String: Quantity] = [:]
+  private var quantities: [ByteString: Quantity] = [:]
 
   init() {}
 
@@ -11,13 +12,13 @@ public struct ResourceList: Equatable, Sendable {
     }
   }
 
-  init(_ name: String, _ amount: Quantity) { quantities[name] = amount }
+  init(_ name: ByteString, _ amount: Quantity) { quantities[name] = amount }
 
-  var names: [String] { quantities.keys.sorted() }
+  var names: [ByteString] { quantities.keys.sorted() }
 
   var isEmpty: Bool { quantities.isEmpty }
 
-  subscript(name: String) -> Quantity? {
+  subscript(name: ByteString) -> Quantity? {
     get { quantities[name] }
     set { quantities[name] = newValue }
   }
@@ -30,7 +31,7 @@ public struct ResourceList: Equatable, Sendable {
   }
 
   /// The list as error messages show it: `pods=1,services=2`.
-  var text: String {
+  var text: ByteString {
     names.map { "\($0)=\(quantities[$0]?.canonical ?? "")" }.joined(separator: ",")
   }
 
@@ -63,7 +64,7 @@ public struct ResourceList: Equatable, Sendable {
     return rest
   }
 
-  func filter(_ isWanted: (String) -> Bool) -> ResourceList {
+  func filter(_ isWanted: (ByteString) -> Bool) -> ResourceList {
     var rest = self
     rest.quantities = quantities.filter { isWanted($0.key) }
     return rest

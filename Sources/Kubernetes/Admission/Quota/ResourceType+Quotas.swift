@@ -1,11 +1,12 @@
 public import APIMachinery
+internal import Primitives
 
 extension ResourceType {
 
   static let storageClassInfix = ".storageclass.storage.k8s.io/"
   static let deviceClassSuffix = ".deviceclass.resource.k8s.io/devices"
 
-  private static let podResources: Set<String> = [
+  private static let podResources: Set<ByteString> = [
     "cpu", "ephemeral-storage", "limits.cpu", "limits.ephemeral-storage", "limits.memory", "memory",
     "pods", "requests.cpu", "requests.ephemeral-storage", "requests.memory",
   ]
@@ -29,12 +30,12 @@ extension ResourceType {
   var isMeasured: Bool { Self.measured.contains(where: isA) }
 
   /// The quota resource names that limit the number of these objects.
-  var countNames: [String] {
+  var countNames: [ByteString] {
     ["count/\(qualifiedName)"] + (Self.legacyCounted.contains(where: isA) ? [plural] : [])
   }
 
   /// Whether objects of this type contribute to a quota resource name.
-  func isCounted(as name: String) -> Bool {
+  func isCounted(as name: ByteString) -> Bool {
     if name.hasPrefix("count/") { return isCountable && name.dropFirst(6) == qualifiedName }
     switch self {
     case .pods:
@@ -52,7 +53,7 @@ extension ResourceType {
   }
 
   /// Whether a name is a request for an extended resource, such as `requests.example.com/gpu`.
-  private static func isExtendedResource(_ name: String) -> Bool {
+  private static func isExtendedResource(_ name: ByteString) -> Bool {
     guard name.hasPrefix("requests."), name.contains("/") else { return false }
     return !name.contains("kubernetes.io/")
       || name.hasPrefix("requests.deviceclass.resource.kubernetes.io/")

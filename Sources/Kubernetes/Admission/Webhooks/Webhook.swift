@@ -1,19 +1,20 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 internal import Requests
 
 /// One webhook of a mutating or validating webhook configuration.
 ///
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers.
 struct Webhook: Sendable {
-  let name: String
+  let name: ByteString
   /// A unique key: the configuration's kind and name, and the webhook's name.
-  let identity: String
+  let identity: ByteString
   let isMutating: Bool
   let address: WebhookAddress
   let timeoutSeconds: Int64
   /// The `AdmissionReview` version to send; nil if the webhook accepts no supported version.
-  let reviewVersion: String?
+  let reviewVersion: ByteString?
   let ignoresFailures: Bool
   let supportsDryRun: Bool
   let allowsReinvocation: Bool
@@ -42,7 +43,7 @@ struct Webhook: Sendable {
   }
 
   /// Returns the validation errors of the match conditions. `field` is the webhook's path in its configuration.
-  func errors(at field: String) -> [FieldError] {
+  func errors(at field: ByteString) -> [FieldError] {
     conditions.expressions.enumerated().flatMap { index, expression in
       expression.errors(at: "\(field).matchConditions[\(index)].expression")
     }
@@ -50,7 +51,7 @@ struct Webhook: Sendable {
 
   /// Whether the webhook may match a request, without examining the request's objects.
   func mayMatch(
-    _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
+    _ target: WriteTarget, _ subresource: ByteString, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
     matcher.mayMatch(target, subresource, operations)
   }

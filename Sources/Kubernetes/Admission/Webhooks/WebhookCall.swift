@@ -15,7 +15,7 @@ public struct WebhookCall: WebhookRequest {
 
   public var timeoutSeconds: Int64 { webhook.timeoutSeconds }
 
-  public var webhookIdentity: String { webhook.identity }
+  public var webhookIdentity: ByteString { webhook.identity }
 
   /// Whether a reply to `other` is also valid for this call.
   func isSame(as other: WebhookCall) -> Bool {
@@ -29,7 +29,7 @@ public struct WebhookCall: WebhookRequest {
   }
 
   /// The fields of an `AdmissionRequest` and their nested fields, in kube-apiserver's order.
-  private static let fields: KeyValuePairs<String, [String]> = [
+  private static let fields: KeyValuePairs<ByteString, [ByteString]> = [
     "kind": kind, "resource": resource, "subResource": [], "requestKind": kind,
     "requestResource": resource, "requestSubResource": [], "name": [], "namespace": [],
     "operation": [], "userInfo": ["username", "uid", "groups", "extra"],
@@ -68,7 +68,7 @@ public struct WebhookCall: WebhookRequest {
   }
 
   /// Appends an object with its members in the given order.
-  private static func append(_ value: Value, _ order: [String], to text: inout Bytes) {
+  private static func append(_ value: Value, _ order: [ByteString], to text: inout Bytes) {
     if order.isEmpty || value.isNull {
       text += value.goJSON
       return

@@ -1,4 +1,5 @@
 internal import APIMachinery
+public import Primitives
 public import Requests
 
 /// The result of a webhook call: a verdict or a failure.
@@ -20,12 +21,12 @@ public struct WebhookReply: Sendable {
     verdict = Result { () throws(WebhookFailure) in try WebhookVerdict(httpResponse, to: call) }
   }
 
-  public var webhook: String { call.webhook.name }
+  public var webhook: ByteString { call.webhook.name }
 
   public var isMutating: Bool { call.webhook.isMutating }
 
   /// `CREATE`, `UPDATE` or `DELETE`.
-  public var operation: String { call.request.operation.rawValue }
+  public var operation: ByteString { call.request.operation.rawValue }
 
   public var outcome: Outcome {
     switch verdict {

@@ -9,14 +9,14 @@ struct WebhookVerdict: Sendable {
   /// The error for the client if the webhook denies the request.
   private(set) var rejection: APIError?
   private(set) var patch = JSONPatch()
-  private(set) var warnings: [String] = []
+  private(set) var warnings: [ByteString] = []
   /// Audit annotations, not yet prefixed with the webhook's name.
-  private(set) var annotations: [(name: String, text: String)] = []
+  private(set) var annotations: [(name: ByteString, text: ByteString)] = []
 
   /// Parses a webhook's response. Throws if the call failed or the response is invalid.
   init(_ httpResponse: WebhookResponse, to call: WebhookCall) throws(WebhookFailure) {
     let review = try httpResponse.document(orFailing: "failed to call webhook: ")
-    func invalid(_ message: String) -> WebhookFailure {
+    func invalid(_ message: ByteString) -> WebhookFailure {
       WebhookFailure("received invalid webhook response: \(message)", code: 503)
     }
     guard let response = review["response"], response != .null else {
@@ -51,8 +51,8 @@ struct WebhookVerdict: Sendable {
   }
 
   private static func errorMessage(
-    about patch: String, _ type: Value?, _ call: WebhookCall
-  ) -> String? {
+    about patch: ByteString, _ type: Value?, _ call: WebhookCall
+  ) -> ByteString? {
     let type = type == .null ? nil : type
     if !call.webhook.isMutating {
       if !patch.isEmpty { return "validating webhook may not return response.patch" }
@@ -67,7 +67,7 @@ struct WebhookVerdict: Sendable {
     }
   }
 
-  private static func steps(_ patch: String) throws(WebhookFailure) -> JSONPatch {
+  private static func steps(_ patch: ByteString) throws(WebhookFailure) -> JSONPatch {
     let problem = "received undecodable patch in webhook response"
     guard let bytes = Base64.decoded(patch), let steps = try? Value(json: bytes) else {
       throw WebhookFailure("\(problem): not base64-encoded JSON", code: 503)
@@ -78,7 +78,7 @@ struct WebhookVerdict: Sendable {
   }
 
   /// Builds the client's error from the `status` in a webhook's denial.
-  private static func rejection(_ status: Value?, by webhook: String) -> APIError {
+  private static func rejection(_ status: Value?, by webhook: ByteString) -> APIError {
     let title = "admission webhook \(GoText.quoted(webhook)) denied the request"
     let reason = status?.string("reason") ?? ""
     let text = status?.string("message", or: reason) ?? reason

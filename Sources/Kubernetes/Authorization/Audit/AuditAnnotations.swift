@@ -1,15 +1,16 @@
 public import Documents
+public import Primitives
 
 /// The audit annotations that admission adds to one request. Like the request, it is used by one thread at a time.
 public final class AuditAnnotations: @unchecked Sendable {
-  private(set) var strings: [String: String] = [:]
+  private(set) var strings: [ByteString: ByteString] = [:]
   /// The failed validations of policy bindings with the `Audit` action.
   private(set) var failures: [Value] = []
 
   public init() {}
 
   /// Adds an annotation. Distinct values for the same name are joined with commas.
-  public func add(_ name: String, _ text: String) {
+  public func add(_ name: ByteString, _ text: ByteString) {
     guard WorkBudget.spend(steps: strings[name]?.utf8.count ?? 0, bytes: text.utf8.count) else {
       return
     }
@@ -32,12 +33,12 @@ public final class AuditAnnotations: @unchecked Sendable {
   }
 
   /// All annotations, sorted by name.
-  var all: [(name: String, text: String)] {
+  var all: [(name: ByteString, text: ByteString)] {
     var all = strings
     if !failures.isEmpty {
-      let text = String(decoding: Value.array(failures).json, as: UTF8.self)
+      let text = ByteString(decoding: Value.array(failures).json)
       all["validation.policy.admission.k8s.io/validation_failure"] = text
     }
-    return all.sorted { isOrdered($0.key, before: $1.key) }.map { ($0.key, $0.value) }
+    return all.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
   }
 }

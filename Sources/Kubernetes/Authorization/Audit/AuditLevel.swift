@@ -1,5 +1,7 @@
+public import Primitives
+
 /// How much of a request is logged, as in `audit.k8s.io/v1`.
-public enum AuditLevel: String, CaseIterable, Hashable, Sendable {
+public enum AuditLevel: ByteString, CaseIterable, Hashable, Sendable {
   case none = "None"
   case metadata = "Metadata"
   /// Logs the request body as well as the metadata.
@@ -11,7 +13,7 @@ public enum AuditLevel: String, CaseIterable, Hashable, Sendable {
 }
 
 /// The point in a request at which an audit event is logged, as in `audit.k8s.io/v1`.
-public enum AuditStage: String, CaseIterable, Hashable, Sendable {
+public enum AuditStage: ByteString, CaseIterable, Hashable, Sendable {
   case requestReceived = "RequestReceived"
   /// Logged only for long-running requests, such as watches.
   case responseStarted = "ResponseStarted"

@@ -94,7 +94,7 @@ extension AuditRecord {
   }
 
   private func appendAnnotations(_ stage: AuditStage, to line: inout TextBuffer) {
-    var all: [(name: String, text: String)] = []
+    var all: [(name: ByteString, text: ByteString)] = []
     if isTruncated { all.append(("audit.k8s.io/truncated", "true")) }
     if let decision {
       all.append(("authorization.k8s.io/decision", decision.isAllowed ? "allow" : "forbid"))
@@ -116,7 +116,7 @@ extension AuditRecord {
 
 /// Writes JSON object members, each followed by a comma. Empty strings and lists are omitted.
 extension TextBuffer {
-  fileprivate mutating func appendMember(_ name: String, _ text: String) {
+  fileprivate mutating func appendMember(_ name: ByteString, _ text: ByteString) {
     if text.isEmpty { return }
     appendText(name)
     append(":")
@@ -124,7 +124,7 @@ extension TextBuffer {
     append(",")
   }
 
-  fileprivate mutating func appendMember(_ name: String, _ texts: [String]) {
+  fileprivate mutating func appendMember(_ name: ByteString, _ texts: [ByteString]) {
     if texts.isEmpty { return }
     appendText(name)
     append(":[")
@@ -137,7 +137,7 @@ extension TextBuffer {
   }
 
   /// Appends a timestamp member. `time` is in microseconds since 1970.
-  fileprivate mutating func appendMember(_ name: String, time: Int64) {
+  fileprivate mutating func appendMember(_ name: ByteString, time: Int64) {
     appendText(name)
     append(":")
     let isTime = appendTime(

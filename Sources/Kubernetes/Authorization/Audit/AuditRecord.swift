@@ -1,6 +1,6 @@
 public import APIMachinery
 public import Documents
-internal import Primitives
+public import Primitives
 public import Requests
 
 /// The data from which the audit events of one request are written.
@@ -14,14 +14,14 @@ public struct AuditRecord: Sendable {
   }
 
   /// The audit ID, which the client may have chosen.
-  let id: String
+  let id: ByteString
   let request: RequestAttributes
   /// The request URI, including the query.
-  let target: String
+  let target: ByteString
   /// The authenticated user; nil if the request is unauthenticated.
   let sender: UserInfo?
-  let addresses: [String]
-  let userAgent: String
+  let addresses: [ByteString]
+  let userAgent: ByteString
   /// When the request was received, in microseconds since 1970.
   let received: Int64
   public let level: AuditLevel
@@ -33,7 +33,7 @@ public struct AuditRecord: Sendable {
   private(set) var response: Bytes?
   /// Whether a body was dropped for exceeding the size limit.
   private(set) var isTruncated = false
-  private(set) var decision: (isAllowed: Bool, reason: String)?
+  private(set) var decision: (isAllowed: Bool, reason: ByteString)?
   /// The HTTP status code; nil until there is a response.
   private(set) var code: Int?
   private(set) var failure: APIError?
@@ -47,9 +47,9 @@ public struct AuditRecord: Sendable {
 
   /// Creates the record of a request; nil if the audit policy does not log the request.
   public init?(
-    _ id: @autoclosure () -> String, _ request: RequestAttributes,
-    target: @autoclosure () -> String, by sender: UserInfo?,
-    from addresses: @autoclosure () -> [String], userAgent: String,
+    _ id: @autoclosure () -> ByteString, _ request: RequestAttributes,
+    target: @autoclosure () -> ByteString, by sender: UserInfo?,
+    from addresses: @autoclosure () -> [ByteString], userAgent: ByteString,
     at received: Int64, _ policy: AuditPolicy
   ) {
     guard let rule = policy.rule(for: request, by: sender) else { return nil }
@@ -60,10 +60,10 @@ public struct AuditRecord: Sendable {
     self.sender = sender
     self.addresses = addresses()
     self.received = received
-    let isLong = userAgent.unicodeScalars.count > Self.userAgentMax
+    let isLong = userAgent.count > Self.userAgentMax
     self.userAgent =
       isLong
-      ? String(String.UnicodeScalarView(userAgent.unicodeScalars.prefix(Self.userAgentMax)))
+      ? ByteString(ByteString(userAgent.prefix(Self.userAgentMax)))
         + "...TRUNCATED" : userAgent
     isSecret = Self.isSecret(request)
     // Values written through the etcd API are opaque and may hold secrets, so they are never logged.
@@ -106,14 +106,14 @@ public struct AuditRecord: Sendable {
   }
 
   /// MARK: Recording
-  public mutating func setDecision(_ isAllowed: Bool, because reason: String) {
+  public mutating func setDecision(_ isAllowed: Bool, because reason: ByteString) {
     decision = (isAllowed, reason)
   }
 
-  package mutating func setRequestName(_ name: String) { object.name = name }
+  package mutating func setRequestName(_ name: ByteString) { object.name = name }
 
   public mutating func setRequestObject(_ sent: Value) {
-    func complete(_ known: inout String, _ field: String) {
+    func complete(_ known: inout ByteString, _ field: ByteString) {
       if known.isEmpty { known = sent.string("metadata", field) }
     }
     complete(&object.name, "name")

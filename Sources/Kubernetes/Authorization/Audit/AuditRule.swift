@@ -1,26 +1,27 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 internal import Requests
 
 struct AuditRule: Sendable {
   private struct Resources: Sendable {
-    let group: String
+    let group: ByteString
     /// Patterns such as `pods`, `pods/log`, `pods/*` or `*/scale`. An empty list or `*` matches everything.
-    let resources: [String]
+    let resources: [ByteString]
     /// The rule's `resourceNames`. An empty list matches all names.
-    let names: [String]
+    let names: [ByteString]
   }
 
   let level: AuditLevel
   let omittedStages: Set<AuditStage>
   let omitsManagedFields: Bool
-  private let users: [String]
-  private let groups: [String]
-  private let verbs: [String]
-  private let namespaces: [String]
+  private let users: [ByteString]
+  private let groups: [ByteString]
+  private let verbs: [ByteString]
+  private let namespaces: [ByteString]
   private let resources: [Resources]
   /// Non-resource URLs. A trailing `*` matches any suffix.
-  private let paths: [String]
+  private let paths: [ByteString]
 
   /// Parses a rule. `stages` and `omitsManagedFields` are the policy-wide settings.
   init(
@@ -82,11 +83,11 @@ struct AuditRule: Sendable {
 
   /// Whether the rule matches a request. `sender` is the authenticated user, if any.
   func matches(_ request: RequestAttributes, by sender: UserInfo?) -> Bool {
-    if !users.isEmpty, !(sender.map { containsExact(users, $0.name) } ?? false) { return false }
-    if !groups.isEmpty, !(sender?.groups.contains { containsExact(groups, $0) } ?? false) {
+    if !users.isEmpty, !(sender.map { users.contains($0.name) } ?? false) { return false }
+    if !groups.isEmpty, !(sender?.groups.contains { groups.contains($0) } ?? false) {
       return false
     }
-    if !verbs.isEmpty, !containsExact(verbs, request.verb) { return false }
+    if !verbs.isEmpty, !verbs.contains(request.verb) { return false }
     let isAboutObject = !request.resource.isEmpty
     if !paths.isEmpty {
       // An etcd API call on objects matches a non-resource URL too, unless the rule has the wildcard `*`.
@@ -97,19 +98,19 @@ struct AuditRule: Sendable {
     // An etcd API call that spans all resources matches any resource rule, except one that would suppress logging.
     if request.isEtcdCall, request.resource == RequestAttributes.all { return level != .none }
     return isAboutObject
-      && (namespaces.isEmpty || containsExact(namespaces, request.namespace))
+      && (namespaces.isEmpty || namespaces.contains(request.namespace))
       && (resources.isEmpty || resources.contains { Self.matchesResource($0, request) })
   }
 
   private static func matchesResource(_ rule: Resources, _ request: RequestAttributes) -> Bool {
-    guard isSame(rule.group, request.group) else { return false }
+    guard rule.group == request.group else { return false }
     if rule.resources.isEmpty { return true }
-    guard rule.names.isEmpty || containsExact(rule.names, request.name) else { return false }
+    guard rule.names.isEmpty || rule.names.contains(request.name) else { return false }
     let part = request.subresource
     let combined = part.isEmpty ? request.resource : "\(request.resource)/\(part)"
     return rule.resources.contains { resource in
-      resource == "*" || isSame(resource, combined) || isSame(resource, "\(request.resource)/*")
-        || !part.isEmpty && isSame(resource, "*/\(part)")
+      resource == "*" || resource == combined || resource == "\(request.resource)/*"
+        || !part.isEmpty && resource == "*/\(part)"
     }
   }
 }

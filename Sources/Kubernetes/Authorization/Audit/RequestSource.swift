@@ -1,11 +1,12 @@
 internal import Documents
+public import Primitives
 
 /// The `sourceIPs` of an audit event. All but the last address come from headers and can be forged.
 public enum RequestSource {
   /// Returns the addresses in kube-apiserver's order: `X-Forwarded-For`, `X-Real-Ip`, then `peer` (`HOST:PORT`).
   public static func addresses(
-    forwardedFor: String, realAddress: String, peer: String
-  ) -> [String] {
+    forwardedFor: ByteString, realAddress: ByteString, peer: ByteString
+  ) -> [ByteString] {
     var addresses = forwardedFor.split(separator: ",").compactMap { address(in: $0) }
     if let real = address(in: realAddress[...]), !addresses.contains(real) {
       addresses.append(real)
@@ -19,7 +20,7 @@ public enum RequestSource {
     return addresses
   }
 
-  private static func address(in text: Substring) -> String? {
-    text.isEmpty ? nil : IPAddress(text.filter { $0 != " " })?.text
+  private static func address(in text: ByteSubstring) -> ByteString? {
+    text.isEmpty ? nil : IPAddress(ByteString(text).filter { $0 != " " })?.text
   }
 }

@@ -4,11 +4,11 @@ package import Primitives
 /// How a front proxy names users in request headers: the values of the `--requestheader-*` flags.
 package struct FrontProxy: Hashable, Sendable {
   /// The common names that its certificate may have. Empty allows any.
-  package var allowedNames: [String] = []
-  package var usernameHeaders: [String] = []
-  package var uidHeaders: [String] = []
-  package var groupHeaders: [String] = []
-  package var extraPrefixes: [String] = []
+  package var allowedNames: [ByteString] = []
+  package var usernameHeaders: [ByteString] = []
+  package var uidHeaders: [ByteString] = []
+  package var groupHeaders: [ByteString] = []
+  package var extraPrefixes: [ByteString] = []
 
   /// The common name of the certificate with which members call extension API servers.
   package static let clientName = "front-proxy-client"
@@ -20,7 +20,7 @@ package struct FrontProxy: Hashable, Sendable {
   /// Returns the members' own front-proxy CA. It needs no storage, and is replaced with `parent`.
   package static func authority(from parent: CertifiedKey) throws(CertificateError) -> CertifiedKey
   {
-    try CertificateIssuer.deriveCA(named: authorityName, from: parent)
+    try CertificateIssuer.deriveCA(named: String(authorityName), from: parent)
   }
 
   /// Returns the CAs that extensions must trust: during a rotation, also the next one.

@@ -10,10 +10,10 @@ package struct IssuedCertificate: Sendable {
   package let pem: Bytes
   package let der: Bytes
   /// How it was requested, by `keelsonctl` or a `CSR`.
-  package let origin: String
+  package let origin: ByteString
   private let expiry: Int64
 
-  package init?(pem: Bytes, origin: String) {
+  package init?(pem: Bytes, origin: ByteString) {
     guard let der = PEMBlock.all(in: pem).first?.bytes, let details = CertificateDetails(der: der)
     else { return nil }
     (self.pem, self.der, self.origin, expiry) = (pem, der, origin, details.end)
@@ -29,7 +29,7 @@ package struct IssuedCertificate: Sendable {
 
   package var encoded: Bytes {
     Value.object([
-      "certificate": .string(String(decoding: pem, as: UTF8.self)), "format": 1,
+      "certificate": .string(ByteString(decoding: pem)), "format": 1,
       "origin": .string(origin),
     ]).json
   }
@@ -40,7 +40,7 @@ package struct IssuedCertificate: Sendable {
   }
 
   /// Returns a certificate's `credential-id`, in kube-apiserver's notation.
-  package static func id(of der: Bytes) -> String {
-    "X509SHA256=" + sha256(der).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+  package static func id(of der: Bytes) -> ByteString {
+    "X509SHA256=" + sha256(der).map { ($0 < 16 ? "0" : "") + ByteString($0, radix: 16) }.joined()
   }
 }

@@ -5,18 +5,19 @@ public import Primitives
 /// A kubeconfig file for one cluster and one user. Certificates and the key are PEM.
 public struct Kubeconfig: Hashable, Sendable {
   /// A URL such as `https://127.0.0.1:6443`.
-  public var server: String
+  public var server: ByteString
   public var caCertificate: Bytes
-  public var user: String
+  public var user: ByteString
   public var certificate: Bytes
   public var privateKey: Bytes
-  public var token: String?
+  public var token: ByteString?
   /// The name to expect in the serving certificate, if it lacks the host of `server`.
-  public var serverName: String?
+  public var serverName: ByteString?
 
   public init(
-    server: String, caCertificate: Bytes, user: String, certificate: Bytes, privateKey: Bytes,
-    token: String? = nil
+    server: ByteString, caCertificate: Bytes, user: ByteString, certificate: Bytes,
+    privateKey: Bytes,
+    token: ByteString? = nil
   ) {
     self.server = server
     self.caCertificate = caCertificate
@@ -26,7 +27,7 @@ public struct Kubeconfig: Hashable, Sendable {
     self.token = token
   }
 
-  public var text: String {
+  public var text: ByteString {
     // JSON quoting makes any user name valid YAML.
     let user = Value.string(user).jsonText
     let token = token.map { "\n    token: \($0)" } ?? ""

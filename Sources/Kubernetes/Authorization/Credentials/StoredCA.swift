@@ -4,7 +4,7 @@ public import Primitives
 /// The CA of the Kubernetes API and the administrator's token, as kept in the store. Certificates and keys are PEM.
 public struct StoredCA: Hashable, Sendable {
   /// The steps from one CA to the next. Members trust both CAs throughout.
-  public enum RotationStage: String, Hashable, Sendable {
+  public enum RotationStage: ByteString, Hashable, Sendable {
     /// The old CA still signs everything, because some members may not trust the new one yet.
     case trusted
     /// The new CA signs client certificates. Clients replace their credentials during this stage.
@@ -36,7 +36,7 @@ public struct StoredCA: Hashable, Sendable {
   /// The certificate and its key are empty in a cluster that was created with a CA from files.
   public var certificate: Bytes
   public var privateKey: Bytes
-  public var token: String
+  public var token: ByteString
   public var successor: Successor?
   /// Whether the member that started last has its CA in files, so that commands must not rely on this one.
   public var isReplacedByFiles = false
@@ -44,15 +44,15 @@ public struct StoredCA: Hashable, Sendable {
   /// Whether the members take their CA from this record.
   public var isInUse: Bool { !certificate.isEmpty && !isReplacedByFiles }
 
-  public init(certificate: Bytes, privateKey: Bytes, token: String) {
+  public init(certificate: Bytes, privateKey: Bytes, token: ByteString) {
     self.certificate = certificate
     self.privateKey = privateKey
     self.token = token
   }
 
   /// Returns a 256-bit bearer token in hexadecimal. `random` must be unpredictable.
-  public static func makeToken(_ random: () -> UInt64) -> String {
-    (0..<4).map { _ in hexadecimal(random()) }.joined()
+  public static func makeToken(_ random: () -> UInt64) -> ByteString {
+    (0..<4).map { _ in ByteString(hexadecimal(random())) }.joined()
   }
 
   /// Decodes the stored value; nil if it is malformed.
@@ -70,7 +70,7 @@ public struct StoredCA: Hashable, Sendable {
   }
 
   public var encoded: Bytes {
-    func text(_ pem: Bytes) -> Value { .string(String(decoding: pem, as: UTF8.self)) }
+    func text(_ pem: Bytes) -> Value { .string(ByteString(decoding: pem)) }
     var fields: Value.Object = [
       "certificate": text(certificate), "key": text(privateKey), "token": .string(token),
     ]

@@ -9,7 +9,7 @@ public struct StoredRevocations: Hashable, Sendable {
   public static let usersMax = 10_000
 
   /// The earliest accepted `notBefore` for each user, in seconds since 1970.
-  private var notBefore: [String: Int64] = [:]
+  private var notBefore: [ByteString: Int64] = [:]
 
   public init() {}
 
@@ -24,7 +24,7 @@ public struct StoredRevocations: Hashable, Sendable {
 
   public var encoded: Bytes {
     var users = Value.Object()
-    for (user, cutoff) in notBefore.sorted(by: { isOrdered($0.key, before: $1.key) }) {
+    for (user, cutoff) in notBefore.sorted(by: { $0.key < $1.key }) {
       users[user] = .integer(cutoff)
     }
     return Value.object(["users": .object(users)]).json
@@ -33,7 +33,7 @@ public struct StoredRevocations: Hashable, Sendable {
   public var isEmpty: Bool { notBefore.isEmpty }
 
   /// Returns the earliest accepted `notBefore` for a user, or nil if none of the user's certificates were revoked.
-  public func minNotBefore(of user: String) -> Int64? { notBefore[user] }
+  public func minNotBefore(of user: ByteString) -> Int64? { notBefore[user] }
 
   /// Whether these revoke every certificate that `other` revokes.
   public func include(_ other: StoredRevocations) -> Bool {
@@ -41,7 +41,7 @@ public struct StoredRevocations: Hashable, Sendable {
   }
 
   /// Revokes all of a user's certificates as of `now` (seconds since 1970). Returns false if `usersMax` is reached.
-  public mutating func revoke(_ user: String, at now: Int64) -> Bool {
+  public mutating func revoke(_ user: ByteString, at now: Int64) -> Bool {
     // Always advance the cutoff, so that certificates issued since the last revocation are covered too.
     let cutoff = max(now, (notBefore[user] ?? 0) + 1)
     if notBefore[user] == nil, notBefore.count >= Self.usersMax { return false }

@@ -25,7 +25,7 @@ public struct StoredTokenKeys: Hashable, Sendable {
 
   public var encoded: Bytes {
     Value.object([
-      "keys": .array(privateKeys.map { .string(String(decoding: $0, as: UTF8.self)) })
+      "keys": .array(privateKeys.map { .string(ByteString(decoding: $0)) })
     ]).json
   }
 }

@@ -1,4 +1,5 @@
 internal import APIMachinery
+package import Primitives
 
 /// The user as which members call kubelets, and about which a kubelet then asks in an access review.
 package enum KubeletClient {

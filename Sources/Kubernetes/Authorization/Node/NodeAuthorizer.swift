@@ -4,7 +4,7 @@ public import Primitives
 /// The relationships between nodes and objects that the Node authorizer checks.
 public protocol NodeGraph: Sendable {
   /// Whether the object at `key` is bound to the node or referenced by a pod on it.
-  func isReferenced(_ key: Bytes, by node: String) -> Bool
+  func isReferenced(_ key: Bytes, by node: ByteString) -> Bool
 }
 
 /// The union of RBAC and the Node authorizer, which grants kubelets access to the objects that their pods need.
@@ -21,7 +21,7 @@ public struct NodeAuthorizer<Roles: Authorizer, Nodes: NodeGraph>: Authorizer {
     roles.allows(request, to: user) || verdict(request, user) == .allowed
   }
 
-  public func reason(for request: AuthorizationAttributes, of user: UserInfo) -> String {
+  public func reason(for request: AuthorizationAttributes, of user: UserInfo) -> ByteString {
     let reason = roles.reason(for: request, of: user)
     switch verdict(request, user) {
     case nil: return reason
@@ -44,16 +44,16 @@ public struct NodeAuthorizer<Roles: Authorizer, Nodes: NodeGraph>: Authorizer {
   }
 
   public func rules(
-    for user: UserInfo, in namespace: String
-  ) -> (rules: [PolicyRule], resolutionError: String) {
+    for user: UserInfo, in namespace: ByteString
+  ) -> (rules: [PolicyRule], resolutionError: ByteString) {
     roles.rules(for: user, in: namespace)
   }
 
-  public func rules(ofRole name: String, in namespace: String) -> [PolicyRule]? {
+  public func rules(ofRole name: ByteString, in namespace: ByteString) -> [PolicyRule]? {
     roles.rules(ofRole: name, in: namespace)
   }
 
-  public func incompletenessReason(for user: UserInfo) -> String? {
+  public func incompletenessReason(for user: UserInfo) -> ByteString? {
     user.node == nil ? nil : "node authorizer does not support user rule resolution"
   }
 }

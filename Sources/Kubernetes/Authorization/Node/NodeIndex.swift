@@ -10,7 +10,7 @@ internal import Serialization
 public struct NodeIndex: ObjectIndex, NodeGraph {
   /// A Pod, VolumeAttachment or ResourceSlice with a `spec.nodeName`.
   private struct BoundObject: Sendable {
-    var node: ExactString
+    var node: ByteString
     /// The keys of the objects that it references. They share their memory with the keys of `NodeIndex.references`.
     var references: [Bytes]
   }
@@ -24,7 +24,7 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
 
   private var boundObjects: [Bytes: BoundObject] = [:]
   /// Reference counts, by node and by object key.
-  private var references: [ExactString: [Bytes: Int]] = [:]
+  private var references: [ByteString: [Bytes: Int]] = [:]
   private var volumes: [Bytes: Volume] = [:]
   private var volumesOfClaims: [Bytes: Set<Bytes>] = [:]
 
@@ -52,8 +52,8 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
   }
 
   /// - Parameter name: the node's name; empty if the object is unbound or deleted.
-  private mutating func bind(_ key: Bytes, to name: String, referencing keys: Set<Bytes>) {
-    let (old, node) = (boundObjects[key], ExactString(name))
+  private mutating func bind(_ key: Bytes, to name: ByteString, referencing keys: Set<Bytes>) {
+    let (old, node) = (boundObjects[key], name)
     // Most pod updates change only the status.
     if let old, old.node == node, old.references.count == keys.count,
       old.references.allSatisfy(keys.contains)
@@ -98,7 +98,7 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
     guard let claim = object[path: "spec", "claimRef"] else { return nil }
     let namespace = claim.string("namespace")
     var secrets: [Bytes] = []
-    func add(_ name: String, in secretNamespace: String) {
+    func add(_ name: ByteString, in secretNamespace: ByteString) {
       if name.isEmpty { return }
       secrets.append(
         PodReferences.secrets.key(
@@ -117,10 +117,10 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
   }
 
   /// The nodes to which objects are bound.
-  package var nodeNames: Set<String> { Set(boundObjects.values.map(\.node.text)) }
+  package var nodeNames: Set<ByteString> { Set(boundObjects.values.map(\.node)) }
 
-  public func isReferenced(_ key: Bytes, by node: String) -> Bool {
-    let node = ExactString(node)
+  public func isReferenced(_ key: Bytes, by node: ByteString) -> Bool {
+    let node = node
     if boundObjects[key]?.node == node { return true }
     guard let references = references[node] else { return false }
     if references[key] != nil { return true }
@@ -145,7 +145,7 @@ struct NodeName: Sendable {
   }
 
   /// Returns a stored object's node name, or an empty string if it is unset. Protobuf is only partly decoded.
-  func of(_ value: Bytes) -> String {
+  func of(_ value: Bytes) -> ByteString {
     if let lookup, let message = form.flatMap({ StoredMessage(value, $0) }) {
       return lookup.text(in: message)
     }

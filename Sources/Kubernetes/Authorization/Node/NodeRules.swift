@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+public import Primitives
 
 /// The Node authorizer's rules: what a kubelet may do without any RBAC role. They see only request attributes, while
 /// the `NodeRestriction` admission plugin checks the written objects.
@@ -8,14 +9,14 @@ internal import Documents
 public struct NodeRules: Sendable {
   enum Verdict: Hashable {
     case allowed
-    case denied(String)
+    case denied(ByteString)
   }
 
-  private let node: String
+  private let node: ByteString
   private let request: AuthorizationAttributes
 
   /// Creates the rules for a kubelet's request. `node` is empty if the user name does not identify a node.
-  public init(_ request: AuthorizationAttributes, of node: String) {
+  public init(_ request: AuthorizationAttributes, of node: ByteString) {
     self.request = request
     self.node = node
   }
@@ -72,7 +73,7 @@ public struct NodeRules: Sendable {
       guard request.subresource.isEmpty, isReading else {
         return allows(["": ["create"] + Self.changes, "status": Self.changes])
       }
-      if isSame(request.name, node) { return .allowed }
+      if request.name == node { return .allowed }
       let other = request.name.isEmpty ? "all nodes" : "'\(request.name)'"
       return .denied("node '\(node)' cannot read \(other), only its own Node object")
     case ("coordination.k8s.io", "leases"):
@@ -114,17 +115,17 @@ public struct NodeRules: Sendable {
   }
 
   /// Whether the object is named after the node. A create request has no name until its body is read.
-  private var isOwn: Bool { request.verb == "create" || isSame(request.name, node) }
+  private var isOwn: Bool { request.verb == "create" || request.name == node }
 
   /// Whether a field selector restricts the request to this node.
   private var selectsNode: Bool {
     request.selectedFields.contains {
-      $0.isEqual && isSame($0.field, "spec.nodeName") && isSame($0.value, node)
+      $0.isEqual && $0.field == "spec.nodeName" && $0.value == node
     }
   }
 
   /// Allows the request if `verbs` lists its verb for its subresource.
-  private func allows(_ verbs: [String: [String]]) -> Verdict {
+  private func allows(_ verbs: [ByteString: [ByteString]]) -> Verdict {
     verbs[request.subresource]?.contains(request.verb) ?? false ? .allowed : .denied("")
   }
 

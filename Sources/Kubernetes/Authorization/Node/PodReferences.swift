@@ -1,12 +1,12 @@
 internal import APIMachinery
 public import Documents
 internal import Kinds
-internal import Primitives
+public import Primitives
 internal import Serialization
 
 /// The objects that a pod references, which its node is therefore allowed to read.
 public struct PodReferences: Sendable {
-  let node: String
+  let node: ByteString
   let keys: Set<Bytes>
 
   static let secrets = ResourceType.builtIn("secrets")
@@ -18,22 +18,22 @@ public struct PodReferences: Sendable {
   /// A pod field that references objects of one type.
   private struct ReferencePath: Sendable {
     let type: ResourceType
-    let path: [String]
+    let path: [ByteString]
     /// The path as protobuf field numbers.
     let numbers: [UInt32]
 
-    init(_ type: ResourceType, _ path: String) {
+    init(_ type: ResourceType, _ path: ByteString) {
       self.type = type
-      self.path = path.split(separator: ".").map(String.init)
+      self.path = path.split(separator: ".").map(ByteString.init)
       numbers = MessageLookup.numbers(self.path, of: PodReferences.pods)
     }
   }
 
   private static let referencePaths: [ReferencePath] = {
-    func referencePaths(_ name: String, _ paths: [String]) -> [ReferencePath] {
+    func referencePaths(_ name: ByteString, _ paths: [ByteString]) -> [ReferencePath] {
       paths.map { ReferencePath(.builtIn(name), $0) }
     }
-    func containers(_ paths: String...) -> [String] {
+    func containers(_ paths: ByteString...) -> [ByteString] {
       ["containers", "initContainers", "ephemeralContainers"].flatMap { list in
         paths.map { "spec.\(list).\($0)" }
       }
@@ -88,7 +88,7 @@ public struct PodReferences: Sendable {
         case 1: isPlain = false
         default:
           Self.add(
-            Self.referencePaths[index].type, String(decoding: value[content], as: UTF8.self),
+            Self.referencePaths[index].type, ByteString(decoding: value[content]),
             in: identity.namespace, to: &keys)
         }
       }
@@ -100,7 +100,7 @@ public struct PodReferences: Sendable {
   }
 
   private static func add(
-    _ type: ResourceType, _ name: String, in namespace: String?, to keys: inout Set<Bytes>
+    _ type: ResourceType, _ name: ByteString, in namespace: ByteString?, to keys: inout Set<Bytes>
   ) {
     if !name.isEmpty { keys.insert(type.key(namespace: namespace, name: name)) }
   }
@@ -109,7 +109,7 @@ public struct PodReferences: Sendable {
     pod[path: "metadata", "annotations", mirrorAnnotation] != nil
   }
 
-  private static func keys(_ pod: Value, in namespace: String?) -> Set<Bytes> {
+  private static func keys(_ pod: Value, in namespace: ByteString?) -> Set<Bytes> {
     if isMirror(pod) { return [] }
     var keys: Set<Bytes> = []
     for reference in referencePaths {
@@ -124,7 +124,7 @@ public struct PodReferences: Sendable {
   }
 
   /// Whether a pod references any object of a resource.
-  public static func has(_ resource: String, in pod: Value) -> Bool {
+  public static func has(_ resource: ByteString, in pod: Value) -> Bool {
     var isFound = false
     for reference in referencePaths where reference.type.plural == resource {
       visit(pod, reference.path[...]) { if !$0.isEmpty { isFound = true } }
@@ -133,7 +133,9 @@ public struct PodReferences: Sendable {
   }
 
   /// Calls `body` with each string at `path`, descending into every element of the lists along it.
-  private static func visit(_ value: Value, _ path: ArraySlice<String>, _ body: (String) -> Void) {
+  private static func visit(
+    _ value: Value, _ path: ArraySlice<ByteString>, _ body: (ByteString) -> Void
+  ) {
     if let elements = value.elements {
       for element in elements { visit(element, path, body) }
     } else if let name = path.first {

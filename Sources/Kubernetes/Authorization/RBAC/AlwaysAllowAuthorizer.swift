@@ -1,4 +1,5 @@
 public import APIMachinery
+public import Primitives
 
 /// The authorizer of `--authorization-mode=AlwaysAllow`.
 public struct AlwaysAllowAuthorizer: Authorizer {
@@ -6,13 +7,13 @@ public struct AlwaysAllowAuthorizer: Authorizer {
 
   public func allows(_ request: AuthorizationAttributes, to user: UserInfo) -> Bool { true }
 
-  public func reason(for request: AuthorizationAttributes, of user: UserInfo) -> String { "" }
+  public func reason(for request: AuthorizationAttributes, of user: UserInfo) -> ByteString { "" }
 
-  public func rules(for user: UserInfo, in namespace: String) -> (
-    rules: [PolicyRule], resolutionError: String
+  public func rules(for user: UserInfo, in namespace: ByteString) -> (
+    rules: [PolicyRule], resolutionError: ByteString
   ) {
     (EscalationGuard.everything, "")
   }
 
-  public func rules(ofRole name: String, in namespace: String) -> [PolicyRule]? { nil }
+  public func rules(ofRole name: ByteString, in namespace: ByteString) -> [PolicyRule]? { nil }
 }

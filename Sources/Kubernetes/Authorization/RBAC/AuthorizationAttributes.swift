@@ -1,10 +1,11 @@
 public import APIMachinery
 internal import Documents
+public import Primitives
 public import Requests
 
 public struct AuthorizationAttributes: Hashable, Sendable {
   /// A verb such as `get`; for a non-resource request, the lowercase HTTP method.
-  public var verb: String { didSet { commonVerb = VerbSet(verb) } }
+  public var verb: ByteString { didSet { commonVerb = VerbSet(verb) } }
   public var apiGroup = ""
   /// The resource with its subresource, as in `pods/log`.
   public private(set) var resource = ""
@@ -16,12 +17,13 @@ public struct AuthorizationAttributes: Hashable, Sendable {
   /// The terms of the field selector. A kubelet may list the objects that select its node.
   package private(set) var selectedFields: [FieldTerm] = []
   /// The URL of a non-resource request; nil for a resource request.
-  public private(set) var path: String?
+  public private(set) var path: ByteString?
   private(set) var commonVerb: VerbSet
 
   public init(
-    _ verb: String, _ resource: String, subresource: String = "", apiGroup: String = "",
-    name: String = "", namespace: String = ""
+    _ verb: ByteString, _ resource: ByteString, subresource: ByteString = "",
+    apiGroup: ByteString = "",
+    name: ByteString = "", namespace: ByteString = ""
   ) {
     self.verb = verb
     commonVerb = VerbSet(verb)
@@ -32,23 +34,23 @@ public struct AuthorizationAttributes: Hashable, Sendable {
     self.namespace = namespace
   }
 
-  public init(_ verb: String, path: String) {
+  public init(_ verb: ByteString, path: ByteString) {
     self.verb = verb
     commonVerb = VerbSet(verb)
     self.path = path
   }
 
   /// Adds a field selector. An invalid one selects everything.
-  public func selecting(_ fieldSelector: String) -> AuthorizationAttributes {
+  public func selecting(_ fieldSelector: ByteString) -> AuthorizationAttributes {
     var attributes = self
     attributes.selectedFields = (try? FieldTerm.terms(fieldSelector)) ?? []
     return attributes
   }
 
-  package var baseResource: String {
+  package var baseResource: ByteString {
     subresource.isEmpty
       ? resource
-      : String(decoding: resource.utf8.dropLast(subresource.utf8.count + 1), as: UTF8.self)
+      : ByteString(decoding: resource.utf8.dropLast(subresource.utf8.count + 1))
   }
 
   /// Describes a resource request. A field selector in `query` can narrow a list or watch to one name.
@@ -114,7 +116,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
   }
 
   /// Returns kube-apiserver's 403 error for this request, with the authorizer's `reason` if it is not empty.
-  public func forbidden(for user: String, because reason: String = "") -> APIError {
+  public func forbidden(for user: ByteString, because reason: ByteString = "") -> APIError {
     var text = "User \(GoText.quoted(user)) cannot \(verb) "
     var details = APIError.Details()
     var title = ""

@@ -1,30 +1,31 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 
 /// Decides whether a user may perform a request. It is called on any thread and must not block.
 public protocol Authorizer: Sendable {
   func allows(_ request: AuthorizationAttributes, to user: UserInfo) -> Bool
 
   /// Explains why the request is allowed or denied. May be empty.
-  func reason(for request: AuthorizationAttributes, of user: UserInfo) -> String
+  func reason(for request: AuthorizationAttributes, of user: UserInfo) -> ByteString
 
   /// Returns the status of a SubjectAccessReview.
   func status(of request: AuthorizationAttributes, by user: UserInfo) -> Value
 
   /// Returns the user's rules in a namespace, including cluster-wide ones, and a message naming any missing roles.
   func rules(
-    for user: UserInfo, in namespace: String
-  ) -> (rules: [PolicyRule], resolutionError: String)
+    for user: UserInfo, in namespace: ByteString
+  ) -> (rules: [PolicyRule], resolutionError: ByteString)
 
   /// Returns the rules of a role, or nil if it does not exist. `namespace` is empty for a ClusterRole.
-  func rules(ofRole name: String, in namespace: String) -> [PolicyRule]?
+  func rules(ofRole name: ByteString, in namespace: ByteString) -> [PolicyRule]?
 
   /// Returns why `rules(for:in:)` is incomplete for the user, or nil if it is complete.
-  func incompletenessReason(for user: UserInfo) -> String?
+  func incompletenessReason(for user: UserInfo) -> ByteString?
 }
 
 extension Authorizer {
-  public func incompletenessReason(for user: UserInfo) -> String? { nil }
+  public func incompletenessReason(for user: UserInfo) -> ByteString? { nil }
 
   public func status(of request: AuthorizationAttributes, by user: UserInfo) -> Value {
     let reason = reason(for: request, of: user)

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// What a kube-apiserver 1.36.2 makes at its first start. Written by scripts/generate-default-roles.
 extension BootstrapPolicy {
   /// Each role, with its namespace in front if it has one; the label behind `>` has it taken up by others, and that behind

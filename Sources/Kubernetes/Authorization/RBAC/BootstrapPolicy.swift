@@ -6,7 +6,7 @@ public import Primitives
 public enum BootstrapPolicy {
   public struct Item: Sendable {
     public var type: ResourceType
-    public var namespace: String?
+    public var namespace: ByteString?
     public var object: Value
 
     public var key: Bytes {
@@ -21,9 +21,9 @@ public enum BootstrapPolicy {
   public static let items = roles + bindings
 
   private static func item(
-    _ kind: String, _ title: Substring, labels: [String] = [], _ members: Value.Object
+    _ kind: ByteString, _ title: ByteSubstring, labels: [ByteString] = [], _ members: Value.Object
   ) -> Item {
-    let parts = title.split(separator: "/").map(String.init)
+    let parts = title.split(separator: "/").map(ByteString.init)
     let isNamespaced = parts.count == 2
     var all: Value.Object = ["kubernetes.io/bootstrapping": "rbac-defaults"]
     for label in labels { all["\(group)/\(label)"] = "true" }
@@ -55,15 +55,15 @@ public enum BootstrapPolicy {
           "clusterRoleSelectors": .array([.object(["matchLabels": labels])])
         ])
       }
-      let labels = words.filter { $0.first == ">" }.map { String($0.dropFirst()) }
+      let labels = words.filter { $0.first == ">" }.map { ByteString($0.dropFirst()) }
       roles.append(item("roles", words[0], labels: labels, members))
     }
     return roles
   }
 
-  private static func rule(_ words: [Substring]) -> PolicyRule {
-    func list(_ index: Int) -> [String] {
-      words.count > index ? words[index].split(separator: ",").map(String.init) : []
+  private static func rule(_ words: [ByteSubstring]) -> PolicyRule {
+    func list(_ index: Int) -> [ByteString] {
+      words.count > index ? words[index].split(separator: ",").map(ByteString.init) : []
     }
     if words.count == 2 { return PolicyRule(verbs: list(0), nonResourceURLs: list(1)) }
     return PolicyRule(
@@ -75,8 +75,8 @@ public enum BootstrapPolicy {
     bindingText.split(separator: "\n").map { line in
       let words = line.split(separator: " ")
       let role: Value.Object = [
-        "apiGroup": .string(group), "kind": .string(String(words[1])),
-        "name": .string(String(words[2])),
+        "apiGroup": .string(group), "kind": .string(ByteString(words[1])),
+        "name": .string(ByteString(words[2])),
       ]
       let subjects = words.dropFirst(3).map(subject)
       var members: Value.Object = ["roleRef": .object(role)]
@@ -85,11 +85,11 @@ public enum BootstrapPolicy {
     }
   }
 
-  private static func subject(_ word: Substring) -> Value {
-    let parts = word.split(separator: ":", maxSplits: 1).map(String.init)
+  private static func subject(_ word: ByteSubstring) -> Value {
+    let parts = word.split(separator: ":", maxSplits: 1).map(ByteString.init)
     var subject: Value.Object = ["kind": .string(parts[0]), "name": .string(parts[1])]
     if parts[0] == "ServiceAccount" {
-      let account = parts[1].split(separator: "/").map(String.init)
+      let account = parts[1].split(separator: "/").map(ByteString.init)
       subject["namespace"] = .string(account[0])
       subject["name"] = .string(account[1])
     } else {

@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+internal import Primitives
 public import Requests
 
 /// Prevents RBAC privilege escalation: users cannot grant permissions that they do not hold.
@@ -23,7 +24,7 @@ public struct EscalationGuard: Sendable {
   ]
 
   private var user: UserInfo { target.options.requester }
-  private var namespace: String { target.namespace ?? "" }
+  private var namespace: ByteString { target.namespace ?? "" }
 
   /// Checks that the user may write a role or a binding. `old` is nil on create.
   public func check(_ new: Value, replacing old: Value?) throws(APIError) {
@@ -80,7 +81,7 @@ public struct EscalationGuard: Sendable {
     let missing = missing(rules)
     if missing.isEmpty { return }
     let lines = Set(PolicyRule.compact(missing).map(\.description))
-      .sorted { isOrdered($0, before: $1) }
+      .sorted()
     let resolutionError = authorizer.rules(for: user, in: namespace).resolutionError
     throw forbidden(
       "user \(GoText.quoted(user.name)) (groups=\(PolicyRule.quoted(user.groups))) is "
@@ -89,7 +90,7 @@ public struct EscalationGuard: Sendable {
         + (resolutionError.isEmpty ? "" : "; resolution errors: [\(resolutionError)]"))
   }
 
-  private func forbidden(_ message: String) -> APIError {
+  private func forbidden(_ message: ByteString) -> APIError {
     .forbidden(target.type, target.name, message)
   }
 

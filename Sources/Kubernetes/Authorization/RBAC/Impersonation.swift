@@ -1,5 +1,6 @@
 public import APIMachinery
 internal import Documents
+public import Primitives
 
 /// The user that a request's `Impersonate-*` headers name.
 ///
@@ -10,9 +11,9 @@ public struct Impersonation: Sendable {
   public static let headerPrefix = "impersonate-"
 
   /// Parses the impersonation headers, whose names must be lowercase; nil if there are none.
-  public init?(_ headers: [(name: String, value: String)]) throws(APIError) {
+  public init?(_ headers: [(name: ByteString, value: ByteString)]) throws(APIError) {
     var wanted = UserInfo()
-    var extra: [String: [String]] = [:]
+    var extra: [ByteString: [ByteString]] = [:]
     for header in headers where header.name.hasPrefix(Self.headerPrefix) {
       let name = header.name.dropFirst(Self.headerPrefix.count)
       switch name {
@@ -22,10 +23,11 @@ public struct Impersonation: Sendable {
       default:
         guard name.hasPrefix("extra-") else { continue }
         let key = name.dropFirst("extra-".count)
-        extra[(try? PercentEncoding.decoded(key)) ?? String(key), default: []].append(header.value)
+        extra[(try? PercentEncoding.decoded(key)) ?? ByteString(key), default: []].append(
+          header.value)
       }
     }
-    wanted.extra = extra.sorted { isOrdered($0.key, before: $1.key) }.map { ($0.key, $0.value) }
+    wanted.extra = extra.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
     if wanted.name.isEmpty {
       if wanted.uid.isEmpty, wanted.groups.isEmpty, wanted.extra.isEmpty { return nil }
       throw .badRequest("requested \(Self.text(wanted)) without impersonating a user name")
@@ -34,8 +36,8 @@ public struct Impersonation: Sendable {
   }
 
   /// Formats the user like Go's `%#v`.
-  private static func text(_ user: UserInfo) -> String {
-    func list(_ texts: [String]) -> String {
+  private static func text(_ user: UserInfo) -> ByteString {
+    func list(_ texts: [ByteString]) -> ByteString {
       "{" + texts.map(GoText.quoted).joined(separator: ", ") + "}"
     }
     let groups = user.groups.isEmpty ? "(nil)" : list(user.groups)
@@ -55,7 +57,7 @@ public struct Impersonation: Sendable {
   }
 
   /// The impersonation modes, in the order in which they are tried.
-  private enum Mode: String, CaseIterable {
+  private enum Mode: ByteString, CaseIterable {
     case node = "arbitrary-node"
     case account = "serviceaccount"
     case person = "user-info"
@@ -63,8 +65,8 @@ public struct Impersonation: Sendable {
     case any = ""
 
     /// The API group in which `users` and `groups` are authorized.
-    var group: String { self == .any ? "" : "authentication.k8s.io" }
-    var verb: String { self == .any ? "impersonate" : "impersonate:\(rawValue)" }
+    var group: ByteString { self == .any ? "" : "authentication.k8s.io" }
+    var verb: ByteString { self == .any ? "impersonate" : "impersonate:\(rawValue)" }
   }
 
   /// Returns the impersonated user. Throws if the authenticated user (`sender`) may not impersonate it for `request`.
@@ -91,16 +93,17 @@ public struct Impersonation: Sendable {
   }
 
   /// The node name, if the user is a node.
-  private var node: String? {
+  private var node: ByteString? {
     let start = UserInfo.nodeUserPrefix
     guard wanted.name.hasPrefix(start) else { return nil }
-    let name = String(wanted.name.dropFirst(start.count))
+    let name = ByteString(wanted.name.dropFirst(start.count))
     return NameRules.isSubdomain(name) ? name : nil
   }
 
   /// The namespace and name, if the user is a service account.
-  private var account: (namespace: String, name: String)? {
-    let parts = wanted.name.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
+  private var account: (namespace: ByteString, name: ByteString)? {
+    let parts = wanted.name.split(separator: ":", omittingEmptySubsequences: false).map(
+      ByteString.init)
     guard parts.count == 4, parts[0] == "system", parts[1] == "serviceaccount",
       NamespaceName.errorMessage(parts[2]) == nil, NameRules.isSubdomain(parts[3])
     else { return nil }
@@ -120,8 +123,8 @@ public struct Impersonation: Sendable {
     _ mode: Mode, from sender: UserInfo, _ authorizer: some Authorizer
   ) throws(APIError) -> UserInfo {
     func check(
-      _ resource: String, _ name: String, subresource: String = "", group: String,
-      in namespace: String = ""
+      _ resource: ByteString, _ name: ByteString, subresource: ByteString = "", group: ByteString,
+      in namespace: ByteString = ""
     ) throws(APIError) {
       try authorizer.check(
         AuthorizationAttributes(

@@ -1,11 +1,13 @@
+package import Primitives
+
 /// The read-only routes of the Kubernetes API that show what only this store knows.
-package enum InspectionEndpoint: String, Sendable {
+package enum InspectionEndpoint: ByteString, Sendable {
   case history = "/apis/keelson.dev/v1/history"
   case search = "/apis/keelson.dev/v1/search"
   case health = "/apis/keelson.dev/v1/health"
 
   /// Returns the right that the route needs, besides those to read the objects in its response.
-  package func attributes(namespace: String) -> AuthorizationAttributes {
+  package func attributes(namespace: ByteString) -> AuthorizationAttributes {
     switch self {
     // Not `get`, which several default roles have on all resources.
     case .history:

@@ -32,7 +32,7 @@ public struct ParameterGuard: Sendable {
     _ new: Value, replacing old: Value?, _ records: [Bytes: StoredRecord]
   ) throws(APIError) {
     guard target.type.group == Self.group, let spec = new["spec"] else { return }
-    func isUnchanged(_ field: String) -> Bool {
+    func isUnchanged(_ field: ByteString) -> Bool {
       guard let before = old?[path: "spec", field] else { return false }
       return before == spec[field] ?? .null
     }
@@ -61,12 +61,12 @@ public struct ParameterGuard: Sendable {
 
   /// Whether the user may read objects of a kind. An unknown kind requires permission on all resources.
   private func allows(
-    _ verb: String, _ kind: Value?, name: String, namespace: String
+    _ verb: ByteString, _ kind: Value?, name: ByteString, namespace: ByteString
   ) -> Bool {
     var (group, resource) = ("*", "*")
     if let kind {
       let apiVersion = kind.string("apiVersion")
-      group = apiVersion.contains("/") ? String(apiVersion.prefix { $0 != "/" }) : ""
+      group = apiVersion.contains("/") ? ByteString(apiVersion.prefix { $0 != "/" }) : ""
       let type = target.kinds.type(apiVersion: apiVersion, kind: kind.string("kind"))
       resource = type?.plural ?? resource
     }
@@ -75,7 +75,7 @@ public struct ParameterGuard: Sendable {
       to: target.options.requester)
   }
 
-  private func invalid(_ field: String, _ message: String) -> APIError {
+  private func invalid(_ field: ByteString, _ message: ByteString) -> APIError {
     let user = target.options.requester
     let extra = user.extra.map { "\($0.name):[\($0.values.joined(separator: " "))]" }
     // Formats the user like Go's `%v`.

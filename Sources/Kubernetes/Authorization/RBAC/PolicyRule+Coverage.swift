@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 extension PolicyRule {
   /// Returns the parts of `wanted` that `held` does not cover, each with one verb and one resource or URL.
@@ -27,12 +28,14 @@ extension PolicyRule {
       narrow(held, by: \.resources, Self.coversResource) { resource, held in
         narrow(held, by: \.verbs, Self.matches) { verb, held in
           if held.contains(where: \.resourceNames.isEmpty) { return }
-          func part(_ names: [String]) -> PolicyRule {
+          func part(_ names: [ByteString]) -> PolicyRule {
             PolicyRule(
               verbs: [verb], apiGroups: [group], resources: [resource], resourceNames: names)
           }
           if resourceNames.isEmpty { body(part([])) }
-          narrow(held, by: \.resourceNames, containsExact) { if $1.isEmpty { body(part([$0])) } }
+          narrow(held, by: \.resourceNames, { $0.contains($1) }) {
+            if $1.isEmpty { body(part([$0])) }
+          }
         }
       }
     }
@@ -46,8 +49,9 @@ extension PolicyRule {
 
   /// Calls `body` for each string in one of this rule's lists, with the held rules that cover it.
   private func narrow(
-    _ held: [PolicyRule], by list: (PolicyRule) -> [String], _ covers: ([String], String) -> Bool,
-    _ body: (String, [PolicyRule]) -> Void
+    _ held: [PolicyRule], by list: (PolicyRule) -> [ByteString],
+    _ covers: ([ByteString], ByteString) -> Bool,
+    _ body: (ByteString, [PolicyRule]) -> Void
   ) {
     if list(self).isEmpty || WorkBudget.isExceeded { return }
     let comparisons = held.reduce(10) { $0 + 5 + list($1).count }
@@ -57,27 +61,27 @@ extension PolicyRule {
     }
   }
 
-  private static func coversPath(_ patterns: [String], _ path: String) -> Bool {
+  private static func coversPath(_ patterns: [ByteString], _ path: ByteString) -> Bool {
     patterns.contains { covers($0, path: path) }
   }
 
-  private static func coversResource(_ resources: [String], _ resource: String) -> Bool {
-    if containsExact(resources, "*") || containsExact(resources, resource) { return true }
+  private static func coversResource(_ resources: [ByteString], _ resource: ByteString) -> Bool {
+    if resources.contains("*") || resources.contains(resource) { return true }
     guard let slash = resource.utf8.firstIndex(of: UInt8(ascii: "/")) else { return false }
-    return containsExact(resources, "*" + String(decoding: resource.utf8[slash...], as: UTF8.self))
+    return resources.contains("*" + ByteString(decoding: resource.utf8[slash...]))
   }
 
   /// Merges the verbs of rules for the same resource or object, as escalation errors list them.
   public static func compact(_ rules: [PolicyRule]) -> [PolicyRule] {
     var compacted: [PolicyRule] = []
-    var indices: [[ExactString]: Int] = [:]
+    var indices: [[ByteString]: Int] = [:]
     for rule in rules {
       guard rule.apiGroups.count == 1, rule.resources.count == 1, rule.resourceNames.count < 2
       else {
         compacted.append(rule)
         continue
       }
-      let subject = (rule.apiGroups + rule.resources + rule.resourceNames).map(ExactString.init)
+      let subject = rule.apiGroups + rule.resources + rule.resourceNames
       guard let index = indices[subject] else {
         indices[subject] = compacted.count
         compacted.append(rule)
@@ -86,7 +90,7 @@ extension PolicyRule {
       let existing = compacted[index]
       guard WorkBudget.spend(steps: 5 * existing.verbs.count * rule.verbs.count) else { break }
       compacted[index] = PolicyRule(
-        verbs: existing.verbs + rule.verbs.filter { !containsExact(existing.verbs, $0) },
+        verbs: existing.verbs + rule.verbs.filter { !existing.verbs.contains($0) },
         apiGroups: rule.apiGroups, resources: rule.resources, resourceNames: rule.resourceNames)
     }
     return compacted

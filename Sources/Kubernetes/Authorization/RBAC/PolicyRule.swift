@@ -1,24 +1,25 @@
 public import Documents
+public import Primitives
 internal import Requests
 
 /// An RBAC rule. In `verbs`, `apiGroups` and `resources`, `*` matches everything.
 ///
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/rbac.
 public struct PolicyRule: Hashable, Sendable {
-  public let verbs: [String]
-  public let apiGroups: [String]
+  public let verbs: [ByteString]
+  public let apiGroups: [ByteString]
   /// Patterns such as `pods`, `pods/log` or `*/scale`.
-  public let resources: [String]
+  public let resources: [ByteString]
   /// The object names that the rule is limited to; empty for all names.
-  public let resourceNames: [String]
+  public let resourceNames: [ByteString]
   /// The URL patterns, in which a trailing `*` matches any suffix.
-  public let nonResourceURLs: [String]
+  public let nonResourceURLs: [ByteString]
   /// The standard verbs in `verbs` as a bit set, so that most rules are skipped without comparing strings.
   let commonVerbs: VerbSet
 
   public init(
-    verbs: [String], apiGroups: [String] = [], resources: [String] = [],
-    resourceNames: [String] = [], nonResourceURLs: [String] = []
+    verbs: [ByteString], apiGroups: [ByteString] = [], resources: [ByteString] = [],
+    resourceNames: [ByteString] = [], nonResourceURLs: [ByteString] = []
   ) {
     self.verbs = verbs
     self.apiGroups = apiGroups
@@ -29,7 +30,7 @@ public struct PolicyRule: Hashable, Sendable {
   }
 
   init(_ rule: Value) {
-    func strings(_ field: String) -> [String] { rule.list(field).compactMap(\.string) }
+    func strings(_ field: ByteString) -> [ByteString] { rule.list(field).compactMap(\.string) }
     self.init(
       verbs: strings("verbs"), apiGroups: strings("apiGroups"), resources: strings("resources"),
       resourceNames: strings("resourceNames"), nonResourceURLs: strings("nonResourceURLs"))
@@ -37,7 +38,7 @@ public struct PolicyRule: Hashable, Sendable {
 
   /// Compares the strings bytewise.
   public static func == (left: PolicyRule, right: PolicyRule) -> Bool {
-    zip(left.fields, right.fields).allSatisfy { $0.value.elementsEqual($1.value, by: isSame) }
+    zip(left.fields, right.fields).allSatisfy { $0.value == $1.value }
   }
 
   public func hash(into hasher: inout Hasher) { hasher.combine(value) }
@@ -52,7 +53,7 @@ public struct PolicyRule: Hashable, Sendable {
     return .object(value)
   }
 
-  private var fields: KeyValuePairs<String, [String]> {
+  private var fields: KeyValuePairs<ByteString, [ByteString]> {
     [
       "apiGroups": apiGroups, "resources": resources, "nonResourceURLs": nonResourceURLs,
       "resourceNames": resourceNames, "verbs": verbs,
@@ -60,7 +61,7 @@ public struct PolicyRule: Hashable, Sendable {
   }
 
   /// The rule as error messages show it: `{APIGroups:["apps"], Resources:["deployments"], Verbs:["get" "list"]}`.
-  var description: String {
+  var description: ByteString {
     let parts = fields.filter { !$0.value.isEmpty }.map { field, strings in
       let name =
         field == "apiGroups" ? "APIGroups" : field.prefix(1).uppercased() + field.dropFirst()
@@ -70,42 +71,41 @@ public struct PolicyRule: Hashable, Sendable {
   }
 
   /// Formats strings like Go's `%q`.
-  static func quoted(_ strings: [String]) -> String {
+  static func quoted(_ strings: [ByteString]) -> ByteString {
     "[" + strings.map(GoText.quoted).joined(separator: " ") + "]"
   }
 
   /// Whether the rule allows a request. Cost: a comparison for most rules; no allocation.
   package func allows(_ request: AuthorizationAttributes) -> Bool {
     guard commonVerbs.isSuperset(of: request.commonVerb) else { return false }
-    if request.commonVerb.isEmpty, !commonVerbs.contains(.all), !containsExact(verbs, request.verb)
-    {
+    if request.commonVerb.isEmpty, !commonVerbs.contains(.all), !verbs.contains(request.verb) {
       return false
     }
     if let path = request.path { return nonResourceURLs.contains { Self.covers($0, path: path) } }
     return Self.matches(apiGroups, request.apiGroup) && matchesResource(request)
-      && (resourceNames.isEmpty || containsExact(resourceNames, request.name))
+      && (resourceNames.isEmpty || resourceNames.contains(request.name))
   }
 
   private func matchesResource(_ request: AuthorizationAttributes) -> Bool {
     resources.contains { resource in
-      resource == "*" || isSame(resource, request.resource)
+      resource == "*" || resource == request.resource
         || !request.subresource.isEmpty && Self.isAny(resource, with: request.subresource)
     }
   }
 
   /// Whether `resource` is the pattern `*/SUBRESOURCE`.
-  private static func isAny(_ resource: String, with part: String) -> Bool {
+  private static func isAny(_ resource: ByteString, with part: ByteString) -> Bool {
     resource.utf8.count == part.utf8.count + 2 && resource.utf8.starts(with: "*/".utf8)
       && resource.utf8.dropFirst(2).elementsEqual(part.utf8)
   }
 
-  static func matches(_ strings: [String], _ text: String) -> Bool {
-    strings.contains { $0 == "*" || isSame($0, text) }
+  static func matches(_ strings: [ByteString], _ text: ByteString) -> Bool {
+    strings.contains { $0 == "*" || $0 == text }
   }
 
   /// Whether a non-resource URL pattern matches a path, or covers another pattern.
-  static func covers(_ pattern: String, path: String) -> Bool {
-    if isSame(pattern, path) { return true }
+  static func covers(_ pattern: ByteString, path: ByteString) -> Bool {
+    if pattern == path { return true }
     guard pattern.utf8.last == UInt8(ascii: "*") else { return false }
     var start = pattern.utf8[...]
     while start.last == UInt8(ascii: "*") { start.removeLast() }

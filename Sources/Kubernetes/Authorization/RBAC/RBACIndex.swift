@@ -19,8 +19,8 @@ public struct RBACIndex: Authorizer, ObjectIndex {
 
   /// Identifies a role. The namespace is empty for a ClusterRole.
   struct RoleName: Hashable, Sendable {
-    var namespace: ExactString
-    var name: ExactString
+    var namespace: ByteString
+    var name: ByteString
   }
 
   private struct Permissions: Sendable {
@@ -33,7 +33,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
 
     init(_ rules: [PolicyRule]) {
       self.rules = rules
-      func verbs(_ things: KeyPath<PolicyRule, [String]>) -> VerbSet {
+      func verbs(_ things: KeyPath<PolicyRule, [ByteString]>) -> VerbSet {
         rules.reduce([]) { $1[keyPath: things].isEmpty ? $0 : $0.union($1.commonVerbs) }
       }
       objectVerbs = verbs(\.resources)
@@ -50,7 +50,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   /// The bindings of one subject.
   private struct Grants: Sendable {
     var everywhere: [Grant] = []
-    var inNamespaces: [ExactString: [Grant]] = [:]
+    var inNamespaces: [ByteString: [Grant]] = [:]
 
     var isEmpty: Bool { everywhere.isEmpty && inNamespaces.isEmpty }
   }
@@ -61,8 +61,8 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   private var permissions: [Permissions] = []
   private var bindings = SlotList<RoleBinding>()
   private var bindingSlots: [Bytes: Int] = [:]
-  private var users: [ExactString: Grants] = [:]
-  private var groups: [ExactString: Grants] = [:]
+  private var users: [ByteString: Grants] = [:]
+  private var groups: [ByteString: Grants] = [:]
 
   public init() {}
 
@@ -91,7 +91,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
         if let object { add(RoleBinding(object, identity), key) }
       } else {
         let name = RoleName(
-          namespace: ExactString(identity.namespace ?? ""), name: ExactString(identity.name))
+          namespace: identity.namespace ?? "", name: identity.name)
         set(name, object.map(PolicyRule.all))
       }
       return
@@ -129,7 +129,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     let grant = Grant(binding: slot, role: binding.role)
     for subject in binding.distinctSubjects {
       func add(_ grants: inout Grants) {
-        if binding.namespace.text.isEmpty {
+        if binding.namespace.isEmpty {
           grants.everywhere.append(grant)
         } else {
           grants.inNamespaces[binding.namespace, default: []].append(grant)
@@ -148,8 +148,8 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     let binding = bindings[slot]
     bindings.remove(slot)
     for subject in binding.distinctSubjects {
-      func remove(_ all: inout [ExactString: Grants]) {
-        if binding.namespace.text.isEmpty {
+      func remove(_ all: inout [ByteString: Grants]) {
+        if binding.namespace.isEmpty {
           all[subject.name]?.everywhere.removeAll { $0.binding == slot }
         } else {
           all[subject.name]?.inNamespaces[binding.namespace]?.removeAll { $0.binding == slot }
@@ -171,9 +171,9 @@ public struct RBACIndex: Authorizer, ObjectIndex {
       let binding = bindings[slot]
       return binding.distinctSubjects.map {
         RoleGrant(
-          subject: AccessSubject($0.name.text, isGroup: $0.isGroup), binding: binding.name,
-          namespace: binding.namespace.text, role: binding.roleName.name.text,
-          isClusterRole: binding.roleName.namespace.text.isEmpty,
+          subject: AccessSubject($0.name, isGroup: $0.isGroup), binding: binding.name,
+          namespace: binding.namespace, role: binding.roleName.name,
+          isClusterRole: binding.roleName.namespace.isEmpty,
           rules: roles[binding.role].exists ? permissions[binding.role].rules : nil)
       }
     }
@@ -187,18 +187,18 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   /// Visits the user's bindings, cluster-wide ones first, until `body` returns false. A binding is visited once for
   /// each matching subject.
   private func visit(
-    _ user: UserInfo, in namespace: String, _ body: (Grant) -> Bool
+    _ user: UserInfo, in namespace: ByteString, _ body: (Grant) -> Bool
   ) {
-    let userName = ExactString(user.name)
+    let userName = user.name
     if !(users[userName]?.everywhere.allSatisfy(body) ?? true) { return }
     for group in user.groups {
-      if !(groups[ExactString(group)]?.everywhere.allSatisfy(body) ?? true) { return }
+      if !(groups[group]?.everywhere.allSatisfy(body) ?? true) { return }
     }
     if namespace.isEmpty { return }
-    let scope = ExactString(namespace)
+    let scope = namespace
     if !(users[userName]?.inNamespaces[scope]?.allSatisfy(body) ?? true) { return }
     for group in user.groups {
-      if !(groups[ExactString(group)]?.inNamespaces[scope]?.allSatisfy(body) ?? true) { return }
+      if !(groups[group]?.inNamespaces[scope]?.allSatisfy(body) ?? true) { return }
     }
   }
 
@@ -206,13 +206,13 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   public func allows(_ request: AuthorizationAttributes, to user: UserInfo) -> Bool {
     if user.isAdministrator { return true }
     // Order does not matter here, so each subject is looked up only once.
-    let namespace = request.namespace.isEmpty ? nil : ExactString(request.namespace)
-    return allows(request, users[ExactString(user.name)], in: namespace)
-      || user.groups.contains { allows(request, groups[ExactString($0)], in: namespace) }
+    let namespace = request.namespace.isEmpty ? nil : request.namespace
+    return allows(request, users[user.name], in: namespace)
+      || user.groups.contains { allows(request, groups[$0], in: namespace) }
   }
 
   private func allows(
-    _ request: AuthorizationAttributes, _ grants: Grants?, in namespace: ExactString?
+    _ request: AuthorizationAttributes, _ grants: Grants?, in namespace: ByteString?
   ) -> Bool {
     guard let grants else { return false }
     func isEnough(_ grant: Grant) -> Bool { allows(request, role: grant.role) }
@@ -229,7 +229,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
 
   public func reason(
     for request: AuthorizationAttributes, of user: UserInfo
-  ) -> String {
+  ) -> ByteString {
     if user.isAdministrator { return "" }
     if let reason = reasons(for: request, of: user).first { return reason }
     let resolutionError = resolutionError(of: user, in: request.namespace)
@@ -237,7 +237,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   }
 
   /// Describes each binding that allows the request.
-  func reasons(for request: AuthorizationAttributes, of user: UserInfo) -> [String] {
+  func reasons(for request: AuthorizationAttributes, of user: UserInfo) -> [ByteString] {
     grants(of: user, in: request.namespace).filter { allows(request, role: $0.role) }.map {
       "RBAC: allowed by " + bindings[$0.binding].description(for: user)
     }
@@ -245,8 +245,8 @@ public struct RBACIndex: Authorizer, ObjectIndex {
 
   /// Returns a description of each of the user's bindings with its role's rules, which are nil if the role is missing.
   func grantedRules(
-    for user: UserInfo, in namespace: String
-  ) -> [(binding: String, rules: [PolicyRule]?)] {
+    for user: UserInfo, in namespace: ByteString
+  ) -> [(binding: ByteString, rules: [PolicyRule]?)] {
     grants(of: user, in: namespace).map {
       (
         bindings[$0.binding].description(for: user),
@@ -256,7 +256,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   }
 
   /// Returns the user's bindings without duplicates.
-  private func grants(of user: UserInfo, in namespace: String) -> [Grant] {
+  private func grants(of user: UserInfo, in namespace: ByteString) -> [Grant] {
     var grants: [Grant] = []
     var seen: Set<Int> = []
     visit(user, in: namespace) { grant in
@@ -267,23 +267,23 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   }
 
   /// Names the missing roles that the user's bindings refer to; empty if there are none.
-  private func resolutionError(of user: UserInfo, in namespace: String) -> String {
-    var missing: [String] = []
+  private func resolutionError(of user: UserInfo, in namespace: ByteString) -> ByteString {
+    var missing: [ByteString] = []
     var seen: Set<Int> = []
     for grant in grants(of: user, in: namespace) {
       let role = roles[grant.role]
       if role.exists || !seen.insert(grant.role).inserted { continue }
-      let kind = role.name.namespace.text.isEmpty ? "clusterrole" : "role"
+      let kind = role.name.namespace.isEmpty ? "clusterrole" : "role"
       let text =
-        "\(kind).\(Self.clusterRoles.group) \(GoText.quoted(role.name.name.text)) not found"
+        "\(kind).\(Self.clusterRoles.group) \(GoText.quoted(role.name.name)) not found"
       missing.append(text)
     }
     return missing.count > 1 ? "[\(missing.joined(separator: ", "))]" : missing.first ?? ""
   }
 
   public func rules(
-    for user: UserInfo, in namespace: String
-  ) -> (rules: [PolicyRule], resolutionError: String) {
+    for user: UserInfo, in namespace: ByteString
+  ) -> (rules: [PolicyRule], resolutionError: ByteString) {
     let grants = grants(of: user, in: namespace).sorted { $0.binding < $1.binding }
     // Each role counts once, because many bindings would otherwise multiply its rules.
     var seen: Set<Int> = []
@@ -291,8 +291,8 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     return (roles.flatMap { permissions[$0].rules }, resolutionError(of: user, in: namespace))
   }
 
-  public func rules(ofRole name: String, in namespace: String) -> [PolicyRule]? {
-    let slot = roleSlots[RoleName(namespace: ExactString(namespace), name: ExactString(name))]
+  public func rules(ofRole name: ByteString, in namespace: ByteString) -> [PolicyRule]? {
+    let slot = roleSlots[RoleName(namespace: namespace, name: name)]
     return slot.flatMap { roles[$0].exists ? permissions[$0].rules : nil }
   }
 }

@@ -1,72 +1,73 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct RoleBinding: Sendable {
   struct Subject: Hashable, Sendable {
     /// `User`, `Group` or `ServiceAccount`.
-    var kind: String
+    var kind: ByteString
     /// The subject's name in messages; `NAME/NAMESPACE` for a service account.
-    var title: String
+    var title: ByteString
     /// The user or group name to match.
-    var name: ExactString
+    var name: ByteString
 
     var isGroup: Bool { kind == "Group" }
 
     /// Parses a subject; nil for an unknown kind, or for a service account without a namespace.
-    init?(_ subject: Value, in namespace: String) {
+    init?(_ subject: Value, in namespace: ByteString) {
       kind = subject.string("kind")
       title = subject.string("name")
       switch kind {
-      case "User", "Group": name = ExactString(title)
+      case "User", "Group": name = title
       case "ServiceAccount":
         let own = subject.string("namespace", or: namespace)
         if own.isEmpty { return nil }
-        name = ExactString("system:serviceaccount:\(own):\(title)")
+        name = "system:serviceaccount:\(own):\(title)"
         title += "/\(own)"
       default: return nil
       }
     }
   }
 
-  let name: String
+  let name: ByteString
   /// The binding's namespace; empty for a ClusterRoleBinding.
-  let namespace: ExactString
-  let roleKind: String
+  let namespace: ByteString
+  let roleKind: ByteString
   let roleName: RBACIndex.RoleName
   let subjects: [Subject]
   /// The index of the bound role in `RBACIndex`.
   var role = 0
 
-  init(_ binding: Value, _ identity: (namespace: String?, name: String)) {
+  init(_ binding: Value, _ identity: (namespace: ByteString?, name: ByteString)) {
     name = identity.name
     let namespace = identity.namespace ?? ""
-    self.namespace = ExactString(namespace)
+    self.namespace = namespace
     roleKind = binding.string("roleRef", "kind")
     roleName = RBACIndex.RoleName(
-      namespace: ExactString(roleKind == "Role" ? namespace : ""),
-      name: ExactString(binding.string("roleRef", "name")))
+      namespace: roleKind == "Role" ? namespace : "",
+      name: binding.string("roleRef", "name"))
     subjects = binding.list("subjects").compactMap { Subject($0, in: namespace) }
   }
 
   var distinctSubjects: [Subject] {
-    var seen: Set<[ExactString]> = []
+    var seen: Set<[ByteString]> = []
     return subjects.filter {
-      seen.insert([$0.name, ExactString($0.isGroup ? "Group" : "")]).inserted
+      seen.insert([$0.name, $0.isGroup ? "Group" : ""]).inserted
     }
   }
 
   /// Describes the binding, its role, and the first subject that matches the user.
-  func description(for user: UserInfo) -> String {
+  func description(for user: UserInfo) -> ByteString {
     let subject = subjects.first { subject in
       subject.isGroup
-        ? user.groups.contains { isSame($0, subject.name.text) }
-        : isSame(user.name, subject.name.text)
+        ? user.groups.contains { $0 == subject.name }
+        : user.name == subject.name
     }
     let title =
-      namespace.text.isEmpty
+      namespace.isEmpty
       ? "ClusterRoleBinding \(GoText.quoted(name))"
-      : "RoleBinding \(GoText.quoted("\(name)/\(namespace.text)"))"
-    return "\(title) of \(roleKind) \(GoText.quoted(roleName.name.text)) to "
+      : "RoleBinding \(GoText.quoted("\(name)/\(namespace)"))"
+    return "\(title) of \(roleKind) \(GoText.quoted(roleName.name)) to "
       + "\(subject?.kind ?? "") \(GoText.quoted(subject?.title ?? ""))"
   }
 }

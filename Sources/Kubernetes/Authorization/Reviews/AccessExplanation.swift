@@ -1,9 +1,10 @@
 public import APIMachinery
 internal import Documents
+public import Primitives
 
 public struct AccessExplanation: Hashable, Sendable {
   public let isAllowed: Bool
-  public let lines: [String]
+  public let lines: [ByteString]
 
   /// Explains the decision for a user's request. `nodes` is needed only if the user is a kubelet.
   public init(
@@ -48,7 +49,7 @@ public struct AccessExplanation: Hashable, Sendable {
   /// Describes the rules of a role that would allow the request if their verbs or resource names matched. `rules` is
   /// nil if the role is missing.
   private static func shortfalls(of rules: [PolicyRule]?, _ request: AuthorizationAttributes)
-    -> [String]
+    -> [ByteString]
   {
     guard let rules else { return ["has no effect: this role does not exist"] }
     return rules.compactMap { rule in
@@ -64,7 +65,9 @@ public struct AccessExplanation: Hashable, Sendable {
 }
 
 extension PolicyRule {
-  fileprivate func with(verbs: [String]? = nil, resourceNames: [String]? = nil) -> PolicyRule {
+  fileprivate func with(verbs: [ByteString]? = nil, resourceNames: [ByteString]? = nil)
+    -> PolicyRule
+  {
     PolicyRule(
       verbs: verbs ?? self.verbs, apiGroups: apiGroups, resources: resources,
       resourceNames: resourceNames ?? self.resourceNames, nonResourceURLs: nonResourceURLs)

@@ -26,7 +26,7 @@ public struct LegacyReview: Sendable {
   }
 
   private static func rewritten(
-    _ review: Value, _ version: String, from old: String, to new: String
+    _ review: Value, _ version: ByteString, from old: ByteString, to new: ByteString
   ) -> Value {
     var review = review.with("apiVersion", .string(version))
     if let spec = review["spec"], let groups = spec[old] {

@@ -2,6 +2,7 @@ internal import Kinds
 public import APIMachinery
 public import Documents
 internal import FieldManager
+public import Primitives
 public import Requests
 
 /// Evaluates TokenReviews, SelfSubjectReviews, and access and rules reviews. Reviews are never stored.
@@ -10,13 +11,13 @@ public import Requests
 public struct Review: Sendable {
 
   private let resource: ServedResource
-  private let namespace: String?
+  private let namespace: ByteString?
   private let options: WriteOptions
   private let authorizer: any Authorizer
   private let stamp: RequestStamp
 
   public init(
-    _ resource: ServedResource, namespace: String?, options: WriteOptions,
+    _ resource: ServedResource, namespace: ByteString?, options: WriteOptions,
     authorizer: any Authorizer, at stamp: RequestStamp
   ) {
     self.resource = resource
@@ -43,7 +44,7 @@ public struct Review: Sendable {
   /// Returns the token and audiences of a TokenReview, or nil for other reviews. Audiences default to those of `rules`.
   public func token(
     in review: Value, _ rules: TokenRules
-  ) -> (text: String, audiences: [String])? {
+  ) -> (text: ByteString, audiences: [ByteString])? {
     guard resource.name == "tokenreviews" else { return nil }
     let token = review.string("spec", "token")
     let audiences = review.list("spec", "audiences").compactMap(\.string)

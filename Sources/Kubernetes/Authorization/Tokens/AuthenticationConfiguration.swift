@@ -7,13 +7,13 @@ package import Primitives
 ///
 /// Source: https://kubernetes.io/docs/reference/config-api/apiserver-config.v1.
 package struct AuthenticationConfiguration: Sendable {
-  package struct Failure: Error, CustomStringConvertible {
-    package let description: String
+  package struct Failure: Error, ByteStringConvertible {
+    package let description: ByteString
   }
 
   package struct Issuer: Sendable {
     package var rules: OpenIDRules
-    package var discoveryURL: String?
+    package var discoveryURL: ByteString?
     /// PEM; empty for the system's CAs.
     package var authorities: Bytes
   }
@@ -21,7 +21,7 @@ package struct AuthenticationConfiguration: Sendable {
   package struct Anonymous: Hashable, Sendable {
     package var isEnabled: Bool
     /// The only paths for anonymous requests; empty for all.
-    package var paths: [String]
+    package var paths: [ByteString]
   }
 
   package private(set) var issuers: [Issuer] = []
@@ -30,7 +30,7 @@ package struct AuthenticationConfiguration: Sendable {
   private static let issuersMax = 64
 
   /// - Parameter reserved: the issuers of service account tokens.
-  package init(_ text: Bytes, besides reserved: [String]) throws(Failure) {
+  package init(_ text: Bytes, besides reserved: [ByteString]) throws(Failure) {
     var reader = DocumentReader(text)
     let root: ConfigurationField
     do { root = ConfigurationField(value: try reader.next()?.value) } catch {
@@ -48,7 +48,7 @@ package struct AuthenticationConfiguration: Sendable {
       }
       try entry.allow("issuer", "claimValidationRules", "claimMappings", "userValidationRules")
       var issuer = try Self.issuer(entry["issuer"])
-      if containsExact(reserved + issuers.map(\.rules.issuer), issuer.rules.issuer) {
+      if (reserved + issuers.map(\.rules.issuer)).contains(issuer.rules.issuer) {
         throw entry["issuer"]["url"].failure(
           "is also that of another issuer, or of service accounts")
       }
@@ -112,7 +112,7 @@ extension OpenIDRules {
     for entry in try field["extra"].elements() {
       try entry.allow("key", "valueExpression")
       let key = try entry["key"].required()
-      let domain = String(decoding: key.utf8.prefix { $0 != UInt8(ascii: "/") }, as: UTF8.self)
+      let domain = ByteString(decoding: key.utf8.prefix { $0 != UInt8(ascii: "/") })
       guard NameRules.isSubdomain(domain), key.utf8.count > domain.utf8.count + 1,
         key == key.lowercased()
       else {
@@ -128,7 +128,7 @@ extension OpenIDRules {
   }
 
   private static func mapping(_ field: ConfigurationField, hasPrefix: Bool = true) throws(Failure)
-    -> (claim: String, prefix: String, expression: ClaimExpression?)
+    -> (claim: ByteString, prefix: ByteString, expression: ClaimExpression?)
   {
     try field.allow("claim", "prefix", "expression")
     let claim = try field["claim"].string()
@@ -173,7 +173,7 @@ extension OpenIDRules {
 
 extension ClaimExpression {
   /// Whether the source has `claims.NAME` or `claims.?NAME`.
-  fileprivate func selects(_ claim: String) -> Bool {
+  fileprivate func selects(_ claim: ByteString) -> Bool {
     let words = code.source.utf8.split { " \t\n.?()[]{}+-=!<>&|,:".utf8.contains($0) }
     return zip(words, words.dropFirst()).contains {
       $0.elementsEqual("claims".utf8) && $1.elementsEqual(claim.utf8)

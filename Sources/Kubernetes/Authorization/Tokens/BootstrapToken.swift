@@ -7,7 +7,7 @@ public import Serialization
 ///
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/bootstrap-tokens.
 public struct BootstrapToken: Sendable {
-  private let identifier: String
+  private let identifier: ByteString
   private let secret: Bytes
 
   private static let type = ResourceType.builtIn("secrets")
@@ -16,12 +16,12 @@ public struct BootstrapToken: Sendable {
   private static let group = "system:bootstrappers"
 
   /// Parses a token of the form `abcdef.0123456789abcdef`; nil for any other string.
-  public init?(_ text: String) {
+  public init?(_ text: ByteString) {
     let parts = text.split(separator: ".", omittingEmptySubsequences: false)
     guard parts.count == 2, parts[0].utf8.count == 6, parts[1].utf8.count == 16,
       parts.allSatisfy({ $0.utf8.allSatisfy(Self.isPlain) })
     else { return nil }
-    identifier = String(parts[0])
+    identifier = ByteString(parts[0])
     secret = Bytes(parts[1].utf8)
   }
 
@@ -40,8 +40,8 @@ public struct BootstrapToken: Sendable {
     guard let object = StoredValue(record.value).object, object.string("type") == Self.secretType,
       object[path: "metadata", "deletionTimestamp"] == nil
     else { return nil }
-    func data(_ name: String) -> Bytes { Base64.decoded(object.string("data", name)) ?? [] }
-    func text(_ name: String) -> String { String(decoding: data(name), as: UTF8.self) }
+    func data(_ name: ByteString) -> Bytes { Base64.decoded(object.string("data", name)) ?? [] }
+    func text(_ name: ByteString) -> ByteString { ByteString(decoding: data(name)) }
     guard isSecret(data("token-secret")), text("token-id") == identifier,
       text("usage-bootstrap-authentication") == "true"
     else { return nil }
@@ -53,7 +53,8 @@ public struct BootstrapToken: Sendable {
     let groups = given.isEmpty ? [] : given.split(separator: ",", omittingEmptySubsequences: false)
     guard groups.allSatisfy(Self.isGroup) else { return nil }
     return UserInfo(
-      "system:bootstrap:\(identifier)", groups: [Self.group] + Set(groups).sorted().map(String.init)
+      "system:bootstrap:\(identifier)",
+      groups: [Self.group] + Set(groups).sorted().map(ByteString.init)
     )
   }
 
@@ -63,7 +64,7 @@ public struct BootstrapToken: Sendable {
   }
 
   /// Whether a name is a valid extra group. The required prefix keeps tokens out of privileged groups.
-  private static func isGroup(_ name: Substring) -> Bool {
+  private static func isGroup(_ name: ByteSubstring) -> Bool {
     let start = group + ":"
     guard name.hasPrefix(start) else { return false }
     let rest = name.utf8.dropFirst(start.utf8.count)

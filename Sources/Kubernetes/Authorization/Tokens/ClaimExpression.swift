@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 /// A CEL expression of an AuthenticationConfiguration, over a token's `claims` or the mapped `user`.
 struct ClaimExpression: Sendable {
@@ -20,11 +21,11 @@ struct ClaimExpression: Sendable {
 
   let code: Expression
   /// The field of the configuration, for messages.
-  let field: String
+  let field: ByteString
   /// What to log if a validation rule is false.
   var message = ""
 
-  func string(_ input: Value) throws(Failure) -> String {
+  func string(_ input: Value) throws(Failure) -> ByteString {
     guard case .string(let text) = try evaluate(input) else {
       throw failure("must return a string")
     }
@@ -32,7 +33,7 @@ struct ClaimExpression: Sendable {
   }
 
   /// Accepts null, a string or a list of strings, and omits empty strings.
-  func strings(_ input: Value) throws(Failure) -> [String] {
+  func strings(_ input: Value) throws(Failure) -> [ByteString] {
     let result = try evaluate(input)
     if case .null = result { return [] }
     var elements = [result]
@@ -58,7 +59,7 @@ struct ClaimExpression: Sendable {
     } catch { throw failure("failed: \(error.message)") }
   }
 
-  private func failure(_ text: String) -> Failure { Failure("\(field) \(text)") }
+  private func failure(_ text: ByteString) -> Failure { Failure("\(field) \(text)") }
 
   /// In kube-apiserver, every number in a token is a double.
   private static func withDoubles(_ value: Value) -> Value {

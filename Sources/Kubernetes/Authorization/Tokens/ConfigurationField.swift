@@ -1,5 +1,6 @@
 internal import CEL
 internal import Documents
+internal import Primitives
 
 /// A field of an AuthenticationConfiguration. It is read strictly, because a misspelt or mistyped
 /// rule would otherwise let everyone in.
@@ -11,16 +12,16 @@ struct ConfigurationField {
 
   var isSet: Bool { value?.isNull == false }
 
-  subscript(name: String) -> Self {
+  subscript(name: ByteString) -> Self {
     Self(value: value?[name], path: path.isEmpty ? name : "\(path).\(name)")
   }
 
-  func failure(_ reason: String) -> Failure {
+  func failure(_ reason: ByteString) -> Failure {
     Failure(description: "\(path.isEmpty ? "the file" : path) \(reason)")
   }
 
   /// Throws unless the field is absent, or an object without other fields than these.
-  func allow(_ names: String...) throws(Failure) {
+  func allow(_ names: ByteString...) throws(Failure) {
     guard isSet else { return }
     guard let object = value?.object else { throw failure("must be an object") }
     for member in object.members where !names.contains(member.name) {
@@ -28,13 +29,13 @@ struct ConfigurationField {
     }
   }
 
-  func string() throws(Failure) -> String {
+  func string() throws(Failure) -> ByteString {
     guard isSet else { return "" }
     guard let text = value?.string else { throw failure("must be a string") }
     return text
   }
 
-  func required() throws(Failure) -> String {
+  func required() throws(Failure) -> ByteString {
     let text = try string()
     if text.isEmpty { throw failure("is required") }
     return text
@@ -46,7 +47,7 @@ struct ConfigurationField {
     return elements.enumerated().map { Self(value: $1, path: "\(path)[\($0)]") }
   }
 
-  func url() throws(Failure) -> String {
+  func url() throws(Failure) -> ByteString {
     let url = try required()
     guard OpenIDRules.isIssuerURL(url) else {
       throw failure("must be an https URL without user, query or fragment")

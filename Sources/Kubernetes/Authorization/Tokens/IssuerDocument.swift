@@ -5,18 +5,18 @@ public import Primitives
 ///
 /// Source: "ServiceAccount token issuer discovery" in
 /// https://kubernetes.io/docs/tasks/configure-pod-container/configure-service-account.
-public enum IssuerDocument: String, CaseIterable, Sendable {
+public enum IssuerDocument: ByteString, CaseIterable, Sendable {
   case configuration = "/.well-known/openid-configuration"
   case keys = "/openid/v1/jwks"
 
   /// Selects the document at a URL path, ignoring a trailing slash; nil if there is none.
-  public init?(path: String) {
+  public init?(path: ByteString) {
     // Fast path: almost every request is for another path.
     guard path.hasPrefix("/.w") || path.hasPrefix("/ope") else { return nil }
-    self.init(rawValue: path.hasSuffix("/") ? String(path.dropLast()) : path)
+    self.init(rawValue: path.hasSuffix("/") ? ByteString(path.dropLast()) : path)
   }
 
-  public var contentType: String {
+  public var contentType: ByteString {
     self == .keys ? "application/jwk-set+json" : "application/json"
   }
 
@@ -24,7 +24,8 @@ public enum IssuerDocument: String, CaseIterable, Sendable {
   /// - Parameter keys: JSON Web Keys.
   /// - Parameter serverAddress: the server's advertised `HOST:PORT`.
   public func text(
-    _ rules: TokenRules, keys: [String], algorithms: Set<String> = ["RS256"], serverAddress: String
+    _ rules: TokenRules, keys: [ByteString], algorithms: Set<ByteString> = ["RS256"],
+    serverAddress: ByteString
   ) -> Bytes? {
     let issuer = rules.issuers[0]
     guard issuer.hasPrefix("https://"), !issuer.contains("?"), !issuer.contains("#") else {

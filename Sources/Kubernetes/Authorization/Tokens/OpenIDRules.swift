@@ -7,43 +7,43 @@ public import Primitives
 /// Source: "OpenID Connect Tokens" in https://kubernetes.io/docs/reference/access-authn-authz/authentication.
 public struct OpenIDRules: Sendable {
   /// The URL that the `iss` claim must equal.
-  public var issuer: String
+  public var issuer: ByteString
   /// The `aud` claim must contain one of these.
-  public var audiences: [String]
+  public var audiences: [ByteString]
   public var userClaim = "sub"
   /// The prefix of user names. If nil, it is the issuer and `#`, unless `userClaim` is `email`.
-  public var userPrefix: String?
+  public var userPrefix: ByteString?
   /// The claim that lists the user's groups; empty if groups are not mapped.
   public var groupsClaim = ""
   public var groupsPrefix = ""
-  public var requiredClaims: [(name: String, value: String)] = []
+  public var requiredClaims: [(name: ByteString, value: ByteString)] = []
   var uidClaim = ""
   /// An expression replaces the corresponding claim and prefix.
   var userExpression: ClaimExpression?
   var groupsExpression: ClaimExpression?
   var uidExpression: ClaimExpression?
-  var extra: [(key: String, values: ClaimExpression)] = []
+  var extra: [(key: ByteString, values: ClaimExpression)] = []
   var claimRules: [ClaimExpression] = []
   var userRules: [ClaimExpression] = []
 
   /// The clock skew that kube-apiserver tolerates for these tokens.
   private static let leewaySeconds: Int64 = 300
 
-  public init(issuer: String, client: String) {
+  public init(issuer: ByteString, client: ByteString) {
     self.issuer = issuer
     audiences = [client]
   }
 
-  package static func isIssuerURL(_ url: String) -> Bool {
+  package static func isIssuerURL(_ url: ByteString) -> Bool {
     let address = HTTPSAddress(url)
     return url.hasPrefix(HTTPSAddress.start) && !address.host.isEmpty && address.port != 0
       && !url.utf8.contains(where: "?#@".utf8.contains)
   }
 
   public struct ValidationError: Error, Hashable, Sendable {
-    public let reason: String
+    public let reason: ByteString
 
-    init(_ reason: String) { self.reason = "oidc: " + reason }
+    init(_ reason: ByteString) { self.reason = "oidc: " + reason }
   }
 
   /// Validates the JSON claims of a token whose signature has been verified. Returns its user and expiry time.
@@ -57,7 +57,7 @@ public struct OpenIDRules: Sendable {
       throw ValidationError("verify token: unexpected issuer")
     }
     let named = claims["aud"]?.string.map { [$0] } ?? claims.list("aud").compactMap(\.string)
-    guard audiences.contains(where: { containsExact(named, $0) }) else {
+    guard audiences.contains(where: { named.contains($0) }) else {
       let expected = audiences.map(GoText.quoted).joined(separator: " or ")
       throw ValidationError("verify token: expected audience \(expected)")
     }
@@ -85,7 +85,7 @@ public struct OpenIDRules: Sendable {
     return (requester, end)
   }
 
-  private func uid(_ claims: Value) throws(ValidationError) -> String {
+  private func uid(_ claims: Value) throws(ValidationError) -> ByteString {
     if let uidExpression { return try uidExpression.string(claims) }
     if uidClaim.isEmpty { return "" }
     guard let uid = claims[uidClaim]?.string else {
@@ -106,7 +106,7 @@ public struct OpenIDRules: Sendable {
     return .object(map)
   }
 
-  private func user(_ claims: Value) throws(ValidationError) -> String {
+  private func user(_ claims: Value) throws(ValidationError) -> ByteString {
     if let name = try userExpression?.string(claims) {
       if name.isEmpty {
         throw ValidationError("the expression for the user name returned an empty string")
@@ -123,7 +123,7 @@ public struct OpenIDRules: Sendable {
     return (userPrefix ?? "") + name
   }
 
-  private func groups(_ claims: Value) throws(ValidationError) -> [String] {
+  private func groups(_ claims: Value) throws(ValidationError) -> [ByteString] {
     if let groupsExpression { return try groupsExpression.strings(claims) }
     guard !groupsClaim.isEmpty, let claim = claims[groupsClaim], claim != .null else { return [] }
     // Some issuers send a single string instead of a list.

@@ -9,17 +9,17 @@ public import Serialization
 /// https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin.
 public struct ServiceAccountClaims: Hashable, Sendable {
   public struct Reference: Hashable, Sendable {
-    public var name: String
-    public var uid: String
+    public var name: ByteString
+    public var uid: ByteString
 
-    public init(name: String, uid: String) {
+    public init(name: ByteString, uid: ByteString) {
       self.name = name
       self.uid = uid
     }
   }
 
-  public var issuer: String
-  public var audiences: [String]
+  public var issuer: ByteString
+  public var audiences: [ByteString]
   /// The `jti` claim.
   var id = ""
   /// The `iat` and `nbf` claims, in seconds since 1970.
@@ -28,7 +28,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   var end: Int64
   /// The `warnafter` claim: when the client should have refreshed a token with an extended lifetime.
   public var renewal: Int64?
-  var namespace: String
+  var namespace: ByteString
   var account: Reference
   /// The objects that the token is bound to.
   var pod: Reference?
@@ -46,7 +46,8 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   private static let stored = "kubernetes.io/serviceaccount"
 
   init(
-    issuer: String, audiences: [String], id: String, start: Int64, end: Int64, namespace: String,
+    issuer: ByteString, audiences: [ByteString], id: ByteString, start: Int64, end: Int64,
+    namespace: ByteString,
     account: Reference
   ) {
     self.issuer = issuer
@@ -59,7 +60,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   }
 
   /// Creates the claims of a legacy Secret-based token.
-  public init(storedIn secret: String, namespace: String, account: Reference) {
+  public init(storedIn secret: ByteString, namespace: ByteString, account: Reference) {
     self.init(
       issuer: Self.legacyIssuer, audiences: [], id: "", start: 0, end: .max, namespace: namespace,
       account: account)
@@ -69,7 +70,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   }
 
   private init?(stored claims: Value) {
-    func text(_ name: String) -> String { claims.string("\(Self.stored)/\(name)") }
+    func text(_ name: ByteString) -> ByteString { claims.string("\(Self.stored)/\(name)") }
     let account = Reference(name: text("service-account.name"), uid: text("service-account.uid"))
     self.init(storedIn: text("secret.name"), namespace: text("namespace"), account: account)
     let all = [namespace, account.name, account.uid, secret?.name ?? ""]
@@ -132,7 +133,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     ]).json
   }
 
-  private static func user(_ namespace: String, _ name: String) -> String {
+  private static func user(_ namespace: ByteString, _ name: ByteString) -> ByteString {
     "system:serviceaccount:\(namespace):\(name)"
   }
 
@@ -140,7 +141,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     var requester = UserInfo(
       Self.user(namespace, account.name), uid: account.uid,
       groups: ["system:serviceaccounts", "system:serviceaccounts:\(namespace)"])
-    func add(_ name: String, _ value: String) {
+    func add(_ name: ByteString, _ value: ByteString) {
       if !value.isEmpty {
         requester.extra.append(("authentication.kubernetes.io/" + name, [value]))
       }
@@ -156,7 +157,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   // MARK: Validation
 
   /// Returns an error message if the token is expired or not yet valid.
-  public func errorMessage(at seconds: Int64) -> String? {
+  public func errorMessage(at seconds: Int64) -> ByteString? {
     if seconds - Self.leewaySeconds > end { return "service account token has expired" }
     if seconds + Self.leewaySeconds < start { return "service account token is not valid yet" }
     return nil
@@ -170,7 +171,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     }
   }
 
-  private var boundObjects: [(plural: String, reference: Reference)] {
+  private var boundObjects: [(plural: ByteString, reference: Reference)] {
     var boundObjects = [("serviceaccounts", account)]
     if let secret { boundObjects.append(("secrets", secret)) }
     if let pod {
@@ -185,8 +186,8 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   /// - Parameter records: the records at `requiredKeys`, in that order.
   /// - Parameter end: lowered to the last second of validity if a bound object is terminating.
   public func errorMessage(
-    of token: String = "", about records: [StoredRecord?], at seconds: Int64, end: inout Int64
-  ) -> String? {
+    of token: ByteString = "", about records: [StoredRecord?], at seconds: Int64, end: inout Int64
+  ) -> ByteString? {
     for (boundRef, record) in zip(boundObjects, records) {
       let isAccount = boundRef.plural == "serviceaccounts"
       let invalidated = "service account token has been invalidated"
@@ -202,7 +203,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
         }
         continue
       }
-      let title = isAccount ? "service account" : String(boundRef.plural.dropLast())
+      let title = isAccount ? "service account" : ByteString(boundRef.plural.dropLast())
       guard metadata.uid == boundRef.reference.uid else {
         return "\(title) UID (\(metadata.uid)) does not match "
           + (isAccount ? "claim" : "service account \(title) ref claim")

@@ -10,11 +10,11 @@ public struct StoredToken {
   private static let nameAnnotation = "kubernetes.io/service-account.name"
   private static let accounts = ResourceType.builtIn("serviceaccounts")
 
-  public let namespace: String
-  public let name: String
-  public let account: String
+  public let namespace: ByteString
+  public let name: ByteString
+  public let account: ByteString
   /// The ServiceAccount's UID; empty until the token controller has set it.
-  public let accountUID: String
+  public let accountUID: ByteString
   public let isDeleted: Bool
   /// The Secret's base64-encoded data.
   public let data: Value
@@ -48,7 +48,7 @@ public struct StoredToken {
 
   public var accountKey: Bytes { Self.accounts.key(namespace: namespace, name: account) }
 
-  func holds(_ token: String) -> Bool {
+  func holds(_ token: ByteString) -> Bool {
     Base64.decoded(data.string("token")).map { $0 == Bytes(token.utf8) } ?? false
   }
 }

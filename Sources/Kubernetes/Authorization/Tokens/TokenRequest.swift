@@ -9,8 +9,8 @@ public import Serialization
 ///
 /// Source: https://kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-request-v1.
 public struct TokenRequest: Sendable {
-  private let namespace: String
-  private let account: String
+  private let namespace: ByteString
+  private let account: ByteString
   private let options: WriteOptions
   private let rules: TokenRules
   private let stamp: RequestStamp
@@ -25,7 +25,7 @@ public struct TokenRequest: Sendable {
   private static let extendedSeconds: Int64 = 365 * 86_400
 
   public init(
-    _ account: String, in namespace: String, options: WriteOptions, rules: TokenRules,
+    _ account: ByteString, in namespace: ByteString, options: WriteOptions, rules: TokenRules,
     at stamp: RequestStamp
   ) {
     self.account = account
@@ -82,8 +82,8 @@ public struct TokenRequest: Sendable {
   /// - Parameter sign: turns JSON claims into a signed token.
   public func response(
     to request: Value, read: (Bytes) throws(APIError) -> StoredRecord?,
-    sign: (Bytes) throws(APIError) -> String
-  ) throws(APIError) -> (response: Value, warnings: [String]) {
+    sign: (Bytes) throws(APIError) -> ByteString
+  ) throws(APIError) -> (response: Value, warnings: [ByteString]) {
     var spec = request["spec"]?.object ?? Value.Object()
     var claims = ServiceAccountClaims(
       issuer: rules.issuers[0], audiences: spec["audiences"]?.elements?.compactMap(\.string) ?? [],
@@ -94,7 +94,7 @@ public struct TokenRequest: Sendable {
     if let boundRef = spec["boundObjectRef"], boundRef != .null {
       try bind(&claims, to: boundRef, read)
     }
-    var warnings: [String] = []
+    var warnings: [ByteString] = []
     var granted = seconds(in: request)
     if let most = rules.secondsMax, granted > most {
       warnings.append("requested expiration of \(granted) seconds shortened to \(most) seconds")
@@ -142,7 +142,7 @@ public struct TokenRequest: Sendable {
           : "may not specify a duration larger than 2^32 seconds"))
   }
 
-  private func invalid(_ name: String, _ error: FieldError) -> APIError {
+  private func invalid(_ name: ByteString, _ error: FieldError) -> APIError {
     .invalid(group: "authentication.k8s.io", kind: Self.kind.kind, name: name, [error])
   }
 
@@ -154,8 +154,8 @@ public struct TokenRequest: Sendable {
     let name = boundRef.string("name")
     let parts = boundRef.string("apiVersion").split(
       separator: "/", omittingEmptySubsequences: false)
-    let group = parts.count > 1 ? String(parts[0]) : ""
-    let uid: String
+    let group = parts.count > 1 ? ByteString(parts[0]) : ""
+    let uid: ByteString
     switch (group, kind) {
     case ("", "Pod"):
       let pod = try object(.builtIn("pods"), name, read)
@@ -195,7 +195,7 @@ public struct TokenRequest: Sendable {
   }
 
   private func object(
-    _ type: ResourceType, _ name: String, _ read: (Bytes) throws(APIError) -> StoredRecord?
+    _ type: ResourceType, _ name: ByteString, _ read: (Bytes) throws(APIError) -> StoredRecord?
   ) throws(APIError) -> Value {
     guard let record = try read(type.key(namespace: namespace, name: name)) else {
       throw .notFound(type, name)

@@ -1,16 +1,17 @@
 public import APIMachinery
 package import Documents
+public import Primitives
 
 public enum TokenResult: Sendable {
   /// The token is valid. `audiences` lists the requested audiences that it is valid for.
-  case user(UserInfo, audiences: [String])
-  case unauthenticated(String?)
+  case user(UserInfo, audiences: [ByteString])
+  case unauthenticated(ByteString?)
 
   /// Creates the result for a token without audiences of its own, which is valid for the API audiences only.
   public init(
-    _ user: UserInfo?, for audiences: [String], _ rules: TokenRules
+    _ user: UserInfo?, for audiences: [ByteString], _ rules: TokenRules
   ) {
-    let shared = rules.audiences.filter { containsExact(audiences, $0) }
+    let shared = rules.audiences.filter { audiences.contains($0) }
     if let user, !shared.isEmpty {
       self = .user(user, audiences: shared)
     } else {

@@ -1,22 +1,24 @@
+public import Primitives
+
 /// The settings for service account tokens, following kube-apiserver's `--service-account-*` flags.
 public struct TokenRules: Hashable, Sendable {
   /// The accepted issuers. New tokens use the first.
   public var issuers = ["https://kubernetes.default.svc"]
   /// The value of `--api-audiences`. If empty, the first issuer is the audience.
-  public var apiAudiences: [String] = []
+  public var apiAudiences: [ByteString] = []
   /// The maximum token lifetime; nil for no limit.
   public var secondsMax: Int64?
   /// Whether injected pod tokens last a year, for clients that never reload their token.
   public var extendsTokenExpiration = true
   /// The JWKS URL in the discovery document; nil for this server's own.
-  public var keysURL: String?
+  public var keysURL: ByteString?
 
   public init() {}
 
-  public func accepts(issuer name: String) -> Bool {
+  public func accepts(issuer name: ByteString) -> Bool {
     name == ServiceAccountClaims.legacyIssuer || issuers.contains(name)
   }
 
   /// The audiences that the API accepts, which are also the default for new tokens.
-  public var audiences: [String] { apiAudiences.isEmpty ? [issuers[0]] : apiAudiences }
+  public var audiences: [ByteString] { apiAudiences.isEmpty ? [issuers[0]] : apiAudiences }
 }

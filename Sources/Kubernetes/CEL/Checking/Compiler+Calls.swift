@@ -1,13 +1,14 @@
 internal import Documents
+internal import Primitives
 
 extension Compiler {
   mutating func call(
-    _ name: String, on target: Syntax?, _ arguments: [Syntax], at offset: Int
+    _ name: ByteString, on target: Syntax?, _ arguments: [Syntax], at offset: Int
   ) -> Part {
     guard let target else { return call(name, arguments.map { part($0) }, at: offset) }
     // `math.ceil(x)` calls a namespaced function, unless `math` is a variable.
     if let space = Parser.qualifiedName(target), Self.isFunction("\(space).\(name)"),
-      !isVariable(String(space.prefix { $0 != "." }))
+      !isVariable(ByteString(space.prefix { $0 != "." }))
     {
       return call("\(space).\(name)", arguments.map { part($0) }, at: offset)
     }
@@ -18,15 +19,15 @@ extension Compiler {
     return call(".\(name)", [part(target)] + arguments.map { part($0) }, at: offset)
   }
 
-  private static func isFunction(_ name: String) -> Bool {
+  private static func isFunction(_ name: ByteString) -> Bool {
     Function.all[name] != nil || MathFunctions.extremes[name] != nil
   }
 
-  private func isVariable(_ name: String) -> Bool {
+  private func isVariable(_ name: ByteString) -> Bool {
     locals.contains { $0.name == name } || variables.contains { $0.name == name }
   }
 
-  private mutating func call(_ name: String, _ arguments: [Part], at offset: Int) -> Part {
+  private mutating func call(_ name: ByteString, _ arguments: [Part], at offset: Int) -> Part {
     if name == "dyn", arguments.count == 1 {
       return Part(.dyn, arguments[0].code)
     }
@@ -41,7 +42,7 @@ extension Compiler {
     }
     let isForPatches = name == PatchFunctions.escapeKey
     guard let candidates = Function.all[name], allowsPatchTypes || !isForPatches else {
-      let plain = name.hasPrefix(".") ? String(name.dropFirst()) : name
+      let plain = name.hasPrefix(".") ? ByteString(name.dropFirst()) : name
       return failure("undeclared reference to '\(plain)' (in container '')", at: offset)
     }
     let type = overload(candidates, name, arguments, at: offset)
@@ -66,7 +67,7 @@ extension Compiler {
 
   /// Precompiles the regular expression of a call if it is a literal.
   private mutating func constantPattern(
-    _ name: String, _ arguments: [Part], at offset: Int
+    _ name: ByteString, _ arguments: [Part], at offset: Int
   ) -> RegularExpression? {
     guard PatternFunctions.names.contains(name), arguments.count > 1,
       case .string(let text)? = arguments[1].constant, !WorkBudget.isExceeded
@@ -83,7 +84,7 @@ extension Compiler {
   }
 
   /// Validates literal arguments of `duration()` and `timestamp()` at compile time.
-  private mutating func checkLiteral(_ name: String, _ arguments: [Part], at offset: Int) {
+  private mutating func checkLiteral(_ name: ByteString, _ arguments: [Part], at offset: Int) {
     guard arguments.count == 1, case .string(let text)? = arguments[0].constant else { return }
     if name == "duration", DurationText.nanoseconds(text) == nil {
       report("invalid duration argument", at: offset)

@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension Compiler {
   mutating func comprehension(_ loop: Syntax.Comprehension, at offset: Int) -> Part {
     let range = part(loop.range)
@@ -49,7 +51,7 @@ extension Compiler {
     return Array(repeating: .dyn, count: names)
   }
 
-  mutating func bind(_ name: String, _ value: Syntax, _ body: Syntax) -> Part {
+  mutating func bind(_ name: ByteString, _ value: Syntax, _ body: Syntax) -> Part {
     let value = part(value)
     let (result, slot) = with([(name, value.type)]) { compiler, slot in
       (compiler.part(body), slot)
@@ -63,7 +65,7 @@ extension Compiler {
   }
 
   mutating func mapOptional(
-    _ target: Syntax, _ name: String, _ body: Syntax, isFlat: Bool, at offset: Int
+    _ target: Syntax, _ name: ByteString, _ body: Syntax, isFlat: Bool, at offset: Int
   ) -> Part {
     let target = part(target)
     var inner = ExpressionType.dyn

@@ -1,16 +1,18 @@
+internal import Primitives
+
 extension Compiler {
-  private static let stepFields: [String: ExpressionType] = [
+  private static let stepFields: [ByteString: ExpressionType] = [
     "op": .string, "path": .string, "from": .string, "value": .dyn,
   ]
 
   /// Compiles a `JSONPatch{…}` literal, or an object literal whose type name is its field path: `Object.spec{replicas:
   /// 3}`.
-  mutating func message(_ name: String, _ fields: [Syntax.Field], at offset: Int) -> Part {
+  mutating func message(_ name: ByteString, _ fields: [Syntax.Field], at offset: Int) -> Part {
     let isStep = name == "JSONPatch"
     guard allowsPatchTypes, isStep || name == "Object" || name.hasPrefix("Object.") else {
       return failure("undeclared reference to '\(name)' (in container '')", at: offset)
     }
-    var parts: [(name: String, value: Code, isOptional: Bool)] = []
+    var parts: [(name: ByteString, value: Code, isOptional: Bool)] = []
     for field in fields {
       let value = part(field.value)
       var type = value.type
@@ -49,7 +51,7 @@ extension Compiler {
   }
 
   /// Returns the type name of an `Object` literal, or of the elements of a list of them.
-  private func partName(_ type: ExpressionType) -> String? {
+  private func partName(_ type: ExpressionType) -> ByteString? {
     switch solver.shape(type) {
     case .extended(let name) where name == "Object" || name.hasPrefix("Object."): name
     case .list(let element): partName(element)

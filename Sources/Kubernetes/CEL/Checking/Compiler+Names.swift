@@ -1,5 +1,7 @@
+internal import Primitives
+
 extension Compiler {
-  private static let types: [String: String] = {
+  private static let types: [ByteString: ByteString] = {
     let names = [
       "bool", "int", "uint", "double", "string", "bytes", "list", "map", "type", "null_type",
       "optional_type", "google.protobuf.Timestamp", "google.protobuf.Duration", "net.IP",
@@ -74,7 +76,7 @@ extension Compiler {
     }
   }
 
-  mutating func presence(_ part: Part, _ field: String, at offset: Int) -> Part {
+  mutating func presence(_ part: Part, _ field: ByteString, at offset: Int) -> Part {
     _ = fieldType(part.type, field, at: offset)
     let code = part.code
     let lookupCost = Frame.lookupCost(field)
@@ -86,7 +88,7 @@ extension Compiler {
 
   /// Returns the type of a field, and reports an error if the type has no such field.
   private mutating func fieldType(
-    _ type: ExpressionType, _ field: String, at offset: Int
+    _ type: ExpressionType, _ field: ByteString, at offset: Int
   ) -> ExpressionType {
     switch solver.shape(type) {
     case .dyn, .parameter: return .dyn

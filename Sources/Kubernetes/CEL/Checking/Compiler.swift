@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Type-checks a syntax tree, and compiles it into closures.
 struct Compiler {
   struct Part {
@@ -18,7 +20,7 @@ struct Compiler {
 
   /// A variable that a macro binds.
   struct Local {
-    var name: String
+    var name: ByteString
     var slot: Int
     var type: ExpressionType
   }
@@ -48,18 +50,18 @@ struct Compiler {
   }
 
   /// Records a compile error. Only the first ten are kept.
-  mutating func report(_ message: String, at offset: Int) {
+  mutating func report(_ message: ByteString, at offset: Int) {
     if issues.count < 10 { issues.append(SyntaxError(message, at: offset)) }
   }
 
-  mutating func failure(_ message: String, at offset: Int) -> Part {
+  mutating func failure(_ message: ByteString, at offset: Int) -> Part {
     report(message, at: offset)
     return Part(.dyn) { _ in throw EvaluationError(message) }
   }
 
   /// Declares local variables while `body` compiles their scope.
   mutating func with<Result>(
-    _ variables: [(name: String, type: ExpressionType)],
+    _ variables: [(name: ByteString, type: ExpressionType)],
     _ body: (inout Compiler, _ firstSlot: Int) -> Result
   ) -> Result {
     let first = locals.count
@@ -122,7 +124,7 @@ struct Compiler {
   }
 
   private mutating func logical(
-    _ name: String, _ terms: [Syntax], _ code: ([Code]) -> Code, at offset: Int
+    _ name: ByteString, _ terms: [Syntax], _ code: ([Code]) -> Code, at offset: Int
   ) -> Part {
     let parts = terms.map { part($0) }
     for (syntax, part) in zip(terms, parts) where !solver.assign(part.type, to: .bool) {
@@ -148,22 +150,24 @@ struct Compiler {
   }
 
   /// Returns the name of a type for error messages.
-  func text(_ type: ExpressionType) -> String { solver.resolved(type, isFinal: true).description }
+  func text(_ type: ExpressionType) -> ByteString {
+    solver.resolved(type, isFinal: true).description
+  }
 
   /// Reports that no overload matches the arguments.
-  mutating func mismatch(_ name: String, _ parts: [Part], at offset: Int) {
+  mutating func mismatch(_ name: ByteString, _ parts: [Part], at offset: Int) {
     let types = parts.map { text($0.type) }
     let isMethod = name.hasPrefix(".")
     let arguments = types.dropFirst(isMethod ? 1 : 0).joined(separator: ", ")
     let receiver = isMethod ? "\(types.first ?? "")." : ""
     report(
-      "found no matching overload for '\(isMethod ? String(name.dropFirst()) : name)' applied to "
+      "found no matching overload for '\(isMethod ? ByteString(name.dropFirst()) : name)' applied to "
         + "'\(receiver)(\(arguments))'", at: offset)
   }
 
   /// Resolves the overloads of a call, and returns its result type.
   mutating func overload(
-    _ candidates: [Function], _ name: String, _ arguments: [Part], at offset: Int
+    _ candidates: [Function], _ name: ByteString, _ arguments: [Part], at offset: Int
   ) -> ExpressionType {
     var fitting: [(function: Function, result: ExpressionType)] = []
     for function in candidates where function.parameters.count == arguments.count {

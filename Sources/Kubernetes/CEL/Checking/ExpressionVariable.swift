@@ -1,8 +1,10 @@
+public import Primitives
+
 public struct ExpressionVariable: Hashable, Sendable {
-  public var name: String
+  public var name: ByteString
   public var type: ExpressionType
 
-  public init(_ name: String, _ type: ExpressionType = .dyn) {
+  public init(_ name: ByteString, _ type: ExpressionType = .dyn) {
     self.name = name
     self.type = type
   }

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The steps by which an expression reaches a value, starting with a variable's name.
 ///
 /// In kube-apiserver, paths are Go slices, so two extensions of one path share their last step if the slice has spare
@@ -5,8 +7,8 @@
 /// this type has the same behaviour.
 struct AccessPath {
   private final class Buffer {
-    var steps: [String]
-    init(_ steps: [String]) { self.steps = steps }
+    var steps: [ByteString]
+    init(_ steps: [ByteString]) { self.steps = steps }
   }
 
   private var buffer = Buffer([])
@@ -14,14 +16,14 @@ struct AccessPath {
 
   init() {}
 
-  init(_ name: String) {
+  init(_ name: ByteString) {
     buffer = Buffer([name])
     count = 1
   }
 
-  var steps: ArraySlice<String> { buffer.steps.prefix(count) }
+  var steps: ArraySlice<ByteString> { buffer.steps.prefix(count) }
 
-  func appending(_ step: String) -> AccessPath {
+  func appending(_ step: ByteString) -> AccessPath {
     var path = self
     if count == buffer.steps.count {
       path.buffer = Buffer(buffer.steps + Array(repeating: "", count: max(1, count)))

@@ -1,6 +1,8 @@
+internal import Primitives
+
 /// The costs of operators and functions. If operands of type `dyn` leave several overloads, the most expensive counts.
 extension CostEstimator {
-  func binary(_ name: String, _ left: Term, _ right: Term) -> Term {
+  func binary(_ name: ByteString, _ left: Term, _ right: Term) -> Term {
     let isDynamic = left.type == .dyn && right.type == .dyn
     let type = left.type == .dyn ? right.type : left.type
     let isText = isDynamic || type == .string || type == .bytes
@@ -28,7 +30,7 @@ extension CostEstimator {
     return result
   }
 
-  mutating func call(_ name: String, on target: Syntax?, _ arguments: [Syntax]) -> Term {
+  mutating func call(_ name: ByteString, on target: Syntax?, _ arguments: [Syntax]) -> Term {
     let (name, receiver) = tree.function(name, on: target)
     // The receiver is estimated last, which matters to `AccessPath`.
     var operands = arguments.map { operand($0) }
@@ -42,7 +44,7 @@ extension CostEstimator {
     return result
   }
 
-  private func stringFunction(_ name: String, _ operands: [Term]) -> Term? {
+  private func stringFunction(_ name: ByteString, _ operands: [Term]) -> Term? {
     let text = size(of: operands[0])
     let second = operands.count > 1 ? size(of: operands[1]) : 0
     switch name {
@@ -76,7 +78,7 @@ extension CostEstimator {
     return Estimate(matches) * replacement
   }
 
-  private func listFunction(_ name: String, _ operands: [Term]) -> Term? {
+  private func listFunction(_ name: ByteString, _ operands: [Term]) -> Term? {
     let count = size(of: operands[0])
     var element: ExpressionType?
     if case .list(let type) = operands[0].type { element = type }
@@ -120,7 +122,7 @@ extension CostEstimator {
     newList(count * count, each: [.string, .bytes, .dyn].contains(key) ? 2.1 : 2)
   }
 
-  private func otherFunction(_ name: String, _ operands: [Term]) -> Term {
+  private func otherFunction(_ name: ByteString, _ operands: [Term]) -> Term {
     let last = operands[operands.count - 1]
     let size = size(of: last)
     // A conversion of `dyn` also has overloads that cost 1.

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// kube-apiserver expands each macro to a loop with an accumulator. The constants here are the costs of the reads,
 /// operators and literals that the expansion adds.
 extension CostEstimator {
@@ -34,7 +36,9 @@ extension CostEstimator {
   }
 
   /// Returns the iteration variables of a loop.
-  private func variables(_ names: [String], over range: Term) -> [(name: String, term: Term)] {
+  private func variables(_ names: [ByteString], over range: Term) -> [(
+    name: ByteString, term: Term
+  )] {
     var (keyType, valueType) = (ExpressionType.dyn, ExpressionType.dyn)
     var isList = false
     switch range.type {
@@ -55,7 +59,8 @@ extension CostEstimator {
   }
 
   /// The expansion of `optMap` and `optFlatMap` evaluates its target twice.
-  mutating func mapOptional(_ target: Syntax, _ name: String, _ body: Syntax, isFlat: Bool) -> Term
+  mutating func mapOptional(_ target: Syntax, _ name: ByteString, _ body: Syntax, isFlat: Bool)
+    -> Term
   {
     let target = term(target)
     let body = with([(name, Term())]) { $0.operand(body) }

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Estimates the worst-case cost of a validation rule from the size bounds in its schema.
 ///
 /// The result must equal kube-apiserver's, also where that is no true bound, because it decides whether a CRD is valid.
@@ -39,7 +41,7 @@ struct CostEstimator {
 
   let tree: TypedSyntax
   private let schema: SchemaSize
-  private var locals: [(name: String, term: Term)] = []
+  private var locals: [(name: ByteString, term: Term)] = []
 
   /// - Parameter schema: the bounds of `self` and `oldSelf`.
   static func cost(of tree: TypedSyntax, _ schema: SchemaSize) -> Estimate {
@@ -55,7 +57,7 @@ struct CostEstimator {
   // MARK: Sizes
 
   /// Looks a path up in the schema. Its first step stands for `self`, whatever its name is.
-  func size(at steps: ArraySlice<String>) -> Estimate? {
+  func size(at steps: ArraySlice<ByteString>) -> Estimate? {
     steps.isEmpty ? nil : schema.count(at: steps.dropFirst())
   }
 
@@ -82,7 +84,7 @@ struct CostEstimator {
 
   /// Declares local variables while `body` estimates their scope.
   mutating func with<Result>(
-    _ variables: [(name: String, term: Term)], _ body: (inout CostEstimator) -> Result
+    _ variables: [(name: ByteString, term: Term)], _ body: (inout CostEstimator) -> Result
   ) -> Result {
     locals += variables
     defer { locals.removeLast(variables.count) }
@@ -125,20 +127,21 @@ struct CostEstimator {
   private static func constant(_ value: ExpressionValue) -> Term {
     switch value {
     case .string(let text):
-      Term(size: Estimate(text.unicodeScalars.count), sizeMin: Estimate(text.unicodeScalars.count))
+      Term(size: Estimate(text.count), sizeMin: Estimate(text.count))
     case .bytes(let bytes): Term(size: Estimate(bytes.count))
     case .int(let number): Term(size: 1, integer: number)
     default: Term(size: 1)
     }
   }
 
-  func variable(_ name: String) -> Term {
+  func variable(_ name: ByteString) -> Term {
     var term = locals.last { $0.name == name }?.term ?? Term(path: AccessPath(name))
     term.cost = 1
     return term
   }
 
-  private mutating func selection(_ field: String, of target: Syntax, isOptional: Bool) -> Term {
+  private mutating func selection(_ field: ByteString, of target: Syntax, isOptional: Bool) -> Term
+  {
     if tree.isQualifier(target) { return Term(cost: 1, path: AccessPath(field)) }
     let target = term(target)
     if isOptional { return Term(cost: target.cost + 1) }

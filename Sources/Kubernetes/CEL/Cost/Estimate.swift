@@ -1,3 +1,5 @@
+public import Primitives
+
 /// An upper bound of a cost or a size. Its arithmetic saturates at `unbounded`.
 public struct Estimate: Comparable, Hashable, Sendable, ExpressibleByIntegerLiteral {
   public let value: UInt64
@@ -29,7 +31,7 @@ public struct Estimate: Comparable, Hashable, Sendable, ExpressibleByIntegerLite
   }
 
   /// Formats the ratio to a limit as kube-apiserver does, with more digits if it is close to 1.
-  public func factor(over limit: Estimate) -> String {
+  public func factor(over limit: Estimate) -> ByteString {
     let factor = Double(value) / Double(limit.value)
     if !(factor <= 100) { return "more than 100x" }
     return Decimal(exact: factor).fixed(places: factor < 1.5 ? 6 : 1) + "x"

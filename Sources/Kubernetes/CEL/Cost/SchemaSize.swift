@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The size bounds of the values that match a CRD schema. Where the schema sets none, they follow from the size limit
 /// of a request.
 final class SchemaSize {
@@ -9,7 +11,7 @@ final class SchemaSize {
   private let element: SchemaSize?
   private let isMap: Bool
   /// The bounds of an object's fields, by their escaped names.
-  private let fields: [String: SchemaSize]
+  private let fields: [ByteString: SchemaSize]
 
   /// The request size that kube-apiserver assumes, whatever its flags are.
   private static let requestBytes = 3 * 1024 * 1024
@@ -18,7 +20,7 @@ final class SchemaSize {
 
   private init(
     _ count: Estimate = 0, bytesMin: Int, element: SchemaSize? = nil, isMap: Bool = false,
-    fields: [String: SchemaSize] = [:]
+    fields: [ByteString: SchemaSize] = [:]
   ) {
     self.count = count
     self.bytesMin = bytesMin
@@ -31,7 +33,7 @@ final class SchemaSize {
   var occurrencesMax: Estimate { Estimate(Self.requestBytes / (bytesMin + 1)) }
 
   /// Returns the bound at a path of field names, `@items`, `@values` and `@keys`; nil if the schema has no such path.
-  func count(at path: ArraySlice<String>) -> Estimate? {
+  func count(at path: ArraySlice<ByteString>) -> Estimate? {
     guard let step = path.first else { return count }
     switch step {
     // kube-apiserver takes the keys of a map to be empty.
@@ -66,7 +68,7 @@ final class SchemaSize {
     }
   }
 
-  private static func bound(_ keyword: String, _ schema: any DataNode) -> Estimate? {
+  private static func bound(_ keyword: ByteString, _ schema: any DataNode) -> Estimate? {
     if case .integer(let number)? = schema[keyword]?.form { Estimate(number) } else { nil }
   }
 
@@ -86,7 +88,7 @@ final class SchemaSize {
   }
 
   private static func object(_ schema: any DataNode, isResource: Bool) -> SchemaSize {
-    var members: [String: (size: SchemaSize, hasDefault: Bool)] = [:]
+    var members: [ByteString: (size: SchemaSize, hasDefault: Bool)] = [:]
     for (name, property) in schema["properties"]?.members ?? [] {
       members[name] = of(property).map { ($0, property["default"] != nil) }
     }
@@ -98,7 +100,7 @@ final class SchemaSize {
       members["metadata"] = (metadata, false)
     }
     let required = Set(schema["required"]?.elements.compactMap(\.string) ?? [])
-    var fields: [String: SchemaSize] = [:]
+    var fields: [ByteString: SchemaSize] = [:]
     var bytesMin = 2
     for (name, member) in members {
       if let escaped = FieldName.escaped(name) { fields[escaped] = member.size }

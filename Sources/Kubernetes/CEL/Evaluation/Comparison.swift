@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// Equality and ordering of CEL values.
 ///

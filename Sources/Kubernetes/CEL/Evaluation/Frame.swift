@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// The state of one evaluation of an expression: its variables and its remaining cost budget.
 struct Frame {
@@ -74,7 +75,7 @@ extension Frame {
   }
 
   /// Returns the cost of hashing a key, in tenths of a unit. Keys shorter than 32 bytes are free.
-  static func lookupCost(_ key: String) -> Int { key.utf8.count < 32 ? 0 : key.utf8.count / 4 }
+  static func lookupCost(_ key: ByteString) -> Int { key.utf8.count < 32 ? 0 : key.utf8.count / 4 }
 
   /// Builds a map, and charges for hashing its keys.
   mutating func map(_ entries: [MapValue.Entry]) throws -> ExpressionValue {

@@ -1,6 +1,8 @@
+internal import Primitives
+
 /// Evaluates the CEL operators. Integer overflow is an error.
 enum Operators {
-  static func unary(_ name: String, _ operand: @escaping Code) -> Code {
+  static func unary(_ name: ByteString, _ operand: @escaping Code) -> Code {
     if name == "!_" {
       return { frame in
         try frame.charge(1)
@@ -20,7 +22,7 @@ enum Operators {
     }
   }
 
-  static func binary(_ name: String, _ left: @escaping Code, _ right: @escaping Code) -> Code {
+  static func binary(_ name: ByteString, _ left: @escaping Code, _ right: @escaping Code) -> Code {
     func code(
       _ operation:
         @escaping @Sendable (ExpressionValue, ExpressionValue, inout Frame) throws ->
@@ -160,7 +162,7 @@ enum Operators {
   }
 
   private static func multiply(
-    _ name: String, _ left: ExpressionValue, _ right: ExpressionValue
+    _ name: ByteString, _ left: ExpressionValue, _ right: ExpressionValue
   ) throws -> ExpressionValue {
     switch (left, right) {
     case (.int(let left), .int(let right)): return .int(try checked(name, left, right))
@@ -172,7 +174,7 @@ enum Operators {
   }
 
   private static func checked<Number: FixedWidthInteger>(
-    _ name: String, _ left: Number, _ right: Number
+    _ name: ByteString, _ left: Number, _ right: Number
   ) throws -> Number {
     if name == "_*_" { return try checked(left.multipliedReportingOverflow(by: right)) }
     if right == 0 {

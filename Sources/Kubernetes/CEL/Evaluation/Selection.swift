@@ -1,7 +1,9 @@
+internal import Primitives
+
 /// Field selection and indexing on lists, maps and optional values.
 enum Selection {
   /// Evaluates `value.name`. Selecting from an optional value gives an optional value.
-  static func field(_ name: String, of value: ExpressionValue) throws -> ExpressionValue {
+  static func field(_ name: ByteString, of value: ExpressionValue) throws -> ExpressionValue {
     switch value {
     case .map(let map):
       guard let found = try map.value(named: name) else { throw EvaluationError.noKey(name) }
@@ -12,7 +14,9 @@ enum Selection {
   }
 
   /// Evaluates `value.?name`, and returns nil if the field is absent.
-  static func optionalField(_ name: String, of value: ExpressionValue) throws -> ExpressionValue? {
+  static func optionalField(_ name: ByteString, of value: ExpressionValue) throws
+    -> ExpressionValue?
+  {
     switch value {
     case .map(let map): return try map.value(named: name)
     case .optional(let inner): return try inner.flatMap { try optionalField(name, of: $0) }

@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// The CEL functions for IP addresses and CIDR ranges.
 ///

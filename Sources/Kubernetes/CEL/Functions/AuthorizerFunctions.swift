@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The CEL functions for authorization checks.
 ///
 /// Source: "Kubernetes authorizer library" in https://kubernetes.io/docs/reference/using-api/cel.
@@ -39,8 +41,8 @@ enum AuthorizerFunctions {
   }
 
   private static func step(
-    _ stage: AccessCheck.Stage, _ name: String, to next: AccessCheck.Stage = .resource,
-    _ body: @escaping @Sendable (inout AccessCheck, String) throws -> Void
+    _ stage: AccessCheck.Stage, _ name: ByteString, to next: AccessCheck.Stage = .resource,
+    _ body: @escaping @Sendable (inout AccessCheck, ByteString) throws -> Void
   ) -> Function {
     Function("(\(stage.rawValue)).\(name)(string) -> \(next.rawValue)") { values, frame in
       if next == .decision {
@@ -61,14 +63,15 @@ enum AuthorizerFunctions {
   }
 
   private static func result(
-    _ name: String, _ type: String, _ body: @escaping @Sendable (AccessCheck) -> ExpressionValue
+    _ name: ByteString, _ type: ByteString,
+    _ body: @escaping @Sendable (AccessCheck) -> ExpressionValue
   ) -> Function {
     Function("(\(AccessCheck.Stage.decision.rawValue)).\(name)() -> \(type)") { values, _ in
       body(try receiver(values))
     }
   }
 
-  private static func required(_ text: String, _ name: String) throws -> String {
+  private static func required(_ text: ByteString, _ name: ByteString) throws -> ByteString {
     if text.allSatisfy(\.isWhitespace) { throw EvaluationError("\(name) must not be empty") }
     return text
   }

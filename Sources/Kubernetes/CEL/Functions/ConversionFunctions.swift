@@ -8,13 +8,13 @@ enum ConversionFunctions {
   static let all: [Function] = sizes + identities + numbers + texts + others
 
   private static let sizes: [Function] = ["string", "bytes", "list(A)", "map(A, B)"].flatMap {
-    (type: String) -> [Function] in
+    (type: ByteString) -> [Function] in
     [Function("size(\(type)) -> int", size), Function("(\(type)).size() -> int", size)]
   }
 
   private static let identities: [Function] = [
     "bool", "int", "uint", "double", "string", "bytes", "timestamp", "duration",
-  ].map { (type: String) -> Function in
+  ].map { (type: ByteString) -> Function in
     Function("\(type)(\(type)) -> \(type)") { values, _ in values[0] }
   }
 
@@ -29,7 +29,7 @@ enum ConversionFunctions {
 
   private static let texts: [Function] = [
     "bool", "int", "uint", "double", "bytes", "timestamp", "duration", "net.IP", "net.CIDR",
-  ].map { (type: String) -> Function in
+  ].map { (type: ByteString) -> Function in
     Function("string(\(type)) -> string") { values, frame in
       if case .bytes(let bytes) = values[0] { try frame.traverse(bytes.count) }
       return .string(try StringConversion.text(values[0]))
@@ -77,7 +77,7 @@ enum ConversionFunctions {
       Function("base64.encode(bytes) -> string") { values, frame in
         guard case .bytes(let bytes) = values[0] else { throw EvaluationError.noOverload }
         try frame.traverse(bytes.count)
-        return .string(Base64.encoded(bytes))
+        return .string(ByteString(Base64.encoded(bytes)))
       },
       Function("base64.decode(string) -> bytes") { values, frame in
         let text = try values.string(0)
@@ -89,7 +89,7 @@ enum ConversionFunctions {
       },
     ]
 
-  private static func conversion(_ from: String, _ to: String) -> EvaluationError {
+  private static func conversion(_ from: ByteString, _ to: ByteString) -> EvaluationError {
     EvaluationError("type conversion error from '\(from)' to '\(to)'")
   }
 
@@ -99,7 +99,7 @@ enum ConversionFunctions {
     switch values[0] {
     case .string(let text):
       try frame.traverse(text.utf8.count)
-      return .int(Int64(text.unicodeScalars.count))
+      return .int(Int64(text.count))
     case .bytes(let bytes): return .int(Int64(bytes.count))
     case .list(let list): return .int(Int64(list.count))
     case .map(let map): return .int(Int64(map.count))

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The CEL functions for named string formats.
 ///
 /// Source: "Kubernetes format library" in https://kubernetes.io/docs/reference/using-api/cel.
@@ -24,7 +26,7 @@ enum FormatFunctions {
     ]
 
   private static let named: [Function] = NamedFormat.names.compactMap {
-    (name: String) -> Function? in
+    (name: ByteString) -> Function? in
     guard let format = NamedFormat(name) else { return nil }
     return Function("format.\(name)() -> kubernetes.NamedFormat") { _, _ in
       .extended(.format(format))

@@ -5,7 +5,7 @@ struct Function: Sendable {
   typealias Body = @Sendable ([ExpressionValue], inout Frame) throws -> ExpressionValue
 
   /// The function's name, with a leading dot for a method.
-  let name: String
+  let name: ByteString
   /// The parameter types, starting with the receiver for a method.
   let parameters: [ExpressionType]
   let result: ExpressionType
@@ -15,7 +15,7 @@ struct Function: Sendable {
 
   /// Declares an overload with a signature such as `size(string) -> int`, or `(string).size() -> int` for a method.
   /// Single capital letters are type parameters.
-  init(_ signature: String, _ body: @escaping Body) {
+  init(_ signature: ByteString, _ body: @escaping Body) {
     var reader = SignatureReader(signature)
     (name, parameters, result) = reader.read()
     typeParameters = reader.typeParameters.count
@@ -31,7 +31,7 @@ struct Function: Sendable {
     return true
   }
 
-  static let all: [String: [Function]] = {
+  static let all: [ByteString: [Function]] = {
     let libraries: [[Function]] = [
       ConversionFunctions.all, StringFunctions.all, TimeFunctions.all, OptionalFunctions.all,
       ListFunctions.all, SetFunctions.all, MathFunctions.all, PatternFunctions.all,
@@ -42,7 +42,7 @@ struct Function: Sendable {
   }()
 
   /// The overloads of the operators, for type checking only, by their CEL names such as `_+_`.
-  static let operators: [String: [Function]] = {
+  static let operators: [ByteString: [Function]] = {
     let functions = OperatorSignatures.all.map { signature in
       Function(signature) { _, _ in throw EvaluationError.noOverload }
     }
@@ -52,12 +52,12 @@ struct Function: Sendable {
 
 /// Parses the signatures passed to `Function.init`. A malformed signature is a programming error, and traps.
 private struct SignatureReader {
-  private var rest: Substring
-  private(set) var typeParameters: [String] = []
+  private var rest: ByteSubstring
+  private(set) var typeParameters: [ByteString] = []
 
-  init(_ signature: String) { rest = Substring(signature) }
+  init(_ signature: ByteString) { rest = ByteSubstring(signature) }
 
-  mutating func read() -> (String, [ExpressionType], ExpressionType) {
+  mutating func read() -> (ByteString, [ExpressionType], ExpressionType) {
     var parameters: [ExpressionType] = []
     var name = ""
     if take("(") {
@@ -75,19 +75,19 @@ private struct SignatureReader {
     return (name, parameters, type())
   }
 
-  private mutating func take(_ text: String) -> Bool {
+  private mutating func take(_ text: ByteString) -> Bool {
     guard rest.hasPrefix(text) else { return false }
     rest = rest.dropFirst(text.count)
     return true
   }
 
-  private mutating func word() -> String {
+  private mutating func word() -> ByteString {
     let word = rest.prefix { $0 != "(" && $0 != ")" && $0 != "," && $0 != " " }
     rest = rest.dropFirst(word.count)
-    return String(word)
+    return ByteString(word)
   }
 
-  private static let simple: [String: ExpressionType] = [
+  private static let simple: [ByteString: ExpressionType] = [
     "dyn": .dyn, "null": .null, "bool": .bool, "int": .int, "uint": .uint, "double": .double,
     "string": .string, "bytes": .bytes, "timestamp": .timestamp, "duration": .duration,
     "type": .type,
@@ -125,7 +125,7 @@ private struct SignatureReader {
 }
 
 extension [ExpressionValue] {
-  func string(_ index: Int) throws -> String {
+  func string(_ index: Int) throws -> ByteString {
     if case .string(let text) = self[index] { return text }
     throw EvaluationError.noOverload
   }

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The CEL functions for lists.
 ///
 /// Source: "Kubernetes list library" in https://kubernetes.io/docs/reference/using-api/cel, and
@@ -9,7 +11,7 @@ enum ListFunctions {
 
   static let all: [Function] = orders + sums + others
 
-  private static let orders: [Function] = ordered.flatMap { (type: String) -> [Function] in
+  private static let orders: [Function] = ordered.flatMap { (type: ByteString) -> [Function] in
     [
       Function("(list(\(type))).isSorted() -> bool", isSorted),
       Function("(list(\(type))).min() -> \(type)") { try extreme($0, isGreatest: false, &$1) },
@@ -22,7 +24,7 @@ enum ListFunctions {
   }
 
   private static let sums: [Function] = ["int", "uint", "double", "duration"].map {
-    (type: String) -> Function in
+    (type: ByteString) -> Function in
     Function("(list(\(type))).sum() -> \(type)", sum)
   }
 

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The CEL math extension.
 ///
 /// Source: https://pkg.go.dev/github.com/google/cel-go/ext#Math.
@@ -20,14 +22,15 @@ enum MathFunctions {
     ]
 
   private static let signs: [Function] = ["int", "uint", "double"].flatMap {
-    (type: String) -> [Function] in
+    (type: ByteString) -> [Function] in
     [
       Function("math.abs(\(type)) -> \(type)") { values, _ in try absolute(values[0]) },
       Function("math.sign(\(type)) -> \(type)") { values, _ in try sign(values[0]) },
     ]
   }
 
-  private static let bitwise: [Function] = ["int", "uint"].flatMap { (type: String) -> [Function] in
+  private static let bitwise: [Function] = ["int", "uint"].flatMap {
+    (type: ByteString) -> [Function] in
     [
       pair("bitAnd", type) { $0 & $1 }, pair("bitOr", type) { $0 | $1 },
       pair("bitXor", type) { $0 ^ $1 }, shift("bitShiftLeft", type) { $0 << $1 },
@@ -35,13 +38,14 @@ enum MathFunctions {
     ]
   }
 
-  private static func rounding(_ name: String, _ rule: FloatingPointRoundingRule) -> Function {
+  private static func rounding(_ name: ByteString, _ rule: FloatingPointRoundingRule) -> Function {
     Function("math.\(name)(double) -> double") { values, _ in
       .double(try values.double(0).rounded(rule))
     }
   }
 
-  private static func test(_ name: String, _ test: @escaping @Sendable (Double) -> Bool) -> Function
+  private static func test(_ name: ByteString, _ test: @escaping @Sendable (Double) -> Bool)
+    -> Function
   {
     Function("math.\(name)(double) -> bool") { values, _ in .bool(test(try values.double(0))) }
   }
@@ -60,7 +64,8 @@ enum MathFunctions {
   }
 
   private static func pair(
-    _ name: String, _ type: String, _ operation: @escaping @Sendable (UInt64, UInt64) -> UInt64
+    _ name: ByteString, _ type: ByteString,
+    _ operation: @escaping @Sendable (UInt64, UInt64) -> UInt64
   ) -> Function {
     Function("math.\(name)(\(type), \(type)) -> \(type)") { values, _ in
       value(operation(try bits(values[0]), try bits(values[1])), as: values[0])
@@ -68,7 +73,8 @@ enum MathFunctions {
   }
 
   private static func shift(
-    _ name: String, _ type: String, _ operation: @escaping @Sendable (UInt64, Int64) -> UInt64
+    _ name: ByteString, _ type: ByteString,
+    _ operation: @escaping @Sendable (UInt64, Int64) -> UInt64
   ) -> Function {
     Function("math.\(name)(\(type), int) -> \(type)") { values, _ in
       let distance = try values.int(1)

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The type signatures of the operators, which `Operators` implements.
 enum OperatorSignatures {
   private static let ordered = [
@@ -5,9 +7,9 @@ enum OperatorSignatures {
   ]
   private static let numbers = ["int", "uint", "double"]
 
-  static let all: [String] = others + arithmetic + comparisons
+  static let all: [ByteString] = others + arithmetic + comparisons
 
-  private static let others: [String] =
+  private static let others: [ByteString] =
     [
       "_==_(A, A) -> bool", "_!=_(A, A) -> bool", "@in(A, list(A)) -> bool",
       "@in(A, map(A, B)) -> bool", "!_(bool) -> bool", "-_(int) -> int", "-_(double) -> double",
@@ -18,13 +20,13 @@ enum OperatorSignatures {
       "_-_(timestamp, timestamp) -> duration", "_%_(int, int) -> int", "_%_(uint, uint) -> uint",
     ]
 
-  private static let arithmetic: [String] = ["_+_", "_-_", "_*_", "_/_"].flatMap {
-    (name: String) -> [String] in
+  private static let arithmetic: [ByteString] = ["_+_", "_-_", "_*_", "_/_"].flatMap {
+    (name: ByteString) -> [ByteString] in
     numbers.map { "\(name)(\($0), \($0)) -> \($0)" }
   }
 
-  private static let comparisons: [String] = ["_<_", "_<=_", "_>_", "_>=_"].flatMap {
-    (name: String) -> [String] in
+  private static let comparisons: [ByteString] = ["_<_", "_<=_", "_>_", "_>=_"].flatMap {
+    (name: ByteString) -> [ByteString] in
     var signatures = ordered.map { "\(name)(\($0), \($0)) -> bool" }
     for left in numbers {
       for right in numbers where right != left {

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The CEL functions for optional values.
 ///
 /// Source: https://pkg.go.dev/github.com/google/cel-go/cel#OptionalTypes.

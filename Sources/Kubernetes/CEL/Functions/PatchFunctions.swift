@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The CEL functions for building JSON patches.
 ///
 /// Source: "JSONPatch" in https://kubernetes.io/docs/reference/access-authn-authz/mutating-admission-policy.
@@ -17,7 +19,7 @@ enum PatchFunctions {
         default: escaped.append(byte)
         }
       }
-      return .string(String(decoding: escaped, as: UTF8.self))
+      return .string(ByteString(decoding: escaped))
     }
   ]
 }

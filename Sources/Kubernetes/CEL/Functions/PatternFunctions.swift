@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The CEL functions for regular expressions.
 ///
 /// Source: "Kubernetes regex library" in https://kubernetes.io/docs/reference/using-api/cel.
@@ -6,8 +8,9 @@ enum PatternFunctions {
     "matches(string, string) -> bool", "(string).matches(string) -> bool",
     "(string).find(string) -> string", "(string).findAll(string) -> list(string)",
     "(string).findAll(string, int) -> list(string)",
-  ].map { (signature: String) -> Function in
-    let name = String(signature.dropFirst(signature.hasPrefix("(") ? 8 : 0).prefix { $0 != "(" })
+  ].map { (signature: ByteString) -> Function in
+    let name = ByteString(
+      signature.dropFirst(signature.hasPrefix("(") ? 8 : 0).prefix { $0 != "(" })
     return Function(signature) { values, frame in
       let pattern = try values.string(1)
       // Charge a full unit per byte, because compiling makes several passes over the pattern.
@@ -20,10 +23,11 @@ enum PatternFunctions {
   }
 
   /// The functions that take a regular expression as their second argument.
-  static let names: Set<String> = ["matches", ".matches", ".find", ".findAll"]
+  static let names: Set<ByteString> = ["matches", ".matches", ".find", ".findAll"]
 
   /// Compiles a call whose regular expression is precompiled.
-  static func code(_ name: String, _ expression: RegularExpression, _ arguments: [Code]) -> Code {
+  static func code(_ name: ByteString, _ expression: RegularExpression, _ arguments: [Code]) -> Code
+  {
     { frame in
       var values: [ExpressionValue] = []
       for argument in arguments { values.append(try argument(&frame)) }
@@ -32,7 +36,7 @@ enum PatternFunctions {
     }
   }
 
-  private static func compiled(_ pattern: String) throws(EvaluationError) -> RegularExpression {
+  private static func compiled(_ pattern: ByteString) throws(EvaluationError) -> RegularExpression {
     do throws(RegularExpressionError) {
       return try RegularExpression(pattern)
     } catch {
@@ -41,7 +45,7 @@ enum PatternFunctions {
   }
 
   private static func run(
-    _ name: String, _ expression: RegularExpression, _ values: [ExpressionValue],
+    _ name: ByteString, _ expression: RegularExpression, _ values: [ExpressionValue],
     _ frame: inout Frame
   ) throws -> ExpressionValue {
     let text = try values.string(0)
@@ -82,9 +86,9 @@ enum PatternFunctions {
 }
 
 extension Matcher {
-  func part(_ range: Range<Int>) -> String {
+  func part(_ range: Range<Int>) -> ByteString {
     var part = ""
-    part.unicodeScalars.append(contentsOf: text[range])
+    part.append(contentsOf: text[range])
     return part
   }
 }

@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// The CEL functions for resource quantities.
 ///
@@ -71,7 +72,7 @@ enum QuantityFunctions {
 extension Function {
   /// Returns `isGreaterThan`, `isLessThan` and `compareTo` for a Kubernetes extension type.
   static func comparisons(
-    _ type: String, _ order: @escaping @Sendable ([ExpressionValue], inout Frame) throws -> Int
+    _ type: ByteString, _ order: @escaping @Sendable ([ExpressionValue], inout Frame) throws -> Int
   ) -> [Function] {
     [
       Function("(\(type)).isGreaterThan(\(type)) -> bool") { .bool(try order($0, &$1) > 0) },

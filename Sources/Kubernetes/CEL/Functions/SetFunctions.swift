@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The CEL functions that treat lists as sets.
 ///
 /// Source: https://pkg.go.dev/github.com/google/cel-go/ext#Sets.

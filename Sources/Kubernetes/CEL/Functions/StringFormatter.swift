@@ -1,19 +1,20 @@
 internal import Documents
+internal import Primitives
 
 /// Implements the `format` method of strings: `"%s has %d".format([…])`.
 ///
 /// Source: "Format" in https://pkg.go.dev/github.com/google/cel-go/ext#Strings.
 enum StringFormatter {
   static func fill(
-    _ template: String, with arguments: ListValue, _ frame: inout Frame
-  ) throws -> String {
+    _ template: ByteString, with arguments: ListValue, _ frame: inout Frame
+  ) throws -> ByteString {
     try frame.traverse(template.utf8.count)
-    var rest = template.unicodeScalars[...]
+    var rest = template[...]
     var result = ""
     var next = 0
     while let scalar = rest.popFirst() {
       guard scalar == "%" else {
-        result.unicodeScalars.append(scalar)
+        result.append(scalar)
         continue
       }
       guard let (clause, places) = try clause(&rest) else {
@@ -32,7 +33,7 @@ enum StringFormatter {
 
   /// Parses what follows a percent sign. Returns nil for a second one.
   static func clause(
-    _ rest: inout Substring.UnicodeScalarView
+    _ rest: inout ByteSubstring
   ) throws -> (clause: Unicode.Scalar, places: Int?)? {
     if rest.first == "%" {
       rest.removeFirst()
@@ -42,19 +43,19 @@ enum StringFormatter {
     guard let clause = rest.popFirst() else {
       throw EvaluationError("could not parse formatting clause: unexpected end of string")
     }
-    guard "sdfeboxX".unicodeScalars.contains(clause) else {
+    guard "sdfeboxX".contains(clause) else {
       throw EvaluationError(
         "could not parse formatting clause: unrecognized formatting clause \"\(clause)\"")
     }
     return (clause, places)
   }
 
-  private static func precision(_ rest: inout Substring.UnicodeScalarView) throws -> Int? {
+  private static func precision(_ rest: inout ByteSubstring) throws -> Int? {
     guard rest.first == "." else { return nil }
     rest.removeFirst()
     let digits = rest.prefix { ("0"..."9").contains($0) }
     rest = rest.dropFirst(digits.count)
-    guard let places = Int(String(digits)), places <= 1100 else {
+    guard let places = Int(ByteString(digits)), places <= 1100 else {
       throw EvaluationError("could not parse formatting clause: invalid precision")
     }
     return places
@@ -62,7 +63,7 @@ enum StringFormatter {
 
   private static func text(
     _ value: ExpressionValue, _ clause: Unicode.Scalar, places: Int?, _ frame: inout Frame
-  ) throws -> String {
+  ) throws -> ByteString {
     switch clause {
     case "s": return try string(value, &frame)
     case "f", "e":
@@ -71,22 +72,22 @@ enum StringFormatter {
       return try number(value, isScientific: clause == "e", places: places ?? 6)
     case "d":
       switch value {
-      case .int(let number): return String(number)
-      case .uint(let number): return String(number)
+      case .int(let number): return ByteString(number)
+      case .uint(let number): return ByteString(number)
       case .double(let number) where !number.isFinite: return name(number)
       default: throw failure("d", given: value.typeName)
       }
     case "b":
       switch value {
       case .bool(let boolValue): return boolValue ? "1" : "0"
-      case .int(let number): return String(number, radix: 2)
-      case .uint(let number): return String(number, radix: 2)
+      case .int(let number): return ByteString(number, radix: 2)
+      case .uint(let number): return ByteString(number, radix: 2)
       default: throw failure("b", given: value.typeName)
       }
     case "o":
       switch value {
-      case .int(let number): return String(number, radix: 8)
-      case .uint(let number): return String(number, radix: 8)
+      case .int(let number): return ByteString(number, radix: 8)
+      case .uint(let number): return ByteString(number, radix: 8)
       default: throw failure("o", given: value.typeName)
       }
     default: return try hexadecimal(value, isUppercase: clause == "X", &frame)
@@ -94,7 +95,7 @@ enum StringFormatter {
   }
 
   /// Returns the error for an argument whose type a clause does not accept.
-  static func failure(_ clause: Unicode.Scalar, given type: String) -> EvaluationError {
+  static func failure(_ clause: Unicode.Scalar, given type: ByteString) -> EvaluationError {
     let rule =
       switch clause {
       case "d": "decimal clause can only be used on integers"
@@ -110,13 +111,13 @@ enum StringFormatter {
     return EvaluationError("error during formatting: \(rule), was given \(type)")
   }
 
-  private static func name(_ number: Double) -> String {
+  private static func name(_ number: Double) -> ByteString {
     StringConversion.name(number, infinity: "Infinity", negative: "-Infinity") ?? ""
   }
 
   private static func number(
     _ value: ExpressionValue, isScientific: Bool, places: Int
-  ) throws -> String {
+  ) throws -> ByteString {
     let number: Double
     switch value {
     case .double(let double): number = double
@@ -132,11 +133,11 @@ enum StringFormatter {
 
   private static func hexadecimal(
     _ value: ExpressionValue, isUppercase: Bool, _ frame: inout Frame
-  ) throws -> String {
+  ) throws -> ByteString {
     let bytes: [UInt8]
     switch value {
-    case .int(let number): return String(number, radix: 16, uppercase: isUppercase)
-    case .uint(let number): return String(number, radix: 16, uppercase: isUppercase)
+    case .int(let number): return ByteString(number, radix: 16, uppercase: isUppercase)
+    case .uint(let number): return ByteString(number, radix: 16, uppercase: isUppercase)
     case .string(let text): bytes = Array(text.utf8)
     case .bytes(let value): bytes = value
     default:
@@ -144,12 +145,12 @@ enum StringFormatter {
     }
     try frame.traverse(bytes.count * 2)
     return bytes.map { byte in
-      (byte < 16 ? "0" : "") + String(byte, radix: 16, uppercase: isUppercase)
+      (byte < 16 ? "0" : "") + ByteString(byte, radix: 16, uppercase: isUppercase)
     }.joined()
   }
 
   /// Formats a value for `%s`. Map entries are sorted by the string form of their keys.
-  private static func string(_ value: ExpressionValue, _ frame: inout Frame) throws -> String {
+  private static func string(_ value: ExpressionValue, _ frame: inout Frame) throws -> ByteString {
     try frame.traverse(1)
     guard WorkBudget.descend() else { throw EvaluationError.overBudget }
     defer { WorkBudget.ascend() }
@@ -159,7 +160,7 @@ enum StringFormatter {
     case .double(let number):
       return number.isFinite ? Decimal(shortest: number).fixed() : name(number)
     case .list(let list):
-      var parts: [String] = []
+      var parts: [ByteString] = []
       for element in try list.elements(&frame) {
         let part = try string(element, &frame)
         try frame.traverse(part.utf8.count)
@@ -167,7 +168,7 @@ enum StringFormatter {
       }
       return "[" + parts.joined(separator: ", ") + "]"
     case .map(let map):
-      var entries: [(key: String, text: String)] = []
+      var entries: [(key: ByteString, text: ByteString)] = []
       for entry in try map.entries() {
         let key = try string(entry.key, &frame)
         let text = "\(key): \(try string(entry.value, &frame))"

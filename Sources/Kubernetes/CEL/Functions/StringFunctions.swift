@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The CEL functions for strings. Indices and lengths count code points.
 ///
 /// Source: https://pkg.go.dev/github.com/google/cel-go/ext#Strings.
@@ -19,7 +21,7 @@ enum StringFunctions {
       if text.utf8.count < part.utf8.count { return .bool(false) }
       return .bool(
         !SubstringSearch(part, inTextOf: text.utf8.count).positions(
-          in: Array(text.unicodeScalars), limit: 1
+          in: Array(text), limit: 1
         ).isEmpty)
     },
     Function("(string).charAt(int) -> string") { values, frame in
@@ -39,8 +41,8 @@ enum StringFunctions {
     },
     Function("(string).reverse() -> string") { string(try scalars($0, &$1).reversed()) },
     Function("(string).trim() -> string") { values, frame in
-      let text = try scalars(values, &frame).drop { $0.properties.isWhitespace }
-      let rest = text.lastIndex { !$0.properties.isWhitespace }.map { text[...$0] }
+      let text = try scalars(values, &frame).drop { $0.isWhitespace }
+      let rest = text.lastIndex { !$0.isWhitespace }.map { text[...$0] }
       return string(rest ?? [])
     },
     Function("(string).substring(int) -> string") { values, frame in
@@ -65,14 +67,14 @@ enum StringFunctions {
     Function("(list(string)).join(string) -> string", join),
     Function("strings.quote(string) -> string") { values, frame in
       let text = try scalars(values, &frame)
-      return .string("\"" + text.map { quotes[$0] ?? String($0) }.joined() + "\"")
+      return .string("\"" + text.map { quotes[$0] ?? ByteString($0) }.joined() + "\"")
     },
     Function("(string).format(list(dyn)) -> string") { values, frame in
       .string(try StringFormatter.fill(values.string(0), with: values.list(1), &frame))
     },
   ]
 
-  private static let quotes: [Unicode.Scalar: String] = [
+  private static let quotes: [Unicode.Scalar: ByteString] = [
     "\u{7}": "\\a", "\u{8}": "\\b", "\u{c}": "\\f", "\n": "\\n", "\r": "\\r", "\t": "\\t",
     "\u{b}": "\\v", "\\": "\\\\", "\"": "\\\"",
   ]
@@ -83,7 +85,7 @@ enum StringFunctions {
 
   private static func string(_ scalars: some Sequence<Unicode.Scalar>) -> ExpressionValue {
     var text = ""
-    text.unicodeScalars.append(contentsOf: scalars)
+    text.append(contentsOf: scalars)
     return .string(text)
   }
 
@@ -92,7 +94,7 @@ enum StringFunctions {
   ) throws -> [Unicode.Scalar] {
     let text = try values.string(0)
     try frame.traverse(text.utf8.count)
-    return Array(text.unicodeScalars)
+    return Array(text)
   }
 
   private static func checkedIndex(_ offset: Int64, in range: ClosedRange<Int>) throws -> Int {
@@ -132,11 +134,11 @@ enum StringFunctions {
     var result = ""
     var end = 0
     for offset in positions {
-      result.unicodeScalars.append(contentsOf: text[end..<offset])
+      result.append(contentsOf: text[end..<offset])
       result += other
       end = offset + search.count
     }
-    result.unicodeScalars.append(contentsOf: text[end...])
+    result.append(contentsOf: text[end...])
     return .string(result)
   }
 

@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// The CEL accessors for the components of timestamps and durations.
 ///
@@ -38,7 +39,7 @@ enum TimeFunctions {
     ]
 
   private static func part(
-    _ name: String, _ part: @escaping @Sendable (CivilTime) -> Int
+    _ name: ByteString, _ part: @escaping @Sendable (CivilTime) -> Int
   ) -> [Function] {
     [
       Function("(timestamp).\(name)() -> int") { values, _ in

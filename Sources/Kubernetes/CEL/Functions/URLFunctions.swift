@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The CEL functions for URLs.
 ///
 /// Source: "Kubernetes URL library" in https://kubernetes.io/docs/reference/using-api/cel.
@@ -35,7 +37,7 @@ enum URLFunctions {
   ]
 
   private static func part(
-    _ name: String, _ part: @escaping @Sendable (URLParts) -> String
+    _ name: ByteString, _ part: @escaping @Sendable (URLParts) -> ByteString
   ) -> Function {
     Function("(kubernetes.URL).\(name)() -> string") { values, frame in
       let url = try own(values)
@@ -44,7 +46,7 @@ enum URLFunctions {
     }
   }
 
-  private static func parse(_ text: String, _ frame: inout Frame) throws -> URLParts? {
+  private static func parse(_ text: ByteString, _ frame: inout Frame) throws -> URLParts? {
     try frame.traverse(text.utf8.count)
     return URLParts(text)
   }

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The CEL functions for semantic versions.
 ///
 /// Source: "Kubernetes semver library" in https://kubernetes.io/docs/reference/using-api/cel.
@@ -23,7 +25,7 @@ enum VersionFunctions {
     return left.compare(to: right)
   }
 
-  private static func number(_ name: String, _ position: Int) -> Function {
+  private static func number(_ name: ByteString, _ position: Int) -> Function {
     Function("(kubernetes.Semver).\(name)() -> int") { values, _ in
       .int(Int64(clamping: try own(values, 0).numbers[position]))
     }

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Checks the expressions in one schema's `x-kubernetes-validations` as kube-apiserver does when a CRD is written.
 public struct RuleAnalyzer {
   /// The properties of a valid expression.
@@ -29,7 +31,7 @@ public struct RuleAnalyzer {
   public var occurrencesMax: Estimate { size.occurrencesMax }
 
   public func analyze(
-    _ source: String, as result: ExpressionType, hasOptionalOldSelf: Bool
+    _ source: ByteString, as result: ExpressionType, hasOptionalOldSelf: Bool
   ) -> Result<Analysis, Failure> {
     let tree: TypedSyntax
     do throws(ExpressionIssues) {

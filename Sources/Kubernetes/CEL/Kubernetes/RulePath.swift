@@ -1,9 +1,11 @@
+public import Primitives
+
 /// The path of the field that a validation rule reports.
 public struct RulePath: Hashable, Sendable {
   public enum Part: Hashable, Sendable {
-    case field(String)
+    case field(ByteString)
     case index(Int)
-    case key(String)
+    case key(ByteString)
   }
 
   public private(set) var parts: [Part] = []
@@ -11,7 +13,7 @@ public struct RulePath: Hashable, Sendable {
   public init() {}
 
   /// The path in kube-apiserver's notation: `spec.ports[0].name`, `spec.labels[a]`.
-  public var text: String {
+  public var text: ByteString {
     var text = ""
     for part in parts {
       switch part {
@@ -37,13 +39,13 @@ public struct RulePath: Hashable, Sendable {
 
   /// Parses a path such as `.spec.name` or `.labels['a.b']`, and finds the field's type.
   public static func resolve(
-    _ text: String, in schema: any DataNode, allowsBrackets: Bool = true
-  ) throws(RulePathError) -> (path: RulePath, type: String?) {
-    var rest = text.unicodeScalars[...]
+    _ text: ByteString, in schema: any DataNode, allowsBrackets: Bool = true
+  ) throws(RulePathError) -> (path: RulePath, type: ByteString?) {
+    var rest = text[...]
     var schema = schema
     var path = RulePath()
     while !rest.isEmpty {
-      let name: String
+      let name: ByteString
       switch try token(&rest) {
       case ".": name = try token(&rest)
       case "[" where allowsBrackets: name = try quotedName(&rest)
@@ -63,12 +65,12 @@ public struct RulePath: Hashable, Sendable {
 
   /// Reads a delimiter, or the text up to the next one.
   private static func token(
-    _ rest: inout Substring.UnicodeScalarView
-  ) throws(RulePathError) -> String {
+    _ rest: inout ByteSubstring
+  ) throws(RulePathError) -> ByteString {
     guard !rest.isEmpty else { throw RulePathError(message: "unexpected end of JSON path") }
-    let token = rest.prefix(max(1, rest.prefix { !".[]".unicodeScalars.contains($0) }.count))
+    let token = rest.prefix(max(1, rest.prefix { !".[]".contains($0) }.count))
     rest = rest.dropFirst(token.count)
-    return String(token)
+    return ByteString(token)
   }
 
   private static let escapes: [Unicode.Scalar: Unicode.Scalar] = [
@@ -77,8 +79,8 @@ public struct RulePath: Hashable, Sendable {
   ]
 
   private static func quotedName(
-    _ rest: inout Substring.UnicodeScalarView
-  ) throws(RulePathError) -> String {
+    _ rest: inout ByteSubstring
+  ) throws(RulePathError) -> ByteString {
     guard rest.popFirst() == "'" else {
       throw RulePathError(message: "expected a name between single quotes")
     }
@@ -92,9 +94,9 @@ public struct RulePath: Hashable, Sendable {
         guard let escaped = rest.popFirst().flatMap({ escapes[$0] }) else {
           throw RulePathError(message: "invalid escape sequence")
         }
-        name.unicodeScalars.append(escaped)
+        name.append(escaped)
       } else {
-        name.unicodeScalars.append(scalar)
+        name.append(scalar)
       }
     }
     throw RulePathError(message: "unexpected end of JSON path")
@@ -102,5 +104,5 @@ public struct RulePath: Hashable, Sendable {
 }
 
 public struct RulePathError: Error {
-  public let message: String
+  public let message: ByteString
 }

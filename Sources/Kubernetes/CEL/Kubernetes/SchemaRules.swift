@@ -1,4 +1,5 @@
 internal import Documents
+public import Primitives
 
 /// The compiled `x-kubernetes-validations` rules of a CRD schema.
 ///
@@ -15,22 +16,22 @@ public final class SchemaRules: Sendable {
   public struct Violation: Hashable, Sendable {
     public let path: RulePath
     /// The rule's message, or the evaluation error.
-    public let message: String
+    public let message: ByteString
     /// `FieldValueInvalid`, `FieldValueForbidden`, `FieldValueRequired` or `FieldValueDuplicate`.
-    public let reason: String
+    public let reason: ByteString
     /// Whether the update leaves the value unchanged. Validation ratcheting then turns the violation into a warning.
     public let isUnchanged: Bool
     /// The path of the value that the rule checked. `path` also includes the rule's `fieldPath`.
     public let valuePath: RulePath
     /// The schema's type if an evaluation failed. kube-apiserver then shows it in place of the value.
-    public let failedType: String?
+    public let failedType: ByteString?
   }
 
   /// The `type` keyword of the schema.
-  private let typeName: String
+  private let typeName: ByteString
   private let type: ExpressionType
   private let rules: [ValidationRule]
-  private let properties: [(name: String, rules: SchemaRules)]
+  private let properties: [(name: ByteString, rules: SchemaRules)]
   private let elements: SchemaRules?
   private let values: SchemaRules?
 
@@ -151,7 +152,7 @@ public final class SchemaRules: Sendable {
 
 /// The elements of the old list, indexed by their `x-kubernetes-list-map-keys`.
 private struct KeyedElements {
-  private let names: [String]
+  private let names: [ByteString]
   private var elements: [[MapKey?]: any DataNode] = [:]
 
   init?(_ list: (any DataNode)?, _ type: ExpressionType) {

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The checks of kube-apiserver that go beyond `Compiler`. They apply only to new rules, so that stored ones keep running.
 extension TypedSyntax {
   /// Returns why kube-apiserver would not compile the expression.
@@ -27,16 +29,16 @@ extension TypedSyntax {
     return errors
   }
 
-  private static func undeclared(_ name: String, _ syntax: Syntax) -> SyntaxError {
+  private static func undeclared(_ name: ByteString, _ syntax: Syntax) -> SyntaxError {
     SyntaxError("undeclared reference to '\(name)' (in container '')", at: syntax.offset)
   }
 
   private func callError(
-    _ call: Syntax, _ name: String, _ target: Syntax?, _ arguments: [Syntax]
+    _ call: Syntax, _ name: ByteString, _ target: Syntax?, _ arguments: [Syntax]
   ) -> SyntaxError? {
     let (function, receiver) = function(name, on: target)
     if function.hasPrefix("math.") || function.hasPrefix("base64.") {
-      return Self.undeclared(String(function.prefix { $0 != "." }), target ?? call)
+      return Self.undeclared(ByteString(function.prefix { $0 != "." }), target ?? call)
     }
     if function == "duration", case .constant(.int)? = arguments.first?.kind {
       return SyntaxError("invalid duration argument", at: arguments[0].offset)
@@ -91,10 +93,10 @@ extension TypedSyntax {
   }
 
   /// Checks the clauses of a literal format string against the types of its arguments.
-  private func formatError(_ template: String, _ arguments: [Syntax], at offset: Int)
+  private func formatError(_ template: ByteString, _ arguments: [Syntax], at offset: Int)
     -> SyntaxError?
   {
-    var rest = template.unicodeScalars[...]
+    var rest = template[...]
     var count = 0
     do {
       while let scalar = rest.popFirst() {

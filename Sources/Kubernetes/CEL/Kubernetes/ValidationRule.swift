@@ -1,13 +1,14 @@
 internal import Documents
+internal import Primitives
 
 /// One compiled entry of a CRD's `x-kubernetes-validations`.
 struct ValidationRule: Sendable {
   let rule: Expression
-  private let message: String
+  private let message: ByteString
   private let messageExpression: Expression?
   /// The path at which violations are reported, relative to the validated value.
   let fieldPath: RulePath
-  let reason: String
+  let reason: ByteString
   /// Whether a transition rule also runs when there is no old value.
   private let hasOptionalOldSelf: Bool
 
@@ -28,7 +29,7 @@ struct ValidationRule: Sendable {
   init?(_ node: any DataNode, schema: any DataNode, type: ExpressionType) {
     let hasOptionalOldSelf = node["optionalOldSelf"]?.boolValue == true
     let variables = Self.variables(type, hasOptionalOldSelf: hasOptionalOldSelf)
-    func compiled(_ field: String, _ result: ExpressionType) -> Expression? {
+    func compiled(_ field: ByteString, _ result: ExpressionType) -> Expression? {
       guard let text = node[field]?.string,
         let expression = try? Expression(text, variables: variables)
       else { return nil }
@@ -45,7 +46,7 @@ struct ValidationRule: Sendable {
   }
 
   struct Failure {
-    let message: String
+    let message: ByteString
     /// Whether evaluation failed, as opposed to returning false.
     var isError = false
     /// Whether the rule itself returned false. Only then do `fieldPath` and ratcheting apply.
@@ -72,10 +73,10 @@ struct ValidationRule: Sendable {
     return violation(inputs, &budget, timeZones)
   }
 
-  private var name: String { message.isEmpty ? Self.trimmed(rule.source) : message }
+  private var name: ByteString { message.isEmpty ? Self.trimmed(rule.source) : message }
 
   /// Describes an error. If budget is left after a cost error, the limit of one call was reached.
-  private func text(of error: EvaluationError, _ budget: CostBudget) -> String {
+  private func text(of error: EvaluationError, _ budget: CostBudget) -> ByteString {
     if error.isOverBudget {
       return budget.units == 0
         ? "validation failed due to running out of cost budget, \(Self.stopped)"
@@ -112,9 +113,9 @@ struct ValidationRule: Sendable {
     }
   }
 
-  private static func trimmed(_ text: String) -> String {
+  private static func trimmed(_ text: ByteString) -> ByteString {
     let start = text.drop { $0.isWhitespace }
     guard let end = start.lastIndex(where: { !$0.isWhitespace }) else { return "" }
-    return String(start[...end])
+    return ByteString(start[...end])
   }
 }

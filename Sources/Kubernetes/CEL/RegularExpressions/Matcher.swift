@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// Runs a regular expression as a Pike VM, which advances all threads in lockstep and never backtracks.
 struct Matcher {
@@ -15,9 +16,9 @@ struct Matcher {
   private var seen: [Int]
   private var work = 0
 
-  init(_ expression: RegularExpression, _ text: String) {
+  init(_ expression: RegularExpression, _ text: ByteString) {
     self.expression = expression
-    self.text = Array(text.unicodeScalars)
+    self.text = Array(text)
     seen = Array(repeating: -1, count: expression.steps.count)
   }
 

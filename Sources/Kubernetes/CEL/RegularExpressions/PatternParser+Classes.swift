@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension PatternParser {
   /// Parses a character class, after its opening bracket.
   mutating func bracket() throws(RegularExpressionError) -> ScalarSet {
@@ -8,12 +10,12 @@ extension PatternParser {
     while isFirst || rest.first != "]" {
       if rest.isEmpty {
         throw RegularExpressionError(
-          "missing closing ]: `[\(String(String.UnicodeScalarView(start)))`")
+          "missing closing ]: `[\(ByteString(ByteString(start)))`")
       }
       isFirst = false
       if try insertNamed(into: &set) { continue }
       if rest.first == "\\", let next = rest.dropFirst().first,
-        "dswDSWpP".unicodeScalars.contains(next)
+        "dswDSWpP".contains(next)
       {
         rest.removeFirst()
         _ = try insertClass(into: &set)
@@ -55,7 +57,7 @@ extension PatternParser {
       return false
     }
     var text = ""
-    text.unicodeScalars.append(contentsOf: name)
+    text.append(contentsOf: name)
     guard let known = ScalarClass(rawValue: text), known != .perlSpace else {
       throw RegularExpressionError("invalid character class range: `[:\(text):]`")
     }
@@ -75,11 +77,11 @@ extension PatternParser {
       if take("{") {
         if take("^") { isExcluded.toggle() }
         while let scalar = rest.first, scalar != "}" {
-          name.unicodeScalars.append(scalar)
+          name.append(scalar)
           rest.removeFirst()
         }
       } else if let scalar = rest.first {
-        name.unicodeScalars.append(scalar)
+        name.append(scalar)
       }
       guard !rest.isEmpty, let category = Category(name) else {
         throw RegularExpressionError(

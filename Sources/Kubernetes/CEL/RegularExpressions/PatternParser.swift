@@ -1,10 +1,12 @@
+public import Primitives
+
 public struct RegularExpressionError: Error, Hashable, Sendable {
-  public let message: String
+  public let message: ByteString
 
   /// Whether the pattern is valid RE2, but beyond this implementation.
   public let isUnsupported: Bool
 
-  init(_ message: String, isUnsupported: Bool = false) {
+  init(_ message: ByteString, isUnsupported: Bool = false) {
     self.message = message
     self.isUnsupported = isUnsupported
   }
@@ -36,30 +38,31 @@ struct PatternParser {
   var rest: ArraySlice<Unicode.Scalar>
   var flags = Flags()
   private var nesting = 0
-  private let source: String
+  private let source: ByteString
 
-  init(_ text: String) {
+  init(_ text: ByteString) {
     source = text
-    rest = Array(text.unicodeScalars)[...]
+    rest = Array(text)[...]
   }
 
   /// Returns an error that quotes what was read since `start`.
-  func failure(_ message: String, since start: ArraySlice<Unicode.Scalar>) -> RegularExpressionError
+  func failure(_ message: ByteString, since start: ArraySlice<Unicode.Scalar>)
+    -> RegularExpressionError
   {
-    let text = String(String.UnicodeScalarView(start.dropLast(rest.count)))
+    let text = ByteString(ByteString(start.dropLast(rest.count)))
     return RegularExpressionError("\(message): `\(text)`")
   }
 
-  static func parse(_ text: String) throws(RegularExpressionError) -> Pattern {
+  static func parse(_ text: ByteString) throws(RegularExpressionError) -> Pattern {
     var parser = PatternParser(text)
     let pattern = try parser.alternatives()
     guard parser.rest.isEmpty else { throw RegularExpressionError("unexpected ): `\(text)`") }
     return pattern
   }
 
-  mutating func take(_ text: String) -> Bool {
-    guard rest.starts(with: text.unicodeScalars) else { return false }
-    rest = rest.dropFirst(text.unicodeScalars.count)
+  mutating func take(_ text: ByteString) -> Bool {
+    guard rest.starts(with: text) else { return false }
+    rest = rest.dropFirst(text.count)
     return true
   }
 

@@ -1,4 +1,5 @@
 internal import Documents
+public import Primitives
 
 /// A regular expression in RE2 syntax. Matching takes time linear in the length of the input.
 public struct RegularExpression: Sendable {
@@ -20,14 +21,14 @@ public struct RegularExpression: Sendable {
   package var size: Int { steps.count }
 
   /// Compiles a pattern. Counted repetitions are expanded, up to `ExpressionLimits.patternStates` instructions.
-  public init(_ pattern: String) throws(RegularExpressionError) {
+  public init(_ pattern: ByteString) throws(RegularExpressionError) {
     WorkBudget.charge(steps: 20 * pattern.utf8.count)
     try add(try PatternParser.parse(pattern))
     try append(.match)
   }
 
   /// Returns why a pattern is invalid in RE2. That is stricter than compiling, so that stored patterns keep working.
-  public static func error(in text: String) -> RegularExpressionError? {
+  public static func error(in text: ByteString) -> RegularExpressionError? {
     do throws(RegularExpressionError) {
       try checkRepetitions(try PatternParser.parse(text), countMax: 1000)
       return nil
@@ -38,7 +39,7 @@ public struct RegularExpression: Sendable {
 
   /// Limits the product of the counts of nested repetitions.
   private static func checkRepetitions(
-    _ pattern: Pattern, countMax: Int, in outermost: String? = nil
+    _ pattern: Pattern, countMax: Int, in outermost: ByteString? = nil
   ) throws(RegularExpressionError) {
     switch pattern {
     case .set, .assertion: break
@@ -56,7 +57,7 @@ public struct RegularExpression: Sendable {
   }
 
   /// Returns whether any substring matches. Cost: O(input length × steps).
-  public func matches(_ text: String) -> Bool {
+  public func matches(_ text: ByteString) -> Bool {
     guard WorkBudget.spend(steps: text.utf8.count + size / 8) else { return false }
     var matcher = Matcher(self, text)
     let match = try? matcher.search(from: 0, wantsEnd: false) {

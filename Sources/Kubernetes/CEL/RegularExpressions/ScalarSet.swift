@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// A character class, such as `[a-z\d]` or `\p{L}`.
 struct ScalarSet: Sendable {
   private var ranges: [ClosedRange<UInt32>] = []
@@ -116,7 +118,7 @@ struct ScalarSet: Sendable {
 }
 
 /// The Perl and POSIX character classes, which contain only ASCII.
-enum ScalarClass: String {
+enum ScalarClass: ByteString {
   case digit, space, word, alnum, alpha, ascii, blank, cntrl, graph, lower, print, punct, upper
   case xdigit
   /// Perl's `\s`, which lacks the vertical tab of POSIX's `space`.
@@ -153,7 +155,7 @@ struct Category: Sendable {
   private init(bits: UInt32) { self.bits = bits }
 
   /// Looks up a general category by name; nil for any other name, such as that of a script.
-  init?(_ name: String) {
+  init?(_ name: ByteString) {
     bits = name == "Any" ? .max : 0
     for (index, known) in Self.names.enumerated() where known == name || known.prefix(1) == name {
       bits |= 1 << UInt32(index)

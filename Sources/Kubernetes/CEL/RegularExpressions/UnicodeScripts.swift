@@ -1,6 +1,8 @@
+internal import Primitives
+
 /// The scripts of Unicode 15, which RE2 accepts in `\p{…}`. Their characters are not known here.
 enum UnicodeScripts {
-  static func contains(_ name: String) -> Bool {
+  static func contains(_ name: ByteString) -> Bool {
     names.split(whereSeparator: \.isWhitespace).contains(name[...])
   }
 

@@ -1,9 +1,11 @@
+public import Primitives
+
 public struct EvaluationError: Error, Hashable, Sendable {
-  public var message: String
+  public var message: ByteString
   /// Whether evaluation exceeded the cost limit. `&&` and `||` never absorb this error.
   public var isOverBudget = false
 
-  public init(_ message: String) { self.message = message }
+  public init(_ message: ByteString) { self.message = message }
 
   static let noOverload = EvaluationError("no such overload")
 
@@ -13,10 +15,12 @@ public struct EvaluationError: Error, Hashable, Sendable {
     return error
   }()
 
-  static func noKey(_ name: String) -> EvaluationError { EvaluationError("no such key: \(name)") }
+  static func noKey(_ name: ByteString) -> EvaluationError {
+    EvaluationError("no such key: \(name)")
+  }
 }
 
 /// Quotes a string for an error message, and truncates it if it is long.
-func quoted(_ text: String) -> String {
-  text.utf8.count > 200 ? "\"\(text.unicodeScalars.prefix(100))…\"" : "\"\(text)\""
+func quoted(_ text: ByteString) -> ByteString {
+  text.utf8.count > 200 ? "\"\(text.prefix(100))…\"" : "\"\(text)\""
 }

@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension Lexer {
   /// Scans a string or bytes literal, if one is next.
   mutating func literal() throws(SyntaxError) -> Token? {
@@ -20,7 +22,7 @@ extension Lexer {
       }
       if byte == quote, !isLong || (peek(1) == quote && peek(2) == quote) {
         position += isLong ? 3 : 1
-        return isBytes ? .bytes(bytes) : .string(String(decoding: bytes, as: UTF8.self))
+        return isBytes ? .bytes(bytes) : .string(ByteString(decoding: bytes))
       }
       if byte == UInt8(ascii: "\\"), !isRaw {
         try escape(isBytes: isBytes, into: &bytes)
@@ -61,7 +63,7 @@ extension Lexer {
     if isBytes, let code {
       bytes.append(UInt8(truncatingIfNeeded: code))
     } else if let scalar = code.flatMap(Unicode.Scalar.init) {
-      bytes.append(contentsOf: String(scalar).utf8)
+      bytes.append(contentsOf: ByteString(scalar).utf8)
     } else {
       throw SyntaxError("an unknown escape sequence", at: start)
     }

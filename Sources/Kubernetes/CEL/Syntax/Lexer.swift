@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Splits an expression into tokens.
 ///
 /// Source: https://github.com/google/cel-spec/blob/master/doc/langdef.md, "Syntax".
@@ -6,10 +8,10 @@ struct Lexer {
   /// The offset of the next unread byte.
   var position = 0
 
-  private static let pairs: Set<String> = ["==", "!=", "<=", ">=", "&&", "||"]
+  private static let pairs: Set<ByteString> = ["==", "!=", "<=", ">=", "&&", "||"]
   private static let symbols = Set("+-*/%!<>()[]{}.,:?".utf8)
 
-  init(_ text: String) { source = Array(text.utf8) }
+  init(_ text: ByteString) { source = Array(text.utf8) }
 
   var current: UInt8? { position < source.count ? source[position] : nil }
 
@@ -28,7 +30,7 @@ struct Lexer {
     if isLetter(byte) || byte == UInt8(ascii: "_") { return (.identifier(name()), start) }
     if byte == UInt8(ascii: "`") { return (try quotedName(), start) }
     if let second = peek() {
-      let pair = String(decoding: [byte, second], as: UTF8.self)
+      let pair = ByteString(decoding: [byte, second])
       if Self.pairs.contains(pair) {
         position += 2
         return (.symbol(pair), start)
@@ -38,12 +40,12 @@ struct Lexer {
       throw SyntaxError("unexpected \(character())", at: start)
     }
     position += 1
-    return (.symbol(String(Unicode.Scalar(byte))), start)
+    return (.symbol(ByteString(Unicode.Scalar(byte))), start)
   }
 
   /// Returns the current character in quotes, for error messages.
-  private func character() -> String {
-    String(decoding: source[position...].prefix(4), as: UTF8.self).unicodeScalars.first.map {
+  private func character() -> ByteString {
+    ByteString(decoding: source[position...].prefix(4)).first.map {
       "'\($0)'"
     } ?? "byte"
   }
@@ -60,10 +62,10 @@ struct Lexer {
     }
   }
 
-  private mutating func name() -> String {
+  private mutating func name() -> ByteString {
     let start = position
     while let byte = current, isLetterOrDigit(byte) || byte == UInt8(ascii: "_") { position += 1 }
-    return String(decoding: source[start..<position], as: UTF8.self)
+    return ByteString(decoding: source[start..<position])
   }
 
   private mutating func quotedName() throws(SyntaxError) -> Token {
@@ -79,7 +81,7 @@ struct Lexer {
       throw SyntaxError("a name between backquotes does not end", at: start)
     }
     position += 1
-    return .quotedName(String(decoding: source[(start + 1)..<(position - 1)], as: UTF8.self))
+    return .quotedName(ByteString(decoding: source[(start + 1)..<(position - 1)]))
   }
 
   private mutating func number() throws(SyntaxError) -> Token {
@@ -105,7 +107,7 @@ struct Lexer {
       }
     }
     if !isDouble { return try integer(start, radix: 10, at: start) }
-    let text = String(decoding: source[start..<position], as: UTF8.self)
+    let text = ByteString(decoding: source[start..<position])
     guard let number = Double(text) else { throw SyntaxError("invalid double literal", at: start) }
     return .double(number)
   }
@@ -117,7 +119,7 @@ struct Lexer {
   private mutating func integer(_ first: Int, radix: Int, at start: Int) throws(SyntaxError)
     -> Token
   {
-    let digits = String(decoding: source[first..<position], as: UTF8.self)
+    let digits = ByteString(decoding: source[first..<position])
     let number = UInt64(digits, radix: radix)
     if let mark = current, mark | 0x20 == UInt8(ascii: "u") {
       position += 1

@@ -1,8 +1,10 @@
+internal import Primitives
+
 /// Recognizes the calls that are macros, such as `has`, `all` and `cel.bind`.
 enum Macros {
   /// Returns the syntax node for a macro, or else for an ordinary call.
   static func call(
-    _ name: String, on target: Syntax?, _ arguments: [Syntax], at offset: Int
+    _ name: ByteString, on target: Syntax?, _ arguments: [Syntax], at offset: Int
   ) throws(SyntaxError) -> Syntax {
     if let target {
       if let syntax = try member(name, on: target, arguments, at: offset) { return syntax }
@@ -16,7 +18,7 @@ enum Macros {
   }
 
   private static func member(
-    _ name: String, on target: Syntax, _ arguments: [Syntax], at offset: Int
+    _ name: ByteString, on target: Syntax, _ arguments: [Syntax], at offset: Int
   ) throws(SyntaxError) -> Syntax? {
     switch (name, arguments.count) {
     case ("bind", 3):
@@ -36,7 +38,7 @@ enum Macros {
       let names = variables(of: macro, arguments: arguments.count)
     else { return nil }
     let hasFilter = arguments.count == names + 2
-    var variables: [String] = []
+    var variables: [ByteString] = []
     for argument in arguments.prefix(names) { variables.append(try variable(argument)) }
     if names == 2, variables[0] == variables[1] {
       throw SyntaxError("duplicate variable name: \(variables[0])", at: arguments[1].offset)
@@ -61,7 +63,7 @@ enum Macros {
     }
   }
 
-  private static func variable(_ syntax: Syntax) throws(SyntaxError) -> String {
+  private static func variable(_ syntax: Syntax) throws(SyntaxError) -> ByteString {
     guard case .identifier(let name, isAbsolute: false) = syntax.kind else {
       throw SyntaxError("argument must be a simple name", at: syntax.offset)
     }

@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// A recursive descent parser for CEL.
 struct Parser {
@@ -7,7 +8,7 @@ struct Parser {
   private var offset = 0
   private var nesting = 0
 
-  private init(_ text: String) throws(SyntaxError) {
+  private init(_ text: ByteString) throws(SyntaxError) {
     lexer = Lexer(text)
     guard lexer.source.count <= ExpressionLimits.sourceBytes else {
       throw SyntaxError("longer than \(ExpressionLimits.sourceBytes) bytes", at: 0)
@@ -18,7 +19,7 @@ struct Parser {
     try advance()
   }
 
-  static func parse(_ text: String) throws(SyntaxError) -> Syntax {
+  static func parse(_ text: ByteString) throws(SyntaxError) -> Syntax {
     var parser = try Parser(text)
     let tree = try parser.expression()
     guard parser.token == .end else {
@@ -29,16 +30,16 @@ struct Parser {
 
   private mutating func advance() throws(SyntaxError) { (token, offset) = try lexer.next() }
 
-  private func isAt(_ symbol: String) -> Bool { token == .symbol(symbol) }
+  private func isAt(_ symbol: ByteString) -> Bool { token == .symbol(symbol) }
 
   /// Consumes a symbol if it is next.
-  private mutating func take(_ symbol: String) throws(SyntaxError) -> Bool {
+  private mutating func take(_ symbol: ByteString) throws(SyntaxError) -> Bool {
     guard isAt(symbol) else { return false }
     try advance()
     return true
   }
 
-  private mutating func expect(_ symbol: String) throws(SyntaxError) {
+  private mutating func expect(_ symbol: ByteString) throws(SyntaxError) {
     guard try take(symbol) else {
       throw SyntaxError("expected '\(symbol)', not \(token.description)", at: offset)
     }
@@ -59,7 +60,7 @@ struct Parser {
   }
 
   /// Parses a chain of `||` or `&&` into one flat node.
-  private mutating func logical(_ symbols: [String]) throws(SyntaxError) -> Syntax {
+  private mutating func logical(_ symbols: [ByteString]) throws(SyntaxError) -> Syntax {
     guard let symbol = symbols.first else { return try binary(0) }
     let inner = Array(symbols.dropFirst())
     var terms = [try logical(inner)]
@@ -69,12 +70,12 @@ struct Parser {
     return try Syntax(symbol == "||" ? .or(terms) : .and(terms), at: start)
   }
 
-  private static let operators: [String: Int] = [
+  private static let operators: [ByteString: Int] = [
     "==": 0, "!=": 0, "<": 0, "<=": 0, ">": 0, ">=": 0, "in": 0, "+": 1, "-": 1, "*": 2, "/": 2,
     "%": 2,
   ]
 
-  private func operatorHere() -> String? {
+  private func operatorHere() -> ByteString? {
     switch token {
     case .symbol(let symbol): symbol
     case .identifier("in"): "in"
@@ -151,9 +152,9 @@ struct Parser {
     }
   }
 
-  private static let keywords: Set<String> = ["true", "false", "null", "in"]
+  private static let keywords: Set<ByteString> = ["true", "false", "null", "in"]
 
-  private mutating func selector() throws(SyntaxError) -> (text: String, isQuoted: Bool) {
+  private mutating func selector() throws(SyntaxError) -> (text: ByteString, isQuoted: Bool) {
     switch token {
     case .identifier(let name) where !Self.keywords.contains(name):
       try advance()
@@ -166,7 +167,7 @@ struct Parser {
   }
 
   /// Returns the dotted name of an expression such as `a.b.c`, or nil for any other expression.
-  static func qualifiedName(_ syntax: Syntax) -> String? {
+  static func qualifiedName(_ syntax: Syntax) -> ByteString? {
     switch syntax.kind {
     case .identifier(let name, _): name
     case .select(let operand, let name, isOptional: false):
@@ -222,7 +223,7 @@ struct Parser {
   }
 
   private mutating func identifier(
-    _ name: String, isAbsolute: Bool, at start: Int
+    _ name: ByteString, isAbsolute: Bool, at start: Int
   ) throws(SyntaxError) -> Syntax {
     switch name {
     case "true": return try Syntax(.constant(.bool(true)), at: start)
@@ -264,7 +265,7 @@ struct Parser {
     return try Syntax(.map(entries), at: start)
   }
 
-  private mutating func message(_ name: String) throws(SyntaxError) -> Syntax {
+  private mutating func message(_ name: ByteString) throws(SyntaxError) -> Syntax {
     let start = offset
     var fields: [Syntax.Field] = []
     try expect("{")

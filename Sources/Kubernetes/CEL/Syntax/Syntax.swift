@@ -1,28 +1,30 @@
+internal import Primitives
+
 /// A node of the syntax tree, in which macros have their own kinds.
 final class Syntax: Sendable {
   enum Kind: Sendable {
     case constant(ExpressionValue)
     /// An identifier. An absolute one, written with a leading dot, never refers to a local variable.
-    case identifier(String, isAbsolute: Bool)
-    case select(Syntax, String, isOptional: Bool)
-    case has(Syntax, String)
+    case identifier(ByteString, isAbsolute: Bool)
+    case select(Syntax, ByteString, isOptional: Bool)
+    case has(Syntax, ByteString)
     case index(Syntax, Syntax, isOptional: Bool)
-    case call(String, target: Syntax?, [Syntax])
+    case call(ByteString, target: Syntax?, [Syntax])
     /// A unary operation. Operators are identified by their CEL names, such as `!_`.
-    case unary(String, Syntax)
-    case binary(String, Syntax, Syntax)
+    case unary(ByteString, Syntax)
+    case binary(ByteString, Syntax, Syntax)
     case and([Syntax])
     case or([Syntax])
     case conditional(Syntax, Syntax, Syntax)
     case list([Element])
     case map([Entry])
     /// A message literal: `Name{field: value}`.
-    case message(String, [Field])
+    case message(ByteString, [Field])
     case comprehension(Comprehension)
     /// `cel.bind`, which binds `name` to `value` in `body`.
-    case bind(name: String, value: Syntax, body: Syntax)
+    case bind(name: ByteString, value: Syntax, body: Syntax)
     /// `optMap` and `optFlatMap`.
-    case mapOptional(Syntax, name: String, body: Syntax, isFlat: Bool)
+    case mapOptional(Syntax, name: ByteString, body: Syntax, isFlat: Bool)
   }
 
   struct Element: Sendable {
@@ -31,7 +33,7 @@ final class Syntax: Sendable {
   }
 
   struct Field: Sendable {
-    let name: String
+    let name: ByteString
     let value: Syntax
     let isOptional: Bool
   }
@@ -47,12 +49,12 @@ final class Syntax: Sendable {
     let macro: Macro
     let range: Syntax
     /// The iteration variables: either one, or the index or key followed by the value.
-    let names: [String]
+    let names: [ByteString]
     let filter: Syntax?
     let body: Syntax
   }
 
-  enum Macro: String, Sendable {
+  enum Macro: ByteString, Sendable {
     case all, exists, existsOne, map, filter, transformList, transformMap, transformMapEntry, sortBy
   }
 

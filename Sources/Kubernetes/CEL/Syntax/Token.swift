@@ -1,17 +1,19 @@
+internal import Primitives
+
 enum Token: Hashable {
-  case identifier(String)
-  case quotedName(String)
+  case identifier(ByteString)
+  case quotedName(ByteString)
   /// The magnitude of an integer literal.
   case int(UInt64)
   case uint(UInt64)
   case double(Double)
-  case string(String)
+  case string(ByteString)
   case bytes([UInt8])
   /// An operator or a bracket.
-  case symbol(String)
+  case symbol(ByteString)
   case end
 
-  var description: String {
+  var description: ByteString {
     switch self {
     case .identifier(let name): "'\(name)'"
     case .quotedName(let name): "'`\(name)`'"

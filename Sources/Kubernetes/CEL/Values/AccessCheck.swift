@@ -1,11 +1,13 @@
+public import Primitives
+
 /// An authorization check that an expression builds step by step, starting from `authorizer`.
 public struct AccessCheck: Sendable {
-  public typealias Decision = (isAllowed: Bool, reason: String)
+  public typealias Decision = (isAllowed: Bool, reason: ByteString)
   /// Decides a complete check for a verb.
-  public typealias Authorizer = @Sendable (AccessCheck, _ verb: String) throws -> Decision
+  public typealias Authorizer = @Sendable (AccessCheck, _ verb: ByteString) throws -> Decision
 
   /// The CEL types that a check passes through.
-  enum Stage: String {
+  enum Stage: ByteString {
     case authorizer = "kubernetes.authorization.Authorizer"
     case path = "kubernetes.authorization.PathCheck"
     case group = "kubernetes.authorization.GroupCheck"
@@ -17,7 +19,7 @@ public struct AccessCheck: Sendable {
   public static let resourceCheckType = ExpressionType.extended(Stage.resource.rawValue)
 
   /// The ServiceAccount whose access is checked; nil for the request's user.
-  public internal(set) var serviceAccount: (namespace: String, name: String)?
+  public internal(set) var serviceAccount: (namespace: ByteString, name: ByteString)?
   /// The URL of a non-resource check; otherwise empty.
   public internal(set) var path = ""
   public internal(set) var group = ""
@@ -38,7 +40,7 @@ public struct AccessCheck: Sendable {
   public init(_ authorizer: @escaping Authorizer) { self.authorizer = authorizer }
 
   /// Returns the result of `.group(group).resource(resource)`.
-  public func narrowed(group: String, resource: String) -> AccessCheck {
+  public func narrowed(group: ByteString, resource: ByteString) -> AccessCheck {
     var check = self
     (check.group, check.resource, check.stage) = (group, resource, .resource)
     return check

@@ -1,5 +1,5 @@
 internal import Documents
-internal import Primitives
+public import Primitives
 
 /// A node of the caller's data tree, which expressions read in place without copying.
 public protocol DataNode: Sendable {
@@ -8,8 +8,8 @@ public protocol DataNode: Sendable {
   /// Returns an element of a list. The index is less than the count in `form`.
   func element(at index: Int) -> any DataNode
   /// Returns a member of a map. The index is less than the count in `form`.
-  func member(at index: Int) -> (name: String, value: any DataNode)
-  func member(named name: String) -> (any DataNode)?
+  func member(at index: Int) -> (name: ByteString, value: any DataNode)
+  func member(named name: ByteString) -> (any DataNode)?
 }
 
 /// A shallow view of a `DataNode`.
@@ -18,13 +18,13 @@ public enum DataForm: Sendable {
   case bool(Bool)
   case integer(Int64)
   case number(Double)
-  case string(String)
+  case string(ByteString)
   case list(count: Int)
   case map(count: Int)
 }
 
 extension DataNode {
-  var string: String? {
+  var string: ByteString? {
     if case .string(let text) = form { text } else { nil }
   }
 
@@ -38,12 +38,12 @@ extension DataNode {
   }
 
   /// The members of a map; empty for any other node.
-  var members: [(name: String, value: any DataNode)] {
+  var members: [(name: ByteString, value: any DataNode)] {
     if case .map(let count) = form { (0..<count).map(member(at:)) } else { [] }
   }
 
   /// The member with this name; nil if it is absent or the node is not a map.
-  subscript(name: String) -> (any DataNode)? {
+  subscript(name: ByteString) -> (any DataNode)? {
     if case .map = form { member(named: name) } else { nil }
   }
 }
@@ -63,7 +63,7 @@ extension ExpressionValue {
   }
 
   private static func value(
-    of text: String, as type: ExpressionType
+    of text: ByteString, as type: ExpressionType
   ) throws(EvaluationError) -> ExpressionValue {
     // These types are parsed again at each access.
     if text.utf8.count > 64, [.timestamp, .duration, .bytes].contains(type),

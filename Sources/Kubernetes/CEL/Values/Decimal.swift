@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The decimal digits of a double: 0.d₁d₂d₃… × 10^`point`.
 struct Decimal {
   private(set) var digits: [UInt8] = []
@@ -20,7 +22,7 @@ struct Decimal {
       }
     }
     if mark < text.count {
-      exponent = Int(String(decoding: text[(mark + 1)...], as: UTF8.self)) ?? 0
+      exponent = Int(ByteString(decoding: text[(mark + 1)...])) ?? 0
     }
     point += exponent
     trim()
@@ -48,7 +50,7 @@ struct Decimal {
     for _ in 0..<abs(exponent) / 12 { multiply(by: exponent > 0 ? 4_096 : 244_140_625) }
     for _ in 0..<abs(exponent) % 12 { multiply(by: exponent > 0 ? 2 : 5) }
     for group in groups.reversed() {
-      let text = String(group)
+      let text = ByteString(group)
       digits += Array(repeating: 0, count: 9 - text.utf8.count) + text.utf8.map { $0 - 0x30 }
     }
     point = digits.count + min(0, exponent)
@@ -91,12 +93,12 @@ struct Decimal {
     trim()
   }
 
-  private func digit(_ index: Int) -> Character {
-    digits.indices.contains(index) ? Character(Unicode.Scalar(digits[index] + 0x30)) : "0"
+  private func digit(_ index: Int) -> Unicode.Scalar {
+    digits.indices.contains(index) ? Unicode.Scalar(digits[index] + 0x30) : "0"
   }
 
   /// Formats without an exponent: `-12.50`. `places` is the number of fractional digits, or nil for all of them.
-  func fixed(places: Int? = nil) -> String {
+  func fixed(places: Int? = nil) -> ByteString {
     var rounded = self
     if let places { rounded.round(to: point + places) }
     var text = isNegative ? "-" : ""
@@ -115,7 +117,7 @@ struct Decimal {
   }
 
   /// Formats with an exponent of at least two digits: `1.25e+03`.
-  func scientific(places: Int? = nil) -> String {
+  func scientific(places: Int? = nil) -> ByteString {
     var rounded = self
     if let places { rounded.round(to: places + 1) }
     var text = isNegative ? "-" : ""

@@ -1,14 +1,16 @@
+package import Primitives
+
 /// Parses and formats durations: `1h30m`, `1.5s`, `-20ms`.
 ///
 /// Source: https://pkg.go.dev/time#ParseDuration.
 package enum DurationText {
-  private static let units: [String: Int64] = [
+  private static let units: [ByteString: Int64] = [
     "ns": 1, "us": 1000, "µs": 1000, "μs": 1000, "ms": 1_000_000, "s": 1_000_000_000,
     "m": 60_000_000_000, "h": 3_600_000_000_000,
   ]
 
   /// Parses a duration. Returns nil if it is malformed or overflows 64 bits of nanoseconds.
-  package static func nanoseconds(_ text: String) -> Int64? {
+  package static func nanoseconds(_ text: ByteString) -> Int64? {
     var rest = Array(text.utf8)[...]
     let isNegative = rest.first == UInt8(ascii: "-")
     if isNegative || rest.first == UInt8(ascii: "+") { rest.removeFirst() }
@@ -27,7 +29,7 @@ package enum DurationText {
       let unit = rest.prefix { !isDigit($0) && $0 != UInt8(ascii: ".") }
       rest = rest.dropFirst(unit.count)
       guard whole.count + fraction.count > 0,
-        let scale = units[String(decoding: unit, as: UTF8.self)]
+        let scale = units[ByteString(decoding: unit)]
       else { return nil }
       for (digits, isFraction) in [(whole, false), (fraction, true)] {
         guard let part = part(digits, isFraction: isFraction, scale: scale) else { return nil }
@@ -52,12 +54,12 @@ package enum DurationText {
   }
 
   /// Formats a duration in seconds: `90s`, `0.5s`.
-  static func text(_ nanoseconds: Int64) -> String {
+  static func text(_ nanoseconds: Int64) -> ByteString {
     let magnitude = nanoseconds.magnitude
-    var text = (nanoseconds < 0 ? "-" : "") + String(magnitude / 1_000_000_000)
+    var text = (nanoseconds < 0 ? "-" : "") + ByteString(magnitude / 1_000_000_000)
     let fraction = magnitude % 1_000_000_000
     if fraction > 0 {
-      var digits = String(1_000_000_000 + fraction).dropFirst()
+      var digits = ByteString(1_000_000_000 + fraction).dropFirst()
       while digits.hasSuffix("0") { digits.removeLast() }
       text += "." + digits
     }

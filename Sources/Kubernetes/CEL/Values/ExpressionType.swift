@@ -1,3 +1,5 @@
+public import Primitives
+
 /// The static type of a CEL expression.
 public indirect enum ExpressionType: Hashable, Sendable {
   /// Any type, checked at run time.
@@ -14,18 +16,18 @@ public indirect enum ExpressionType: Hashable, Sendable {
   case type
   case list(ExpressionType)
   /// A list with `x-kubernetes-list-type: set` if `keys` is empty, or else with `x-kubernetes-list-type: map`.
-  case unordered(ExpressionType, keys: [String])
+  case unordered(ExpressionType, keys: [ByteString])
   case map(ExpressionType, ExpressionType)
   case optional(ExpressionType)
   /// An object with declared fields.
   case object(ObjectType)
   /// A Kubernetes extension type, such as `net.IP`.
-  case extended(String)
+  case extended(ByteString)
   /// A type parameter, such as the T in `list<T>`.
   case parameter(Int)
 
   /// The type's name in error messages.
-  public var description: String {
+  public var description: ByteString {
     switch self {
     case .dyn: "dyn"
     case .null: "null"
@@ -70,24 +72,24 @@ public indirect enum ExpressionType: Hashable, Sendable {
 public final class ObjectType: Hashable, Sendable {
   public struct Field: Hashable, Sendable {
     /// The unescaped name, as it appears in the data.
-    public var name: String
+    public var name: ByteString
     public var type: ExpressionType
 
-    public init(name: String, type: ExpressionType) {
+    public init(name: ByteString, type: ExpressionType) {
       self.name = name
       self.type = type
     }
   }
 
   /// The type's name in error messages.
-  public let name: String
+  public let name: ByteString
   /// The fields, by the escaped names that expressions use.
-  public let fields: [String: Field]
+  public let fields: [ByteString: Field]
 
   /// Field names are escaped as in Kubernetes: `a-b` becomes `a__dash__b`. Fields that cannot be escaped are omitted.
-  public init(name: String = "object", fields: [Field]) {
+  public init(name: ByteString = "object", fields: [Field]) {
     self.name = name
-    var known: [String: Field] = [:]
+    var known: [ByteString: Field] = [:]
     for field in fields {
       if let escaped = FieldName.escaped(field.name) { known[escaped] = field }
       // A reserved word needs no escaping after a dot: `self.namespace`.

@@ -1,4 +1,5 @@
 public import Documents
+public import Primitives
 
 public enum ExpressionValue: Sendable {
   case null
@@ -7,7 +8,7 @@ public enum ExpressionValue: Sendable {
   case uint(UInt64)
   case double(Double)
   /// Strings are compared bytewise, and their length is counted in code points.
-  case string(String)
+  case string(ByteString)
   case bytes([UInt8])
   case timestamp(Timestamp)
   /// A duration in nanoseconds.
@@ -15,14 +16,14 @@ public enum ExpressionValue: Sendable {
   case list(ListValue)
   case map(MapValue)
   /// A type value, identified by its name.
-  case type(String)
+  case type(ByteString)
   /// The result of `optional.of` or `optional.none`.
   indirect case optional(ExpressionValue?)
   /// A value of a Kubernetes extension type, such as an IP address or a quantity.
   indirect case extended(ExtendedValue)
 
   /// The name that `type()` returns.
-  public var typeName: String {
+  public var typeName: ByteString {
     switch self {
     case .null: "null_type"
     case .bool: "bool"
@@ -81,7 +82,7 @@ public enum ExtendedValue: Sendable {
   case format(NamedFormat)
   case access(AccessCheck)
 
-  var typeName: String {
+  var typeName: ByteString {
     switch self {
     case .address: "net.IP"
     case .range: "net.CIDR"

@@ -1,15 +1,17 @@
+internal import Primitives
+
 /// Escapes field names so that they are valid CEL identifiers.
 ///
 /// Source: "Escaping" in https://kubernetes.io/docs/reference/using-api/cel.
 enum FieldName {
   /// The reserved words of CEL.
-  static let reserved: Set<String> = [
+  static let reserved: Set<ByteString> = [
     "true", "false", "null", "in", "as", "break", "const", "continue", "else", "for", "function",
     "if", "import", "let", "loop", "package", "namespace", "return", "var", "void", "while",
   ]
 
   /// Returns the identifier for a field, or nil if its name cannot be escaped.
-  static func escaped(_ name: String) -> String? {
+  static func escaped(_ name: ByteString) -> ByteString? {
     guard let first = name.utf8.first, !isDigit(first) else { return nil }
     if reserved.contains(name) { return "__\(name)__" }
     if name.utf8.allSatisfy(isLetterOrDigit) { return name }
@@ -26,7 +28,7 @@ enum FieldName {
       case UInt8(ascii: "_"): escaped += "_"
       default:
         guard isLetterOrDigit(byte) else { return nil }
-        escaped.unicodeScalars.append(Unicode.Scalar(byte))
+        escaped.append(Unicode.Scalar(byte))
       }
     }
     return escaped

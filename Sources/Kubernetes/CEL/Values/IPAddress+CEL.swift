@@ -1,9 +1,10 @@
 internal import Documents
+internal import Primitives
 
 /// CEL compares and classifies an IPv4-mapped address (`::ffff:c0a8:1`) as the IPv4 address that it holds.
 extension IPAddress {
   /// Parses an address, but rejects the dotted form of an IPv4-mapped address: `::ffff:1.2.3.4`.
-  init?(strict text: String) {
+  init?(strict text: ByteString) {
     self.init(text)
     if self != unmapped, text.utf8.contains(UInt8(ascii: ".")) { return nil }
   }
@@ -25,10 +26,10 @@ extension IPAddress {
 
 extension IPRange {
   /// Parses CIDR notation with a strict address, and rejects leading zeros in the prefix length.
-  init?(strict text: String) {
+  init?(strict text: ByteString) {
     self.init(text)
     guard text.hasSuffix("/\(length)"), length <= address.unmapped.bitCount,
-      IPAddress(strict: String(text.prefix { $0 != "/" })) != nil
+      IPAddress(strict: ByteString(text.prefix { $0 != "/" })) != nil
     else { return nil }
   }
 

@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// A CEL list, either built by an expression or backed by input data.
 public final class ListValue: Sendable {
@@ -70,5 +71,5 @@ enum ElementIdentity: Hashable, Sendable {
   /// By value: `x-kubernetes-list-type: set`.
   case value
   /// By the values of these fields: `x-kubernetes-list-type: map`.
-  case keys([String])
+  case keys([ByteString])
 }

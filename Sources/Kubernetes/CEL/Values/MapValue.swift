@@ -1,3 +1,5 @@
+public import Primitives
+
 /// A CEL map, either built by an expression or backed by input data.
 public final class MapValue: Sendable {
   public struct Entry: Sendable {
@@ -15,7 +17,7 @@ public final class MapValue: Sendable {
     case entries([Entry], positions: [MapKey: Int])
     case data(any DataNode, value: ExpressionType)
     case object(any DataNode, ObjectType)
-    case deferred(any DeferredMembers, names: [String])
+    case deferred(any DeferredMembers, names: [ByteString])
   }
 
   private let storage: Storage
@@ -51,7 +53,7 @@ public final class MapValue: Sendable {
   }
 
   /// Creates a map whose values are computed on access.
-  public init(_ members: any DeferredMembers, names: [String]) {
+  public init(_ members: any DeferredMembers, names: [ByteString]) {
     storage = .deferred(members, names: names)
     count = names.count
     depth = 1
@@ -68,7 +70,7 @@ public final class MapValue: Sendable {
     return try value(named: name)
   }
 
-  public func value(named name: String) throws(EvaluationError) -> ExpressionValue? {
+  public func value(named name: ByteString) throws(EvaluationError) -> ExpressionValue? {
     switch storage {
     case .entries(let entries, let positions):
       return positions[.string(name)].map { entries[$0].value }
@@ -117,7 +119,7 @@ public final class MapValue: Sendable {
 /// Map members that are computed on demand, such as the variables of an admission policy.
 public protocol DeferredMembers: AnyObject, Sendable {
   /// Returns the value of a member, or nil if there is none. It can be called repeatedly for the same name.
-  func value(named name: String) throws(EvaluationError) -> ExpressionValue?
+  func value(named name: ByteString) throws(EvaluationError) -> ExpressionValue?
 }
 
 /// A normalized map key, so that equal numbers of different types have the same hash.
@@ -126,7 +128,7 @@ enum MapKey: Hashable {
   case int(Int64)
   /// An integer above `Int64.max`.
   case uint(UInt64)
-  case string(String)
+  case string(ByteString)
 
   /// Normalizes a lookup key; nil for a value that cannot be a key, such as a double with a fraction.
   init?(_ value: ExpressionValue) {

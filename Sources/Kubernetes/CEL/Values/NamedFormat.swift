@@ -5,7 +5,7 @@ internal import Primitives
 ///
 /// Source: "Kubernetes format library" in https://kubernetes.io/docs/reference/using-api/cel.
 public struct NamedFormat: Hashable, Sendable {
-  let name: String
+  let name: ByteString
 
   static let names = [
     "dns1123Label", "dns1123Subdomain", "dns1035Label", "qualifiedName", "dns1123LabelPrefix",
@@ -14,12 +14,12 @@ public struct NamedFormat: Hashable, Sendable {
   ]
 
   /// Looks up a format by name; nil if it is unknown.
-  init?(_ name: String) {
+  init?(_ name: ByteString) {
     guard Self.names.contains(name) else { return nil }
     self.name = name
   }
 
-  private static func compiled(_ pattern: String) -> RegularExpression? {
+  private static func compiled(_ pattern: ByteString) -> RegularExpression? {
     try? RegularExpression("^(?:\(pattern))$")
   }
 
@@ -32,7 +32,7 @@ public struct NamedFormat: Hashable, Sendable {
     "(?i)[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}")
 
   /// Validates a string, and returns an empty array if it is valid.
-  func errorMessages(_ text: String) -> [String] {
+  func errorMessages(_ text: ByteString) -> [ByteString] {
     switch name {
     case "dns1123Label", "dns1123LabelPrefix":
       return check(
@@ -59,9 +59,9 @@ public struct NamedFormat: Hashable, Sendable {
   }
 
   private func check(
-    _ text: String, _ pattern: RegularExpression?, _ most: Int, _ rule: String
-  ) -> [String] {
-    var errorMessages: [String] = []
+    _ text: ByteString, _ pattern: RegularExpression?, _ most: Int, _ rule: ByteString
+  ) -> [ByteString] {
+    var errorMessages: [ByteString] = []
     var whole = text
     // A name prefix may end with a dash, because a suffix will be appended.
     if name.hasSuffix("Prefix"), text.utf8.count > 1, text.hasSuffix("-") {
@@ -72,14 +72,14 @@ public struct NamedFormat: Hashable, Sendable {
     return errorMessages
   }
 
-  private func checkWord(_ text: String) -> [String] {
+  private func checkWord(_ text: ByteString) -> [ByteString] {
     check(
       text, Self.word, 63,
       "must consist of letters, digits, '-', '_' and '.', with a letter or digit at both ends")
   }
 
-  private func checkQualifiedName(_ text: String) -> [String] {
-    let parts = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+  private func checkQualifiedName(_ text: ByteString) -> [ByteString] {
+    let parts = text.split(separator: "/", omittingEmptySubsequences: false).map(ByteString.init)
     if parts.count > 2 { return ["must have at most one '/'"] }
     let prefix = NamedFormat("dns1123Subdomain")
     return (parts.count == 2 ? prefix?.errorMessages(parts[0]) ?? [] : [])

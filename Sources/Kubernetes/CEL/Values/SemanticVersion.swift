@@ -1,17 +1,19 @@
+public import Primitives
+
 /// A version such as `1.2.3-alpha.1+build`.
 ///
 /// Source: https://semver.org/spec/v2.0.0.html.
 public struct SemanticVersion: Hashable, Sendable {
   /// Major, minor and patch.
   let numbers: [UInt64]
-  private let prerelease: [String]
+  private let prerelease: [ByteString]
 
   /// The number of components that a comparison may visit.
   var partCount: Int { 3 + prerelease.count }
 
   /// Parses a version. With `isNormalizing`, it also accepts forms such as `v1.2` and `01.2.3`.
-  public init?(_ text: String, isNormalizing: Bool = false) {
-    var rest = Substring(text)
+  public init?(_ text: ByteString, isNormalizing: Bool = false) {
+    var rest = ByteSubstring(text)
     if isNormalizing, rest.hasPrefix("v") { rest = rest.dropFirst() }
     let core = rest.prefix { $0 != "-" && $0 != "+" }
     rest = rest.dropFirst(core.count)
@@ -26,7 +28,7 @@ public struct SemanticVersion: Hashable, Sendable {
     let numbers = parts.compactMap(Self.number)
     guard parts.count == 3, numbers.count == 3 else { return nil }
     self.numbers = numbers
-    var build: Substring?
+    var build: ByteSubstring?
     if let position = rest.firstIndex(of: "+") {
       build = rest[rest.index(after: position)...]
       rest = rest[..<position]
@@ -37,17 +39,17 @@ public struct SemanticVersion: Hashable, Sendable {
     guard (identifiers + builds).allSatisfy(Self.isIdentifier),
       identifiers.allSatisfy({ !$0.utf8.allSatisfy(isDigit) || Self.number($0) != nil })
     else { return nil }
-    prerelease = identifiers.map(String.init)
+    prerelease = identifiers.map(ByteString.init)
   }
 
-  private static func number(_ text: Substring) -> UInt64? {
+  private static func number(_ text: ByteSubstring) -> UInt64? {
     guard text.utf8.allSatisfy(isDigit), text.utf8.count == 1 || !text.hasPrefix("0") else {
       return nil
     }
     return UInt64(text)
   }
 
-  private static func isIdentifier(_ text: Substring) -> Bool {
+  private static func isIdentifier(_ text: ByteSubstring) -> Bool {
     !text.isEmpty && text.utf8.allSatisfy { isLetterOrDigit($0) || $0 == UInt8(ascii: "-") }
   }
 

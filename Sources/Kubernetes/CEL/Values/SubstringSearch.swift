@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Substring search in linear time (Knuth, Morris and Pratt).
 struct SubstringSearch {
   private let part: [Unicode.Scalar]
@@ -6,8 +8,8 @@ struct SubstringSearch {
 
   /// Prepares a search in a text of `textLength` code points. A longer part cannot match, so only enough
   /// of it is kept to stay longer. Cost: O(textLength).
-  init(_ part: String, inTextOf textLength: Int) {
-    self.part = Array(part.unicodeScalars.prefix(textLength + 1))
+  init(_ part: ByteString, inTextOf textLength: Int) {
+    self.part = Array(part.prefix(textLength + 1))
     shorter = Array(repeating: 0, count: self.part.count)
     var length = 0
     for index in self.part.indices.dropFirst() {

@@ -1,8 +1,9 @@
 internal import Documents
+public import Primitives
 
 /// Returns the TZif file for an IANA time zone name such as `Europe/Paris`, or nil. It is injected, because this module
 /// does no I/O.
-public typealias TimeZoneSource = @Sendable (_ name: String) -> [UInt8]?
+public typealias TimeZoneSource = @Sendable (_ name: ByteString) -> [UInt8]?
 
 /// The UTC offsets of a time zone.
 ///
@@ -16,7 +17,7 @@ package struct TimeZone: Sendable {
   /// Returns the UTC offset in seconds at a Unix time. The zone is `UTC`, an offset such as `+01:00` or `-2:30`, or an
   /// IANA name.
   static func offset(
-    _ name: String, at seconds: Int64, _ source: TimeZoneSource?
+    _ name: ByteString, at seconds: Int64, _ source: TimeZoneSource?
   ) throws(EvaluationError) -> Int64 {
     if name == "UTC" || name.isEmpty { return 0 }
     if let offset = fixed(name) { return offset }
@@ -26,8 +27,8 @@ package struct TimeZone: Sendable {
     return zone.offset(at: seconds)
   }
 
-  private static func fixed(_ name: String) -> Int64? {
-    var digits = Substring(name)
+  private static func fixed(_ name: ByteString) -> Int64? {
+    var digits = ByteSubstring(name)
     let isWest = digits.hasPrefix("-")
     if isWest || digits.hasPrefix("+") { digits = digits.dropFirst() }
     let parts = digits.split(separator: ":", omittingEmptySubsequences: false)
@@ -121,7 +122,7 @@ private struct ZoneRule {
     func number() -> Int64? {
       let digits = rest.prefix(while: isDigit).prefix(4)
       rest = rest.dropFirst(digits.count)
-      return Int64(String(decoding: digits, as: UTF8.self))
+      return Int64(ByteString(decoding: digits))
     }
     func take(_ character: Unicode.Scalar) -> Bool {
       guard let byte = rest.first, UInt32(byte) == character.value else { return false }

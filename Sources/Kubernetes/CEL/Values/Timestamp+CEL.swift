@@ -1,21 +1,22 @@
 internal import Documents
+internal import Primitives
 
 extension Timestamp {
   /// Go's zero time: the start of the year 1.
   static let zero = Timestamp(seconds: range.lowerBound, nanoseconds: 0)
 
   /// Parses RFC 3339. Unlike in API objects, a space may replace the `T`, and the offset is at most 23:59.
-  init?(dateTime text: String) {
+  init?(dateTime text: ByteString) {
     var bytes = Array(text.utf8)
     guard bytes.count >= 20, !bytes.suffix(5).starts(with: "24:".utf8),
       !bytes.suffix(3).starts(with: ":60".utf8)
     else { return nil }
     if bytes[10] == UInt8(ascii: " ") { bytes[10] = UInt8(ascii: "T") }
-    self.init(String(decoding: bytes, as: UTF8.self))
+    self.init(ByteString(decoding: bytes))
   }
 
   /// Parses a date: `2006-01-02`.
-  init?(date text: String) { self.init(text + "T00:00:00Z") }
+  init?(date text: ByteString) { self.init(text + "T00:00:00Z") }
 
   /// Creates a timestamp from a Unix time; nil outside the years 1 to 9999.
   init?(validating seconds: Int64, nanoseconds: Int32 = 0) {

@@ -1,26 +1,28 @@
+public import Primitives
+
 /// A parsed absolute URL or absolute path.
 ///
 /// Source: "Kubernetes URL library" in https://kubernetes.io/docs/reference/using-api/cel, which follows Go's
 /// `url.ParseRequestURI`.
 public struct URLParts: Hashable, Sendable {
   /// The lowercase scheme; empty for a path.
-  public let scheme: String
+  public let scheme: ByteString
   /// The host with its port, and with the brackets of an IPv6 address.
-  public let host: String
-  private let path: String
-  private let query: String
+  public let host: ByteString
+  private let path: ByteString
+  private let query: ByteString
 
   /// The total length of all components.
   var byteCount: Int {
     scheme.utf8.count + host.utf8.count + path.utf8.count + query.utf8.count
   }
 
-  public init?(_ text: String) {
+  public init?(_ text: ByteString) {
     guard !text.isEmpty, text.utf8.allSatisfy({ $0 > 0x1f && $0 != 0x7f }) else { return nil }
-    var rest = Substring(text)
+    var rest = ByteSubstring(text)
     if let position = rest.firstIndex(of: "#") { rest = rest[..<position] }
     if let position = rest.firstIndex(of: "?") {
-      query = String(rest[rest.index(after: position)...])
+      query = ByteString(rest[rest.index(after: position)...])
       rest = rest[..<position]
     } else {
       query = ""
@@ -30,11 +32,11 @@ public struct URLParts: Hashable, Sendable {
     if let first = rest.utf8.first, isLetter(first),
       rest.utf8.dropFirst(name.count).first == UInt8(ascii: ":")
     {
-      scheme = String(Substring(name)).lowercased()
-      rest = Substring(rest.utf8.dropFirst(name.count + 1))
+      scheme = ByteString(ByteSubstring(name)).lowercased()
+      rest = ByteSubstring(rest.utf8.dropFirst(name.count + 1))
     }
     self.scheme = scheme
-    var authority = Substring()
+    var authority = ByteSubstring()
     if !scheme.isEmpty, rest.hasPrefix("//") {
       authority = rest.dropFirst(2).prefix { $0 != "/" }
       rest = rest.dropFirst(2 + authority.count)
@@ -52,11 +54,11 @@ public struct URLParts: Hashable, Sendable {
     guard Self.isHost(authority), Percent.decode(rest, plusIsSpace: false) != nil else {
       return nil
     }
-    host = String(authority)
-    path = String(rest)
+    host = ByteString(authority)
+    path = ByteString(rest)
   }
 
-  private static func isHost(_ host: Substring) -> Bool {
+  private static func isHost(_ host: ByteSubstring) -> Bool {
     var name = host
     if host.hasPrefix("[") {
       guard let end = host.lastIndex(of: "]") else { return false }
@@ -73,23 +75,23 @@ public struct URLParts: Hashable, Sendable {
   }
 
   /// The host without its port and brackets.
-  var hostname: String {
+  var hostname: ByteString {
     if host.hasPrefix("["), let end = host.lastIndex(of: "]") {
-      return String(host[..<end].dropFirst())
+      return ByteString(host[..<end].dropFirst())
     }
-    return String(host.prefix { $0 != ":" })
+    return ByteString(host.prefix { $0 != ":" })
   }
 
   /// The port; empty if the URL has none.
-  var port: String {
+  var port: ByteString {
     guard let position = host.lastIndex(of: ":"), !host[position...].contains("]") else {
       return ""
     }
-    return String(host[host.index(after: position)...])
+    return ByteString(host[host.index(after: position)...])
   }
 
   /// The percent-encoded path.
-  var escapedPath: String {
+  var escapedPath: ByteString {
     let isEscaped = path.utf8.allSatisfy {
       isLetterOrDigit($0) || "-_.~!$&'()*+,;=:@[]/%".utf8.contains($0)
     }
@@ -97,14 +99,14 @@ public struct URLParts: Hashable, Sendable {
     let decoded = Percent.decode(path[...], plusIsSpace: false) ?? path
     return decoded.utf8.map { byte in
       isLetterOrDigit(byte) || "-_.~$&+,/:;=@".utf8.contains(byte)
-        ? String(Unicode.Scalar(byte))
-        : "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16, uppercase: true)
+        ? ByteString(Unicode.Scalar(byte))
+        : "%" + (byte < 16 ? "0" : "") + ByteString(byte, radix: 16, uppercase: true)
     }.joined()
   }
 
   /// The query parameters, in the order of their first occurrence.
-  var parameters: [(name: String, values: [String])] {
-    var parameters: [(name: String, values: [String])] = []
+  var parameters: [(name: ByteString, values: [ByteString])] {
+    var parameters: [(name: ByteString, values: [ByteString])] = []
     var positions: [MapKey: Int] = [:]
     for pair in query.split(separator: "&") where !pair.contains(";") {
       let parts = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
@@ -125,7 +127,7 @@ public struct URLParts: Hashable, Sendable {
 /// Percent-decoding that replaces invalid UTF-8 instead of rejecting it.
 private enum Percent {
   /// Decodes a percent-encoded string; nil for a malformed escape.
-  static func decode(_ text: Substring, plusIsSpace: Bool) -> String? {
+  static func decode(_ text: ByteSubstring, plusIsSpace: Bool) -> ByteString? {
     var bytes: [UInt8] = []
     var rest = text.utf8[...]
     while let byte = rest.popFirst() {
@@ -138,6 +140,6 @@ private enum Percent {
         bytes.append(plusIsSpace && byte == UInt8(ascii: "+") ? 0x20 : byte)
       }
     }
-    return String(decoding: bytes, as: UTF8.self)
+    return ByteString(decoding: bytes)
   }
 }

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Primitives
+package import Primitives
 
 /// Bounds the work of one request (docs/adr/0026-work-budget.md).
 ///
@@ -149,7 +149,7 @@ package struct WorkBudget: Sendable {
 
 extension WorkBudget.Limit {
   /// Completes a sentence about the work, such as "the request …".
-  package var predicate: String {
+  package var predicate: ByteString {
     switch self {
     case .steps: "needs more than \(WorkLimits.workSteps) steps of work (workSteps)"
     case .bytes:

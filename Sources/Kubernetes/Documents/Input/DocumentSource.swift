@@ -8,9 +8,9 @@ public protocol DocumentSource: AnyObject {
 
 /// An I/O or encoding error in the input.
 public struct SourceError: Error, Hashable, Sendable {
-  public var message: String
+  public var message: ByteString
 
-  public init(_ message: String) { self.message = message }
+  public init(_ message: ByteString) { self.message = message }
 }
 
 public final class MemorySource: DocumentSource {

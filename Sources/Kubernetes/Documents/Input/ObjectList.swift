@@ -1,3 +1,5 @@
+public import Primitives
+
 /// A document, or one item of a `List` that is streamed item by item.
 public struct DocumentPart {
   public var node: Node
@@ -7,10 +9,10 @@ public struct DocumentPart {
 
 /// The `apiVersion` and `kind` of a list. Each is nil until it has been parsed.
 public struct ListHeader: Hashable, Sendable {
-  public var apiVersion: String?
-  public var kind: String?
+  public var apiVersion: ByteString?
+  public var kind: ByteString?
 
-  public init(apiVersion: String? = nil, kind: String? = nil) {
+  public init(apiVersion: ByteString? = nil, kind: ByteString? = nil) {
     self.apiVersion = apiVersion
     self.kind = kind
   }
@@ -28,7 +30,7 @@ struct ObjectList {
 
   init(at position: Position) { self.position = position }
 
-  private func text(_ name: String) -> String? {
+  private func text(_ name: ByteString) -> ByteString? {
     members.first { $0.name == name }?.node.string
   }
 

@@ -8,7 +8,7 @@ public struct JSONErrorMessage {
   private var open: [UInt8] = []
 
   /// Returns the error message, or nil if the input is valid JSON. Cost: O(n).
-  public static func text(_ bytes: Bytes) -> String? {
+  public static func text(_ bytes: Bytes) -> ByteString? {
     var errorMessage = JSONErrorMessage(bytes)
     do throws(Failure) {
       try errorMessage.readDocument()
@@ -19,7 +19,7 @@ public struct JSONErrorMessage {
   }
 
   private struct Failure: Error {
-    var text: String
+    var text: ByteString
   }
 
   private init(_ bytes: Bytes) { self.bytes = bytes }
@@ -35,11 +35,11 @@ public struct JSONErrorMessage {
     while offset < bytes.count, [0x20, 0x09, 0x0a, 0x0d].contains(bytes[offset]) { offset += 1 }
   }
 
-  private func failure(_ context: String) -> Failure {
+  private func failure(_ context: ByteString) -> Failure {
     Failure(text: "invalid character \(Self.quoted(bytes[offset])) \(context)")
   }
 
-  private static func quoted(_ byte: UInt8) -> String {
+  private static func quoted(_ byte: UInt8) -> ByteString {
     switch byte {
     case UInt8(ascii: "'"): return #"'\''"#
     case UInt8(ascii: "\\"): return #"'\\'"#
@@ -47,7 +47,7 @@ public struct JSONErrorMessage {
     case 0x0d: return #"'\r'"#
     case 0x09: return #"'\t'"#
     case 0..<0x20, 0x7f..<0xa0:
-      let digits = String(byte, radix: 16)
+      let digits = ByteString(byte, radix: 16)
       return "'\\\(byte < 0x80 ? "x" : "u00")\(digits.utf8.count == 1 ? "0" : "")\(digits)'"
     default: return "'\(Character(UnicodeScalar(byte)))'"
     }
@@ -140,7 +140,7 @@ public struct JSONErrorMessage {
     }
   }
 
-  private mutating func readWord(_ word: String) throws(Failure) {
+  private mutating func readWord(_ word: ByteString) throws(Failure) {
     for letter in word.utf8 {
       guard try next(skipsSpace: false) == letter else {
         throw failure("in literal \(word) (expecting '\(Character(UnicodeScalar(letter)))')")
@@ -167,7 +167,7 @@ public struct JSONErrorMessage {
     try readDigits("in exponent of numeric literal")
   }
 
-  private mutating func readDigits(_ context: String) throws(Failure) {
+  private mutating func readDigits(_ context: ByteString) throws(Failure) {
     guard (0x30...0x39).contains(try next(skipsSpace: false)) else { throw failure(context) }
     while offset < bytes.count, (0x30...0x39).contains(bytes[offset]) { offset += 1 }
   }

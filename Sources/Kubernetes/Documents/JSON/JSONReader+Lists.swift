@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension JSONReader where Tree == Node {
   /// Returns the next document or list item, or nil at the end of the input.
   mutating func readPart(splitsLists: Bool) throws(SyntaxError) -> DocumentPart? {

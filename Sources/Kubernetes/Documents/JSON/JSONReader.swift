@@ -86,7 +86,7 @@ struct JSONReader<Tree: DocumentTree> {
     Position(line: line, column: cursor - lineStart - lineContinuations + 1)
   }
 
-  func error(_ message: String) -> SyntaxError { SyntaxError(position, message) }
+  func error(_ message: ByteString) -> SyntaxError { SyntaxError(position, message) }
 
   /// Reads more input into the buffer. Returns false at the end of the input.
   private mutating func refill() throws(SyntaxError) -> Bool {
@@ -148,7 +148,7 @@ struct JSONReader<Tree: DocumentTree> {
     }
   }
 
-  private static func name(of byte: UInt8) -> String {
+  private static func name(of byte: UInt8) -> ByteString {
     (0x21..<0x7f).contains(byte)
       ? "'\(Character(UnicodeScalar(byte)))'" : "the byte \(byte)"
   }
@@ -216,7 +216,7 @@ struct JSONReader<Tree: DocumentTree> {
   }
 
   /// Reads a member's name and the colon after it.
-  mutating func readName() throws(SyntaxError) -> String {
+  mutating func readName() throws(SyntaxError) -> ByteString {
     guard try next() == UInt8(ascii: "\"") else { throw error("expected a name in quotes") }
     let name = try readString()
     try skipSpace()
@@ -226,7 +226,7 @@ struct JSONReader<Tree: DocumentTree> {
     return name
   }
 
-  private mutating func readWord(_ word: String, _ value: Value) throws(SyntaxError) -> Value {
+  private mutating func readWord(_ word: ByteString, _ value: Value) throws(SyntaxError) -> Value {
     let start = cursor
     while bytes.count < start + word.utf8.count, try refill() {}
     guard bytes[start...].starts(with: word.utf8) else {
@@ -268,7 +268,7 @@ struct JSONReader<Tree: DocumentTree> {
       }
       guard try takeDigits() > 0 else { throw error("a number must not end so") }
     }
-    let text = String(decoding: bytes[start..<cursor], as: UTF8.self)
+    let text = ByteString(decoding: bytes[start..<cursor])
     if isWhole, let number = Int64(text) { return .integer(number) }
     guard let number = Double(text), let value = Value.canonical(number) else {
       throw error("the number is too large")
@@ -276,7 +276,7 @@ struct JSONReader<Tree: DocumentTree> {
     return Tree.keepsFloatingPoint && !isWhole ? .number(number) : value
   }
 
-  mutating func readString() throws(SyntaxError) -> String {
+  mutating func readString() throws(SyntaxError) -> ByteString {
     cursor += 1
     let start = cursor
     cursor = plainEnd(from: cursor)
@@ -293,24 +293,24 @@ struct JSONReader<Tree: DocumentTree> {
     while let byte = try next(), byte != UInt8(ascii: "\"") {
       guard byte >= 0x20 else { throw error("control characters must be escaped in a text") }
       if byte == UInt8(ascii: "\\") {
-        text += String(try readEscape()).utf8
+        text += ByteString(try readEscape()).utf8
       } else {
         text.append(byte)
         cursor += 1
       }
     }
     guard cursor < bytes.count else { throw error("a text is not closed") }
-    let string = String(validating: text, as: UTF8.self)
+    let string = ByteString(validating: text)
     if string == nil, !Tree.repairsInvalidUnicode { throw error("the text is not UTF-8") }
     noteContinuations(start..<cursor)
     cursor += 1
-    return string ?? String(repairing: text)
+    return string ?? ByteString(repairing: text)
   }
 
   /// Decodes a range of bytes. Returns nil for invalid UTF-8.
-  private func plainText(_ range: Range<Int>) -> (text: String, isASCII: Bool)? {
+  private func plainText(_ range: Range<Int>) -> (text: ByteString, isASCII: Bool)? {
     guard let text = try? UTF8Span(validating: bytes.span.extracting(range)) else { return nil }
-    return (String(copying: text), text.isKnownASCII)
+    return (ByteString(copying: text), text.isKnownASCII)
   }
 
   private mutating func noteContinuations(_ range: Range<Int>) {

@@ -9,7 +9,7 @@ extension Value {
     return writer.bytes
   }
 
-  public var jsonText: String { String(decoding: json, as: UTF8.self) }
+  public var jsonText: ByteString { ByteString(decoding: json) }
 
   /// The value as JSON with Go's escaping of `<`, `>`, `&`, U+2028 and U+2029.
   public var goJSON: Bytes {
@@ -132,16 +132,15 @@ struct JSONWriter {
     switch value {
     case .null: bytes += "null".utf8
     case .bool(let boolValue): bytes += (boolValue ? "true" : "false").utf8
-    case .integer(let number): bytes += String(number).utf8
+    case .integer(let number): bytes += ByteString(number).utf8
     case .number(let number): bytes += NumberText.text(number).utf8
     case .string(let text): write(text)
     case .array, .object: write(value)
     }
   }
 
-  mutating func write(_ text: String) {
+  mutating func write(_ text: ByteString) {
     bytes.append(UInt8(ascii: "\""))
-    var text = text
     text.withUTF8 { unsafe write($0) }
     bytes.append(UInt8(ascii: "\""))
   }
@@ -183,7 +182,7 @@ struct JSONWriter {
   /// escaping.
   private func escape(
     _ text: Slice<UnsafeBufferPointer<UInt8>>
-  ) -> (text: String, length: Int)? {
+  ) -> (text: ByteString, length: Int)? {
     switch unsafe text[text.startIndex] {
     case UInt8(ascii: "\""): return ("\\\"", 1)
     case UInt8(ascii: "\\"): return ("\\\\", 1)
@@ -197,7 +196,7 @@ struct JSONWriter {
       if unsafe text.starts(with: [0xe2, 0x80, 0xa8]) { return ("\\u2028", 3) }
       return unsafe text.starts(with: [0xe2, 0x80, 0xa9]) ? ("\\u2029", 3) : nil
     case let byte:
-      let digits = String(byte, radix: 16)
+      let digits = ByteString(byte, radix: 16)
       return ("\\u00" + (digits.utf8.count == 1 ? "0" : "") + digits, 1)
     }
   }

@@ -8,10 +8,10 @@ public enum OrderedValue: Sendable {
   case object([Member])
 
   public struct Member: Sendable {
-    public var name: String
+    public var name: ByteString
     public var value: OrderedValue
 
-    public init(_ name: String, _ value: OrderedValue) {
+    public init(_ name: ByteString, _ value: OrderedValue) {
       self.name = name
       self.value = value
     }
@@ -32,9 +32,9 @@ public enum OrderedValue: Sendable {
   }
 
   /// The value of the last member with this name. Cost: O(members).
-  public subscript(name: String) -> OrderedValue? {
+  public subscript(name: ByteString) -> OrderedValue? {
     guard case .object(let members) = self else { return nil }
-    return members.last { isSame($0.name, name) }?.value
+    return members.last { $0.name == name }?.value
   }
 
   /// The equivalent `Value`. For duplicate keys, the last one wins.
@@ -65,15 +65,16 @@ extension OrderedValue {
 }
 
 extension OrderedValue: ExpressibleByStringLiteral {
-  public init(stringLiteral text: String) { self = .scalar(.string(text)) }
+  public init(stringLiteral text: String) { self = .scalar(.string(ByteString(text))) }
 
   /// Creates an object, and omits the members whose value is nil.
-  public static func members(_ members: [(name: String, value: OrderedValue?)]) -> OrderedValue {
+  public static func members(_ members: [(name: ByteString, value: OrderedValue?)]) -> OrderedValue
+  {
     .object(members.compactMap { member in member.value.map { Member(member.name, $0) } })
   }
 
   /// Returns an array of strings, or nil if it is empty, like Go's `omitempty`.
-  public static func texts(_ texts: [String]) -> OrderedValue? {
+  public static func texts(_ texts: [ByteString]) -> OrderedValue? {
     texts.isEmpty ? nil : .array(texts.map { .scalar(.string($0)) })
   }
 }
@@ -85,7 +86,7 @@ extension OrderedValue: DocumentTree {
     .array(elements)
   }
 
-  static func member(_ name: String, at position: Position, _ tree: OrderedValue) -> Member {
+  static func member(_ name: ByteString, at position: Position, _ tree: OrderedValue) -> Member {
     Member(name, tree)
   }
 
@@ -106,12 +107,12 @@ extension Value.Object {
       return
     }
     let order = members.indices.sorted {
-      isSame(members[$0].name, members[$1].name)
-        ? $0 < $1 : isOrdered(members[$0].name, before: members[$1].name)
+      members[$0].name == members[$1].name
+        ? $0 < $1 : members[$0].name < members[$1].name
     }
     let last = order.indices.filter { index in
       index + 1 == order.count
-        || !isSame(members[order[index]].name, members[order[index + 1]].name)
+        || members[order[index]].name != members[order[index + 1]].name
     }
     guard let object = Value.Object(unordered: last.map { members[order[$0]] }) else {
       fatalError("a name is left twice")

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Scans JSON strings for quotes, backslashes and control characters, 8 or 16 bytes at a time.
 public enum PlainBytes {
   /// Returns how many bytes of a little-endian word precede the first quote, backslash or control character.

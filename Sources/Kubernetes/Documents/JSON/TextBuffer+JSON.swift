@@ -1,4 +1,4 @@
-internal import Primitives
+public import Primitives
 
 /// Writes JSON scalars with the escaping of Go's encoder.
 extension TextBuffer {
@@ -79,7 +79,7 @@ extension TextBuffer {
         let text = bytes.extracting(range)
         guard unsafe text.withUnsafeBufferPointer({ unsafe Self.isUnicode($0) }) else {
           truncate(to: opening)
-          let repaired = Bytes(String(repairing: bytes.copy(range)).utf8)
+          let repaired = Bytes(ByteString(repairing: bytes.copy(range)).utf8)
           return appendText(repaired.span, in: repaired.indices, before: next)
         }
         isChecked = true
@@ -95,8 +95,7 @@ extension TextBuffer {
   }
 
   /// Appends a quoted and escaped string.
-  public mutating func appendText(_ text: String) {
-    var text = text
+  public mutating func appendText(_ text: ByteString) {
     text.withUTF8 { unsafe appendText($0.span, in: $0.indices) }
   }
 
@@ -127,7 +126,7 @@ extension TextBuffer {
   }
 
   private static func isUnicode(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
-    unsafe String(validating: text, as: UTF8.self) != nil
+    unsafe ByteString(validating: text) != nil
   }
 
   /// Returns how many leading bytes of a little-endian word can be copied without escaping.

@@ -5,10 +5,10 @@ public import Primitives
 /// A missing key yields no result. Object members are visited in sorted order, whereas kubectl's order is unspecified.
 public struct JSONPath: Hashable, Sendable {
   private let nodes: [JSONPathNode]
-  private let text: String
+  private let text: ByteString
 
   /// Parses a template, which is literal text with expressions in braces.
-  public init(_ text: String) throws(SelectionError) {
+  public init(_ text: ByteString) throws(SelectionError) {
     var parser = JSONPathParser(text)
     do throws(SelectionError) {
       nodes = try parser.template()
@@ -20,8 +20,8 @@ public struct JSONPath: Hashable, Sendable {
 
   /// Parses a path in the relaxed syntax of `--sort-by` and custom columns, where the braces and the leading dot are
   /// optional.
-  public init(relaxed text: String) throws(SelectionError) {
-    var path = Substring(text)
+  public init(relaxed text: ByteString) throws(SelectionError) {
+    var path = ByteSubstring(text)
     if path.hasPrefix("{"), path.hasSuffix("}"), path.count >= 2 {
       path = path.dropFirst().dropLast()
     }

@@ -1,3 +1,5 @@
+internal import Primitives
+
 struct JSONPathEvaluation {
 
   /// The maximum nesting depth of `range` blocks.
@@ -147,7 +149,7 @@ struct JSONPathEvaluation {
   }
 
   private func filter(
-    _ values: [Value], _ left: [JSONPathNode], _ operation: String, _ right: [JSONPathNode]
+    _ values: [Value], _ left: [JSONPathNode], _ operation: ByteString, _ right: [JSONPathNode]
   ) throws(SelectionError) -> [Value] {
     var found: [Value] = []
     for value in values {
@@ -175,7 +177,7 @@ struct JSONPathEvaluation {
   }
 
   private static func holds(
-    _ left: Value, _ operation: String, _ right: Value
+    _ left: Value, _ operation: ByteString, _ right: Value
   ) throws(SelectionError) -> Bool {
     guard ["==", "!=", "<", "<=", ">", ">="].contains(operation) else {
       throw SelectionError("unrecognized filter operator \(operation)")
@@ -185,7 +187,7 @@ struct JSONPathEvaluation {
     case (.integer(let left), .integer(let right)): order = (left < right, left == right)
     case (.number(let left), .number(let right)): order = (left < right, left == right)
     case (.string(let left), .string(let right)):
-      order = (isOrdered(left, before: right), isSame(left, right))
+      order = (left < right, left == right)
     case (.bool(let left), .bool(let right)):
       guard operation == "==" || operation == "!=" else {
         throw SelectionError("invalid type for comparison")
@@ -206,7 +208,7 @@ struct JSONPathEvaluation {
   }
 
   /// Returns the Go type name of a value, as in kubectl's error messages.
-  private static func name(of value: Value) -> String {
+  private static func name(of value: Value) -> ByteString {
     switch value {
     case .null: "nil"
     case .bool: "bool"

@@ -1,9 +1,11 @@
+internal import Primitives
+
 enum JSONPathNode: Hashable, Sendable {
   /// Literal text outside braces, or a quoted string inside them.
-  case text(String)
+  case text(ByteString)
   /// The steps of one expression. Each step is applied to the results of the previous one.
   case list([JSONPathNode])
-  case field(String)
+  case field(ByteString)
   /// `*`: all members or elements.
   case wildcard
   /// `..`: recursive descent.
@@ -12,14 +14,14 @@ enum JSONPathNode: Hashable, Sendable {
   /// The results of several paths: `['a','b']`.
   case union([[JSONPathNode]])
   /// `[?(…)]`: the elements that satisfy a condition.
-  case filter(left: [JSONPathNode], operation: String, right: [JSONPathNode])
+  case filter(left: [JSONPathNode], operation: ByteString, right: [JSONPathNode])
   case integer(Int64)
   case number(Double)
   case bool(Bool)
   /// `{range}`: the nodes up to `{end}` are evaluated for each result.
   case range
   case end
-  case unknown(String)
+  case unknown(ByteString)
 }
 
 /// A slice of an array: `[0]`, `[-1]`, `[1:3]`, `[::2]`.

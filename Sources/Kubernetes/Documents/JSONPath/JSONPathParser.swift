@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Parses a template in kubectl's dialect of JSONPath
 /// (kubernetes.io/docs/reference/kubectl/jsonpath).
 struct JSONPathParser {
@@ -11,8 +13,8 @@ struct JSONPathParser {
   private var offset = 0
   private var start = 0
 
-  init(_ text: String, depth: Int = 0) {
-    input = Array(text.unicodeScalars)
+  init(_ text: ByteString, depth: Int = 0) {
+    input = Array(text)
     self.depth = depth
   }
 
@@ -91,7 +93,7 @@ struct JSONPathParser {
     offset = min(offset, input.count)
     let name = consumed()
     if name == "*" { return .wildcard }
-    return .field(String(name.filter { $0 != "\\" }))
+    return .field(ByteString(name.filter { $0 != "\\" }))
   }
 
   private mutating func word() -> JSONPathNode {
@@ -118,7 +120,7 @@ struct JSONPathParser {
     throw SelectionError("cannot parse number \(text)")
   }
 
-  private mutating func quoted(_ mark: Unicode.Scalar) throws(SelectionError) -> String {
+  private mutating func quoted(_ mark: Unicode.Scalar) throws(SelectionError) -> ByteString {
     start = offset - 1
     while true {
       guard let next = take(), next != "\n" else {
@@ -127,7 +129,7 @@ struct JSONPathParser {
       if next == mark, input[offset - 2] != "\\" || offset - 2 == start { break }
     }
     let text = consumed()
-    guard let plain = Self.unquoted(Array(text.unicodeScalars)) else {
+    guard let plain = Self.unquoted(Array(text)) else {
       throw SelectionError("unquote string \(text) error invalid syntax")
     }
     return plain
@@ -140,13 +142,13 @@ struct JSONPathParser {
       guard let next = take(), next != "\n" else { throw SelectionError("unterminated array") }
       if next == "]" { break }
     }
-    let text = String(consumed().dropLast())
+    let text = ByteString(consumed().dropLast())
     let parts = text.split(separator: ",", omittingEmptySubsequences: false)
     if parts.count > 1 {
       var paths: [[JSONPathNode]] = []
       for part in parts {
         let trimmed = part.drop { $0 == " " }.reversed().drop { $0 == " " }.reversed()
-        paths.append(try inner("[" + String(trimmed) + "]"))
+        paths.append(try inner("[" + ByteString(trimmed) + "]"))
       }
       return [.union(paths)]
     }
@@ -158,9 +160,9 @@ struct JSONPathParser {
     return [.slice(try Self.slice(text == "*" ? ":" : text))]
   }
 
-  private static func slice(_ text: String) throws(SelectionError) -> JSONPathSlice {
-    let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
-    let isPlain = text.unicodeScalars.allSatisfy {
+  private static func slice(_ text: ByteString) throws(SelectionError) -> JSONPathSlice {
+    let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(ByteString.init)
+    let isPlain = text.allSatisfy {
       $0 == ":" || $0 == "-" || ("0"..."9").contains($0)
     }
     guard isPlain, parts.count <= 3,
@@ -202,7 +204,7 @@ struct JSONPathParser {
       }
     }
     guard take() == "]" else { throw SelectionError("unclosed array expect ]") }
-    let text = Array(consumed().unicodeScalars.dropLast(2))
+    let text = Array(consumed().dropLast(2))
     let marks: Set<Unicode.Scalar> = ["!", "<", ">", "="]
     guard let first = text.firstIndex(where: marks.contains), first > 0 else {
       return .filter(left: try inner(text), operation: "exists", right: [])
@@ -224,7 +226,7 @@ struct JSONPathParser {
     try inner(Self.string(text))
   }
 
-  private func inner(_ text: String) throws(SelectionError) -> [JSONPathNode] {
+  private func inner(_ text: ByteString) throws(SelectionError) -> [JSONPathNode] {
     var parser = JSONPathParser("{" + text + "}", depth: depth + 1)
     guard case .list(let nodes)? = try parser.template().first else { return [] }
     return nodes
@@ -232,8 +234,8 @@ struct JSONPathParser {
 
   // MARK: Characters
 
-  private func isNext(_ text: String) -> Bool {
-    input[offset...].starts(with: text.unicodeScalars)
+  private func isNext(_ text: ByteString) -> Bool {
+    input[offset...].starts(with: text)
   }
 
   private mutating func take() -> Unicode.Scalar? {
@@ -242,15 +244,15 @@ struct JSONPathParser {
     return input[offset]
   }
 
-  private mutating func consumed() -> String {
+  private mutating func consumed() -> ByteString {
     defer { start = offset }
     return Self.string(input[start..<offset])
   }
 
-  private static func string(_ scalars: some Sequence<Unicode.Scalar>) -> String {
-    var text = String.UnicodeScalarView()
+  private static func string(_ scalars: some Sequence<Unicode.Scalar>) -> ByteString {
+    var text = ByteString()
     text.append(contentsOf: scalars)
-    return String(text)
+    return ByteString(text)
   }
 
   private static func isWord(_ scalar: Unicode.Scalar) -> Bool {
@@ -262,7 +264,7 @@ struct JSONPathParser {
   }
 
   /// Removes the quotes and decodes Go's escape sequences. Returns nil for an invalid escape.
-  private static func unquoted(_ quoted: [Unicode.Scalar]) -> String? {
+  private static func unquoted(_ quoted: [Unicode.Scalar]) -> ByteString? {
     let mark = quoted[0]
     let text = quoted.dropFirst().dropLast()
     var bytes: [UInt8] = []
@@ -284,7 +286,7 @@ struct JSONPathParser {
       offset += 1
       guard scalar == "\\" else {
         if scalar == "\n" { return nil }
-        bytes += String(scalar).utf8
+        bytes += ByteString(scalar).utf8
         continue
       }
       guard offset < text.endIndex else { return nil }
@@ -299,7 +301,7 @@ struct JSONPathParser {
         let width = escape == "u" ? 4 : 8
         guard let code = number(width, 16).flatMap(Unicode.Scalar.init) else { return nil }
         offset += width
-        bytes += String(code).utf8
+        bytes += ByteString(code).utf8
       case "0"..."7":
         offset -= 1
         guard let byte = number(3, 8), byte < 256 else { return nil }
@@ -309,12 +311,12 @@ struct JSONPathParser {
         if let byte = letters[escape] {
           bytes.append(byte)
         } else if escape == mark {
-          bytes += String(escape).utf8
+          bytes += ByteString(escape).utf8
         } else {
           return nil
         }
       }
     }
-    return String(decoding: bytes, as: UTF8.self)
+    return ByteString(decoding: bytes)
   }
 }

@@ -1,6 +1,8 @@
+public import Primitives
+
 /// An error in a selector, a JSONPath template or a column specification.
 public struct SelectionError: Error, Hashable, Sendable {
-  public var message: String
+  public var message: ByteString
 
-  public init(_ message: String) { self.message = message }
+  public init(_ message: ByteString) { self.message = message }
 }

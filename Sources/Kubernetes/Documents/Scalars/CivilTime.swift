@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// A date and a time of day in the proleptic Gregorian calendar.
 ///
 /// The conversions use 400-year eras whose years start in March, so that the leap day comes last. See Howard Hinnant,

@@ -1,26 +1,30 @@
+public import Primitives
+
 /// The host, port and path of an https URL.
 public struct HTTPSAddress: Hashable, Sendable {
   /// The host with the optional port, for the `Host` header.
-  public let authority: String
-  public let host: String
+  public let authority: ByteString
+  public let host: ByteString
   /// The port; 0 if the URL's port is invalid, so that connecting fails.
   public let port: Int
   /// The path and query, escaped for the HTTP request line.
-  public let path: String
+  public let path: ByteString
 
   public static let start = "https://"
 
   /// Parses a URL that starts with `https://`.
-  public init(_ url: String) {
+  public init(_ url: ByteString) {
     let rest = url.dropFirst(Self.start.count)
     let hostAndPort = rest.prefix { $0 != "/" }
-    authority = String(hostAndPort)
-    path = Self.escaped(String(rest.dropFirst(hostAndPort.count)))
+    authority = ByteString(hostAndPort)
+    path = Self.escaped(ByteString(rest.dropFirst(hostAndPort.count)))
     // Colons inside the brackets of an IPv6 address do not start the port.
     let end =
       hostAndPort.lastIndex(of: "]").map { hostAndPort.index(after: $0) } ?? hostAndPort.startIndex
     let colon = hostAndPort[end...].firstIndex(of: ":")
-    host = hostAndPort[..<(colon ?? hostAndPort.endIndex)].filter { $0 != "[" && $0 != "]" }
+    host = ByteString(hostAndPort[..<(colon ?? hostAndPort.endIndex)]).filter {
+      $0 != "[" && $0 != "]"
+    }
     port = colon.map { Self.port(Int64(hostAndPort[$0...].dropFirst()) ?? 0) } ?? 443
   }
 
@@ -29,13 +33,13 @@ public struct HTTPSAddress: Hashable, Sendable {
 
   /// Adds a leading slash, and percent-encodes spaces, control characters and non-ASCII bytes, which could break the
   /// request line.
-  public static func escaped(_ path: String) -> String {
+  public static func escaped(_ path: ByteString) -> ByteString {
     var escaped = path.hasPrefix("/") ? "" : "/"
     for byte in path.utf8 {
       if (0x21...0x7e).contains(byte) {
-        escaped.unicodeScalars.append(Unicode.Scalar(byte))
+        escaped.append(Unicode.Scalar(byte))
       } else {
-        escaped += "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16, uppercase: true)
+        escaped += "%" + (byte < 16 ? "0" : "") + ByteString(byte, radix: 16, uppercase: true)
       }
     }
     return escaped

@@ -1,3 +1,5 @@
+public import Primitives
+
 public struct IPAddress: Hashable, Sendable {
   /// The address as an integer. IPv4 uses the low 32 bits.
   public var bits: UInt128
@@ -11,7 +13,7 @@ public struct IPAddress: Hashable, Sendable {
   }
 
   /// Parses an address. Like Kubernetes, it rejects zones, and leading zeros in IPv4.
-  public init?(_ text: String) {
+  public init?(_ text: ByteString) {
     if let bits = Self.version4(text[...]) {
       self.bits = bits
       isVersion6 = false
@@ -24,9 +26,9 @@ public struct IPAddress: Hashable, Sendable {
   }
 
   /// The canonical form. For IPv6, the longest run of zeros is compressed (RFC 5952).
-  public var text: String {
+  public var text: ByteString {
     guard isVersion6 else {
-      return [24, 16, 8, 0].map { String(bits >> UInt128($0) & 255) }.joined(separator: ".")
+      return [24, 16, 8, 0].map { ByteString(bits >> UInt128($0) & 255) }.joined(separator: ".")
     }
     let groups = (0..<8).map { UInt16(truncatingIfNeeded: bits >> UInt128(112 - 16 * $0)) }
     var longest = 0..<0
@@ -35,8 +37,8 @@ public struct IPAddress: Hashable, Sendable {
       if position - start > max(1, longest.count) { longest = start..<position }
       start = position + 1
     }
-    func text(_ range: Range<Int>) -> String {
-      groups[range].map { String($0, radix: 16) }.joined(separator: ":")
+    func text(_ range: Range<Int>) -> ByteString {
+      groups[range].map { ByteString($0, radix: 16) }.joined(separator: ":")
     }
     if longest.isEmpty { return text(0..<8) }
     return text(0..<longest.lowerBound) + "::" + text(longest.upperBound..<8)
@@ -45,7 +47,7 @@ public struct IPAddress: Hashable, Sendable {
   public var isLoopback: Bool { isVersion6 ? bits == 1 : bits >> 24 == 127 }
   public var isLinkLocalUnicast: Bool { isVersion6 ? bits >> 118 == 0x3fa : bits >> 16 == 0xa9fe }
 
-  private static func version4(_ text: Substring) -> UInt128? {
+  private static func version4(_ text: ByteSubstring) -> UInt128? {
     let parts = text.split(separator: ".", omittingEmptySubsequences: false)
     guard parts.count == 4 else { return nil }
     var bits: UInt128 = 0
@@ -59,7 +61,7 @@ public struct IPAddress: Hashable, Sendable {
     return bits
   }
 
-  private static func version6(_ text: String) -> UInt128? {
+  private static func version6(_ text: ByteString) -> UInt128? {
     let halves = text.split(separator: "::", omittingEmptySubsequences: false)
     guard halves.count <= 2 else { return nil }
     var groups: [[UInt128]] = []
@@ -99,9 +101,9 @@ public struct IPRange: Hashable, Sendable {
     self.length = length
   }
 
-  public init?(_ text: String) {
+  public init?(_ text: ByteString) {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false)
-    guard parts.count == 2, let address = IPAddress(String(parts[0])),
+    guard parts.count == 2, let address = IPAddress(ByteString(parts[0])),
       !parts[1].isEmpty, parts[1].utf8.allSatisfy({ (0x30...0x39).contains($0) }),
       let length = Int(parts[1]), length <= address.bitCount
     else { return nil }
@@ -132,10 +134,10 @@ public enum IPAddressText {
   public static let rule = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"
   public static let rangeRule = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"
 
-  public static func isValid(_ text: String) -> Bool { IPAddress(text) != nil }
+  public static func isValid(_ text: ByteString) -> Bool { IPAddress(text) != nil }
 
   /// Returns the validation error for an address that is not allowed as an endpoint, or nil if it is allowed.
-  public static func endpointMessage(_ address: IPAddress) -> String? {
+  public static func endpointMessage(_ address: IPAddress) -> ByteString? {
     if address.bits == 0 { return "may not be unspecified (\(address.text))" }
     if address.isLoopback { return "may not be in the loopback range (127.0.0.0/8, ::1/128)" }
     if address.isLinkLocalUnicast {

@@ -1,25 +1,27 @@
+public import Primitives
+
 /// Formats floating-point numbers as Go's JSON encoder does.
 public enum NumberText {
   /// Returns the shortest representation that round-trips. Magnitudes below 1e-6 or from 1e21 up get an exponent.
-  public static func text(_ number: Double) -> String {
+  public static func text(_ number: Double) -> ByteString {
     guard number.isFinite, number != 0 else { return "0" }
     let (digits, exponent) = decimal(number.magnitude)
     let sign = number < 0 ? "-" : ""
     if exponent < -6 || exponent >= 21 {
-      let fraction = digits.count > 1 ? "." + String(decoding: digits[1...], as: UTF8.self) : ""
-      return sign + String(decoding: digits[..<1], as: UTF8.self) + fraction
+      let fraction = digits.count > 1 ? "." + ByteString(decoding: digits[1...]) : ""
+      return sign + ByteString(decoding: digits[..<1]) + fraction
         + (exponent < 0 ? "e-\(-exponent)" : "e+\(exponent)")
     }
     if exponent < 0 {
-      return sign + "0." + String(repeating: "0", count: -exponent - 1)
-        + String(decoding: digits, as: UTF8.self)
+      return sign + "0." + ByteString(repeating: "0", count: -exponent - 1)
+        + ByteString(decoding: digits)
     }
     if digits.count <= exponent + 1 {
-      return sign + String(decoding: digits, as: UTF8.self)
-        + String(repeating: "0", count: exponent + 1 - digits.count)
+      return sign + ByteString(decoding: digits)
+        + ByteString(repeating: "0", count: exponent + 1 - digits.count)
     }
-    return sign + String(decoding: digits[...exponent], as: UTF8.self) + "."
-      + String(decoding: digits[(exponent + 1)...], as: UTF8.self)
+    return sign + ByteString(decoding: digits[...exponent]) + "."
+      + ByteString(decoding: digits[(exponent + 1)...])
   }
 
   /// Returns the digits d1 d2 d3 … and the exponent e of d1.d2d3… × 10^e, taken from `description`.
@@ -32,7 +34,7 @@ public enum NumberText {
       if byte == UInt8(ascii: ".") {
         point = digits.count
       } else if byte == UInt8(ascii: "e") {
-        exponent = Int(String(decoding: text[(index + 1)...], as: UTF8.self)) ?? 0
+        exponent = Int(ByteString(decoding: text[(index + 1)...])) ?? 0
         break
       } else {
         digits.append(byte)

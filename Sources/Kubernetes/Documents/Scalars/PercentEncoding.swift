@@ -1,19 +1,21 @@
+public import Primitives
+
 /// Percent-encoding of URL components (RFC 3986, section 2.1).
 public enum PercentEncoding {
   public enum Failure: Error, Hashable {
     /// A `%` that is not followed by two hexadecimal digits. The payload is the part that Go's error message quotes.
-    case escape(String)
+    case escape(ByteString)
     /// The decoded bytes are not valid UTF-8.
     case encoding
   }
 
   /// Decodes a percent-encoded string. If `plusIsSpace`, `+` means a space, as in a query string.
   public static func decoded(
-    _ text: Substring, plusIsSpace: Bool = false
-  ) throws(Failure) -> String {
+    _ text: ByteSubstring, plusIsSpace: Bool = false
+  ) throws(Failure) -> ByteString {
     let source = text.utf8
     guard source.contains(where: { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "+") }) else {
-      return String(text)
+      return ByteString(text)
     }
     var bytes: [UInt8] = []
     bytes.reserveCapacity(source.count)
@@ -28,17 +30,17 @@ public enum PercentEncoding {
       }
       let digits = source[next...].prefix(2)
       guard digits.count == 2, let high = value(digits.first), let low = value(digits.last) else {
-        throw .escape(String(decoding: source[position...].prefix(3), as: UTF8.self))
+        throw .escape(ByteString(decoding: source[position...].prefix(3)))
       }
       bytes.append(high << 4 | low)
       position = digits.endIndex
     }
-    guard let decoded = String(validating: bytes, as: UTF8.self) else { throw .encoding }
+    guard let decoded = ByteString(validating: bytes) else { throw .encoding }
     return decoded
   }
 
   /// Encodes bytes as the value of a query parameter.
-  public static func encoded(_ bytes: [UInt8]) -> String {
+  public static func encoded(_ bytes: [UInt8]) -> ByteString {
     var text: [UInt8] = []
     text.reserveCapacity(bytes.count)
     for byte in bytes {
@@ -48,7 +50,7 @@ public enum PercentEncoding {
         text += [UInt8(ascii: "%"), digits[Int(byte >> 4)], digits[Int(byte & 15)]]
       }
     }
-    return String(decoding: text, as: UTF8.self)
+    return ByteString(decoding: text)
   }
 
   /// The characters that a query may contain (RFC 3986, section 3.4), except `&`, `=` and `+`.

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// A Kubernetes resource quantity: `500m`, `2Gi`, `1e3`, `0.5`.
 ///
 /// It holds up to 38 decimal digits. As in Kubernetes, fractions below 10⁻⁹ are rounded up.
@@ -21,13 +23,13 @@ public struct Quantity: Hashable, Sendable {
   public init(_ count: Int) { self.init(billionths: Int128(count) * 1_000_000_000) }
 
   /// Parses a quantity with any number of digits. A magnitude above `billionthsMax` stays above it, but is not exact.
-  public init?(saturating text: String) {
+  public init?(saturating text: ByteString) {
     guard let billionths = QuantityText(text)?.saturatedBillionths(of: text) else { return nil }
     self.init(billionths: billionths)
   }
 
   /// Parses a quantity. Returns nil if it is malformed or too large.
-  public init?(_ text: String) {
+  public init?(_ text: ByteString) {
     guard let parts = QuantityText(text) else { return nil }
     self.init(parts)
   }
@@ -39,7 +41,7 @@ public struct Quantity: Hashable, Sendable {
   }
 
   /// Returns whether a string is a well-formed quantity, even if it is too large to represent.
-  public static func isValid(_ text: String) -> Bool { QuantityText(text) != nil }
+  public static func isValid(_ text: ByteString) -> Bool { QuantityText(text) != nil }
 
   /// Returns the sum in this quantity's format, or in the other's if this one is zero. On overflow, returns the larger
   /// value.
@@ -73,13 +75,13 @@ public struct Quantity: Hashable, Sendable {
   }
 
   /// Returns the string that kube-apiserver would serialize, or nil for an invalid quantity.
-  public static func canonical(_ text: String) -> String? {
+  public static func canonical(_ text: ByteString) -> ByteString? {
     guard let parts = QuantityText(text) else { return nil }
     return parts.isPreserved ? text : Quantity(parts)?.canonical
   }
 
   /// The canonical form: an integer with the largest possible suffix.
-  public var canonical: String {
+  public var canonical: ByteString {
     if billionths == 0 { return "0" }
     let magnitude = billionths.magnitude
     let sign = billionths < 0 ? "-" : ""

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// A parsed quantity string: a sign, digits with an optional decimal point, and a suffix or an exponent.
 ///
 /// Source: https://pkg.go.dev/k8s.io/apimachinery/pkg/api/resource#Quantity.
@@ -19,8 +21,7 @@ struct QuantityText {
   /// Whether the string has no sign, decimal point or leading zero.
   private var isPlain = false
 
-  init?(_ text: String) {
-    var text = text
+  init?(_ text: ByteString) {
     guard text.withUTF8({ unsafe read($0) }) else { return nil }
   }
 
@@ -78,7 +79,7 @@ struct QuantityText {
       return true
     }
     guard letter | 0x20 == UInt8(ascii: "e"),
-      let number = unsafe Int32(String(decoding: bytes[(start + 1)...], as: UTF8.self))
+      let number = unsafe Int32(ByteString(decoding: bytes[(start + 1)...]))
     else { return false }
     format = .exponent
     exponent = Int(number)
@@ -108,7 +109,7 @@ struct QuantityText {
   }
 
   /// Returns the suffix for a power of 1000, or of 1024 if `isBinary`.
-  static func suffix(_ steps: Int, isBinary: Bool) -> String {
+  static func suffix(_ steps: Int, isBinary: Bool) -> ByteString {
     if !isBinary || steps == 0 { return suffixes[steps + 3] }
     return steps == 1 ? "Ki" : suffixes[steps + 3] + "i"
   }
@@ -147,7 +148,7 @@ struct QuantityText {
   /// Returns the value in billionths, rounded away from zero, for any number of digits. The result is inexact only if its
   /// magnitude exceeds `Quantity.billionthsMax`. Returns nil if the exponent does not fit in 16 bits.
   /// - Parameter text: the string that was parsed.
-  func saturatedBillionths(of text: String) -> Int128? {
+  func saturatedBillionths(of text: ByteString) -> Int128? {
     guard Int16(exactly: exponent) != nil else { return nil }
     // Signs and the decimal point precede the digits in ASCII, and suffixes follow them.
     let digits = text.utf8.prefix { $0 <= 0x39 }.filter { $0 >= 0x30 }.drop { $0 == 0x30 }

@@ -1,6 +1,6 @@
 public import Primitives
 
-extension String {
+extension ByteString {
   /// Decodes UTF-8 as Go does: each invalid byte becomes one U+FFFD.
   public init(repairing bytes: Bytes) {
     self = ""
@@ -8,9 +8,9 @@ extension String {
     var rest = bytes.makeIterator()
     while true {
       switch parser.parseScalar(from: &rest) {
-      case .valid(let scalar): unicodeScalars.append(Unicode.UTF8.decode(scalar))
+      case .valid(let scalar): append(Unicode.UTF8.decode(scalar))
       case .error(let count):
-        for _ in 0..<count { unicodeScalars.append("\u{fffd}") }
+        for _ in 0..<count { append("\u{fffd}") }
       case .emptyInput: return
       }
     }

@@ -1,5 +1,4 @@
-internal import Glibc
-internal import Primitives
+public import Primitives
 
 /// The first 15 bytes of a string and its length, packed into two integers that sort in the bytewise order of strings.
 ///
@@ -16,7 +15,7 @@ public struct StringKey: Hashable, Comparable, Sendable {
 
   /// Creates the key of a string. For a short literal, the optimizer can compute it at compile time.
   @inlinable @inline(__always)
-  public init(_ string: String) {
+  public init(_ string: ByteString) {
     let key = unsafe string.utf8.withContiguousStorageIfAvailable {
       unsafe StringKey(UnsafeRawBufferPointer($0).bytes)
     }
@@ -24,7 +23,7 @@ public struct StringKey: Hashable, Comparable, Sendable {
   }
 
   @usableFromInline @inline(never)
-  init(copying string: String) {
+  init(copying string: ByteString) {
     let bytes = Bytes(string.utf8)
     unsafe self.init(bytes.span.bytes)
   }
@@ -80,59 +79,13 @@ extension RawSpan {
   }
 }
 
-/// Compares strings bytewise, as Go does. Swift's `<` and `==` treat canonically equivalent strings as equal.
-public func isOrdered(_ left: String, before right: String) -> Bool {
-  let (first, second) = (StringKey(left), StringKey(right))
-  return first != second ? first < second : !first.isComplete && compareBytes(left, right) < 0
-}
-
-/// Returns whether two strings have the same bytes.
-@inlinable
-public func isSame(_ left: String, _ right: String) -> Bool {
-  left.utf8.count == right.utf8.count && compareBytes(left, right) == 0
-}
-
-/// Returns whether a string has the same bytes as a range of `bytes`.
-public func isSame(_ string: String, _ bytes: Span<UInt8>, _ range: Range<Int>) -> Bool {
-  var string = string
-  return string.withUTF8 { left in
-    unsafe bytes.extracting(range).withUnsafeBufferPointer { right in
-      unsafe left.count == right.count && compareBytes(left, right) == 0
+extension ByteString {
+  /// Returns whether it equals a range of `bytes`.
+  public func equals(_ bytes: Span<UInt8>, in range: Range<Int>) -> Bool {
+    withUTF8 { own in
+      unsafe bytes.extracting(range).withUnsafeBytes {
+        unsafe own.count == $0.count && Primitives.compare(UnsafeRawBufferPointer(own), $0) == 0
+      }
     }
   }
-}
-
-extension Hasher {
-  /// Hashes a string as `isSame` compares it, without Unicode normalization.
-  package mutating func combine(bytesOf text: String) {
-    var text = text
-    text.withUTF8 { unsafe combine(bytes: UnsafeRawBufferPointer($0)) }
-    // The terminator keeps consecutive strings from hashing like another split of the same bytes.
-    combine(0xFF as UInt8)
-  }
-}
-
-/// Returns whether the array contains the string, compared bytewise.
-public func containsExact(_ strings: [String], _ string: String) -> Bool {
-  strings.contains { isSame($0, string) }
-}
-
-/// Compares two strings bytewise. Returns a negative number, zero or a positive number, like `memcmp`.
-@usableFromInline
-func compareBytes(_ left: String, _ right: String) -> Int {
-  let order = unsafe left.utf8.withContiguousStorageIfAvailable { left in
-    unsafe right.utf8.withContiguousStorageIfAvailable { unsafe compareBytes(left, $0) }
-  }
-  return order.flatMap { $0 } ?? compare(Bytes(left.utf8), Bytes(right.utf8))
-}
-
-@inline(__always)
-private func compareBytes(
-  _ left: UnsafeBufferPointer<UInt8>, _ right: UnsafeBufferPointer<UInt8>
-) -> Int {
-  guard let first = left.baseAddress, let second = right.baseAddress else {
-    return left.count - right.count
-  }
-  let order = unsafe memcmp(first, second, min(left.count, right.count))
-  return order == 0 ? left.count - right.count : Int(order)
 }

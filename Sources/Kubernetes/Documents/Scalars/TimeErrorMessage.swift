@@ -1,10 +1,10 @@
-internal import Primitives
+public import Primitives
 
 /// Reproduces the error messages of Go's `time.Parse`.
 public enum TimeErrorMessage {
   private enum Part {
-    case digits(Int, layout: String)
-    case mark(String)
+    case digits(Int, layout: ByteString)
+    case mark(ByteString)
     case fraction, zone
   }
 
@@ -16,12 +16,12 @@ public enum TimeErrorMessage {
 
   /// Returns the error message, or nil if the string is valid RFC 3339.
   /// - Parameter hasMicroseconds: whether exactly six fractional digits are required.
-  public static func text(_ text: String, hasMicroseconds: Bool) -> String? {
+  public static func text(_ text: ByteString, hasMicroseconds: Bool) -> ByteString? {
     let layout = "2006-01-02T15:04:05\(hasMicroseconds ? ".000000" : "")Z07:00"
     var rest = Bytes(text.utf8)[...]
-    func errorMessage(_ missing: String) -> String {
+    func errorMessage(_ missing: ByteString) -> ByteString {
       "parsing time \"\(text)\" as \"\(layout)\": cannot parse "
-        + "\"\(String(decoding: rest, as: UTF8.self))\" as \"\(missing)\""
+        + "\"\(ByteString(decoding: rest))\" as \"\(missing)\""
     }
     func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }
     for part in parts {
@@ -56,7 +56,7 @@ public enum TimeErrorMessage {
       }
     }
     if !rest.isEmpty {
-      return "parsing time \"\(text)\": extra text: \"\(String(decoding: rest, as: UTF8.self))\""
+      return "parsing time \"\(text)\": extra text: \"\(ByteString(decoding: rest))\""
     }
     if Timestamp.seconds(text) != nil { return nil }
     return "parsing time \"\(text)\": \(partOutOfRange(Bytes(text.utf8))) out of range"
@@ -64,7 +64,7 @@ public enum TimeErrorMessage {
 
   /// Returns the name of the component that is out of range. Go checks the day last, because it depends on the month
   /// and year.
-  private static func partOutOfRange(_ text: Bytes) -> String {
+  private static func partOutOfRange(_ text: Bytes) -> ByteString {
     func number(_ offset: Int) -> Int {
       Int(text[offset] &- 0x30) * 10 + Int(text[offset + 1] &- 0x30)
     }

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// A point in time, as in `google.protobuf.Timestamp`. Its string form is RFC 3339, in UTC.
 public struct Timestamp: Hashable, Sendable {
   /// The seconds since 1970.
@@ -21,54 +23,53 @@ public struct Timestamp: Hashable, Sendable {
   // MARK: Formatting
 
   /// The format of `metav1.Time`: `2006-01-02T15:04:05Z`.
-  public var text: String { Self.text(seconds) }
+  public var text: ByteString { Self.text(seconds) }
 
   /// The format of `metav1.MicroTime`: `2006-01-02T15:04:05.000000Z`.
-  public var microText: String { Self.format(seconds, microseconds: Int(nanoseconds / 1000)) }
+  public var microText: ByteString { Self.format(seconds, microseconds: Int(nanoseconds / 1000)) }
 
   /// Go's `RFC3339Nano` format, whose fraction has no trailing zeros.
-  public var nanoText: String {
+  public var nanoText: ByteString {
     if nanoseconds == 0 { return text }
-    var fraction = String(1_000_000_000 + nanoseconds).dropFirst()
+    var fraction = ByteString(1_000_000_000 + nanoseconds).dropFirst()
     while fraction.last == "0" { fraction.removeLast() }
     return "\(text.dropLast()).\(fraction)Z"
   }
 
   /// Formats a Unix time as `2006-01-02T15:04:05Z`.
-  public static func text(_ seconds: Int64) -> String { format(seconds, microseconds: nil) }
+  public static func text(_ seconds: Int64) -> ByteString { format(seconds, microseconds: nil) }
 
-  private static func format(_ seconds: Int64, microseconds: Int?) -> String {
+  private static func format(_ seconds: Int64, microseconds: Int?) -> ByteString {
     let time = CivilTime(seconds: seconds)
-    let text = unsafe String(unsafeUninitializedCapacity: 27) { buffer in
+    let text = unsafe ByteString(unsafeUninitializedCapacity: 27) { buffer in
       guard let start = buffer.baseAddress else { return 0 }
       return unsafe time.write(microseconds: microseconds, to: start)
     }
     if (0...9999).contains(time.year) { return text }
-    let digits = String(time.year.magnitude)
-    let padding = String(repeating: "0", count: max(0, 4 - digits.count))
+    let digits = ByteString(time.year.magnitude)
+    let padding = ByteString(repeating: "0", count: max(0, 4 - digits.count))
     return "\(time.year < 0 ? "-" : "")\(padding)\(digits)\(text.dropFirst(4))"
   }
 
   // MARK: Parsing
 
   /// Parses RFC 3339. Returns nil for an invalid string, or for a time outside `range`.
-  public init?(_ text: String) {
+  public init?(_ text: ByteString) {
     guard let parsed = Self.parse(text), Self.range.contains(parsed.seconds) else { return nil }
     self = parsed
   }
 
   /// Parses RFC 3339. A time that its offset moves out of `textRange` is clamped, because no client could read it in UTC.
-  public init?(clamping text: String) {
+  public init?(clamping text: ByteString) {
     guard let parsed = Self.parse(text) else { return nil }
     self = parsed
     seconds = min(max(seconds, Self.textRange.lowerBound), Self.textRange.upperBound)
   }
 
   /// Parses RFC 3339 into a Unix time, and discards the fraction.
-  public static func seconds(_ text: String) -> Int64? { parse(text)?.seconds }
+  public static func seconds(_ text: ByteString) -> Int64? { parse(text)?.seconds }
 
-  private static func parse(_ text: String) -> Timestamp? {
-    var text = text
+  private static func parse(_ text: ByteString) -> Timestamp? {
     return text.withUTF8 { unsafe parse($0.span) }
   }
 
@@ -110,7 +111,7 @@ public struct Timestamp: Hashable, Sendable {
   }
 
   /// Returns whether a string is RFC 3339 with exactly six fractional digits, as `metav1.MicroTime` requires.
-  public static func isMicroseconds(_ text: String) -> Bool {
+  public static func isMicroseconds(_ text: ByteString) -> Bool {
     let fraction = text.utf8.dropFirst(19)
     return fraction.first == UInt8(ascii: ".")
       && fraction.dropFirst().prefix { (0x30...0x39).contains($0) }.count == 6
@@ -118,8 +119,7 @@ public struct Timestamp: Hashable, Sendable {
   }
 
   /// Returns whether a string is already in the canonical format of `text`, or of `microText`.
-  public static func isPlain(_ text: String, hasMicroseconds: Bool) -> Bool {
-    var text = text
+  public static func isPlain(_ text: ByteString, hasMicroseconds: Bool) -> Bool {
     return text.withUTF8 { bytes in
       guard bytes.count == (hasMicroseconds ? 27 : 20) else { return false }
       return unsafe bytes[10] == UInt8(ascii: "T") && bytes.last == UInt8(ascii: "Z")

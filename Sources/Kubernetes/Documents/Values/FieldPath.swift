@@ -1,8 +1,10 @@
+public import Primitives
+
 public struct FieldPath: Sendable {
   public enum Step: Sendable {
-    case field(String)
+    case field(ByteString)
     case element(Int)
-    case key(String)
+    case key(ByteString)
   }
 
   public var steps: [Step] = []
@@ -14,7 +16,7 @@ public struct FieldPath: Sendable {
   @inlinable public mutating func pop() { steps.removeLast() }
 
   /// The path in the form `spec.containers[0].resources.limits[cpu]`; empty for the root.
-  public var text: String {
+  public var text: ByteString {
     var text = ""
     for step in steps {
       switch step {
@@ -28,27 +30,27 @@ public struct FieldPath: Sendable {
 }
 
 /// A field that a codec could not encode or decode.
-public struct FieldIssue: Hashable, Sendable, CustomStringConvertible {
+public struct FieldIssue: Hashable, Sendable, ByteStringConvertible {
   /// The field's path, such as `spec.containers[0].image`; empty for the whole object.
-  public var path: String
-  public var message: String
+  public var path: ByteString
+  public var message: ByteString
 
-  public init(path: String, message: String) {
+  public init(path: ByteString, message: ByteString) {
     self.path = path
     self.message = message
   }
 
-  public var description: String { path.isEmpty ? message : "\(path): \(message)" }
+  public var description: ByteString { path.isEmpty ? message : "\(path): \(message)" }
 }
 
-public struct CodecError: Error, Hashable, Sendable, CustomStringConvertible {
+public struct CodecError: Error, Hashable, Sendable, ByteStringConvertible {
   public var issue: FieldIssue
 
-  public init(_ path: FieldPath, _ message: String) {
+  public init(_ path: FieldPath, _ message: ByteString) {
     issue = FieldIssue(path: path.text, message: message)
   }
 
-  public init(_ message: String) { issue = FieldIssue(path: "", message: message) }
+  public init(_ message: ByteString) { issue = FieldIssue(path: "", message: message) }
 
-  public var description: String { issue.description }
+  public var description: ByteString { issue.description }
 }

@@ -1,11 +1,13 @@
+public import Primitives
+
 /// Reproduces the formatting of Go's standard library, for kubectl templates and Kubernetes API error messages.
 public enum GoText {
   /// Formats a value like `%v`: `map[a:1 b:[x y]]`.
-  public static func text(_ value: Value) -> String {
+  public static func text(_ value: Value) -> ByteString {
     switch value {
     case .null: "<nil>"
     case .bool(let boolValue): boolValue ? "true" : "false"
-    case .integer(let number): String(number)
+    case .integer(let number): ByteString(number)
     case .number(let number): float(number)
     case .string(let text): text
     case .array(let elements): "[" + elements.map(text).joined(separator: " ") + "]"
@@ -15,7 +17,7 @@ public enum GoText {
   }
 
   /// Returns the shortest representation. Magnitudes below 1e-4 or from 1e21 up get an exponent of at least two digits.
-  private static func float(_ number: Double) -> String {
+  private static func float(_ number: Double) -> ByteString {
     let magnitude = number.magnitude
     guard magnitude != 0, magnitude < 1e-4 || magnitude >= 1e21 else {
       return NumberText.text(number)
@@ -26,7 +28,7 @@ public enum GoText {
       let digits = text.drop { "-0.".contains($0) }
       let zeros = text.drop { $0 == "-" }.dropFirst(2).prefix { $0 == "0" }.count
       text =
-        (number < 0 ? "-" : "") + String(digits.prefix(1))
+        (number < 0 ? "-" : "") + ByteString(digits.prefix(1))
         + (digits.count > 1 ? "." + digits.dropFirst() : "") + "e-\(zeros + 1)"
     }
     guard let mark = text.lastIndex(of: "e") else { return text }
@@ -36,9 +38,9 @@ public enum GoText {
   }
 
   /// Quotes a string like `%q`, and escapes ASCII control characters.
-  public static func quoted(_ text: String) -> String {
+  public static func quoted(_ text: ByteString) -> ByteString {
     var quoted = "\""
-    for scalar in text.unicodeScalars {
+    for scalar in text {
       switch scalar {
       case "\"": quoted += "\\\""
       case "\\": quoted += "\\\\"
@@ -46,15 +48,15 @@ public enum GoText {
       case "\r": quoted += "\\r"
       case "\t": quoted += "\\t"
       case "\u{0}"..<" ", "\u{7f}":
-        quoted += "\\x" + (scalar.value < 16 ? "0" : "") + String(scalar.value, radix: 16)
-      default: quoted.unicodeScalars.append(scalar)
+        quoted += "\\x" + (scalar.value < 16 ? "0" : "") + ByteString(scalar.value, radix: 16)
+      default: quoted.append(scalar)
       }
     }
     return quoted + "\""
   }
 
   /// Returns the Go type of a decoded JSON value, like `%T`.
-  public static func type(of value: Value) -> String {
+  public static func type(of value: Value) -> ByteString {
     switch value {
     case .null: "<nil>"
     case .bool: "bool"
@@ -67,7 +69,7 @@ public enum GoText {
   }
 
   /// Returns the name of a value's type in the errors of `encoding/json`.
-  public static func jsonKind(of value: Value) -> String {
+  public static func jsonKind(of value: Value) -> ByteString {
     switch value {
     case .null: "null"
     case .bool: "bool"
@@ -80,7 +82,7 @@ public enum GoText {
 
   /// Returns the `strconv` error for a string that is not a valid integer.
   /// - Parameter function: `ParseInt`, or `ParseUint`, which accepts no sign.
-  public static func errorMessage(number text: String, _ function: String) -> String {
+  public static func errorMessage(number text: ByteString, _ function: ByteString) -> ByteString {
     let isSigned = function == "ParseInt" && "+-".utf8.contains(text.utf8.first ?? 0)
     let digits = text.utf8.dropFirst(isSigned ? 1 : 0)
     let isNumber = !digits.isEmpty && digits.allSatisfy { (0x30...0x39).contains($0) }

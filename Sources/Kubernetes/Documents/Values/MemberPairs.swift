@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Iterates over the union of two objects' member names in sorted order, with each object's value. Cost: O(n).
 public struct MemberPairs: Sequence, IteratorProtocol {
   private var left: ArraySlice<Value.Object.Member>
@@ -8,7 +10,7 @@ public struct MemberPairs: Sequence, IteratorProtocol {
     self.right = right?.members[...] ?? []
   }
 
-  public mutating func next() -> (name: String, left: Value?, right: Value?)? {
+  public mutating func next() -> (name: ByteString, left: Value?, right: Value?)? {
     guard let first = left.first else {
       return right.popFirst().map { ($0.name, nil, $0.value) }
     }

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// A parsed document in which every value has its source position.
 public struct Node: Hashable, Sendable {
   public enum Content: Hashable, Sendable {
@@ -9,7 +11,7 @@ public struct Node: Hashable, Sendable {
   }
 
   public struct Member: Hashable, Sendable {
-    public var name: String
+    public var name: ByteString
     /// The source position of the member's name.
     public var position: Position
     public var node: Node
@@ -41,15 +43,15 @@ public struct Node: Hashable, Sendable {
   }
 
   /// The member with this name, if the node is an object. Cost: O(members).
-  public subscript(name: String) -> Node? {
-    members?.first { isSame($0.name, name) }?.node
+  public subscript(name: ByteString) -> Node? {
+    members?.first { $0.name == name }?.node
   }
 
   public var elements: [Node]? {
     if case .array(let nodes) = content { nodes } else { nil }
   }
 
-  public var string: String? {
+  public var string: ByteString? {
     if case .scalar(.string(let text)) = content { text } else { nil }
   }
 
@@ -58,7 +60,7 @@ public struct Node: Hashable, Sendable {
   }
 
   /// A description of the node's type, for error messages.
-  public var kindName: String {
+  public var kindName: ByteString {
     switch content {
     case .array: "a list"
     case .object: "a map"
@@ -73,7 +75,7 @@ protocol DocumentTree: Sendable {
 
   static func scalar(_ value: Value, at position: Position) -> Self
   static func array(_ elements: [Self], at position: Position) -> Self
-  static func member(_ name: String, at position: Position, _ tree: Self) -> ReadMember
+  static func member(_ name: ByteString, at position: Position, _ tree: Self) -> ReadMember
   /// Builds an object. Throws for a duplicate key, unless the tree type allows duplicates.
   static func object(
     _ members: [ReadMember], at position: Position
@@ -91,7 +93,7 @@ extension DocumentTree {
 
 extension SyntaxError {
   /// Creates the error for the first duplicate key.
-  fileprivate init(repeatedIn members: [(name: String, position: Position)]) {
+  fileprivate init(repeatedIn members: [(name: ByteString, position: Position)]) {
     let repeated = members[repeatedName(members.map(\.name)) ?? 0]
     self.init(repeated.position, "the name \"\(repeated.name)\" occurs twice in this map")
   }
@@ -103,7 +105,7 @@ extension Value: DocumentTree {
   static func array(_ elements: [Value], at position: Position) -> Value { .array(elements) }
 
   static func member(
-    _ name: String, at position: Position, _ tree: Value
+    _ name: ByteString, at position: Position, _ tree: Value
   ) -> (member: Object.Member, position: Position) { (Object.Member(name, tree), position) }
 
   static func object(
@@ -123,7 +125,7 @@ extension Node: DocumentTree {
     Node(.array(elements), at: position)
   }
 
-  static func member(_ name: String, at position: Position, _ tree: Node) -> Member {
+  static func member(_ name: ByteString, at position: Position, _ tree: Node) -> Member {
     Member(name: name, position: position, node: tree)
   }
 
@@ -139,7 +141,7 @@ extension Node: DocumentTree {
 func repeatedMember(_ members: [Node.Member]) -> Int? {
   if members.count > 16 { return repeatedName(members.map(\.name)) }
   for later in members.indices.dropFirst() {
-    for earlier in 0..<later where isSame(members[earlier].name, members[later].name) {
+    for earlier in 0..<later where members[earlier].name == members[later].name {
       return later
     }
   }
@@ -147,12 +149,12 @@ func repeatedMember(_ members: [Node.Member]) -> Int? {
 }
 
 /// Returns the index of the first duplicate name. Cost: O(n log n).
-func repeatedName(_ names: [String]) -> Int? {
+func repeatedName(_ names: [ByteString]) -> Int? {
   if names.count < 2 { return nil }
   let order = names.indices.sorted {
-    isSame(names[$0], names[$1]) ? $0 < $1 : isOrdered(names[$0], before: names[$1])
+    names[$0] == names[$1] ? $0 < $1 : names[$0] < names[$1]
   }
   return order.indices.dropFirst()
-    .filter { isSame(names[order[$0 - 1]], names[order[$0]]) }
+    .filter { names[order[$0 - 1]] == names[order[$0]] }
     .map { order[$0] }.min()
 }

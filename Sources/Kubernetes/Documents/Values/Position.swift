@@ -1,4 +1,6 @@
-public struct Position: Hashable, Sendable, Comparable, CustomStringConvertible {
+public import Primitives
+
+public struct Position: Hashable, Sendable, Comparable, ByteStringConvertible {
   /// The 1-based line number.
   public var line: Int
   /// The 1-based column, in characters.
@@ -15,15 +17,15 @@ public struct Position: Hashable, Sendable, Comparable, CustomStringConvertible 
     left.line != right.line ? left.line < right.line : left.column < right.column
   }
 
-  public var description: String { "\(line):\(column)" }
+  public var description: ByteString { "\(line):\(column)" }
 }
 
 /// An error in parsing a YAML or JSON document.
 public struct SyntaxError: Error, Hashable, Sendable {
   public var position: Position
-  public var message: String
+  public var message: ByteString
 
-  public init(_ position: Position, _ message: String) {
+  public init(_ position: Position, _ message: ByteString) {
     self.position = position
     self.message = message
   }

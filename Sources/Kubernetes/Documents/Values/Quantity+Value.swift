@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension Quantity {
   /// Rounds a quantity string up to a multiple of 0.001. Other values are returned unchanged.
   public static func roundedUpToMilli(_ value: Value) -> Value {
@@ -9,7 +11,7 @@ extension Quantity {
   }
 
   /// A cheap check for a `u` or `n` suffix, a decimal point, or a negative exponent.
-  private static func mayHaveSubMilliPart(_ text: String) -> Bool {
+  private static func mayHaveSubMilliPart(_ text: ByteString) -> Bool {
     text.utf8.last == UInt8(ascii: "u") || text.utf8.last == UInt8(ascii: "n")
       || text.utf8.dropFirst().contains { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: ".") }
   }

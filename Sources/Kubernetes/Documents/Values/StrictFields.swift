@@ -1,9 +1,11 @@
+package import Primitives
+
 /// Reads a map in a configuration file. Unknown fields are rejected, because a typo would silently disable a setting.
 package struct StrictFields {
   private let node: Node
 
   /// `title` names the map in error messages, and `known` lists its allowed fields.
-  package init(_ node: Node, _ title: String, _ known: [String]) throws(SyntaxError) {
+  package init(_ node: Node, _ title: ByteString, _ known: [ByteString]) throws(SyntaxError) {
     self.node = node
     guard let members = node.members else {
       throw SyntaxError(node.position, "\(title) is a map, not \(node.kindName)")
@@ -15,14 +17,14 @@ package struct StrictFields {
     }
   }
 
-  package func nodes(_ name: String) throws(SyntaxError) -> [Node] {
+  package func nodes(_ name: ByteString) throws(SyntaxError) -> [Node] {
     guard let list = node[name], !list.isNull else { return [] }
     if let elements = list.elements { return elements }
     throw SyntaxError(list.position, "\(name) is a list, not \(list.kindName)")
   }
 
-  package func strings(_ name: String) throws(SyntaxError) -> [String] {
-    var strings: [String] = []
+  package func strings(_ name: ByteString) throws(SyntaxError) -> [ByteString] {
+    var strings: [ByteString] = []
     for element in try nodes(name) {
       guard let text = element.string else {
         throw SyntaxError(element.position, "\(name) must contain strings, not \(element.kindName)")
@@ -32,14 +34,14 @@ package struct StrictFields {
     return strings
   }
 
-  package func boolValue(_ name: String) throws(SyntaxError) -> Bool? {
+  package func boolValue(_ name: ByteString) throws(SyntaxError) -> Bool? {
     guard let found = node[name], !found.isNull else { return nil }
     if let boolValue = found.value.boolValue { return boolValue }
     throw SyntaxError(found.position, "\(name) is true or false, not \(found.kindName)")
   }
 
-  package func choices<Choice: RawRepresentable<String> & CaseIterable>(
-    _ name: String, of type: Choice.Type
+  package func choices<Choice: RawRepresentable<ByteString> & CaseIterable>(
+    _ name: ByteString, of type: Choice.Type
   ) throws(SyntaxError) -> [Choice] {
     var choices: [Choice] = []
     for element in try nodes(name) {

@@ -1,6 +1,8 @@
+public import Primitives
+
 extension Value {
   /// Returns the object with one member set, or removed if `value` is nil.
-  public func with(_ name: String, _ value: Value?) -> Value {
+  public func with(_ name: ByteString, _ value: Value?) -> Value {
     guard case .object(var object) = self else { return self }
     object[name] = value
     return .object(object)
@@ -8,7 +10,7 @@ extension Value {
 
   /// Returns the object with the member at a path set, or removed if `value` is nil. Missing parent objects are
   /// created.
-  public func with(path: ArraySlice<String>, _ value: Value?) -> Value {
+  public func with(path: ArraySlice<ByteString>, _ value: Value?) -> Value {
     guard let name = path.first else { return self }
     if path.count == 1 { return with(name, value) }
     let inner = self[name]?.object
@@ -17,7 +19,7 @@ extension Value {
       name, Value.object(inner ?? Value.Object()).with(path: path.dropFirst(), value))
   }
 
-  public func value(at path: [String]) -> Value? { path.reduce(Optional(self)) { $0?[$1] } }
+  public func value(at path: [ByteString]) -> Value? { path.reduce(Optional(self)) { $0?[$1] } }
 
   @inlinable
   public func withMetadata(_ change: (inout Value.Object) -> Void) -> Value {
@@ -29,7 +31,7 @@ extension Value {
   }
 
   /// Returns the object with the fields at these paths as they are in `old`.
-  public func resetting(_ paths: [[String]], to old: Value) -> Value {
+  public func resetting(_ paths: [[ByteString]], to old: Value) -> Value {
     paths.reduce(self) { $0.with(path: $1[...], old.value(at: $1)) }
   }
 }

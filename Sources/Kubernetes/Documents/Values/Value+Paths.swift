@@ -1,19 +1,24 @@
+public import Primitives
+
 extension Value {
   /// Returns the value at a path as a string, or `missing` if it is absent, null or empty. The fixed-arity overloads
   /// avoid an array allocation.
-  public func string(_ path: String..., or missing: String = "") -> String {
+  @_disfavoredOverload
+  public func string(_ path: ByteString..., or missing: ByteString = "") -> ByteString {
     Self.string(find(path), or: missing)
   }
 
-  public func string(_ name: String, or missing: String = "") -> String {
+  public func string(_ name: ByteString, or missing: ByteString = "") -> ByteString {
     Self.string(self[name], or: missing)
   }
 
-  public func string(_ first: String, _ second: String, or missing: String = "") -> String {
+  public func string(_ first: ByteString, _ second: ByteString, or missing: ByteString = "")
+    -> ByteString
+  {
     Self.string(self[path: first, second], or: missing)
   }
 
-  private static func string(_ value: Value?, or missing: String) -> String {
+  private static func string(_ value: Value?, or missing: ByteString) -> ByteString {
     switch value {
     case nil, .null?: missing
     case .string(let text)?: text.isEmpty ? missing : text
@@ -22,20 +27,21 @@ extension Value {
   }
 
   /// Returns the integer at a path, or `missing` if there is none.
-  public func number(_ path: String..., or missing: Int64 = 0) -> Int64 {
+  public func number(_ path: ByteString..., or missing: Int64 = 0) -> Int64 {
     find(path)?.integerValue ?? missing
   }
 
-  public func list(_ name: String) -> [Value] { self[name]?.elements ?? [] }
+  public func list(_ name: ByteString) -> [Value] { self[name]?.elements ?? [] }
 
-  public func list(_ first: String, _ second: String) -> [Value] {
+  public func list(_ first: ByteString, _ second: ByteString) -> [Value] {
     self[path: first, second]?.elements ?? []
   }
 
   /// Returns the elements of the array at a path, or an empty array if there is none.
-  public func list(_ path: String...) -> [Value] { find(path)?.elements ?? [] }
+  @_disfavoredOverload
+  public func list(_ path: ByteString...) -> [Value] { find(path)?.elements ?? [] }
 
-  private func find(_ path: [String]) -> Value? {
+  private func find(_ path: [ByteString]) -> Value? {
     var value: Value? = self
     for name in path { value = value?[name] }
     return value

@@ -1,4 +1,4 @@
-internal import Primitives
+public import Primitives
 
 /// A JSON or YAML value, like the content of an `Unstructured` in Kubernetes.
 ///
@@ -9,7 +9,7 @@ public enum Value: Hashable, Sendable {
   case integer(Int64)
   /// A finite number that `integer` cannot represent.
   case number(Double)
-  case string(String)
+  case string(ByteString)
   case array([Value])
   case object(Object)
 
@@ -25,7 +25,7 @@ public enum Value: Hashable, Sendable {
   public static let emptyObject = Value.object(Object())
 
   @inlinable
-  public var string: String? {
+  public var string: ByteString? {
     if case .string(let text) = self { text } else { nil }
   }
 
@@ -52,7 +52,7 @@ public enum Value: Hashable, Sendable {
   @inlinable public var isNull: Bool { if case .null = self { true } else { false } }
 
   /// A description of the value's type, for error messages.
-  public var kindName: String {
+  public var kindName: ByteString {
     switch self {
     case .null: "null"
     case .bool(let boolValue): "the boolean \(boolValue)"
@@ -66,24 +66,25 @@ public enum Value: Hashable, Sendable {
 
   /// The member with this name; nil if it is absent or this is not an object. Cost: O(log members).
   @inlinable
-  public subscript(name: String) -> Value? { member(StringKey(name), name) }
+  public subscript(name: ByteString) -> Value? { member(StringKey(name), name) }
 
   @usableFromInline
-  func member(_ key: StringKey, _ name: String) -> Value? {
+  func member(_ key: StringKey, _ name: ByteString) -> Value? {
     if case .object(let object) = self { object.value(key, name) } else { nil }
   }
 
   /// The value at a path. The overloads for two and three names avoid an array allocation.
-  public subscript(path first: String, second: String) -> Value? {
+  public subscript(path first: ByteString, second: ByteString) -> Value? {
     guard case .object(let object) = self else { return nil }
     return object[first]?[second]
   }
 
-  public subscript(path first: String, second: String, third: String) -> Value? {
+  public subscript(path first: ByteString, second: ByteString, third: ByteString) -> Value? {
     self[path: first, second]?[third]
   }
 
-  public subscript(path path: String...) -> Value? {
+  @_disfavoredOverload
+  public subscript(path path: ByteString...) -> Value? {
     var value = self
     for name in path {
       guard let next = value[name] else { return nil }
@@ -97,19 +98,19 @@ public enum Value: Hashable, Sendable {
     public struct Member: Hashable, Sendable {
       /// The name's `StringKey`, which lookups and sorting compare before the full name.
       public let key: StringKey
-      public let name: String
+      public let name: ByteString
       public var value: Value
       /// The index of this field in its schema type, if it has been looked up before. It is only a hint for the next
       /// lookup.
       public let fieldIndexHint: UInt16
 
-      public init(_ name: String, _ value: Value) {
+      public init(_ name: ByteString, _ value: Value) {
         self.init(name, value, key: StringKey(name), at: .max)
       }
 
       /// Creates a member from the precomputed `StringKey` of `name`, and the field's index in its schema type.
       @inlinable
-      public init(_ name: String, _ value: Value, key: StringKey, at fieldIndex: Int) {
+      public init(_ name: ByteString, _ value: Value, key: StringKey, at fieldIndex: Int) {
         self.key = key
         self.name = name
         self.value = value
@@ -123,12 +124,12 @@ public enum Value: Hashable, Sendable {
 
       @inlinable @inline(__always)
       public func hasSameName(as other: Member) -> Bool {
-        key == other.key && (key.isComplete || isSame(name, other.name))
+        key == other.key && (key.isComplete || name == other.name)
       }
 
       @inlinable @inline(__always)
       public func precedes(_ other: Member) -> Bool {
-        key != other.key ? key < other.key : !key.isComplete && compareBytes(name, other.name) < 0
+        key != other.key ? key < other.key : !key.isComplete && name < other.name
       }
 
       public static func == (left: Member, right: Member) -> Bool {
@@ -136,7 +137,7 @@ public enum Value: Hashable, Sendable {
       }
 
       public func hash(into hasher: inout Hasher) {
-        hasher.combine(bytesOf: name)
+        hasher.combine(name)
         hasher.combine(value)
       }
     }
@@ -167,7 +168,7 @@ public enum Value: Hashable, Sendable {
     }
 
     /// The value of a member. Assigning nil removes the member. Cost: O(log n) to read, O(n) to write.
-    public subscript(name: String) -> Value? {
+    public subscript(name: ByteString) -> Value? {
       @inlinable get { value(StringKey(name), name) }
       set {
         let (index, exists) = search(StringKey(name), name)
@@ -181,7 +182,7 @@ public enum Value: Hashable, Sendable {
 
     /// Sets several members in one pass. A nil value removes the member.
     /// - Parameter changes: must be sorted by name.
-    public mutating func set(_ changes: (name: String, value: Value?)...) {
+    public mutating func set(_ changes: (name: ByteString, value: Value?)...) {
       var merged: [Member] = []
       merged.reserveCapacity(members.count + changes.count)
       var next = 0
@@ -212,7 +213,7 @@ public enum Value: Hashable, Sendable {
 
     /// Searches small objects linearly, which the branch predictor handles better than a binary search.
     @usableFromInline
-    func value(_ key: StringKey, _ name: String) -> Value? {
+    func value(_ key: StringKey, _ name: ByteString) -> Value? {
       guard members.count <= 24 else {
         let (index, exists) = search(key, name)
         return exists ? members[index].value : nil
@@ -222,7 +223,7 @@ public enum Value: Hashable, Sendable {
         while index < members.count, unsafe members[index].key.high < key.high { index &+= 1 }
         while index < members.count, unsafe members[index].key.high == key.high {
           if unsafe members[index].key.low == key.low
-            && (key.isComplete || isSame(members[index].name, name))
+            && (key.isComplete || members[index].name == name)
           {
             return unsafe members[index].value
           }
@@ -233,7 +234,7 @@ public enum Value: Hashable, Sendable {
     }
 
     /// Returns the index of a member, or the index at which it would be inserted.
-    private func search(_ key: StringKey, _ name: String) -> (index: Int, exists: Bool) {
+    private func search(_ key: StringKey, _ name: ByteString) -> (index: Int, exists: Bool) {
       unsafe members.withUnsafeBufferPointer { members in
         var low = 0
         var high = members.count
@@ -242,7 +243,7 @@ public enum Value: Hashable, Sendable {
           let other = unsafe members[middle].key
           var isBefore = other < key
           if other == key {
-            let order = key.isComplete ? 0 : unsafe compareBytes(members[middle].name, name)
+            let order = key.isComplete ? 0 : unsafe members[middle].name.compare(to: name)
             if order == 0 { return (middle, true) }
             isBefore = order < 0
           }
@@ -265,37 +266,8 @@ extension Array {
   }
 }
 
-extension Value {
-  /// Compares strings bytewise, as Kubernetes does, and not by Unicode canonical equivalence.
-  public static func == (left: Value, right: Value) -> Bool {
-    switch (left, right) {
-    case (.string(let left), .string(let right)): isSame(left, right)
-    case (.array(let left), .array(let right)): left == right
-    case (.object(let left), .object(let right)): left == right
-    case (.integer(let left), .integer(let right)): left == right
-    case (.number(let left), .number(let right)): left == right
-    case (.bool(let left), .bool(let right)): left == right
-    case (.null, .null): true
-    default: false
-    }
-  }
-
-  public func hash(into hasher: inout Hasher) {
-    hasher.combine(bytesOf: GoText.type(of: self))
-    switch self {
-    case .string(let text): hasher.combine(bytesOf: text)
-    case .array(let elements): hasher.combine(elements)
-    case .object(let object): hasher.combine(object)
-    case .integer(let number): hasher.combine(number)
-    case .number(let number): hasher.combine(number)
-    case .bool(let boolValue): hasher.combine(boolValue)
-    case .null: break
-    }
-  }
-}
-
 extension Value: ExpressibleByStringLiteral {
-  @inlinable public init(stringLiteral text: String) { self = .string(text) }
+  @inlinable public init(stringLiteral text: String) { self = .string(ByteString(text)) }
 }
 
 extension Value: ExpressibleByIntegerLiteral {
@@ -307,7 +279,7 @@ extension Value: ExpressibleByBooleanLiteral {
 }
 
 extension Value.Object: ExpressibleByDictionaryLiteral {
-  public init(dictionaryLiteral elements: (String, Value)...) {
+  public init(dictionaryLiteral elements: (ByteString, Value)...) {
     self.init(keepingLast: elements.map { Member($0.0, $0.1) })
   }
 }

@@ -144,11 +144,11 @@ public func fuzzYAML(_ bytes: [UInt8]) {
     let value = node.value
     let json = value.json
     guard let again = try? Value(json: json), again.json == json else {
-      fatalError("a document does not survive JSON: \(String(decoding: json, as: UTF8.self))")
+      fatalError("a document does not survive JSON: \(ByteString(decoding: json))")
     }
     var yaml = DocumentReader(Bytes(value.yaml.utf8))
     guard let back = try? yaml.next(), back.value.json == json else {
-      fatalError("a document does not survive YAML: \(String(decoding: json, as: UTF8.self))")
+      fatalError("a document does not survive YAML: \(ByteString(decoding: json))")
     }
   }
   // Also exercise list splitting on the same input.

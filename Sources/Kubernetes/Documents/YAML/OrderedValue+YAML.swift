@@ -3,13 +3,13 @@ public import Primitives
 extension OrderedValue {
   /// Parses the first YAML document of the input. The result is null if there is no document.
   public init(yaml bytes: Bytes, limits: DocumentLimits) throws(SyntaxError) {
-    var duplicates: [String] = []
+    var duplicates: [ByteString] = []
     try self.init(yaml: bytes, limits: limits, duplicates: &duplicates)
   }
 
   /// Like `init(yaml:limits:)`. Of a duplicate key the last value counts, and kube-apiserver's message about it is
   /// appended to `duplicates`.
-  public init(yaml bytes: Bytes, limits: DocumentLimits, duplicates: inout [String])
+  public init(yaml bytes: Bytes, limits: DocumentLimits, duplicates: inout [ByteString])
     throws(SyntaxError)
   {
     // libyaml lacks some of JSON's escapes.
@@ -23,7 +23,7 @@ extension OrderedValue {
 
   private static let duplicatesMax = 100
 
-  private init(_ node: Node, _ duplicates: inout [String]) {
+  private init(_ node: Node, _ duplicates: inout [ByteString]) {
     switch node.content {
     case .scalar(let value): self = .scalar(value)
     case .array(let nodes): self = .array(nodes.map { OrderedValue($0, &duplicates) })

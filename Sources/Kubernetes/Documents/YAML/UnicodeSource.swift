@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Primitives
+public import Primitives
 
 /// Converts UTF-8 or UTF-16 input to UTF-8 without byte-order marks.
 ///
@@ -109,15 +109,15 @@ final class UnicodeSource: DocumentSource {
 
 /// Unicode spaces that look like ASCII spaces, but are not whitespace in YAML.
 public enum UnusualWhitespace {
-  private static let names: [(character: Unicode.Scalar, name: String)] = [
+  private static let names: [(character: Unicode.Scalar, name: ByteString)] = [
     ("\u{a0}", "a non-breaking space (U+00A0)"), ("\u{202f}", "a narrow space (U+202F)"),
     ("\u{2007}", "a figure space (U+2007)"), ("\u{3000}", "a wide space (U+3000)"),
     ("\u{200b}", "a space without width (U+200B)"), ("\u{feff}", "a byte-order mark (U+FEFF)"),
   ]
 
   /// Returns a hint to append to an error message if the string contains such a space, or else an empty string.
-  public static func hint(_ text: String) -> String {
-    guard let found = names.first(where: { text.unicodeScalars.contains($0.character) }) else {
+  public static func hint(_ text: ByteString) -> ByteString {
+    guard let found = names.first(where: { text.contains($0.character) }) else {
       return ""
     }
     return "; it holds \(found.name), which YAML takes for a letter: write plain spaces"

@@ -7,11 +7,11 @@ enum YAMLEvent {
   case documentStart
   case documentEnd
   case streamEnd
-  case alias(String)
-  case scalar(YAMLScalar, anchor: String?)
-  case sequenceStart(anchor: String?)
+  case alias(ByteString)
+  case scalar(YAMLScalar, anchor: ByteString?)
+  case sequenceStart(anchor: ByteString?)
   case sequenceEnd
-  case mappingStart(anchor: String?)
+  case mappingStart(anchor: ByteString?)
   case mappingEnd
 }
 
@@ -83,12 +83,12 @@ final class YAMLEventReader {
     // libyaml has already rejected invalid UTF-8 and invalid Unicode escapes.
     let bytes = unsafe UnsafeBufferPointer(start: data.value, count: data.length)
     return YAMLScalar(
-      text: unsafe String(decoding: bytes, as: UTF8.self), tag: unsafe Self.text(data.tag),
+      text: unsafe ByteString(decoding: bytes), tag: unsafe Self.text(data.tag),
       isPlain: unsafe data.style == YAML_PLAIN_SCALAR_STYLE)
   }
 
-  private static func text(_ pointer: UnsafeMutablePointer<yaml_char_t>?) -> String? {
-    unsafe pointer.map { unsafe String(cString: $0) }
+  private static func text(_ pointer: UnsafeMutablePointer<yaml_char_t>?) -> ByteString? {
+    unsafe pointer.map { unsafe ByteString(String(cString: $0)) }
   }
 
   private func position(_ mark: yaml_mark_t) -> Position {
@@ -120,8 +120,8 @@ final class YAMLEventReader {
         problem == "found character that cannot start any token"
         ? " (a tab cannot indent; text that begins with '@', '`' or '%' needs quotes)"
         : feed.hasNonBreakingSpaces ? UnusualWhitespace.hint("\u{a0}") : ""
-      return SyntaxError(mark, context + problem + hint)
-    default: return SyntaxError(mark, problem)
+      return SyntaxError(mark, "\(context)\(problem)\(hint)")
+    default: return SyntaxError(mark, ByteString(problem))
     }
   }
 }
@@ -132,7 +132,7 @@ private final class Feed {
   private let documentBytesMax: Int
   private var fed = 0
   private var fedAtDocumentStart = 0
-  private(set) var failure: String?
+  private(set) var failure: ByteString?
   private(set) var hasNonBreakingSpaces = false
 
   init(_ text: DocumentSplitter, documentBytesMax: Int) {

@@ -1,9 +1,11 @@
+internal import Primitives
+
 /// Builds a document from libyaml's events, and enforces the limits.
 struct YAMLReader {
   private let events: YAMLEventReader
   private let limits: DocumentLimits
-  private var anchors: [String: Anchor] = [:]
-  private var openAnchors: [String] = []
+  private var anchors: [ByteString: Anchor] = [:]
+  private var openAnchors: [ByteString] = []
   private var weight = Weight()
   private var repeated = Weight()
   private var depth = 0
@@ -152,7 +154,7 @@ struct YAMLReader {
       throw SyntaxError(position, "the document has more than \(limits.nodes) parts")
     }
     let node: Node
-    let anchor: String?
+    let anchor: ByteString?
     switch event {
     case .alias(let name): return try repeatAnchor(name, at: position)
     case .scalar(let scalar, let name):
@@ -193,7 +195,7 @@ struct YAMLReader {
 
   /// Expands an alias, which counts against the limits as if the node were written out.
   private mutating func repeatAnchor(
-    _ name: String, at position: Position
+    _ name: ByteString, at position: Position
   ) throws(SyntaxError) -> Node {
     if openAnchors.contains(name) {
       throw SyntaxError(position, "the alias *\(name) stands inside of what it repeats")
@@ -320,15 +322,15 @@ struct YAMLReader {
   /// Reads a map key. Numbers and booleans become strings, because JSON keys are strings.
   private mutating func readName(
     _ event: YAMLEvent, at position: Position
-  ) throws(SyntaxError) -> String {
+  ) throws(SyntaxError) -> ByteString {
     let node = try readNode(event, at: position)
     guard case .scalar(let value) = node.content else {
       throw SyntaxError(position, "\(node.kindName) cannot be a name in a map")
     }
     switch value {
     case .string(let text): return text
-    case .bool(let boolValue): return String(boolValue)
-    case .integer(let number): return String(number)
+    case .bool(let boolValue): return ByteString(boolValue)
+    case .integer(let number): return ByteString(number)
     case .number(let number): return NumberText.text(number)
     default: throw SyntaxError(position, "null cannot be a name in a map")
     }

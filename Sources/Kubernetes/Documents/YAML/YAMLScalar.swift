@@ -5,9 +5,9 @@ internal import Primitives
 /// Kubernetes uses a variant of YAML 1.1 (sigs.k8s.io/yaml): `yes` is true and `0777` is octal, but dates and `1:30`
 /// stay strings. The tests compare these rules with kubectl.
 struct YAMLScalar {
-  var text: String
+  var text: ByteString
   /// The explicit tag, if any. The tag `!` forces a string.
-  var tag: String?
+  var tag: ByteString?
   /// Whether the scalar is unquoted.
   var isPlain: Bool
 
@@ -21,14 +21,14 @@ struct YAMLScalar {
   func resolved() throws(Unresolvable) -> Value {
     guard let tag else { return isPlain ? try Self.plain(text) : .string(text) }
     guard tag.hasPrefix(Self.standard) else { return .string(text) }
-    let name = String(tag.dropFirst(Self.standard.count))
+    let name = ByteString(tag.dropFirst(Self.standard.count))
     switch name {
     case "str": return .string(text)
     case "binary":
       guard let bytes = Base64.decoded(text) else {
         throw Unresolvable("the text behind !!binary is not base64")
       }
-      guard let text = String(validating: bytes, as: UTF8.self) else {
+      guard let text = ByteString(validating: bytes) else {
         throw Unresolvable("the bytes behind !!binary are not UTF-8")
       }
       return .string(text)
@@ -43,7 +43,7 @@ struct YAMLScalar {
     }
   }
 
-  private static func fits(_ value: Value, _ name: String) -> Bool {
+  private static func fits(_ value: Value, _ name: ByteString) -> Bool {
     switch (name, value) {
     case ("null", .null), ("bool", .bool), ("int", .integer), ("float", .integer),
       ("float", .number):
@@ -54,12 +54,12 @@ struct YAMLScalar {
 
   /// The error for a scalar that has no JSON equivalent or does not match its tag.
   struct Unresolvable: Error {
-    var reason: String
-    init(_ reason: String) { self.reason = reason }
+    var reason: ByteString
+    init(_ reason: ByteString) { self.reason = reason }
   }
 
   /// Resolves an unquoted, untagged scalar.
-  static func plain(_ text: String) throws(Unresolvable) -> Value {
+  static func plain(_ text: ByteString) throws(Unresolvable) -> Value {
     guard let first = text.utf8.first else { return .null }
     switch first {
     case UInt8(ascii: "~"), UInt8(ascii: "n"), UInt8(ascii: "N"), UInt8(ascii: "t"),
@@ -74,7 +74,7 @@ struct YAMLScalar {
   }
 
   /// Resolves null and boolean keywords. Many keys start with the same letters, so the length is compared first.
-  private static func word(_ text: String) -> Value {
+  private static func word(_ text: ByteString) -> Value {
     switch (text.utf8.count, text) {
     case (1, "~"): .null
     case (1, "y"), (1, "Y"): .bool(true)
@@ -90,7 +90,7 @@ struct YAMLScalar {
     }
   }
 
-  private static func number(_ text: String) throws(Unresolvable) -> Value {
+  private static func number(_ text: ByteString) throws(Unresolvable) -> Value {
     switch text.utf8.count > 5 ? "" : text {
     case ".nan", ".NaN", ".NAN", ".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF", "-.inf",
       "-.Inf", "-.INF":
@@ -103,7 +103,7 @@ struct YAMLScalar {
     let digits = Bytes(text.utf8).filter { $0 != UInt8(ascii: "_") }
     if isFraction, !separatorsAreInside(text) { return .string(text) }
     if !isFraction, let whole = integerValue(digits) { return whole }
-    if isDecimalFraction(digits), let number = Double(String(decoding: digits, as: UTF8.self)),
+    if isDecimalFraction(digits), let number = Double(ByteString(decoding: digits)),
       let value = Value.canonical(number)
     {
       return value
@@ -112,7 +112,7 @@ struct YAMLScalar {
   }
 
   /// Returns whether every underscore is between two digits.
-  private static func separatorsAreInside(_ text: String) -> Bool {
+  private static func separatorsAreInside(_ text: ByteString) -> Bool {
     let bytes = Bytes(text.utf8)
     func isDigit(_ offset: Int) -> Bool {
       bytes.indices.contains(offset) && (0x30...0x39).contains(bytes[offset])
@@ -144,7 +144,7 @@ struct YAMLScalar {
     guard let digit = rest.first, digit != UInt8(ascii: "-"), digit != UInt8(ascii: "+") else {
       return nil
     }
-    let digits = String(decoding: rest, as: UTF8.self)
+    let digits = ByteString(decoding: rest)
     if let number = Int64(sign + digits, radix: radix) { return .integer(number) }
     // In Kubernetes, an integer above the Int64 range becomes a float when it is converted to JSON.
     if bytes.first != UInt8(ascii: "-"), bytes.first != UInt8(ascii: "+"),

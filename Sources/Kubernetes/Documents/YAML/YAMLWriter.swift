@@ -1,9 +1,11 @@
+public import Primitives
+
 extension Value {
   /// The value as block-style YAML with minimal quoting and a final newline.
-  public var yaml: String {
+  public var yaml: ByteString {
     var writer = YAMLWriter()
     writer.writeDocument(self)
-    return String(decoding: writer.bytes, as: UTF8.self)
+    return ByteString(decoding: writer.bytes)
   }
 }
 
@@ -23,7 +25,7 @@ struct YAMLWriter {
     }
   }
 
-  private mutating func append(_ text: String) { bytes += text.utf8 }
+  private mutating func append(_ text: ByteString) { bytes += text.utf8 }
 
   private mutating func appendIndent(_ indent: Int) {
     guard WorkBudget.spend(bytes: indent) else { return }
@@ -66,7 +68,7 @@ struct YAMLWriter {
     }
   }
 
-  private mutating func writeName(_ name: String, indent: Int) {
+  private mutating func writeName(_ name: ByteString, indent: Int) {
     // libyaml limits implicit keys to 1024 characters, so long keys use the explicit `?` form.
     if name.utf8.count > 500 {
       append("? ")
@@ -85,7 +87,7 @@ struct YAMLWriter {
     switch value {
     case .null: append("null")
     case .bool(let boolValue): append(boolValue ? "true" : "false")
-    case .integer(let number): append(String(number))
+    case .integer(let number): append(ByteString(number))
     case .number(let number): append(NumberText.text(number))
     case .array: append("[]")
     case .object: append("{}")
@@ -101,7 +103,7 @@ struct YAMLWriter {
   }
 
   /// Writes a literal block scalar. The caller writes the final newline.
-  private mutating func writeBlock(_ text: String, indent: Int) {
+  private mutating func writeBlock(_ text: ByteString, indent: Int) {
     var lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
     if lines.last?.isEmpty == true {
       lines.removeLast()
@@ -116,7 +118,7 @@ struct YAMLWriter {
     }
   }
 
-  private mutating func writeQuoted(_ text: String) {
+  private mutating func writeQuoted(_ text: ByteString) {
     // Like other tools, use double quotes for a string that would resolve to another type if unquoted.
     if YAMLText.isPrintable(text), !text.utf8.contains(UInt8(ascii: "\n")),
       !YAMLText.looksLikeNonString(text)
@@ -130,7 +132,7 @@ struct YAMLWriter {
       return
     }
     append("\"")
-    for scalar in text.unicodeScalars {
+    for scalar in text {
       switch scalar {
       case "\"": append("\\\"")
       case "\\": append("\\\\")
@@ -139,12 +141,12 @@ struct YAMLWriter {
       case "\r": append("\\r")
       default:
         if YAMLText.isPrintable(scalar) {
-          append(String(scalar))
+          append(ByteString(scalar))
         } else {
-          let digits = String(scalar.value, radix: 16, uppercase: true)
+          let digits = ByteString(scalar.value, radix: 16, uppercase: true)
           let width = scalar.value > 0xffff ? 8 : 4
           append(width == 8 ? "\\U" : "\\u")
-          append(String(repeating: "0", count: width - digits.count) + digits)
+          append(ByteString(repeating: "0", count: width - digits.count) + digits)
         }
       }
     }
@@ -155,7 +157,7 @@ struct YAMLWriter {
 /// Decides which strings need quotes in YAML.
 public enum YAMLText {
   /// Returns whether a string round-trips without quotes, even through YAML 1.1 parsers that resolve dates.
-  static func isSafePlain(_ text: String) -> Bool {
+  static func isSafePlain(_ text: ByteString) -> Bool {
     let bytes = Array(text.utf8)
     guard let first = bytes.first, let last = bytes.last, bytes.count <= 4096 else { return false }
     if "-?:,[]{}#&*!|>'\"%@`=<~ ".utf8.contains(first) || last == 0x20 || last == 0x3a {
@@ -169,7 +171,7 @@ public enum YAMLText {
     return text != "..." && !text.hasPrefix("... ") && !looksLikeNonString(text)
   }
 
-  static func looksLikeNonString(_ text: String) -> Bool {
+  static func looksLikeNonString(_ text: ByteString) -> Bool {
     guard case .string? = try? YAMLScalar.plain(text) else { return true }
     return looksLikeDateOrTime(Array(text.utf8))
   }
@@ -182,7 +184,7 @@ public enum YAMLText {
   }
 
   /// Returns whether a string can be written as a literal block scalar.
-  static func isSafeBlock(_ text: String) -> Bool {
+  static func isSafeBlock(_ text: ByteString) -> Bool {
     let bytes = Array(text.utf8)
     guard bytes.contains(0x0a), let first = bytes.first, first != 0x0a, first != 0x20 else {
       return false
@@ -191,7 +193,7 @@ public enum YAMLText {
   }
 
   /// Returns whether no character needs escaping.
-  static func isPrintable(_ text: String) -> Bool { text.unicodeScalars.allSatisfy(isPrintable) }
+  static func isPrintable(_ text: ByteString) -> Bool { text.allSatisfy(isPrintable) }
 
   public static func isPrintable(_ scalar: Unicode.Scalar) -> Bool {
     switch scalar.value {

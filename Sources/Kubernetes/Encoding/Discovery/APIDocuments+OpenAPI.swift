@@ -1,6 +1,6 @@
 internal import APIMachinery
 internal import Documents
-internal import Primitives
+public import Primitives
 public import Requests
 
 extension APIDocument {
@@ -13,7 +13,7 @@ extension APIDocument {
   }
 
   /// Returns the part of an `Accept` header that affects the document, for use in a cache key.
-  public func form(accept: String) -> String {
+  public func form(accept: ByteString) -> ByteString {
     switch self {
     case .openAPIv2: APIDocuments.wantsMessage(accept) ? APIDocuments.messageType : ""
     case .openAPIv3, .openAPIv3Paths, .paths, .version: ""
@@ -27,16 +27,16 @@ extension APIDocuments {
     "application/com.github.proto-openapi.spec.v2.v1.0+protobuf"
 
   /// Clients spell the protobuf media type in two ways, so only the common prefix is compared.
-  fileprivate static func wantsMessage(_ accept: String) -> Bool {
+  fileprivate static func wantsMessage(_ accept: ByteString) -> Bool {
     MediaRange.ranges(accept).first?.subtype.hasPrefix("com.github.proto-openapi.spec.v2") == true
   }
 
   func openAPI(
-    _ document: APIDocument, accept: String
+    _ document: APIDocument, accept: ByteString
   ) throws(APIError) -> DocumentResponse {
     switch document {
     case .openAPIv3(let path):
-      let parts = path.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+      let parts = path.split(separator: "/", omittingEmptySubsequences: false).map(ByteString.init)
       var all = builtInPaths.contains(path) ? [builtIn([path], named: path, as: .v3)] : []
       if parts.count == 3, parts[0] == "apis" {
         all += table.types(inGroup: parts[1]).filter { $0.isCustom && $0.isServed(parts[2]) }
@@ -62,7 +62,7 @@ extension APIDocuments {
     }
   }
 
-  private func builtIn(_ paths: [String], named name: String, as format: OpenAPIFormat)
+  private func builtIn(_ paths: [ByteString], named name: ByteString, as format: OpenAPIFormat)
     -> OpenAPIFragment
   {
     fragments.fragment(.init(format: format, name: name)) { document in
@@ -70,7 +70,7 @@ extension APIDocuments {
     }
   }
 
-  private func fragment(of type: ResourceType, _ version: String, as format: OpenAPIFormat)
+  private func fragment(of type: ResourceType, _ version: ByteString, as format: OpenAPIFormat)
     -> OpenAPIFragment
   {
     fragments.fragment(.init(format: format, name: version, specDigest: type.specDigest)) {
@@ -80,7 +80,7 @@ extension APIDocuments {
 
   /// The paths that have an OpenAPI v3 document without any CRD.
   /// `allBuiltInPaths` without the groups and versions that `--runtime-config` disables.
-  private var builtInPaths: [String] {
+  private var builtInPaths: [ByteString] {
     if table.runtimeConfig.servesEverything { return Self.allBuiltInPaths }
     var builtIn = ResourceTable.kubernetes
     builtIn.runtimeConfig = table.runtimeConfig
@@ -119,8 +119,8 @@ extension APIDocuments {
 
   private static let meta = "io.k8s.apimachinery.pkg.apis.meta.v1."
 
-  private static func add(_ path: String, to document: inout OpenAPIDocument) {
-    let parts = path.split(separator: "/").map(String.init)
+  private static func add(_ path: ByteString, to document: inout OpenAPIDocument) {
+    let parts = path.split(separator: "/").map(ByteString.init)
     switch (parts[0], parts.count) {
     case ("api", 1):
       document.addDocument(
@@ -135,7 +135,7 @@ extension APIDocuments {
         let resource = table.served(group: parts[1], version: version).first
       else { return }
       let entry = OpenAPIPaths.Entry(path: "", resource: resource, operations: [])
-      let tag = String(entry.tag.prefix { $0 != "_" })
+      let tag = ByteString(entry.tag.prefix { $0 != "_" })
       document.addDocument(
         "/apis/\(parts[1])/", Self.meta + "APIGroup", tag: tag,
         identifier: "get\(tag.prefix(1).uppercased() + tag.dropFirst())APIGroup")

@@ -1,6 +1,6 @@
 public import APIMachinery
 internal import Documents
-internal import Primitives
+public import Primitives
 public import Requests
 internal import Serialization
 
@@ -9,13 +9,13 @@ public struct APIDocuments: Sendable {
   let table: ResourceTable
   let fragments: OpenAPIFragmentCache
   package var extensions: [ExtensionVersion] = []
-  private let serverAddress: String
-  private let otherPaths: [String]
+  private let serverAddress: ByteString
+  private let otherPaths: [ByteString]
 
   /// Creates the generator. `serverAddress` is the server's `HOST:PORT` for clients, and `otherPaths` are further paths
   /// to list at `/`, such as `/healthz`.
   public init(
-    _ table: ResourceTable, serverAddress: String, otherPaths: [String] = [],
+    _ table: ResourceTable, serverAddress: ByteString, otherPaths: [ByteString] = [],
     fragments: OpenAPIFragmentCache = OpenAPIFragmentCache()
   ) {
     self.fragments = fragments
@@ -28,7 +28,7 @@ public struct APIDocuments: Sendable {
   /// - Parameter accept: the `Accept` header, or an empty string.
   /// - Throws: if the document does not exist, or no media type is acceptable.
   public func response(
-    _ document: APIDocument, accept: String = ""
+    _ document: APIDocument, accept: ByteString = ""
   ) throws(APIError) -> DocumentResponse {
     let documents = DiscoveryDocuments(
       table: table, serverAddress: serverAddress, extensions: extensions)
@@ -61,7 +61,7 @@ public struct APIDocuments: Sendable {
   }
 
   private func negotiated(
-    _ document: OrderedValue, _ accept: String
+    _ document: OrderedValue, _ accept: ByteString
   ) throws(APIError) -> DocumentResponse {
     let form = try ResponseFormat(accept: accept, QueryParameters(""), for: .object)
     if form.encoding == .json { return plain(document) }
@@ -77,7 +77,7 @@ public struct APIDocuments: Sendable {
   }
 
   /// Returns the client's preferred version of aggregated discovery, or nil if it prefers unaggregated discovery.
-  private static func aggregatedVersion(_ accept: String) -> String? {
+  private static func aggregatedVersion(_ accept: ByteString) -> ByteString? {
     for range in MediaRange.ranges(accept) where range.accepts(.json) {
       let parameters = Dictionary(
         range.parameters.map { ($0.name, $0.value) }, uniquingKeysWith: { first, _ in first })
@@ -91,7 +91,7 @@ public struct APIDocuments: Sendable {
     return nil
   }
 
-  private var paths: [String] {
+  private var paths: [ByteString] {
     var paths = [
       "/api", "/api/v1", "/apis", "/apis/", "/openapi/v2", "/openapi/v3", "/openapi/v3/",
     ]
@@ -106,17 +106,18 @@ public struct APIDocuments: Sendable {
   private static var version: OrderedValue {
     let numbers = Schema.release.split(separator: ".").compactMap { Int($0) }
     let minor = numbers.count > 1 ? numbers[1] : 0
-    func text(_ text: String) -> OrderedValue { .scalar(.string(text)) }
+    func text(_ text: ByteString) -> OrderedValue { .scalar(.string(text)) }
     #if arch(arm64)
       let architecture = "arm64"
     #else
       let architecture = "amd64"
     #endif
     return .members([
-      ("major", text(String(numbers.first ?? 1))), ("minor", text(String(minor))),
-      ("emulationMajor", text(String(numbers.first ?? 1))), ("emulationMinor", text(String(minor))),
-      ("minCompatibilityMajor", text(String(numbers.first ?? 1))),
-      ("minCompatibilityMinor", text(String(minor - 1))),
+      ("major", text(ByteString(numbers.first ?? 1))), ("minor", text(ByteString(minor))),
+      ("emulationMajor", text(ByteString(numbers.first ?? 1))),
+      ("emulationMinor", text(ByteString(minor))),
+      ("minCompatibilityMajor", text(ByteString(numbers.first ?? 1))),
+      ("minCompatibilityMinor", text(ByteString(minor - 1))),
       ("gitVersion", text("v\(Schema.release)+keelson")), ("gitCommit", ""),
       ("gitTreeState", "clean"), ("buildDate", "1970-01-01T00:00:00Z"), ("goVersion", ""),
       ("compiler", "swiftc"), ("platform", text("linux/\(architecture)")),

@@ -10,7 +10,7 @@ internal import Requests
 struct DiscoveryDocuments {
   let table: ResourceTable
   /// The server's address for clients, as `HOST:PORT`.
-  let serverAddress: String
+  let serverAddress: ByteString
   var extensions: [ExtensionVersion] = []
 
   private var servesCore: Bool { table.serves(group: "") }
@@ -43,15 +43,15 @@ struct DiscoveryDocuments {
   }
 
   /// Returns the document at `/apis/GROUP`, or nil if there is no such group.
-  func group(_ name: String) -> OrderedValue? {
+  func group(_ name: ByteString) -> OrderedValue? {
     table.servedGroups(with: extensions).first { $0.name == name }.map {
       .members([("kind", "APIGroup"), ("apiVersion", "v1")] + Self.group($0.name, $0.versions))
     }
   }
 
   private static func group(
-    _ name: String, _ versions: [String]
-  ) -> [(name: String, value: OrderedValue?)] {
+    _ name: ByteString, _ versions: [ByteString]
+  ) -> [(name: ByteString, value: OrderedValue?)] {
     let versions = versions.map { version in
       OrderedValue.members([
         ("groupVersion", .scalar(.string("\(name)/\(version)"))),
@@ -65,7 +65,7 @@ struct DiscoveryDocuments {
   }
 
   /// Returns the document at `/api/VERSION` or `/apis/GROUP/VERSION`.
-  func resources(group: String, version: String) -> OrderedValue {
+  func resources(group: ByteString, version: ByteString) -> OrderedValue {
     let resources = table.served(group: group, version: version)
     return .members([
       ("kind", "APIResourceList"), ("apiVersion", group.isEmpty ? nil : "v1"),
@@ -76,7 +76,7 @@ struct DiscoveryDocuments {
 
   private static func resource(_ resource: ServedResource) -> OrderedValue {
     let kind = resource.kind
-    let parts = kind.apiVersion.split(separator: "/").map(String.init)
+    let parts = kind.apiVersion.split(separator: "/").map(ByteString.init)
     let isForeign = kind.apiVersion != resource.apiVersion
     return .members([
       ("name", .scalar(.string(resource.name))),
@@ -96,12 +96,12 @@ struct DiscoveryDocuments {
     guard let type = resource.type, resource.name == type.plural else { return nil }
     let version = (type.storageVersion.contains("/") ? "" : "/") + type.storageVersion
     let hash = sha256(Bytes("\(version)/\(type.kind)".utf8))
-    return .scalar(.string(Base64.encoded(Bytes(hash.prefix(8)))))
+    return .scalar(.string(ByteString(Base64.encoded(Bytes(hash.prefix(8))))))
   }
 
   /// The aggregated discovery document for `/api` or `/apis`.
   /// - Parameter apiVersion: the version of `APIGroupDiscoveryList`.
-  func aggregated(isCore: Bool, apiVersion: String) -> OrderedValue {
+  func aggregated(isCore: Bool, apiVersion: ByteString) -> OrderedValue {
     let groups =
       !isCore
       ? table.servedGroups(with: extensions) : servesCore ? [(name: "", versions: ["v1"])] : []
@@ -124,7 +124,7 @@ struct DiscoveryDocuments {
     ])
   }
 
-  private func version(_ group: String, _ version: String) -> OrderedValue {
+  private func version(_ group: ByteString, _ version: ByteString) -> OrderedValue {
     if let served = extensions.first(where: { $0.group == group && $0.version == version }) {
       return served.discovery
     }
@@ -135,7 +135,8 @@ struct DiscoveryDocuments {
       }.map { part in
         OrderedValue.members([
           (
-            "subresource", .scalar(.string(String(part.name.dropFirst(resource.name.count + 1))))
+            "subresource",
+            .scalar(.string(ByteString(part.name.dropFirst(resource.name.count + 1))))
           ),
           ("responseKind", Self.kind(part)),
           ("verbs", .array(part.verbs.map { .scalar(.string($0)) })),
@@ -158,7 +159,7 @@ struct DiscoveryDocuments {
 
   /// Returns a `responseKind`. For built-in resources, the group and version are empty if they are the resource's own.
   private static func kind(_ resource: ServedResource) -> OrderedValue {
-    let parts = resource.kind.apiVersion.split(separator: "/").map(String.init)
+    let parts = resource.kind.apiVersion.split(separator: "/").map(ByteString.init)
     let isNamed =
       resource.kind.apiVersion != resource.apiVersion || resource.type?.isCustom == true
     return .members([

@@ -1,17 +1,18 @@
 internal import APIMachinery
 package import Documents
+package import Primitives
 internal import Requests
 
 /// A group version that an extension API server serves, as discovery shows it.
 package struct ExtensionVersion: Hashable, Sendable {
-  package let group: String
-  package let version: String
+  package let group: ByteString
+  package let version: ByteString
   let groupPriority: Int64
   let versionPriority: Int64
   /// The entries of its `APIResourceList`; nil while it is unavailable.
   package var resources: [Value]?
   /// The `hash` in the URL of its OpenAPI v3 document, if it has one.
-  package var openAPIHash: String?
+  package var openAPIHash: ByteString?
 
   package init(apiServiceSpec spec: Value) {
     (group, version) = (spec.string("group"), spec.string("version"))
@@ -23,9 +24,9 @@ package struct ExtensionVersion: Hashable, Sendable {
 
   /// The entry of aggregated discovery, in which subresources are part of their resource.
   var discovery: OrderedValue {
-    func names(_ resource: Value) -> [String] {
+    func names(_ resource: Value) -> [ByteString] {
       resource.string("name").utf8.split(separator: UInt8(ascii: "/"), maxSplits: 1)
-        .map { String(decoding: $0, as: UTF8.self) }
+        .map { ByteString(decoding: $0) }
     }
     let families = Dictionary(grouping: resources ?? []) { names($0).first ?? "" }
     let entries = families.sorted { $0.key < $1.key }.map { name, family in
@@ -34,7 +35,7 @@ package struct ExtensionVersion: Hashable, Sendable {
       let parts = family.filter { names($0).count == 2 }.map {
         OrderedValue.members([("subresource", Self.text(names($0)[1]))] + kindAndVerbs(of: $0))
       }
-      let members: [(name: String, value: OrderedValue?)] = [
+      let members: [(name: ByteString, value: OrderedValue?)] = [
         ("resource", Self.text(name)),
         ("scope", family[0]["namespaced"] == true ? "Namespaced" : "Cluster"),
         ("singularResource", Self.text(main.string("singularName"))),
@@ -50,24 +51,26 @@ package struct ExtensionVersion: Hashable, Sendable {
     ])
   }
 
-  private func kindAndVerbs(of resource: Value) -> [(name: String, value: OrderedValue?)] {
+  private func kindAndVerbs(of resource: Value) -> [(name: ByteString, value: OrderedValue?)] {
     let kind = ["group", "version", "kind"].map { ($0, Optional(Self.text(resource.string($0)))) }
     return [
       ("responseKind", .members(kind)), ("verbs", Self.texts("verbs", of: resource) ?? .array([])),
     ]
   }
 
-  private static func text(_ text: String) -> OrderedValue { .scalar(.string(text)) }
+  private static func text(_ text: ByteString) -> OrderedValue { .scalar(.string(text)) }
 
   /// Drops values of other types, which would make clients reject the discovery of all groups.
-  private static func texts(_ field: String, of resource: Value) -> OrderedValue? {
+  private static func texts(_ field: ByteString, of resource: Value) -> OrderedValue? {
     .texts(resource.list(field).compactMap(\.string))
   }
 }
 
 extension ResourceTable {
   /// Returns the served groups together with those of extensions, by descending priority.
-  func servedGroups(with extensions: [ExtensionVersion]) -> [(name: String, versions: [String])] {
+  func servedGroups(with extensions: [ExtensionVersion]) -> [(
+    name: ByteString, versions: [ByteString]
+  )] {
     var groups = servedGroups
     var priorities = Self.groupPriorities
     priorities["apiregistration.k8s.io"] = .max

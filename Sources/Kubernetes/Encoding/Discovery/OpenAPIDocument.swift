@@ -22,7 +22,8 @@ struct OpenAPIDocument {
   /// Adds the GET operation of a discovery or version path.
   /// - Parameter type: the fully qualified name of the response type.
   mutating func addDocument(
-    _ path: String, _ type: String, tag: String, identifier: String, isJSONOnly: Bool = false
+    _ path: ByteString, _ type: ByteString, tag: ByteString, identifier: ByteString,
+    isJSONOnly: Bool = false
   ) {
     let media = isJSONOnly ? ["application/json"] : Self.media + [Self.protobuf]
     var operation: Value.Object = [
@@ -34,7 +35,7 @@ struct OpenAPIDocument {
   }
 
   /// Adds all paths of a built-in group version.
-  mutating func add(group: String, version: String) {
+  mutating func add(group: ByteString, version: ByteString) {
     let all = OpenAPIPaths(
       resources: ResourceTable.kubernetes.served(group: group, version: version))
     let entries = all.entries
@@ -47,7 +48,7 @@ struct OpenAPIDocument {
   }
 
   /// Adds the paths of one version of a custom resource.
-  mutating func add(_ type: ResourceType, version: String) {
+  mutating func add(_ type: ResourceType, version: ByteString) {
     add(OpenAPIPaths(resources: type.served(in: version)).entries)
   }
 
@@ -131,14 +132,15 @@ struct OpenAPIDocument {
     }
   }
 
-  private static func content(_ schema: Value, _ media: [String]) -> Value {
+  private static func content(_ schema: Value, _ media: [ByteString]) -> Value {
     Value.Object(unordered: media.map { .init($0, .object(["schema": schema])) })
       .map(Value.object) ?? .emptyObject
   }
 
   private static let descriptions = ["200": "OK", "201": "Created", "202": "Accepted"]
 
-  private func responses(_ statuses: [String], _ schema: Value, _ media: [String]) -> Value {
+  private func responses(_ statuses: [ByteString], _ schema: Value, _ media: [ByteString]) -> Value
+  {
     var responses: Value.Object = ["401": .object(["description": "Unauthorized"])]
     for status in statuses {
       var response: Value.Object = ["description": .string(Self.descriptions[status] ?? "")]

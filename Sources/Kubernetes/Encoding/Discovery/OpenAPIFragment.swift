@@ -12,7 +12,7 @@ enum OpenAPIFormat {
 /// Encoded paths, and the schemas that they refer to. A document is a concatenation of fragments.
 struct OpenAPIFragment: Sendable {
   private let paths: [Bytes]
-  private let schemas: [(name: String, entry: Bytes)]
+  private let schemas: [(name: ByteString, entry: Bytes)]
 
   init(paths: [Value.Object.Member], schemas: [Value.Object.Member], as format: OpenAPIFormat) {
     func entry(_ member: Value.Object.Member, isPath: Bool) -> Bytes {
@@ -27,7 +27,7 @@ struct OpenAPIFragment: Sendable {
 
   /// Returns the document that consists of the fragments. Of several schemas with the same name, it contains the first.
   static func document(of fragments: [OpenAPIFragment], as format: OpenAPIFormat) -> Bytes {
-    var names: Set<String> = []
+    var names: Set<ByteString> = []
     let paths = fragments.flatMap(\.paths)
     let schemas = fragments.flatMap(\.schemas).filter { names.insert($0.name).inserted }.map(
       \.entry)
@@ -49,7 +49,7 @@ struct OpenAPIFragment: Sendable {
       return OpenAPIMessage.document(.object(head), paths: paths, definitions: schemas)
     }
     var json = Bytes(Value.object(head).json.dropLast())
-    func append(_ start: String, _ entries: [Bytes]) {
+    func append(_ start: ByteString, _ entries: [Bytes]) {
       json += ",\(start):{".utf8
       for (index, entry) in entries.enumerated() {
         if index > 0 { json += ",".utf8 }
@@ -74,7 +74,7 @@ public final class OpenAPIFragmentCache: Sendable {
   struct Key: Hashable {
     var format: OpenAPIFormat
     /// The version of a custom resource, or the path of a built-in document.
-    var name: String
+    var name: ByteString
     /// Empty for built-in resources.
     var specDigest: Bytes = []
   }

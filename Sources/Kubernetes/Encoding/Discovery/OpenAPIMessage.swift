@@ -186,7 +186,7 @@ enum OpenAPIMessage {
     }
   }
 
-  private static func fields(_ message: Message) -> [String: Field] {
+  private static func fields(_ message: Message) -> [ByteString: Field] {
     switch message {
     case .document: document
     case .info: ["title": .text(1), "version": .text(2)]
@@ -197,24 +197,24 @@ enum OpenAPIMessage {
     }
   }
 
-  private static let document: [String: Field] = [
+  private static let document: [ByteString: Field] = [
     "swagger": .text(1), "info": .message(2, .info),
     "securityDefinitions": .named(13, 1, .security),
   ]
 
-  private static let path: [String: Field] = [
+  private static let path: [ByteString: Field] = [
     "get": .message(2, .operation), "put": .message(3, .operation),
     "post": .message(4, .operation), "delete": .message(5, .operation),
     "options": .message(6, .operation), "head": .message(7, .operation),
     "patch": .message(8, .operation), "parameters": .messages(9, .parameter),
   ]
 
-  private static let operation: [String: Field] = [
+  private static let operation: [ByteString: Field] = [
     "tags": .texts(1), "operationId": .text(5), "produces": .texts(6), "consumes": .texts(7),
     "parameters": .messages(8, .parameter), "responses": .named(9, 1, .response),
   ]
 
-  private static let schema: [String: Field] = [
+  private static let schema: [ByteString: Field] = [
     "$ref": .text(1), "format": .text(2), "title": .text(3), "description": .text(4),
     "default": .any(5), "multipleOf": .number(6), "maximum": .number(7),
     "exclusiveMaximum": .boolValue(8), "minimum": .number(9), "exclusiveMinimum": .boolValue(10),

@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// An HTTP operation on a path, independent of the OpenAPI version.
 struct OpenAPIOperation {
@@ -9,19 +10,19 @@ struct OpenAPIOperation {
     case list
     case text
     /// A `meta.k8s.io` type, such as `DeleteOptions`.
-    case common(String)
+    case common(ByteString)
   }
 
-  var method: String
+  var method: ByteString
   /// The value of `x-kubernetes-action`.
-  var action: String
+  var action: ByteString
   /// The first word of the `operationId`.
-  var word: String
+  var word: ByteString
   var parameters: [OpenAPIParameter] = []
   var body: Content?
   var response = Content.kind
   /// The success status codes besides 200.
-  var statuses: [String] = []
+  var statuses: [ByteString] = []
 
   private static let changes = [
     OpenAPIParameter("dryRun"), .init("fieldManager"), .init("fieldValidation"),
@@ -61,19 +62,19 @@ struct OpenAPIOperation {
       statuses: ["201"]),
   ]
 
-  static func collection(_ verbs: [String]) -> [OpenAPIOperation] {
+  static func collection(_ verbs: [ByteString]) -> [OpenAPIOperation] {
     [("list", list), ("create", create), ("deletecollection", deleteCollection)]
       .filter { verbs.contains($0.0) }.map(\.1)
   }
 
-  static func object(_ verbs: [String], isSubresource: Bool) -> [OpenAPIOperation] {
+  static func object(_ verbs: [ByteString], isSubresource: Bool) -> [OpenAPIOperation] {
     let verb = ["get": "get", "put": "update", "delete": "delete", "patch": "patch"]
     let known = single.filter { verbs.contains(verb[$0.method] ?? "") }
     return isSubresource && verbs.contains("create") ? known + [create] : known
   }
 
   /// Returns the operations of a streaming subresource such as `exec`, `proxy` or `log`, or nil for other subresources.
-  static func connection(_ part: String, _ verbs: [String]) -> [OpenAPIOperation]? {
+  static func connection(_ part: ByteString, _ verbs: [ByteString]) -> [OpenAPIOperation]? {
     guard let parameters = OpenAPIParameter.parts[part] else { return nil }
     if part == "log" {
       return [
@@ -99,11 +100,11 @@ struct OpenAPIOperation {
 }
 
 struct OpenAPIParameter: Hashable {
-  var name: String
-  var type: String
+  var name: ByteString
+  var type: ByteString
   var isInPath: Bool
 
-  init(_ name: String, _ type: String = "string", isInPath: Bool = false) {
+  init(_ name: ByteString, _ type: ByteString = "string", isInPath: Bool = false) {
     self.name = name
     self.type = type
     self.isInPath = isInPath
@@ -118,7 +119,7 @@ struct OpenAPIParameter: Hashable {
   ]
 
   /// The query parameters of each streaming subresource.
-  static let parts: [String: [OpenAPIParameter]] = [
+  static let parts: [ByteString: [OpenAPIParameter]] = [
     "attach": streams, "exec": [.init("command")] + streams,
     "log": [
       .init("container"), .init("follow", "boolean"),
@@ -135,7 +136,7 @@ struct OpenAPIParameter: Hashable {
   ]
 
   /// Returns the parameters of a path template.
-  static func names(in path: String) -> [OpenAPIParameter] {
+  static func names(in path: ByteString) -> [OpenAPIParameter] {
     ["name", "namespace", "path"].filter { path.contains("{\($0)}") }
       .map { OpenAPIParameter($0, isInPath: true) }
   }

@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Primitives
 internal import Requests
 
 /// Lists the paths and operations of a group version, for OpenAPI.
@@ -7,7 +8,7 @@ struct OpenAPIPaths {
   let resources: [ServedResource]
 
   struct Entry {
-    var path: String
+    var path: ByteString
     var resource: ServedResource
     var operations: [OpenAPIOperation]
     /// The part of each `operationId` after the kind.
@@ -16,7 +17,7 @@ struct OpenAPIPaths {
   }
 
   /// The common prefix of the paths.
-  var root: String {
+  var root: ByteString {
     resources.first.map { ($0.group.isEmpty ? "/api/" : "/apis/") + $0.apiVersion } ?? ""
   }
 
@@ -34,7 +35,7 @@ struct OpenAPIPaths {
     let collectionPath = resource.isNamespaced ? "namespaces/{namespace}/\(name)" : name
     var entries: [Entry] = []
     func add(
-      _ path: String, _ operations: [OpenAPIOperation], _ suffix: String = "",
+      _ path: ByteString, _ operations: [OpenAPIOperation], _ suffix: ByteString = "",
       isNamespaced: Bool = resource.isNamespaced
     ) {
       if operations.isEmpty { return }
@@ -63,7 +64,7 @@ struct OpenAPIPaths {
   }
 
   private func part(of resource: ServedResource, _ part: ServedResource) -> [Entry] {
-    let word = String(part.name.dropFirst(resource.name.count + 1))
+    let word = ByteString(part.name.dropFirst(resource.name.count + 1))
     let collectionPath =
       resource.isNamespaced ? "namespaces/{namespace}/\(resource.name)" : resource.name
     var entry = Entry(
@@ -81,12 +82,12 @@ struct OpenAPIPaths {
 
 extension OpenAPIPaths.Entry {
   /// The kind that appears in each `operationId`.
-  private var kind: String { resource.type?.kind ?? resource.kind.kind }
+  private var kind: ByteString { resource.type?.kind ?? resource.kind.kind }
 
   /// The group in upper camel case, without the suffix `.k8s.io`.
-  private var group: String {
+  private var group: ByteString {
     let name = resource.group.isEmpty ? "core" : resource.group
-    let parts = (name.hasSuffix(".k8s.io") ? String(name.dropLast(7)) : name)
+    let parts = (name.hasSuffix(".k8s.io") ? ByteString(name.dropLast(7)) : name)
       .split { $0 == "." || $0 == "-" }
     return parts.map { $0.prefix(1).uppercased() + $0.dropFirst() }.joined()
   }
@@ -103,11 +104,11 @@ extension OpenAPIPaths.Entry {
   }
 
   /// The OpenAPI tag, which groups the operations of a group version.
-  var tag: String {
+  var tag: ByteString {
     group.prefix(1).lowercased() + group.dropFirst() + "_" + resource.version
   }
 
-  func identifier(_ operation: OpenAPIOperation) -> String {
+  func identifier(_ operation: OpenAPIOperation) -> ByteString {
     let version = resource.version.prefix(1).uppercased() + resource.version.dropFirst()
     let method = operation.method.prefix(1).uppercased() + operation.method.dropFirst()
     return operation.word + group + version + (operation.action == "connect" ? method : "")

@@ -7,7 +7,7 @@ struct OpenAPISchemas {
   enum SpecVersion {
     case v2, v3
 
-    var prefix: String {
+    var prefix: ByteString {
       switch self {
       case .v2: "#/definitions/"
       case .v3: "#/components/schemas/"
@@ -17,7 +17,7 @@ struct OpenAPISchemas {
 
   let specVersion: SpecVersion
   /// The schemas by name. A null value is a placeholder for a schema that is not generated yet.
-  private var members: [String: Value] = [:]
+  private var members: [ByteString: Value] = [:]
   /// The referenced types whose schemas are not generated yet.
   private var pending: [SchemaType] = []
 
@@ -38,7 +38,7 @@ struct OpenAPISchemas {
   }
 
   /// Returns a `$ref` to a built-in type by its fully qualified name.
-  mutating func reference(named name: String) -> Value {
+  mutating func reference(named name: ByteString) -> Value {
     if let type = Schema.type(named: name) { return reference(type) }
     if members[name] == nil { members[name] = special(name) }
     return .object(["$ref": .string(specVersion.prefix + name)])
@@ -51,7 +51,7 @@ struct OpenAPISchemas {
   }
 
   /// Returns the schema of a type with custom JSON marshaling, such as `Quantity`.
-  private func special(_ name: String) -> Value {
+  private func special(_ name: ByteString) -> Value {
     switch name.split(separator: ".").last {
     case "IntOrString":
       return specVersion == .v2
@@ -66,7 +66,7 @@ struct OpenAPISchemas {
     }
   }
 
-  private static func oneOf(_ types: String...) -> Value {
+  private static func oneOf(_ types: ByteString...) -> Value {
     .array(types.map { .object(["type": .string($0)]) })
   }
 
@@ -98,7 +98,7 @@ struct OpenAPISchemas {
 
   /// Returns an `x-kubernetes-group-version-kind` entry.
   static func identity(_ kind: GroupVersionKind) -> Value {
-    let parts = kind.apiVersion.split(separator: "/").map(String.init)
+    let parts = kind.apiVersion.split(separator: "/").map(ByteString.init)
     return .object([
       "group": .string(parts.count == 2 ? parts[0] : ""), "kind": .string(kind.kind),
       "version": .string(parts[parts.count - 1]),
@@ -175,11 +175,11 @@ struct OpenAPISchemas {
 
 extension OpenAPISchemas {
   /// Returns a `$ref` to the kind of a CRD, or to its list kind.
-  mutating func reference(_ type: ResourceType, _ version: String, isList: Bool) -> Value {
+  mutating func reference(_ type: ResourceType, _ version: ByteString, isList: Bool) -> Value {
     let kind = GroupVersionKind(
       apiVersion: type.apiVersion(version), kind: isList ? type.listKind : type.kind)
     let name =
-      (type.group.split(separator: ".").reversed().map(String.init) + [version, kind.kind])
+      (type.group.split(separator: ".").reversed().map(ByteString.init) + [version, kind.kind])
       .joined(separator: ".")
     let reference = Value.object(["$ref": .string(specVersion.prefix + name)])
     if members[name] != nil { return reference }

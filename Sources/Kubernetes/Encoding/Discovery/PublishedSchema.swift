@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// Converts the schema of a CRD to the form in which OpenAPI documents publish it.
 ///
@@ -106,7 +107,7 @@ struct PublishedSchema {
   private func withTypeAndMetadata(_ schema: Value.Object) -> Value.Object {
     var properties = schema["properties"]?.object ?? Value.Object()
     // OpenAPI v3 allows no siblings of `$ref`.
-    let fields: [(String, Value)] = [
+    let fields: [(ByteString, Value)] = [
       ("apiVersion", .object(["type": "string"])), ("kind", .object(["type": "string"])),
       ("metadata", isV2 ? metadata : .object(["allOf": .array([metadata])])),
     ]

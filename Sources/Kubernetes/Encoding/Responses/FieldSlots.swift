@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// A stack of field locations, with one frame for each message that is being transcoded.
 @safe
 struct FieldSlots: ~Copyable {

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// An immutable array that is never freed, so reading it needs no reference counting. Elements should be trivial types.
 @safe
 struct FixedTable<Element: Sendable>: @unchecked Sendable {

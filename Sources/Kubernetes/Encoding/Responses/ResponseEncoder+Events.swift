@@ -5,7 +5,7 @@ internal import Requests
 public import Serialization
 
 /// The type of a watch event.
-public enum ChangeKind: String, Hashable, Sendable {
+public enum ChangeKind: ByteString, Hashable, Sendable {
   /// The object was created, or now matches the selector.
   case added = "ADDED"
   case modified = "MODIFIED"
@@ -38,7 +38,7 @@ extension ResponseEncoder {
   public func appendBookmark(
     revision: Revision, marksInitialEvents: Bool = false, to output: inout Bytes
   ) {
-    var metadata: Value.Object = ["resourceVersion": .string(revision.description)]
+    var metadata: Value.Object = ["resourceVersion": .string("\(revision)")]
     if marksInitialEvents {
       metadata["annotations"] = .object(["k8s.io/initial-events-end": "true"])
     }

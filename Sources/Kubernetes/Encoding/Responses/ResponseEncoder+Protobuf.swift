@@ -18,7 +18,7 @@ extension ResponseEncoder {
   }
 
   /// The API version of `PartialObjectMetadata` if the client requested it, or else nil.
-  private var metadataVersion: String? {
+  private var metadataVersion: ByteString? {
     switch form.shape {
     case .metadata(let apiVersion), .metadataList(let apiVersion): apiVersion
     case .whole, .table: nil
@@ -52,7 +52,7 @@ extension ResponseEncoder {
         return ResponseMessage(message: revised, isWhole: isWhole)
       }
     } catch {
-      throw .internalError(error.description)
+      throw .internalError("\(error)")
     }
     throw .internalError("the object has no metadata")
   }

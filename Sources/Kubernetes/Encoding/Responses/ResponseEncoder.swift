@@ -13,9 +13,9 @@ public import Serialization
 public struct ResponseEncoder: Sendable {
   public let type: ResourceType
   /// The requested version, without the group.
-  private let version: String
+  private let version: ByteString
   /// The requested group and version.
-  public let apiVersion: String
+  public let apiVersion: ByteString
   public let form: ResponseFormat
   /// The index of the kind's type in the schema; nil for custom resources.
   public let typeIndex: Int?
@@ -25,7 +25,7 @@ public struct ResponseEncoder: Sendable {
   let table: TableWriter?
 
   /// Creates an encoder for the version in the request path. `now` is the Unix time for the ages in tables.
-  public init(_ type: ResourceType, version: String, form: ResponseFormat, now: Int64) {
+  public init(_ type: ResourceType, version: ByteString, form: ResponseFormat, now: Int64) {
     self.type = type
     self.version = version
     self.form = form
@@ -59,7 +59,7 @@ public struct ResponseEncoder: Sendable {
   }
 
   /// Encodes the response for the subresource `part` of a stored object. Only `scale` differs from the whole object.
-  public func responseBody(_ record: StoredRecord, part: String?) throws(APIError) -> Bytes {
+  public func responseBody(_ record: StoredRecord, part: ByteString?) throws(APIError) -> Bytes {
     guard part == "scale", let paths = type.scalePaths(in: version) else {
       return try responseBody(record)
     }
@@ -168,7 +168,7 @@ public struct ResponseEncoder: Sendable {
   }
 
   func appendMetadata(
-    _ record: StoredRecord, apiVersion: String, to output: inout Bytes
+    _ record: StoredRecord, apiVersion: ByteString, to output: inout Bytes
   ) throws(APIError) {
     output.append(
       contentsOf: #"{"kind":"PartialObjectMetadata","apiVersion":"\#(apiVersion)","metadata":"#.utf8

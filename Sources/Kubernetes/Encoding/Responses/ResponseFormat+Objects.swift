@@ -75,7 +75,7 @@ extension ResponseEncoder {
     do throws(CodecError) {
       stored = try ObjectCodec.encodeForStorage(object, type).bytes
     } catch {
-      throw .internalError(error.description)
+      throw .internalError("\(error)")
     }
     return try responseBody(StoredRecord(key: [], value: stored, modRevision: Revision(revision)))
   }

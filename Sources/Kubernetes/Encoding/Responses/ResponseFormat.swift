@@ -1,5 +1,6 @@
 public import APIMachinery
 internal import Documents
+public import Primitives
 public import Requests
 
 /// The negotiated format of a response.
@@ -9,17 +10,17 @@ public struct ResponseFormat: Hashable, Sendable {
     /// The objects themselves.
     case whole
     /// A `Table` with one row per object.
-    case table(apiVersion: String)
+    case table(apiVersion: ByteString)
     /// `PartialObjectMetadata`.
-    case metadata(apiVersion: String)
+    case metadata(apiVersion: ByteString)
     /// `PartialObjectMetadataList`.
-    case metadataList(apiVersion: String)
+    case metadataList(apiVersion: ByteString)
 
     public var isTable: Bool { if case .table = self { true } else { false } }
   }
 
   /// The `includeObject` option: how much of each object a table row includes.
-  public enum RowObject: String, Hashable, Sendable {
+  public enum RowObject: ByteString, Hashable, Sendable {
     case none = "None"
     case metadata = "Metadata"
     case whole = "Object"
@@ -45,7 +46,7 @@ public struct ResponseFormat: Hashable, Sendable {
   var isPlain: Bool { encoding == .json && !isPretty && shape == .whole }
 
   /// The value of the `Content-Type` header.
-  public var contentType: String {
+  public var contentType: ByteString {
     isStream && encoding == .protobuf ? encoding.mediaType + ";stream=watch" : encoding.mediaType
   }
 
@@ -55,7 +56,7 @@ public struct ResponseFormat: Hashable, Sendable {
   /// - Parameter hasTable: whether the kind has a table form.
   /// - Throws: 406 Not Acceptable if no format matches.
   public init(
-    accept: String, _ query: QueryParameters, userAgent: String = "", for target: Target,
+    accept: ByteString, _ query: QueryParameters, userAgent: ByteString = "", for target: Target,
     isCustom: Bool = false, hasTable: Bool = true
   ) throws(APIError) {
     let encodings = ObjectEncoding.all(isCustom: isCustom)
@@ -138,7 +139,7 @@ public struct ResponseFormat: Hashable, Sendable {
     }
   }
 
-  private mutating func readRowObject(_ text: String) throws(APIError) {
+  private mutating func readRowObject(_ text: ByteString) throws(APIError) {
     if text.isEmpty { return }
     guard let object = RowObject(rawValue: text) else {
       throw .invalid(
@@ -152,7 +153,7 @@ public struct ResponseFormat: Hashable, Sendable {
   }
 
   /// Returns the `pretty` query parameter. If it is absent, interactive user agents get indented output.
-  private static func isPretty(_ query: QueryParameters, _ userAgent: String) -> Bool {
+  private static func isPretty(_ query: QueryParameters, _ userAgent: ByteString) -> Bool {
     if let requested = query["pretty"], !requested.isEmpty {
       return ["1", "t", "T", "true", "TRUE", "True"].contains(requested)
     }

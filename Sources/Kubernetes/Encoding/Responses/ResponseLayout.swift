@@ -95,7 +95,7 @@ final class ResponseLayout: Sendable {
   let structures: FixedTable<Structure>
   let fields: FixedTable<Field>
   /// The names and types of the fields, indexed like `fields`.
-  let names: [String]
+  let names: [ByteString]
   let types: [FieldType]
   /// The field-number lookup table of each protobuf message, as a range of `targets`.
   let tables: FixedTable<Range<Int>>

@@ -19,7 +19,7 @@ enum StoredJSON {
 
   /// Returns whether the scanned bytes are valid UTF-8.
   private static func isText(_ bytes: Bytes, _ scanner: JSONScanner) -> Bool {
-    !scanner.hasUnicode || String(validating: bytes, as: UTF8.self) != nil
+    !scanner.hasUnicode || ByteString(validating: bytes) != nil
   }
 
   private static func append(
@@ -45,7 +45,7 @@ enum StoredJSON {
   /// Appends a custom resource with `apiVersion` and `resourceVersion` set. It relies on the stored members being
   /// sorted, as kube-apiserver writes them. Returns false, and appends nothing, if the object needs the slow path.
   static func appendObject(
-    _ bytes: Bytes, apiVersion: String, revision: Revision, to output: inout TextBuffer
+    _ bytes: Bytes, apiVersion: ByteString, revision: Revision, to output: inout TextBuffer
   ) -> Bool {
     var edits: [(range: Range<Int>, text: Bytes)] = []
     var scanner = JSONScanner(bytes, in: bytes.indices)

@@ -13,7 +13,7 @@ struct TableWriter: Sendable {
   /// The `columnDefinitions`, as JSON.
   let definitions: Bytes
 
-  init(_ type: ResourceType, version: String, now: Int64) {
+  init(_ type: ResourceType, version: ByteString, now: Int64) {
     let columns = TableColumns.definitions(type, version: version)
     self.columns = columns.map { ($0, TableColumns.cell(of: $0, type)) }
     isCustom = type.isCustom
@@ -59,7 +59,7 @@ struct TableWriter: Sendable {
   }
 
   /// Converts a cell's string to the JSON type of its column.
-  private func value(_ text: String, _ column: ResourceColumn) -> Value {
+  private func value(_ text: ByteString, _ column: ResourceColumn) -> Value {
     if isCustom, text.isEmpty, column.jsonPath != nil { return .null }
     switch column.kind {
     case .integer: return Int64(text).map(Value.integer) ?? .string(text)
@@ -74,7 +74,7 @@ struct TableWriter: Sendable {
   }
 
   /// The built-in columns that are declared as strings, but whose cells are integers.
-  private static let counts: Set<String> = [
+  private static let counts: Set<ByteString> = [
     "Allowed Disruptions", "Available", "Count", "Data", "HandSize", "MatchingPrecedence",
     "MaxPods",
     "Mutations", "NominalConcurrencyShares", "QueueLengthLimit", "Queues", "Replicas", "Revision",
@@ -82,5 +82,7 @@ struct TableWriter: Sendable {
   ]
 
   /// The built-in columns that are declared as strings, but whose cells are booleans.
-  private static let booleanColumns: Set<String> = ["AllowVolumeExpansion", "RequiresRepublish"]
+  private static let booleanColumns: Set<ByteString> = [
+    "AllowVolumeExpansion", "RequiresRepublish",
+  ]
 }

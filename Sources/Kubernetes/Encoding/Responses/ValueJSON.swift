@@ -16,7 +16,7 @@ public enum ValueJSON {
     var object = object
     if let revision, case .object(var members) = object {
       var metadata = members["metadata"]?.object ?? Value.Object()
-      metadata["resourceVersion"] = .string(revision.description)
+      metadata["resourceVersion"] = .string("\(revision)")
       members["metadata"] = .object(metadata)
       object = .object(members)
     }
@@ -80,7 +80,7 @@ public enum ValueJSON {
     case (.array(let elements), .object(let sorted)?):
       output.append(UInt8(ascii: "["))
       for (index, element) in elements.enumerated() {
-        append(element, type.element ?? .any, sorted: sorted[String(index)], to: &output)
+        append(element, type.element ?? .any, sorted: sorted[ByteString(index)], to: &output)
         output.append(UInt8(ascii: ","))
       }
       close(UInt8(ascii: "]"), &output)

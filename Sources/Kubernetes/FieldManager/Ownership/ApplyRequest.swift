@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// One server-side apply of a configuration to an object.
 struct ApplyRequest {
@@ -7,8 +8,8 @@ struct ApplyRequest {
   /// The stored object; an empty object if none exists.
   let live: Value
   let manager: ManagedFields.Manager
-  let apiVersion: String
-  let time: String
+  let apiVersion: ByteString
+  let time: ByteString
   let schema: ValueSchema
   /// The fields that the request cannot write.
   let resetFields: FieldSet
@@ -88,7 +89,8 @@ struct ApplyRequest {
   }
 
   /// Converts an object; nil if the version no longer exists.
-  private func converted(_ object: Value, in apiVersion: String) throws(APIError) -> Versioned? {
+  private func converted(_ object: Value, in apiVersion: ByteString) throws(APIError) -> Versioned?
+  {
     guard let versions else { return Versioned(object: object, schema: schema) }
     // Pruning may have removed the metadata, but conversion webhooks need the object's name, namespace and UID.
     let named = object.withMetadata { metadata in
@@ -146,7 +148,7 @@ extension Value {
       metadata["annotations"] = .object(annotations)
       applied["metadata"] = .object(metadata)
     }
-    let text = String(decoding: Value.object(applied).goJSON, as: UTF8.self) + "\n"
+    let text = ByteString(decoding: Value.object(applied).goJSON) + "\n"
     annotations[LastApplied.annotation] = .string(text)
     let bytes = annotations.members.reduce(0) {
       $0 + $1.name.utf8.count + ($1.value.string?.utf8.count ?? 0)

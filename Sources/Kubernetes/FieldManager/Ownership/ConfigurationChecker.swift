@@ -1,15 +1,17 @@
 internal import APIMachinery
 public import Documents
+public import Primitives
 
 /// Validates an apply configuration against the schema, so that it can be merged field by field.
 public struct ConfigurationChecker {
   private var path: [PathElement] = []
-  private var errorMessages: [String] = []
+  private var errorMessages: [ByteString] = []
 
   private static let errorsMax = 100
 
   /// Returns kube-apiserver's message for an invalid configuration; nil if it is valid.
-  public static func errorMessage(about configuration: Value, _ schema: ValueSchema) -> String? {
+  public static func errorMessage(about configuration: Value, _ schema: ValueSchema) -> ByteString?
+  {
     var checker = ConfigurationChecker()
     checker.check(configuration, schema)
     guard let first = checker.errorMessages.first else { return nil }
@@ -17,7 +19,7 @@ public struct ConfigurationChecker {
     return "errors:\n" + checker.errorMessages.map { "  \($0)" }.joined(separator: "\n")
   }
 
-  private mutating func report(_ message: String) {
+  private mutating func report(_ message: ByteString) {
     if errorMessages.count == Self.errorsMax || WorkBudget.isExceeded { return }
     let title = path.map(\.title).joined()
     WorkBudget.charge(bytes: title.utf8.count + message.utf8.count)
@@ -66,7 +68,7 @@ public struct ConfigurationChecker {
     }
   }
 
-  private static func namelessElement(_ element: Value, _ keys: [String]) -> String {
+  private static func namelessElement(_ element: Value, _ keys: [ByteString]) -> ByteString {
     switch (keys.isEmpty, element) {
     case (true, .object): return "associative list without keys has an element that's a map type"
     case (true, .array): return "not supported: associative list with lists as elements"
@@ -113,7 +115,7 @@ extension ValueSchema {
   }
 
   /// Returns kube-apiserver's message for a value of the wrong type; nil if the type matches.
-  fileprivate func errorMessage(about value: Value) -> String? {
+  fileprivate func errorMessage(about value: Value) -> ByteString? {
     switch (form, value) {
     case (_, .null), (.any, _), (.numeric, .integer), (.numeric, .number), (.string, .string),
       (.boolean, .bool), (.list, .array), (.map, .object), (.scalar, .string),

@@ -170,10 +170,10 @@ public struct CreatorFields: ~Copyable {
   }
 
   /// Extracts the field's name from its `fieldsV1` prefix, `"f:NAME":{`.
-  private func name(of field: OwnedForms.Field) -> String {
+  private func name(of field: OwnedForms.Field) -> ByteString {
     let label = field.label
-    return String(
-      decoding: forms.text[Int(label.lowerBound) + 3..<Int(label.upperBound) - 3], as: UTF8.self)
+    return ByteString(
+      decoding: forms.text[Int(label.lowerBound) + 3..<Int(label.upperBound) - 3])
   }
 
   // MARK: Maps and lists
@@ -200,8 +200,7 @@ public struct CreatorFields: ~Copyable {
     (0x20..<0x7f).contains(byte) && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
   }
 
-  private mutating func append(_ text: String) {
-    var text = text
+  private mutating func append(_ text: ByteString) {
     text.withUTF8 { unsafe self.text.append($0.span) }
   }
 
@@ -225,7 +224,7 @@ public struct CreatorFields: ~Copyable {
   /// Appends an element's key, such as `"k:{\"name\":\"a\"}"`. Returns false unless all key values are integers, or
   /// strings that need no escaping.
   private mutating func appendPlainStep(
-    to element: Value, _ labels: [(key: String, text: Bytes)]
+    to element: Value, _ labels: [(key: ByteString, text: Bytes)]
   ) -> Bool {
     guard !labels.isEmpty, case .object(let object) = element else { return false }
     let start = text.count
@@ -257,13 +256,13 @@ public struct CreatorFields: ~Copyable {
       list.schema.step(to: element, keys: list.keys).map { (text: $0.text, element: element) }
     }
     if steps.count < elements.count { hasUnkeyedElement = true }
-    steps.sort { isOrdered($0.text, before: $1.text) }
+    steps.sort { $0.text < $1.text }
     var position = 0
     while position < steps.count {
       let first = position
       repeat {
         position += 1
-      } while position < steps.count && isSame(steps[position].text, steps[first].text)
+      } while position < steps.count && steps[position].text == steps[first].text
       let start = text.count
       separate()
       text.appendText(steps[first].text)

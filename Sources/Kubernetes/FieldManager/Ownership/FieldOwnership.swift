@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 internal import Serialization
 
 /// Tracks field ownership in `metadata.managedFields`, and implements server-side apply.
@@ -17,9 +18,9 @@ public enum FieldOwnership {
   /// - Parameter areDefaulted: whether both objects already have all fields of a response, except null fields.
   /// - Parameter otherVersions: the same change in the API versions that have different fields.
   public static func recorded(
-    _ after: Value, replacing before: Value?, manager: String, subresource: String,
-    apiVersion: String, time: String, schema: SchemaType?, areDefaulted: Bool = false,
-    otherVersions: [String: FieldComparison] = [:]
+    _ after: Value, replacing before: Value?, manager: ByteString, subresource: ByteString,
+    apiVersion: ByteString, time: ByteString, schema: SchemaType?, areDefaulted: Bool = false,
+    otherVersions: [ByteString: FieldComparison] = [:]
   ) -> Value {
     let stored = before?["metadata"]?["managedFields"]
     // Most requests leave `managedFields` unchanged, and then it need not be removed before the comparison.
@@ -58,8 +59,9 @@ public enum FieldOwnership {
   /// - Parameter versions: nil unless the kind has a conversion webhook.
   /// - Throws: the conflicts unless `force` is set, or an error if the configuration does not match the schema.
   public static func applied(
-    _ configuration: Value, to live: Value?, manager: String, force: Bool, subresource: String,
-    apiVersion: String, time: String, schema: SchemaType?, versions: FieldVersions? = nil
+    _ configuration: Value, to live: Value?, manager: ByteString, force: Bool,
+    subresource: ByteString,
+    apiVersion: ByteString, time: ByteString, schema: SchemaType?, versions: FieldVersions? = nil
   ) throws(APIError) -> Value {
     try check(configuration, live, apiVersion, schema)
     var managed = ManagedFields(live?["metadata"]?["managedFields"]) ?? ManagedFields()
@@ -90,7 +92,7 @@ public enum FieldOwnership {
   }
 
   /// Returns whether any manager owns a field.
-  public static func isOwned(_ path: [String], in object: Value) -> Bool {
+  public static func isOwned(_ path: [ByteString], in object: Value) -> Bool {
     let steps = ["fieldsV1"] + path.map { "f:" + $0 }
     return object.list("metadata", "managedFields").contains { $0.value(at: steps) != nil }
   }
@@ -108,7 +110,7 @@ public enum FieldOwnership {
 
   /// Returns the entries to which a change is applied; nil if the object's fields are not tracked.
   private static func managedFields(
-    _ after: Value, replacing before: Value?, _ subresource: String
+    _ after: Value, replacing before: Value?, _ subresource: ByteString
   ) -> ManagedFields? {
     let former = ManagedFields(before?["metadata"]?["managedFields"]) ?? ManagedFields()
     var managed = former
@@ -151,7 +153,7 @@ public enum FieldOwnership {
   }
 
   private static func check(
-    _ configuration: Value, _ live: Value?, _ apiVersion: String, _ schema: SchemaType?
+    _ configuration: Value, _ live: Value?, _ apiVersion: ByteString, _ schema: SchemaType?
   ) throws(APIError) {
     let kind = configuration["kind"]?.string ?? ""
     let version = configuration["apiVersion"]?.string ?? ""

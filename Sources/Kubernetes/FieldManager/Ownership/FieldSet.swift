@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// A set of field paths, like `fieldpath.Set` in structured-merge-diff.
 ///
@@ -30,7 +31,7 @@ public struct FieldSet: Sendable {
   init(inOrder branches: [Branch]) { self.branches = branches }
 
   /// Creates a set from paths of field names, such as `["metadata", "name"]`.
-  init(paths: [[String]]) {
+  init(paths: [[ByteString]]) {
     for path in paths {
       guard let last = path.last else { continue }
       let leaf = FieldSet([Branch(element: .field(last), isMember: true)])
@@ -127,13 +128,13 @@ public struct FieldSet: Sendable {
   }
 
   /// The paths of all members as messages print them. The members of one level precede their children.
-  var titles: [String] {
-    var titles: [String] = []
+  var titles: [ByteString] {
+    var titles: [ByteString] = []
     collect(into: &titles, prefix: "")
     return titles
   }
 
-  private func collect(into titles: inout [String], prefix path: String) {
+  private func collect(into titles: inout [ByteString], prefix path: ByteString) {
     guard WorkBudget.spend(bytes: branches.count * path.utf8.count) else { return }
     for branch in branches where branch.isMember { titles.append(path + branch.element.title) }
     for branch in branches where !branch.inside.isEmpty {

@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 public import Requests
 internal import Serialization
 
@@ -9,12 +10,12 @@ internal import Serialization
 public struct FieldVersions {
   private let target: WriteTarget
   /// The subresource being written; empty for the main resource.
-  private let subresource: String
+  private let subresource: ByteString
   /// Whether a failed conversion fails the request.
   private let isNeeded: Bool
 
   /// Creates the converter for a write; nil if the kind has no conversion webhook.
-  public init?(_ target: WriteTarget, _ subresource: String?, isNeeded: Bool = true) {
+  public init?(_ target: WriteTarget, _ subresource: ByteString?, isNeeded: Bool = true) {
     if target.type.conversion == nil { return nil }
     self.target = target
     self.subresource = subresource ?? ""
@@ -23,7 +24,7 @@ public struct FieldVersions {
 
   /// Returns the converted objects and the version's schema; nil if the version no longer exists.
   func converted(
-    _ objects: [Value], in apiVersion: String
+    _ objects: [Value], in apiVersion: ByteString
   ) throws(APIError) -> (objects: [Value], schema: SchemaType)? {
     let type = target.type
     // Clients can write entries with any `apiVersion`, even one of another group that has the same kind.
@@ -37,9 +38,9 @@ public struct FieldVersions {
 
   /// Compares two objects in each manager's version other than the request's. Unavailable versions are omitted.
   public func changes(
-    from old: Value, to new: Value, for managers: [String]
-  ) throws(APIError) -> [String: FieldComparison] {
-    var changes: [String: FieldComparison] = [:]
+    from old: Value, to new: Value, for managers: [ByteString]
+  ) throws(APIError) -> [ByteString: FieldComparison] {
+    var changes: [ByteString: FieldComparison] = [:]
     let bare = [old, new].map { $0.withMetadata { $0["managedFields"] = nil } }
     for apiVersion in managers
     where apiVersion != target.apiVersion && changes[apiVersion] == nil {

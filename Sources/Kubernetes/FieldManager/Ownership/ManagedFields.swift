@@ -1,10 +1,11 @@
 public import Documents
+public import Primitives
 
 /// The decoded `metadata.managedFields` of an object.
 public struct ManagedFields {
   /// The identity of a field manager. Each distinct value has its own entry.
   public struct Manager: Hashable {
-    var name: String
+    var name: ByteString
     /// Whether the operation is `Apply` instead of `Update`.
     var applies = false
     /// The version of an `Update` manager. It is empty for `Apply`, where one entry covers all versions.
@@ -12,7 +13,8 @@ public struct ManagedFields {
     /// The subresource that the manager writes; empty for the main resource.
     var subresource = ""
 
-    public init(_ name: String, applies: Bool, apiVersion: String, subresource: String) {
+    public init(_ name: ByteString, applies: Bool, apiVersion: ByteString, subresource: ByteString)
+    {
       self.name = name.isEmpty ? "unknown" : name
       self.applies = applies
       self.apiVersion = applies ? "" : apiVersion
@@ -21,7 +23,7 @@ public struct ManagedFields {
 
     /// Compares the names bytewise.
     public static func == (left: Manager, right: Manager) -> Bool {
-      isSame(left.name, right.name) && left.applies == right.applies
+      left.name == right.name && left.applies == right.applies
         && left.apiVersion == right.apiVersion && left.subresource == right.subresource
     }
 
@@ -37,25 +39,26 @@ public struct ManagedFields {
     }
 
     /// The manager as conflict messages print it.
-    var title: String {
+    var title: ByteString {
       var title = Value.string(name).jsonText
       if !subresource.isEmpty { title += " with subresource \"\(subresource)\"" }
       return applies ? title : "\(title) using \(apiVersion)"
     }
 
     /// The sort key of conflict messages.
-    var key: [String] { [name, applies ? "Apply" : "Update", apiVersion, subresource] }
+    var key: [ByteString] { [name, applies ? "Apply" : "Update", apiVersion, subresource] }
   }
 
   public struct Entry {
     public var manager: Manager
     /// The API version to which the field paths refer.
-    public var apiVersion: String
+    public var apiVersion: ByteString
     /// The time of the manager's last change; nil if none was recorded.
-    public var time: String?
+    public var time: ByteString?
     public var fields: FieldSet
 
-    public init(manager: Manager, apiVersion: String, time: String? = nil, fields: FieldSet) {
+    public init(manager: Manager, apiVersion: ByteString, time: ByteString? = nil, fields: FieldSet)
+    {
       self.manager = manager
       self.apiVersion = apiVersion
       self.time = time
@@ -96,13 +99,13 @@ public struct ManagedFields {
   /// Sorts encoded entries: `Apply` before `Update`, then the oldest first.
   static func list(_ entries: [Value]) -> Value {
     if entries.count < 2 { return .array(entries) }
-    func key(_ entry: Value) -> [String] {
+    func key(_ entry: Value) -> [ByteString] {
       // "Apply" sorts before "Update".
       ["operation", "time", "manager", "apiVersion", "subresource"].map { entry[$0]?.string ?? "" }
     }
     return .array(
       entries.map { (key($0), $0) }
-        .sorted { $0.0.lexicographicallyPrecedes($1.0) { isOrdered($0, before: $1) } }
+        .sorted { $0.0.lexicographicallyPrecedes($1.0) { $0 < $1 } }
         .map(\.1))
   }
 
@@ -112,10 +115,10 @@ public struct ManagedFields {
     return rest
   }
 
-  var versions: [String] { Set(entries.map(\.apiVersion)).sorted() }
+  var versions: [ByteString] { Set(entries.map(\.apiVersion)).sorted() }
 
   /// Returns the entries of one API version, or all entries for nil.
-  func entries(in apiVersion: String?) -> [Entry] {
+  func entries(in apiVersion: ByteString?) -> [Entry] {
     entries.filter { apiVersion == nil || $0.apiVersion == apiVersion }
   }
 
@@ -135,8 +138,9 @@ public struct ManagedFields {
   /// Records an update: the manager takes ownership of the added and modified fields.
   /// - Parameter otherVersions: the same change in the API versions that have different fields.
   mutating func record(
-    _ changes: FieldComparison, otherVersions: [String: FieldComparison] = [:], by manager: Manager,
-    apiVersion: String, time: String?
+    _ changes: FieldComparison, otherVersions: [ByteString: FieldComparison] = [:],
+    by manager: Manager,
+    apiVersion: ByteString, time: ByteString?
   ) {
     let taken = changes.modified.union(changes.added)
     take(changes, otherVersions, from: nil)
@@ -151,7 +155,8 @@ public struct ManagedFields {
   /// Removes the changed fields from all managers except `exception`.
   /// - Parameter otherVersions: the same change in the API versions that have different fields.
   mutating func take(
-    _ changes: FieldComparison, _ otherVersions: [String: FieldComparison], from exception: Manager?
+    _ changes: FieldComparison, _ otherVersions: [ByteString: FieldComparison],
+    from exception: Manager?
   ) {
     let (fields, others) = (changes.all, otherVersions.mapValues(\.all))
     for index in entries.indices where entries[index].manager != exception {
@@ -168,8 +173,8 @@ public struct ManagedFields {
     }
     var surplus = updaters.count - Self.updatersMax
     guard surplus > 0 else { return }
-    var merged: [(apiVersion: String, entries: [Entry])] = []
-    var indexByKey: [String: Int] = [:]
+    var merged: [(apiVersion: ByteString, entries: [Entry])] = []
+    var indexByKey: [ByteString: Int] = [:]
     for entry in updaters where surplus > 0 {
       if let index = indexByKey[entry.apiVersion] {
         merged[index].entries.append(entry)

@@ -43,9 +43,9 @@ struct OwnedForms: Sendable {
   struct List: Sendable {
     let element: Parts
     let schema: ValueSchema
-    let keys: [String]
+    let keys: [ByteString]
     /// The sorted keys, each with its escaped form inside a JSON string.
-    let labels: [(key: String, text: Bytes)]
+    let labels: [(key: ByteString, text: Bytes)]
   }
 
   let types = Schema.types
@@ -75,7 +75,7 @@ struct OwnedForms: Sendable {
     }
   }
 
-  private static func marks(of name: String) -> Marks {
+  private static func marks(of name: ByteString) -> Marks {
     var marks: Marks = []
     if name == "status" { marks.insert(.isStatus) }
     if name == "metadata" { marks.insert(.isMetadata) }
@@ -94,7 +94,7 @@ struct OwnedForms: Sendable {
       return .members(Int32(inner.count - 1))
     case (.list, .elements(let keys)):
       let element = parts(of: schema.element)
-      let labels = keys.sorted { isOrdered($0, before: $1) }
+      let labels = keys.sorted()
         .map { (key: $0, text: Bytes("\\\"\($0)\\\":".utf8)) }
       lists.append(List(element: element, schema: schema, keys: keys, labels: labels))
       return .elements(Int32(lists.count - 1))

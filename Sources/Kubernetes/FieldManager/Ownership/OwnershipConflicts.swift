@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// The fields that an apply would change although other managers own them.
 struct OwnershipConflicts {
@@ -9,7 +10,7 @@ struct OwnershipConflicts {
   /// Finds the conflicts of an apply; nil if there are none.
   /// - Parameter otherVersions: the same change in the API versions that have different fields.
   init?(
-    _ changes: FieldComparison, _ otherVersions: [String: FieldComparison],
+    _ changes: FieldComparison, _ otherVersions: [ByteString: FieldComparison],
     of applier: ManagedFields.Manager, with managed: ManagedFields
   ) {
     let taken = changes.modified.union(changes.added)
@@ -33,7 +34,7 @@ struct OwnershipConflicts {
   var error: APIError {
     let conflicts =
       fields.sorted {
-        $0.manager.key.lexicographicallyPrecedes($1.manager.key) { isOrdered($0, before: $1) }
+        $0.manager.key.lexicographicallyPrecedes($1.manager.key) { $0 < $1 }
       }
       .map { (title: $0.manager.title, paths: $0.fields.titles) }
     var details = APIError.Details()

@@ -1,8 +1,9 @@
 internal import Documents
+internal import Primitives
 
 /// One element of a field path, like `fieldpath.PathElement` in structured-merge-diff.
 enum PathElement: Sendable {
-  case field(String)
+  case field(ByteString)
   /// An element of an associative list, identified by the values of its key fields.
   case key(Value.Object)
   /// An element of a set, identified by its value.
@@ -10,14 +11,14 @@ enum PathElement: Sendable {
   case index(Int)
 
   /// Parses a key of `fieldsV1`; nil if its type is unknown or it is malformed.
-  init?(_ text: String) {
+  init?(_ text: ByteString) {
     // Compares bytes, because a combining mark at the start of the name would form one `Character` with the colon.
     if text.utf8.starts(with: "f:".utf8) {
-      self = .field(String(decoding: text.utf8.dropFirst(2), as: UTF8.self))
+      self = .field(ByteString(decoding: text.utf8.dropFirst(2)))
       return
     }
     let rest = text.dropFirst(2)
-    switch String(text.prefix(2)) {
+    switch ByteString(text.prefix(2)) {
     case "k:":
       guard let names = (try? Value(json: Array(rest.utf8)))?.object else { return nil }
       self = .key(names)
@@ -32,18 +33,18 @@ enum PathElement: Sendable {
   }
 
   /// The key in `fieldsV1`, such as `f:spec` or `k:{"name":"a"}`.
-  var text: String {
+  var text: ByteString {
     switch self {
     case .field(let name): "f:" + name
-    case .key(let names): "k:\(String(decoding: Value.object(names).goJSON, as: UTF8.self))"
-    case .value(let value): "v:\(String(decoding: value.goJSON, as: UTF8.self))"
+    case .key(let names): "k:\(ByteString(decoding: Value.object(names).goJSON))"
+    case .value(let value): "v:\(ByteString(decoding: value.goJSON))"
     case .index(let index): "i:\(index)"
     }
   }
 
   /// The element as messages print it, such as `.spec` or `[name="a"]`.
-  var title: String {
-    func text(_ value: Value) -> String { value.jsonText }
+  var title: ByteString {
+    func text(_ value: Value) -> ByteString { value.jsonText }
     switch self {
     case .field(let name): return ".\(name)"
     case .key(let names):
@@ -80,9 +81,9 @@ extension PathElement: Comparable {
     }
   }
 
-  private static func order(_ left: String, _ right: String) -> Int {
-    if isOrdered(left, before: right) { return -1 }
-    return isSame(left, right) ? 0 : 1
+  private static func order(_ left: ByteString, _ right: ByteString) -> Int {
+    if left < right { return -1 }
+    return left == right ? 0 : 1
   }
 
   private static func order(_ left: Value.Object, _ right: Value.Object) -> Int {

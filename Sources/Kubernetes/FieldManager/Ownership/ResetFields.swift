@@ -1,11 +1,12 @@
 public import APIMachinery
 public import Documents
 internal import Kinds
+public import Primitives
 
 /// The fields that a write cannot change and therefore never owns, like `GetResetFields` in kube-apiserver.
 public enum ResetFields {
   /// Returns the paths of the fields that a write resets. `subresource` is empty for the main resource.
-  static func paths(_ schema: SchemaType?, _ subresource: String) -> [[String]] {
+  static func paths(_ schema: SchemaType?, _ subresource: ByteString) -> [[ByteString]] {
     guard let schema, schema.kind != nil else { return [] }
     if schema.isCustom {
       if !schema.hasStatusSubresource { return [] }
@@ -15,7 +16,7 @@ public enum ResetFields {
     return subresource.isEmpty ? usual.paths : subresource == "status" ? [["spec"]] : []
   }
 
-  static func of(_ schema: SchemaType?, _ subresource: String) -> FieldSet {
+  static func of(_ schema: SchemaType?, _ subresource: ByteString) -> FieldSet {
     let paths = paths(schema, subresource)
     return paths == usual.paths ? usual.fields : FieldSet(paths: paths)
   }
@@ -28,7 +29,7 @@ public enum ResetFields {
 
   /// Returns the proposed object with the reset fields restored from the old object.
   public static func kept(
-    _ proposed: Value, from old: Value, _ schema: SchemaType?, _ subresource: String
+    _ proposed: Value, from old: Value, _ schema: SchemaType?, _ subresource: ByteString
   ) -> Value {
     proposed.resetting(paths(schema, subresource), to: old)
   }

@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// A fast path for updates that take no field from another manager, such as Lease renewals and status updates. It
 /// decodes the field set of the writing manager at most, and none if only its timestamp changes.
@@ -14,7 +15,8 @@ struct StoredManagedFields {
   }
 
   /// Returns the updated list; nil if the change affects another manager's entry.
-  func noting(_ changes: FieldComparison, by manager: ManagedFields.Manager, time: String) -> Value?
+  func noting(_ changes: FieldComparison, by manager: ManagedFields.Manager, time: ByteString)
+    -> Value?
   {
     let fields = changes.modified.union(changes.added)
     let changed = changes.removed.isEmpty ? fields : changes.all

@@ -1,4 +1,5 @@
 public import Documents
+internal import Primitives
 
 /// Schema-aware operations on values, like those of `typed.TypedValue` in structured-merge-diff.
 public enum TypedValue {
@@ -60,7 +61,7 @@ public enum TypedValue {
   }
 
   private static func merged(
-    _ own: [Value], into stored: [Value], _ schema: ValueSchema, _ keys: [String]
+    _ own: [Value], into stored: [Value], _ schema: ValueSchema, _ keys: [ByteString]
   ) -> [Value] {
     let mine = own.map { schema.step(to: $0, keys: keys) }
     let theirs = stored.map { schema.step(to: $0, keys: keys) }
@@ -139,7 +140,7 @@ struct KeyedElements {
   private static let comparedMax = 8
 
   /// Groups the elements, skipping those without a valid key.
-  init(_ elements: [Value], _ schema: ValueSchema, _ keys: [String]) {
+  init(_ elements: [Value], _ schema: ValueSchema, _ keys: [ByteString]) {
     groups.reserveCapacity(elements.count)
     for value in elements {
       guard let element = schema.step(to: value, keys: keys) else {

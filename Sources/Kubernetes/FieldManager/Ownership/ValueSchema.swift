@@ -1,6 +1,7 @@
 public import APIMachinery
 public import Documents
 internal import Kinds
+public import Primitives
 
 /// The merge schema of a value, which determines the parts that can be owned separately.
 public enum ValueSchema: Sendable {
@@ -20,7 +21,7 @@ public enum ValueSchema: Sendable {
     /// The members of a granular map or structure.
     case members
     /// The elements of an associative list, identified by `keys`, or by their values if there are no keys.
-    case elements(keys: [String])
+    case elements(keys: [ByteString])
   }
 
   /// Creates the schema of a kind's objects. A kind without a type is `free`.
@@ -32,7 +33,7 @@ public enum ValueSchema: Sendable {
   static let fields: [[ValueSchema]] = Schema.types.map { $0.fields.map { ValueSchema($0) } }
 
   /// The fields that an embedded resource has without declaring them.
-  private static let resourceFields: [String: FieldType] = [
+  private static let resourceFields: [ByteString: FieldType] = [
     "apiVersion": .string, "kind": .string, "metadata": .structure(EmbeddedResources.metadataType),
   ]
 
@@ -91,7 +92,7 @@ public enum ValueSchema: Sendable {
   }
 
   /// Returns a member's schema and whether it is a named field instead of a map entry; nil if it is not allowed.
-  public func member(_ name: String) -> (schema: ValueSchema, isNamed: Bool)? {
+  public func member(_ name: ByteString) -> (schema: ValueSchema, isNamed: Bool)? {
     switch self {
     case .opaque: return (.opaque, false)
     case .free: return (.free, false)
@@ -142,7 +143,7 @@ public enum ValueSchema: Sendable {
     return schema["type"] != nil && schema["nullable"] != true && schema["default"] == nil
   }
 
-  private func defaultValue(of name: String) -> Value? {
+  private func defaultValue(of name: ByteString) -> Value? {
     switch self {
     // The schema omits the default of this name, because responses do.
     case .typed(.structure(let type), _, _) where type.name.hasSuffix(".LocalObjectReference"): ""
@@ -153,7 +154,7 @@ public enum ValueSchema: Sendable {
   }
 
   /// Returns the path element of an associative list's element; nil if the element has no valid key.
-  func step(to element: Value, keys: [String]) -> PathElement? {
+  func step(to element: Value, keys: [ByteString]) -> PathElement? {
     if keys.isEmpty {
       switch element {
       case .array, .object, .null: return nil

@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 
 /// A JSON Patch (RFC 6902).
 ///
@@ -7,9 +8,9 @@ public import Documents
 /// as null, and negative indices count from the end of a list.
 public struct JSONPatch: Sendable {
   private struct Operation: Sendable {
-    var operation: String
-    var path: String?
-    var from: String?
+    var operation: ByteString
+    var path: ByteString?
+    var from: ByteString?
     var value: Value
   }
 
@@ -19,7 +20,7 @@ public struct JSONPatch: Sendable {
 
   private var steps: [Operation] = []
   /// The error messages for unknown fields in the operations.
-  private(set) var unknownMembers: [String] = []
+  private(set) var unknownMembers: [ByteString] = []
 
   public init() {}
 
@@ -36,7 +37,7 @@ public struct JSONPatch: Sendable {
       guard element == .null || element.object != nil else {
         throw Self.unreadable(element, "value of type handlers.jsonPatchOp")
       }
-      func text(_ name: String) throws(APIError) -> String? {
+      func text(_ name: ByteString) throws(APIError) -> ByteString? {
         guard let value = element[name], value != .null else { return nil }
         guard let text = value.string else {
           throw Self.unreadable(value, "struct field jsonPatchOp.\(name) of type string")
@@ -53,7 +54,7 @@ public struct JSONPatch: Sendable {
     }
   }
 
-  private static func unreadable(_ value: Value, _ target: String) -> APIError {
+  private static func unreadable(_ value: Value, _ target: ByteString) -> APIError {
     .badRequest(
       "error decoding patch: json: cannot unmarshal \(GoText.jsonKind(of: value)) into Go \(target)"
     )
@@ -102,7 +103,7 @@ public struct JSONPatch: Sendable {
   public struct OperationError: Error {
     public let isTest: Bool
     /// A message that names the operation and its path.
-    public let message: String
+    public let message: ByteString
   }
 
   /// Applies a patch from an admission webhook or policy. Unlike a client's patch, a failure names the operation.
@@ -125,7 +126,7 @@ public struct JSONPatch: Sendable {
 
 extension Value {
   /// Adds a path to a tree of nested maps.
-  fileprivate func including(_ names: ArraySlice<String>) -> Value {
+  fileprivate func including(_ names: ArraySlice<ByteString>) -> Value {
     guard let name = names.first, WorkBudget.spend(steps: 20 + (object?.count ?? 0)) else {
       return self
     }
@@ -136,9 +137,9 @@ extension Value {
 /// A JSON Pointer (RFC 6901).
 struct JSONPointer {
   /// The reference tokens; empty for the whole document.
-  let steps: [String]
+  let steps: [ByteString]
 
-  init(_ text: String) throws(APIError) {
+  init(_ text: ByteString) throws(APIError) {
     if text.isEmpty {
       steps = []
       return
@@ -150,8 +151,8 @@ struct JSONPointer {
   }
 
   /// `~1` stands for a slash and `~0` for a tilde.
-  private static func unescaped(_ part: Substring.UTF8View) -> String {
-    guard part.contains(UInt8(ascii: "~")) else { return String(Substring(part)) }
+  private static func unescaped(_ part: Substring.UTF8View) -> ByteString {
+    guard part.contains(UInt8(ascii: "~")) else { return ByteString(ByteSubstring(part)) }
     var bytes: [UInt8] = []
     var isEscaped = false
     for byte in part {
@@ -169,7 +170,7 @@ struct JSONPointer {
       }
     }
     if isEscaped { bytes.append(UInt8(ascii: "~")) }
-    return String(decoding: bytes, as: UTF8.self)
+    return ByteString(decoding: bytes)
   }
 }
 

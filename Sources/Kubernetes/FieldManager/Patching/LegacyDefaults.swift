@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Documents
 internal import Kinds
+internal import Primitives
 
 /// Removes the defaults that earlier releases wrote into pod and job templates, but kube-apiserver does not.
 ///
@@ -24,7 +25,8 @@ enum LegacyDefaults {
 
   /// Transforms the value at a path, given the value at the same path in the applied configuration.
   private static func changed(
-    _ value: Value, _ applied: Value, _ path: ArraySlice<String>, _ change: (Value, Value) -> Value
+    _ value: Value, _ applied: Value, _ path: ArraySlice<ByteString>,
+    _ change: (Value, Value) -> Value
   ) -> Value {
     guard let name = path.first else { return change(value, applied) }
     guard case .object(var object) = value, let inner = object[name], let own = applied[name]

@@ -8,7 +8,7 @@ public import Requests
 /// Source: https://kubernetes.io/docs/reference/using-api/api-concepts/#patch-and-apply.
 public struct ObjectPatch: Sendable {
   /// The patch types, by media type.
-  public enum Kind: String, Hashable, Sendable, CaseIterable {
+  public enum Kind: ByteString, Hashable, Sendable, CaseIterable {
     /// JSON Patch (RFC 6902).
     case json = "application/json-patch+json"
     /// JSON Merge Patch (RFC 7386).
@@ -23,14 +23,14 @@ public struct ObjectPatch: Sendable {
   /// The patch document. For `apply`, it is the configuration for `FieldOwnership.applied`.
   public let body: Value
   /// The strict decoding errors: duplicate fields, and unknown fields in JSON Patch operations.
-  public private(set) var errorMessages: [String] = []
+  public private(set) var errorMessages: [ByteString] = []
   /// The operations of a JSON Patch; empty for the other patch types.
   private let steps: JSONPatch
 
   /// Parses a request body.
   /// - Throws: `UnsupportedMediaType` if the kind does not support the content type, or the errors of `init(_:_:)`.
   public init(
-    contentType: String, _ bytes: Bytes, isCustom: Bool = false
+    contentType: ByteString, _ bytes: Bytes, isCustom: Bool = false
   ) throws(APIError) {
     let kind = Kind(rawValue: MediaRange.name(ofContent: contentType))
     // Strategic merge patches need patch strategies, which CRDs cannot declare.
@@ -45,7 +45,7 @@ public struct ObjectPatch: Sendable {
       throw .tooLarge(bytesMax: ObjectBody.bytesMax)
     }
     try WorkBudget.require(steps: bytes.count)
-    var duplicates: [String] = []
+    var duplicates: [ByteString] = []
     let written = try WorkBudget.run { () throws(APIError) in
       let written = try Self.document(bytes, kind, &duplicates)
       duplicates += FieldReader.repeatedFields(in: written)
@@ -58,7 +58,7 @@ public struct ObjectPatch: Sendable {
     }
   }
 
-  private static func document(_ bytes: Bytes, _ kind: Kind, _ duplicates: inout [String])
+  private static func document(_ bytes: Bytes, _ kind: Kind, _ duplicates: inout [ByteString])
     throws(APIError) -> OrderedValue
   {
     do throws(SyntaxError) {
@@ -91,7 +91,7 @@ public struct ObjectPatch: Sendable {
       kind == .apply ? "error unmarshaling JSON: while decoding JSON: \(problem)" : problem)
   }
 
-  private static func unreadable(_ kind: Kind, _ problem: String) -> APIError {
+  private static func unreadable(_ kind: Kind, _ problem: ByteString) -> APIError {
     switch kind {
     case .json, .merge: .badRequest("error decoding patch: \(problem)")
     case .strategic: .badRequest(problem)

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// A document that JSON Patch operations modify in place. It is unusable after an operation throws.
 struct PatchedDocument {
@@ -103,7 +104,7 @@ struct PatchedDocument {
     return try Self.member(name, of: container)
   }
 
-  private static func member(_ name: String, of container: Value) throws(APIError) -> Value? {
+  private static func member(_ name: ByteString, of container: Value) throws(APIError) -> Value? {
     switch container {
     case .object(let object): return object[name]
     case .array(let elements): return elements[try index(name, in: elements.count)]
@@ -112,7 +113,7 @@ struct PatchedDocument {
   }
 
   /// Parses a list index. A negative index counts from the end.
-  private static func index(_ name: String, in count: Int) throws(APIError) -> Int {
+  private static func index(_ name: ByteString, in count: Int) throws(APIError) -> Int {
     guard let number = Int(name), (-count..<count).contains(number) else { throw .patchFailed }
     return number < 0 ? number + count : number
   }
@@ -121,9 +122,9 @@ struct PatchedDocument {
   ///
   /// Each container on the path is moved out of its parent first, so that it is mutated in place and not copied.
   private static func change<Result>(
-    _ value: inout Value, _ steps: ArraySlice<String>,
-    inMap: (inout Value.Object, String) throws(APIError) -> Result,
-    inList: (inout [Value], String) throws(APIError) -> Result
+    _ value: inout Value, _ steps: ArraySlice<ByteString>,
+    inMap: (inout Value.Object, ByteString) throws(APIError) -> Result,
+    inList: (inout [Value], ByteString) throws(APIError) -> Result
   ) throws(APIError) -> Result {
     guard let step = steps.first else { throw .patchFailed }
     let result: Result

@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// Merges one list of a strategic merge patch into the stored list.
 struct StrategicListMerge {
   /// The merge key; nil for lists of scalars.
-  let key: String?
+  let key: ByteString?
   /// Whether elements are merged. Otherwise the patch's list replaces the stored list.
   let merges: Bool
   let type: FieldType
@@ -70,7 +71,7 @@ struct StrategicListMerge {
 
   /// Executes the `$patch` directives, and returns the patch's other elements and the remaining stored elements.
   private func withoutDirectives(
-    _ patch: [Value], _ stored: [Value], _ key: String
+    _ patch: [Value], _ stored: [Value], _ key: ByteString
   ) throws(APIError) -> (patch: [Value], stored: [Value]) {
     var elements: [Value] = []
     var deleted: Set<Value> = []
@@ -98,7 +99,7 @@ struct StrategicListMerge {
   }
 
   /// Returns the value of an element's merge key, or the element itself in a list of scalars.
-  private static func identity(of element: Value, _ key: String?) throws(APIError) -> Value {
+  private static func identity(of element: Value, _ key: ByteString?) throws(APIError) -> Value {
     guard let key else { return element }
     guard let value = element[key] else {
       throw .unknown("map: \(GoText.text(element)) does not contain declared merge key: \(key)")
@@ -107,7 +108,7 @@ struct StrategicListMerge {
   }
 
   /// Checks that the patch's elements appear in the order of `$setElementOrder`.
-  private func check(_ elements: [Value], _ order: [Value], _ key: String?) throws(APIError) {
+  private func check(_ elements: [Value], _ order: [Value], _ key: ByteString?) throws(APIError) {
     guard !elements.isEmpty, !order.isEmpty else { return }
     var rest = elements[...]
     for entry in order {
@@ -122,7 +123,7 @@ struct StrategicListMerge {
         + "doesn't match $setElementOrder list:\n\(GoText.text(.array(order)))\n")
   }
 
-  private static func firstPositions(in elements: [Value], _ key: String) throws(APIError)
+  private static func firstPositions(in elements: [Value], _ key: ByteString) throws(APIError)
     -> [Value: Int]
   {
     var positions: [Value: Int] = [:]
@@ -135,7 +136,7 @@ struct StrategicListMerge {
   /// Sorts the elements that the patch names into its order. Each other element stays before the first of those that it
   /// preceded in the stored list.
   private static func arranged(
-    _ elements: [Value], _ key: String, by requested: [Value: Int], _ stored: [Value: Int]
+    _ elements: [Value], _ key: ByteString, by requested: [Value: Int], _ stored: [Value: Int]
   ) -> [Value] {
     func position(_ element: Value, in positions: [Value: Int]) -> Int? {
       element[key].flatMap { positions[$0] }

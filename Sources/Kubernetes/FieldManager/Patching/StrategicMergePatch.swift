@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// A merge patch that merges lists by the schema's patch strategies, and supports directives: members whose names start
 /// with a dollar sign.
@@ -121,7 +122,7 @@ enum StrategicMergePatch {
     }
   }
 
-  private static func isDirective(_ name: String) -> Bool {
+  private static func isDirective(_ name: ByteString) -> Bool {
     name.utf8.first == UInt8(ascii: "$")
       && (name == retainedNames || name.hasPrefix(order) || name.hasPrefix(deletion))
   }
@@ -129,18 +130,18 @@ enum StrategicMergePatch {
   /// The members of a patch, split into values and directives.
   private struct Parts {
     var values: [Value.Object.Member] = []
-    var orders: [String: Value] = [:]
-    var deletions: [String: [Value]] = [:]
-    var retainedNames: Set<String>?
+    var orders: [ByteString: Value] = [:]
+    var deletions: [ByteString: [Value]] = [:]
+    var retainedNames: Set<ByteString>?
 
     init(_ patch: Value.Object) throws(APIError) {
       for member in patch.members {
         if !StrategicMergePatch.isDirective(member.name) {
           values.append(member)
         } else if member.name.hasPrefix(StrategicMergePatch.order) {
-          orders[String(member.name.dropFirst(StrategicMergePatch.order.count))] = member.value
+          orders[ByteString(member.name.dropFirst(StrategicMergePatch.order.count))] = member.value
         } else if member.name.hasPrefix(StrategicMergePatch.deletion) {
-          deletions[String(member.name.dropFirst(StrategicMergePatch.deletion.count))] =
+          deletions[ByteString(member.name.dropFirst(StrategicMergePatch.deletion.count))] =
             member.value.elements
         } else {
           guard let names = member.value.elements else { throw Self.badNames }
@@ -161,7 +162,7 @@ enum StrategicMergePatch {
     var type: FieldType?
     var strategy: PatchStrategy?
 
-    init(_ name: String, of type: FieldType?) {
+    init(_ name: ByteString, of type: FieldType?) {
       self.type = type?.member(name)
       var container = type
       if case .either(let first, _)? = type { container = first }

@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 
 /// The three-way merge of client-side apply, between the last applied, the modified and the current object.
 ///
@@ -33,8 +34,8 @@ struct ThreeWayMerge {
     var right = current.members[...]
     // Both member lists are sorted by name.
     while let name = Self.least(left.first?.name, right.first?.name) {
-      let own = left.first.flatMap { isSame($0.name, name) ? $0.value : nil }
-      let stored = right.first.flatMap { isSame($0.name, name) ? $0.value : nil }
+      let own = left.first.flatMap { $0.name == name ? $0.value : nil }
+      let stored = right.first.flatMap { $0.name == name ? $0.value : nil }
       if own != nil { left.removeFirst() }
       if stored != nil { right.removeFirst() }
       if let own {
@@ -56,9 +57,9 @@ struct ThreeWayMerge {
     return object
   }
 
-  private static func least(_ left: String?, _ right: String?) -> String? {
+  private static func least(_ left: ByteString?, _ right: ByteString?) -> ByteString? {
     guard let left, let right else { return left ?? right }
-    return isOrdered(right, before: left) ? right : left
+    return right < left ? right : left
   }
 
   /// The schema of a member: a structure's field, or a map's value type.
@@ -77,7 +78,7 @@ struct ThreeWayMerge {
     var patchStrategy: PatchStrategy? { contents.fields[index].patchStrategy }
   }
 
-  private static func field(_ name: String, of type: FieldType?) -> MemberSchema? {
+  private static func field(_ name: ByteString, of type: FieldType?) -> MemberSchema? {
     switch type {
     case .structure(let type)?:
       let contents = type.contents
@@ -139,7 +140,7 @@ struct ThreeWayMerge {
   }
 
   /// Returns the keys that identify a list's elements; empty for a set, and nil for an atomic list.
-  private static func identity(of field: FieldReference) -> [String]? {
+  private static func identity(of field: FieldReference) -> [ByteString]? {
     if let strategy = field.patchStrategy {
       guard strategy.merges else { return nil }
       if case .map(let keys)? = field.listType { return keys }
@@ -156,10 +157,10 @@ struct ThreeWayMerge {
 /// Merges lists whose elements are identified by key fields or by their values.
 public struct ListMerge {
   /// The key fields; empty if elements are identified by their values.
-  let keys: [String]
+  let keys: [ByteString]
   let type: FieldType
 
-  public init(keys: [String], type: FieldType) {
+  public init(keys: [ByteString], type: FieldType) {
     self.keys = keys
     self.type = type
   }

@@ -1,4 +1,5 @@
 public import Documents
+public import Primitives
 
 /// The finalizer that blocks the deletion of a CRD until its custom resources are deleted.
 public enum CRDFinalizer {

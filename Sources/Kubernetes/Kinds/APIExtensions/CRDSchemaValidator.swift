@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 /// Validates one `openAPIV3Schema` of a CRD. The depth limit of documents bounds the recursion.
 ///
@@ -17,7 +18,7 @@ struct CRDSchemaValidator {
     /// Whether the node describes the `apiVersion`, `kind` or `metadata` of a resource, or a part of them.
     var isResourceField = false
     /// Where the node is, if defaults are forbidden there.
-    var placeWithoutDefaults: String?
+    var placeWithoutDefaults: ByteString?
   }
 
   private var errors = SchemaErrors()
@@ -28,7 +29,8 @@ struct CRDSchemaValidator {
   /// Validates a schema.
   /// - Parameter stored: the schemas that it replaces. Their errors are ignored, so that a CRD which an earlier release
   ///   accepted can still be changed.
-  static func errors(in schema: Value, at field: String, replacing stored: [Value]) -> [FieldError]
+  static func errors(in schema: Value, at field: ByteString, replacing stored: [Value])
+    -> [FieldError]
   {
     guard WorkBudget.spend(steps: 10 * stored.count), !stored.contains(schema) else { return [] }
     let root = SchemaNode(schema, at: field)

@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 struct CustomResourceDefinitionStrategy: ResourceStrategy {
   var finalizerDomains: FinalizerDomains { .optional }
-  var kinds: [String] { ["apiextensions.k8s.io/CustomResourceDefinition"] }
+  var kinds: [ByteString] { ["apiextensions.k8s.io/CustomResourceDefinition"] }
   var statusWritesMetadata: Bool { false }
   var allowsUnconditionalUpdate: Bool { false }
   var generation: GenerationPolicy { .countsChanges }
@@ -23,7 +24,9 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
   }
 
   /// Validates `status.acceptedNames`. It may repeat the invalid names of a CRD that an earlier release accepted.
-  func validateContent(of new: Value, replacing old: Value?, subresource: String?) -> [FieldError] {
+  func validateContent(of new: Value, replacing old: Value?, subresource: ByteString?)
+    -> [FieldError]
+  {
     guard subresource == "status" else { return [] }
     func errors(_ names: Value?) -> [FieldError] {
       var checker = RuleChecker(root: new, kind: "", replacing: old)
@@ -36,8 +39,8 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
   }
 
   /// Warns about the formats and patterns that are not enforced, unless the stored CRD has them too.
-  func warnings(for object: Value, replacing old: Value?) -> [String] {
-    func warnings(_ crd: Value) -> [String] {
+  func warnings(for object: Value, replacing old: Value?) -> [ByteString] {
+    func warnings(_ crd: Value) -> [ByteString] {
       RuleChecker.schemaNodes(in: crd["spec"] ?? .emptyObject).flatMap(Self.warnings)
     }
     if let old, old["spec"] == object["spec"] { return [] }
@@ -45,8 +48,8 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
     return warnings(object).filter { seen.insert($0).inserted }
   }
 
-  private static func warnings(for node: SchemaNode) -> [String] {
-    var warnings: [String] = []
+  private static func warnings(for node: SchemaNode) -> [ByteString] {
+    var warnings: [ByteString] = []
     let (format, pattern) = (node.value.string("format"), node.value.string("pattern"))
     if node.type == "string", !format.isEmpty, StringFormat(name: format) == nil {
       warnings.append("unrecognized format \(GoText.quoted(format))")

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 /// Validates the `default` values of a structural schema as if a client had written them.
 struct DefaultValidator {
@@ -44,7 +45,7 @@ struct DefaultValidator {
 
   private mutating func check(_ value: Value, of node: SchemaNode, in resource: Enclosure?) {
     let schema = StructuralSchema(node.isRoot ? node.value.with(Self.embedded, true) : node.value)
-    var field: String { node.field("default") }
+    var field: ByteString { node.field("default") }
     var found: [FieldError]
     if let resource {
       let causes = Self.resourceErrors(in: resource(value), Self.anyResource).map(\.description)

@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+internal import Primitives
 
 /// The rules for objects inside custom resources that have `x-kubernetes-embedded-resource`.
 public enum EmbeddedResources {

@@ -26,7 +26,7 @@ extension RuleChecker {
     let approval = errors { $0.checkApproval(new, replacing: old) }
     if new["spec"] == old["spec"] { return approval }
     // The paths and indices of errors depend on the list of versions.
-    func identity(_ error: FieldError) -> [String] {
+    func identity(_ error: FieldError) -> [ByteString] {
       [FieldError.steps(of: error.field).last ?? "", error.message]
     }
     let isEstablished = Cells.isTrue("Established", in: old)
@@ -57,7 +57,7 @@ extension RuleChecker {
     }
   }
 
-  mutating func checkGroup(_ group: String) {
+  mutating func checkGroup(_ group: ByteString) {
     let errorMessages = NameRules.errorMessages(subdomain: group)
     if group.isEmpty {
       required("spec.group")
@@ -84,7 +84,7 @@ extension RuleChecker {
     if spec["preserveUnknownFields"] == true { rejectPreservedFields(spec) }
   }
 
-  mutating func checkCRDNames(_ names: Value, at base: String) {
+  mutating func checkCRDNames(_ names: Value, at base: ByteString) {
     for field in ["plural", "singular"] where !names.string(field).isEmpty {
       checkIdentifier(names.string(field), at: "\(base).\(field)")
     }
@@ -106,7 +106,7 @@ extension RuleChecker {
   }
 
   /// Requires an RFC 1035 label.
-  mutating func checkIdentifier(_ text: String, at field: String) {
+  mutating func checkIdentifier(_ text: ByteString, at field: ByteString) {
     let errorMessages = NameRules.errorMessages(label1035: text)
     if !errorMessages.isEmpty {
       invalid(field, .string(text), errorMessages.joined(separator: ","))
@@ -199,7 +199,7 @@ extension RuleChecker {
     } else {
       required(Self.clientField, "required when strategy is set to Webhook")
     }
-    var seen: Set<String> = []
+    var seen: Set<ByteString> = []
     for (index, version) in versions.compactMap(\.string).enumerated() {
       invalid(
         "\(versionsField)[\(index)]", version,
@@ -235,7 +235,7 @@ extension RuleChecker {
       details +=
         segment.isEmpty
         ? ["segment[\(index)] may not be empty"]
-        : NameRules.errorMessages(subdomain: String(decoding: segment, as: UTF8.self))
+        : NameRules.errorMessages(subdomain: ByteString(decoding: segment))
           .map { "segment[\(index)]: \($0)" }
     }
     invalid("\(base).path", path, details)

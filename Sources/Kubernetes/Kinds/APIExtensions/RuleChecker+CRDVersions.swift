@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 /// The rules for the versions of a CRD.
 ///
@@ -9,17 +10,17 @@ extension RuleChecker {
   /// The value of a field in one version, or in all of them.
   private struct VersionField {
     let value: Value
-    let field: String
+    let field: ByteString
     /// The versions that have this value.
     let versions: [Value]
     let isShared: Bool
   }
 
-  private static func isShared(_ name: String, by versions: [Value]) -> Bool {
+  private static func isShared(_ name: ByteString, by versions: [Value]) -> Bool {
     versions.allSatisfy { $0[name] == versions[0][name] }
   }
 
-  private static func values(of name: String, in versions: [Value]) -> [VersionField] {
+  private static func values(of name: ByteString, in versions: [Value]) -> [VersionField] {
     if isShared(name, by: versions) {
       guard let value = versions.first?[name] else { return [] }
       let field = name == "schema" ? "spec.validation" : "spec.\(name)"
@@ -95,7 +96,7 @@ extension RuleChecker {
     }
   }
 
-  private static func text(_ versions: [Value]) -> String {
+  private static func text(_ versions: [Value]) -> ByteString {
     let shared = ["schema", "subresources", "additionalPrinterColumns", "selectableFields"]
       .filter { isShared($0, by: versions) }
     let texts = versions.map { version in
@@ -104,7 +105,7 @@ extension RuleChecker {
     return "[\(texts.joined(separator: ","))]"
   }
 
-  private mutating func checkDeprecationWarning(_ version: Value, at field: String) {
+  private mutating func checkDeprecationWarning(_ version: Value, at field: ByteString) {
     guard let text = version["deprecationWarning"]?.string else { return }
     guard version["deprecated"] == true else {
       return invalid(field, text, ["can only be set for deprecated versions"])
@@ -113,7 +114,7 @@ extension RuleChecker {
       invalid(field, text, ["must be <= \(CRDLimits.deprecationWarningBytes) characters long"])
     }
     if text.isEmpty { invalid(field, text, ["must not be an empty string"]) }
-    let unprintable = text.unicodeScalars.firstIndex { scalar in
+    let unprintable = text.firstIndex { scalar in
       switch scalar.properties.generalCategory {
       case .control, .format, .surrogate, .privateUse, .unassigned, .lineSeparator,
         .paragraphSeparator, .spaceSeparator:
@@ -154,7 +155,7 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkScale(_ scale: Value, at base: String) {
+  private mutating func checkScale(_ scale: Value, at base: ByteString) {
     for (name, roots, place) in [
       ("specReplicasPath", [".spec."], ".spec"), ("statusReplicasPath", [".status."], ".status"),
       ("labelSelectorPath", [".spec.", ".status."], "either .spec or .status"),
@@ -170,7 +171,7 @@ extension RuleChecker {
   }
 
   /// Returns whether the path is valid.
-  private mutating func checkSimplePath(_ path: String, at field: String) -> Bool {
+  private mutating func checkSimplePath(_ path: ByteString, at field: ByteString) -> Bool {
     if path.utf8.first == UInt8(ascii: ".") { return true }
     if path.isEmpty {
       required(field)
@@ -182,7 +183,7 @@ extension RuleChecker {
 
   // MARK: Columns and selectable fields
 
-  private mutating func checkColumn(_ column: Value, at base: String) {
+  private mutating func checkColumn(_ column: Value, at base: ByteString) {
     check(column["name"], .present, at: "\(base).name")
     for (name, supported) in [
       ("type", ["boolean", "date", "integer", "number", "string"]),
@@ -211,7 +212,7 @@ extension RuleChecker {
           ? "may only be set when validations.schema is included"
           : "may only be set when `version.schema.openAPIV3Schema` is not included")
     }
-    var seen: Set<String> = []
+    var seen: Set<ByteString> = []
     for (index, path) in paths.enumerated() {
       let field = "\(fields.field)[\(index)].jsonPath"
       if path.isEmpty {
@@ -228,7 +229,9 @@ extension RuleChecker {
   }
 
   /// Returns whether the schema has a field at the path.
-  private mutating func checkSelectablePath(_ path: String, in schema: Value, at field: String)
+  private mutating func checkSelectablePath(
+    _ path: ByteString, in schema: Value, at field: ByteString
+  )
     -> Bool
   {
     do throws(RulePathError) {

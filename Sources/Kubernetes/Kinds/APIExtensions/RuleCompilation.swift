@@ -1,13 +1,14 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 /// Compiles the validation rules of one CRD schema, and checks their estimated costs.
 struct RuleCompilation {
   private var errors = SchemaErrors()
   private var total: Estimate = 0
   /// The expressions that contribute the most to `total`, in descending order.
-  private var mostExpensive: [(field: String, cost: Estimate)] = []
+  private var mostExpensive: [(field: ByteString, cost: Estimate)] = []
 
   private static let ruleLimit = Estimate(ExpressionLimits.estimatedRuleCost)
   private static let schemaLimit = Estimate(ExpressionLimits.estimatedSchemaCost)
@@ -45,10 +46,10 @@ struct RuleCompilation {
   }
 
   private mutating func analysis(
-    of field: String, in rule: SchemaNode, _ analyzer: RuleAnalyzer
+    of field: ByteString, in rule: SchemaNode, _ analyzer: RuleAnalyzer
   ) -> RuleAnalyzer.Analysis? {
     let isRule = field == "rule"
-    let detail: String
+    let detail: ByteString
     switch analyzer.analyze(
       rule.value.string(field), as: isRule ? .bool : .string,
       hasOptionalOldSelf: rule.value["optionalOldSelf"] == true)
@@ -88,7 +89,7 @@ struct RuleCompilation {
 
   // MARK: Cost
 
-  private mutating func charge(_ cost: Estimate, to field: String, of rule: SchemaNode) {
+  private mutating func charge(_ cost: Estimate, to field: ByteString, of rule: SchemaNode) {
     if cost > Self.ruleLimit {
       errors.add(Self.excess(rule.field(field), "estimated \(field) cost", cost, Self.ruleLimit))
     }
@@ -110,7 +111,7 @@ struct RuleCompilation {
   }
 
   private static func excess(
-    _ field: String, _ subject: String, _ cost: Estimate, _ limit: Estimate
+    _ field: ByteString, _ subject: ByteString, _ cost: Estimate, _ limit: Estimate
   ) -> FieldError {
     .forbidden(
       field,

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// The rules for the keywords of a single schema node.
 extension SchemaErrors {
@@ -37,7 +38,9 @@ extension SchemaErrors {
     }
   }
 
-  private mutating func checkChoice(_ node: SchemaNode, _ keyword: String, _ supported: [String]) {
+  private mutating func checkChoice(
+    _ node: SchemaNode, _ keyword: ByteString, _ supported: [ByteString]
+  ) {
     guard let text = node.value[keyword]?.string, !supported.contains(text) else { return }
     add(.unsupported(node.field(keyword), .string(text), supported))
   }
@@ -74,7 +77,7 @@ extension SchemaErrors {
 
   private mutating func checkSet(_ node: SchemaNode) {
     guard node.type == "array", let items = node.child("items") else { return }
-    let keyword: String
+    let keyword: ByteString
     switch items.type {
     case "array" where items.has(Self.listType): keyword = Self.listType
     case "object": keyword = Self.mapType

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 /// The rules for `x-kubernetes-validations` that need no compilation.
 extension SchemaErrors {
@@ -12,9 +13,11 @@ extension SchemaErrors {
     // Paths are resolved only in a schema whose keywords are all supported.
     lazy var resolvesPaths = node.subtree.allSatisfy(\.unsupportedFeatures.isEmpty)
     for rule in node.list("x-kubernetes-validations") {
-      func text(_ name: String) -> String { rule.value.string(name) }
-      func isBlank(_ name: String) -> Bool { rule.has(name) && Self.trimmed(text(name)).isEmpty }
-      func reject(_ name: String, _ detail: String) {
+      func text(_ name: ByteString) -> ByteString { rule.value.string(name) }
+      func isBlank(_ name: ByteString) -> Bool {
+        rule.has(name) && Self.trimmed(text(name)).isEmpty
+      }
+      func reject(_ name: ByteString, _ detail: ByteString) {
         add(.invalid(rule.field(name), rule.value[name], detail))
       }
       if Self.trimmed(text("rule")).isEmpty {
@@ -37,7 +40,7 @@ extension SchemaErrors {
         add(.unsupported(rule.field("reason"), .string(reason), Self.reasons))
       }
       if isBlank("fieldPath") { reject("fieldPath", "must be non-empty if specified") }
-      if text("fieldPath").unicodeScalars.contains(where: Self.isLineBreak) {
+      if text("fieldPath").contains(where: Self.isLineBreak) {
         reject("fieldPath", "must not contain line breaks")
       }
       if (try? RulePath.resolve(text("fieldPath"), in: ExpressionNode(node.value))) == nil,
@@ -52,9 +55,9 @@ extension SchemaErrors {
     scalar == "\n" || scalar == "\r"
   }
 
-  private static func trimmed(_ text: String) -> Substring.UnicodeScalarView {
-    var rest = text.unicodeScalars[...].drop { $0.properties.isWhitespace }
-    while rest.last?.properties.isWhitespace == true { rest.removeLast() }
+  private static func trimmed(_ text: ByteString) -> ByteSubstring {
+    var rest = text[...].drop { $0.isWhitespace }
+    while rest.last?.isWhitespace == true { rest.removeLast() }
     return rest
   }
 }

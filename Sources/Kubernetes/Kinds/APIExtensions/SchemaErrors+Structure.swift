@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 /// The rules for structural schemas, on which pruning, defaulting and CEL types rely.
 ///
@@ -16,7 +17,7 @@ extension SchemaErrors {
     return errors.all.sorted { $0.description.utf8.lexicographicallyPrecedes($1.description.utf8) }
   }
 
-  private mutating func checkStructure(_ node: SchemaNode, place: String) {
+  private mutating func checkStructure(_ node: SchemaNode, place: ByteString) {
     checkType(node, place: place)
     checkResource(node)
     checkPattern(node)
@@ -31,7 +32,7 @@ extension SchemaErrors {
     }
   }
 
-  private mutating func checkType(_ node: SchemaNode, place: String) {
+  private mutating func checkType(_ node: SchemaNode, place: ByteString) {
     if node.isEmbeddedResource {
       require(node, toBe: "object", "if x-kubernetes-embedded-resource is true")
     } else if node.type.isEmpty, !node.isIntOrString, !node.preservesUnknownFields {
@@ -45,7 +46,7 @@ extension SchemaErrors {
     }
   }
 
-  mutating func require(_ node: SchemaNode, toBe type: String, _ condition: String) {
+  mutating func require(_ node: SchemaNode, toBe type: ByteString, _ condition: ByteString) {
     guard node.type != type else { return }
     let rule = "must be \(type) \(condition)"
     add(
@@ -148,7 +149,7 @@ extension SchemaErrors {
 
   /// Requires that the fields and items which a junctor mentions are also declared outside it.
   private mutating func checkFieldsAreDeclared(_ junctor: SchemaNode, in node: SchemaNode) {
-    func check(_ inner: SchemaNode, _ declared: SchemaNode?, _ step: String) {
+    func check(_ inner: SchemaNode, _ declared: SchemaNode?, _ step: ByteString) {
       if let declared { return checkFieldsAreDeclared(inner, in: declared) }
       add(.required(node.field(step), "because it is defined in \(inner.path)"))
     }

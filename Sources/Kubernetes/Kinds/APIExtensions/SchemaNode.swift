@@ -1,52 +1,54 @@
 internal import Documents
+internal import Primitives
 
 /// A node of an OpenAPI schema in a CRD, with its field path. The path is built only for an error.
 final class SchemaNode {
   let value: Value
   private let parent: SchemaNode?
-  private let keyword: String
-  private let key: String?
+  private let keyword: ByteString
+  private let key: ByteString?
 
   /// The keywords of JSON Schema that CRDs cannot use. `$schema` is one too, but has another message.
   static let unsupportedKeywords = [
     "id", "additionalItems", "patternProperties", "definitions", "dependencies", "$ref",
   ]
   /// The keywords for which an empty, zero or false value differs from an absent one.
-  private static let optionalKeywords: Set<String> = [
+  private static let optionalKeywords: Set<ByteString> = [
     "$ref", "additionalItems", "additionalProperties", "default", "dependencies", "example",
     "externalDocs", "items", "not", "x-kubernetes-list-type", "x-kubernetes-map-type",
     "x-kubernetes-preserve-unknown-fields",
   ]
 
   /// - Parameter keyword: the field of `parent` that holds the node, or the whole path of a root.
-  init(_ value: Value, at keyword: String, key: String? = nil, in parent: SchemaNode? = nil) {
+  init(_ value: Value, at keyword: ByteString, key: ByteString? = nil, in parent: SchemaNode? = nil)
+  {
     self.value = value
     self.parent = parent
     self.keyword = keyword
     self.key = key
   }
 
-  var path: String {
+  var path: ByteString {
     if WorkBudget.isExceeded { return "" }
     let path = (parent?.field(keyword) ?? keyword) + (key.map { "[\($0)]" } ?? "")
     WorkBudget.charge(steps: path.utf8.count / 8)
     return path
   }
-  func field(_ keyword: String) -> String { "\(path).\(keyword)" }
+  func field(_ keyword: ByteString) -> ByteString { "\(path).\(keyword)" }
 
   var isRoot: Bool { parent == nil }
-  var type: String { value.string("type") }
+  var type: ByteString { value.string("type") }
   var isEmbeddedResource: Bool { value["x-kubernetes-embedded-resource"] == true }
   var isIntOrString: Bool { value["x-kubernetes-int-or-string"] == true }
   var preservesUnknownFields: Bool { value["x-kubernetes-preserve-unknown-fields"] == true }
 
   /// Whether a property of this node is one that every resource has.
-  func isResourceField(_ name: String) -> Bool {
+  func isResourceField(_ name: ByteString) -> Bool {
     (isRoot || isEmbeddedResource) && ["apiVersion", "kind", "metadata"].contains(name)
   }
 
   /// Whether a keyword has an effect. `nullable: false` and `required: []` have none.
-  func has(_ keyword: String) -> Bool {
+  func has(_ keyword: ByteString) -> Bool {
     switch value[keyword] {
     case nil, .null?: false
     case false?, ""?, .array([])?, Value.emptyObject?: Self.optionalKeywords.contains(keyword)
@@ -55,10 +57,10 @@ final class SchemaNode {
   }
 
   /// The keywords that have an effect.
-  var keywords: [String] { (value.object?.members ?? []).map(\.name).filter(has) }
+  var keywords: [ByteString] { (value.object?.members ?? []).map(\.name).filter(has) }
 
   /// Describes what this node has that a structural schema cannot represent.
-  var unsupportedFeatures: [String] {
+  var unsupportedFeatures: [ByteString] {
     var details = (Self.unsupportedKeywords + ["$schema"]).filter(has).map {
       "OpenAPIV3Schema '\($0 == "$schema" ? "schema" : $0)' is not supported"
     }
@@ -74,25 +76,25 @@ final class SchemaNode {
   // MARK: Children
 
   /// Returns the schema of a keyword such as `items`; nil if the keyword is absent, a boolean or a list.
-  func child(_ keyword: String) -> SchemaNode? {
+  func child(_ keyword: ByteString) -> SchemaNode? {
     value[keyword]?.object.map { SchemaNode(.object($0), at: keyword, in: self) }
   }
 
   /// Returns the schemas in the list of a keyword such as `allOf`.
-  func list(_ keyword: String) -> [SchemaNode] {
+  func list(_ keyword: ByteString) -> [SchemaNode] {
     value.list(keyword).enumerated().map { SchemaNode($1, at: keyword, key: "\($0)", in: self) }
   }
 
   /// Returns the schemas in the map of a keyword such as `properties`.
-  func members(_ keyword: String) -> [(name: String, node: SchemaNode)] {
+  func members(_ keyword: ByteString) -> [(name: ByteString, node: SchemaNode)] {
     (value[keyword]?.object?.members ?? []).map {
       ($0.name, SchemaNode($0.value, at: keyword, key: $0.name, in: self))
     }
   }
 
-  var properties: [(name: String, node: SchemaNode)] { members("properties") }
+  var properties: [(name: ByteString, node: SchemaNode)] { members("properties") }
 
-  func property(_ name: String) -> SchemaNode? {
+  func property(_ name: ByteString) -> SchemaNode? {
     value[path: "properties", name].map { SchemaNode($0, at: "properties", key: name, in: self) }
   }
 

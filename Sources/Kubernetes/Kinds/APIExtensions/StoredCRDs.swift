@@ -12,9 +12,9 @@ public enum StoredCRDs {
   ///
   /// A valid group and plural contain no slash and are part of the CRD's own key, so no two CRDs share keys. The group's
   /// dot keeps them apart from the allocators' keys below `/registry/ranges/`.
-  public static func problem(with crd: Value, at key: Bytes) -> String? {
+  public static func problem(with crd: Value, at key: Bytes) -> ByteString? {
     guard isAtOwnKey(crd, key) else { return "name, key, group and plural do not match" }
-    if let error = nameErrors(in: crd).first { return error.description }
+    if let error = nameErrors(in: crd).first { return "\(error)" }
     let (group, plural) = (
       crd.string("spec", "group"), crd.string("spec", "names", "plural")
     )
@@ -42,7 +42,7 @@ public enum StoredCRDs {
       let label = field == "kind" || field == "listKind" ? name.lowercased() : name
       checker.invalid("spec.names.\(field)", name, NameRules.errorMessages(label: label))
     }
-    var names: Set<String> = []
+    var names: Set<ByteString> = []
     for (index, version) in crd.list("spec", "versions").enumerated() {
       let (name, field) = (version["name"]?.string ?? "", "spec.versions[\(index)].name")
       if !names.insert(name).inserted { checker.duplicate(field, .string(name)) }

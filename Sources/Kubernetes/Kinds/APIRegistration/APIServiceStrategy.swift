@@ -3,12 +3,12 @@ internal import Documents
 internal import Primitives
 
 struct APIServiceStrategy: ResourceStrategy {
-  var kinds: [String] { ["apiregistration.k8s.io/APIService"] }
+  var kinds: [ByteString] { ["apiregistration.k8s.io/APIService"] }
   var nameRule: NameRules.Rule { .pathSegment }
   var finalizerDomains: FinalizerDomains { .optional }
   var statusWritesMetadata: Bool { false }
   var allowsUnconditionalUpdate: Bool { false }
-  var cells: [String: Cell] { Cells.apiServiceCells }
+  var cells: [ByteString: Cell] { Cells.apiServiceCells }
 
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
     guard object["spec"]?["service"] == nil else { return }
@@ -48,7 +48,7 @@ extension RuleChecker {
     }
     check(spec["group"], .subdomain, at: "group")
     invalid("version", version, NameRules.errorMessages(label1035: version))
-    let bounds: [(field: String, most: Int64)] = [
+    let bounds: [(field: ByteString, most: Int64)] = [
       ("groupPriorityMinimum", 20_000), ("versionPriority", 1_000),
     ]
     for bound in bounds {
@@ -77,7 +77,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let apiServiceCells: [String: Cell] = [
+  fileprivate static let apiServiceCells: [ByteString: Cell] = [
     "Service": { object, _ in
       guard let service = object[path: "spec", "service"] else { return "Local" }
       return service.string("namespace") + "/" + service.string("name")

@@ -1,7 +1,8 @@
 internal import APIMachinery
+internal import Primitives
 
 struct StorageVersionStrategy: ResourceStrategy {
-  var kinds: [String] { ["internal.apiserver.k8s.io/StorageVersion"] }
+  var kinds: [ByteString] { ["internal.apiserver.k8s.io/StorageVersion"] }
   var statusWritesMetadata: Bool { false }
   var nameRule: NameRules.Rule { .pathSegment }
 }

@@ -1,8 +1,9 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct AdmissionPolicyBindingStrategy: ResourceStrategy {
-  var kinds: [String] {
+  var kinds: [ByteString] {
     [
       "admissionregistration.k8s.io/MutatingAdmissionPolicyBinding",
       "admissionregistration.k8s.io/ValidatingAdmissionPolicyBinding",
@@ -11,7 +12,7 @@ struct AdmissionPolicyBindingStrategy: ResourceStrategy {
   var allowsUnconditionalUpdate: Bool { false }
   var finalizerDomains: FinalizerDomains { .optional }
   var generation: GenerationPolicy { .countsChanges }
-  var cells: [String: Cell] { Cells.admissionPolicyBindingCells }
+  var cells: [ByteString: Cell] { Cells.admissionPolicyBindingCells }
 
   var fieldRules: FieldRules {
     [
@@ -65,7 +66,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let admissionPolicyBindingCells: [String: Cell] = [
+  fileprivate static let admissionPolicyBindingCells: [ByteString: Cell] = [
     "PolicyName": { object, _ in object.string("spec", "policyName") },
     "ParamRef": { object, _ in
       guard let reference = object[path: "spec", "paramRef"] else { return unset }

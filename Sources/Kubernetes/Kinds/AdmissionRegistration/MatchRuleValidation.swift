@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 extension RuleChecker {
   /// Validates a rule that selects the requests for a webhook or a policy.
@@ -21,7 +22,7 @@ extension RuleChecker {
 
   /// Rejects resources that a wildcard in the same list covers. As in kube-apiserver, the order matters.
   private mutating func checkResourceWildcards(of rule: Value) {
-    var earlier: Set<String> = []
+    var earlier: Set<ByteString> = []
     var lastPlain = "*"
     each("resources", of: rule) { checker, _, element in
       let name = element.string ?? ""
@@ -58,20 +59,20 @@ extension RuleChecker {
     rejectRepeatedNames(field, of: owner)
   }
 
-  mutating func rejectRepeatedNames(_ list: String, of owner: Value) {
+  mutating func rejectRepeatedNames(_ list: ByteString, of owner: Value) {
     rejectRepeats(
       owner.list(list).map { $0["name"] == "" ? nil : $0["name"] }, in: list, member: ".name")
   }
 
   /// Requires a string that is not only white space.
-  mutating func requireText(_ field: String, of owner: Value, _ detail: String = "") {
+  mutating func requireText(_ field: ByteString, of owner: Value, _ detail: ByteString = "") {
     if owner.trimmedText(field).isEmpty { required(field, detail) }
   }
 }
 
 extension Value {
   /// Returns a string member without leading and trailing white space.
-  func trimmedText(_ field: String) -> Substring {
+  func trimmedText(_ field: ByteString) -> ByteSubstring {
     var text = string(field).drop(while: \.isWhitespace)
     while text.last?.isWhitespace == true { text.removeLast() }
     return text

@@ -1,12 +1,13 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct MutatingAdmissionPolicyStrategy: ResourceStrategy {
-  var kinds: [String] { ["admissionregistration.k8s.io/MutatingAdmissionPolicy"] }
+  var kinds: [ByteString] { ["admissionregistration.k8s.io/MutatingAdmissionPolicy"] }
   var allowsUnconditionalUpdate: Bool { false }
   var finalizerDomains: FinalizerDomains { .optional }
   var generation: GenerationPolicy { .countsChanges }
-  var cells: [String: Cell] { Cells.mutatingAdmissionPolicyCells }
+  var cells: [ByteString: Cell] { Cells.mutatingAdmissionPolicyCells }
 
   var defaults: DefaultValues {
     [
@@ -63,8 +64,8 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let mutatingAdmissionPolicyCells: [String: Cell] = [
-    "Mutations": { object, _ in String(object.list("spec", "mutations").count) },
+  fileprivate static let mutatingAdmissionPolicyCells: [ByteString: Cell] = [
+    "Mutations": { object, _ in ByteString(object.list("spec", "mutations").count) },
     "ParamKind": { object, _ in parameterKind(object) },
   ]
 }

@@ -1,13 +1,14 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct ValidatingAdmissionPolicyStrategy: ResourceStrategy {
-  var kinds: [String] { ["admissionregistration.k8s.io/ValidatingAdmissionPolicy"] }
+  var kinds: [ByteString] { ["admissionregistration.k8s.io/ValidatingAdmissionPolicy"] }
   var statusWritesMetadata: Bool { false }
   var allowsUnconditionalUpdate: Bool { false }
   var finalizerDomains: FinalizerDomains { .optional }
   var generation: GenerationPolicy { .countsChanges }
-  var cells: [String: Cell] { Cells.validatingAdmissionPolicyCells }
+  var cells: [ByteString: Cell] { Cells.validatingAdmissionPolicyCells }
 
   func validateStatus(of object: Value) -> [FieldError] {
     RuleChecker.collect(object) { checker in
@@ -109,7 +110,9 @@ extension RuleChecker {
   }
 
   fileprivate mutating func checkParameterKind(_ reference: Value) {
-    func reject(_ field: String, _ text: String, _ messages: [String], prefix: String = "") {
+    func reject(
+      _ field: ByteString, _ text: ByteString, _ messages: [ByteString], prefix: ByteString = ""
+    ) {
       if !messages.isEmpty { invalid(field, text, [prefix + messages.joined(separator: ",")]) }
     }
     checkMembers(of: reference, ["apiVersion": .present, "kind": .present])
@@ -135,12 +138,12 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let validatingAdmissionPolicyCells: [String: Cell] = [
-    "Validations": { object, _ in String(object.list("spec", "validations").count) },
+  fileprivate static let validatingAdmissionPolicyCells: [ByteString: Cell] = [
+    "Validations": { object, _ in ByteString(object.list("spec", "validations").count) },
     "ParamKind": { object, _ in parameterKind(object) },
   ]
 
-  static func parameterKind(_ object: Value) -> String {
+  static func parameterKind(_ object: Value) -> ByteString {
     guard let kind = object[path: "spec", "paramKind"] else { return unset }
     return kind.string("apiVersion") + "/" + kind.string("kind")
   }

@@ -1,8 +1,9 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct WebhookConfigurationStrategy: ResourceStrategy {
-  var kinds: [String] {
+  var kinds: [ByteString] {
     [
       "admissionregistration.k8s.io/MutatingWebhookConfiguration",
       "admissionregistration.k8s.io/ValidatingWebhookConfiguration",
@@ -11,7 +12,7 @@ struct WebhookConfigurationStrategy: ResourceStrategy {
   var allowsUnconditionalUpdate: Bool { false }
   var finalizerDomains: FinalizerDomains { .optional }
   var generation: GenerationPolicy { .countsChangesAndEmptyValues }
-  var cells: [String: Cell] { Cells.webhookConfigurationCells }
+  var cells: [ByteString: Cell] { Cells.webhookConfigurationCells }
 
   var defaults: DefaultValues {
     [
@@ -93,7 +94,7 @@ extension RuleChecker {
     let field = "admissionReviewVersions"
     let versions = webhook.list(field)
     if versions.isEmpty { return required(field, "must specify one of v1, v1beta1") }
-    var seen: Set<String> = []
+    var seen: Set<ByteString> = []
     each(field, of: webhook) { checker, _, version in
       let text = version.string ?? ""
       checker.invalid(
@@ -114,7 +115,7 @@ extension RuleChecker {
     let path = service.string("path")
     if path.isEmpty || path == "/" { return }
     if path.utf8.first != UInt8(ascii: "/") { invalid("path", path, ["must start with a '/'"]) }
-    var segments = String(decoding: path.utf8.dropFirst(), as: UTF8.self).parts(separatedBy: "/")
+    var segments = ByteString(decoding: path.utf8.dropFirst()).parts(separatedBy: "/")
     if segments.count > 1, segments.last == "" { segments.removeLast() }
     for (index, segment) in segments.prefix(FieldError.countMax).enumerated() {
       let messages =
@@ -126,7 +127,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let webhookConfigurationCells: [String: Cell] = [
-    "Webhooks": { object, _ in String(object.list("webhooks").count) }
+  fileprivate static let webhookConfigurationCells: [ByteString: Cell] = [
+    "Webhooks": { object, _ in ByteString(object.list("webhooks").count) }
   ]
 }

@@ -1,9 +1,10 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct ControllerRevisionStrategy: ResourceStrategy {
-  var kinds: [String] { ["apps/ControllerRevision"] }
-  var cells: [String: Cell] { Cells.controllerRevisionCells }
+  var kinds: [ByteString] { ["apps/ControllerRevision"] }
+  var cells: [ByteString: Cell] { Cells.controllerRevisionCells }
   var immutableFields: [ImmutableField] { [.init("data")] }
 
   var fieldRules: FieldRules { ["apps.v1.ControllerRevision": ["revision": .nonNegative]] }
@@ -21,7 +22,7 @@ struct ControllerRevisionStrategy: ResourceStrategy {
 }
 
 extension Cells {
-  fileprivate static let controllerRevisionCells: [String: Cell] = [
+  fileprivate static let controllerRevisionCells: [ByteString: Cell] = [
     "Controller": { object, _ in
       let owners = object.list("metadata", "ownerReferences")
       guard let owner = owners.first(where: { $0["controller"]?.boolValue == true }) else {
@@ -31,6 +32,6 @@ extension Cells {
       let kind = owner.string("kind").lowercased()
       return (group.isEmpty ? kind : "\(kind).\(group)") + "/" + owner.string("name")
     },
-    "Revision": { object, _ in String(object.number("revision")) },
+    "Revision": { object, _ in ByteString(object.number("revision")) },
   ]
 }

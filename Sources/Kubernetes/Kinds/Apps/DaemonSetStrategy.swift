@@ -1,14 +1,15 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct DaemonSetStrategy: ResourceStrategy {
-  var kinds: [String] { ["apps/DaemonSet"] }
+  var kinds: [ByteString] { ["apps/DaemonSet"] }
   var generation: GenerationPolicy { .countsChanges }
-  var podTemplatePath: [String]? { ["spec", "template"] }
-  var cells: [String: Cell] { Cells.daemonSetCells }
+  var podTemplatePath: [ByteString]? { ["spec", "template"] }
+  var cells: [ByteString: Cell] { Cells.daemonSetCells }
   var immutableFields: [ImmutableField] { [.init("spec.selector")] }
 
-  func conversionError(in request: Value) -> String? {
+  func conversionError(in request: Value) -> ByteString? {
     guard let text = request.annotation(named: Self.templateCount)?.string, Int64(text) == nil
     else { return nil }
     return GoText.errorMessage(number: text, "ParseInt")
@@ -42,7 +43,7 @@ struct DaemonSetStrategy: ResourceStrategy {
       ])
   }
 
-  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
     subresource == "status" ? validateCollisionCount(from: old, to: new) : []
   }
 
@@ -84,7 +85,7 @@ struct DaemonSetStrategy: ResourceStrategy {
   private func setTemplateGeneration(_ object: inout Value.Object, _ count: Int64) {
     var metadata = object["metadata"]?.object ?? Value.Object()
     var annotations = metadata["annotations"]?.object ?? Value.Object()
-    annotations[Self.templateCount] = .string(String(count))
+    annotations[Self.templateCount] = .string(ByteString(count))
     metadata["annotations"] = .object(annotations)
     object["metadata"] = .object(metadata)
   }
@@ -116,14 +117,14 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let daemonSetCells: [String: Cell] = joined(
+  fileprivate static let daemonSetCells: [ByteString: Cell] = joined(
     template,
     [
-      "Desired": { object, _ in String(object.number("status", "desiredNumberScheduled")) },
-      "Current": { object, _ in String(object.number("status", "currentNumberScheduled")) },
-      "Ready": { object, _ in String(object.number("status", "numberReady")) },
-      "Up-to-date": { object, _ in String(object.number("status", "updatedNumberScheduled")) },
-      "Available": { object, _ in String(object.number("status", "numberAvailable")) },
+      "Desired": { object, _ in ByteString(object.number("status", "desiredNumberScheduled")) },
+      "Current": { object, _ in ByteString(object.number("status", "currentNumberScheduled")) },
+      "Ready": { object, _ in ByteString(object.number("status", "numberReady")) },
+      "Up-to-date": { object, _ in ByteString(object.number("status", "updatedNumberScheduled")) },
+      "Available": { object, _ in ByteString(object.number("status", "numberAvailable")) },
       "Node Selector": { object, _ in
         labels(object[path: "spec", "template", "spec", "nodeSelector"])
       },

@@ -1,17 +1,18 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct DeploymentStrategy: ResourceStrategy {
-  var kinds: [String] { ["apps/Deployment"] }
-  var useOfNameInDNS: String? { "Pod names and hostnames" }
-  var podTemplatePath: [String]? { ["spec", "template"] }
-  var cells: [String: Cell] { Cells.deploymentCells }
+  var kinds: [ByteString] { ["apps/Deployment"] }
+  var useOfNameInDNS: ByteString? { "Pod names and hostnames" }
+  var podTemplatePath: [ByteString]? { ["spec", "template"] }
+  var cells: [ByteString: Cell] { Cells.deploymentCells }
 
   /// Annotation changes increment the generation, because a Deployment's annotations are copied to its ReplicaSets.
   var generation: GenerationPolicy { .countsChangesAndAnnotations }
   var immutableFields: [ImmutableField] { [.init("spec.selector")] }
 
-  func resetFields(for subresource: String) -> [[String]]? {
+  func resetFields(for subresource: ByteString) -> [[ByteString]]? {
     subresource == "status" ? [["spec"], ["metadata", "labels"]] : nil
   }
 
@@ -21,7 +22,7 @@ struct DeploymentStrategy: ResourceStrategy {
       + validateCounters(of: object, ["terminatingReplicas"])
   }
 
-  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
     subresource == "status" ? validateCollisionCount(from: old, to: new) : []
   }
 
@@ -90,11 +91,11 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let deploymentCells: [String: Cell] = joined(
+  fileprivate static let deploymentCells: [ByteString: Cell] = joined(
     template,
     [
       "Ready": { object, _ in readyOfDesired(object) },
-      "Up-to-date": { object, _ in String(object.number("status", "updatedReplicas")) },
-      "Available": { object, _ in String(object.number("status", "availableReplicas")) },
+      "Up-to-date": { object, _ in ByteString(object.number("status", "updatedReplicas")) },
+      "Available": { object, _ in ByteString(object.number("status", "availableReplicas")) },
     ])
 }

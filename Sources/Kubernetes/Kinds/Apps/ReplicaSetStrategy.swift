@@ -1,12 +1,13 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct ReplicaSetStrategy: ResourceStrategy {
-  var kinds: [String] { ["apps/ReplicaSet"] }
+  var kinds: [ByteString] { ["apps/ReplicaSet"] }
   var generation: GenerationPolicy { .countsChanges }
-  var useOfNameInDNS: String? { "Pod names and hostnames" }
-  var podTemplatePath: [String]? { ["spec", "template"] }
-  var cells: [String: Cell] { Cells.replicaSetCells }
+  var useOfNameInDNS: ByteString? { "Pod names and hostnames" }
+  var podTemplatePath: [ByteString]? { ["spec", "template"] }
+  var cells: [ByteString: Cell] { Cells.replicaSetCells }
   var immutableFields: [ImmutableField] { [.init("spec.selector")] }
 
   func validateStatus(of object: Value) -> [FieldError] {
@@ -29,5 +30,5 @@ struct ReplicaSetStrategy: ResourceStrategy {
 }
 
 extension Cells {
-  fileprivate static let replicaSetCells: [String: Cell] = joined(replicas, template)
+  fileprivate static let replicaSetCells: [ByteString: Cell] = joined(replicas, template)
 }

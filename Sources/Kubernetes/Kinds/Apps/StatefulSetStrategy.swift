@@ -1,12 +1,13 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct StatefulSetStrategy: ResourceStrategy {
-  var kinds: [String] { ["apps/StatefulSet"] }
+  var kinds: [ByteString] { ["apps/StatefulSet"] }
   var generation: GenerationPolicy { .countsChanges }
   var nameRule: NameRules.Rule { .label }
-  var podTemplatePath: [String]? { ["spec", "template"] }
-  var cells: [String: Cell] { Cells.statefulSetCells }
+  var podTemplatePath: [ByteString]? { ["spec", "template"] }
+  var cells: [ByteString: Cell] { Cells.statefulSetCells }
 
   /// Drops `maxUnavailable`, whose feature gate is off. This happens after defaulting, so its manager still owns it.
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
@@ -46,11 +47,11 @@ struct StatefulSetStrategy: ResourceStrategy {
       }
   }
 
-  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
     subresource == "status" ? validateCollisionCount(from: old, to: new) : []
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
+  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
     if object.number("spec", "revisionHistoryLimit") >= 0 { return [] }
     return [
       "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended"
@@ -145,6 +146,6 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let statefulSetCells: [String: Cell] = joined(
+  fileprivate static let statefulSetCells: [ByteString: Cell] = joined(
     template, ["Ready": { object, _ in readyOfDesired(object) }])
 }

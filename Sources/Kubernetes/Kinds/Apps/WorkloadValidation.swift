@@ -1,11 +1,12 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 extension RuleChecker {
   /// Validates a workload's selector against the labels of its pod template.
   /// - Parameter title: how the error for an empty selector names the kind.
   /// - Returns: whether the selector is absent or well-formed.
-  mutating func checkWorkloadSelector(_ spec: Value, of title: String) -> Bool {
+  mutating func checkWorkloadSelector(_ spec: Value, of title: ByteString) -> Bool {
     let labels = spec[path: "template", "metadata", "labels"]
     let selector = spec["selector"]
     if let selector, !Self.isValidSelector(selector) { return false }
@@ -31,7 +32,7 @@ extension RuleChecker {
   }
 
   /// Rejects a pod template whose pods would terminate by themselves.
-  mutating func checkPodsKeepRunning(_ spec: Value, of title: String) {
+  mutating func checkPodsKeepRunning(_ spec: Value, of title: ByteString) {
     let pod = spec[path: "template", "spec"]
     if let policy = pod?["restartPolicy"], policy != "Always" {
       unsupported("template.spec.restartPolicy", policy, ["Always"])
@@ -43,7 +44,7 @@ extension RuleChecker {
   }
 
   /// Returns a hint that lists the selector's labels that the pod template lacks.
-  private static func difference(_ selector: Value?, _ labels: Value?) -> String {
+  private static func difference(_ selector: Value?, _ labels: Value?) -> ByteString {
     let missing = (selector?["matchLabels"]?.object?.members ?? [])
       .filter { labels?[$0.name] != $0.value }.map { "\($0.name)=\($0.value.string ?? "")" }
     return missing.isEmpty ? "" : ": they lack \(missing.joined(separator: ", "))"
@@ -62,7 +63,7 @@ extension RuleChecker {
 
 extension ResourceStrategy {
   /// Rejects negative values of the given status fields.
-  func validateCounters(of object: Value, _ fields: [String]) -> [FieldError] {
+  func validateCounters(of object: Value, _ fields: [ByteString]) -> [FieldError] {
     fields.filter { object.number("status", $0) < 0 }.map {
       .invalid("status.\($0)", object[path: "status", $0], "must be greater than or equal to 0")
     }

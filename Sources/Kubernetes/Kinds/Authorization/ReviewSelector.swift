@@ -1,10 +1,11 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 
 /// The field or label selector in the `resourceAttributes` of an access review.
 public enum ReviewSelector {
   /// Validates a selector. Unknown operators are allowed, because a newer client may know more.
-  public static func errors(in selector: Value, named name: String) -> [FieldError] {
+  public static func errors(in selector: Value, named name: ByteString) -> [FieldError] {
     let path = "spec.resourceAttributes.\(name)"
     return RuleChecker.collect(selector) { checker in
       checker.inside(.field(path)) { checker in

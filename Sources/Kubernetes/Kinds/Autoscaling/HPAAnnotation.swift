@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// The JSON in the round-trip annotations of a v1 HorizontalPodAutoscaler, byte for byte as kube-apiserver writes it.
 enum HPAAnnotation {
@@ -19,7 +20,7 @@ enum HPAAnnotation {
   ]
 
   /// Encodes a list of metrics or conditions.
-  static func text(_ value: Value) -> String {
+  static func text(_ value: Value) -> ByteString {
     switch value {
     case .array(let elements): "[\(elements.map(text).joined(separator: ","))]"
     case .object:
@@ -31,7 +32,7 @@ enum HPAAnnotation {
     }
   }
 
-  static func text(behavior value: Value, depth: Int = 0) -> String {
+  static func text(behavior value: Value, depth: Int = 0) -> ByteString {
     switch value {
     case .array(let elements):
       "[\(elements.map { text(behavior: $0, depth: depth) }.joined(separator: ","))]"
@@ -56,15 +57,15 @@ enum HPAAnnotation {
     return .object(result)
   }
 
-  private static func jsonName(_ name: String) -> String {
+  private static func jsonName(_ name: ByteString) -> ByteString {
     name.prefix(1).lowercased() + name.dropFirst()
   }
 
-  private static func plain(_ value: Value) -> String {
-    String(decoding: value.goJSON, as: UTF8.self)
+  private static func plain(_ value: Value) -> ByteString {
+    ByteString(decoding: value.goJSON)
   }
 
-  private static func braced(_ members: [(name: String, text: String)]) -> String {
+  private static func braced(_ members: [(name: ByteString, text: ByteString)]) -> ByteString {
     "{\(members.map { "\"\($0.name)\":\($0.text)" }.joined(separator: ","))}"
   }
 }

@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// Converts a HorizontalPodAutoscaler between `autoscaling/v1` and `autoscaling/v2`.
 ///
@@ -8,7 +9,7 @@ enum HPAConversion {
   private static let prefix = "autoscaling.alpha.kubernetes.io/"
 
   /// Decodes a round-trip annotation of a v1 object.
-  private static func roundTripValue(_ name: String, of hpa: Value.Object) -> Value? {
+  private static func roundTripValue(_ name: ByteString, of hpa: Value.Object) -> Value? {
     hpa["metadata"]?["annotations"]?[prefix + name]?.string
       .flatMap { try? Value(json: Array($0.utf8)) }
   }
@@ -34,7 +35,7 @@ enum HPAConversion {
   static func newer(_ hpa: Value) -> Value {
     guard case .object(var object) = hpa else { return hpa }
     let roundTrip = object
-    func roundTripValue(_ name: String) -> Value? { self.roundTripValue(name, of: roundTrip) }
+    func roundTripValue(_ name: ByteString) -> Value? { self.roundTripValue(name, of: roundTrip) }
     var spec = object["spec"]?.object ?? Value.Object()
     var metrics = (roundTripValue("metrics")?.elements ?? []).map {
       renamed($0, "target", toNewer: true)
@@ -68,7 +69,7 @@ enum HPAConversion {
   /// Converts from v2 to v1.
   static func older(_ hpa: Value) -> Value {
     guard case .object(var object) = hpa else { return hpa }
-    var roundTrip: [String: Value] = [:]
+    var roundTrip: [ByteString: Value] = [:]
     var spec = object["spec"]?.object ?? Value.Object()
     var others: [Value] = []
     for metric in spec["metrics"]?.elements ?? [] {
@@ -105,7 +106,7 @@ enum HPAConversion {
   }
 
   /// Replaces the object's round-trip annotations.
-  private static func annotated(_ object: Value.Object, _ roundTrip: [String: Value]) -> Value {
+  private static func annotated(_ object: Value.Object, _ roundTrip: [ByteString: Value]) -> Value {
     guard case .object(var metadata)? = object["metadata"] else { return .object(object) }
     var object = object
     let kept = (metadata["annotations"]?.object?.members ?? []).filter { member in
@@ -123,23 +124,23 @@ enum HPAConversion {
     return .object(object)
   }
 
-  private static func cpuMetric(_ key: String, _ quantity: Value.Object) -> Value {
+  private static func cpuMetric(_ key: ByteString, _ quantity: Value.Object) -> Value {
     .object([
       "type": "Resource", "resource": .object(["name": "cpu", key: .object(quantity)]),
     ])
   }
 
   /// Returns the utilization percentage of a CPU metric; nil for other metrics.
-  private static func percentage(_ metric: Value, _ key: String) -> Value? {
+  private static func percentage(_ metric: Value, _ key: ByteString) -> Value? {
     guard metric["type"] == "Resource", metric["resource"]?["name"] == "cpu" else { return nil }
     return metric["resource"]?[key]?["averageUtilization"]
   }
 
   /// Converts a metric to the field names of the other version.
   /// - Parameter key: `target` in a spec, `current` in a status.
-  private static func renamed(_ metric: Value, _ key: String, toNewer: Bool) -> Value {
+  private static func renamed(_ metric: Value, _ key: ByteString, toNewer: Bool) -> Value {
     guard let type = metric["type"]?.string, let first = type.first,
-      let source = metric[first.lowercased() + type.dropFirst()]
+      let source = metric[ByteString(first).lowercased() + type.dropFirst()]
     else { return metric }
     var result = Value.Object()
     for (older, newer) in names(type, key) {
@@ -164,12 +165,12 @@ enum HPAConversion {
       result[field] = "0"
     }
     return .object([
-      "type": .string(type), first.lowercased() + type.dropFirst(): .object(result),
+      "type": .string(type), ByteString(first).lowercased() + type.dropFirst(): .object(result),
     ])
   }
 
   /// Returns the Quantity that a v1 metric always has, even if it is zero.
-  private static func requiredQuantity(_ type: String, _ key: String) -> String? {
+  private static func requiredQuantity(_ type: ByteString, _ key: ByteString) -> ByteString? {
     switch (type, key) {
     case ("Object", _), ("External", "current"): key + "Value"
     case ("Pods", _), (_, "current"): key + "AverageValue"
@@ -178,7 +179,7 @@ enum HPAConversion {
   }
 
   /// Returns the v1 name and the v2 path of each field of a metric.
-  private static func names(_ type: String, _ key: String) -> [(String, [String])] {
+  private static func names(_ type: ByteString, _ key: ByteString) -> [(ByteString, [ByteString])] {
     let metric = [("metricName", ["metric", "name"])]
     switch type {
     case "Resource", "ContainerResource":

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 extension RuleChecker {
   /// Validates a spec in the form of `autoscaling/v2`.
@@ -46,7 +47,7 @@ extension RuleChecker {
   // MARK: Metrics
 
   /// The field that holds the source of each metric type. Only the first source that is set is validated.
-  private static let metricSources: [(type: String, field: String)] = [
+  private static let metricSources: [(type: ByteString, field: ByteString)] = [
     ("Object", "object"), ("External", "external"), ("Pods", "pods"), ("Resource", "resource"),
     ("ContainerResource", "containerResource"),
   ]
@@ -67,7 +68,7 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkMetricSource(_ source: Value, named field: String) {
+  private mutating func checkMetricSource(_ source: Value, named field: ByteString) {
     switch field {
     case "resource", "containerResource":
       if Value.isMissing(source["name"]) { required("name", "must specify a resource name") }
@@ -86,7 +87,7 @@ extension RuleChecker {
     inside(.field("target")) { $0.checkMetricTarget(source["target"] ?? .emptyObject, of: field) }
   }
 
-  private mutating func checkMetricTarget(_ target: Value, of source: String) {
+  private mutating func checkMetricTarget(_ target: Value, of source: ByteString) {
     let type = target.string("type")
     if type.isEmpty { required("type", "must specify a metric target type") }
     if !["Utilization", "Value", "AverageValue"].contains(type) {

@@ -1,9 +1,10 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct HorizontalPodAutoscalerStrategy: ResourceStrategy {
-  var kinds: [String] { ["autoscaling/HorizontalPodAutoscaler"] }
-  var cells: [String: Cell] { Cells.horizontalPodAutoscalerCells }
+  var kinds: [ByteString] { ["autoscaling/HorizontalPodAutoscaler"] }
+  var cells: [ByteString: Cell] { Cells.horizontalPodAutoscalerCells }
 
   var defaults: DefaultValues {
     [
@@ -29,7 +30,7 @@ struct HorizontalPodAutoscalerStrategy: ResourceStrategy {
   }
 
   /// The request's manager owns the annotation that follows from a v1 status, although that status is discarded.
-  func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value) -> Value? {
+  func merge(_ subresource: ByteString, of proposed: Value, into old: Value, now: Value) -> Value? {
     subresource.isEmpty && proposed["apiVersion"] == "autoscaling/v1"
       ? proposed.resetting([["status"]], to: old) : nil
   }
@@ -107,20 +108,20 @@ struct HorizontalPodAutoscalerStrategy: ResourceStrategy {
 }
 
 extension Cells {
-  fileprivate static let horizontalPodAutoscalerCells: [String: Cell] = [
+  fileprivate static let horizontalPodAutoscalerCells: [ByteString: Cell] = [
     "Reference": { object, _ in
       object.string("spec", "scaleTargetRef", "kind") + "/"
         + object.string("spec", "scaleTargetRef", "name")
     },
     "Targets": { object, _ in targets(object) },
     "MinPods": { object, _ in object.string("spec", "minReplicas", or: unset) },
-    "MaxPods": { object, _ in String(object.number("spec", "maxReplicas")) },
-    "Replicas": { object, _ in String(object.number("status", "currentReplicas")) },
+    "MaxPods": { object, _ in ByteString(object.number("spec", "maxReplicas")) },
+    "Replicas": { object, _ in ByteString(object.number("status", "currentReplicas")) },
   ]
 
   /// Prints the first two metrics as `current/target`, followed by the number of further metrics.
-  private static func targets(_ object: Value) -> String {
-    var texts: [String] = []
+  private static func targets(_ object: Value) -> ByteString {
+    var texts: [ByteString] = []
     let metrics = object.list("spec", "metrics")
     let current = object.list("status", "currentMetrics")
     for (index, metric) in metrics.enumerated() {
@@ -137,18 +138,18 @@ extension Cells {
     return texts.count > 2 ? "\(text) + \(texts.count - 2) more..." : text
   }
 
-  private static func target(_ metric: Value, _ status: Value?) -> String {
+  private static func target(_ metric: Value, _ status: Value?) -> ByteString {
     let type = metric.string("type")
     guard ["External", "Pods", "Object", "Resource", "ContainerResource"].contains(type) else {
       return "<unknown type>"
     }
     // The source field is named after the metric type, with a lower-case initial.
-    let member = (type.first.map { String($0).lowercased() } ?? "") + type.dropFirst()
+    let member = (type.first.map { ByteString($0).lowercased() } ?? "") + type.dropFirst()
     let wanted = metric[path: member, "target"]
     let current = status?[path: member, "current"]
     let prefix = type.hasSuffix("Resource") ? metric.string(member, "name") + ": " : ""
     if type.hasSuffix("Resource"), wanted?["averageValue"] == nil {
-      func percent(_ value: Value?, _ missing: String) -> String {
+      func percent(_ value: Value?, _ missing: ByteString) -> ByteString {
         value?["averageUtilization"]?.integerValue.map { "\($0)%" } ?? missing
       }
       return "\(prefix)\(percent(current, unknown))/\(percent(wanted, "<auto>"))"

@@ -1,14 +1,15 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct CronJobStrategy: ResourceStrategy {
-  var kinds: [String] { ["batch/CronJob"] }
+  var kinds: [ByteString] { ["batch/CronJob"] }
   var generation: GenerationPolicy { .countsChanges }
-  var useOfNameInDNS: String? { "Pod names and hostnames" }
-  var cells: [String: Cell] { Cells.cronJobCells }
-  var podTemplatePath: [String]? { ["spec", "jobTemplate"] }
+  var useOfNameInDNS: ByteString? { "Pod names and hostnames" }
+  var cells: [ByteString: Cell] { Cells.cronJobCells }
+  var podTemplatePath: [ByteString]? { ["spec", "jobTemplate"] }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
+  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
     JobStrategy.warnings(
       forSpec: object[path: "spec", "jobTemplate", "spec"], at: "spec.jobTemplate.spec")
   }
@@ -57,13 +58,13 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let cronJobCells: [String: Cell] = [
+  fileprivate static let cronJobCells: [ByteString: Cell] = [
     "Schedule": { object, _ in object.string("spec", "schedule") },
     "Timezone": { object, _ in object.string("spec", "timeZone", or: none) },
     "Suspend": { object, _ in
       object[path: "spec", "suspend"]?.boolValue == true ? "True" : "False"
     },
-    "Active": { object, _ in String(object.list("status", "active").count) },
+    "Active": { object, _ in ByteString(object.list("status", "active").count) },
     "Last Schedule": { object, context in
       let time = object[path: "status", "lastScheduleTime"]
       return time == nil ? none : context.age(time)

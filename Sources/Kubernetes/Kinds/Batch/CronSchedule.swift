@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+public import Primitives
 
 /// A schedule as in a CronJob: five cron fields, or a descriptor such as `@daily`.
 public struct CronSchedule: Sendable {
-  public struct ParseError: Error, Hashable, Sendable { public let message: String }
+  public struct ParseError: Error, Hashable, Sendable { public let message: ByteString }
 
   private static let descriptors = [
     "@yearly": "0 0 1 1 *", "@annually": "0 0 1 1 *", "@monthly": "0 0 1 * *",
@@ -12,7 +13,7 @@ public struct CronSchedule: Sendable {
     "@daily": "0 0 * * *", "@midnight": "0 0 * * *", "@hourly": "0 * * * *",
   ]
   /// Minute, hour, day of the month, month, day of the week.
-  private static let fields: [(low: Int, high: Int, names: [String])] = [
+  private static let fields: [(low: Int, high: Int, names: [ByteString])] = [
     (0, 59, []), (0, 23, []), (1, 31, []),
     (1, 12, ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"]),
     (0, 6, ["sun", "mon", "tue", "wed", "thu", "fri", "sat"]),
@@ -27,9 +28,9 @@ public struct CronSchedule: Sendable {
   private var zone: TimeZone?
 
   /// Returns why a CronJob's schedule is invalid; nil if it is valid.
-  static func errorMessage(_ text: String) -> String? {
+  static func errorMessage(_ text: ByteString) -> ByteString? {
     // Kubernetes accepts a duration that is not positive, and treats it as one second.
-    if text.hasPrefix("@every "), DurationText.nanoseconds(String(text.dropFirst(7))) != nil {
+    if text.hasPrefix("@every "), DurationText.nanoseconds(ByteString(text.dropFirst(7))) != nil {
       return nil
     }
     do throws(ParseError) { _ = try CronSchedule(text) } catch { return error.message }
@@ -37,13 +38,14 @@ public struct CronSchedule: Sendable {
   }
 
   /// - Parameter timeZone: an IANA name. Empty means UTC.
-  public init(_ text: String, timeZone: String = "") throws(ParseError) {
+  public init(_ text: ByteString, timeZone: ByteString = "") throws(ParseError) {
     if !timeZone.isEmpty, timeZone != "UTC" {
       zone = ZoneFiles.file(of: timeZone).flatMap(TimeZone.init)
       if zone == nil { throw ParseError(message: "unknown time zone \(timeZone)") }
     }
     if text.hasPrefix("@every ") {
-      guard let nanoseconds = DurationText.nanoseconds(String(text.dropFirst(7))), nanoseconds > 0
+      guard let nanoseconds = DurationText.nanoseconds(ByteString(text.dropFirst(7))),
+        nanoseconds > 0
       else { throw ParseError(message: "@every needs a duration, such as 1h30m") }
       interval = max(1, nanoseconds / 1_000_000_000)
       return
@@ -96,8 +98,8 @@ public struct CronSchedule: Sendable {
 
   /// Adds the values of one range, such as `1-5/2`, to a mask. Returns why it is invalid, or nil.
   private static func add(
-    _ text: Substring, to mask: inout UInt64, _ low: Int, _ high: Int, _ names: [String]
-  ) -> String? {
+    _ text: ByteSubstring, to mask: inout UInt64, _ low: Int, _ high: Int, _ names: [ByteString]
+  ) -> ByteString? {
     let steps = text.split(separator: "/", omittingEmptySubsequences: false)
     let ends = steps[0].split(separator: "-", omittingEmptySubsequences: false)
     var first = low

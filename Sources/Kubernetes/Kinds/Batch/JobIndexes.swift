@@ -1,19 +1,20 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// A set of completion indexes of an Indexed Job, written as ascending intervals: `1,3-5`.
 struct JobIndexes {
-  let text: String
+  let text: ByteString
   /// The intervals before the first malformed one.
   private(set) var ranges: [ClosedRange<Int64>] = []
-  private(set) var errorMessage: String?
+  private(set) var errorMessage: ByteString?
 
   /// The number of indexes; 0 if the text is malformed.
   var count: Int64 {
     errorMessage == nil ? ranges.reduce(0) { $0 + ($1.upperBound - $1.lowerBound + 1) } : 0
   }
 
-  init(_ text: String, below completions: Int64) {
+  init(_ text: ByteString, below completions: Int64) {
     self.text = text
     for interval in text.isEmpty ? [] : text.parts(separatedBy: ",") where errorMessage == nil {
       errorMessage = append(interval, below: completions)
@@ -33,7 +34,7 @@ struct JobIndexes {
   }
 
   /// Adds an interval, or returns why it is invalid.
-  private mutating func append(_ interval: String, below completions: Int64) -> String? {
+  private mutating func append(_ interval: ByteString, below completions: Int64) -> ByteString? {
     let ends = interval.parts(separatedBy: "-")
     if ends.count > 2 {
       return

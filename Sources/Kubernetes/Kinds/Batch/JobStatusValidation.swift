@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 extension Value {
   /// Returns whether a Job has a condition of this type and status.
@@ -36,12 +37,12 @@ extension RuleChecker {
     checkIndexStatus(status, job["spec"] ?? .emptyObject)
   }
 
-  private mutating func invalidJobConditions(_ rule: String) {
+  private mutating func invalidJobConditions(_ rule: ByteString) {
     report(.invalid, "conditions", "Invalid value: cannot \(rule)")
   }
 
   private mutating func checkJobConditions(of job: Value) {
-    func has(_ type: String) -> Bool { job.hasJobCondition(.string(type)) }
+    func has(_ type: ByteString) -> Bool { job.hasJobCondition(.string(type)) }
     for success in ["Complete", "SuccessCriteriaMet"] where has(success) {
       for failure in ["Failed", "FailureTarget"] where has(failure) {
         invalidJobConditions("set \(success)=True and \(failure)=true conditions")

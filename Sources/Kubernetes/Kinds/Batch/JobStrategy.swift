@@ -1,13 +1,14 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct JobStrategy: ResourceStrategy {
-  var kinds: [String] { ["batch/Job"] }
+  var kinds: [ByteString] { ["batch/Job"] }
   var generation: GenerationPolicy { .countsChanges }
-  var useOfNameInDNS: String? { "Pod names and hostnames" }
-  var podTemplatePath: [String]? { ["spec", "template"] }
+  var useOfNameInDNS: ByteString? { "Pod names and hostnames" }
+  var podTemplatePath: [ByteString]? { ["spec", "template"] }
   var orphansDependentsByDefault: Bool { true }
-  var cells: [String: Cell] { Cells.jobCells }
+  var cells: [ByteString: Cell] { Cells.jobCells }
   var hasMutableTemplate: Bool { false }
   var immutableFields: [ImmutableField] {
     [
@@ -77,7 +78,7 @@ struct JobStrategy: ResourceStrategy {
     return pod
   }
 
-  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
     RuleChecker.collect(new, replacing: old) { checker in
       checker.inside(.field("status")) {
         $0.checkJobStatus(of: new)
@@ -86,11 +87,11 @@ struct JobStrategy: ResourceStrategy {
     }
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
+  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
     Self.warnings(forSpec: object["spec"], at: "spec")
   }
 
-  static func warnings(forSpec spec: Value?, at path: String) -> [String] {
+  static func warnings(forSpec spec: Value?, at path: ByteString) -> [ByteString] {
     guard let spec, spec["completionMode"] == "Indexed", spec.number("completions") > 100_000,
       spec.number("parallelism") > 10_000
     else { return [] }
@@ -100,11 +101,11 @@ struct JobStrategy: ResourceStrategy {
     ]
   }
 
-  func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
+  func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
     ["status.successful": SelectableField(paths: [["status", "succeeded"]], missing: "0")]
   }
 
-  func unsupportedSelectorMessage(_ name: String) -> String {
+  func unsupportedSelectorMessage(_ name: ByteString) -> ByteString {
     "field label \(GoText.quoted(name)) not supported for batchv1.Job"
   }
 
@@ -190,7 +191,7 @@ enum JobSelector {
 }
 
 extension Cells {
-  fileprivate static let jobCells: [String: Cell] = joined(
+  fileprivate static let jobCells: [ByteString: Cell] = joined(
     [
       "Status": { object, _ in
         for condition in ["Complete", "Failed"] where isTrue(condition, in: object) {

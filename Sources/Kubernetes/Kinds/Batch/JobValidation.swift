@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 extension RuleChecker {
   /// Validates the spec of a Job, or of a CronJob's template.
@@ -47,7 +48,7 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkJobManager(_ name: String) {
+  private mutating func checkJobManager(_ name: ByteString) {
     let parts = name.parts(separatedBy: "/", maxSplits: 1)
     if name.isEmpty {
       required("managedBy")
@@ -56,7 +57,7 @@ extension RuleChecker {
     } else {
       check(.string(parts[0]), .subdomain, at: "managedBy")
       let isPath = parts[1].allSatisfy {
-        $0.isASCII && ($0.isLetter || $0.isNumber || "/-._~%!$&'()*+,;=:".contains($0))
+        $0.isASCIIAlphanumeric || "/-._~%!$&'()*+,;=:".contains($0)
       }
       let rule = #"Invalid path (regex used for validation is '[A-Za-z0-9/\-._~%!$&'()*+,;=:]+')"#
       if !isPath { invalid("managedBy", parts[1], [rule]) }
@@ -64,14 +65,14 @@ extension RuleChecker {
     if name.utf8.count > 63 { tooLong("managedBy", bytesMax: 63) }
   }
 
-  private mutating func limitJobRules(_ field: String, of owner: Value, max: Int = 20) {
+  private mutating func limitJobRules(_ field: ByteString, of owner: Value, max: Int = 20) {
     if owner.list(field).count > max { tooMany(field, owner.list(field).count, max: max) }
   }
 
   // MARK: Indexed Jobs
 
   private mutating func checkIndexedJob(_ spec: Value) {
-    func limit(_ field: String, to max: Int64, _ text: String) {
+    func limit(_ field: ByteString, to max: Int64, _ text: ByteString) {
       if let number = spec[field]?.integerValue, number > max {
         invalid(field, spec[field], "must be less than or equal to \(text)")
       }
@@ -129,7 +130,7 @@ extension RuleChecker {
     }
   }
 
-  mutating func checkIndexes(_ indexes: JobIndexes, at field: String) {
+  mutating func checkIndexes(_ indexes: JobIndexes, at field: ByteString) {
     if let message = indexes.errorMessage {
       invalid(field, indexes.text, ["error parsing \(field): \(message)"])
     }
@@ -137,7 +138,9 @@ extension RuleChecker {
 
   // MARK: Pod failure policy
 
-  private mutating func requireListedChoice(_ field: String, of owner: Value, _ choices: [String]) {
+  private mutating func requireListedChoice(
+    _ field: ByteString, of owner: Value, _ choices: [ByteString]
+  ) {
     let list = choices.map(GoText.quoted).joined(separator: " ")
     requireChoice(field, of: owner, choices, "valid values: [\(list)]")
   }

@@ -1,11 +1,12 @@
 internal import APIMachinery
 public import Certificates
+public import Primitives
 
 /// The Kubernetes signers for which members issue certificates, and the requests that each accepts.
 ///
 /// The error messages are those of kube-controller-manager. Source: "Kubernetes signers" in
 /// https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests.
-public enum BuiltInSigner: String, Sendable {
+public enum BuiltInSigner: ByteString, Sendable {
   /// Client certificates for users of the API.
   case user = "kubernetes.io/kube-apiserver-client"
   /// Client certificates for kubelets.
@@ -25,7 +26,7 @@ public enum BuiltInSigner: String, Sendable {
 
   /// Returns why the signer rejects an approved request; nil if it accepts it.
   /// - Parameter usages: the request's `spec.usages`.
-  public func errorMessage(about request: CertificateRequest, usages: [String]) -> String? {
+  public func errorMessage(about request: CertificateRequest, usages: [ByteString]) -> ByteString? {
     if request.hasSeveralCommonNames { return "subject has more than one common name" }
     return switch self {
     case .user: Self.errorMessage(aboutUser: request, usages)
@@ -34,8 +35,8 @@ public enum BuiltInSigner: String, Sendable {
   }
 
   private static func errorMessage(
-    aboutUser request: CertificateRequest, _ usages: [String]
-  ) -> String? {
+    aboutUser request: CertificateRequest, _ usages: [ByteString]
+  ) -> ByteString? {
     let needed = "client auth"
     let supported = keyUsages.map(\.key) + [needed]
     if let other = usages.first(where: { !supported.contains($0) }) {
@@ -49,9 +50,9 @@ public enum BuiltInSigner: String, Sendable {
   }
 
   private func errorMessage(
-    aboutKubelet request: CertificateRequest, _ usages: [String]
-  ) -> String? {
-    if request.organizations != [Self.nodes] {
+    aboutKubelet request: CertificateRequest, _ usages: [ByteString]
+  ) -> ByteString? {
+    if request.organizations.map(ByteString.init) != [Self.nodes] {
       return "subject organization is not \(Self.nodes)"
     }
     if let errorMessage = errorMessage(about: request.alternativeNames) { return errorMessage }
@@ -59,7 +60,7 @@ public enum BuiltInSigner: String, Sendable {
       .sorted()
     let optional = "key encipherment"
     let errorMessages = [
-      request.commonName?.hasPrefix(Self.nodeUserPrefix) ?? false
+      ByteString(request.commonName ?? "").hasPrefix(Self.nodeUserPrefix)
         ? nil : "subject common name does not begin with \(Self.nodeUserPrefix)",
       Set(usages).union([optional]) == Set(all)
         ? nil : "usages did not match [\(all.joined(separator: " "))]",
@@ -67,9 +68,9 @@ public enum BuiltInSigner: String, Sendable {
     return (self == .kubelet ? errorMessages : errorMessages.reversed()).compactMap(\.self).first
   }
 
-  private func errorMessage(about names: [AlternativeName]) -> String? {
+  private func errorMessage(about names: [AlternativeName]) -> ByteString? {
     let kinds = Set(names.map(\.kind))
-    var refused: [(kind: AlternativeName.Kind, name: String)] = [
+    var refused: [(kind: AlternativeName.Kind, name: ByteString)] = [
       (.host, "DNS"), (.mailbox, "Email"), (.address, "IP"), (.uri, "URI"),
     ]
     if self == .kubeletServer {
@@ -80,6 +81,6 @@ public enum BuiltInSigner: String, Sendable {
     if let first = refused.first(where: { kinds.contains($0.kind) }) {
       return "\(first.name) subjectAltNames are not allowed"
     }
-    return names.lazy.compactMap(\.complaint).first
+    return names.compactMap(\.complaint).first.map(ByteString.init)
   }
 }

@@ -3,15 +3,15 @@ internal import Documents
 internal import Primitives
 
 struct CertificateSigningRequestStrategy: ResourceStrategy {
-  var kinds: [String] { ["certificates.k8s.io/CertificateSigningRequest"] }
+  var kinds: [ByteString] { ["certificates.k8s.io/CertificateSigningRequest"] }
   var nameRule: NameRules.Rule { .pathSegment }
-  var cells: [String: Cell] { Cells.certificateSigningRequestCells }
+  var cells: [ByteString: Cell] { Cells.certificateSigningRequestCells }
 
   func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
     object["spec"] = old["spec"]
   }
 
-  func resetFields(for subresource: String) -> [[String]]? {
+  func resetFields(for subresource: ByteString) -> [[ByteString]]? {
     switch subresource {
     case "": [["spec"], ["status"]]
     case "approval": [["spec"], ["status", "certificate"]]
@@ -20,7 +20,7 @@ struct CertificateSigningRequestStrategy: ResourceStrategy {
     }
   }
 
-  func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value) -> Value? {
+  func merge(_ subresource: ByteString, of proposed: Value, into old: Value, now: Value) -> Value? {
     switch subresource {
     case "status": SigningRequestRules.changed(proposed, from: old, now)
     case "approval":
@@ -30,12 +30,14 @@ struct CertificateSigningRequestStrategy: ResourceStrategy {
     }
   }
 
-  func validateContent(of new: Value, replacing old: Value?, subresource: String?) -> [FieldError] {
+  func validateContent(of new: Value, replacing old: Value?, subresource: ByteString?)
+    -> [FieldError]
+  {
     guard let old else { return SigningRequestRules.errors(in: new) }
     return SigningRequestRules.errors(from: old, to: new, subresource: subresource)
   }
 
-  func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
+  func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
     selectable("spec.signerName")
   }
 
@@ -65,14 +67,14 @@ extension RuleChecker {
         "expirationSeconds", .integer(seconds),
         "may not specify a duration less than 600 seconds (10 minutes)")
     }
-    let request = String(
-      decoding: Base64.decoded(spec["request"]?.string ?? "") ?? [], as: UTF8.self)
+    let request = ByteString(
+      decoding: Base64.decoded(spec["request"]?.string ?? "") ?? [])
     if !request.contains("-----BEGIN CERTIFICATE REQUEST-----") {
       invalid("request", "", ["PEM block type must be CERTIFICATE REQUEST"])
     }
   }
 
-  private mutating func checkRequestedSigner(_ name: String) {
+  private mutating func checkRequestedSigner(_ name: ByteString) {
     let (field, parts) = ("signerName", name.parts(separatedBy: "/"))
     if name.isEmpty { return }
     if name == "kubernetes.io/legacy-unknown" {
@@ -101,14 +103,14 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let certificateSigningRequestCells: [String: Cell] = [
+  fileprivate static let certificateSigningRequestCells: [ByteString: Cell] = [
     "SignerName": { object, _ in object.string("spec", "signerName", or: none) },
     "Requestor": { object, _ in object.string("spec", "username") },
     "RequestedDuration": { object, _ in
       object[path: "spec", "expirationSeconds"]?.integerValue.map(Age.text) ?? none
     },
     "Condition": { object, _ in
-      func has(_ type: String) -> Bool {
+      func has(_ type: ByteString) -> Bool {
         object.list("status", "conditions").contains { $0.string("type") == type }
       }
       let state = has("Denied") ? "Denied" : has("Approved") ? "Approved" : "Pending"

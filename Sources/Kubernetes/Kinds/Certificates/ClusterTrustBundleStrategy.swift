@@ -1,6 +1,7 @@
 internal import APIMachinery
+internal import Primitives
 
 struct ClusterTrustBundleStrategy: ResourceStrategy {
-  var kinds: [String] { ["certificates.k8s.io/ClusterTrustBundle"] }
+  var kinds: [ByteString] { ["certificates.k8s.io/ClusterTrustBundle"] }
   var nameRule: NameRules.Rule { .pathSegment }
 }

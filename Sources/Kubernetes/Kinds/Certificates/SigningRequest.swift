@@ -17,11 +17,13 @@ public struct SigningRequest {
   public var signer: BuiltInSigner? { BuiltInSigner(rawValue: object.string("spec", "signerName")) }
 
   /// The issued certificate in PEM; empty if none has been issued.
-  public var certificate: Bytes { Base64.decoded(object.string("status", "certificate")) ?? [] }
+  public var certificate: Bytes {
+    Base64.decoded(ByteString(object.string("status", "certificate"))) ?? []
+  }
 
   public var conditions: [Value] { object.list("status", "conditions") }
 
-  public func has(_ condition: String) -> Bool {
+  public func has(_ condition: ByteString) -> Bool {
     conditions.contains { $0.string("type") == condition }
   }
 
@@ -32,12 +34,12 @@ public struct SigningRequest {
 
   /// Parses `spec.request`.
   public func request() throws(CertificateError) -> CertificateRequest {
-    try CertificateRequest(pem: Base64.decoded(object.string("spec", "request")) ?? [])
+    try CertificateRequest(pem: Base64.decoded(ByteString(object.string("spec", "request"))) ?? [])
   }
 
   /// Returns whether a request names the group `system:masters`, whose access cannot be revoked.
   public static func isForAdministrator(_ request: CertificateRequest) -> Bool {
-    containsExact(request.organizations, UserInfo.administrators)
+    request.organizations.map(ByteString.init).contains(UserInfo.administrators)
   }
 
   public static let administratorMessage =

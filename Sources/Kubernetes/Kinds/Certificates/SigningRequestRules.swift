@@ -16,7 +16,7 @@ enum SigningRequestRules {
     do throws(CertificateError) {
       _ = try SigningRequest(object).request()
       return []
-    } catch { return [.invalid("spec.request", "", error.description)] }
+    } catch { return [.invalid("spec.request", "", "\(error)")] }
   }
 
   // MARK: Status updates
@@ -61,13 +61,13 @@ enum SigningRequestRules {
 
   /// Validates a change of the status through a subresource.
   static func errors(
-    from old: Value, to new: Value, subresource: String?
+    from old: Value, to new: Value, subresource: ByteString?
   ) -> [FieldError] {
     guard old["status"] != new["status"] else { return [] }
     let (before, after) = (SigningRequest(old), SigningRequest(new))
     var errors = conditionErrors(after.conditions)
     let field = "status.conditions"
-    func count(_ type: String, in request: SigningRequest) -> Int {
+    func count(_ type: ByteString, in request: SigningRequest) -> Int {
       request.conditions.count { $0.string("type") == type }
     }
     for type in final where count(type, in: after) < count(type, in: before) {
@@ -92,11 +92,12 @@ enum SigningRequestRules {
   }
 
   /// Returns why PEM data is not a certificate chain, with kube-apiserver's messages.
-  private static func errorMessage(aboutCertificates text: Bytes) -> String? {
+  private static func errorMessage(aboutCertificates text: Bytes) -> ByteString? {
     let blocks = PEMBlock.all(in: text)
     for block in blocks {
       guard block.type == "CERTIFICATE" else {
-        return "only CERTIFICATE PEM blocks are allowed, found \(GoText.quoted(block.type))"
+        return
+          "only CERTIFICATE PEM blocks are allowed, found \(GoText.quoted(ByteString(block.type)))"
       }
       if block.hasHeaders { return "no PEM block headers are permitted" }
       if !block.isCertificate { return "x509: malformed certificate" }
@@ -106,7 +107,7 @@ enum SigningRequestRules {
 
   private static func conditionErrors(_ conditions: [Value]) -> [FieldError] {
     var errors: [FieldError] = []
-    var seen: Set<String> = []
+    var seen: Set<ByteString> = []
     for (index, condition) in conditions.enumerated() {
       let field = "status.conditions[\(index)]"
       let (type, status) = (condition.string("type"), condition.string("status"))

@@ -1,5 +1,7 @@
+internal import Primitives
+
 struct LeaseCandidateStrategy: ResourceStrategy {
-  var kinds: [String] { ["coordination.k8s.io/LeaseCandidate"] }
+  var kinds: [ByteString] { ["coordination.k8s.io/LeaseCandidate"] }
   var allowsCreateOnUpdate: Bool { true }
   var allowsUnconditionalUpdate: Bool { false }
 }

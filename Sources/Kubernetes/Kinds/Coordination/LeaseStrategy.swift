@@ -1,10 +1,11 @@
 internal import Documents
+internal import Primitives
 
 struct LeaseStrategy: ResourceStrategy {
-  var kinds: [String] { ["coordination.k8s.io/Lease"] }
+  var kinds: [ByteString] { ["coordination.k8s.io/Lease"] }
   var allowsCreateOnUpdate: Bool { true }
   var allowsUnconditionalUpdate: Bool { false }
-  var cells: [String: Cell] { Cells.leaseCells }
+  var cells: [ByteString: Cell] { Cells.leaseCells }
   var finalizerDomains: FinalizerDomains { .optional }
 
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
@@ -32,7 +33,7 @@ struct LeaseStrategy: ResourceStrategy {
 }
 
 extension Cells {
-  fileprivate static let leaseCells: [String: Cell] = [
+  fileprivate static let leaseCells: [ByteString: Cell] = [
     "Holder": { object, _ in object.string("spec", "holderIdentity") }
   ]
 }

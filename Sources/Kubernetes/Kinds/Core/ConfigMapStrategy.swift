@@ -3,8 +3,8 @@ internal import Documents
 internal import Primitives
 
 struct ConfigMapStrategy: ResourceStrategy {
-  var kinds: [String] { ["/ConfigMap"] }
-  var cells: [String: Cell] { Cells.configMapCells }
+  var kinds: [ByteString] { ["/ConfigMap"] }
+  var cells: [ByteString: Cell] { Cells.configMapCells }
 
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
     validateImmutableData(old, new)
@@ -37,16 +37,16 @@ extension RuleChecker {
   /// The limit on the total size of the values in a ConfigMap or a Secret.
   static let dataBytesMax = 1024 * 1024
 
-  mutating func checkDataKey(_ name: String, in field: String) {
+  mutating func checkDataKey(_ name: ByteString, in field: ByteString) {
     let errorMessages = NameRules.errorMessages(dataKey: name)
     if !errorMessages.isEmpty { invalid("\(field)[\(name)]", name, errorMessages) }
   }
 }
 
 extension Cells {
-  fileprivate static let configMapCells: [String: Cell] = [
+  fileprivate static let configMapCells: [ByteString: Cell] = [
     "Data": { object, _ in
-      String((object["data"]?.object?.count ?? 0) + (object["binaryData"]?.object?.count ?? 0))
+      ByteString((object["data"]?.object?.count ?? 0) + (object["binaryData"]?.object?.count ?? 0))
     }
   ]
 }

@@ -1,12 +1,13 @@
 internal import Documents
+internal import Primitives
 
 struct EndpointsStrategy: ResourceStrategy {
-  var kinds: [String] { ["/Endpoints"] }
+  var kinds: [ByteString] { ["/Endpoints"] }
   var allowsCreateOnUpdate: Bool { true }
-  var cells: [String: Cell] { Cells.endpointsCells }
+  var cells: [ByteString: Cell] { Cells.endpointsCells }
   var warnsOnEveryUpdate: Bool { true }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
+  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
     ["v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice"]
   }
 
@@ -48,15 +49,15 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let endpointsCells: [String: Cell] = [
+  fileprivate static let endpointsCells: [ByteString: Cell] = [
     "Endpoints": { object, _ in endpoints(object) }
   ]
 
-  static func endpoints(_ object: Value) -> String {
+  static func endpoints(_ object: Value) -> ByteString {
     let subsets = object.list("subsets")
     if subsets.isEmpty { return none }
     let shownMax = 3
-    var (first, total) = ([String](), 0)
+    var (first, total) = ([ByteString](), 0)
     for subset in subsets {
       let ports = subset.list("ports")
       total += subset.list("addresses").count * max(1, ports.count)

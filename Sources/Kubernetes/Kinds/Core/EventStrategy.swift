@@ -1,17 +1,18 @@
 internal import APIMachinery
 public import Documents
+public import Primitives
 
 /// The strategy for events, which the core group and `events.k8s.io` serve from the same storage.
 struct EventStrategy: ResourceStrategy {
-  var kinds: [String] { ["/Event", "events.k8s.io/Event"] }
+  var kinds: [ByteString] { ["/Event", "events.k8s.io/Event"] }
   var allowsCreateOnUpdate: Bool { true }
-  var cells: [String: Cell] { Cells.eventCells }
+  var cells: [ByteString: Cell] { Cells.eventCells }
   var isGarbageCollected: Bool { false }
-  var errorGroup: String? { "" }
+  var errorGroup: ByteString? { "" }
   /// Only `events.k8s.io` has the usual rules for names and finalizers.
   var nameRule: NameRules.Rule { .pathSegment }
   var finalizerDomains: FinalizerDomains { .optional }
-  func validatesMetadataLast(in apiVersion: String) -> Bool { apiVersion == "v1" }
+  func validatesMetadataLast(in apiVersion: ByteString) -> Bool { apiVersion == "v1" }
 
   /// Through `events.k8s.io`, an update can change only the series. Errors use the field names of the core group.
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
@@ -33,7 +34,7 @@ struct EventStrategy: ResourceStrategy {
     }
   }
 
-  func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
+  func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
     apiVersion == "v1"
       ? eventFields(object: "involvedObject", controller: "reportingComponent")
       : eventFields(object: "regarding", controller: "reportingController")
@@ -49,7 +50,9 @@ struct EventStrategy: ResourceStrategy {
   }
 
   /// Returns the selectable fields. The paths are those of the core group, in which all events are stored.
-  private func eventFields(object: String, controller: String) -> [String: SelectableField] {
+  private func eventFields(object: ByteString, controller: ByteString) -> [ByteString:
+    SelectableField]
+  {
     var fields = selectable("reason", "type")
     for name in [
       "apiVersion", "fieldPath", "kind", "name", "namespace", "resourceVersion", "uid",
@@ -89,7 +92,7 @@ extension RuleChecker {
 
   /// Validates who reports an event and about what. The arguments are the field names of the event's API group.
   fileprivate mutating func checkEventOrigin(
-    _ event: Value, _ subject: String, _ controller: String, _ message: String
+    _ event: Value, _ subject: ByteString, _ controller: ByteString, _ message: ByteString
   ) {
     let own = event.string("metadata", "namespace")
     let namespace = event.string(subject, "namespace")
@@ -118,10 +121,10 @@ extension RuleChecker {
 
 extension Cells {
   /// The table cells of events. They accept the field names of both the core group and `events.k8s.io`.
-  fileprivate static let eventCells: [String: Cell] = [
+  fileprivate static let eventCells: [ByteString: Cell] = [
     "Last Seen": { object, context in EventTimes(object).last(context) },
     "First Seen": { object, context in EventTimes(object).first(context) },
-    "Count": { object, _ in String(EventTimes(object).count) },
+    "Count": { object, _ in ByteString(EventTimes(object).count) },
     "Type": { object, _ in object.string("type") },
     "Reason": { object, _ in object.string("reason") },
     "Object": { object, _ in
@@ -137,13 +140,13 @@ extension Cells {
     "Message": { object, _ in message(ofEvent: object) },
   ]
 
-  public static func message(ofEvent event: Value) -> String {
+  public static func message(ofEvent event: Value) -> ByteString {
     let text = event.string("message", or: event.string("note"))
-    let isSpace: (Character) -> Bool = { $0.isWhitespace }
-    return String(text.drop(while: isSpace).reversed().drop(while: isSpace).reversed())
+    let isSpace: (Unicode.Scalar) -> Bool = { $0.isWhitespace }
+    return ByteString(text.drop(while: isSpace).reversed().drop(while: isSpace).reversed())
   }
 
-  public static func source(ofEvent event: Value) -> String {
+  public static func source(ofEvent event: Value) -> ByteString {
     let source = event["source"] ?? event["deprecatedSource"]
     let component = source?.string("component") ?? ""
     let host = source?.string("host") ?? ""
@@ -163,7 +166,7 @@ public struct EventTimes {
   public let count: Int64
 
   public init(_ event: Value) {
-    func time(_ names: String...) -> Value? {
+    func time(_ names: ByteString...) -> Value? {
       names.lazy.compactMap { event[$0] }.first { $0 != .null && $0 != "" }
     }
     firstTime = time("firstTimestamp", "deprecatedFirstTimestamp", "eventTime")
@@ -178,7 +181,7 @@ public struct EventTimes {
     }
   }
 
-  public func first(_ context: CellContext) -> String { context.age(firstTime) }
+  public func first(_ context: CellContext) -> ByteString { context.age(firstTime) }
 
-  public func last(_ context: CellContext) -> String { context.age(lastTime) }
+  public func last(_ context: CellContext) -> ByteString { context.age(lastTime) }
 }

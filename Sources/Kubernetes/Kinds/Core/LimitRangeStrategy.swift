@@ -1,8 +1,9 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct LimitRangeStrategy: ResourceStrategy {
-  var kinds: [String] { ["/LimitRange"] }
+  var kinds: [ByteString] { ["/LimitRange"] }
   var allowsCreateOnUpdate: Bool { true }
 
   var computedDefaults: DefaultFunctions {
@@ -15,7 +16,7 @@ struct LimitRangeStrategy: ResourceStrategy {
   /// Derives a container's missing default limits and requests from the other bounds.
   private func defaultLimits(_ item: inout Value.Object) {
     guard item["type"] == "Container" else { return }
-    func fill(_ field: String, from other: String) {
+    func fill(_ field: ByteString, from other: ByteString) {
       guard let source = item[other]?.object else { return }
       var quantities = item[field]?.object ?? Value.Object()
       for member in source.members where quantities[member.name] == nil {
@@ -31,7 +32,7 @@ struct LimitRangeStrategy: ResourceStrategy {
 
 extension RuleChecker {
   mutating func checkLimitRange(_ spec: Value) {
-    var seen: Set<String> = []
+    var seen: Set<ByteString> = []
     each("limits", of: spec) { checker, _, item in
       let type = item["type"]?.string ?? ""
       if !NameRules.isQualifiedName(type) {
@@ -44,10 +45,10 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkLimits(_ item: Value, _ type: String) {
+  private mutating func checkLimits(_ item: Value, _ type: ByteString) {
     let lists = ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"]
-    var quantities: [String: [String: Quantity]] = [:]
-    var names: Set<String> = []
+    var quantities: [ByteString: [ByteString: Quantity]] = [:]
+    var names: Set<ByteString> = []
     for list in lists {
       for member in item[list]?.object?.members ?? [] {
         if type == "Pod", list.hasPrefix("default") {
@@ -73,7 +74,7 @@ extension RuleChecker {
   }
 
   /// Checks that the values for one resource are consistent. `bounds` has them by field name.
-  private mutating func checkBounds(_ bounds: [String: Quantity], of name: String) {
+  private mutating func checkBounds(_ bounds: [ByteString: Quantity], of name: ByteString) {
     // Each tuple has the lower bound, the upper bound, the field that an error names, and the value that it shows.
     let order = [
       ("min", "max", "min", "min"),
@@ -82,7 +83,9 @@ extension RuleChecker {
       ("defaultRequest", "default", "defaultRequest", "defaultRequest"),
       ("min", "default", "default", "min"), ("default", "max", "default", "max"),
     ]
-    func title(_ field: String) -> String { field == "defaultRequest" ? "default request" : field }
+    func title(_ field: ByteString) -> ByteString {
+      field == "defaultRequest" ? "default request" : field
+    }
     for (low, high, blamed, shown) in order {
       guard let less = bounds[low], let more = bounds[high], less.billionths > more.billionths
       else { continue }
@@ -116,9 +119,9 @@ extension RuleChecker {
   }
 
   /// Formats a number with six decimals, like `%f`.
-  private static func fixed(_ number: Double) -> String {
+  private static func fixed(_ number: Double) -> ByteString {
     guard let millionths = Int128(exactly: (abs(number) * 1e6).rounded()) else { return "-Inf" }
-    let fraction = String(millionths % 1_000_000 + 1_000_000).dropFirst()
+    let fraction = ByteString(millionths % 1_000_000 + 1_000_000).dropFirst()
     return "\(number < 0 ? "-" : "")\(millionths / 1_000_000).\(fraction)"
   }
 }

@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct NamespaceStrategy: ResourceStrategy {
-  var kinds: [String] { ["/Namespace"] }
+  var kinds: [ByteString] { ["/Namespace"] }
   var nameRule: NameRules.Rule { .label }
-  var cells: [String: Cell] { Cells.namespaceCells }
+  var cells: [ByteString: Cell] { Cells.namespaceCells }
 
   /// Sets the label `kubernetes.io/metadata.name`.
   func defaultMetadata(of namespace: Value) -> Value {
@@ -29,12 +30,12 @@ struct NamespaceStrategy: ResourceStrategy {
     object["spec"] = .object(spec)
   }
 
-  func resetFields(for subresource: String) -> [[String]]? {
+  func resetFields(for subresource: ByteString) -> [[ByteString]]? {
     subresource == "finalize" ? [["status"]] : nil
   }
 
   /// Only the subresource `finalize` changes `spec.finalizers`.
-  func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value) -> Value? {
+  func merge(_ subresource: ByteString, of proposed: Value, into old: Value, now: Value) -> Value? {
     switch subresource {
     case "": proposed.resetting([["spec"], ["status"]], to: old)
     case "finalize": old.resetting([["spec"]], to: proposed)
@@ -42,7 +43,7 @@ struct NamespaceStrategy: ResourceStrategy {
     }
   }
 
-  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
     guard subresource == "finalize" else { return [] }
     return RuleChecker.collect(new) { checker in
       checker.each("spec.finalizers", in: new.list("spec", "finalizers")) {
@@ -63,7 +64,9 @@ struct NamespaceStrategy: ResourceStrategy {
     ]
   }
 
-  func validateContent(of new: Value, replacing old: Value?, subresource: String?) -> [FieldError] {
+  func validateContent(of new: Value, replacing old: Value?, subresource: ByteString?)
+    -> [FieldError]
+  {
     func errors(in namespace: Value) -> [FieldError] {
       RuleChecker.collect(namespace) {
         $0.checkSecurityLevels(namespace[path: "metadata", "labels"])
@@ -72,7 +75,7 @@ struct NamespaceStrategy: ResourceStrategy {
     return errors(in: new).ratcheted { old.map(errors) ?? [] }
   }
 
-  func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
+  func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
     selectable("status.phase")
   }
 
@@ -104,14 +107,14 @@ struct NamespaceStrategy: ResourceStrategy {
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkNamespaceFinalizer(_ name: Value, at field: String) {
+  fileprivate mutating func checkNamespaceFinalizer(_ name: Value, at field: ByteString) {
     check(name, .qualifiedName, at: field)
     checkQualifiedFinalizer(name.string ?? "", at: field)
   }
 }
 
 extension Cells {
-  fileprivate static let namespaceCells: [String: Cell] = [
+  fileprivate static let namespaceCells: [ByteString: Cell] = [
     "Status": { object, _ in object.string("status", "phase") }
   ]
 }

@@ -1,9 +1,10 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct NodeStrategy: ResourceStrategy {
-  var kinds: [String] { ["/Node"] }
-  var cells: [String: Cell] { Cells.nodeCells }
+  var kinds: [ByteString] { ["/Node"] }
+  var cells: [ByteString: Cell] { Cells.nodeCells }
   var warnsOnEveryUpdate: Bool { true }
   var keepsStatusOnCreate: Bool { true }
 
@@ -43,17 +44,17 @@ struct NodeStrategy: ResourceStrategy {
     return errors
   }
 
-  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
     guard subresource == "status", let status = new["status"] else { return [] }
     return RuleChecker.collect(new) { $0.checkNodeStatus(status, replacing: old["status"]) }
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
+  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
     guard object[path: "spec", "externalID"] != nil else { return [] }
     return ["spec.externalID: this field is deprecated, and is unused by Kubernetes"]
   }
 
-  func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
+  func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
     ["spec.unschedulable": SelectableField(paths: [["spec", "unschedulable"]], missing: "false")]
   }
 
@@ -127,14 +128,16 @@ extension RuleChecker {
 
   /// Validates the fields that differ from the stored status, because kubelets rarely change any of them.
   fileprivate mutating func checkNodeStatus(_ status: Value, replacing old: Value?) {
-    func changed(_ field: String) -> Value? { status[field] == old?[field] ? nil : status[field] }
+    func changed(_ field: ByteString) -> Value? {
+      status[field] == old?[field] ? nil : status[field]
+    }
     for member in changed("capacity")?.object?.members ?? [] {
       checkQuantity(member.value, of: member.name, at: "status.capacity.\(member.name)")
     }
     for member in changed("allocatable")?.object?.members ?? [] {
       checkQuantity(member.value, of: member.name, at: "status.allocatable.\(member.name)")
     }
-    var previous: String?
+    var previous: ByteString?
     each("status.declaredFeatures", in: changed("declaredFeatures")?.elements ?? []) {
       $0.checkDeclaredFeature($1.string ?? "", after: previous)
       previous = $1.string
@@ -146,17 +149,17 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkDeclaredFeature(_ name: String, after previous: String?) {
+  private mutating func checkDeclaredFeature(_ name: ByteString, after previous: ByteString?) {
     if let previous, name.utf8.elementsEqual(previous.utf8) {
       duplicate("", .string(name))
     } else if let previous, name.utf8.lexicographicallyPrecedes(previous.utf8) {
       invalid("", .string(name), "list must be sorted alphabetically")
     }
     let isWellFormed = name.split(separator: "/", omittingEmptySubsequences: false).allSatisfy {
-      $0.first?.isLetter == true && $0.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) }
+      $0.first?.isASCIILetter == true && $0.allSatisfy { $0.isASCIIAlphanumeric }
     }
     let isTooLong = name.utf8.count > 253
-    if isWellFormed, name.first?.isUppercase == true, !isTooLong { return }
+    if isWellFormed, name.first?.isASCIIUppercase == true, !isTooLong { return }
     let rule =
       isTooLong
       ? "must be no more than 253 characters"
@@ -167,7 +170,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let nodeCells: [String: Cell] = [
+  fileprivate static let nodeCells: [ByteString: Cell] = [
     "Status": { object, _ in
       let ready = object.list("status", "conditions").first { $0.string("type") == "Ready" }
       let state =
@@ -177,10 +180,10 @@ extension Cells {
     },
     "Roles": { object, _ in
       let mark = "node-role.kubernetes.io/"
-      var roles: Set<String> = []
+      var roles: Set<ByteString> = []
       for label in object[path: "metadata", "labels"]?.object?.members ?? [] {
         if label.name.hasPrefix(mark), label.name.utf8.count > mark.utf8.count {
-          roles.insert(String(label.name.dropFirst(mark.count)))
+          roles.insert(ByteString(label.name.dropFirst(mark.count)))
         } else if label.name == "kubernetes.io/role", let role = label.value.string, !role.isEmpty {
           roles.insert(role)
         }
@@ -199,7 +202,7 @@ extension Cells {
     },
   ]
 
-  private static func address(_ node: Value, _ type: String) -> String {
+  private static func address(_ node: Value, _ type: ByteString) -> ByteString {
     node.list("status", "addresses").first { $0.string("type") == type }?.string("address") ?? none
   }
 }

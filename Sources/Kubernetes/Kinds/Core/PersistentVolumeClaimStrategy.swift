@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct PersistentVolumeClaimStrategy: ResourceStrategy {
-  var kinds: [String] { ["/PersistentVolumeClaim"] }
+  var kinds: [ByteString] { ["/PersistentVolumeClaim"] }
   var returnsDeletedObject: Bool { true }
-  var cells: [String: Cell] { Cells.persistentVolumeClaimCells }
+  var cells: [ByteString: Cell] { Cells.persistentVolumeClaimCells }
   var warnsOnEveryUpdate: Bool { true }
 
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
@@ -22,7 +23,7 @@ struct PersistentVolumeClaimStrategy: ResourceStrategy {
       return []
     }
     var errors: [FieldError] = []
-    var changeable: Set<String> = before["volumeName"] == nil ? ["volumeName"] : []
+    var changeable: Set<ByteString> = before["volumeName"] == nil ? ["volumeName"] : []
     // A claim without a class can get one. If the legacy annotation names a class, the field can replace it.
     let (legacy, annotation) = (
       old.annotation(named: Self.classAnnotation), new.annotation(named: Self.classAnnotation)
@@ -85,8 +86,8 @@ struct PersistentVolumeClaimStrategy: ResourceStrategy {
     }
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
-    let fractions = ["requests", "limits"].compactMap { list -> String? in
+  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
+    let fractions = ["requests", "limits"].compactMap { list -> ByteString? in
       guard let size = object.value(at: ["spec", "resources", list, "storage"]),
         size.quantityValue % 1_000_000_000 != 0
       else { return nil }
@@ -96,7 +97,7 @@ struct PersistentVolumeClaimStrategy: ResourceStrategy {
     return Self.classWarnings(for: object) + fractions
   }
 
-  static func classWarnings(for object: Value) -> [String] {
+  static func classWarnings(for object: Value) -> [ByteString] {
     guard object.annotation(named: classAnnotation) != nil else { return [] }
     return [
       "metadata.annotations[\(classAnnotation)]: deprecated since v1.8; use \"storageClassName\" "
@@ -187,7 +188,7 @@ extension RuleChecker {
   }
 
   /// Validates the access modes of a claim or a volume. `detail` explains that one is required.
-  mutating func checkVolumeAccess(_ spec: Value, _ detail: String = "") {
+  mutating func checkVolumeAccess(_ spec: Value, _ detail: ByteString = "") {
     let shared = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce"]
     let modes = spec.list("accessModes")
     if modes.isEmpty { required("accessModes", detail) }
@@ -218,7 +219,7 @@ extension RuleChecker {
     }
   }
 
-  mutating func checkVolumeSize(_ size: Value, at field: String) {
+  mutating func checkVolumeSize(_ size: Value, at field: ByteString) {
     guard size.quantityValue < 0 else { return }
     invalid(
       field, shown: "\((size.quantityValue - 999_999_999) / 1_000_000_000)",
@@ -226,7 +227,7 @@ extension RuleChecker {
   }
 
   /// Checks that a resource is `storage` or one of a third party. Returns whether it is.
-  private mutating func checkClaimResource(_ name: String, at field: String) -> Bool {
+  private mutating func checkClaimResource(_ name: ByteString, at field: ByteString) -> Bool {
     if !NameRules.isQualifiedName(name) {
       check(.string(name), .qualifiedName, at: field)
     } else if name == "storage" || name.contains("/") && !name.contains("kubernetes.io/") {
@@ -239,7 +240,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let persistentVolumeClaimCells: [String: Cell] = [
+  fileprivate static let persistentVolumeClaimCells: [ByteString: Cell] = [
     "Status": { object, _ in phase(object) },
     "Volume": { object, _ in object.string("spec", "volumeName") },
     // The bound volume's capacity, not the requested size.

@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct PersistentVolumeStrategy: ResourceStrategy {
-  var kinds: [String] { ["/PersistentVolume"] }
+  var kinds: [ByteString] { ["/PersistentVolume"] }
   var returnsDeletedObject: Bool { true }
-  var cells: [String: Cell] { Cells.persistentVolumeCells }
+  var cells: [ByteString: Cell] { Cells.persistentVolumeCells }
   var warnsOnEveryUpdate: Bool { true }
 
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
@@ -68,7 +69,7 @@ struct PersistentVolumeStrategy: ResourceStrategy {
     }
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
+  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
     var warnings = PersistentVolumeClaimStrategy.classWarnings(for: object)
     if object.annotation(named: Self.optionsAnnotation) != nil {
       warnings.append(
@@ -129,7 +130,7 @@ struct PersistentVolumeStrategy: ResourceStrategy {
 }
 
 extension Cells {
-  fileprivate static let persistentVolumeCells: [String: Cell] = [
+  fileprivate static let persistentVolumeCells: [ByteString: Cell] = [
     "Capacity": { object, _ in object.string("spec", "capacity", "storage") },
     "Access Modes": { object, _ in modes(object.list("spec", "accessModes")) },
     "Reclaim Policy": { object, _ in
@@ -148,19 +149,19 @@ extension Cells {
     "VolumeMode": { object, _ in object.string("spec", "volumeMode", or: unset) },
   ]
 
-  static func phase(_ object: Value) -> String {
+  static func phase(_ object: Value) -> ByteString {
     isDeleted(object) ? "Terminating" : object.string("status", "phase", or: "Pending")
   }
 
   /// Returns the storage class. The legacy beta annotation takes precedence over the field.
-  static func storageClass(_ object: Value) -> String {
+  static func storageClass(_ object: Value) -> ByteString {
     object.string(
       "metadata", "annotations", "volume.beta.kubernetes.io/storage-class",
       or: object.string("spec", "storageClassName"))
   }
 
   /// Abbreviates access modes, without duplicates and in kube-apiserver's order.
-  static func modes(_ modes: [Value]) -> String {
+  static func modes(_ modes: [Value]) -> ByteString {
     let given = modes.compactMap(\.string)
     return [
       ("ReadWriteOnce", "RWO"), ("ReadOnlyMany", "ROX"), ("ReadWriteMany", "RWX"),

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 extension RuleChecker {
   /// The sources of a PersistentVolume. If it has several, the first of these counts and the others are errors.
@@ -59,7 +60,7 @@ extension RuleChecker {
     }
   }
 
-  private static func isRoot(_ path: String) -> Bool {
+  private static func isRoot(_ path: ByteString) -> Bool {
     let depth = path.split(separator: "/").reduce(0) { depth, step in
       step == "." ? depth : step == ".." ? max(0, depth - 1) : depth + 1
     }
@@ -83,7 +84,7 @@ extension RuleChecker {
   }
 
   /// The rules of the sources whose types differ from those in a Pod.
-  private static let persistentSourceRules: [String: KeyValuePairs<String, FieldRule>] = [
+  private static let persistentSourceRules: [ByteString: KeyValuePairs<ByteString, FieldRule>] = [
     "azureFile": ["secretName": .present, "shareName": .present],
     "cephfs": ["monitors": .nonEmptyList],
     "cinder": ["volumeID": .present],
@@ -97,7 +98,7 @@ extension RuleChecker {
     "storageos": ["volumeName": .present, "volumeName": .label, "volumeNamespace": .label],
   ]
 
-  private mutating func checkPersistentSource(_ source: Value, _ name: String) {
+  private mutating func checkPersistentSource(_ source: Value, _ name: ByteString) {
     if name == "csi" { checkDriverName(source["driver"], at: "driver") }
     for (field, rule) in Self.persistentSourceRules[name] ?? [:] {
       check(source[field], rule, at: field)
@@ -155,12 +156,12 @@ extension RuleChecker {
   }
 
   /// Returns whether a name has one of the forms of RFC 3720 and RFC 3980.
-  private static func isISCSINodeName(_ name: String) -> Bool {
+  private static func isISCSINodeName(_ name: ByteString) -> Bool {
     ["iqn", "eui", "naa"].contains(where: name.hasPrefix) && PodSyntax.iscsiName.matches(name)
   }
 
   /// Validates the name of a CSI driver: a DNS subdomain of at most 63 characters, in any case.
-  mutating func checkDriverName(_ name: Value?, at field: String) {
+  mutating func checkDriverName(_ name: Value?, at field: ByteString) {
     guard let text = name?.string, !text.isEmpty else { return required(field) }
     if text.utf8.count > 63 { tooLong(field, bytesMax: 63) }
     invalid(field, text, NameRules.errorMessages(subdomain: text.lowercased()))

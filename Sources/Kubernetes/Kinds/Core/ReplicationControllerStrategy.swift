@@ -1,20 +1,21 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct ReplicationControllerStrategy: ResourceStrategy {
-  var kinds: [String] { ["/ReplicationController"] }
+  var kinds: [ByteString] { ["/ReplicationController"] }
   var generation: GenerationPolicy { .countsChanges }
-  var useOfNameInDNS: String? { "Pod names and hostnames" }
-  var podTemplatePath: [String]? { ["spec", "template"] }
+  var useOfNameInDNS: ByteString? { "Pod names and hostnames" }
+  var podTemplatePath: [ByteString]? { ["spec", "template"] }
   var orphansDependentsByDefault: Bool { true }
-  var cells: [String: Cell] { Cells.replicationControllerCells }
+  var cells: [ByteString: Cell] { Cells.replicationControllerCells }
 
   func validateStatus(of object: Value) -> [FieldError] {
     validateReplicaCounts(
       of: object, ["replicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas"])
   }
 
-  func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
+  func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
     ["status.replicas": SelectableField(paths: [["status", "replicas"]], missing: "0")]
   }
 
@@ -55,7 +56,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let replicationControllerCells: [String: Cell] = joined(
+  fileprivate static let replicationControllerCells: [ByteString: Cell] = joined(
     joined(replicas, template),
     ["Selector": { object, _ in labels(object[path: "spec", "selector"]) }])
 }

@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct ResourceQuotaStrategy: ResourceStrategy {
-  var kinds: [String] { ["/ResourceQuota"] }
+  var kinds: [ByteString] { ["/ResourceQuota"] }
   var returnsDeletedObject: Bool { true }
-  var cells: [String: Cell] { Cells.resourceQuotaCells }
+  var cells: [ByteString: Cell] { Cells.resourceQuotaCells }
 
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
     if Set(old.list("spec", "scopes")) == Set(new.list("spec", "scopes")) { return [] }
@@ -19,7 +20,7 @@ struct ResourceQuotaStrategy: ResourceStrategy {
     }
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
+  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
     guard isNew, let hard = object[path: "spec", "hard"] else { return [] }
     return ["cpu", "memory", "ephemeral-storage"].compactMap { name in
       let isBare = hard["requests.\(name)"] == nil && name != "ephemeral-storage"
@@ -45,7 +46,7 @@ struct ResourceQuotaStrategy: ResourceStrategy {
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkQuotaAmounts(_ amounts: Value?, at list: String) {
+  fileprivate mutating func checkQuotaAmounts(_ amounts: Value?, at list: ByteString) {
     for member in amounts?.object?.members ?? [] {
       let (name, field) = (member.name, "\(list)[\(member.name)]")
       checkResourceName(name, .any, at: field)
@@ -57,7 +58,7 @@ extension RuleChecker {
   }
 
   /// The scopes that take no values, and so allow only the operator `Exists`.
-  private static let classless: Set<String> = [
+  private static let classless: Set<ByteString> = [
     "BestEffort", "CrossNamespacePodAffinity", "NotBestEffort", "NotTerminating", "Terminating",
   ]
 
@@ -88,7 +89,8 @@ extension RuleChecker {
     checkConflicts(among: named, field, scopes.isEmpty ? nil : .array(scopes))
   }
 
-  private mutating func checkClasses(_ expression: Value, _ scope: String, _ field: String) {
+  private mutating func checkClasses(_ expression: Value, _ scope: ByteString, _ field: ByteString)
+  {
     let comparison = expression["operator"]
     let classes = expression["values"]?.elements ?? []
     if Self.classless.contains(scope), comparison != "Exists" {
@@ -115,7 +117,8 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkConflicts(among scopes: [Value], _ field: String, _ value: Value?) {
+  private mutating func checkConflicts(among scopes: [Value], _ field: ByteString, _ value: Value?)
+  {
     for (scope, opposite) in [("BestEffort", "NotBestEffort"), ("Terminating", "NotTerminating")]
     where scopes.contains(.string(scope)) && scopes.contains(.string(opposite)) {
       invalid(field, value, "conflicting scopes")
@@ -123,8 +126,8 @@ extension RuleChecker {
   }
 
   /// The standard resources that a quota can limit, by scope.
-  private static let limitable: [String: Set<String>] = {
-    let ofPods: Set<String> = [
+  private static let limitable: [ByteString: Set<ByteString>] = {
+    let ofPods: Set<ByteString> = [
       "cpu", "limits.cpu", "limits.memory", "memory", "pods", "requests.cpu", "requests.memory",
     ]
     return [
@@ -136,7 +139,7 @@ extension RuleChecker {
 
   /// Checks that a quota limits only resources that its scope supports.
   private mutating func checkResources(
-    in scope: String, of spec: Value, _ field: String, shown text: String
+    in scope: ByteString, of spec: Value, _ field: ByteString, shown text: ByteString
   ) {
     guard let limitable = Self.limitable[scope] else { return }
     for member in spec["hard"]?.object?.members ?? []
@@ -146,19 +149,19 @@ extension RuleChecker {
   }
 
   /// Returns whether a name is a standard quota resource, as opposed to an extended resource or a `count/` name.
-  private static func isStandardQuotaResource(_ name: String) -> Bool {
+  private static func isStandardQuotaResource(_ name: ByteString) -> Bool {
     standardResources.contains(name) && name != "storage" || isHugePages(name)
       || name.hasPrefix("requests.hugepages-")
   }
 }
 
 extension Cells {
-  fileprivate static let resourceQuotaCells: [String: Cell] = [
+  fileprivate static let resourceQuotaCells: [ByteString: Cell] = [
     "Request": { object, _ in quota(object) { !$0.hasPrefix("limits") } },
     "Limit": { object, _ in quota(object) { $0.hasPrefix("limits") } },
   ]
 
-  private static func quota(_ object: Value, _ isIncluded: (String) -> Bool) -> String {
+  private static func quota(_ object: Value, _ isIncluded: (ByteString) -> Bool) -> ByteString {
     (object[path: "status", "hard"]?.object?.members ?? []).filter { isIncluded($0.name) }
       .map {
         "\($0.name): \(object.string("status", "used", $0.name, or: "0"))/\(GoText.text($0.value))"

@@ -1,11 +1,12 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 extension RuleChecker {
   /// The standard container resources, whose names have no domain prefix.
-  static let containerResources: Set<String> = ["cpu", "ephemeral-storage", "memory"]
+  static let containerResources: Set<ByteString> = ["cpu", "ephemeral-storage", "memory"]
 
-  static let standardResources: Set<String> = containerResources.union([
+  static let standardResources: Set<ByteString> = containerResources.union([
     "storage", "pods", "services", "replicationcontrollers", "resourcequotas", "secrets",
     "configmaps", "persistentvolumeclaims", "services.nodeports", "services.loadbalancers",
     "requests.cpu", "requests.memory", "requests.storage", "requests.ephemeral-storage",
@@ -13,7 +14,7 @@ extension RuleChecker {
   ])
 
   /// The object-count resources, whose quantities must be integers.
-  static let counted: Set<String> = [
+  static let counted: Set<ByteString> = [
     "pods", "services", "replicationcontrollers", "resourcequotas", "secrets", "configmaps",
     "persistentvolumeclaims", "services.nodeports", "services.loadbalancers",
   ]
@@ -23,19 +24,19 @@ extension RuleChecker {
   }
 
   /// Returns whether Kubernetes defines a resource.
-  static func isNative(_ name: String) -> Bool {
+  static func isNative(_ name: ByteString) -> Bool {
     !name.utf8.contains(UInt8(ascii: "/")) || name.contains("kubernetes.io/")
   }
 
   /// Returns whether a name is that of an extended resource, such as `example.com/gpu`. Quotas add a prefix to it.
-  static func isExtended(_ name: String) -> Bool {
+  static func isExtended(_ name: ByteString) -> Bool {
     !isNative(name) && !name.hasPrefix("requests.") && NameRules.isQualifiedName("requests." + name)
   }
 
-  static func isHugePages(_ name: String) -> Bool { name.hasPrefix("hugepages-") }
+  static func isHugePages(_ name: ByteString) -> Bool { name.hasPrefix("hugepages-") }
 
   mutating func checkResourceName(
-    _ name: String, _ use: ResourceUse, at field: @autoclosure () -> String
+    _ name: ByteString, _ use: ResourceUse, at field: @autoclosure () -> ByteString
   ) {
     if use == .container, Self.containerResources.contains(name) { return }
     let field = field()
@@ -61,7 +62,7 @@ extension RuleChecker {
   }
 
   mutating func checkQuantity(
-    _ value: Value, of name: String, at field: @autoclosure () -> String
+    _ value: Value, of name: ByteString, at field: @autoclosure () -> ByteString
   ) {
     guard let quantity = Quantity(value.string ?? "") else { return }
     if quantity.billionths < 0 {

@@ -4,8 +4,8 @@ internal import Documents
 internal import Primitives
 
 struct SecretStrategy: ResourceStrategy {
-  var kinds: [String] { ["/Secret"] }
-  var cells: [String: Cell] { Cells.secretCells }
+  var kinds: [ByteString] { ["/Secret"] }
+  var cells: [ByteString: Cell] { Cells.secretCells }
   var warnsOnEveryUpdate: Bool { true }
   var immutableFields: [ImmutableField] { [.init("type")] }
 
@@ -15,7 +15,8 @@ struct SecretStrategy: ResourceStrategy {
     if let strings = secret["stringData"]?.object {
       var data = secret["data"]?.object ?? Value.Object()
       for member in strings.members {
-        data[member.name] = .string(Base64.encoded(Array((member.value.string ?? "").utf8)))
+        data[member.name] = .string(
+          ByteString(Base64.encoded(Array((member.value.string ?? "").utf8))))
       }
       secret["data"] = .object(data)
     }
@@ -27,14 +28,14 @@ struct SecretStrategy: ResourceStrategy {
     validateImmutableData(old, new)
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
+  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
     guard object["type"] == "kubernetes.io/tls" else { return [] }
-    let certificate = Base64.decoded(object.string("data", "tls.crt")) ?? []
+    let certificate = Base64.decoded(ByteString(object.string("data", "tls.crt"))) ?? []
     let hasData = !PEMBlock.all(in: certificate).isEmpty
     return hasData ? [] : ["tls: failed to find any PEM data in certificate input"]
   }
 
-  func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
+  func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
     selectable("type")
   }
 
@@ -44,7 +45,7 @@ struct SecretStrategy: ResourceStrategy {
 
 extension RuleChecker {
   /// The required data keys of each Secret type.
-  private static let secretKeys: [String: [String]] = [
+  private static let secretKeys: [ByteString: [ByteString]] = [
     "kubernetes.io/tls": ["tls.crt", "tls.key"], "kubernetes.io/ssh-auth": ["ssh-privatekey"],
     "kubernetes.io/dockerconfigjson": [".dockerconfigjson"],
     "kubernetes.io/dockercfg": [".dockercfg"],
@@ -53,7 +54,8 @@ extension RuleChecker {
   mutating func checkSecret(_ secret: Value) {
     let data = secret["data"]?.object ?? Value.Object()
     for member in data.members { checkDataKey(member.name, in: "data") }
-    if data.members.reduce(0, { $0 + Base64.byteCount($1.value.string ?? "") }) > Self.dataBytesMax
+    if data.members.reduce(0, { $0 + Base64.byteCount(ByteString($1.value.string ?? "")) })
+      > Self.dataBytesMax
     {
       tooLong("data", bytesMax: Self.dataBytesMax)
     }
@@ -78,9 +80,9 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkCredentials(_ text: String, at field: String) {
+  private mutating func checkCredentials(_ text: ByteString, at field: ByteString) {
     let bytes = Base64.decoded(text) ?? []
-    let type: String? =
+    let type: ByteString? =
       switch try? Value(json: bytes) {
       case .array?: "array"
       case .string?: "string"
@@ -97,8 +99,8 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let secretCells: [String: Cell] = [
+  fileprivate static let secretCells: [ByteString: Cell] = [
     "Type": { object, _ in object.string("type", or: "Opaque") },
-    "Data": { object, _ in String(object["data"]?.object?.count ?? 0) },
+    "Data": { object, _ in ByteString(object["data"]?.object?.count ?? 0) },
   ]
 }

@@ -1,7 +1,8 @@
 internal import Documents
+internal import Primitives
 
 struct ServiceAccountStrategy: ResourceStrategy {
-  var kinds: [String] { ["/ServiceAccount"] }
+  var kinds: [ByteString] { ["/ServiceAccount"] }
   var returnsDeletedObject: Bool { true }
 
   /// Keeps only the names in `secrets`, because the Secrets must be in the same namespace.
@@ -14,7 +15,7 @@ struct ServiceAccountStrategy: ResourceStrategy {
     prepareForCreate(&object, now: now)
   }
 
-  func warnings(for object: Value, replacing old: Value?) -> [String] {
+  func warnings(for object: Value, replacing old: Value?) -> [ByteString] {
     let name = "kubernetes.io/enforce-mountable-secrets"
     guard object.annotation(named: name) != nil, old?.annotation(named: name) == nil else {
       return []

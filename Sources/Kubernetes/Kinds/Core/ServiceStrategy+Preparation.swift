@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// Completes a Service's `spec` from the stored one, before anything is allocated. On create, `old` is empty.
 extension ServiceStrategy {
@@ -73,7 +74,7 @@ extension ServiceStrategy {
   /// Clears the fields that only the former type used, unless the update changes them.
   func dropFieldsOfFormerType(_ spec: inout Value.Object, from old: Value) {
     let new = Value.object(spec)
-    let uses: [(isUsed: (Value) -> Bool, fields: [String])] = [
+    let uses: [(isUsed: (Value) -> Bool, fields: [ByteString])] = [
       ({ $0["type"] != "ExternalName" }, ["clusterIP", "clusterIPs"]),
       ({ $0["type"] != "ExternalName" }, ["ipFamilies"]),
       ({ $0["type"] != "ExternalName" }, ["ipFamilyPolicy"]),

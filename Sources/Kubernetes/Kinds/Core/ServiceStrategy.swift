@@ -1,13 +1,14 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// The strategy for Services. `ServiceAllocator` in the Registry module allocates their ClusterIPs and NodePorts.
 struct ServiceStrategy: ResourceStrategy {
-  var kinds: [String] { ["/Service"] }
+  var kinds: [ByteString] { ["/Service"] }
   var nameRule: NameRules.Rule { .label }
   var allowsCreateOnUpdate: Bool { true }
   var returnsDeletedObject: Bool { true }
-  var cells: [String: Cell] { Cells.serviceCells }
+  var cells: [ByteString: Cell] { Cells.serviceCells }
   var warnsOnEveryUpdate: Bool { true }
   var allocatesAddresses: Bool { true }
 
@@ -62,12 +63,12 @@ struct ServiceStrategy: ResourceStrategy {
     }
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
+  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
     let spec = object["spec"] ?? .emptyObject
     let isHeadless = spec["type"] == "ClusterIP" && spec["clusterIP"] == "None"
     let (isAlias, hasIPs) = (spec["type"] == "ExternalName", spec["externalIPs"] != nil)
     let ignored = " is ignored for headless services"
-    let rules: KeyValuePairs<Bool, String> = [
+    let rules: KeyValuePairs<Bool, ByteString> = [
       object.annotation(named: Self.topologyHints) != nil:
         "annotation \(Self.topologyHints) is deprecated, please use \(Self.topologyMode) instead",
       isHeadless && spec["loadBalancerIP"] != nil: "spec.loadBalancerIP" + ignored,
@@ -94,7 +95,7 @@ struct ServiceStrategy: ResourceStrategy {
   static let topologyHints = "service.kubernetes.io/topology-aware-hints"
   static let topologyMode = "service.kubernetes.io/topology-mode"
 
-  func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
+  func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
     selectable("spec.clusterIP", "spec.type")
   }
 
@@ -151,7 +152,7 @@ struct ServiceStrategy: ResourceStrategy {
 }
 
 extension Cells {
-  fileprivate static let serviceCells: [String: Cell] = [
+  fileprivate static let serviceCells: [ByteString: Cell] = [
     "Type": { object, _ in object.string("spec", "type", or: "ClusterIP") },
     "Cluster-IP": { object, _ in
       object.list("spec", "clusterIPs").first?.string
@@ -181,7 +182,7 @@ extension Cells {
   ]
 
   /// Formats the load balancer's ingress addresses, truncated to 16 characters unless the table is wide.
-  static func balancers(_ object: Value, _ context: CellContext) -> String {
+  static func balancers(_ object: Value, _ context: CellContext) -> ByteString {
     let addresses = Set(
       object.list("status", "loadBalancer", "ingress").map {
         $0.string("ip", or: $0.string("hostname"))

@@ -1,5 +1,6 @@
 internal import APIMachinery
 public import Documents
+internal import Primitives
 
 extension RuleChecker {
   private static let onlyForBalancers = "may only be used when `type` is 'LoadBalancer'"
@@ -96,7 +97,7 @@ extension RuleChecker {
         let field = "metadata.annotations[\(annotation)]"
         if !isBalancer { checker.forbidden(field, Self.onlyForBalancers) }
         for range in text.split(separator: ",", omittingEmptySubsequences: text.isEmpty) {
-          checker.checkStrictRange(Self.trimmed(String(range)), at: field)
+          checker.checkStrictRange(Self.trimmed(ByteString(range)), at: field)
         }
       }
     }
@@ -126,10 +127,10 @@ extension RuleChecker {
       .alwaysOneOf(["PreferClose", "PreferSameZone", "PreferSameNode"]))
   }
 
-  private static func trimmed(_ text: String) -> String {
-    var text = text.unicodeScalars.drop(while: \.properties.isWhitespace)
-    while text.last?.properties.isWhitespace == true { text.removeLast() }
-    return String(text)
+  private static func trimmed(_ text: ByteString) -> ByteString {
+    var text = text.drop(while: \.isWhitespace)
+    while text.last?.isWhitespace == true { text.removeLast() }
+    return ByteString(text)
   }
 
   // MARK: ClusterIPs and IP families

@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct EndpointSliceStrategy: ResourceStrategy {
-  var kinds: [String] { ["discovery.k8s.io/EndpointSlice"] }
+  var kinds: [ByteString] { ["discovery.k8s.io/EndpointSlice"] }
   var generation: GenerationPolicy { .countsChanges }
-  var cells: [String: Cell] { Cells.endpointSliceCells }
+  var cells: [ByteString: Cell] { Cells.endpointSliceCells }
   var immutableFields: [ImmutableField] { [.init("addressType")] }
 
   /// Drops `deprecatedTopology`, which only the removed version v1beta1 could write.
@@ -24,7 +25,7 @@ struct EndpointSliceStrategy: ResourceStrategy {
     }
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
+  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
     guard isNew, object["addressType"] == "FQDN" else { return [] }
     return ["spec.addressType: FQDN endpoints are deprecated"]
   }
@@ -68,15 +69,18 @@ extension RuleChecker {
 
   /// Runs `body` for each element of a list, unless the list is too long.
   private mutating func each(
-    _ field: String, of owner: Value, atMost most: Int, _ body: (inout RuleChecker, Value) -> Void
+    _ field: ByteString, of owner: Value, atMost most: Int,
+    _ body: (inout RuleChecker, Value) -> Void
   ) {
     let elements = owner.list(field)
     if elements.count > most { return tooMany(field, elements.count, max: most) }
     each(field, in: elements, body)
   }
 
-  private mutating func checkHints(_ field: String, of hints: Value, _ rule: (String) -> [String]) {
-    var names: Set<String> = []
+  private mutating func checkHints(
+    _ field: ByteString, of hints: Value, _ rule: (ByteString) -> [ByteString]
+  ) {
+    var names: Set<ByteString> = []
     each(field, of: hints, atMost: 8) { checker, hint in
       let name = hint.string("name")
       if !names.insert(name).inserted { checker.duplicate("name", .string(name)) }
@@ -84,7 +88,8 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkSliceAddress(_ text: String, _ type: Value?, at field: String) {
+  private mutating func checkSliceAddress(_ text: ByteString, _ type: Value?, at field: ByteString)
+  {
     if type == "FQDN" { return checkDomainName(text, at: field) }
     guard type == "IPv4" || type == "IPv6",
       let address = checkStrictAddress(text, at: field, isCanonical: type == "IPv6")
@@ -95,10 +100,10 @@ extension RuleChecker {
     checkRoutable(address, text, at: field)
   }
 
-  private mutating func checkDomainName(_ text: String, at field: String) {
+  private mutating func checkDomainName(_ text: ByteString, at field: ByteString) {
     if text.isEmpty { return required(field) }
-    let name = text.hasSuffix(".") ? String(text.dropLast()) : text
-    let labels = name.split(separator: ".").map(String.init)
+    let name = text.hasSuffix(".") ? ByteString(text.dropLast()) : text
+    let labels = name.split(separator: ".").map(ByteString.init)
     if !NameRules.isSubdomain(name) {
       invalid(field, .string(name), NameRules.errorMessages(subdomain: name).joined(separator: ","))
     } else if labels.count < 2 {
@@ -111,7 +116,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let endpointSliceCells: [String: Cell] = [
+  fileprivate static let endpointSliceCells: [ByteString: Cell] = [
     "AddressType": { object, _ in object.string("addressType") },
     "Ports": { object, _ in
       list(

@@ -1,11 +1,12 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct FlowSchemaStrategy: ResourceStrategy {
-  var kinds: [String] { ["flowcontrol.apiserver.k8s.io/FlowSchema"] }
+  var kinds: [ByteString] { ["flowcontrol.apiserver.k8s.io/FlowSchema"] }
   var statusWritesMetadata: Bool { false }
   var generation: GenerationPolicy { .countsChanges }
-  var cells: [String: Cell] { Cells.flowSchemaCells }
+  var cells: [ByteString: Cell] { Cells.flowSchemaCells }
 
   func validateStatus(of object: Value) -> [FieldError] { validateFlowConditions(of: object) }
 
@@ -138,11 +139,11 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let flowSchemaCells: [String: Cell] = [
+  fileprivate static let flowSchemaCells: [ByteString: Cell] = [
     "PriorityLevel": { object, _ in
       object.string("spec", "priorityLevelConfiguration", "name", or: none)
     },
-    "MatchingPrecedence": { object, _ in String(object.number("spec", "matchingPrecedence")) },
+    "MatchingPrecedence": { object, _ in ByteString(object.number("spec", "matchingPrecedence")) },
     "DistinguisherMethod": { object, _ in
       object.string("spec", "distinguisherMethod", "type", or: none)
     },

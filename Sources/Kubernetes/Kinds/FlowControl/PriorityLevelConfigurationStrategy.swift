@@ -1,11 +1,12 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct PriorityLevelConfigurationStrategy: ResourceStrategy {
-  var kinds: [String] { ["flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration"] }
+  var kinds: [ByteString] { ["flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration"] }
   var statusWritesMetadata: Bool { false }
   var generation: GenerationPolicy { .countsChanges }
-  var cells: [String: Cell] { Cells.priorityLevelConfigurationCells }
+  var cells: [ByteString: Cell] { Cells.priorityLevelConfigurationCells }
 
   func validateStatus(of object: Value) -> [FieldError] { validateFlowConditions(of: object) }
 
@@ -101,7 +102,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let priorityLevelConfigurationCells: [String: Cell] = [
+  fileprivate static let priorityLevelConfigurationCells: [ByteString: Cell] = [
     "Type": { object, _ in object.string("spec", "type") },
     "NominalConcurrencyShares": { object, _ in
       object.string(
@@ -113,7 +114,7 @@ extension Cells {
     "QueueLengthLimit": { object, _ in queuing(object, "queueLengthLimit") },
   ]
 
-  private static func queuing(_ object: Value, _ field: String) -> String {
+  private static func queuing(_ object: Value, _ field: ByteString) -> ByteString {
     object.string("spec", "limited", "limitResponse", "queuing", field, or: none)
   }
 }

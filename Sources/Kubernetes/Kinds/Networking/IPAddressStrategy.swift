@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct IPAddressStrategy: ResourceStrategy {
-  var kinds: [String] { ["networking.k8s.io/IPAddress"] }
+  var kinds: [ByteString] { ["networking.k8s.io/IPAddress"] }
   var nameRule: NameRules.Rule { .pathSegment }
-  var cells: [String: Cell] { Cells.ipAddressCells }
+  var cells: [ByteString: Cell] { Cells.ipAddressCells }
   var immutableFields: [ImmutableField] { [.init("spec.parentRef")] }
 
   var fieldRules: FieldRules { ["networking.v1.ParentReference": ["group": .subdomain]] }
@@ -25,7 +26,7 @@ struct IPAddressStrategy: ResourceStrategy {
 }
 
 extension Cells {
-  fileprivate static let ipAddressCells: [String: Cell] = [
+  fileprivate static let ipAddressCells: [ByteString: Cell] = [
     "ParentRef": { object, _ in
       guard let parent = object[path: "spec", "parentRef"] else { return none }
       let group = parent.string("group")

@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct IngressClassStrategy: ResourceStrategy {
-  var kinds: [String] { ["networking.k8s.io/IngressClass"] }
+  var kinds: [ByteString] { ["networking.k8s.io/IngressClass"] }
   var generation: GenerationPolicy { .countsChanges }
-  var cells: [String: Cell] { Cells.ingressClassCells }
+  var cells: [ByteString: Cell] { Cells.ingressClassCells }
   var immutableFields: [ImmutableField] { [.init("spec.controller")] }
 
   var defaults: DefaultValues {
@@ -24,7 +25,7 @@ struct IngressClassStrategy: ResourceStrategy {
 extension RuleChecker {
   private static let pathCharacters = "/-._~%!$&'()*+,;=:"
 
-  fileprivate mutating func checkIngressController(_ name: String) {
+  fileprivate mutating func checkIngressController(_ name: ByteString) {
     let field = "controller"
     if name.isEmpty { return required(field) }
     if name.utf8.count > 250 { tooLong(field, bytesMax: 250) }
@@ -33,13 +34,13 @@ extension RuleChecker {
       return invalid(
         field, .string(name), "must be a domain-prefixed path (such as \"acme.io/foo\")")
     }
-    check(.string(String(parts[0])), .subdomain, at: field)
+    check(.string(ByteString(parts[0])), .subdomain, at: field)
     let isPath = parts[1].allSatisfy {
-      $0.isASCII && ($0.isLetter || $0.isNumber || Self.pathCharacters.contains($0))
+      $0.isASCIIAlphanumeric || Self.pathCharacters.contains($0)
     }
     if isPath { return }
     invalid(
-      field, .string(String(parts[1])),
+      field, .string(ByteString(parts[1])),
       #"Invalid path (regex used for validation is '[A-Za-z0-9/\-._~%!$&'()*+,;=:]+')"#)
   }
 
@@ -56,7 +57,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let ingressClassCells: [String: Cell] = [
+  fileprivate static let ingressClassCells: [ByteString: Cell] = [
     "Controller": { object, _ in object.string("spec", "controller") },
     "Parameters": { object, _ in
       guard let parameters = object[path: "spec", "parameters"] else { return none }

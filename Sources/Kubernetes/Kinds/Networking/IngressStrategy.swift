@@ -1,12 +1,13 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct IngressStrategy: ResourceStrategy {
-  var kinds: [String] { ["networking.k8s.io/Ingress"] }
+  var kinds: [ByteString] { ["networking.k8s.io/Ingress"] }
   var generation: GenerationPolicy { .countsChanges }
-  var cells: [String: Cell] { Cells.ingressCells }
+  var cells: [ByteString: Cell] { Cells.ingressCells }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
+  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
     guard isNew, object[path: "metadata", "annotations", "kubernetes.io/ingress.class"] != nil,
       object[path: "spec", "ingressClassName"] == nil
     else { return [] }
@@ -67,7 +68,7 @@ extension RuleChecker {
     check(ifSet: "ingressClassName", of: spec, .alwaysSubdomain)
   }
 
-  private mutating func checkHost(_ host: String, at field: String) {
+  private mutating func checkHost(_ host: ByteString, at field: ByteString) {
     invalid(
       field, host,
       host.contains("*")
@@ -97,7 +98,7 @@ extension RuleChecker {
     checkBackend("backend", of: path)
   }
 
-  private mutating func checkBackend(_ field: String, of owner: Value) {
+  private mutating func checkBackend(_ field: ByteString, of owner: Value) {
     guard let backend = owner[field] else { return }
     switch (backend["service"], backend["resource"]) {
     case (nil, nil): invalid(field, "", "resource or service backend is required")
@@ -126,7 +127,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let ingressCells: [String: Cell] = [
+  fileprivate static let ingressCells: [ByteString: Cell] = [
     "Class": { object, _ in object.string("spec", "ingressClassName", or: none) },
     "Hosts": { object, _ in
       let rules = object.list("spec", "rules")

@@ -1,9 +1,10 @@
 internal import Documents
+internal import Primitives
 
 struct NetworkPolicyStrategy: ResourceStrategy {
-  var kinds: [String] { ["networking.k8s.io/NetworkPolicy"] }
+  var kinds: [ByteString] { ["networking.k8s.io/NetworkPolicy"] }
   var generation: GenerationPolicy { .countsChangesAndEmptyValues }
-  var cells: [String: Cell] { Cells.networkPolicyCells }
+  var cells: [ByteString: Cell] { Cells.networkPolicyCells }
 
   var defaults: DefaultValues { ["networking.v1.NetworkPolicyPort": ["protocol": "TCP"]] }
 
@@ -76,7 +77,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let networkPolicyCells: [String: Cell] = [
+  fileprivate static let networkPolicyCells: [ByteString: Cell] = [
     "Pod-Selector": { object, _ in selector(object[path: "spec", "podSelector"]) }
   ]
 }

@@ -1,9 +1,10 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 extension IPAddress {
   /// Parses the forms that Kubernetes no longer accepts too: with leading zeros, or IPv4 mapped to IPv6.
-  init?(legacy text: String) {
+  init?(legacy text: ByteString) {
     guard let address = IPAddress(text) ?? IPAddress(Self.withoutLeadingZeros(text)) else {
       return nil
     }
@@ -16,7 +17,7 @@ extension IPAddress {
   fileprivate var isMapped: Bool { isVersion6 && bits >> 32 == 0xffff }
 
   /// Removes the leading zeros of each number in an address or a CIDR.
-  fileprivate static func withoutLeadingZeros(_ text: String) -> String {
+  fileprivate static func withoutLeadingZeros(_ text: ByteString) -> ByteString {
     var bytes: [UInt8] = []
     var length = 0
     for byte in text.utf8 {
@@ -29,11 +30,12 @@ extension IPAddress {
       }
       bytes.append(byte)
     }
-    return String(decoding: bytes, as: UTF8.self)
+    return ByteString(decoding: bytes)
   }
 
   /// Returns the warning for an address or a CIDR that is not in canonical form.
-  static func warning(for text: String, at field: @autoclosure () -> String) -> String? {
+  static func warning(for text: ByteString, at field: @autoclosure () -> ByteString) -> ByteString?
+  {
     let range = IPRange(text)
     guard let address = range?.address ?? IPAddress(legacy: text) else { return nil }
     let canonical = address.text + (range.map { "/\($0.length)" } ?? "")
@@ -49,10 +51,12 @@ extension RuleChecker {
   /// Validates an IP address, and rejects the forms that programs interpret differently.
   /// - Returns: the address, or nil if an error was reported.
   @discardableResult
-  mutating func checkStrictAddress(_ text: String, at field: String, isCanonical: Bool = false)
+  mutating func checkStrictAddress(
+    _ text: ByteString, at field: ByteString, isCanonical: Bool = false
+  )
     -> IPAddress?
   {
-    let problem: String
+    let problem: ByteString
     if let address = IPAddress(text) {
       if address.isMapped {
         problem = "must not be an IPv4-mapped IPv6 address"
@@ -71,7 +75,9 @@ extension RuleChecker {
   /// Validates a CIDR, and rejects the forms that programs interpret differently.
   /// - Returns: the range if the text can be read as one, even if an error was reported.
   @discardableResult
-  mutating func checkStrictRange(_ text: String, at field: String, isCanonical: Bool = false)
+  mutating func checkStrictRange(
+    _ text: ByteString, at field: ByteString, isCanonical: Bool = false
+  )
     -> IPRange?
   {
     guard let range = IPRange(IPAddress.withoutLeadingZeros(text)) else {
@@ -93,7 +99,7 @@ extension RuleChecker {
   }
 
   /// Rejects an address that cannot receive a Service's traffic, such as a loopback address.
-  mutating func checkRoutable(_ address: IPAddress?, _ text: String, at field: String) {
+  mutating func checkRoutable(_ address: IPAddress?, _ text: ByteString, at field: ByteString) {
     guard let problem = address.flatMap(IPAddressText.endpointMessage) else { return }
     invalid(field, .string(text), problem)
   }
@@ -105,7 +111,7 @@ extension RuleChecker {
     checkIsNoAddress(ingress.string("hostname"), at: "hostname")
   }
 
-  mutating func checkIsNoAddress(_ host: String, at field: String) {
+  mutating func checkIsNoAddress(_ host: ByteString, at field: ByteString) {
     if IPAddress(legacy: host) == nil { return }
     invalid(field, .string(host), "must be a DNS name, not an IP address")
   }

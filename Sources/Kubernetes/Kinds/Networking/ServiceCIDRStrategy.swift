@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct ServiceCIDRStrategy: ResourceStrategy {
-  var kinds: [String] { ["networking.k8s.io/ServiceCIDR"] }
+  var kinds: [ByteString] { ["networking.k8s.io/ServiceCIDR"] }
   var statusWritesMetadata: Bool { false }
-  var cells: [String: Cell] { Cells.serviceCIDRCells }
+  var cells: [ByteString: Cell] { Cells.serviceCIDRCells }
 
   /// An update can only add a range of the second IP family.
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
@@ -32,7 +33,7 @@ struct ServiceCIDRStrategy: ResourceStrategy {
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkServiceCIDRs(_ texts: [Value], at field: String) {
+  fileprivate mutating func checkServiceCIDRs(_ texts: [Value], at field: ByteString) {
     if texts.isEmpty { return required(field, "at least one CIDR required") }
     if texts.count > 2 {
       return invalid(field, .object(["CIDRs": .array(texts)]), "may only hold up to 2 values")
@@ -51,7 +52,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let serviceCIDRCells: [String: Cell] = [
+  fileprivate static let serviceCIDRCells: [ByteString: Cell] = [
     "CIDRs": { object, _ in object.list("spec", "cidrs").map(GoText.text).joined(separator: ",") }
   ]
 }

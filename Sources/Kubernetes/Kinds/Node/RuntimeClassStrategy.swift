@@ -1,11 +1,12 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct RuntimeClassStrategy: ResourceStrategy {
-  var kinds: [String] { ["node.k8s.io/RuntimeClass"] }
+  var kinds: [ByteString] { ["node.k8s.io/RuntimeClass"] }
   var allowsCreateOnUpdate: Bool { true }
   var allowsUnconditionalUpdate: Bool { false }
-  var cells: [String: Cell] { Cells.runtimeClassCells }
+  var cells: [ByteString: Cell] { Cells.runtimeClassCells }
   var immutableFields: [ImmutableField] { [.init("handler")] }
   var finalizerDomains: FinalizerDomains { .optional }
 
@@ -28,7 +29,7 @@ struct RuntimeClassStrategy: ResourceStrategy {
 }
 
 extension Cells {
-  fileprivate static let runtimeClassCells: [String: Cell] = [
+  fileprivate static let runtimeClassCells: [ByteString: Cell] = [
     "Handler": { object, _ in object.string("handler") }
   ]
 }

@@ -1,14 +1,15 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct PodDisruptionBudgetStrategy: ResourceStrategy {
-  var kinds: [String] { ["policy/PodDisruptionBudget"] }
+  var kinds: [ByteString] { ["policy/PodDisruptionBudget"] }
   var allowsUnconditionalUpdate: Bool { false }
   var generation: GenerationPolicy { .countsChanges }
-  var cells: [String: Cell] { Cells.podDisruptionBudgetCells }
+  var cells: [ByteString: Cell] { Cells.podDisruptionBudgetCells }
   var nameRule: NameRules.Rule { .pathSegment }
   var finalizerDomains: FinalizerDomains { .optional }
-  func validatesMetadataLast(in apiVersion: String) -> Bool { true }
+  func validatesMetadataLast(in apiVersion: ByteString) -> Bool { true }
 
   func validateStatus(of object: Value) -> [FieldError] {
     let status = object["status"] ?? .emptyObject
@@ -48,9 +49,10 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let podDisruptionBudgetCells: [String: Cell] = [
+  fileprivate static let podDisruptionBudgetCells: [ByteString: Cell] = [
     "Min Available": { object, _ in object.string("spec", "minAvailable", or: "N/A") },
     "Max Unavailable": { object, _ in object.string("spec", "maxUnavailable", or: "N/A") },
-    "Allowed Disruptions": { object, _ in String(object.number("status", "disruptionsAllowed")) },
+    "Allowed Disruptions": { object, _ in ByteString(object.number("status", "disruptionsAllowed"))
+    },
   ]
 }

@@ -1,13 +1,14 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct RoleBindingStrategy: ResourceStrategy {
-  var kinds: [String] {
+  var kinds: [ByteString] {
     ["rbac.authorization.k8s.io/RoleBinding", "rbac.authorization.k8s.io/ClusterRoleBinding"]
   }
   var nameRule: NameRules.Rule { .pathSegment }
   var allowsCreateOnUpdate: Bool { true }
-  var cells: [String: Cell] { Cells.roleBindingCells }
+  var cells: [ByteString: Cell] { Cells.roleBindingCells }
 
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
     if old["roleRef"] == new["roleRef"] { return [] }
@@ -78,7 +79,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let roleBindingCells: [String: Cell] = [
+  fileprivate static let roleBindingCells: [ByteString: Cell] = [
     "Role": { object, _ in object.string("roleRef", "kind") + "/" + object.string("roleRef", "name")
     },
     "Users": { object, _ in subjects(object, "User") },
@@ -86,7 +87,7 @@ extension Cells {
     "ServiceAccounts": { object, _ in subjects(object, "ServiceAccount") },
   ]
 
-  private static func subjects(_ object: Value, _ kind: String) -> String {
+  private static func subjects(_ object: Value, _ kind: ByteString) -> ByteString {
     object.list("subjects").filter { $0.string("kind") == kind }
       .map { subject in
         let namespace = kind == "ServiceAccount" ? subject.string("namespace") + "/" : ""

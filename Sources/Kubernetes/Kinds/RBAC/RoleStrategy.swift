@@ -1,8 +1,9 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct RoleStrategy: ResourceStrategy {
-  var kinds: [String] {
+  var kinds: [ByteString] {
     ["rbac.authorization.k8s.io/Role", "rbac.authorization.k8s.io/ClusterRole"]
   }
   var nameRule: NameRules.Rule { .pathSegment }

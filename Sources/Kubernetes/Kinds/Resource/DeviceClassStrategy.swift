@@ -1,8 +1,9 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct DeviceClassStrategy: ResourceStrategy {
-  var kinds: [String] { ["resource.k8s.io/DeviceClass"] }
+  var kinds: [ByteString] { ["resource.k8s.io/DeviceClass"] }
   var returnsDeletedObject: Bool { true }
   var generation: GenerationPolicy { .countsChanges }
 

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 // The rules that claims, device classes and slices share.
 extension RuleChecker {
@@ -8,7 +9,7 @@ extension RuleChecker {
 
   /// Validates the elements of a list, unless there are too many. `key` returns what must be unique among them.
   mutating func eachLimited(
-    _ field: String, of owner: Value, max: Int, key: (Value) -> Value? = { _ in nil },
+    _ field: ByteString, of owner: Value, max: Int, key: (Value) -> Value? = { _ in nil },
     _ body: (inout RuleChecker, Value) -> Void
   ) {
     let elements = owner.list(field)
@@ -17,18 +18,18 @@ extension RuleChecker {
     rejectRepeats(elements.map(key), in: field)
   }
 
-  mutating func limitLength(_ field: String, of owner: Value, bytesMax: Int) {
+  mutating func limitLength(_ field: ByteString, of owner: Value, bytesMax: Int) {
     if owner.string(field).utf8.count > bytesMax { tooLong(field, bytesMax: bytesMax) }
   }
 
   /// Validates the name of a driver, which may have upper-case letters.
-  mutating func checkDeviceDriver(_ name: String, at field: String = "driver") {
+  mutating func checkDeviceDriver(_ name: ByteString, at field: ByteString = "driver") {
     if name.isEmpty { return required(field) }
     if name.utf8.count > 63 { tooLong(field, bytesMax: 63) }
     invalid(field, name, NameRules.errorMessages(subdomain: name.lowercased()))
   }
 
-  mutating func checkPoolName(_ field: String, of owner: Value) {
+  mutating func checkPoolName(_ field: ByteString, of owner: Value) {
     let name = owner.string(field)
     if name.isEmpty { return required(field) }
     limitLength(field, of: owner, bytesMax: 253)
@@ -36,12 +37,12 @@ extension RuleChecker {
   }
 
   /// Validates a name that must be a DNS label. An empty one is invalid, rather than missing.
-  mutating func checkDeviceLabel(_ name: String, at field: String) {
+  mutating func checkDeviceLabel(_ name: ByteString, at field: ByteString) {
     invalid(field, name, NameRules.errorMessages(label: name))
   }
 
   /// Validates the name of an attribute or a capacity: a C identifier with an optional domain.
-  mutating func checkAttributeName(_ name: String, at field: String) {
+  mutating func checkAttributeName(_ name: ByteString, at field: ByteString) {
     let parts = name.parts(separatedBy: "/")
     guard parts.count <= 2, let identifier = parts.last else { return }
     if parts.count == 2 {
@@ -53,8 +54,8 @@ extension RuleChecker {
       if identifier.isEmpty { return invalid(field, "", ["the name must not be empty"]) }
     }
     if identifier.utf8.count > 32 { tooLong(field, bytesMax: 32) }
-    if identifier.first?.isNumber == false,
-      identifier.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") })
+    if identifier.first?.isASCIIDigit == false,
+      identifier.allSatisfy({ $0.isASCIIAlphanumeric || $0 == "_" })
     {
       return
     }
@@ -73,7 +74,7 @@ extension RuleChecker {
   }
 
   /// Compiles a selector. The scheduler evaluates it, and finds errors in the use of the fields of `device`.
-  private mutating func checkDeviceExpression(_ source: String) {
+  private mutating func checkDeviceExpression(_ source: ByteString) {
     if source.utf8.count > 10_240 { return tooLong("expression", bytesMax: 10_240) }
     do throws(ExpressionIssues) {
       let type = try Expression(source, variables: [ExpressionVariable("device")]).type
@@ -95,7 +96,7 @@ extension RuleChecker {
   }
 
   /// Validates JSON that only a driver understands.
-  mutating func checkDriverData(_ data: Value?, at field: String) {
+  mutating func checkDriverData(_ data: Value?, at field: ByteString) {
     guard let data, !data.isNull else { return required(field) }
     if data.jsonText.utf8.count > 10_240 {
       tooLong(field, bytesMax: 10_240)

@@ -1,11 +1,12 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct ResourceClaimStrategy: ResourceStrategy {
-  var kinds: [String] { ["resource.k8s.io/ResourceClaim"] }
+  var kinds: [ByteString] { ["resource.k8s.io/ResourceClaim"] }
   var statusWritesMetadata: Bool { false }
   var returnsDeletedObject: Bool { true }
-  var cells: [String: Cell] { Cells.resourceClaimCells }
+  var cells: [ByteString: Cell] { Cells.resourceClaimCells }
   var immutableFields: [ImmutableField] { [.init("spec")] }
 
   /// Drops the status of the devices that an update deallocates, which their drivers would not clean up.
@@ -17,7 +18,7 @@ struct ResourceClaimStrategy: ResourceStrategy {
     object["status"] = status.with("devices", kept.isEmpty ? nil : .array(kept))
   }
 
-  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
     RuleChecker.collect(new, replacing: old) { checker in
       checker.ifSet("status", of: new) { $0.checkResourceClaimStatus($1) }
     }
@@ -59,7 +60,7 @@ struct ResourceClaimStrategy: ResourceStrategy {
 }
 
 extension Cells {
-  fileprivate static let resourceClaimCells: [String: Cell] = [
+  fileprivate static let resourceClaimCells: [ByteString: Cell] = [
     "State": { object, _ in
       let isAllocated = object[path: "status", "allocation"] != nil
       var states = isDeleted(object) ? ["deleted"] : isAllocated ? [] : ["pending"]

@@ -1,8 +1,9 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct ResourceClaimTemplateStrategy: ResourceStrategy {
-  var kinds: [String] { ["resource.k8s.io/ResourceClaimTemplate"] }
+  var kinds: [ByteString] { ["resource.k8s.io/ResourceClaimTemplate"] }
   var returnsDeletedObject: Bool { true }
   var immutableFields: [ImmutableField] { [.init("spec")] }
 

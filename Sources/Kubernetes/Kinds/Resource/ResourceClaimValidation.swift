@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 extension RuleChecker {
   // MARK: Spec
@@ -22,7 +23,7 @@ extension RuleChecker {
   }
 
   /// Returns the names of a claim's requests, and those of their subrequests as `request/subrequest`.
-  private static func requestNames(in spec: Value?) -> Set<String> {
+  private static func requestNames(in spec: Value?) -> Set<ByteString> {
     Set(
       (spec?.list("devices", "requests") ?? []).flatMap { request in
         let name = request.string("name")
@@ -85,14 +86,14 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkRequestReferences(of owner: Value, _ names: Set<String>) {
+  private mutating func checkRequestReferences(of owner: Value, _ names: Set<ByteString>) {
     eachLimited("requests", of: owner, max: 32, key: { $0 }) {
       $0.checkRequestReference($1.string ?? "", at: "", names)
     }
   }
 
   private mutating func checkRequestReference(
-    _ name: String, at field: String, _ names: Set<String>
+    _ name: ByteString, at field: ByteString, _ names: Set<ByteString>
   ) {
     let parts = name.parts(separatedBy: "/")
     for part in parts where parts.count <= 2 { checkDeviceLabel(part, at: field) }

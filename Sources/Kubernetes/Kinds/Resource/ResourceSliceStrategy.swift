@@ -1,11 +1,12 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct ResourceSliceStrategy: ResourceStrategy {
-  var kinds: [String] { ["resource.k8s.io/ResourceSlice"] }
+  var kinds: [ByteString] { ["resource.k8s.io/ResourceSlice"] }
   var returnsDeletedObject: Bool { true }
   var generation: GenerationPolicy { .countsChanges }
-  var cells: [String: Cell] { Cells.resourceSliceCells }
+  var cells: [ByteString: Cell] { Cells.resourceSliceCells }
   var immutableFields: [ImmutableField] {
     [.init("spec.pool.name"), .init("spec.driver"), .init("spec.nodeName")]
   }
@@ -25,7 +26,7 @@ struct ResourceSliceStrategy: ResourceStrategy {
     prepareForCreate(&object, now: now)
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [String] {
+  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
     let driver = object.string("spec", "driver")
     if driver == driver.lowercased() { return [] }
     return [
@@ -33,11 +34,11 @@ struct ResourceSliceStrategy: ResourceStrategy {
     ]
   }
 
-  func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
+  func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
     apiVersion == "resource.k8s.io/v1" ? selectable("spec.driver", "spec.nodeName") : nil
   }
 
-  func unsupportedSelectorMessage(_ name: String) -> String {
+  func unsupportedSelectorMessage(_ name: ByteString) -> ByteString {
     "field label not supported for resource.k8s.io/v1, Kind=ResourceSlice: \(name)"
   }
 
@@ -56,7 +57,7 @@ struct ResourceSliceStrategy: ResourceStrategy {
 }
 
 extension Cells {
-  fileprivate static let resourceSliceCells: [String: Cell] = [
+  fileprivate static let resourceSliceCells: [ByteString: Cell] = [
     "Node": { object, _ in object.string("spec", "nodeName", or: unset) },
     "Driver": { object, _ in object.string("spec", "driver") },
     "Pool": { object, _ in object.string("spec", "pool", "name") },

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 extension RuleChecker {
   mutating func checkResourceSlice(_ spec: Value) {
@@ -38,9 +39,9 @@ extension RuleChecker {
 
   /// Requires exactly one of the fields that say which nodes can use a slice or a device.
   private mutating func checkNodeAccess(
-    of owner: Value, _ rule: String, ifSeveral suffix: String = ""
+    of owner: Value, _ rule: ByteString, ifSeveral suffix: ByteString = ""
   ) {
-    var found: [String] = []
+    var found: [ByteString] = []
     for field in Self.nodeAccessFields {
       switch owner[field] {
       case nil: break
@@ -54,7 +55,9 @@ extension RuleChecker {
     if found.count > 1 { invalid("", "{\(found.joined(separator: ", "))}", [rule + suffix]) }
   }
 
-  private mutating func checkCounterSets(_ field: String, of owner: Value, max: Int, key: String) {
+  private mutating func checkCounterSets(
+    _ field: ByteString, of owner: Value, max: Int, key: ByteString
+  ) {
     eachLimited(field, of: owner, max: max, key: { $0[key] }) { checker, set in
       checker.requireName(key, of: set, .label)
       let counters = set["counters"]?.object?.members ?? []
@@ -102,7 +105,7 @@ extension RuleChecker {
 
   /// Validates the keys of a map of attributes or capacities, and runs `body` for each value.
   private mutating func eachNamed(
-    _ field: String, of device: Value, _ body: (inout RuleChecker, Value) -> Void
+    _ field: ByteString, of device: Value, _ body: (inout RuleChecker, Value) -> Void
   ) {
     for member in device[field]?.object?.members ?? [] {
       checkAttributeName(member.name, at: field)
@@ -121,14 +124,16 @@ extension RuleChecker {
   }
 
   /// Source: https://semver.org/spec/v2.0.0.html.
-  private static func isSemanticVersion(_ text: String) -> Bool {
-    func isNumber(_ part: String) -> Bool { part.utf8.allSatisfy { (0x30...0x39).contains($0) } }
+  private static func isSemanticVersion(_ text: ByteString) -> Bool {
+    func isNumber(_ part: ByteString) -> Bool {
+      part.utf8.allSatisfy { (0x30...0x39).contains($0) }
+    }
     let build = text.parts(separatedBy: "+", maxSplits: 1)
     let release = build[0].parts(separatedBy: "-", maxSplits: 1).map { $0.parts(separatedBy: ".") }
     let all = release.joined() + build.dropFirst().flatMap { $0.parts(separatedBy: ".") }
     return release[0].count == 3 && release[0].allSatisfy(isNumber)
       && all.allSatisfy { part in
-        !part.isEmpty && part.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") }
+        !part.isEmpty && part.allSatisfy { $0.isASCIIAlphanumeric || $0 == "-" }
       }
       && !release.joined().contains { isNumber($0) && $0.count > 1 && $0.first == "0" }
   }
@@ -137,7 +142,7 @@ extension RuleChecker {
 
   /// A Quantity with its text, for comparisons and messages.
   private struct Amount {
-    let text: String
+    let text: ByteString
     let billionths: Int128
 
     init(_ value: Value?) {
@@ -187,7 +192,7 @@ extension RuleChecker {
   private mutating func checkRequestRange(
     _ range: Value, default standard: Amount, capacity: Amount
   ) {
-    func limit(_ field: String, _ value: Amount, to bound: Amount, _ rule: String) {
+    func limit(_ field: ByteString, _ value: Amount, to bound: Amount, _ rule: ByteString) {
       if value.billionths > bound.billionths {
         invalid(field, value.text, ["\(rule): \(bound.text)"])
       }

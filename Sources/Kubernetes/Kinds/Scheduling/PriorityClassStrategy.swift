@@ -1,9 +1,10 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct PriorityClassStrategy: ResourceStrategy {
-  var kinds: [String] { ["scheduling.k8s.io/PriorityClass"] }
-  var cells: [String: Cell] { Cells.priorityClassCells }
+  var kinds: [ByteString] { ["scheduling.k8s.io/PriorityClass"] }
+  var cells: [ByteString: Cell] { Cells.priorityClassCells }
   var generation: GenerationPolicy { .constant }
   var immutableFields: [ImmutableField] {
     [.init("value", .forbidden), .init("preemptionPolicy")]
@@ -48,8 +49,8 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let priorityClassCells: [String: Cell] = [
-    "Value": { object, _ in String(object.number("value")) },
+  fileprivate static let priorityClassCells: [ByteString: Cell] = [
+    "Value": { object, _ in ByteString(object.number("value")) },
     "Global-Default": { object, _ in boolValue(object["globalDefault"], or: false) },
     "PreemptionPolicy": { object, _ in object.string("preemptionPolicy", or: "PreemptLowerPriority")
     },

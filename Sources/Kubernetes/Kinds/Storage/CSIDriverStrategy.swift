@@ -1,11 +1,12 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct CSIDriverStrategy: ResourceStrategy {
-  var kinds: [String] { ["storage.k8s.io/CSIDriver"] }
+  var kinds: [ByteString] { ["storage.k8s.io/CSIDriver"] }
   var allowsUnconditionalUpdate: Bool { false }
   var returnsDeletedObject: Bool { true }
-  var cells: [String: Cell] { Cells.csiDriverCells }
+  var cells: [ByteString: Cell] { Cells.csiDriverCells }
 
   /// Drops the field behind the gate VolumeLimitScaling.
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
@@ -30,7 +31,7 @@ struct CSIDriverStrategy: ResourceStrategy {
     }
   }
 
-  func warnings(for object: Value, replacing old: Value?) -> [String] {
+  func warnings(for object: Value, replacing old: Value?) -> [ByteString] {
     guard let requests = object[path: "spec", "tokenRequests"],
       requests != old?[path: "spec", "tokenRequests"],
       object[path: "spec", "serviceAccountTokenInSecrets"] == nil
@@ -89,7 +90,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let csiDriverCells: [String: Cell] = [
+  fileprivate static let csiDriverCells: [ByteString: Cell] = [
     "AttachRequired": { object, _ in boolValue(object[path: "spec", "attachRequired"], or: true)
     },
     "PodInfoOnMount": { object, _ in boolValue(object[path: "spec", "podInfoOnMount"], or: false)

@@ -1,11 +1,12 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct CSINodeStrategy: ResourceStrategy {
-  var kinds: [String] { ["storage.k8s.io/CSINode"] }
+  var kinds: [ByteString] { ["storage.k8s.io/CSINode"] }
   var allowsUnconditionalUpdate: Bool { false }
   var returnsDeletedObject: Bool { true }
-  var cells: [String: Cell] { Cells.csiNodeCells }
+  var cells: [ByteString: Cell] { Cells.csiNodeCells }
 
   /// Drivers can be added and removed, but of an existing one only `allocatable` can change.
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
@@ -51,7 +52,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let csiNodeCells: [String: Cell] = [
-    "Drivers": { object, _ in String(object.list("spec", "drivers").count) }
+  fileprivate static let csiNodeCells: [ByteString: Cell] = [
+    "Drivers": { object, _ in ByteString(object.list("spec", "drivers").count) }
   ]
 }

@@ -1,7 +1,8 @@
 internal import Documents
+internal import Primitives
 
 struct CSIStorageCapacityStrategy: ResourceStrategy {
-  var kinds: [String] { ["storage.k8s.io/CSIStorageCapacity"] }
+  var kinds: [ByteString] { ["storage.k8s.io/CSIStorageCapacity"] }
   var allowsUnconditionalUpdate: Bool { false }
   var immutableFields: [ImmutableField] { [.init("nodeTopology"), .init("storageClassName")] }
 

@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct StorageClassStrategy: ResourceStrategy {
-  var kinds: [String] { ["storage.k8s.io/StorageClass"] }
+  var kinds: [ByteString] { ["storage.k8s.io/StorageClass"] }
   var returnsDeletedObject: Bool { true }
-  var cells: [String: Cell] { Cells.storageClassCells }
+  var cells: [ByteString: Cell] { Cells.storageClassCells }
   var immutableFields: [ImmutableField] {
     [.init("provisioner"), .init("parameters"), .init("reclaimPolicy"), .init("volumeBindingMode")]
   }
@@ -35,7 +36,7 @@ struct StorageClassStrategy: ResourceStrategy {
 
 extension RuleChecker {
   /// Validates the driver's name in `field`, and the parameters that a class passes to it.
-  mutating func checkProvisioning(by field: String, of object: Value) {
+  mutating func checkProvisioning(by field: ByteString, of object: Value) {
     let name = object.string(field).lowercased()
     if !name.isEmpty { check(.string(name), .qualifiedName, at: field) }
     let parameters = object["parameters"]?.object?.members ?? []
@@ -47,7 +48,7 @@ extension RuleChecker {
   }
 
   /// Limits the total size of a map that is passed to a storage driver.
-  mutating func checkMapSize(_ map: Value?, at field: String) {
+  mutating func checkMapSize(_ map: Value?, at field: ByteString) {
     let bytes = (map?.object?.members ?? []).reduce(0) {
       $0 + $1.name.utf8.count + ($1.value.string?.utf8.count ?? 0)
     }
@@ -74,7 +75,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let storageClassCells: [String: Cell] = [
+  fileprivate static let storageClassCells: [ByteString: Cell] = [
     "Name": { object, _ in withDefault(object, "storageclass") },
     "Provisioner": { object, _ in object.string("provisioner") },
     "ReclaimPolicy": { object, _ in object.string("reclaimPolicy", or: "Delete") },
@@ -82,7 +83,7 @@ extension Cells {
     "AllowVolumeExpansion": { object, _ in boolValue(object["allowVolumeExpansion"], or: false) },
   ]
 
-  static func withDefault(_ object: Value, _ kind: String) -> String {
+  static func withDefault(_ object: Value, _ kind: ByteString) -> ByteString {
     let isDefault = ["", "beta."].contains { stage in
       object.string("metadata", "annotations", "\(kind).\(stage)kubernetes.io/is-default-class")
         == "true"

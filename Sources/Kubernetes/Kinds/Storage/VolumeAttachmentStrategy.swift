@@ -1,12 +1,13 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct VolumeAttachmentStrategy: ResourceStrategy {
-  var kinds: [String] { ["storage.k8s.io/VolumeAttachment"] }
+  var kinds: [ByteString] { ["storage.k8s.io/VolumeAttachment"] }
   var statusWritesMetadata: Bool { false }
   var allowsUnconditionalUpdate: Bool { false }
   var returnsDeletedObject: Bool { true }
-  var cells: [String: Cell] { Cells.volumeAttachmentCells }
+  var cells: [ByteString: Cell] { Cells.volumeAttachmentCells }
   var immutableFields: [ImmutableField] { [.init("spec")] }
 
   func validateStatus(of object: Value) -> [FieldError] {
@@ -52,7 +53,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  fileprivate static let volumeAttachmentCells: [String: Cell] = [
+  fileprivate static let volumeAttachmentCells: [ByteString: Cell] = [
     "Attacher": { object, _ in object.string("spec", "attacher") },
     "PV": { object, _ in object.string("spec", "source", "persistentVolumeName") },
     "Node": { object, _ in object.string("spec", "nodeName") },

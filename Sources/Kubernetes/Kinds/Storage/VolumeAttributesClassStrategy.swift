@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct VolumeAttributesClassStrategy: ResourceStrategy {
-  var kinds: [String] { ["storage.k8s.io/VolumeAttributesClass"] }
+  var kinds: [ByteString] { ["storage.k8s.io/VolumeAttributesClass"] }
   var returnsDeletedObject: Bool { true }
-  var cells: [String: Cell] { Cells.volumeAttributesClassCells }
+  var cells: [ByteString: Cell] { Cells.volumeAttributesClassCells }
 
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
     ["driverName", "parameters"].filter { old[$0] != new[$0] }.map {
@@ -25,7 +26,7 @@ struct VolumeAttributesClassStrategy: ResourceStrategy {
 }
 
 extension Cells {
-  fileprivate static let volumeAttributesClassCells: [String: Cell] = [
+  fileprivate static let volumeAttributesClassCells: [ByteString: Cell] = [
     "Name": { object, _ in withDefault(object, "volumeattributesclass") },
     "DriverName": { object, _ in object.string("driverName") },
   ]

@@ -1,13 +1,17 @@
+internal import Primitives
+
 /// Formats durations as kubectl prints ages.
 enum Age {
   /// Formats seconds as `45s`, `3m10s`, `26h`, `2d4h` or `400d`. Longer durations get less precision.
-  static func text(_ seconds: Int64) -> String {
+  static func text(_ seconds: Int64) -> ByteString {
     if seconds < -1 { return "<invalid>" }
     if seconds < 0 { return "0s" }
     let minutes = seconds / 60
     let hours = minutes / 60
     let days = hours / 24
-    func two(_ large: Int64, _ largeUnit: String, _ small: Int64, _ smallUnit: String) -> String {
+    func two(_ large: Int64, _ largeUnit: ByteString, _ small: Int64, _ smallUnit: ByteString)
+      -> ByteString
+    {
       small == 0 ? "\(large)\(largeUnit)" : "\(large)\(largeUnit)\(small)\(smallUnit)"
     }
     if seconds < 120 { return "\(seconds)s" }

@@ -1,7 +1,8 @@
 public import Documents
+public import Primitives
 
 /// Computes the content of one table column for an object.
-public typealias Cell = @Sendable (_ object: Value, _ context: CellContext) -> String
+public typealias Cell = @Sendable (_ object: Value, _ context: CellContext) -> ByteString
 
 public struct CellContext: Sendable {
   /// The current time, in seconds since 1970.
@@ -15,7 +16,7 @@ public struct CellContext: Sendable {
   }
 
   /// Formats the time since a timestamp; `<unknown>` if it is missing.
-  func age(_ time: Value?) -> String {
+  func age(_ time: Value?) -> ByteString {
     guard let text = time?.string, let seconds = Timestamp.seconds(text) else { return "<unknown>" }
     return Age.text(now - seconds)
   }
@@ -25,7 +26,9 @@ public struct CellContext: Sendable {
 public enum Cells {
 
   /// Merges two sets of cells. The second takes precedence for a column that both have.
-  static func joined(_ first: [String: Cell], _ second: [String: Cell]) -> [String: Cell] {
+  static func joined(_ first: [ByteString: Cell], _ second: [ByteString: Cell]) -> [ByteString:
+    Cell]
+  {
     first.merging(second) { $1 }
   }
 
@@ -34,14 +37,16 @@ public enum Cells {
   public static let unknown = "<unknown>"
 
   /// Joins the items, or returns `<none>`.
-  static func list(_ items: [String], _ separator: String = ",") -> String {
+  static func list(_ items: [ByteString], _ separator: ByteString = ",") -> ByteString {
     items.isEmpty ? none : items.joined(separator: separator)
   }
 
   /// Joins the first items, and appends the number of further items.
   /// - Parameter total: the number of all items, if `items` has only the first ones.
-  static func list(_ items: [String], atMost count: Int, of total: Int? = nil, empty: String)
-    -> String
+  static func list(
+    _ items: [ByteString], atMost count: Int, of total: Int? = nil, empty: ByteString
+  )
+    -> ByteString
   {
     if items.isEmpty { return empty }
     let text = items.prefix(count).joined(separator: ",")
@@ -50,12 +55,12 @@ public enum Cells {
   }
 
   /// Formats labels as comma-separated `key=value` pairs, or `<none>`.
-  public static func labels(_ labels: Value?) -> String {
+  public static func labels(_ labels: Value?) -> ByteString {
     list((labels?.object?.members ?? []).map { "\($0.name)=\(GoText.text($0.value))" })
   }
 
   /// Formats a label selector in kubectl's syntax, or `<none>`.
-  public static func selector(_ selector: Value?) -> String {
+  public static func selector(_ selector: Value?) -> ByteString {
     var terms = (selector?["matchLabels"]?.object?.members ?? []).map {
       (key: $0.name, text: "\($0.name)=\(GoText.text($0.value))")
     }
@@ -73,15 +78,15 @@ public enum Cells {
     return list(terms.sorted { ($0.key, $0.text) < ($1.key, $1.text) }.map(\.text))
   }
 
-  static func names(_ containers: [Value]) -> String {
+  static func names(_ containers: [Value]) -> ByteString {
     containers.map { $0.string("name") }.joined(separator: ",")
   }
 
-  static func images(_ containers: [Value]) -> String {
+  static func images(_ containers: [Value]) -> ByteString {
     containers.map { $0.string("image") }.joined(separator: ",")
   }
 
-  static func isTrue(_ condition: String, in object: Value) -> Bool {
+  static func isTrue(_ condition: ByteString, in object: Value) -> Bool {
     object.list("status", "conditions").contains {
       $0.string("type") == condition && $0.string("status") == "True"
     }
@@ -91,7 +96,7 @@ public enum Cells {
     object[path: "metadata", "deletionTimestamp"] != nil
   }
 
-  public static func boolValue(_ value: Value?, or missing: Bool) -> String {
-    String(value?.boolValue ?? missing)
+  public static func boolValue(_ value: Value?, or missing: Bool) -> ByteString {
+    ByteString(value?.boolValue ?? missing)
   }
 }

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+public import Primitives
 
 /// A constraint on the value of a single field.
 public indirect enum FieldRule: Hashable, Sendable {
@@ -8,13 +9,13 @@ public indirect enum FieldRule: Hashable, Sendable {
   /// Disables the schema's constraints for the field, because a rule in `typeRules` validates it.
   case custom
   /// One of the given strings, or unset.
-  case oneOf([String])
+  case oneOf([ByteString])
   /// One of the given strings. An unset field is invalid.
-  case alwaysOneOf([String])
+  case alwaysOneOf([ByteString])
   /// A list whose elements are among the given strings. Errors name the list.
-  case listOf([String])
+  case listOf([ByteString])
   /// Like `listOf`, but errors name the element.
-  case eachOf([String])
+  case eachOf([ByteString])
   case nonEmptyList
   case nonNegative
   case positive
@@ -79,7 +80,7 @@ extension FieldRule {
 }
 
 extension RuleChecker {
-  mutating func check(_ value: Value?, _ rule: FieldRule, at field: String) {
+  mutating func check(_ value: Value?, _ rule: FieldRule, at field: ByteString) {
     switch rule {
     case .custom: break
     case .present:
@@ -118,7 +119,7 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkNumber(_ value: Value?, _ rule: FieldRule, at field: String) {
+  private mutating func checkNumber(_ value: Value?, _ rule: FieldRule, at field: ByteString) {
     if let text = value?.string {
       switch rule {
       case .portOrName: invalid(field, text, NameRules.errorMessages(portName: text))
@@ -159,7 +160,7 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkPercent(_ text: String, isCapped: Bool, at field: String) {
+  private mutating func checkPercent(_ text: ByteString, isCapped: Bool, at field: ByteString) {
     guard text.utf8.last == UInt8(ascii: "%"), text.utf8.count > 1,
       text.utf8.dropLast().allSatisfy({ (0x30...0x39).contains($0) })
     else {
@@ -173,7 +174,7 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkText(_ text: String, _ rule: FieldRule, at field: String) {
+  private mutating func checkText(_ text: ByteString, _ rule: FieldRule, at field: ByteString) {
     if text.isEmpty, !rule.checksEmptyString { return }
     switch rule {
     case .portName: invalid(field, text, NameRules.errorMessages(portName: text))
@@ -215,7 +216,7 @@ extension RuleChecker {
   }
 
   /// Returns whether a string contains `..`. This cheap test avoids splitting most paths.
-  private static func hasDots(_ text: String) -> Bool {
+  private static func hasDots(_ text: ByteString) -> Bool {
     var last: UInt8 = 0
     for byte in text.utf8 {
       if byte == UInt8(ascii: "."), last == byte { return true }
@@ -225,7 +226,7 @@ extension RuleChecker {
   }
 
   /// Validates label keys and values. Errors name the whole map, as in kube-apiserver.
-  mutating func checkLabels(_ labels: Value?, at field: String) {
+  mutating func checkLabels(_ labels: Value?, at field: ByteString) {
     for label in labels?.object?.members ?? [] {
       invalid(field, label.name, NameRules.errorMessages(qualifiedName: label.name))
       if let text = label.value.string {

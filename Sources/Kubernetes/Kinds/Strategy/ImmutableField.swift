@@ -1,14 +1,15 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 public struct ImmutableField: Sendable {
-  var path: [String]
+  var path: [ByteString]
   var reason = FieldError.Reason.invalid
   /// Whether an update may set the field while it is unset.
   var canBeSet = false
 
-  init(_ path: String, _ reason: FieldError.Reason = .invalid, canBeSet: Bool = false) {
-    self.path = path.split(separator: ".").map(String.init)
+  init(_ path: ByteString, _ reason: FieldError.Reason = .invalid, canBeSet: Bool = false) {
+    self.path = path.split(separator: ".").map(ByteString.init)
     self.reason = reason
     self.canBeSet = canBeSet
   }

@@ -1,5 +1,6 @@
 internal import APIMachinery
 public import Documents
+internal import Primitives
 
 /// A constant that admission injects into every pod: a default toleration or the service account token volume. It is
 /// validated and encoded once instead of once for each pod.
@@ -12,7 +13,7 @@ public struct InjectedValue: Sendable {
 
   public let index: Int
 
-  private init(_ index: Int, _ type: String, _ object: Value.Object) {
+  private init(_ index: Int, _ type: ByteString, _ object: Value.Object) {
     self.index = index
     self.type = KubernetesSchema.typeIndex(of: type)
     self.object = object

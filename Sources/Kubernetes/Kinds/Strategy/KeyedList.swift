@@ -1,14 +1,15 @@
 internal import Documents
+internal import Primitives
 
 /// Objects that are looked up by one of their fields. A short list is searched, which avoids hashing and allocation.
 struct KeyedList {
   private static let searchedMax = 8
 
   private(set) var elements: [Value]
-  private let key: String
+  private let key: ByteString
   private var positions: [Value: Int] = [:]
 
-  init(_ elements: [Value] = [], by key: String = "name") {
+  init(_ elements: [Value] = [], by key: ByteString = "name") {
     self.elements = elements
     self.key = key
     if elements.count > Self.searchedMax { index(from: 0) }

@@ -1,7 +1,8 @@
 internal import Documents
+internal import Primitives
 
 extension ResourceStrategy {
-  func setStatus(_ object: inout Value.Object, _ field: String, _ value: Value) {
+  func setStatus(_ object: inout Value.Object, _ field: ByteString, _ value: Value) {
     var status = object["status"]?.object ?? Value.Object()
     status[field] = value
     object["status"] = .object(status)
@@ -9,7 +10,7 @@ extension ResourceStrategy {
 
   /// Restores the old elements of a list in `spec` that match `isKept` and whose `key` the new list lacks.
   func keepSpecElements(
-    _ object: inout Value.Object, _ field: String, of old: Value, where isKept: (Value) -> Bool
+    _ object: inout Value.Object, _ field: ByteString, of old: Value, where isKept: (Value) -> Bool
   ) {
     guard case .object(var spec)? = object["spec"] else { return }
     let elements = spec[field]?.elements ?? []

@@ -1,9 +1,10 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 extension ResourceStrategy {
   func forbiddenUpdate(
-    _ field: String, _ detail: String, changed: [String] = []
+    _ field: ByteString, _ detail: ByteString, changed: [ByteString] = []
   ) -> [FieldError] {
     let hint = changed.isEmpty ? "" : "; changed: \(changed.joined(separator: ", "))"
     return [
@@ -13,8 +14,8 @@ extension ResourceStrategy {
 
   /// Returns the sorted names of the members that differ between two objects, except the changeable ones.
   func changedFields(
-    _ old: Value?, _ new: Value?, except changeable: Set<String>
-  ) -> [String] {
+    _ old: Value?, _ new: Value?, except changeable: Set<ByteString>
+  ) -> [ByteString] {
     let names = Set(
       ((old?.object?.members ?? []) + (new?.object?.members ?? [])).map(\.name))
     return names.subtracting(changeable).filter { old?[$0] != new?[$0] }.sorted()
@@ -22,9 +23,9 @@ extension ResourceStrategy {
 
   /// Validates the status of a workload.
   /// - Parameter fields: its replica counts, none of which may exceed the first.
-  func validateReplicaCounts(of object: Value, _ fields: [String]) -> [FieldError] {
-    func count(_ field: String) -> Int64 { object.number("status", field) }
-    func error(_ field: String, _ rule: String) -> FieldError {
+  func validateReplicaCounts(of object: Value, _ fields: [ByteString]) -> [FieldError] {
+    func count(_ field: ByteString) -> Int64 { object.number("status", field) }
+    func error(_ field: ByteString, _ rule: ByteString) -> FieldError {
       .invalid("status.\(field)", .integer(count(field)), rule)
     }
     var errors = (fields + ["unavailableReplicas", "observedGeneration"])

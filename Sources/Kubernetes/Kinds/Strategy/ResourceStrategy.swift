@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 
 /// The behaviour of one kind: what generic code needs to create, update, delete, select and print its objects.
 ///
@@ -7,7 +8,7 @@ public import Documents
 /// strategy in the folder of its API group, and list it in `Strategies.all`.
 public protocol ResourceStrategy: Sendable {
   /// The kinds that the strategy applies to, each with its group: `apps/Deployment`, `/Pod`.
-  var kinds: [String] { get }
+  var kinds: [ByteString] { get }
 
   // MARK: Create and update
 
@@ -23,11 +24,11 @@ public protocol ResourceStrategy: Sendable {
   /// Whether writes allocate and release ClusterIPs and NodePorts.
   var allocatesAddresses: Bool { get }
   /// The path of the template from which a controller creates Pods or Jobs.
-  var podTemplatePath: [String]? { get }
+  var podTemplatePath: [ByteString]? { get }
   /// Whether updates may generally change the template at `podTemplatePath`.
   var hasMutableTemplate: Bool { get }
   /// Returns why kube-apiserver could not convert a request to its internal version.
-  func conversionError(in request: Value) -> String?
+  func conversionError(in request: Value) -> ByteString?
   /// Converts write-only input fields to their stored form.
   func normalize(_ object: Value) -> Value
   /// Sets the metadata that follows from the name, before admission.
@@ -53,26 +54,27 @@ public protocol ResourceStrategy: Sendable {
   var immutableFields: [ImmutableField] { get }
   var finalizerDomains: FinalizerDomains { get }
   /// Whether a create request reports errors in the metadata only if the other fields have none.
-  func validatesMetadataLast(in apiVersion: String) -> Bool
+  func validatesMetadataLast(in apiVersion: ByteString) -> Bool
   /// The group that `Invalid` errors name; nil for the group of the request.
-  var errorGroup: String? { get }
+  var errorGroup: ByteString? { get }
   /// Returns the forbidden changes that `immutableFields` cannot express. Both objects have their defaults.
   func validateUpdate(from old: Value, to new: Value) -> [FieldError]
   func validateStatus(of object: Value) -> [FieldError]
   /// Rejects empty lists in a request, where an absent list is valid. Defaulting removes them before other rules run.
   func validateEmptyLists(in request: Value) -> [FieldError]
   /// Validates embedded data, such as PEM blocks. It runs only for an object without other errors.
-  func validateContent(of new: Value, replacing old: Value?, subresource: String?) -> [FieldError]
+  func validateContent(of new: Value, replacing old: Value?, subresource: ByteString?)
+    -> [FieldError]
 
   // MARK: Warnings
 
   /// Where the object's name appears in DNS, for the warning that it is not a DNS label.
-  var useOfNameInDNS: String? { get }
+  var useOfNameInDNS: ByteString? { get }
   /// Whether `warnings` also runs for updates that change neither `spec` nor `metadata`.
   var warnsOnEveryUpdate: Bool { get }
-  func warnings(for object: Value, isNew: Bool) -> [String]
+  func warnings(for object: Value, isNew: Bool) -> [ByteString]
   /// Like `warnings(for:isNew:)`, for a kind whose warnings depend on the stored object.
-  func warnings(for object: Value, replacing old: Value?) -> [String]
+  func warnings(for object: Value, replacing old: Value?) -> [ByteString]
 
   // MARK: Subresources
 
@@ -80,12 +82,12 @@ public protocol ResourceStrategy: Sendable {
   var statusWritesMetadata: Bool { get }
   /// Returns the fields that a write cannot change; nil for the usual ones, `status` or `spec`.
   /// - Parameter subresource: empty for the object itself.
-  func resetFields(for subresource: String) -> [[String]]?
+  func resetFields(for subresource: ByteString) -> [[ByteString]]?
   /// Applies a write that changes less than its `resetFields` allow; nil for the generic handling.
-  func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value) -> Value?
+  func merge(_ subresource: ByteString, of proposed: Value, into old: Value, now: Value) -> Value?
   /// Returns the fields of `spec` that are immutable except through this subresource.
-  func specFields(writtenBy subresource: String) -> [String]
-  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError]
+  func specFields(writtenBy subresource: ByteString) -> [ByteString]
+  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError]
 
   // MARK: Deletion
 
@@ -102,25 +104,27 @@ public protocol ResourceStrategy: Sendable {
   // MARK: Reads
 
   /// Returns the field selectors besides `metadata.name` and `metadata.namespace`.
-  func selectableFields(in apiVersion: String) -> [String: SelectableField]?
-  func unsupportedSelectorMessage(_ name: String) -> String
+  func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]?
+  func unsupportedSelectorMessage(_ name: ByteString) -> ByteString
   /// The table cells by column name. The schema lists the columns.
-  var cells: [String: Cell] { get }
+  var cells: [ByteString: Cell] { get }
   /// Whether table rows carry the condition `Completed`.
   var marksCompletedRows: Bool { get }
 }
 
 /// Constant defaults by field. Each key lists the short names of schema types, separated by spaces.
-public typealias DefaultValues = KeyValuePairs<String, Value.Object>
+public typealias DefaultValues = KeyValuePairs<ByteString, Value.Object>
 /// Defaults that depend on other fields, and the removal of fields whose feature gates are off by default.
 public typealias DefaultFunctions = KeyValuePairs<
-  String, @Sendable (inout Value.Object, DefaultingRoot) -> Void
+  ByteString, @Sendable (inout Value.Object, DefaultingRoot) -> Void
 >
 /// Validation of single fields. Required strings and enumerations need no entry: the schema has them. The entry
 /// `"*": .custom` disables those for all of a type's fields.
-public typealias FieldRules = KeyValuePairs<String, [String: FieldRule]>
+public typealias FieldRules = KeyValuePairs<ByteString, [ByteString: FieldRule]>
 /// Validation that involves several fields of a type.
-public typealias TypeChecks = KeyValuePairs<String, @Sendable (inout RuleChecker, Value) -> Void>
+public typealias TypeChecks = KeyValuePairs<
+  ByteString, @Sendable (inout RuleChecker, Value) -> Void
+>
 
 /// The object that is being defaulted. Some defaults apply to a Pod or a Job, but not to a template of one.
 public enum DefaultingRoot: Sendable {

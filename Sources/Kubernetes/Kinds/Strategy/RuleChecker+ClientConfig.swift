@@ -1,9 +1,10 @@
 internal import APIMachinery
 internal import CEL
 internal import Documents
+internal import Primitives
 
 extension RuleChecker {
-  mutating func checkClientConfig(_ client: Value, at field: String) {
+  mutating func checkClientConfig(_ client: Value, at field: ByteString) {
     let address = client["url"]?.string
     if (address == nil) == (client["service"] == nil) {
       return required(field, "exactly one of url or service is required")
@@ -12,7 +13,7 @@ extension RuleChecker {
     let (field, form) = ("\(field).url", "; desired format: https://host[/path]")
     let fragment = address.drop { $0 != "#" }
     let query = address.dropLast(fragment.count).drop { $0 != "?" }
-    let base = String(address.dropLast(fragment.count + query.count))
+    let base = ByteString(address.dropLast(fragment.count + query.count))
     guard let url = URLParts(base.contains(":") ? base : "/" + base) else {
       return required(field, "url must be a valid URL: \(GoText.quoted(address))\(form)")
     }
@@ -23,11 +24,12 @@ extension RuleChecker {
     if url.host.isEmpty { invalid(field, "", "host must be specified\(form)") }
     let authority = base.dropFirst(url.scheme.count + "://".count).prefix { $0 != "/" }
     if !url.host.isEmpty, let end = authority.lastIndex(of: "@") {
-      invalid(field, String(authority[..<end]), ["user information is not permitted in the URL"])
+      invalid(
+        field, ByteString(authority[..<end]), ["user information is not permitted in the URL"])
     }
     for (part, name) in [(fragment, "fragments"), (query, "query parameters")] where part.count > 1
     {
-      invalid(field, String(part.dropFirst()), ["\(name) are not permitted in the URL"])
+      invalid(field, ByteString(part.dropFirst()), ["\(name) are not permitted in the URL"])
     }
   }
 }

@@ -1,9 +1,10 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 extension RuleChecker {
   /// Validates a list of `meta.v1.Condition`, which is the member `field` of `owner`.
-  mutating func checkConditions(_ field: String = "conditions", of owner: Value) {
+  mutating func checkConditions(_ field: ByteString = "conditions", of owner: Value) {
     var types: Set<Value> = []
     each(field, of: owner) { checker, _, condition in
       let type = Value.string(condition.string("type"))
@@ -23,12 +24,12 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkConditionReason(_ reason: String) {
+  private mutating func checkConditionReason(_ reason: ByteString) {
     guard let first = reason.first, let last = reason.last else { return required("reason") }
     let hasValidCharacters = reason.allSatisfy {
-      $0.isASCII && ($0.isLetter || $0.isNumber || "_,:".contains($0))
+      $0.isASCIIAlphanumeric || "_,:".contains($0)
     }
-    if !hasValidCharacters || !first.isLetter || ",:".contains(last) {
+    if !hasValidCharacters || !first.isASCIILetter || ",:".contains(last) {
       invalid(
         "reason", .string(reason),
         "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric "

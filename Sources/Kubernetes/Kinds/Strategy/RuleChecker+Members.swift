@@ -1,26 +1,28 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 // Building blocks for rules that depend on other fields, and therefore cannot be in `fieldRules`.
 extension RuleChecker {
   /// Runs `body` for a member of `owner` that is set, with the member as the current field path.
-  mutating func ifSet(_ field: String, of owner: Value, _ body: (inout RuleChecker, Value) -> Void)
-  {
+  mutating func ifSet(
+    _ field: ByteString, of owner: Value, _ body: (inout RuleChecker, Value) -> Void
+  ) {
     if let member = owner[field] { inside(.field(field)) { body(&$0, member) } }
   }
 
   /// Applies single-field rules to the members of `owner`.
-  mutating func checkMembers(of owner: Value, _ rules: KeyValuePairs<String, FieldRule>) {
+  mutating func checkMembers(of owner: Value, _ rules: KeyValuePairs<ByteString, FieldRule>) {
     for (field, rule) in rules { check(owner[field], rule, at: field) }
   }
 
   /// Validates an optional enumeration, for which an empty string is not the same as no value.
-  mutating func allowChoice(_ field: String, of owner: Value, _ supported: [String]) {
+  mutating func allowChoice(_ field: ByteString, of owner: Value, _ supported: [ByteString]) {
     if let value = owner[field] { check(value, .alwaysOneOf(supported), at: field) }
   }
 
   mutating func requireChoice(
-    _ field: String, of owner: Value, _ supported: [String], _ detail: String = ""
+    _ field: ByteString, of owner: Value, _ supported: [ByteString], _ detail: ByteString = ""
   ) {
     if Value.isMissing(owner[field]) { return required(field, detail) }
     allowChoice(field, of: owner, supported)
@@ -28,7 +30,7 @@ extension RuleChecker {
 
   /// Validates a required name. `detail` explains the error for a missing one.
   mutating func requireName(
-    _ field: String, of owner: Value, _ rule: NameRules.Rule, _ detail: String = ""
+    _ field: ByteString, of owner: Value, _ rule: NameRules.Rule, _ detail: ByteString = ""
   ) {
     let name = owner.string(field)
     if name.isEmpty { return required(field, detail) }
@@ -37,7 +39,7 @@ extension RuleChecker {
 
   /// Reports each element of a list whose key an earlier one has. A nil key is ignored.
   /// - Parameter member: the path below the element that errors name, with its leading dot.
-  mutating func rejectRepeats(_ keys: [Value?], in list: String, member: String = "") {
+  mutating func rejectRepeats(_ keys: [Value?], in list: ByteString, member: ByteString = "") {
     var seen: Set<Value> = []
     for case (let index, let key?) in keys.enumerated() where !seen.insert(key).inserted {
       duplicate("\(list)[\(index)]\(member)", key)
@@ -46,7 +48,7 @@ extension RuleChecker {
 
   /// Validates a required list in which `*` must be the only element. `title` names the elements.
   mutating func requireWildcardList(
-    _ field: String, of owner: Value, _ title: String, _ detail: String = ""
+    _ field: ByteString, of owner: Value, _ title: ByteString, _ detail: ByteString = ""
   ) {
     let elements = owner.list(field)
     if elements.isEmpty { required(field, detail) }
@@ -62,11 +64,11 @@ extension RuleChecker {
   }
 }
 
-extension String {
+extension ByteString {
   /// Splits at an ASCII separator, comparing bytes, and keeps empty parts. The result is never empty.
-  func parts(separatedBy separator: Unicode.Scalar, maxSplits: Int = .max) -> [String] {
+  func parts(separatedBy separator: Unicode.Scalar, maxSplits: Int = .max) -> [ByteString] {
     utf8.split(
       separator: UInt8(ascii: separator), maxSplits: maxSplits, omittingEmptySubsequences: false
-    ).map { String(decoding: $0, as: UTF8.self) }
+    ).map { ByteString(decoding: $0) }
   }
 }

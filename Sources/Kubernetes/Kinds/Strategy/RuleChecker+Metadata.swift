@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 extension RuleChecker {
   static let annotationBytesMax = LastApplied.annotationBytesMax
@@ -14,7 +15,7 @@ extension RuleChecker {
   }
 
   /// Requires a domain in a finalizer's name, unless Kubernetes defines it.
-  mutating func checkQualifiedFinalizer(_ name: String, at field: String) {
+  mutating func checkQualifiedFinalizer(_ name: ByteString, at field: ByteString) {
     if name.contains("/") || ["kubernetes", "orphan", "foregroundDeletion"].contains(name) {
       return
     }
@@ -81,7 +82,7 @@ extension RuleChecker {
     }
   }
 
-  mutating func checkAnnotations(_ annotations: Value?, at field: String) {
+  mutating func checkAnnotations(_ annotations: Value?, at field: ByteString) {
     var bytes = 0
     for member in annotations?.object?.members ?? [] {
       if !NameRules.isQualifiedName(member.name) {

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// Validates defaulted objects of built-in kinds against the rules that kube-apiserver implements in code.
 ///
@@ -9,14 +10,14 @@ public struct RuleChecker {
   var path = FieldPath()
   let root: Value
   /// The object's kind with its group: `apps/Deployment`, `/Pod`.
-  let kind: String
+  let kind: ByteString
   /// The stored object, with its defaults; nil on create.
   let old: Value?
   var pod = PodScope()
   /// The fields whose contents the traversal does not validate. A type rule may add fields of its own type.
-  var skippedFields: [String] = []
+  var skippedFields: [ByteString] = []
 
-  init(root: Value, kind: String, replacing old: Value? = nil) {
+  init(root: Value, kind: ByteString, replacing old: Value? = nil) {
     self.root = root
     self.kind = kind
     self.old = old
@@ -27,7 +28,7 @@ public struct RuleChecker {
 
   /// Returns the errors that `body` reports, for rules that run outside the traversal of an object.
   static func collect(
-    _ root: Value, replacing old: Value? = nil, kind: String = "",
+    _ root: Value, replacing old: Value? = nil, kind: ByteString = "",
     _ body: (inout RuleChecker) -> Void
   ) -> [FieldError] {
     var checker = RuleChecker(root: root, kind: kind, replacing: old)
@@ -52,7 +53,7 @@ public struct RuleChecker {
 
   /// Runs `body` for each element of a list, with the element as the current field path.
   mutating func each(
-    _ field: String, of value: Value, _ body: (inout RuleChecker, Int, Value) -> Void
+    _ field: ByteString, of value: Value, _ body: (inout RuleChecker, Int, Value) -> Void
   ) {
     for (index, element) in (value[field]?.elements ?? []).enumerated() {
       guard WorkBudget.spend(steps: 20) else { return }
@@ -64,7 +65,7 @@ public struct RuleChecker {
 
   /// Records an error. `field` is relative to the current field path, and empty for the current field itself.
   mutating func report(
-    _ reason: FieldError.Reason, _ field: String, _ message: String, hint: String = "",
+    _ reason: FieldError.Reason, _ field: ByteString, _ message: ByteString, hint: ByteString = "",
     badValue: Value? = nil
   ) {
     if errors.count == FieldError.countMax || WorkBudget.isExceeded { return }
@@ -78,59 +79,61 @@ public struct RuleChecker {
 
   mutating func discardErrors(first count: Int) { errors.removeFirst(count) }
 
-  mutating func required(_ field: String, _ detail: String = "") {
+  mutating func required(_ field: ByteString, _ detail: ByteString = "") {
     report(.required, field, detail.isEmpty ? "Required value" : "Required value: \(detail)")
   }
 
-  mutating func invalid(_ field: String, _ value: Value?, _ detail: String, hint: String = "") {
+  mutating func invalid(
+    _ field: ByteString, _ value: Value?, _ detail: ByteString, hint: ByteString = ""
+  ) {
     report(
       .invalid, field, "Invalid value: \(FieldError.text(value)): \(detail)", hint: hint,
       badValue: value)
   }
 
   /// Reports an invalid value. `text` is the value, already formatted for the message.
-  mutating func invalid(_ field: String, shown text: String, _ detail: String) {
+  mutating func invalid(_ field: ByteString, shown text: ByteString, _ detail: ByteString) {
     report(.invalid, field, "Invalid value: \(text): \(detail)")
   }
 
-  mutating func invalid(_ field: String, _ value: String, _ details: [String]) {
+  mutating func invalid(_ field: ByteString, _ value: ByteString, _ details: [ByteString]) {
     for detail in details { invalid(field, .string(value), detail) }
   }
 
-  mutating func forbidden(_ field: String, _ detail: String) {
+  mutating func forbidden(_ field: ByteString, _ detail: ByteString) {
     report(.forbidden, field, "Forbidden: \(detail)")
   }
 
-  mutating func duplicate(_ field: String, _ value: Value?) {
+  mutating func duplicate(_ field: ByteString, _ value: Value?) {
     report(.duplicate, field, "Duplicate value: \(FieldError.text(value))")
   }
 
-  mutating func tooLong(_ field: String, bytesMax: Int) {
+  mutating func tooLong(_ field: ByteString, bytesMax: Int) {
     report(.tooLong, field, "Too long: may not be more than \(bytesMax) bytes")
   }
 
-  mutating func tooMany(_ field: String, _ count: Int, max: Int) {
+  mutating func tooMany(_ field: ByteString, _ count: Int, max: Int) {
     report(
       .tooMany, field, "Too many: \(count): must have at most \(max) \(max == 1 ? "item" : "items")"
     )
   }
 
-  mutating func notFound(_ field: String, _ value: Value?) {
+  mutating func notFound(_ field: ByteString, _ value: Value?) {
     report(.notFound, field, "Not found: \(FieldError.text(value))")
   }
 
   /// Reports a change of a value that must not change.
-  mutating func immutable(_ field: String, from old: Value?, to new: Value?) {
+  mutating func immutable(_ field: ByteString, from old: Value?, to new: Value?) {
     if old != new { invalid(field, new, "field is immutable") }
   }
 
-  mutating func unsupported(_ field: String, _ value: Value?, _ supported: [String]) {
+  mutating func unsupported(_ field: ByteString, _ value: Value?, _ supported: [ByteString]) {
     unsupported(field, shown: FieldError.text(value), supported, badValue: value)
   }
 
   /// Reports an unsupported value. `text` is the value, already formatted for the message.
   mutating func unsupported(
-    _ field: String, shown text: String, _ supported: [String], badValue: Value? = nil
+    _ field: ByteString, shown text: ByteString, _ supported: [ByteString], badValue: Value? = nil
   ) {
     let texts = supported.map { FieldError.text(.string($0)) }.joined(separator: ", ")
     report(

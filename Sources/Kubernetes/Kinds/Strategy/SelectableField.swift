@@ -1,18 +1,22 @@
+public import Primitives
+
 /// A field that a field selector may use. Each kind supports only a few.
 ///
 /// Source: https://kubernetes.io/docs/concepts/overview/working-with-objects/field-selectors.
 public struct SelectableField: Hashable, Sendable {
   /// The field's paths in the stored object. The first nonempty value is used.
-  public var paths: [[String]]
+  public var paths: [[ByteString]]
   /// The value of an absent field.
   public var missing = ""
 
-  static func path(_ name: String) -> [String] { name.split(separator: ".").map(String.init) }
+  static func path(_ name: ByteString) -> [ByteString] {
+    name.split(separator: ".").map(ByteString.init)
+  }
 }
 
 extension ResourceStrategy {
   /// Returns selectable fields whose selector names are also their paths.
-  func selectable(_ names: String...) -> [String: SelectableField] {
+  func selectable(_ names: ByteString...) -> [ByteString: SelectableField] {
     Dictionary(
       uniqueKeysWithValues: names.map { ($0, SelectableField(paths: [SelectableField.path($0)])) })
   }

@@ -1,4 +1,5 @@
 public import Documents
+public import Primitives
 
 /// Edits `status.conditions`. A condition's `lastTransitionTime` changes only when its status does.
 public struct StatusConditions {
@@ -12,7 +13,9 @@ public struct StatusConditions {
   }
 
   /// Updates a condition, or appends it if it is new.
-  public mutating func set(_ type: String, _ isTrue: Bool, _ reason: String, _ message: String) {
+  public mutating func set(
+    _ type: ByteString, _ isTrue: Bool, _ reason: ByteString, _ message: ByteString
+  ) {
     let status: Value = isTrue ? "True" : "False"
     let index = conditions.firstIndex { $0["type"]?.string == type }
     let old = index.map { conditions[$0] } ?? .emptyObject
@@ -31,11 +34,11 @@ public struct StatusConditions {
     }
   }
 
-  public mutating func remove(_ type: String) {
+  public mutating func remove(_ type: ByteString) {
     conditions.removeAll { $0["type"]?.string == type }
   }
 
-  public func isTrue(_ type: String) -> Bool {
+  public func isTrue(_ type: ByteString) -> Bool {
     conditions.contains { $0["type"]?.string == type && $0["status"] == "True" }
   }
 

@@ -1,14 +1,15 @@
 package import APIMachinery
 package import Documents
+package import Primitives
 
 /// What an `AtomicRequest` did, or would do in a dry run.
 package struct ApplyResult: Sendable {
   package struct Object: Hashable, Sendable {
     /// The name as kubectl prints it, such as `deployment.apps/web`.
-    package var title: String
-    package var namespace: String?
+    package var title: ByteString
+    package var namespace: ByteString?
     package var action: ImportAction
-    package var difference: String
+    package var difference: ByteString
   }
 
   /// Empty if an atomic apply has errors.
@@ -40,7 +41,7 @@ package struct ApplyResult: Sendable {
     summary.pruned = response[path: "summary", "pruned"]?.integerValue.map { Int($0) }
   }
 
-  private static var counts: [(String, WritableKeyPath<ImportSummary, Int>)] {
+  private static var counts: [(ByteString, WritableKeyPath<ImportSummary, Int>)] {
     [
       ("created", \.created), ("configured", \.configured), ("unchanged", \.unchanged),
       ("skipped", \.skipped), ("failed", \.failed),

@@ -14,10 +14,11 @@ package struct ApplySet: Sendable {
   private static let tool = "keelson"
 
   /// Parses `NAME`, `secret/NAME` or `configmap/NAME`.
-  package init(_ text: String, namespace: String) throws(APIError) {
+  package init(_ text: ByteString, namespace: ByteString) throws(APIError) {
     let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
-    let type = parts.count == 1 ? .secrets : ResourceTable.kubernetes.type(named: String(parts[0]))
-    let name = String(parts[parts.count - 1])
+    let type =
+      parts.count == 1 ? .secrets : ResourceTable.kubernetes.type(named: ByteString(parts[0]))
+    let name = ByteString(parts[parts.count - 1])
     guard let type, type.isA(.secrets) || type.isA(.configMaps), NameRules.isSubdomain(name) else {
       throw .badRequest(
         "an apply set is NAME, secret/NAME or configmap/NAME, with a valid object name")
@@ -25,10 +26,10 @@ package struct ApplySet: Sendable {
     parent = ObjectReference(type, namespace: namespace, name: name)
   }
 
-  var id: String {
+  var id: ByteString {
     let identity = [parent.name, parent.namespace ?? "", parent.type.kind, parent.type.group]
     let digest = Base64.urlEncoded(sha256(Bytes(identity.joined(separator: ".").utf8)))
-    return "applyset-\(String(decoding: digest, as: UTF8.self))-v1"
+    return "applyset-\(ByteString(decoding: digest))-v1"
   }
 
   var selector: LabelSelector? { try? LabelSelector("\(ApplySetLabel.member)=\(id)") }
@@ -46,7 +47,9 @@ package struct ApplySet: Sendable {
 
   /// Returns the manifest of the parent, for a version with these members.
   func parentManifest(for members: some Collection<Value>, version: Int64) -> Manifest {
-    func list(_ items: [String]) -> Value { .string(Set(items).sorted().joined(separator: ",")) }
+    func list(_ items: [ByteString]) -> Value {
+      .string(Set(items).sorted().joined(separator: ","))
+    }
     let kinds = members.map { member in
       let group = ResourceTable.groupAndVersion(member.string("apiVersion")).group
       return member.string("kind") + (group.isEmpty ? "" : ".\(group)")

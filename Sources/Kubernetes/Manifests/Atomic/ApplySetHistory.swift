@@ -12,8 +12,8 @@ internal import Serialization
 package struct ApplySetHistory: Sendable {
   package struct Version: Hashable, Sendable {
     package var number: Int64
-    package var time: String
-    package var user: String
+    package var time: ByteString
+    package var user: ByteString
     package var objects: Int64
     /// The version that this one returned to, if any.
     package var restores: Int64?
@@ -80,11 +80,11 @@ package struct ApplySetHistory: Sendable {
 
   /// Adds a version, and drops the oldest. The parent must have been written.
   func append(
-    _ manifests: [Bytes: Value], by user: String, at seconds: Int64, restoring: Int64?
+    _ manifests: [Bytes: Value], by user: ByteString, at seconds: Int64, restoring: Int64?
   ) async throws(APIError) {
     var text = Bytes()
     for (key, manifest) in manifests.sorted(by: { isOrdered($0.key, before: $1.key) }) {
-      let name = Value.string(String(decoding: key, as: UTF8.self))
+      let name = Value.string(ByteString(decoding: key))
       for line in [name, manifest] { text += line.json + [Self.newline] }
     }
     let chunks = stride(from: 0, to: text.count, by: Self.chunkBytes).map {
@@ -124,7 +124,7 @@ package struct ApplySetHistory: Sendable {
     batch.writes.append((key, value))
   }
 
-  private func key(_ name: String) -> Bytes {
+  private func key(_ name: ByteString) -> Bytes {
     let parent = set.root + set.parent.key.dropFirst(ResourceType.root.utf8.count)
     return ApplySetKeys.prefix(ofParent: parent) + name.utf8
   }

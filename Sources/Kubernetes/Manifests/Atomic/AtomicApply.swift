@@ -1,6 +1,6 @@
 package import APIMachinery
 internal import Documents
-internal import Primitives
+package import Primitives
 internal import Registry
 internal import Serialization
 
@@ -8,7 +8,7 @@ internal import Serialization
 package struct AtomicApply {
   private let request: AtomicRequest
   private let store: any WritableObjectStore
-  private let author: String
+  private let author: ByteString
   private let now: @Sendable () -> Int64
   private let random: @Sendable () -> UInt64
   /// Returns the admission for one plan.
@@ -21,7 +21,7 @@ package struct AtomicApply {
 
   /// - Parameter author: the user that a new version of the apply set names.
   package init(
-    _ request: AtomicRequest, to store: any WritableObjectStore, by author: String,
+    _ request: AtomicRequest, to store: any WritableObjectStore, by author: ByteString,
     now: @escaping @Sendable () -> Int64, random: @escaping @Sendable () -> UInt64
   ) {
     (self.request, self.store, self.author) = (request, store, author)
@@ -144,7 +144,7 @@ package struct AtomicApply {
       let type =
         ResourceTable.kubernetes.type(apiVersion: apiVersion, kind: kind)
         ?? ResourceType(
-          virtual: String(decoding: plural, as: UTF8.self),
+          virtual: ByteString(decoding: plural),
           GroupVersionKind(apiVersion: apiVersion, kind: kind), isNamespaced: namespace != nil)
       let member = ObjectReference(
         type, namespace: namespace, name: manifest.string("metadata", "name"))
@@ -212,7 +212,7 @@ private struct Plan {
     }
   }
 
-  private mutating func add(_ object: ObjectReference, _ action: ImportAction, _ diff: String) {
+  private mutating func add(_ object: ObjectReference, _ action: ImportAction, _ diff: ByteString) {
     result.objects.append(
       .init(title: object.title, namespace: object.namespace, action: action, difference: diff))
   }

@@ -31,23 +31,23 @@ package struct AtomicRequest: Sendable {
 
   /// Parses the query. It is strict, because a misspelt `dryRun` must not write.
   package init(_ query: [QueryParameters.Parameter]) throws(APIError) {
-    var values: [String: String] = [:]
+    var values: [ByteString: ByteString] = [:]
     for parameter in query {
       guard Self.parameters.contains(parameter.name), !parameter.value.isEmpty,
         values.updateValue(parameter.value, forKey: parameter.name) == nil
       else { throw .badRequest("the parameter \(parameter.name) is unknown, empty or repeated") }
     }
     func value<Parsed>(
-      _ name: String, _ expected: String, _ parse: (String) -> Parsed?
+      _ name: ByteString, _ expected: ByteString, _ parse: (ByteString) -> Parsed?
     ) throws(APIError) -> Parsed? {
       guard let text = values[name] else { return nil }
       guard let parsed = parse(text) else { throw .badRequest("\(name) must be \(expected)") }
       return parsed
     }
-    func flag(_ name: String) throws(APIError) -> Bool? {
+    func flag(_ name: ByteString) throws(APIError) -> Bool? {
       try value(name, "true or false") { Bool($0) }
     }
-    func namespace(_ name: String) throws(APIError) -> String? {
+    func namespace(_ name: ByteString) throws(APIError) -> ByteString? {
       try value(name, "a DNS label") { NamespaceName.errorMessage($0) == nil ? $0 : nil }
     }
 
@@ -85,13 +85,17 @@ package struct AtomicRequest: Sendable {
   /// Encodes files as a body of `filesType`.
   package static func body(of files: [LoadedFile]) -> Bytes {
     let entries = files.map {
-      Value.object(["data": .string(Base64.encoded($0.bytes)), "name": .string($0.name)])
+      Value.object([
+        "data": .string(ByteString(Base64.encoded($0.bytes))), "name": .string($0.name),
+      ])
     }
     return Value.object(["files": .array(entries)]).json
   }
 
   /// Decodes a body. One of any other type than `filesType` is a single file of YAML or JSON.
-  package static func files(in body: Bytes, contentType: String) throws(APIError) -> [LoadedFile] {
+  package static func files(in body: Bytes, contentType: ByteString) throws(APIError)
+    -> [LoadedFile]
+  {
     guard contentType == filesType else { return [LoadedFile(name: "-", bytes: body)] }
     let malformed = APIError.badRequest("the body needs files, each with a name and Base64 data")
     guard let entries = (try? Value(json: body))?["files"]?.elements else { throw malformed }

@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// The labels that hold the ID of an apply set.
 enum ApplySetLabel {

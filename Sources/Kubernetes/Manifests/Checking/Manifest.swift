@@ -1,6 +1,6 @@
 public import APIMachinery
 public import Documents
-internal import Primitives
+public import Primitives
 
 /// A checked object from a file, without the fields that only the server sets.
 public struct Manifest: Hashable, Sendable {
@@ -13,16 +13,16 @@ public struct Manifest: Hashable, Sendable {
     case applySetParent
   }
 
-  public var file: String
+  public var file: ByteString
   public var position: Position
   public var type: ResourceType
   /// The kind's schema; nil if it is unknown.
   public var schema: SchemaType?
   /// The object's namespace; nil for cluster-scoped kinds.
-  public var namespace: String?
+  public var namespace: ByteString?
   /// The position of `metadata.namespace`, or of the object if that field is absent.
   var namespacePosition: Position
-  public var name: String
+  public var name: ByteString
   /// The object's contents, including nulls, which remove fields on apply.
   public var object: Value
 
@@ -37,7 +37,7 @@ public struct Manifest: Hashable, Sendable {
   var key: Bytes { type.key(namespace: namespace, name: name) }
 
   /// The name for messages, such as `deployment.apps/web`.
-  public var title: String { type.title(of: name) }
+  public var title: ByteString { type.title(of: name) }
 
   /// Whether other objects may depend on this one being imported first.
   var isPrerequisite: Bool { isNamespace || isCRD }

@@ -1,6 +1,7 @@
 public import APIMachinery
 public import Documents
 internal import Kinds
+public import Primitives
 
 /// Checks parsed documents and turns them into manifests.
 public struct ManifestChecker: Sendable {
@@ -23,7 +24,7 @@ public struct ManifestChecker: Sendable {
   }
 
   public init(
-    table: ResourceTable, defaultNamespace: String = "default", requiresNamespace: Bool = false,
+    table: ResourceTable, defaultNamespace: ByteString = "default", requiresNamespace: Bool = false,
     mode: ValidationMode = .strict
   ) {
     self.table = table
@@ -36,7 +37,7 @@ public struct ManifestChecker: Sendable {
   public mutating func define(_ definition: Value) { table.define(definition) }
 
   /// Returns one outcome per object: none for an empty document, and several for a list.
-  public func check(_ part: DocumentPart, file: String) -> [Outcome] {
+  public func check(_ part: DocumentPart, file: ByteString) -> [Outcome] {
     if part.node.isNull { return [] }
     return check(part.node, file: file, assumed: part.list.flatMap(Self.itemType))
   }
@@ -46,11 +47,11 @@ public struct ManifestChecker: Sendable {
     guard let apiVersion = list.apiVersion, let kind = list.kind, kind != "List",
       kind.hasSuffix("List")
     else { return nil }
-    return GroupVersionKind(apiVersion: apiVersion, kind: String(kind.dropLast("List".count)))
+    return GroupVersionKind(apiVersion: apiVersion, kind: ByteString(kind.dropLast("List".count)))
   }
 
-  private func check(_ node: Node, file: String, assumed: GroupVersionKind?) -> [Outcome] {
-    func failure(_ position: Position, _ message: String) -> ManifestError {
+  private func check(_ node: Node, file: ByteString, assumed: GroupVersionKind?) -> [Outcome] {
+    func failure(_ position: Position, _ message: ByteString) -> ManifestError {
       ManifestError(file: file, position: position, message: message)
     }
     guard let members = node.members else {
@@ -61,7 +62,7 @@ public struct ManifestChecker: Sendable {
       ]
     }
     var errors: [ManifestError] = []
-    func text(_ name: String, assumed: String?, _ example: String) -> String? {
+    func text(_ name: ByteString, assumed: ByteString?, _ example: ByteString) -> ByteString? {
       guard let field = node[name], !field.isNull else {
         if let assumed { return assumed }
         let hint = members.lazy.map { UnusualWhitespace.hint($0.name) }.first { !$0.isEmpty } ?? ""

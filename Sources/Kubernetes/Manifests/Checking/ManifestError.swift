@@ -1,12 +1,13 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 
-public struct ManifestError: Error, Hashable, Sendable, CustomStringConvertible {
+public struct ManifestError: Error, Hashable, Sendable, ByteStringConvertible {
   /// The file name as given; `-` for standard input.
-  public var file: String
+  public var file: ByteString
   /// The error's position; nil if it concerns the whole file.
   public var position: Position?
-  public var message: String
+  public var message: ByteString
   /// The equivalent Kubernetes field error, if there is one.
   public var cause: FieldError?
   /// The HTTP status code with which an API server would reject the object.
@@ -14,19 +15,19 @@ public struct ManifestError: Error, Hashable, Sendable, CustomStringConvertible 
   /// Whether the kind is unknown, and could be a custom one.
   var lacksCRD = false
 
-  public init(file: String, position: Position?, message: String) {
+  public init(file: ByteString, position: Position?, message: ByteString) {
     self.file = file
     self.position = position
     self.message = message
   }
 
-  public init(file: String, position: Position?, cause: FieldError) {
+  public init(file: ByteString, position: Position?, cause: FieldError) {
     self.init(file: file, position: position, message: cause.description + cause.hint)
     self.cause = cause
   }
 
   /// The error on one line: `FILE:LINE:COLUMN: message`.
-  public var description: String {
+  public var description: ByteString {
     let text = TerminalText.message(message)
     return position.map { "\(file):\($0): \(text)" } ?? "\(file): \(text)"
   }

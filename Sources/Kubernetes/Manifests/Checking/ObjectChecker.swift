@@ -1,13 +1,14 @@
 internal import APIMachinery
 internal import Documents
 internal import Kinds
+internal import Primitives
 
 /// Checks one object of a known type, and strips the fields that only the server sets.
 struct ObjectChecker {
-  private let file: String
+  private let file: ByteString
   private let type: ResourceType
   private let schema: SchemaType?
-  private let apiVersion: String
+  private let apiVersion: ByteString
   private let root: Node
   private let rules: ManifestChecker
   private var findings: [Diagnostic] = []
@@ -20,7 +21,7 @@ struct ObjectChecker {
   }()
 
   init(
-    file: String, type: ResourceType, schema: SchemaType?, apiVersion: String, root: Node,
+    file: ByteString, type: ResourceType, schema: SchemaType?, apiVersion: ByteString, root: Node,
     rules: ManifestChecker
   ) {
     self.file = file
@@ -104,11 +105,11 @@ struct ObjectChecker {
     return .manifest(manifest, warnings: rules.mode == .warn ? errors : [])
   }
 
-  private mutating func report(_ position: Position, _ message: String) {
+  private mutating func report(_ position: Position, _ message: ByteString) {
     findings.append(Diagnostic(position: position, message: message))
   }
 
-  private mutating func checkedName(_ metadata: Node) -> String? {
+  private mutating func checkedName(_ metadata: Node) -> ByteString? {
     guard let node = metadata["name"], !node.isNull, node.string != "" else {
       let message =
         metadata["generateName"] == nil
@@ -127,8 +128,8 @@ struct ObjectChecker {
     return name
   }
 
-  private mutating func checkedNamespace(_ metadata: Node) -> String? {
-    var written: String?
+  private mutating func checkedNamespace(_ metadata: Node) -> ByteString? {
+    var written: ByteString?
     if let node = metadata["namespace"], !node.isNull, node.string != "" {
       guard let text = node.string else {
         report(node.position, "metadata.namespace must be a string, not \(node.kindName)")
@@ -153,7 +154,7 @@ struct ObjectChecker {
   }
 
   /// Returns the object without server-set and unknown fields, and the last-applied configuration if it differs.
-  private func storable(namespace: String?) -> (Value, applied: Value?) {
+  private func storable(namespace: ByteString?) -> (Value, applied: Value?) {
     var value = root.value
     if !findings.isEmpty, let schema { value = value.pruningUnknownFields(of: .structure(schema)) }
     guard case .object(var object) = value, case .object(var metadata)? = object["metadata"]

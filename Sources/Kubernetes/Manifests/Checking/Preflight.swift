@@ -7,7 +7,7 @@ public import Serialization
 
 /// Finds what a cluster relies on that Keelson's Kubernetes API lacks, and the flags that a takeover needs.
 public struct Preflight: Sendable {
-  public enum Severity: String, Sendable {
+  public enum Severity: ByteString, Sendable {
     /// Objects are unreadable, or an API is gone.
     case problem
     /// Something works differently.
@@ -18,10 +18,10 @@ public struct Preflight: Sendable {
 
   public struct Finding: Hashable, Sendable {
     public let severity: Severity
-    public let text: String
+    public let text: ByteString
     /// The number of affected things, and the first few of them.
     public let count: Int
-    public let examples: [String]
+    public let examples: [ByteString]
   }
 
   /// What is found, in the order of the report.
@@ -41,7 +41,7 @@ public struct Preflight: Sendable {
       }
     }
 
-    var text: String {
+    var text: ByteString {
       switch self {
       case .encrypted:
         "values are encrypted with keys that are not known: give kube-apiserver's --encryption-provider-config, here and to the members"
@@ -69,10 +69,10 @@ public struct Preflight: Sendable {
     }
   }
 
-  private var found: [Topic: (count: Int, examples: [String])] = [:]
+  private var found: [Topic: (count: Int, examples: [ByteString])] = [:]
   /// The number of objects in each folder that belongs to no built-in resource, and the folders of the CRDs.
-  private var otherFolders: [String: Int] = [:]
-  private var customFolders: Set<String> = []
+  private var otherFolders: [ByteString: Int] = [:]
+  private var customFolders: Set<ByteString> = []
   private var rangeRecords: [StoredRecord] = []
   public private(set) var objectCount = 0
 
@@ -85,11 +85,11 @@ public struct Preflight: Sendable {
 
   /// Examines a record below `prefix`, which is decrypted if that is possible.
   public mutating func add(_ record: StoredRecord) {
-    let key = String(decoding: record.key, as: UTF8.self)
+    let key = ByteString(decoding: record.key)
     if ServiceRanges.recordKeys.contains(where: record.key.starts(with:)) {
       rangeRecords.append(record)
     }
-    let segments = key.split(separator: "/").dropFirst().map(String.init)
+    let segments = key.split(separator: "/").dropFirst().map(ByteString.init)
     guard let folder = segments.first, !Self.internalFolders.contains(folder) else { return }
     objectCount += 1
     if record.value.starts(with: "k8s:enc:".utf8) {
@@ -148,7 +148,7 @@ public struct Preflight: Sendable {
     }
   }
 
-  private mutating func note(_ topic: Topic, _ example: String) {
+  private mutating func note(_ topic: Topic, _ example: ByteString) {
     found[topic, default: (0, [])].count += 1
     if let entry = found[topic], entry.count <= Self.examplesMax {
       found[topic]?.examples.append(example)

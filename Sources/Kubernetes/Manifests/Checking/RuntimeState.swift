@@ -1,5 +1,6 @@
 package import APIMachinery
 package import Documents
+package import Primitives
 
 /// Recognizes the objects that a running cluster keeps about itself. They are not configuration,
 /// and mislead another cluster.
@@ -15,12 +16,12 @@ package enum RuntimeState {
   ]
 
   /// Returns what the object is, as in "a Lease"; nil if it is configuration.
-  package static func reason(_ object: Value, _ type: ResourceType) -> String? {
+  package static func reason(_ object: Value, _ type: ResourceType) -> ByteString? {
     if type.isCustom { return nil }
     if type.isEvent { return "an Event" }
     let name = object.string("metadata", "name")
     let namespace = object.string("metadata", "namespace")
-    func label(_ key: String) -> String { object.string("metadata", "labels", key) }
+    func label(_ key: ByteString) -> ByteString { object.string("metadata", "labels", key) }
     let isAPIServers = name == "kubernetes" && (namespace == "default" || !type.isNamespaced)
 
     switch type {

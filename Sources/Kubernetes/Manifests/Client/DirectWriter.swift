@@ -15,14 +15,14 @@ enum WriteFailure: Error {
   case store(StoreFailure)
 
   /// The message, without the object's name.
-  var explanation: String {
+  var explanation: ByteString {
     switch self {
     case .rejected(let error): return error.explanation
     case .tooManyConflicts(let times):
       return "others changed it \(times) times meanwhile; try again"
     case .store(let error): return error.message
     case .unreadable(let record):
-      let key = String(decoding: record.key, as: UTF8.self)
+      let key = ByteString(decoding: record.key)
       let stored = StoredValue(record.value)
       let form = stored.object?["apiVersion"]?.string ?? stored.name
       return stored == .unknown
@@ -153,13 +153,13 @@ extension UserInfo {
 
 extension APIError {
   /// The message without the object's name, for callers that print the name themselves.
-  var explanation: String {
+  var explanation: ByteString {
     let kind = details.map { $0.group.isEmpty ? $0.kind : "\($0.kind).\($0.group)" } ?? ""
     let title = "\(kind) \"\(details?.name ?? "")\""
     for start in [
       "\(title) is forbidden: ", "Operation cannot be fulfilled on \(title): ",
       "Internal error occurred: ",
-    ] where message.hasPrefix(start) { return String(message.dropFirst(start.count)) }
+    ] where message.hasPrefix(start) { return ByteString(message.dropFirst(start.count)) }
     return message
   }
 }

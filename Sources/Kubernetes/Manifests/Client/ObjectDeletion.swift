@@ -1,7 +1,7 @@
 public import APIMachinery
 internal import Admission
 internal import Documents
-internal import Primitives
+public import Primitives
 internal import Registry
 internal import Requests
 public import Serialization
@@ -11,12 +11,12 @@ public enum DeletionOutcome: Hashable, Sendable {
   case deleted
   case absent
   /// The object is terminating until controllers remove these finalizers.
-  case held(finalizers: [String])
+  case held(finalizers: [ByteString])
   /// The pod is terminating until its kubelet stops it.
-  case stopping(node: String, graceSeconds: Int64)
+  case stopping(node: ByteString, graceSeconds: Int64)
   /// The namespace is terminating until the namespace controller deletes its contents.
-  case emptying(finalizers: [String])
-  case rejected(String)
+  case emptying(finalizers: [ByteString])
+  case rejected(ByteString)
 }
 
 /// Deletes objects directly in the store, with an API server's semantics. Finalizers, graceful pod termination,
@@ -37,7 +37,7 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
 
   /// Deletes one object or marks it as terminating, in one transaction.
   public func delete(
-    _ type: ResourceType, namespace: String?, name: String
+    _ type: ResourceType, namespace: ByteString?, name: ByteString
   ) async throws(StoreFailure) -> DeletionOutcome {
     let key = type.key(namespace: namespace, name: name)
     guard let record = try await store.record(key), type.identity(ofKey: key) != nil else {

@@ -28,7 +28,7 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
 
   /// Returns one object, or nil if it does not exist. A zero `revision` reads the latest.
   public func object(
-    _ type: ResourceType, namespace: String?, name: String, revision: Revision = .zero
+    _ type: ResourceType, namespace: ByteString?, name: ByteString, revision: Revision = .zero
   ) async throws(StoreFailure) -> StoredObject? {
     let key = type.key(namespace: namespace, name: name)
     guard let record = try await store.record(key, revision: revision) else { return nil }
@@ -37,7 +37,7 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
 
   /// Lists the objects of a kind at one revision, in key order. A nil `namespace` means all.
   public func list(
-    _ type: ResourceType, namespace: String? = nil
+    _ type: ResourceType, namespace: ByteString? = nil
   ) async throws(StoreFailure) -> [StoredObject] {
     var pages = pages(type, namespace: namespace)
     var objects: [StoredObject] = []
@@ -47,7 +47,7 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
 
   /// Lists objects one page at a time. A zero `revision` reads the latest.
   public func pages(
-    _ type: ResourceType, namespace: String? = nil, revision: Revision = .zero
+    _ type: ResourceType, namespace: ByteString? = nil, revision: Revision = .zero
   ) -> ObjectPages<Store> {
     ObjectPages(store: store, type: type, namespace: namespace, revision: revision)
   }
@@ -69,7 +69,7 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
         guard let target = event["involvedObject"] ?? event["regarding"] else { return false }
         let uid = target.string("uid")
         return target.string("kind") == object.type.kind
-          && isSame(target.string("name"), object.name)
+          && target.string("name") == object.name
           && (uid.isEmpty || identity == nil || uid == identity
             // In events about a Node, the kubelet uses the node's name as the UID.
             || uid == object.name)
@@ -90,7 +90,7 @@ public struct ObjectPages<Store: ObjectStore>: Sendable {
   /// The revision being read. If none was requested, it is zero until the first page.
   public private(set) var revision: Revision
 
-  init(store: Store, type: ResourceType, namespace: String?, revision: Revision) {
+  init(store: Store, type: ResourceType, namespace: ByteString?, revision: Revision) {
     self.store = store
     self.type = type
     self.revision = revision
@@ -113,8 +113,8 @@ public struct ObjectPages<Store: ObjectStore>: Sendable {
 public struct StoredObject: Sendable {
   public var type: ResourceType
   /// The object's namespace; nil for cluster-scoped kinds.
-  public var namespace: String?
-  public var name: String
+  public var namespace: ByteString?
+  public var name: ByteString
   public var stored: StoredValue
   public var key: Bytes
   public var byteCount: Int
@@ -130,7 +130,7 @@ public struct StoredObject: Sendable {
     stored = StoredValue(record.value)
     if let value = stored.object, case .object(var object) = Self.served(value, type) {
       var metadata = object["metadata"]?.object ?? Value.Object()
-      metadata["resourceVersion"] = .string(String(record.modRevision.rawValue))
+      metadata["resourceVersion"] = .string(ByteString(record.modRevision.rawValue))
       object["metadata"] = .object(metadata)
       stored = stored.replacing(.object(object))
     }
@@ -148,7 +148,7 @@ public struct StoredObject: Sendable {
   }
 
   /// The name for messages, such as `deployment.apps/web`.
-  public var title: String { type.title(of: name) }
+  public var title: ByteString { type.title(of: name) }
 }
 
 extension Value {
@@ -162,7 +162,7 @@ extension Value {
   }
 
   /// Returns the time of the last change: the creation time if `isFirst`, or else the latest `managedFields` time.
-  public func changeTime(isFirst: Bool) -> String? {
+  public func changeTime(isFirst: Bool) -> ByteString? {
     if isFirst, let created = self[path: "metadata", "creationTimestamp"]?.string { return created }
     return list("metadata", "managedFields").compactMap { $0["time"]?.string }
       .max { (Timestamp.seconds($0) ?? .min) < (Timestamp.seconds($1) ?? .min) }

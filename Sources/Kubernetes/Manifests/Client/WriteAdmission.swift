@@ -9,21 +9,21 @@ package import Serialization
 /// An object's identity, and the API version in which it is written.
 package struct ObjectReference: Hashable, Sendable {
   package var type: ResourceType
-  package var version: String
-  package var namespace: String?
+  package var version: ByteString
+  package var namespace: ByteString?
   /// Empty for the whole collection.
-  package var name: String
+  package var name: ByteString
 
-  init(_ type: ResourceType, version: String? = nil, namespace: String?, name: String) {
+  init(_ type: ResourceType, version: ByteString? = nil, namespace: ByteString?, name: ByteString) {
     (self.type, self.version, self.name) = (type, version ?? type.versions[0], name)
     self.namespace = type.isNamespaced ? namespace : nil
   }
 
   package var key: Bytes { type.key(namespace: namespace, name: name) }
-  package var title: String { type.title(of: name) }
+  package var title: ByteString { type.title(of: name) }
 
   /// The namespace whose RoleBindings apply. A Namespace counts as being in itself.
-  package var authorizationScope: String { type.isA(.namespaces) ? name : namespace ?? "" }
+  package var authorizationScope: ByteString { type.isA(.namespaces) ? name : namespace ?? "" }
 }
 
 /// A write that is about to be admitted.
@@ -58,7 +58,7 @@ package protocol WriteAdmission: Sendable {
   var serviceRanges: ServiceRanges.Flags? { get }
 
   /// Throws unless the user may use a verb.
-  func authorize(_ verb: String, _ object: ObjectReference) throws(APIError)
+  func authorize(_ verb: ByteString, _ object: ObjectReference) throws(APIError)
 
   /// Authorizes and admits a write, and returns a plan that waits for no webhook.
   func plan(
@@ -77,7 +77,7 @@ package struct DirectAdmission: WriteAdmission {
 
   package init() {}
 
-  package func authorize(_ verb: String, _ object: ObjectReference) {}
+  package func authorize(_ verb: ByteString, _ object: ObjectReference) {}
 
   /// Treats every webhook call as failed, because only API servers call webhooks.
   package func plan(

@@ -1,5 +1,6 @@
 package import APIMachinery
 package import Documents
+package import Primitives
 
 /// Turns live objects into manifests that another cluster accepts, and that change nothing in
 /// their own.
@@ -43,7 +44,7 @@ package enum ManifestExport {
   }
 
   /// Returns why an object is left out, as in "owned by another object"; nil if it is exported.
-  package static func omission(of object: Value, type: ResourceType) -> String? {
+  package static func omission(of object: Value, type: ResourceType) -> ByteString? {
     if let reason = RuntimeState.reason(object, type) { return reason }
     if jobRecords.contains(type.qualifiedName) { return "the record of a backup job" }
     if !object.list("metadata", "ownerReferences").isEmpty { return "owned by another object" }
@@ -60,11 +61,11 @@ package enum ManifestExport {
   }
 
   /// Returns the paths of the fields that the server or a controller has assigned.
-  private static func assignedFields(of object: Value, _ type: ResourceType) -> [[String]] {
-    func annotations(_ names: String...) -> [[String]] {
+  private static func assignedFields(of object: Value, _ type: ResourceType) -> [[ByteString]] {
+    func annotations(_ names: ByteString...) -> [[ByteString]] {
       names.map { ["metadata", "annotations", $0] }
     }
-    func isRequested(_ field: String) -> Bool {
+    func isRequested(_ field: ByteString) -> Bool {
       object.list("metadata", "managedFields").contains {
         $0[path: "fieldsV1", "f:spec", "f:" + field] != nil
       }

@@ -1,5 +1,6 @@
 package import APIMachinery
 package import Documents
+package import Primitives
 
 /// One write to an object, as the history API and the console show it.
 package struct ObjectChange {
@@ -17,12 +18,12 @@ package struct ObjectChange {
 
   package var isStatusUpdate: Bool { before?.with("status", nil) == after?.with("status", nil) }
 
-  package var diff: String {
+  package var diff: ByteString {
     LineDiff.unified(before?.yaml ?? "", after?.yaml ?? "", oldName: "before", newName: "after")
   }
 
   /// The object after the change, or before its deletion.
-  package var yaml: String { (after ?? before)?.yaml ?? "" }
+  package var yaml: ByteString { (after ?? before)?.yaml ?? "" }
 
   package static func redacted(_ object: Value, _ type: ResourceType) -> Value {
     redacted(object, isSecret: type.isA(.secrets))

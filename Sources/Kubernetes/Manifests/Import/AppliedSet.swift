@@ -10,9 +10,9 @@ struct AppliedSet: Sendable {
   }
 
   private var digests: Set<Digest> = []
-  private(set) var namespaces: Set<String> = []
+  private(set) var namespaces: Set<ByteString> = []
   /// The UIDs in the objects' owner references.
-  private(set) var owners: Set<String> = []
+  private(set) var owners: Set<ByteString> = []
 
   /// Combines two hashes with a per-process seed, so that collisions cannot be crafted.
   private static func digest(_ key: Bytes) -> Digest {

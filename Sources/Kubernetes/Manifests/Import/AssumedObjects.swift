@@ -9,7 +9,7 @@ internal import Serialization
 enum AssumedObjects {
   static func add(to records: inout [Bytes: StoredRecord], for write: inout ObjectWrite) {
     guard let namespace = write.object.namespace else { return }
-    func assume(_ type: ResourceType, _ name: String, labels: Value? = nil) {
+    func assume(_ type: ResourceType, _ name: ByteString, labels: Value? = nil) {
       let key = ObjectReference(type, namespace: namespace, name: name).key
       guard records[key] == nil else { return }
       let metadata = Value.object(["name": .string(name)]).with("labels", labels)
@@ -26,7 +26,7 @@ enum AssumedObjects {
       assume(.serviceAccounts, spec.string(field))
     }
     // What an unknown class would add to the pod cannot be guessed, so its plugin does not run.
-    let classes: [(String, ResourceType, AdmissionPluginName)] = [
+    let classes: [(ByteString, ResourceType, AdmissionPluginName)] = [
       ("priorityClassName", .priorityClasses, .priority),
       ("runtimeClassName", .runtimeClasses, .runtimeClass),
     ]

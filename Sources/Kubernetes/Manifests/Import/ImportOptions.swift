@@ -1,12 +1,12 @@
 package import APIMachinery
 internal import Authorization
 package import Documents
-internal import Primitives
+package import Primitives
 
 package struct ImportOptions: Sendable {
   /// The apply set that the imported objects join.
   struct Membership: Sendable {
-    var id: String
+    var id: ByteString
     var parent: ObjectReference
     /// The manifests of the set's last version, by key. Only these objects can be pruned.
     var previous: [Bytes: Value]
@@ -14,7 +14,7 @@ package struct ImportOptions: Sendable {
   }
 
   /// The only namespace that objects may have, if any.
-  package var namespace: String?
+  package var namespace: ByteString?
   /// The namespace of objects that name none, unless `namespace` is set.
   package var defaultNamespace = "default"
   package var isDryRun = false
@@ -41,8 +41,8 @@ package struct ImportOptions: Sendable {
 
 package enum ImportEvent: Sendable {
   /// An object was applied. `difference` is empty unless `showsDifferences` is set.
-  case imported(Manifest, ImportAction, difference: String)
-  case pruned(ObjectReference, difference: String)
+  case imported(Manifest, ImportAction, difference: ByteString)
+  case pruned(ObjectReference, difference: ByteString)
   /// In a diff, the `key` of a changed role or binding, and the new `object` unless it is pruned.
   case changedAccess(Value)
   /// An object was left out on purpose.
@@ -56,7 +56,7 @@ package enum ImportEvent: Sendable {
   /// Returns nil unless the object is a role or a binding.
   init?(changingAccess reference: ObjectReference, to object: Value?) {
     guard RBACIndex.follows(reference.type) else { return nil }
-    let key = Value.string(String(decoding: reference.key, as: UTF8.self))
+    let key = Value.string(ByteString(decoding: reference.key))
     self = .changedAccess(
       Value.object(["key": key]).with("object", object.map(ObjectDifference.content)))
   }
@@ -76,7 +76,7 @@ package struct ImportSummary: Hashable, Sendable {
   package var objects: Int { applied + skipped + failed + (pruned ?? 0) }
 
   /// The summary, such as `3 created, 1 configured, 0 unchanged, 0 failed`.
-  package var text: String {
+  package var text: ByteString {
     "\(created) created, \(configured) configured, \(unchanged) unchanged, "
       + (pruned.map { "\($0) pruned, " } ?? "") + (skipped > 0 ? "\(skipped) skipped, " : "")
       + "\(failed) failed"

@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Primitives
 
 /// The phases of an import, in order. Each pass reads all files again.
 enum ImportPass {
@@ -36,5 +37,6 @@ enum ImportPass {
     "RuntimeClass", "ServiceAccount", "StorageClass",
   ]
 
-  private static let admissionInputKinds = Set(admissionInputNames.map(\.description))
+  private static let admissionInputKinds = Set(
+    admissionInputNames.map { ByteString($0.description) })
 }

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 internal import Serialization
 
 extension Manifest {
@@ -35,7 +36,7 @@ extension Manifest {
     return [errorMessage(error.explanation)]
   }
 
-  func errorMessage(_ reason: String, at location: Position? = nil) -> ManifestError {
+  func errorMessage(_ reason: ByteString, at location: Position? = nil) -> ManifestError {
     ManifestError(file: file, position: location ?? position, message: "\(title): \(reason)")
   }
 
@@ -44,8 +45,8 @@ extension Manifest {
   }
 
   /// Locates an API warning, whose field path precedes the first colon.
-  func warning(_ text: String) -> ManifestError {
-    let field = FieldError(.unexpected, String(text.prefix { $0 != ":" }), "")
+  func warning(_ text: ByteString) -> ManifestError {
+    let field = FieldError(.unexpected, ByteString(text.prefix { $0 != ":" }), "")
     return ManifestError(
       file: file, position: root.map(field.position) ?? position, message: text)
   }

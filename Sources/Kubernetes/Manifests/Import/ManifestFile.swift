@@ -1,9 +1,9 @@
 public import Documents
-package import Primitives
+public import Primitives
 
 /// A source of manifests that can be read more than once.
 public protocol ManifestFile: Sendable {
-  var name: String { get }
+  var name: ByteString { get }
 
   /// The file's size; nil if it is unknown.
   var byteCount: Int? { get }
@@ -22,10 +22,10 @@ extension ManifestFile {
 }
 
 package struct LoadedFile: ManifestFile {
-  package let name: String
+  package let name: ByteString
   package let bytes: Bytes
 
-  package init(name: String, bytes: Bytes) { (self.name, self.bytes) = (name, bytes) }
+  package init(name: ByteString, bytes: Bytes) { (self.name, self.bytes) = (name, bytes) }
 
   package func open() -> any DocumentSource { MemorySource(bytes) }
 

@@ -1,10 +1,11 @@
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 /// Renders the changes of an apply as a unified diff of YAML.
 enum ObjectDifference {
   /// Returns the diff between two states of an object, where nil means that it does not exist.
-  static func text(_ object: ObjectReference, _ before: Value?, _ after: Value?) -> String {
+  static func text(_ object: ObjectReference, _ before: Value?, _ after: Value?) -> ByteString {
     let type = object.type
     let path = [type.group, object.version, type.kind, object.namespace ?? "", object.name]
       .filter { !$0.isEmpty }.joined(separator: ".")
@@ -44,9 +45,9 @@ enum ObjectDifference {
   }
 
   /// Returns a 32-bit hash with a per-process seed.
-  private static func fingerprint(_ text: String) -> String {
+  private static func fingerprint(_ text: ByteString) -> ByteString {
     var hasher = Hasher()
     hasher.combine(text)
-    return String(UInt32(truncatingIfNeeded: hasher.finalize()), radix: 16)
+    return ByteString(UInt32(truncatingIfNeeded: hasher.finalize()), radix: 16)
   }
 }

@@ -1,12 +1,12 @@
 internal import APIMachinery
 internal import Admission
 internal import Documents
-internal import Primitives
+package import Primitives
 internal import Registry
 internal import Requests
 internal import Serialization
 
-package enum ImportAction: String, Hashable, Sendable {
+package enum ImportAction: ByteString, Hashable, Sendable {
   case created
   case configured
   case unchanged
@@ -21,7 +21,7 @@ struct ImportResult: Sendable {
   /// The object after and before a change. They are set only for a diff.
   var after: Value?
   var before: Value?
-  var warnings: [String]
+  var warnings: [ByteString]
 }
 
 /// Applies and prunes single objects, doing the work of both `kubectl apply` and the API server.

@@ -11,7 +11,7 @@ struct ObjectPruning {
     /// If there is an error, nothing may be deleted.
     var errors: [ManifestError] = []
     var warnings: [ManifestError] = []
-    fileprivate var uids: Set<String> = []
+    fileprivate var uids: Set<ByteString> = []
   }
 
   let store: any WritableObjectStore
@@ -22,7 +22,7 @@ struct ObjectPruning {
 
   /// Kinds that share their keys, as both Events do, count once.
   private var types: [ResourceType] {
-    var seen: Set<String> = []
+    var seen: Set<ByteString> = []
     return table.types.filter { seen.insert($0.storagePath).inserted }
   }
 
@@ -107,15 +107,15 @@ struct ObjectPruning {
 
   /// Returns why deleting a Namespace or a CRD would delete more than was asked for, if it would.
   private func reasonToKeep(
-    _ container: ObjectReference, pruning pruned: Set<String>
-  ) async throws(StoreFailure) -> String? {
+    _ container: ObjectReference, pruning pruned: Set<ByteString>
+  ) async throws(StoreFailure) -> ByteString? {
     let namespace = container.type.isA(.namespaces) ? container.name : nil
     if namespace != nil, namespace == options.membership?.parent.namespace {
       return "it holds the apply set"
     }
     var holdsInput = false
     var contents = pruned
-    var others: [(type: ResourceType, owners: [String])] = []
+    var others: [(type: ResourceType, owners: [ByteString])] = []
     for type in types
     where namespace == nil
       ? type.isCustom && type.qualifiedName == container.name : type.isNamespaced
@@ -153,7 +153,7 @@ extension Value {
 
 extension ManifestError {
   /// Creates a message about an object that is in no file.
-  init(_ object: ObjectReference, _ message: String) {
+  init(_ object: ObjectReference, _ message: ByteString) {
     let place = object.title + (object.namespace.map { " in \($0)" } ?? "")
     self.init(file: TerminalText.printable(place), position: nil, message: message)
   }

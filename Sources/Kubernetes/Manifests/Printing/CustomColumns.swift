@@ -1,16 +1,17 @@
 public import Documents
+public import Primitives
 
 /// kubectl's `custom-columns` output format, such as `NAME:.metadata.name,IMAGE:.spec.containers[*].image`.
 public struct CustomColumns: Hashable, Sendable {
   struct Column: Hashable, Sendable {
-    var title: String
+    var title: ByteString
     var path: JSONPath
   }
 
   let columns: [Column]
 
   /// Parses comma-separated `HEADER:PATH` pairs.
-  public init(_ text: String) throws(SelectionError) {
+  public init(_ text: ByteString) throws(SelectionError) {
     guard !text.isEmpty else {
       throw SelectionError("custom-columns format specified but no custom columns given")
     }
@@ -21,15 +22,16 @@ public struct CustomColumns: Hashable, Sendable {
         throw SelectionError(
           "unexpected custom-columns spec: \(part), expected <header>:<json-path-expr>")
       }
-      columns.append(Column(title: String(pair[0]), path: try JSONPath(relaxed: String(pair[1]))))
+      columns.append(
+        Column(title: ByteString(pair[0]), path: try JSONPath(relaxed: ByteString(pair[1]))))
     }
     self.columns = columns
   }
 
   /// Parses a template with one line of column headers and one line of paths, separated by whitespace.
-  public init(template: String) throws(SelectionError) {
+  public init(template: ByteString) throws(SelectionError) {
     let lines = template.split(separator: "\n").map { line in
-      line.split { $0 == " " || $0 == "\t" || $0 == "\r" }.map(String.init)
+      line.split { $0 == " " || $0 == "\t" || $0 == "\r" }.map(ByteString.init)
     }.filter { !$0.isEmpty }
     guard lines.count == 2 else {
       throw SelectionError(
@@ -48,11 +50,11 @@ public struct CustomColumns: Hashable, Sendable {
     self.columns = columns
   }
 
-  public var titles: [String] { columns.map(\.title) }
+  public var titles: [ByteString] { columns.map(\.title) }
 
   /// Returns an object's row, with `<none>` for missing values.
-  public func cells(of object: Value) throws(SelectionError) -> [String] {
-    var cells: [String] = []
+  public func cells(of object: Value) throws(SelectionError) -> [ByteString] {
+    var cells: [ByteString] = []
     for column in columns {
       let found = try column.path.find(object)
       if found.first?.isEmpty ?? true {

@@ -1,41 +1,42 @@
 internal import Kinds
+internal import Primitives
 
 /// Aligns cells in columns like Go's `tabwriter`: a column spans the consecutive lines that have a cell in it.
 struct DescriptionText {
   private static let gap = 2
 
-  private var lines: [[String]] = []
+  private var lines: [[ByteString]] = []
 
   /// Adds a plain line, which ends all columns.
-  mutating func line(_ text: String, indent: Int = 0) { add([text], indent: indent) }
+  mutating func line(_ text: ByteString, indent: Int = 0) { add([text], indent: indent) }
 
   /// Adds a `Label: value` line.
-  mutating func pair(_ label: String, _ value: String, indent: Int = 0) {
+  mutating func pair(_ label: ByteString, _ value: ByteString, indent: Int = 0) {
     add(["\(label):", value.isEmpty ? " " : value], indent: indent)
   }
 
   /// Adds a label with one value per line.
-  mutating func pairs(_ label: String, _ values: [String], indent: Int = 0) {
+  mutating func pairs(_ label: ByteString, _ values: [ByteString], indent: Int = 0) {
     if values.isEmpty { pair(label, Cells.none, indent: indent) }
     for (index, value) in values.enumerated() {
       add([index == 0 ? "\(label):" : "", value], indent: indent)
     }
   }
 
-  mutating func add(_ cells: [String], indent: Int = 0) {
+  mutating func add(_ cells: [ByteString], indent: Int = 0) {
     var cells = cells.map(TerminalText.printable)
-    cells[0] = String(repeating: "  ", count: indent) + cells[0]
+    cells[0] = ByteString(repeating: "  ", count: indent) + cells[0]
     lines.append(cells)
   }
 
   /// Adds a table with underlined column headers.
-  mutating func table(_ titles: [String], _ rows: [[String]], indent: Int) {
+  mutating func table(_ titles: [ByteString], _ rows: [[ByteString]], indent: Int) {
     add(titles, indent: indent)
-    add(titles.map { String(repeating: "-", count: $0.count) }, indent: indent)
+    add(titles.map { ByteString(repeating: "-", count: $0.count) }, indent: indent)
     for row in rows { add(row, indent: indent) }
   }
 
-  var text: String {
+  var text: ByteString {
     var widths = lines.map { _ in [Int]() }
     for column in 0..<(lines.map(\.count).max() ?? 0) {
       var start = 0
@@ -45,7 +46,7 @@ struct DescriptionText {
           continue
         }
         let end = lines[start...].firstIndex { $0.count <= column + 1 } ?? lines.count
-        let width = lines[start..<end].map { $0[column].unicodeScalars.count }.max() ?? 0
+        let width = lines[start..<end].map { $0[column].count }.max() ?? 0
         for line in start..<end { widths[line].append(width + Self.gap) }
         start = end
       }
@@ -55,7 +56,7 @@ struct DescriptionText {
       for (column, cell) in cells.enumerated() {
         text += cell
         if column < cells.count - 1 {
-          text += String(repeating: " ", count: widths[column] - cell.unicodeScalars.count)
+          text += ByteString(repeating: " ", count: widths[column] - cell.count)
         }
       }
       while text.last == " " { text.removeLast() }

@@ -1,6 +1,6 @@
 public import APIMachinery
 public import Documents
-internal import Primitives
+public import Primitives
 
 /// Documents a kind or field in the format of `kubectl explain`.
 public struct FieldExplanation {
@@ -8,16 +8,16 @@ public struct FieldExplanation {
   private static let depthMax = 12
 
   private let type: ResourceType
-  private let version: String
-  private let path: [String]
+  private let version: ByteString
+  private let path: [ByteString]
   /// The explained field; nil if the kind itself is explained.
   private let field: SchemaField?
   private let structure: SchemaType?
-  private let description: String?
+  private let description: ByteString?
 
   /// Resolves a field path in `apiVersion`, or in the preferred version if nil. Throws if either does not exist.
   public init(
-    _ type: ResourceType, apiVersion: String?, path: [String], schema: Schema
+    _ type: ResourceType, apiVersion: ByteString?, path: [ByteString], schema: Schema
   ) throws(SelectionError) {
     let versions = type.versions.filter { apiVersion == nil || type.apiVersion($0) == apiVersion }
     guard !versions.isEmpty else {
@@ -55,7 +55,7 @@ public struct FieldExplanation {
 
   private static let descriptions = FieldDescriptions.kubernetes
 
-  public func text(isRecursive: Bool) -> String {
+  public func text(isRecursive: Bool) -> ByteString {
     var text = type.group.isEmpty ? "" : "GROUP:      \(type.group)\n"
     text += "KIND:       \(type.kind)\nVERSION:    \(version)\n"
     if let field {
@@ -72,9 +72,9 @@ public struct FieldExplanation {
 
   private static func fields(
     of structure: SchemaType, isRecursive: Bool, depth: Int, inside: [SchemaType]
-  ) -> String {
+  ) -> ByteString {
     var text = ""
-    let indent = String(repeating: "  ", count: depth)
+    let indent = ByteString(repeating: "  ", count: depth)
     for field in structure.fields {
       text += "\(indent)\(field.name)\t<\(name(of: field.type))>\(marks(field))\n"
       text += enumeration(field, indent: indent)
@@ -89,7 +89,7 @@ public struct FieldExplanation {
     return text
   }
 
-  private static func marks(_ field: SchemaField) -> String {
+  private static func marks(_ field: SchemaField) -> ByteString {
     var text = field.isRequired ? " -required-" : ""
     switch field.defaultValue {
     case nil, .null?, .object?, .array?, .string("")?: break
@@ -103,12 +103,12 @@ public struct FieldExplanation {
     return text
   }
 
-  private static func enumeration(_ field: SchemaField, indent: String) -> String {
+  private static func enumeration(_ field: SchemaField, indent: ByteString) -> ByteString {
     field.enumeration.isEmpty
       ? "" : "\(indent)enum: \(field.enumeration.joined(separator: ", "))\n"
   }
 
-  static func name(of type: FieldType) -> String {
+  static func name(of type: FieldType) -> ByteString {
     switch type {
     case .string: "string"
     case .bytes: "string"

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Computes line-based diffs in the unified format.
 public enum LineDiff {
   private static let contextLines = 3
@@ -12,14 +14,14 @@ public enum LineDiff {
   ///
   /// Cost: O(lines × edits), with at most `editsMax` edits.
   public static func unified(
-    _ old: String, _ new: String, oldName: String, newName: String
-  ) -> String {
+    _ old: ByteString, _ new: ByteString, oldName: ByteString, newName: ByteString
+  ) -> ByteString {
     let lines = hunks(old, new)
     return lines.isEmpty ? "" : "--- \(oldName)\n+++ \(newName)\n" + lines
   }
 
   /// Returns the diff without its header.
-  static func hunks(_ old: String, _ new: String) -> String {
+  static func hunks(_ old: ByteString, _ new: ByteString) -> ByteString {
     let left = split(old)
     let right = split(new)
     let edits = edits(left, right)
@@ -50,14 +52,14 @@ public enum LineDiff {
     return text
   }
 
-  private static func split(_ text: String) -> [Substring] {
+  private static func split(_ text: ByteString) -> [ByteSubstring] {
     var lines = text.split(separator: "\n", omittingEmptySubsequences: false)
     if lines.last?.isEmpty == true { lines.removeLast() }
     return lines
   }
 
   /// Formats a hunk's `LINE,COUNT`. An empty range is numbered by the line before it.
-  private static func span(_ line: Int, _ count: Int) -> String {
+  private static func span(_ line: Int, _ count: Int) -> ByteString {
     let start = count == 0 ? line : line + 1
     return count == 1 ? "\(start)" : "\(start),\(count)"
   }
@@ -71,7 +73,7 @@ public enum LineDiff {
     return min(edits.count, last + 1 + contextLines)
   }
 
-  private static func edits(_ left: [Substring], _ right: [Substring]) -> [Edit] {
+  private static func edits(_ left: [ByteSubstring], _ right: [ByteSubstring]) -> [Edit] {
     let bound = min(left.count, right.count)
     var head = 0
     while head < bound, left[head].utf8.elementsEqual(right[head].utf8) { head += 1 }
@@ -85,7 +87,9 @@ public enum LineDiff {
   }
 
   /// Returns the shortest edit script (Myers, "An O(ND) difference algorithm", 1986).
-  private static func shortest(_ left: ArraySlice<Substring>, _ right: ArraySlice<Substring>)
+  private static func shortest(
+    _ left: ArraySlice<ByteSubstring>, _ right: ArraySlice<ByteSubstring>
+  )
     -> [Edit]
   {
     let blocks =

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Documents
 internal import Kinds
+internal import Primitives
 
 extension ObjectDescription {
   mutating func describeNode(_ node: Value) {
@@ -83,7 +84,7 @@ extension ObjectDescription {
         + "\(status?.number("availableReplicas") ?? 0) available | "
         + "\(status?.number("unavailableReplicas") ?? 0) unavailable")
     text.pair("StrategyType", deployment.string("spec", "strategy", "type", or: "RollingUpdate"))
-    text.pair("MinReadySeconds", String(deployment.number("spec", "minReadySeconds")))
+    text.pair("MinReadySeconds", ByteString(deployment.number("spec", "minReadySeconds")))
     if let rolling = deployment[path: "spec", "strategy", "rollingUpdate"] {
       text.pair(
         "RollingUpdateStrategy",

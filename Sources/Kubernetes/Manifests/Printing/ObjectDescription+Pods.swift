@@ -1,12 +1,13 @@
 internal import Documents
 internal import Kinds
+internal import Primitives
 
 extension ObjectDescription {
   mutating func describePod(_ pod: Value) {
     let summary = PodSummary(pod)
     describeIdentity(pod) { text in
       if let priority = pod[path: "spec", "priority"]?.integerValue {
-        text.pair("Priority", String(priority))
+        text.pair("Priority", ByteString(priority))
       }
       for (label, field) in [
         ("Priority Class Name", "priorityClassName"), ("Runtime Class Name", "runtimeClassName"),
@@ -43,7 +44,8 @@ extension ObjectDescription {
   }
 
   /// Describes the containers of a pod or pod template.
-  mutating func describe(containers: [Value], statuses: [Value], title: String, indent: Int = 0) {
+  mutating func describe(containers: [Value], statuses: [Value], title: ByteString, indent: Int = 0)
+  {
     if containers.isEmpty { return }
     text.line("\(title):", indent: indent)
     for container in containers {
@@ -79,7 +81,7 @@ extension ObjectDescription {
         describe(state: last, label: "Last State", indent: indent)
       }
       text.pair("Ready", status["ready"]?.boolValue == true ? "True" : "False", indent: indent)
-      text.pair("Restart Count", String(status.number("restartCount")), indent: indent)
+      text.pair("Restart Count", ByteString(status.number("restartCount")), indent: indent)
     }
     for (label, field) in [("Limits", "limits"), ("Requests", "requests")] {
       let amounts = container[path: "resources", field]?.object?.members ?? []
@@ -132,7 +134,7 @@ extension ObjectDescription {
     }
   }
 
-  private mutating func describe(state: Value?, label: String, indent: Int) {
+  private mutating func describe(state: Value?, label: ByteString, indent: Int) {
     guard let member = state?.object?.members.first else {
       text.pair(label, "Waiting", indent: indent)
       return
@@ -163,7 +165,7 @@ extension ObjectDescription {
     }
   }
 
-  private static func probe(_ probe: Value) -> String {
+  private static func probe(_ probe: Value) -> ByteString {
     var kind = "unknown"
     if let get = probe["httpGet"] {
       kind =
@@ -183,7 +185,7 @@ extension ObjectDescription {
       + "#failure=\(probe.number("failureThreshold", or: 3))"
   }
 
-  private static func toleration(_ toleration: Value) -> String {
+  private static func toleration(_ toleration: Value) -> ByteString {
     let value = toleration.string("value")
     let effect = toleration.string("effect")
     var text =

@@ -1,6 +1,7 @@
 internal import APIMachinery
 public import Documents
 internal import Kinds
+public import Primitives
 internal import Serialization
 
 /// Renders an object in the format of `kubectl describe`.
@@ -12,7 +13,7 @@ public struct ObjectDescription {
   public init(now: Int64) { context = CellContext(now: now, isWide: true) }
 
   /// Describes an object and its events, which may be in any order.
-  public mutating func describe(_ object: StoredObject, events: [Value]) -> String {
+  public mutating func describe(_ object: StoredObject, events: [Value]) -> ByteString {
     text = DescriptionText()
     guard let value = object.stored.object else {
       text.pair("Name", object.name)
@@ -50,7 +51,7 @@ public struct ObjectDescription {
   }
 
   /// Returns one line per entry of a string map.
-  static func entries(_ map: Value?, _ separator: String) -> [String] {
+  static func entries(_ map: Value?, _ separator: ByteString) -> [ByteString] {
     (map?.object?.members ?? []).map { "\($0.name)\(separator)\(GoText.text($0.value))" }
   }
 
@@ -71,7 +72,7 @@ public struct ObjectDescription {
     }
   }
 
-  private mutating func describe(_ name: String, _ value: Value, indent: Int) {
+  private mutating func describe(_ name: ByteString, _ value: Value, indent: Int) {
     switch value {
     case .object(let object):
       text.line("\(Self.label(name)):", indent: indent)
@@ -87,24 +88,24 @@ public struct ObjectDescription {
       }
     default:
       let lines = GoText.text(value).split(separator: "\n", omittingEmptySubsequences: false)
-      text.pairs(Self.label(name), lines.map(String.init), indent: indent)
+      text.pairs(Self.label(name), lines.map(ByteString.init), indent: indent)
     }
   }
 
   /// Turns a field name into a label: `podCIDRs` becomes `Pod CIDRs`, and `uid` becomes `UID`.
-  static func label(_ name: String) -> String {
+  static func label(_ name: ByteString) -> ByteString {
     // Names with other characters than letters and hyphens are user-defined keys, and stay unchanged.
     guard name.utf8.allSatisfy({ $0 == 0x2d || (0x61...0x7a).contains($0 | 0x20) }) else {
       return name
     }
-    var words: [String] = []
+    var words: [ByteString] = []
     var word = ""
     let letters = Array(name)
     for (index, letter) in letters.enumerated() {
       let isStart =
-        letter.isUppercase && index > 0
-        && (!letters[index - 1].isUppercase
-          || (index + 1 < letters.count && letters[index + 1].isLowercase
+        letter.properties.isUppercase && index > 0
+        && (!letters[index - 1].properties.isUppercase
+          || (index + 1 < letters.count && letters[index + 1].properties.isLowercase
             && letters[index + 1] != "s"))
       if isStart, !word.isEmpty {
         words.append(word)
@@ -113,11 +114,11 @@ public struct ObjectDescription {
       word.append(letter)
     }
     words.append(word)
-    let acronyms: Set<String> = ["API", "URL", "UID", "OSB", "GUID", "IP", "CIDR", "TLS", "OS"]
+    let acronyms: Set<ByteString> = ["API", "URL", "UID", "OSB", "GUID", "IP", "CIDR", "TLS", "OS"]
     return words.map { word in
       let upper = word.uppercased()
       if acronyms.contains(upper) { return upper }
-      return (word.first.map { String($0).uppercased() } ?? "") + word.dropFirst()
+      return (word.first.map { ByteString($0).uppercased() } ?? "") + word.dropFirst()
     }.joined(separator: " ")
   }
 
@@ -134,7 +135,7 @@ public struct ObjectDescription {
         text.line("----")
         for line in GoText.text(member.value).split(
           separator: "\n", omittingEmptySubsequences: false)
-        { text.line(String(line)) }
+        { text.line(ByteString(line)) }
         text.line("")
       } else {
         text.pair(member.name, Self.byteCount(member.value.string ?? ""))
@@ -147,7 +148,7 @@ public struct ObjectDescription {
   }
 
   /// Formats the decoded length of a base64 string.
-  private static func byteCount(_ text: String) -> String {
+  private static func byteCount(_ text: ByteString) -> ByteString {
     let padding = text.reversed().prefix { $0 == "=" }.count
     return "\(max(0, text.utf8.count / 4 * 3 - padding)) bytes"
   }

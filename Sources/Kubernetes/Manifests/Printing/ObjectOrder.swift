@@ -1,13 +1,14 @@
 public import Documents
+public import Primitives
 internal import Serialization
 
 /// Sorts objects by a field like kubectl's `--sort-by`: numbers and quantities by value, and other strings by their
 /// bytes. Objects without the field come first.
 public struct ObjectOrder: Sendable {
   private let path: JSONPath
-  private let text: String
+  private let text: ByteString
 
-  public init(by path: String) throws(SelectionError) {
+  public init(by path: ByteString) throws(SelectionError) {
     self.path = try JSONPath(relaxed: path)
     text = path
   }
@@ -16,8 +17,8 @@ public struct ObjectOrder: Sendable {
     case missing
     case boolValue(Bool)
     case number(Double)
-    case quantity(Double, String)
-    case text(String)
+    case quantity(Double, ByteString)
+    case text(ByteString)
     case other
   }
 
@@ -64,7 +65,7 @@ public struct ObjectOrder: Sendable {
     case (.quantity(let left, _), .quantity(let right, _)): left < right
     case (.text(let left), .text(let right)), (.quantity(_, let left), .text(let right)),
       (.text(let left), .quantity(_, let right)):
-      isOrdered(left, before: right)
+      left < right
     default: rank(left) < rank(right)
     }
   }
@@ -80,10 +81,10 @@ public struct ObjectOrder: Sendable {
   }
 
   /// Parses a quantity such as `100Mi`; nil for other strings.
-  static func quantity(_ text: String) -> Double? {
+  static func quantity(_ text: ByteString) -> Double? {
     let digits = text.prefix { "+-.0123456789".contains($0) }
     guard !digits.isEmpty, let number = Double(digits) else { return nil }
-    let suffix = String(text[digits.endIndex...])
+    let suffix = ByteString(text[digits.endIndex...])
     let powers = [
       "": 1, "n": 1e-9, "u": 1e-6, "m": 1e-3, "k": 1e3, "M": 1e6, "G": 1e9, "T": 1e12, "P": 1e15,
       "E": 1e18, "Ki": 0x1p10, "Mi": 0x1p20, "Gi": 0x1p30, "Ti": 0x1p40, "Pi": 0x1p50, "Ei": 0x1p60,

@@ -1,6 +1,7 @@
 public import APIMachinery
 internal import Documents
 internal import Kinds
+public import Primitives
 internal import Serialization
 
 public struct TableStyle: Sendable {
@@ -12,7 +13,7 @@ public struct TableStyle: Sendable {
   public var showsKinds = false
   public var showsLabels = false
   /// The labels that get their own columns.
-  public var labelColumns: [String] = []
+  public var labelColumns: [ByteString] = []
 
   public init(now: Int64) { self.now = now }
 }
@@ -21,7 +22,7 @@ public struct TableStyle: Sendable {
 public struct ObjectTable: Sendable {
   private let type: ResourceType
   private let style: TableStyle
-  private let columns: [(title: String, isName: Bool, cell: Cell)]
+  private let columns: [(title: ByteString, isName: Bool, cell: Cell)]
 
   public init(_ type: ResourceType, style: TableStyle) {
     self.type = type
@@ -38,20 +39,20 @@ public struct ObjectTable: Sendable {
     }
   }
 
-  public var titles: [String] {
+  public var titles: [ByteString] {
     (hasNamespaces ? ["NAMESPACE"] : []) + columns.map(\.title)
       + style.labelColumns.map { label in
-        (label.split(separator: "/").last.map(String.init) ?? label).uppercased()
+        (label.split(separator: "/").last.map(ByteString.init) ?? label).uppercased()
       } + (style.showsLabels ? ["LABELS"] : [])
   }
 
   /// Returns an object's row, with `<unknown>` cells if it cannot be decoded.
-  public func row(_ object: StoredObject) -> [String] {
+  public func row(_ object: StoredObject) -> [ByteString] {
     let context = CellContext(now: style.now, isWide: style.isWide)
     let value = object.stored.object
     var row = hasNamespaces ? [object.namespace ?? ""] : []
     for column in columns {
-      var text: String
+      var text: ByteString
       if let value {
         text = column.cell(value, context)
         // Fall back to the name in the key if the stored object has none.
@@ -74,11 +75,11 @@ public struct ObjectTable: Sendable {
   }
 
   /// Returns the first line of a cell, with control characters escaped.
-  private static func fitted(_ cell: String) -> String {
+  private static func fitted(_ cell: ByteString) -> ByteString {
     let breaks: Set<Unicode.Scalar> = ["\n", "\r", "\u{c}"]
-    guard let end = cell.unicodeScalars.firstIndex(where: breaks.contains) else {
+    guard let end = cell.firstIndex(where: breaks.contains) else {
       return TerminalText.printable(cell)
     }
-    return TerminalText.printable(String(cell.unicodeScalars[..<end])) + "..."
+    return TerminalText.printable(ByteString(cell[..<end])) + "..."
   }
 }

@@ -1,6 +1,6 @@
 internal import APIMachinery
 internal import Documents
-package import Primitives
+public import Primitives
 internal import Registry
 public import Serialization
 
@@ -13,7 +13,7 @@ public struct RecoveryPlan: Sendable {
     case unchanged
     /// The object still exists and has changed, and is left as it is.
     case keep
-    case conflict(String)
+    case conflict(ByteString)
   }
 
   public struct Item: Sendable {
@@ -21,15 +21,15 @@ public struct RecoveryPlan: Sendable {
     var live: StoredRecord?
     public internal(set) var action = Action.create
 
-    public var title: String { past.type.title(of: past.name) }
-    public var namespace: String? { past.namespace }
+    public var title: ByteString { past.type.title(of: past.name) }
+    public var namespace: ByteString? { past.namespace }
     public var isWritten: Bool { action == .create || action == .overwrite }
 
     var isConflict: Bool { if case .conflict = action { true } else { false } }
 
     /// The changes from the live object to the past one as a unified diff, with Secret data masked.
-    public var difference: String {
-      func yaml(_ record: StoredRecord?) -> String {
+    public var difference: ByteString {
+      func yaml(_ record: StoredRecord?) -> ByteString {
         guard let stored = record.map({ StoredValue($0.value) }) else { return "" }
         return stored.object.map { ObjectDifference.shown($0).yaml } ?? "(\(stored.name))\n"
       }
@@ -41,9 +41,9 @@ public struct RecoveryPlan: Sendable {
   /// The objects, in key order.
   public internal(set) var items: [Item]
   /// What the user may have to repair by hand.
-  public private(set) var notes: [String] = []
+  public private(set) var notes: [ByteString] = []
   /// What is lost or left out, apart from the conflicts.
-  package private(set) var omissions: [String] = []
+  package private(set) var omissions: [ByteString] = []
 
   private static let volumes = ResourceType.builtIn("persistentvolumes")
 
@@ -246,7 +246,7 @@ public struct RecoveryPlan: Sendable {
 
   /// Returns an owner's key, or nil if the garbage collector cannot resolve it either.
   private static func key(
-    of owner: ObjectMetadata.Owner, in namespace: String?, _ table: ResourceTable
+    of owner: ObjectMetadata.Owner, in namespace: ByteString?, _ table: ResourceTable
   ) -> Bytes? {
     let group = ResourceTable.groupAndVersion(owner.apiVersion).group
     guard let type = table.types(inGroup: group).first(where: { $0.kind == owner.kind }),

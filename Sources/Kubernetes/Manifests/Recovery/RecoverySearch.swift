@@ -36,8 +36,8 @@ public struct PastObject: Sendable {
     (self.type, self.record, metadata) = (type, record, ObjectMetadata(record.value))
   }
 
-  var name: String { type.identity(ofKey: record.key)?.name ?? "" }
-  var namespace: String? { type.identity(ofKey: record.key)?.namespace }
+  var name: ByteString { type.identity(ofKey: record.key)?.name ?? "" }
+  var namespace: ByteString? { type.identity(ofKey: record.key)?.namespace }
 }
 
 extension StoredRecord {
@@ -49,10 +49,10 @@ public struct RecoverySearch {
   /// One object, or with a nil name all that match the filter.
   public struct Selection: Sendable {
     public let type: ResourceType
-    public let namespace: String?
-    public let name: String?
+    public let namespace: ByteString?
+    public let name: ByteString?
 
-    public init(_ type: ResourceType, namespace: String?, name: String?) {
+    public init(_ type: ResourceType, namespace: ByteString?, name: ByteString?) {
       (self.type, self.namespace, self.name) = (type, namespace, name)
     }
 
@@ -67,7 +67,7 @@ public struct RecoverySearch {
   /// The revisions from which objects were taken. It is empty if all come from the last state of a backup.
   public private(set) var revisions: Set<Revision> = []
   /// The CRDs that no longer exist, and without which some custom resources cannot be recovered.
-  private(set) var lostCRDs: Set<String> = []
+  private(set) var lostCRDs: Set<ByteString> = []
   /// The keys of encrypted objects that may match the filter, or have a recovered owner.
   package private(set) var undecided: Set<Bytes> = []
   private(set) var table: ResourceTable

@@ -11,10 +11,10 @@ struct RelatedObjects {
   let scope: [Bytes]
   private let table: ResourceTable
   /// The namespaces and the names of the CRDs among the roots.
-  private let containers: Set<String>
+  private let containers: Set<ByteString>
   private var objects: [Bytes: PastObject] = [:]
   /// The keys that have been in each container, or had each owner's UID.
-  private var members: [String: Set<Bytes>] = [:]
+  private var members: [ByteString: Set<Bytes>] = [:]
   /// The objects outside the containers whose owners are unknown, because they are encrypted.
   private(set) var encrypted: Set<Bytes> = []
 
@@ -35,13 +35,13 @@ struct RelatedObjects {
     !type.isEvent && !type.isA(.leases)
   }
 
-  private static func container(_ root: PastObject) -> String? {
+  private static func container(_ root: PastObject) -> ByteString? {
     if root.type.isA(.namespaces) { return "namespace/" + root.name }
     return root.type.isA(.customResourceDefinitions) ? "crd/" + root.name : nil
   }
 
   /// Returns a record's type, and the roots that contain it. Nil if it cannot be related.
-  private func place(of record: StoredRecord) -> (type: ResourceType, containers: [String])? {
+  private func place(of record: StoredRecord) -> (type: ResourceType, containers: [ByteString])? {
     guard !record.value.isEmpty, let type = table.type(ofKey: record.key), Self.isRecovered(type),
       let identity = type.identity(ofKey: record.key)
     else { return nil }

@@ -1,15 +1,15 @@
 internal import APIMachinery
 internal import Admission
 package import Documents
-internal import Primitives
+package import Primitives
 package import Serialization
 
 /// Validates manifests without a cluster, by importing them into an empty store in memory.
 package struct ManifestValidation {
   package struct ValidObject: Sendable {
-    package var file: String
+    package var file: ByteString
     package var position: Position
-    package var title: String
+    package var title: ByteString
   }
 
   package struct Findings: Sendable {

@@ -1,20 +1,20 @@
 internal import Documents
-internal import Primitives
+package import Primitives
 
 /// The output formats of `keelsonctl validate`.
-package enum ValidationFormat: String, CaseIterable, Sendable {
+package enum ValidationFormat: ByteString, CaseIterable, Sendable {
   case text, json, junit, sarif, github
 
-  package func render(_ findings: ManifestValidation.Findings) -> String {
+  package func render(_ findings: ManifestValidation.Findings) -> ByteString {
     let summary = findings.summary
     let totals = "\(summary.applied) valid, \(summary.failed) invalid, \(summary.skipped) skipped"
     let warnings = findings.skipped + findings.warnings
-    let lines: [String] =
+    let lines: [ByteString] =
       switch self {
       case .text: warnings.map { "Warning: \($0)" } + findings.errors.map(\.description) + [totals]
-      case .json: [String(decoding: Self.json(findings).json, as: UTF8.self)]
+      case .json: [ByteString(decoding: Self.json(findings).json)]
       case .junit: Self.junit(findings)
-      case .sarif: [String(decoding: Self.sarif(findings.errors, warnings).json, as: UTF8.self)]
+      case .sarif: [ByteString(decoding: Self.sarif(findings.errors, warnings).json)]
       case .github:
         warnings.map { Self.workflowCommand("warning", $0) }
           + findings.errors.map { Self.workflowCommand("error", $0) } + [totals]
@@ -36,18 +36,19 @@ package enum ValidationFormat: String, CaseIterable, Sendable {
   }
 
   /// One test case for each valid or skipped object, and for each error.
-  private static func junit(_ findings: ManifestValidation.Findings) -> [String] {
-    func xml(_ text: String) -> String {
+  private static func junit(_ findings: ManifestValidation.Findings) -> [ByteString] {
+    func xml(_ text: ByteString) -> ByteString {
       escaped(
         TerminalText.printable(text),
         ["&": "&amp;", "<": "&lt;", ">": "&gt;", "\"": "&quot;", "\u{fffe}": "?", "\u{ffff}": "?"])
     }
-    func testCase(_ file: String, _ position: Position?, _ title: String, _ body: String) -> String
-    {
+    func testCase(
+      _ file: ByteString, _ position: Position?, _ title: ByteString, _ body: ByteString
+    ) -> ByteString {
       let name = xml((position.map { "\($0): " } ?? "") + title)
       return #"    <testcase classname="\#(xml(file))" name="\#(name)">\#(body)</testcase>"#
     }
-    func testCases(_ messages: [ManifestError], as element: String) -> [String] {
+    func testCases(_ messages: [ManifestError], as element: ByteString) -> [ByteString] {
       messages.map {
         testCase($0.file, $0.position, $0.message, #"<\#(element) message="\#(xml("\($0)"))"/>"#)
       }
@@ -86,7 +87,8 @@ package enum ValidationFormat: String, CaseIterable, Sendable {
       "id": "manifest", "shortDescription": .object(["text": "Problem in a Kubernetes manifest"]),
     ]
     let driver: Value.Object = [
-      "name": "keelsonctl", "rules": .array([.object(rule)]), "version": .string(Version.keelson),
+      "name": "keelsonctl", "rules": .array([.object(rule)]),
+      "version": .string(ByteString(Version.keelson)),
     ]
     let run: Value.Object = [
       "columnKind": "unicodeCodePoints", "tool": .object(["driver": .object(driver)]),
@@ -100,15 +102,17 @@ package enum ValidationFormat: String, CaseIterable, Sendable {
   }
 
   /// An annotation for GitHub Actions. A line break in the text would start another command.
-  private static func workflowCommand(_ level: String, _ message: ManifestError) -> String {
-    let inText: [Unicode.Scalar: String] = ["%": "%25", "\r": "%0D", "\n": "%0A"]
+  private static func workflowCommand(_ level: ByteString, _ message: ManifestError) -> ByteString {
+    let inText: [Unicode.Scalar: ByteString] = ["%": "%25", "\r": "%0D", "\n": "%0A"]
     let file = escaped(escaped(message.file, inText), [":": "%3A", ",": "%2C"])
     let place = message.position.map { ",line=\($0.line),col=\($0.column)" } ?? ""
     return TerminalText.printable(
       "::\(level) file=\(file)\(place)::\(escaped(message.message, inText))")
   }
 
-  private static func escaped(_ text: String, _ escapes: [Unicode.Scalar: String]) -> String {
-    text.unicodeScalars.reduce(into: "") { $0 += escapes[$1] ?? String($1) }
+  private static func escaped(_ text: ByteString, _ escapes: [Unicode.Scalar: ByteString])
+    -> ByteString
+  {
+    text.reduce(into: "") { $0 += escapes[$1] ?? ByteString($1) }
   }
 }

@@ -1,7 +1,7 @@
 public import APIMachinery
 public import Documents
 internal import Kinds
-internal import Primitives
+public import Primitives
 internal import Serialization
 
 /// Decodes a parsed request body against its kind's schema. Errors use the wording of Go's decoders, because clients
@@ -9,7 +9,7 @@ internal import Serialization
 public struct FieldReader {
   /// A value that cannot be decoded.
   public struct Failure: Error {
-    public var message: String
+    public var message: ByteString
   }
 
   /// The Go decoder whose messages are used for type mismatches.
@@ -22,16 +22,16 @@ public struct FieldReader {
 
   public let wording: Wording
   /// The strict decoding errors: unknown and duplicate fields.
-  public private(set) var strictMessages: [String] = []
-  private var unknownPaths: [String] = []
+  public private(set) var strictMessages: [ByteString] = []
+  private var unknownPaths: [ByteString] = []
   /// The first type mismatch. Decoding continues after it, because other errors take precedence.
-  private var firstMismatch: String?
+  private var firstMismatch: ByteString?
   private var steps: [Step] = []
 
   private enum Step {
     /// The field's schema is looked up only to format an error, which most objects do not have.
-    case field(String, of: SchemaType)
-    case other(String)
+    case field(ByteString, of: SchemaType)
+    case other(ByteString)
     case element(Int)
   }
 
@@ -40,7 +40,7 @@ public struct FieldReader {
   public init(_ wording: Wording = .json) { self.wording = wording }
 
   /// Returns an error message for each duplicate field in a document without a schema.
-  public static func repeatedFields(in written: OrderedValue) -> [String] {
+  public static func repeatedFields(in written: OrderedValue) -> [ByteString] {
     var reader = FieldReader()
     reader.findRepeated(in: written)
     return reader.strictMessages
@@ -90,7 +90,7 @@ public struct FieldReader {
       throw Failure(
         message: "json: cannot unmarshal \(found) into Go value of type map[string]interface {}")
     }
-    var unknown: [String] = []
+    var unknown: [ByteString] = []
     let metadata = try Self.metadata(of: object, at: "", unknown: &unknown)
     reportUnknown(&unknown)
     object = schema.pruned(object.with("metadata", nil)) { path in
@@ -99,9 +99,9 @@ public struct FieldReader {
       if WorkBudget.spend(bytes: text.utf8.count) { unknown.append(text) }
     }
     reportUnknown(&unknown)
-    var failure: String?
+    var failure: ByteString?
     object = schema.mapEmbeddedResources(in: object) { resource, path in
-      func fail(_ name: String, _ message: String) {
+      func fail(_ name: ByteString, _ message: ByteString) {
         let value = (resource[name] ?? .null).causeText
         failure = failure ?? "\(path.text).\(name): Invalid value: \(value): \(message)"
       }
@@ -124,7 +124,7 @@ public struct FieldReader {
 
   /// Decodes a resource's metadata, if it has any, and appends the paths of its unknown fields to `unknown`.
   private static func metadata(
-    of resource: Value, at prefix: @autoclosure () -> String, unknown: inout [String]
+    of resource: Value, at prefix: @autoclosure () -> ByteString, unknown: inout [ByteString]
   ) throws(Failure) -> Value? {
     guard let metadata = resource["metadata"] else { return nil }
     if metadata.isNull { return .emptyObject }
@@ -139,8 +139,8 @@ public struct FieldReader {
   }
 
   /// Reports and clears the paths of unknown fields.
-  private mutating func reportUnknown(_ paths: inout [String]) {
-    for path in paths.sorted(by: { isOrdered($0, before: $1) }) {
+  private mutating func reportUnknown(_ paths: inout [ByteString]) {
+    for path in paths.sorted() {
       reportStrict("unknown", .other(path))
     }
     paths = []
@@ -195,7 +195,7 @@ public struct FieldReader {
     if members.count <= 16 {
       var duplicates: Set<Int> = []
       for later in members.indices.dropFirst() {
-        for earlier in 0..<later where isSame(members[earlier].name, members[later].name) {
+        for earlier in 0..<later where members[earlier].name == members[later].name {
           duplicates.insert(later)
         }
       }
@@ -288,7 +288,7 @@ public struct FieldReader {
     "quantities must match the regular expression "
     + "'^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"
 
-  private static func errorMessage(quantity text: String) -> String? {
+  private static func errorMessage(quantity text: ByteString) -> ByteString? {
     if Quantity(text) != nil { return nil }
     var rest = Bytes(text.utf8)[...]
     if rest.first == UInt8(ascii: "+") || rest.first == UInt8(ascii: "-") {
@@ -331,9 +331,9 @@ public struct FieldReader {
   }
 
   /// The field's name in Go's errors: the owning struct, followed by the path from the root.
-  private var goPath: String? {
+  private var goPath: ByteString? {
     guard let owner = currentField?.owner else { return nil }
-    var names: [String] = []
+    var names: [ByteString] = []
     for step in steps {
       guard case .field(let name, let type) = step else { continue }
       if type.field(named: name)?.isInInnerStructure == true {
@@ -344,7 +344,7 @@ public struct FieldReader {
     return ([owner.shortName] + names).joined(separator: ".")
   }
 
-  private static func conversionFailure(_ written: OrderedValue, _ type: FieldType) -> String {
+  private static func conversionFailure(_ written: OrderedValue, _ type: FieldType) -> ByteString {
     let found =
       switch written {
       case .array: "slice"
@@ -364,7 +364,7 @@ public struct FieldReader {
 
   /// Returns the name that `encoding/json` gives to a value in errors.
   /// - Parameter isNumeric: whether a number was expected. The name then includes the number.
-  static func name(of written: OrderedValue, isNumeric: Bool = false) -> String {
+  static func name(of written: OrderedValue, isNumeric: Bool = false) -> ByteString {
     switch written {
     case .array: return "array"
     case .object: return "object"
@@ -377,7 +377,7 @@ public struct FieldReader {
     }
   }
 
-  private mutating func reportStrict(_ what: String, _ last: Step? = nil) {
+  private mutating func reportStrict(_ what: ByteString, _ last: Step? = nil) {
     guard strictMessages.count < Self.strictErrorsMax, !WorkBudget.isExceeded else { return }
     var path = ""
     for step in steps + (last.map { [$0] } ?? []) {

@@ -1,9 +1,11 @@
 internal import APIMachinery
+internal import Primitives
 
 /// The Go type names that appear in kube-apiserver's decoding errors.
 enum GoTypeName {
   /// Returns the Go type of a field, or of an element inside it.
-  static func text(of type: FieldType, in field: SchemaField?, of owner: SchemaType?) -> String {
+  static func text(of type: FieldType, in field: SchemaField?, of owner: SchemaType?) -> ByteString
+  {
     switch type {
     case .string:
       guard let field, let owner, let name = texts["\(owner.shortName).\(field.name)"] else {
@@ -29,12 +31,12 @@ enum GoTypeName {
   }
 
   /// Returns the type's Go package, which is named after the API version.
-  private static func package(of type: SchemaType) -> Substring {
+  private static func package(of type: SchemaType) -> ByteSubstring {
     type.name.split(separator: ".").dropLast().last ?? "v1"
   }
 
   /// Returns the embedded Go structs whose fields JSON inlines into a type.
-  static func innerStructures(of type: SchemaType) -> [String] {
+  static func innerStructures(of type: SchemaType) -> [ByteString] {
     switch type.shortName {
     case "Volume": ["VolumeSource"]
     case "PersistentVolumeSpec": ["PersistentVolumeSource"]
@@ -48,11 +50,11 @@ enum GoTypeName {
   }
 
   /// The named Go string types, keyed by `TYPE.FIELD`.
-  private static let texts: [String: String] = {
-    var names: [String: String] = [:]
+  private static let texts: [ByteString: ByteString] = {
+    var names: [ByteString: ByteString] = [:]
     for line in table.split(separator: "\n") {
       let words = line.split(separator: " ")
-      for word in words.dropFirst() { names[String(word)] = String(words[0]) }
+      for word in words.dropFirst() { names[ByteString(word)] = ByteString(words[0]) }
     }
     return names
   }()

@@ -8,7 +8,7 @@ public struct ObjectBody: Hashable, Sendable {
   /// The object without unknown fields.
   public var object: Value
   /// The `Warning` headers for unknown and duplicate fields.
-  public var warnings: [String] = []
+  public var warnings: [ByteString] = []
 
   public static let bytesMax = 3 * 1024 * 1024
 
@@ -19,7 +19,7 @@ public struct ObjectBody: Hashable, Sendable {
   }()
 
   /// The kinds that exist in several API versions with the same protobuf message.
-  private static let shared: Set<String> = ["DeleteOptions", "Eviction"]
+  private static let shared: Set<ByteString> = ["DeleteOptions", "Eviction"]
 
   /// Decodes a request body.
   /// - Parameter kind: the expected kind, which is also the default for a missing `kind` or `apiVersion`.
@@ -50,7 +50,7 @@ public struct ObjectBody: Hashable, Sendable {
     validating bytes: Bytes, _ encoding: ObjectEncoding, as kind: GroupVersionKind,
     kinds: ResourceTable, _ validation: ValidationMode
   ) throws(APIError) {
-    var duplicates: [String] = []
+    var duplicates: [ByteString] = []
     let written = try Self.written(bytes, encoding, as: kind, &duplicates)
     let named = try Self.named(written, bytes, as: kind)
     try Self.check(named, is: kind, kinds: kinds)
@@ -92,7 +92,7 @@ public struct ObjectBody: Hashable, Sendable {
     for (name, wanted) in [("apiVersion", kind.apiVersion), ("kind", kind.kind)] {
       switch members[name] {
       case nil: members[name] = .string(wanted)
-      case .string(let text)? where isSame(text, wanted): break
+      case .string(let text)? where text == wanted: break
       default: return nil
       }
     }
@@ -101,9 +101,9 @@ public struct ObjectBody: Hashable, Sendable {
 
   private static func written(
     _ bytes: Bytes, _ encoding: ObjectEncoding, as kind: GroupVersionKind,
-    _ duplicates: inout [String]
+    _ duplicates: inout [ByteString]
   ) throws(APIError) -> OrderedValue {
-    let errorMessage: String
+    let errorMessage: ByteString
     switch encoding {
     case .json:
       do throws(SyntaxError) {
@@ -129,7 +129,7 @@ public struct ObjectBody: Hashable, Sendable {
         if limits.allow(value) { return OrderedValue(value) }
         errorMessage = "the object has more than \(limits.depth) levels or \(limits.nodes) values"
       } catch {
-        errorMessage = error.description
+        errorMessage = "\(error)"
       }
     }
     throw .badRequest(
@@ -151,13 +151,13 @@ public struct ObjectBody: Hashable, Sendable {
   }
 
   /// Returns the start of an undecodable body for an error message: JSON as text, anything else in hexadecimal.
-  private static func summary(_ bytes: Bytes) -> String {
+  private static func summary(_ bytes: Bytes) -> ByteString {
     if bytes.isEmpty { return "<empty>" }
     let start = bytes.prefix(30)
     let text =
       bytes[0] == UInt8(ascii: "{")
-      ? String(decoding: start, as: UTF8.self)
-      : start.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+      ? ByteString(decoding: start)
+      : start.map { ($0 < 16 ? "0" : "") + ByteString($0, radix: 16) }.joined()
     return start.count < bytes.count ? text + " ..." : text
   }
 
@@ -165,7 +165,7 @@ public struct ObjectBody: Hashable, Sendable {
   private static func named(
     _ written: OrderedValue, _ bytes: Bytes, as kind: GroupVersionKind
   ) throws(APIError) -> GroupVersionKind {
-    func text(_ name: String, or missing: String) throws(APIError) -> String {
+    func text(_ name: ByteString, or missing: ByteString) throws(APIError) -> ByteString {
       switch written[name] {
       case nil, .scalar(.null)?, .scalar(.string(""))?: return missing
       case .scalar(.string(let text))?: return text
@@ -183,7 +183,7 @@ public struct ObjectBody: Hashable, Sendable {
   }
 
   private static func unusable(
-    _ named: GroupVersionKind, as kind: GroupVersionKind, _ message: String
+    _ named: GroupVersionKind, as kind: GroupVersionKind, _ message: ByteString
   ) -> APIError {
     let version = named.apiVersion.split(separator: "/").last ?? ""
     return .badRequest(
@@ -206,7 +206,7 @@ public struct ObjectBody: Hashable, Sendable {
   /// Returns why an object of the kind `named` cannot be handled as `kind`; nil if the kinds have the same name.
   public static func errorMessage(
     about named: GroupVersionKind, as kind: GroupVersionKind, _ kinds: ResourceTable
-  ) -> String? {
+  ) -> ByteString? {
     if named.kind == kind.kind { return nil }
     guard kinds.schema.type(named) != nil else {
       return
@@ -223,7 +223,7 @@ public struct ObjectBody: Hashable, Sendable {
 extension ObjectBody {
   /// Returns the kind that the body of a request must have.
   public static func bodyKind(
-    of type: ResourceType, version: String, subresource: String?
+    of type: ResourceType, version: ByteString, subresource: ByteString?
   ) -> GroupVersionKind {
     switch subresource {
     case "scale": GroupVersionKind(apiVersion: "autoscaling/v1", kind: "Scale")

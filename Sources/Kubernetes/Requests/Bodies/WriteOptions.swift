@@ -5,7 +5,7 @@ public import Primitives
 /// The `CreateOptions`, `UpdateOptions`, `PatchOptions` or `DeleteOptions` of a request.
 public struct WriteOptions: Sendable {
   /// What happens to the dependents of a deleted object.
-  public enum PropagationPolicy: String, Hashable, Sendable {
+  public enum PropagationPolicy: ByteString, Hashable, Sendable {
     /// Dependents are deleted after their owner.
     case background = "Background"
     /// Dependents are deleted before their owner.
@@ -26,8 +26,8 @@ public struct WriteOptions: Sendable {
   public private(set) var rawFieldValidation = ""
   /// The `force` parameter of server-side apply; nil if unset.
   public var isForced: Bool?
-  public var uid: String?
-  public var resourceVersion: String?
+  public var uid: ByteString?
+  public var resourceVersion: ByteString?
   /// The `propagationPolicy` option; nil for the kind's default.
   public var propagationPolicy: PropagationPolicy?
   /// The deprecated predecessor of `propagationPolicy`.
@@ -41,7 +41,7 @@ public struct WriteOptions: Sendable {
   public static let ignoreReadError = "ignoreStoreReadErrorWithClusterBreakingPotential"
   private static let managerBytesMax = 128
 
-  private static let validationModes: [String: ValidationMode] = [
+  private static let validationModes: [ByteString: ValidationMode] = [
     "Ignore": .ignore, "Strict": .strict, "Warn": .warn,
   ]
 
@@ -49,7 +49,7 @@ public struct WriteOptions: Sendable {
 
   /// Parses the query parameters of a request.
   /// - Parameter kind: the name of the options in errors, such as `CreateOptions`.
-  public init(_ parameters: [QueryParameters.Parameter], kind: String) throws(APIError) {
+  public init(_ parameters: [QueryParameters.Parameter], kind: ByteString) throws(APIError) {
     if parameters.isEmpty {
       self.init()
       return
@@ -70,7 +70,7 @@ public struct WriteOptions: Sendable {
   }
 
   /// Decodes the body of a DELETE request.
-  public init(deletion body: Bytes, contentType: String = "") throws(APIError) {
+  public init(deletion body: Bytes, contentType: ByteString = "") throws(APIError) {
     let kind = GroupVersionKind(apiVersion: "v1", kind: "DeleteOptions")
     // Clients without options send `null`, which Go decodes like an empty object.
     let isNull = body.lazy.filter { $0 > UInt8(ascii: " ") }.elementsEqual("null".utf8)
@@ -85,9 +85,9 @@ public struct WriteOptions: Sendable {
     try self.init(options, kind: "DeleteOptions")
   }
 
-  private init(_ fields: Value, kind: String) throws(APIError) {
+  private init(_ fields: Value, kind: ByteString) throws(APIError) {
     var errors: [FieldError] = []
-    func reject(_ field: String, _ supported: [String]) {
+    func reject(_ field: ByteString, _ supported: [ByteString]) {
       errors.append(.unsupported(field, fields[field], supported))
     }
     orphansDependents = fields["orphanDependents"]?.boolValue
@@ -138,13 +138,13 @@ public struct WriteOptions: Sendable {
   }
 
   /// The field manager to record in managedFields. It defaults to the `User-Agent` up to the first slash.
-  public var manager: String {
+  public var manager: ByteString {
     if !fieldManager.isEmpty { return fieldManager }
     var manager = ""
-    for scalar in userAgent.unicodeScalars.prefix(while: { $0 != "/" })
+    for scalar in userAgent.prefix(while: { $0 != "/" })
     where scalar.value >= 0x20 && scalar.value != 0x7f {
       if manager.utf8.count + UTF8.width(scalar) > Self.managerBytesMax { break }
-      manager.unicodeScalars.append(scalar)
+      manager.append(scalar)
     }
     return manager
   }

@@ -7,11 +7,11 @@ public struct ContinueToken: Hashable, Sendable {
   /// The revision at which the first page was read; nil for the latest revision.
   public var revision: Revision?
   /// The first key of the next page, relative to the list's key prefix.
-  public var start: String
+  public var start: ByteString
 
   private static let version = "meta.k8s.io/v1"
 
-  public init(revision: Revision?, start: String) {
+  public init(revision: Revision?, start: ByteString) {
     self.revision = revision
     self.start = start
   }
@@ -20,11 +20,11 @@ public struct ContinueToken: Hashable, Sendable {
   public init(after key: Bytes, prefix: Bytes, revision: Revision) {
     invariant(key.starts(with: prefix), "a key lies outside of the list")
     self.revision = revision
-    start = String(decoding: key[prefix.count...], as: UTF8.self) + "\0"
+    start = ByteString(decoding: key[prefix.count...]) + "\0"
   }
 
   /// Parses the `continue` parameter.
-  public init(_ text: String) throws(APIError) {
+  public init(_ text: ByteString) throws(APIError) {
     let json = try Self.decoded(text)
     guard let value = try? Value(json: json) else {
       throw Self.invalid(": \(JSONErrorMessage.text(json) ?? "the document is too deep")")
@@ -42,7 +42,7 @@ public struct ContinueToken: Hashable, Sendable {
     }
     self.revision = revision > 0 ? Revision(revision) : nil
     self.start =
-      String(start.utf8.first == UInt8(ascii: "/") ? start.utf8.dropFirst() : start.utf8[...]) ?? ""
+      start.hasPrefix("/") ? ByteString(start.dropFirst()) : start
     // The key must not escape the list's prefix.
     let parts = self.start.utf8.split(
       separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
@@ -53,12 +53,12 @@ public struct ContinueToken: Hashable, Sendable {
     else { throw Self.invalid(": \(start)") }
   }
 
-  private static func invalid(_ reason: String) -> APIError {
+  private static func invalid(_ reason: ByteString) -> APIError {
     .badRequest("invalid continue token: continue key is not valid\(reason)")
   }
 
   /// Decodes unpadded URL-safe Base64.
-  private static func decoded(_ text: String) throws(APIError) -> Bytes {
+  private static func decoded(_ text: ByteString) throws(APIError) -> Bytes {
     let digits = text.utf8.map { byte -> UInt8 in
       switch byte {
       case UInt8(ascii: "-"): UInt8(ascii: "+")
@@ -68,8 +68,8 @@ public struct ContinueToken: Hashable, Sendable {
       default: byte
       }
     }
-    let padding = String(repeating: "=", count: (4 - digits.count % 4) % 4)
-    let plain = String(decoding: digits, as: UTF8.self) + padding
+    let padding = ByteString(repeating: "=", count: (4 - digits.count % 4) % 4)
+    let plain = ByteString(decoding: digits) + padding
     guard let bytes = Base64.decoded(plain) else {
       throw invalid(
         ": illegal base64 data at input byte \(Base64.firstInvalidOffset(in: plain) ?? digits.count)"
@@ -81,10 +81,10 @@ public struct ContinueToken: Hashable, Sendable {
   /// The same position at the latest revision, for clients that continue inconsistently after a compaction.
   public var atLatestRevision: ContinueToken { ContinueToken(revision: nil, start: start) }
 
-  public var text: String {
+  public var text: ByteString {
     // kube-apiserver writes a leading slash if the token has a revision, and reads both forms.
     let path = (revision == nil ? "" : "/") + start
-    let start = String(decoding: Value.string(path).goJSON, as: UTF8.self)
+    let start = ByteString(decoding: Value.string(path).goJSON)
     let json = #"{"v":"\#(Self.version)","rv":\#(revision?.rawValue ?? -1),"start":\#(start)}"#
     let encoded = Base64.encoded(Bytes(json.utf8)).utf8.compactMap { byte -> UInt8? in
       switch byte {
@@ -94,7 +94,7 @@ public struct ContinueToken: Hashable, Sendable {
       default: byte
       }
     }
-    return String(decoding: encoded, as: UTF8.self)
+    return ByteString(decoding: encoded)
   }
 
   /// Returns the first key of the next page, given the list's key prefix.

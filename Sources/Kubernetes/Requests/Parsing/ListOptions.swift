@@ -35,7 +35,7 @@ public struct ListOptions: Hashable, Sendable {
   /// Parses a query in kube-apiserver's order, so that a query with several errors gets the same response.
   /// - Parameter path: a legacy `/watch/` path implies a watch, and may name a single object.
   public init(
-    _ query: QueryParameters, _ type: ResourceType, version: String, path: ObjectPath? = nil
+    _ query: QueryParameters, _ type: ResourceType, version: ByteString, path: ObjectPath? = nil
   ) throws(APIError) {
     isWatch = path?.isWatch == true || query.flag("watch") ?? false
     allowsBookmarks = query.flag("allowWatchBookmarks") ?? false
@@ -94,7 +94,7 @@ public struct ListOptions: Hashable, Sendable {
   }
 
   /// Parses a resourceVersion; nil for an empty string.
-  public static func revision(_ version: String) throws(APIError) -> Revision? {
+  public static func revision(_ version: ByteString) throws(APIError) -> Revision? {
     if version.isEmpty { return nil }
     if version.utf8.first != UInt8(ascii: "+"), let number = UInt64(version) {
       // A watch starts at the next revision, which must not overflow.
@@ -110,10 +110,10 @@ public struct ListOptions: Hashable, Sendable {
     let match = query["resourceVersionMatch"] ?? ""
     let initial = query["sendInitialEvents"]
     var errors: [FieldError] = []
-    func forbid(_ field: String, _ message: String) {
+    func forbid(_ field: ByteString, _ message: ByteString) {
       errors.append(.forbidden(field, message))
     }
-    func rejectUnsupported(_ supported: [String]) {
+    func rejectUnsupported(_ supported: [ByteString]) {
       if supported.contains(match) { return }
       errors.append(.unsupported("resourceVersionMatch", .string(match), supported))
     }

@@ -1,4 +1,5 @@
 public import APIMachinery
+public import Primitives
 
 /// The serialization format of a request or response body.
 public enum ObjectEncoding: Hashable, Sendable {
@@ -14,7 +15,7 @@ public enum ObjectEncoding: Hashable, Sendable {
   private static let texts: [ObjectEncoding] = [.json, .yaml]
   private static let everything: [ObjectEncoding] = [.json, .yaml, .protobuf]
 
-  var subtype: String {
+  var subtype: ByteString {
     switch self {
     case .json: "json"
     case .yaml: "yaml"
@@ -22,7 +23,7 @@ public enum ObjectEncoding: Hashable, Sendable {
     }
   }
 
-  public var mediaType: String {
+  public var mediaType: ByteString {
     switch self {
     case .json: "application/json"
     case .yaml: "application/yaml"
@@ -31,7 +32,7 @@ public enum ObjectEncoding: Hashable, Sendable {
   }
 
   /// Parses a request's `Content-Type`. An empty header means JSON.
-  public init(contentType: String, isCustom: Bool = false) throws(APIError) {
+  public init(contentType: ByteString, isCustom: Bool = false) throws(APIError) {
     let supported = Self.all(isCustom: isCustom)
     if let encoding = supported.first(where: { $0.mediaType == contentType }) {
       self = encoding

@@ -1,14 +1,15 @@
 public import APIMachinery
 internal import Documents
+public import Primitives
 
 /// A parsed resource path: a collection, a single object, or a subresource.
 public struct ObjectPath: Hashable, Sendable {
   public var resource: ServedResource
   /// The namespace; nil for cluster-scoped resources, and for requests across all namespaces.
-  public var namespace: String?
+  public var namespace: ByteString?
   /// The object's name; nil for a collection.
-  public var name: String?
-  public var subresource: String?
+  public var name: ByteString?
+  public var subresource: ByteString?
   /// The rest of the path after `proxy`, not decoded.
   public var proxiedPath = ""
   /// Whether this is a legacy `/watch/` path.
@@ -16,11 +17,13 @@ public struct ObjectPath: Hashable, Sendable {
 
   /// Parses the path after the version: `namespaces/NAMESPACE/RESOURCE/NAME/SUBRESOURCE` or a shorter form.
   init(
-    group: String, version: String, first: String, _ parts: inout PathParts,
+    group: ByteString, version: ByteString, first: ByteString, _ parts: inout PathParts,
     _ table: ResourceTable
   ) throws(APIError) {
     // The properties are assigned at the end, which avoids copies.
-    var (namespace, name, subresource) = (nil as String?, nil as String?, nil as String?)
+    var (namespace, name, subresource) = (
+      nil as ByteString?, nil as ByteString?, nil as ByteString?
+    )
     var (plural, proxiedPath) = (first, "")
     if first == "namespaces", parts.skipEmpty() {
       // Generated clients list all namespaces with an empty name: `namespaces//RESOURCE`.
@@ -31,7 +34,7 @@ public struct ObjectPath: Hashable, Sendable {
     } else if first == "namespaces", let named = try parts.next() {
       // `namespaces/NAME` and its subresources address the Namespace itself. Other paths address objects in it.
       let next = try parts.next()
-      if let next, !group.isEmpty || !isSame(next, "finalize") && !isSame(next, "status") {
+      if let next, !group.isEmpty || next != "finalize" && next != "status" {
         namespace = named
         plural = next
         name = try parts.next()
@@ -68,7 +71,7 @@ public struct ObjectPath: Hashable, Sendable {
   /// Returns the API verb of an HTTP method on this path.
   /// - Parameter isWatch: whether the query has the `watch` parameter.
   /// - Throws: `MethodNotAllowed`, or `NotFound` if the path supports no method at all.
-  public func verb(method: String, isWatch: Bool = false) throws(APIError) -> Verb {
+  public func verb(method: ByteString, isWatch: Bool = false) throws(APIError) -> Verb {
     func isServed(_ verb: Verb?) -> Bool { verb.map(resource.serves) ?? false }
     if let verb = meaning(of: method, isWatch), isServed(verb) { return verb }
     let isAnyServed = ["GET", "POST", "PUT", "PATCH", "DELETE"].contains {
@@ -78,7 +81,7 @@ public struct ObjectPath: Hashable, Sendable {
   }
 
   /// Maps an HTTP method to a verb, whether or not the resource supports it; nil if the path's form rules it out.
-  private func meaning(of method: String, _ isWatch: Bool) -> Verb? {
+  private func meaning(of method: ByteString, _ isWatch: Bool) -> Verb? {
     if self.isWatch { return method == "GET" ? .watch : nil }
     let isOne = subresource != nil || name != nil
     let isEverywhere = resource.isNamespaced && namespace == nil
@@ -95,7 +98,7 @@ public struct ObjectPath: Hashable, Sendable {
 }
 
 /// An API verb, as RBAC rules name it.
-public enum Verb: String, Hashable, Sendable {
+public enum Verb: ByteString, Hashable, Sendable {
   case get
   case list
   case watch

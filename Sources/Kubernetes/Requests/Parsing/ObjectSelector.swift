@@ -1,6 +1,7 @@
 public import APIMachinery
 public import Documents
 internal import Kinds
+public import Primitives
 public import Serialization
 
 /// The label and field selectors of a list or watch request.
@@ -28,7 +29,7 @@ public struct ObjectSelector: Hashable, Sendable {
 
   struct CustomVersion: Hashable, Sendable {
     let type: ResourceType
-    let apiVersion: String
+    let apiVersion: ByteString
   }
 
   struct Field: Hashable, Sendable {
@@ -36,16 +37,16 @@ public struct ObjectSelector: Hashable, Sendable {
     /// The location of each of the field's paths in the stored protobuf; nil if one of them cannot be resolved.
     let lookups: [MessageLookup]?
 
-    func text(in message: StoredMessage) -> String {
+    func text(in message: StoredMessage) -> ByteString {
       (lookups ?? []).lazy.map { $0.text(in: message) }.first { !$0.isEmpty } ?? definition.missing
     }
 
-    func text(in object: Value) -> String {
+    func text(in object: Value) -> ByteString {
       let texts = definition.paths.lazy.map { path in
         switch object.value(at: path) {
         case .string(let text)?: text
-        case .bool(let boolValue)?: String(boolValue)
-        case .integer(let number)?: String(number)
+        case .bool(let boolValue)?: ByteString(boolValue)
+        case .integer(let number)?: ByteString(number)
         default: ""
         }
       }
@@ -57,13 +58,13 @@ public struct ObjectSelector: Hashable, Sendable {
     let term: FieldTerm
     let field: Field
 
-    func isFulfilled(by text: String) -> Bool {
+    func isFulfilled(by text: ByteString) -> Bool {
       text.utf8.elementsEqual(term.value.utf8) == term.isEqual
     }
   }
 
   init(
-    labels: LabelSelector, fields: [FieldTerm], _ type: ResourceType, version: String
+    labels: LabelSelector, fields: [FieldTerm], _ type: ResourceType, version: ByteString
   ) throws(APIError) {
     self.labels = labels
     decoder = Decoder(stored: StoredForm(type))
@@ -82,12 +83,12 @@ public struct ObjectSelector: Hashable, Sendable {
   public var selectsAll: Bool { labels.requirements.isEmpty && fields.isEmpty }
 
   /// The name that the selector requires in `metadata.name`; nil if it requires none.
-  public var singleName: String? { requiredMetadata("name") }
+  public var singleName: ByteString? { requiredMetadata("name") }
 
   /// The namespace that the selector requires in `metadata.namespace`; nil if it requires none.
-  public var singleNamespace: String? { requiredMetadata("namespace") }
+  public var singleNamespace: ByteString? { requiredMetadata("namespace") }
 
-  private func requiredMetadata(_ name: String) -> String? {
+  private func requiredMetadata(_ name: ByteString) -> ByteString? {
     fields.first { $0.term.isEqual && $0.field.definition.paths == [["metadata", name]] }?.term
       .value
   }

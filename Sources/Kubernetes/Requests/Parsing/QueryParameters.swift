@@ -1,13 +1,14 @@
 internal import CEL
 public import APIMachinery
 internal import Documents
+public import Primitives
 
 public struct QueryParameters: Hashable, Sendable {
   public struct Parameter: Hashable, Sendable {
-    public var name: String
-    public var value: String
+    public var name: ByteString
+    public var value: ByteString
 
-    public init(_ name: String, _ value: String) {
+    public init(_ name: ByteString, _ value: ByteString) {
       self.name = name
       self.value = value
     }
@@ -16,28 +17,28 @@ public struct QueryParameters: Hashable, Sendable {
   public private(set) var all: [Parameter] = []
 
   /// Parses a query string, and skips parameters that cannot be decoded.
-  public init(_ query: String) {
+  public init(_ query: ByteString) {
     if query.isEmpty { return }
     for part in query.utf8.split(separator: UInt8(ascii: "&")) {
       if part.contains(UInt8(ascii: ";")) { continue }
       let end = part.firstIndex(of: UInt8(ascii: "=")) ?? part.endIndex
       let rest = part[end...].dropFirst()
       guard
-        let name = try? PercentEncoding.decoded(Substring(part[..<end]), plusIsSpace: true),
-        let value = try? PercentEncoding.decoded(Substring(rest), plusIsSpace: true)
+        let name = try? PercentEncoding.decoded(ByteSubstring(part[..<end]), plusIsSpace: true),
+        let value = try? PercentEncoding.decoded(ByteSubstring(rest), plusIsSpace: true)
       else { continue }
       all.append(Parameter(name, value))
     }
   }
 
   /// The first value of a parameter.
-  public subscript(name: String) -> String? { all.first { $0.name == name }?.value }
+  public subscript(name: ByteString) -> ByteString? { all.first { $0.name == name }?.value }
 
   /// Returns a boolean parameter; nil if it is absent.
-  public func flag(_ name: String) -> Bool? { self[name].map(Self.isTrue) }
+  public func flag(_ name: ByteString) -> Bool? { self[name].map(Self.isTrue) }
 
   /// Parses a boolean parameter. Every value except `0` and `false` is true, including the empty string.
-  static func isTrue(_ value: String) -> Bool { value != "0" && value.lowercased() != "false" }
+  static func isTrue(_ value: ByteString) -> Bool { value != "0" && value.lowercased() != "false" }
 
   /// The terms of `fieldSelector`; empty if it is invalid, which is rejected later.
   public var selectedFields: [FieldTerm] {
@@ -45,9 +46,9 @@ public struct QueryParameters: Hashable, Sendable {
   }
 
   /// The name that `fieldSelector` requires in `metadata.name`; empty if it requires none.
-  var selectedName: String { Self.name(selectedBy: selectedFields) }
+  var selectedName: ByteString { Self.name(selectedBy: selectedFields) }
 
-  public static func name(selectedBy terms: [FieldTerm]) -> String {
+  public static func name(selectedBy terms: [FieldTerm]) -> ByteString {
     let name = terms.first { $0.field == "metadata.name" && $0.isEqual }?.value ?? ""
     let isInPath = !name.utf8.contains { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "%") }
     return isInPath ? name : ""
@@ -64,12 +65,12 @@ public struct QueryParameters: Hashable, Sendable {
   }
 
   /// Parses an integer parameter; nil if it is absent.
-  package func number(_ name: String) throws(APIError) -> Int64? {
+  package func number(_ name: ByteString) throws(APIError) -> Int64? {
     guard let text = self[name] else { return nil }
     return try Self.number(text)
   }
 
-  static func number(_ text: String) throws(APIError) -> Int64 {
+  static func number(_ text: ByteString) throws(APIError) -> Int64 {
     if let number = Int64(text) { return number }
     throw .badRequest(GoText.errorMessage(number: text, "ParseInt"))
   }

@@ -1,4 +1,5 @@
 internal import Documents
+public import Primitives
 
 /// The attributes of a request on which authorization decides.
 ///
@@ -8,9 +9,9 @@ internal import Documents
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/authorization, "Request attributes".
 public struct RequestAttributes: Hashable, Sendable {
   /// The API verb, or the lower-case HTTP method for a non-resource request.
-  public private(set) var verb: String
+  public private(set) var verb: ByteString
   /// The percent-decoded path.
-  public let path: String
+  public let path: ByteString
   public private(set) var group = ""
   public private(set) var version = ""
   public private(set) var namespace = ""
@@ -32,7 +33,7 @@ public struct RequestAttributes: Hashable, Sendable {
     "PUT": "update",
   ]
   /// The paths that any client may get, even anonymously.
-  private static let publicPaths: Set<String> = [
+  private static let publicPaths: Set<ByteString> = [
     "/healthz", "/livez", "/readyz", "/version", "/version/",
   ]
 
@@ -40,8 +41,8 @@ public struct RequestAttributes: Hashable, Sendable {
   /// - Parameter method: `/package.Service/Method`.
   /// - Parameter resource: the resource whose keys the request addresses; empty if there is none.
   public init(
-    call method: String, verb: String, group: String = "", resource: String = "",
-    namespace: String = "", name: String = ""
+    call method: ByteString, verb: ByteString, group: ByteString = "", resource: ByteString = "",
+    namespace: ByteString = "", name: ByteString = ""
   ) {
     isEtcdCall = true
     path = method
@@ -54,7 +55,7 @@ public struct RequestAttributes: Hashable, Sendable {
   public static let all = "*"
 
   /// Derives the attributes of an HTTP request. `path` must not be percent-decoded yet.
-  public init(method: String, path: String, _ query: QueryParameters) {
+  public init(method: ByteString, path: ByteString, _ query: QueryParameters) {
     self.path = (try? PercentEncoding.decoded(path[...])) ?? path
     verb = method.lowercased()
     var parts = Self.parts(of: self.path)[...]
@@ -89,12 +90,12 @@ public struct RequestAttributes: Hashable, Sendable {
     if verb == "delete" { verb = "deletecollection" }
   }
 
-  private static func parts(of path: String) -> [String] {
+  private static func parts(of path: ByteString) -> [ByteString] {
     let slash = UInt8(ascii: "/")
     let inner = path.utf8.drop { $0 == slash }
     let end = inner.lastIndex { $0 != slash }.map { inner.index(after: $0) } ?? inner.startIndex
     return inner[..<end].split(separator: slash, omittingEmptySubsequences: false)
-      .map { String(Substring($0)) }
+      .map { ByteString(ByteSubstring($0)) }
   }
 
   /// Whether the request needs no authorization.

@@ -1,5 +1,6 @@
 public import APIMachinery
 internal import Documents
+public import Primitives
 
 /// The route of a request path.
 public enum RequestPath: Hashable, Sendable {
@@ -14,7 +15,7 @@ public enum RequestPath: Hashable, Sendable {
   ///
   /// Each segment is decoded separately, so an escaped slash cannot split a segment, and is rejected.
   /// - Throws: if the path cannot be decoded, or names an unknown resource in a built-in group.
-  public init(_ path: String, in table: ResourceTable) throws(APIError) {
+  public init(_ path: ByteString, in table: ResourceTable) throws(APIError) {
     var parts = PathParts(path)
     switch try parts.next() {
     case "api"?:
@@ -44,7 +45,7 @@ public enum RequestPath: Hashable, Sendable {
     switch try parts.next() {
     case "v2"? where parts.isAtEnd: return .document(.openAPIv2)
     case "v3"?:
-      var names: [String] = []
+      var names: [ByteString] = []
       while let name = try parts.next() { names.append(name) }
       return .document(names.isEmpty ? .openAPIv3Paths : .openAPIv3(names.joined(separator: "/")))
     default: return .other
@@ -52,7 +53,7 @@ public enum RequestPath: Hashable, Sendable {
   }
 
   private static func inVersion(
-    group: String, version: String, _ parts: inout PathParts, _ table: ResourceTable
+    group: ByteString, version: ByteString, _ parts: inout PathParts, _ table: ResourceTable
   ) throws(APIError) -> RequestPath {
     do throws(APIError) {
       guard let first = try parts.next() else {
@@ -61,7 +62,7 @@ public enum RequestPath: Hashable, Sendable {
         }
         return .document(.resources(group: group, version: version))
       }
-      let isWatch = isSame(first, "watch")
+      let isWatch = first == "watch"
       if !isWatch {
         return .objects(
           try ObjectPath(group: group, version: version, first: first, &parts, table))
@@ -91,15 +92,15 @@ public enum APIDocument: Hashable, Sendable {
   /// `/apis`: the other groups.
   case groups
   /// `/apis/GROUP`.
-  case group(String)
+  case group(ByteString)
   /// `/api/VERSION` and `/apis/GROUP/VERSION`. The core group's name is empty.
-  case resources(group: String, version: String)
+  case resources(group: ByteString, version: ByteString)
   /// `/openapi/v2`.
   case openAPIv2
   /// `/openapi/v3`: the index of the documents.
   case openAPIv3Paths
   /// `/openapi/v3/PATH`: the document of one path, such as `apis/apps/v1`.
-  case openAPIv3(String)
+  case openAPIv3(ByteString)
 }
 
 /// Iterates over the segments of a path, and percent-decodes each.
@@ -112,7 +113,7 @@ struct PathParts {
   private static let slash = UInt8(ascii: "/")
 
   /// Creates an iterator over a path, ignoring a trailing slash.
-  init(_ path: String) {
+  init(_ path: ByteString) {
     bytes = Array(path.utf8)
     offset = bytes.first == Self.slash ? 1 : 0
     end = bytes.count > offset && bytes.last == Self.slash ? bytes.count - 1 : bytes.count
@@ -120,9 +121,9 @@ struct PathParts {
   }
 
   /// Consumes the rest of the path without decoding it.
-  mutating func takeRest() -> String {
+  mutating func takeRest() -> ByteString {
     defer { isAtEnd = true }
-    return isAtEnd ? "" : String(decoding: bytes[offset...], as: UTF8.self)
+    return isAtEnd ? "" : ByteString(decoding: bytes[offset...])
   }
 
   /// Consumes the next segment if it is empty and not the last.
@@ -133,7 +134,7 @@ struct PathParts {
   }
 
   /// Returns the next segment; nil at the end.
-  mutating func next() throws(APIError) -> String? {
+  mutating func next() throws(APIError) -> ByteString? {
     if isAtEnd { return nil }
     var stop = offset
     var isEscaped = false
@@ -143,8 +144,8 @@ struct PathParts {
         if unsafe bytes[stop] == UInt8(ascii: "%") { isEscaped = true }
         stop += 1
       }
-      return unsafe String(
-        decoding: UnsafeBufferPointer(rebasing: bytes[offset..<stop]), as: UTF8.self)
+      return unsafe ByteString(
+        decoding: UnsafeBufferPointer(rebasing: bytes[offset..<stop]))
     }
     if stop < end { offset = stop + 1 } else { isAtEnd = true }
     if isEscaped { text = try Self.decoded(text) }
@@ -155,7 +156,7 @@ struct PathParts {
     return text
   }
 
-  private static func decoded(_ part: String) throws(APIError) -> String {
+  private static func decoded(_ part: ByteString) throws(APIError) -> ByteString {
     do throws(PercentEncoding.Failure) {
       return try PercentEncoding.decoded(part[...])
     } catch {
@@ -169,7 +170,7 @@ struct PathParts {
 
 extension ResourceTable {
   /// Returns whether a group has no built-in resources.
-  fileprivate static func isCustom(group: String) -> Bool {
+  fileprivate static func isCustom(group: ByteString) -> Bool {
     !ServedResource.virtualResources.contains { $0.group == group }
       && kubernetes.types(inGroup: group).isEmpty
   }

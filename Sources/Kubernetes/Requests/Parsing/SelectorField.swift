@@ -7,7 +7,7 @@ public import Serialization
 /// A label or a field that a selector tests, independent of the value that it requires.
 public struct SelectorField: Hashable, Sendable {
   enum Location: Hashable, Sendable {
-    case label(String)
+    case label(ByteString)
     case field(ObjectSelector.Field)
   }
 

@@ -1,9 +1,10 @@
 public import APIMachinery
+public import Primitives
 
 extension ResourceTable {
   /// The named API groups with their versions, in discovery order: built-in groups by priority, then others by name.
-  public var servedGroups: [(name: String, versions: [String])] {
-    var versions: [String: Set<String>] = [:]
+  public var servedGroups: [(name: ByteString, versions: [ByteString])] {
+    var versions: [ByteString: Set<ByteString>] = [:]
     for resource in ServedResource.virtualResources
     where !resource.group.isEmpty && serves(resource) {
       versions[resource.group, default: []].insert(resource.version)
@@ -20,7 +21,7 @@ extension ResourceTable {
   }
 
   /// kube-apiserver's `groupPriorityMinimum` of each built-in group. Those of CRDs have 1000.
-  package static let groupPriorities: [String: Int64] = [
+  package static let groupPriorities: [ByteString: Int64] = [
     "": 18_000, "apps": 17_800, "events.k8s.io": 17_750, "authentication.k8s.io": 17_700,
     "authorization.k8s.io": 17_600, "autoscaling": 17_500, "batch": 17_400,
     "certificates.k8s.io": 17_300, "networking.k8s.io": 17_200, "policy": 17_100,

@@ -1,25 +1,25 @@
 public import APIMachinery
 internal import Documents
-internal import Primitives
+public import Primitives
 public import Serialization
 
 /// A resource or subresource that the API serves, as discovery lists it.
 ///
 /// It is a class because every request passes one around.
 public final class ServedResource: Sendable {
-  public let group: String
-  public let version: String
+  public let group: ByteString
+  public let version: ByteString
   /// The name in paths, such as `pods` or `pods/status`.
-  public let name: String
+  public let name: ByteString
   /// The singular name; empty for subresources.
-  public let singular: String
+  public let singular: ByteString
   public let isNamespaced: Bool
   /// The kind of the request and response bodies.
   public let kind: GroupVersionKind
-  public let verbs: [String]
+  public let verbs: [ByteString]
   private let verbSet: VerbSet
-  public let shortNames: [String]
-  public let categories: [String]
+  public let shortNames: [ByteString]
+  public let categories: [ByteString]
   /// The type of the stored objects; nil for virtual resources.
   public let type: ResourceType?
   /// The type that admission sees, which virtual resources have too.
@@ -28,9 +28,9 @@ public final class ServedResource: Sendable {
   public let stored: StoredForm?
 
   /// `group/version`, or `version` in the core group.
-  public var apiVersion: String { group.isEmpty ? version : "\(group)/\(version)" }
+  public var apiVersion: ByteString { group.isEmpty ? version : "\(group)/\(version)" }
 
-  init(_ type: ResourceType, _ version: String) {
+  init(_ type: ResourceType, _ version: ByteString) {
     group = type.group
     self.version = version
     name = type.plural
@@ -48,7 +48,7 @@ public final class ServedResource: Sendable {
       ? nil : StoredForm(type, servedAs: version)
   }
 
-  init(_ type: ResourceType, _ version: String, subresource: String) {
+  init(_ type: ResourceType, _ version: ByteString, subresource: ByteString) {
     let special = Self.parts["\(type.plural)/\(subresource)"]
     group = type.group
     self.version = version
@@ -71,10 +71,10 @@ public final class ServedResource: Sendable {
 
   /// Creates a virtual resource, which has no storage.
   private init(
-    _ apiVersion: String, _ name: String, _ kind: String, isNamespaced: Bool = false,
-    verbs: [String] = ["create"], shortNames: [String] = []
+    _ apiVersion: ByteString, _ name: ByteString, _ kind: ByteString, isNamespaced: Bool = false,
+    verbs: [ByteString] = ["create"], shortNames: [ByteString] = []
   ) {
-    let parts = apiVersion.split(separator: "/").map(String.init)
+    let parts = apiVersion.split(separator: "/").map(ByteString.init)
     group = parts.count == 2 ? parts[0] : ""
     version = parts[parts.count - 1]
     self.name = name
@@ -93,10 +93,10 @@ public final class ServedResource: Sendable {
   func serves(_ verb: Verb) -> Bool { verbSet.contains(VerbSet(verb)) }
 
   /// The warning for clients that use a deprecated resource.
-  public var deprecation: String? {
+  public var deprecation: ByteString? {
     guard group.isEmpty else { return type?.deprecation(of: version) }
-    if isSame(name, "componentstatuses") { return "v1 ComponentStatus is deprecated in v1.19+" }
-    if isSame(name, "endpoints") {
+    if name == "componentstatuses" { return "v1 ComponentStatus is deprecated in v1.19+" }
+    if name == "endpoints" {
       return "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice"
     }
     return nil
@@ -106,7 +106,7 @@ public final class ServedResource: Sendable {
   private static let proxyVerbs = ["create", "delete", "get", "patch", "update"]
 
   /// The subresources whose verbs or kind differ from those of `status`.
-  private static let parts: [String: (kind: GroupVersionKind?, verbs: [String])] = [
+  private static let parts: [ByteString: (kind: GroupVersionKind?, verbs: [ByteString])] = [
     "namespaces/finalize": (nil, ["update"]),
     "nodes/proxy": (core("NodeProxyOptions"), proxyVerbs),
     "pods/attach": (core("PodAttachOptions"), ["create", "get"]),
@@ -122,7 +122,7 @@ public final class ServedResource: Sendable {
     "services/proxy": (core("ServiceProxyOptions"), proxyVerbs),
   ]
 
-  private static func core(_ kind: String) -> GroupVersionKind {
+  private static func core(_ kind: ByteString) -> GroupVersionKind {
     GroupVersionKind(apiVersion: "v1", kind: kind)
   }
 
@@ -164,7 +164,7 @@ extension ServedResource: Hashable {
 
 extension ResourceType {
   /// Returns the resource and its subresources; empty if the version is not served.
-  public func served(in version: String) -> [ServedResource] {
+  public func served(in version: ByteString) -> [ServedResource] {
     guard isServed(version) else { return [] }
     return [ServedResource(self, version)]
       + subresources(in: version).map { ServedResource(self, version, subresource: $0) }
@@ -174,7 +174,7 @@ extension ResourceType {
 extension ResourceTable {
   /// Looks up a resource or subresource; nil if it is not served.
   public func served(
-    group: String, version: String, resource: String, subresource: String? = nil
+    group: ByteString, version: ByteString, resource: ByteString, subresource: ByteString? = nil
   ) -> ServedResource? {
     let index = index(group: group, plural: resource)
     guard
@@ -182,7 +182,7 @@ extension ResourceTable {
         || index.map({ types[$0].isCustom }) == true
     else { return nil }
     if let index, index < ServedResource.builtIn.count, subresource == nil {
-      return ServedResource.builtIn[index].first { isSame($0.version, version) }
+      return ServedResource.builtIn[index].first { $0.version == version }
     }
     guard let type = index.map({ types[$0] }) else {
       guard subresource == nil else { return nil }
@@ -197,7 +197,7 @@ extension ResourceTable {
   }
 
   /// Returns the resources and subresources of a group version, sorted by name; empty if it is not served.
-  public func served(group: String, version: String) -> [ServedResource] {
+  public func served(group: ByteString, version: ByteString) -> [ServedResource] {
     var resources = ServedResource.virtualResources.filter {
       $0.group == group && $0.version == version && serves($0)
     }
@@ -207,12 +207,12 @@ extension ResourceTable {
     return resources.sorted { $0.name < $1.name }
   }
 
-  public func serves(group: String) -> Bool {
+  public func serves(group: ByteString) -> Bool {
     ServedResource.virtualResources.contains { $0.group == group && serves($0) }
       || types(inGroup: group).contains { type in type.versions.contains { serves(type, in: $0) } }
   }
 
-  func serves(_ type: ResourceType, in version: String) -> Bool {
+  func serves(_ type: ResourceType, in version: ByteString) -> Bool {
     type.isServed(version)
       && (type.isCustom
         || runtimeConfig.serves(group: type.group, version: version, resource: type.plural))

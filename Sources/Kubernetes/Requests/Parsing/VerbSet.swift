@@ -1,4 +1,5 @@
 internal import Documents
+public import Primitives
 
 /// The standard API verbs as a bit set.
 public struct VerbSet: OptionSet, Hashable, Sendable {
@@ -14,8 +15,8 @@ public struct VerbSet: OptionSet, Hashable, Sendable {
   public init(rawValue: UInt16) { self.rawValue = rawValue }
 
   /// Creates the set of one verb, which is empty if the verb is not a standard one.
-  public init(_ verb: String) {
-    let index = Self.names.firstIndex { isSame($0, verb) }
+  public init(_ verb: ByteString) {
+    let index = Self.names.firstIndex { $0 == verb }
     rawValue = index.map { 1 << UInt16($0) } ?? 0
   }
 
@@ -35,7 +36,7 @@ public struct VerbSet: OptionSet, Hashable, Sendable {
   }
 
   /// Creates the set for the verbs of a rule, where `*` means all verbs.
-  public init(_ verbs: [String]) {
-    self = containsExact(verbs, "*") ? .all : verbs.reduce([]) { $0.union(VerbSet($1)) }
+  public init(_ verbs: [ByteString]) {
+    self = verbs.contains("*") ? .all : verbs.reduce([]) { $0.union(VerbSet($1)) }
   }
 }

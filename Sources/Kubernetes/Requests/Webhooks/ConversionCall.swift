@@ -8,20 +8,20 @@ public import Primitives
 public struct ConversionCall: WebhookRequest {
   /// The objects to convert. Never empty.
   let objects: [Value]
-  let apiVersion: String
+  let apiVersion: ByteString
   let type: ResourceType
   /// The schema of the desired version; nil if it has none.
   let schema: SchemaType?
   /// The version of `ConversionReview` to send.
-  let reviewVersion: String
+  let reviewVersion: ByteString
   /// The request's UID, which the response must repeat.
-  let uid: String
+  let uid: ByteString
   public let address: WebhookAddress
 
   /// Creates a call. Throws if the webhook accepts neither v1 nor v1beta1 reviews.
   /// - Parameter stamp: must have different random bits for each call.
   init(
-    _ objects: [Value], _ type: ResourceType, to apiVersion: String, _ schema: Schema,
+    _ objects: [Value], _ type: ResourceType, to apiVersion: ByteString, _ schema: Schema,
     at stamp: RequestStamp
   ) throws(APIError) {
     guard let webhook = type.conversion else { fatalError("\(type.kind) has no webhook") }
@@ -38,7 +38,7 @@ public struct ConversionCall: WebhookRequest {
 
   public var timeoutSeconds: Int64 { ObjectLimits.conversionSeconds }
 
-  public var webhookIdentity: String { "CustomResourceDefinition/\(type.qualifiedName)" }
+  public var webhookIdentity: ByteString { "CustomResourceDefinition/\(type.qualifiedName)" }
 
   /// The `ConversionReview` to send. Cost: O(objects).
   public var body: Bytes {

@@ -1,12 +1,13 @@
 public import APIMachinery
 public import Documents
 internal import Kinds
+public import Primitives
 internal import Serialization
 
 /// The validated result of a call to a conversion webhook.
 public struct ConversionReply: Sendable {
   /// The failure types, named as in kube-apiserver's metrics.
-  public enum Failure: String, Sendable {
+  public enum Failure: ByteString, Sendable {
     /// The call failed, or its response could not be parsed.
     case call = "conversion_webhook_call_failure"
     /// The review is malformed or reports a failure.
@@ -19,9 +20,9 @@ public struct ConversionReply: Sendable {
 
   private struct Problem: Error {
     var failure: Failure
-    var message: String
+    var message: ByteString
 
-    init(_ failure: Failure, _ message: String) {
+    init(_ failure: Failure, _ message: ByteString) {
       self.failure = failure
       self.message = message
     }
@@ -72,7 +73,7 @@ public struct ConversionReply: Sendable {
   }
 
   /// Returns why a review is malformed or failed; nil if it reports success.
-  private static func errorMessage(about review: Value, to call: ConversionCall) -> String? {
+  private static func errorMessage(about review: Value, to call: ConversionCall) -> ByteString? {
     // For compatibility, the kind and UID of v1beta1 responses are not checked.
     let isChecked = call.reviewVersion == "v1"
     let version = review.string("apiVersion")
@@ -101,7 +102,7 @@ public struct ConversionReply: Sendable {
   ) throws(Problem) -> Value {
     let original = call.objects[index]
     let isOnly = call.objects.count == 1
-    func invalid(_ errorMessage: String) -> Problem {
+    func invalid(_ errorMessage: ByteString) -> Problem {
       Problem(
         .object,
         isOnly
@@ -140,7 +141,7 @@ public struct ConversionReply: Sendable {
   }
 
   private struct MetadataProblem: Error {
-    let message: String
+    let message: ByteString
   }
 
   /// Returns the original metadata with the converted object's labels and annotations.
@@ -154,7 +155,7 @@ public struct ConversionReply: Sendable {
       throw MetadataProblem(
         message: "invalid metadata of type \(GoText.type(of: written)) in converted object")
     }
-    var changed: Set<String> = []
+    var changed: Set<ByteString> = []
     var metadata = original["metadata"]?.object ?? Value.Object()
     for field in ["labels", "annotations"] {
       var value = received[field] == .null ? nil : received[field]

@@ -1,6 +1,7 @@
 public import APIMachinery
 public import Documents
 internal import Kinds
+public import Primitives
 public import Serialization
 
 /// Tracks the webhook conversions that planning one write needs.
@@ -28,7 +29,7 @@ public final class PlannedConversions: @unchecked Sendable {
   /// Returns the converted objects from an earlier reply, or records the call in `pendingCall` and throws.
   /// - Parameter isNeeded: whether a failed conversion fails the request.
   func converted(
-    _ objects: [Value], _ type: ResourceType, to apiVersion: String, isNeeded: Bool = true
+    _ objects: [Value], _ type: ResourceType, to apiVersion: ByteString, isNeeded: Bool = true
   ) throws(APIError) -> [Value] {
     do throws(APIError) {
       // The offset keeps this UID distinct from the other values that are derived from the request's random bits.
@@ -51,7 +52,7 @@ extension ResourceType {
   /// Converts an object to another version of its kind, or returns it unchanged if there is no such conversion.
   /// - Throws: if a webhook call is pending or has failed. The planner finds the details in `conversions`.
   func converted(
-    _ object: Value, to apiVersion: String, by conversions: PlannedConversions?
+    _ object: Value, to apiVersion: ByteString, by conversions: PlannedConversions?
   ) throws(APIError) -> Value {
     try converted([object], to: apiVersion, by: conversions)[0]
   }
@@ -59,7 +60,7 @@ extension ResourceType {
   /// Converts several objects, which must all have the same version.
   /// - Parameter isNeeded: whether a failed conversion fails the request.
   public func converted(
-    _ objects: [Value], to apiVersion: String, by conversions: PlannedConversions?,
+    _ objects: [Value], to apiVersion: ByteString, by conversions: PlannedConversions?,
     isNeeded: Bool = true
   ) throws(APIError) -> [Value] {
     guard let conversions, conversion != nil, objects[0]["apiVersion"]?.string != apiVersion else {
@@ -72,7 +73,7 @@ extension ResourceType {
 extension StoredRecord {
   /// Decodes the record in a version while a write is planned, which may require a call to the conversion webhook.
   public func object(
-    _ type: ResourceType, in apiVersion: String, by conversions: PlannedConversions?,
+    _ type: ResourceType, in apiVersion: ByteString, by conversions: PlannedConversions?,
     readAs stored: StoredValue? = nil
   ) throws(APIError) -> Value {
     if type.conversion == nil { return try object(type, in: apiVersion, readAs: stored) }

@@ -27,11 +27,11 @@ public struct RecordConversion: Sendable {
   }
 
   private let type: ResourceType
-  private let apiVersion: String
+  private let apiVersion: ByteString
   private let schema: Schema
 
   /// Creates a conversion to `version`, which excludes the group; nil if the kind has no conversion webhook.
-  public init?(_ type: ResourceType, version: String, in kinds: ResourceTable) {
+  public init?(_ type: ResourceType, version: ByteString, in kinds: ResourceTable) {
     if type.conversion == nil { return nil }
     self.type = type
     apiVersion = type.apiVersion(version)
@@ -39,7 +39,7 @@ public struct RecordConversion: Sendable {
   }
 
   /// A key that differs between conversions that may give different results.
-  public var identity: String { "\(Base64.encoded(type.specDigest)) \(apiVersion)" }
+  public var identity: ByteString { "\(Base64.encoded(type.specDigest)) \(apiVersion)" }
 
   /// Whether the target differs from the storage version, so that most objects need the webhook.
   public var expectsWebhook: Bool { apiVersion != type.storageVersion }

@@ -6,19 +6,19 @@ public import Serialization
 /// The parsed `clientConfig` of a webhook: its endpoint and CA bundle.
 public struct WebhookAddress: Hashable, Sendable {
   private struct Service: Hashable {
-    var namespace: String
-    var name: String
+    var namespace: ByteString
+    var name: ByteString
   }
 
   /// The HTTP authority of requests: the host and an optional port.
-  public let authority: String
+  public let authority: ByteString
   /// The CA certificates in PEM; empty for the system's trust roots.
   public let caBundle: Bytes
   /// The webhook's Service; nil if it is configured with a URL.
   private let service: Service?
-  private let host: String
+  private let host: ByteString
   private let port: Int
-  private let path: String
+  private let path: ByteString
 
   private static let services = ResourceType.builtIn("services")
   private static let slices = ResourceType.builtIn("endpointslices")
@@ -42,8 +42,8 @@ public struct WebhookAddress: Hashable, Sendable {
   }
 
   /// Removes empty and dot segments, like kube-apiserver. Go's servers would redirect the call, which then fails.
-  private static func cleaned(_ path: String) -> String {
-    var segments: [Substring] = []
+  private static func cleaned(_ path: ByteString) -> ByteString {
+    var segments: [ByteSubstring] = []
     for segment in path.split(separator: "/") where segment != "." {
       if segment == ".." { _ = segments.popLast() } else { segments.append(segment) }
     }
@@ -51,10 +51,10 @@ public struct WebhookAddress: Hashable, Sendable {
   }
 
   /// The TLS server name, if it differs from the host that is dialed.
-  public var serverName: String? { service == nil ? nil : host }
+  public var serverName: ByteString? { service == nil ? nil : host }
 
   /// Returns the request path with the `timeout` parameter.
-  public func path(timeoutSeconds: Int64) -> String { "\(path)?timeout=\(timeoutSeconds)s" }
+  public func path(timeoutSeconds: Int64) -> ByteString { "\(path)?timeout=\(timeoutSeconds)s" }
 
   // MARK: Services
 
@@ -74,7 +74,7 @@ public struct WebhookAddress: Hashable, Sendable {
   /// - Parameter random: selects one of several endpoints.
   public func resolve(
     _ records: [StoredRecord], random: UInt64
-  ) throws(WebhookFailure) -> (host: String, port: Int) {
+  ) throws(WebhookFailure) -> (host: ByteString, port: Int) {
     guard let service else { return (host, port) }
     let key = Self.services.key(namespace: service.namespace, name: service.name)
     let title = GoText.quoted(service.name)
@@ -86,7 +86,7 @@ public struct WebhookAddress: Hashable, Sendable {
     guard let entry = spec.list("ports").first(where: { $0["port"]?.integerValue == number }) else {
       throw WebhookFailure("no service port \(port) found for service \(title)")
     }
-    var endpoints: [(host: String, port: Int)] = []
+    var endpoints: [(host: ByteString, port: Int)] = []
     for slice in records.lazy.filter({ $0.key != key }).compactMap(\.read)
     where slice[path: "metadata", "labels", "kubernetes.io/service-name"]?.string == service.name {
       endpoints += Self.readyEndpoints(in: slice, portName: entry.string("name"))
@@ -95,8 +95,8 @@ public struct WebhookAddress: Hashable, Sendable {
     return endpoints[Int(random % UInt64(endpoints.count))]
   }
 
-  package static func readyEndpoints(in slice: Value, portName: String) -> [(
-    host: String, port: Int
+  package static func readyEndpoints(in slice: Value, portName: ByteString) -> [(
+    host: ByteString, port: Int
   )] {
     let entry = slice.list("ports").first { $0.string("name") == portName }
     guard let port = entry?["port"]?.integerValue else { return [] }
@@ -108,13 +108,13 @@ public struct WebhookAddress: Hashable, Sendable {
 /// The reason why a webhook call gave no usable response.
 public struct WebhookFailure: Error, Hashable, Sendable {
   /// The message in kube-apiserver's wording.
-  public let message: String
+  public let message: ByteString
   /// The HTTP status code that kube-apiserver attributes to the failure.
   public let code: Int
 
-  public init(_ message: String) { self.init(message, code: 400) }
+  public init(_ message: ByteString) { self.init(message, code: 400) }
 
-  public init(_ message: String, code: Int) {
+  public init(_ message: ByteString, code: Int) {
     self.message = message
     self.code = code
   }

@@ -6,9 +6,9 @@ public enum WebhookResponse: Sendable {
   /// The webhook responded, with any status.
   case response(status: Int, isText: Bool, body: Bytes)
   /// The request failed, with Go's message: `dial tcp 127.0.0.1:443: connect: connection refused`.
-  case none(String)
+  case none(ByteString)
   /// No request was sent, because the client configuration is invalid.
-  case unusable(String)
+  case unusable(ByteString)
 }
 
 extension WebhookResponse {
@@ -19,13 +19,13 @@ extension WebhookResponse {
 
   /// Parses the review in the response, or throws if the call failed.
   /// - Parameter title: the prefix of the error message.
-  public func document(orFailing title: String) throws(WebhookFailure) -> Value {
+  public func document(orFailing title: ByteString) throws(WebhookFailure) -> Value {
     switch self {
     case .unusable(let reason): throw WebhookFailure("could not get REST client: \(reason)")
     case .none(let reason): throw WebhookFailure(title + reason)
     case .response(let status, let isText, let body):
       guard (200...206).contains(status) else {
-        let text = isText ? String(decoding: body.prefix(2_048), as: UTF8.self) : "unknown"
+        let text = isText ? ByteString(decoding: body.prefix(2_048)) : "unknown"
         throw WebhookFailure(title + Self.message(of: status, text), code: status)
       }
       do throws(SyntaxError) {
@@ -47,7 +47,7 @@ extension WebhookResponse {
   }()
 
   /// Returns client-go's message for an error response that is not a `Status`.
-  private static func message(of status: Int, _ text: String) -> String {
+  private static func message(of status: Int, _ text: ByteString) -> ByteString {
     switch status {
     case 400: return "the server rejected our request for an unknown reason"
     case 401: return "the server has asked for the client to provide credentials"
@@ -64,7 +64,8 @@ extension WebhookResponse {
         + "processing the request"
     case 500...:
       let end = text.lastIndex { !$0.isWhitespace }.map { text.index(after: $0) }
-      return "an error on the server (\(GoText.quoted(String(text[..<(end ?? text.startIndex)])))) "
+      return
+        "an error on the server (\(GoText.quoted(ByteString(text[..<(end ?? text.startIndex)])))) "
         + "has prevented the request from succeeding"
     default:
       return

@@ -9,14 +9,14 @@ public struct WriteTarget: Sendable {
   /// The fields that are constant during a request. They share one box, so that copying a target costs one retain.
   private final class Frame: Sendable {
     let type: ResourceType
-    let version: String
+    let version: ByteString
     let kinds: ResourceTable
     let options: WriteOptions
-    let apiVersion: String
+    let apiVersion: ByteString
     let schema: SchemaType?
 
     init(
-      _ type: ResourceType, _ version: String, _ kinds: ResourceTable, _ options: WriteOptions
+      _ type: ResourceType, _ version: ByteString, _ kinds: ResourceTable, _ options: WriteOptions
     ) {
       self.type = type
       self.version = version
@@ -29,8 +29,8 @@ public struct WriteTarget: Sendable {
 
   private var frame: Frame
   /// The object's namespace; nil for cluster-scoped resources.
-  public var namespace: String?
-  public var name: String
+  public var namespace: ByteString?
+  public var name: ByteString
   public var stamp: RequestStamp
   /// The webhook conversions of the current plan, if the kind has a conversion webhook.
   public var conversions: PlannedConversions?
@@ -44,7 +44,8 @@ public struct WriteTarget: Sendable {
   public var rawExtensions = RawExtensions()
 
   public init(
-    type: ResourceType, version: String, namespace: String?, name: String, kinds: ResourceTable,
+    type: ResourceType, version: ByteString, namespace: ByteString?, name: ByteString,
+    kinds: ResourceTable,
     options: WriteOptions, stamp: RequestStamp
   ) {
     frame = Frame(type, version, kinds, options)
@@ -55,8 +56,8 @@ public struct WriteTarget: Sendable {
 
   public var type: ResourceType { frame.type }
   /// The API version in the request's path.
-  public var version: String { frame.version }
-  public var apiVersion: String { frame.apiVersion }
+  public var version: ByteString { frame.version }
+  public var apiVersion: ByteString { frame.apiVersion }
 
   /// The schema of the request's version; nil if it has none.
   public var schema: SchemaType? { frame.schema }
@@ -77,11 +78,12 @@ public struct WriteTarget: Sendable {
   /// Checks a precondition against the stored object, and throws `Conflict` if it fails.
   /// - Parameter name: the precondition's name in the message.
   /// - Parameter wanted: the required value; empty if the request has no such precondition.
-  public func check(_ name: String, _ wanted: String, _ found: String) throws(APIError) {
+  public func check(_ name: ByteString, _ wanted: ByteString, _ found: ByteString) throws(APIError)
+  {
     if wanted.isEmpty || wanted == found { return }
     throw .conflict(
       type, self.name,
-      "StorageError: invalid object, Code: 4, Key: \(String(decoding: key, as: UTF8.self)), "
+      "StorageError: invalid object, Code: 4, Key: \(ByteString(decoding: key)), "
         + "ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: \(name) in precondition: "
         + "\(wanted), \(name) in object meta: \(found)")
   }
@@ -103,14 +105,14 @@ public struct WriteTarget: Sendable {
       apiVersion.hasPrefix("\(type.group)/")
     else { return self }
     var target = WriteTarget(
-      type: type, version: String(apiVersion.dropFirst(type.group.count + 1)),
+      type: type, version: ByteString(apiVersion.dropFirst(type.group.count + 1)),
       namespace: namespace, name: name, kinds: kinds, options: options, stamp: stamp)
     target.conversions = conversions
     target.keepsVersion = true
     return target
   }
 
-  public func converted(_ object: Value, to apiVersion: String) throws(APIError) -> Value {
+  public func converted(_ object: Value, to apiVersion: ByteString) throws(APIError) -> Value {
     try type.converted(object, to: apiVersion, by: conversions)
   }
 
@@ -197,7 +199,7 @@ public struct WriteTarget: Sendable {
   // MARK: Responses
 
   /// Returns the object as a subresource presents it: a `Scale` for `scale`, otherwise the whole object.
-  public func view(_ subresource: String?, of object: Value) -> Value {
+  public func view(_ subresource: ByteString?, of object: Value) -> Value {
     let paths = subresource == "scale" ? type.scalePaths(in: version) : nil
     return paths.map { Scale.of(object, $0) } ?? inResponseForm(object)
   }

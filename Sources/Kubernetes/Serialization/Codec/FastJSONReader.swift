@@ -100,7 +100,7 @@ private struct FastJSONReader {
     depth -= 1
   }
 
-  private mutating func take(word: String) throws(NeedsSlowPath) {
+  private mutating func take(word: ByteString) throws(NeedsSlowPath) {
     for letter in word.utf8 {
       guard next == letter else { throw NeedsSlowPath() }
       offset += 1
@@ -255,7 +255,7 @@ private struct FastJSONReader {
 
   // MARK: Strings
 
-  private mutating func readText() throws(NeedsSlowPath) -> String {
+  private mutating func readText() throws(NeedsSlowPath) -> ByteString {
     guard next == UInt8(ascii: "\"") else { throw NeedsSlowPath() }
     let start = offset + 1
     offset = PlainBytes.end(in: bytes.span, from: start)
@@ -268,13 +268,13 @@ private struct FastJSONReader {
   }
 
   /// Decodes a range of bytes. Returns nil for invalid UTF-8.
-  private func text(in range: Range<Int>) -> String? {
+  private func text(in range: Range<Int>) -> ByteString? {
     guard let text = try? UTF8Span(validating: bytes.span.extracting(range)) else { return nil }
-    return String(copying: text)
+    return ByteString(copying: text)
   }
 
   /// Parses the rest of a string from its first backslash. `start` is the offset of the string's content.
-  private mutating func readEscapedText(from start: Int) throws(NeedsSlowPath) -> String {
+  private mutating func readEscapedText(from start: Int) throws(NeedsSlowPath) -> ByteString {
     var text = Bytes(bytes[start..<offset])
     while next == UInt8(ascii: "\\") {
       offset += 1
@@ -285,14 +285,14 @@ private struct FastJSONReader {
       case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): text.append(mark)
       case UInt8(ascii: "t"): text.append(0x09)
       case UInt8(ascii: "r"): text.append(0x0d)
-      case UInt8(ascii: "u"): text += String(try readCharacter()).utf8
+      case UInt8(ascii: "u"): text += ByteString(try readCharacter()).utf8
       default: throw NeedsSlowPath()
       }
       let rest = offset
       offset = PlainBytes.end(in: bytes.span, from: offset)
       text += bytes[rest..<offset]
     }
-    guard next == UInt8(ascii: "\""), let text = String(validating: text, as: UTF8.self) else {
+    guard next == UInt8(ascii: "\""), let text = ByteString(validating: text) else {
       throw NeedsSlowPath()
     }
     offset += 1

@@ -191,7 +191,7 @@ struct FastProtobufReader {
     switch form.kind {
     case .string: return .string(try text(in: range))
     case .structure: return .object(try readMessage(Int(form.inner), in: range))
-    case .bytes: return .string(Base64.encoded(Bytes(bytes[range])))
+    case .bytes: return .string(ByteString(Base64.encoded(Bytes(bytes[range]))))
     case .quantity:
       let amount = try text(in: try readSmall(range, content: 1).content)
       if amount.isEmpty { return "0" }
@@ -245,11 +245,11 @@ struct FastProtobufReader {
 
   // MARK: Bytes
 
-  private func text(in range: Range<Int>) throws(NeedsSlowPath) -> String {
+  private func text(in range: Range<Int>) throws(NeedsSlowPath) -> ByteString {
     guard let text = try? UTF8Span(validating: bytes.span.extracting(range)) else {
       throw NeedsSlowPath()
     }
-    return String(copying: text)
+    return ByteString(copying: text)
   }
 
   private func readNumber(

@@ -225,7 +225,7 @@ struct MessageDecoder {
   {
     switch type {
     case .string: return .string(text(range))
-    case .bytes: return .string(Base64.encoded(Bytes(bytes[range])))
+    case .bytes: return .string(ByteString(Base64.encoded(Bytes(bytes[range]))))
     case .structure(let structure): return .object(try object(structure, in: range))
     case .intOrString:
       let parts = try scalars(range)
@@ -269,7 +269,7 @@ struct MessageDecoder {
     let content = Bytes(bytes[raw])
     if content.starts(with: StorageEnvelope.prefix) {
       let inner = try ObjectCodec.decodeProtobuf(content, depthMax: depthMax - depth - 1)
-      for issue in inner.issues { report(issue.description) }
+      for issue in inner.issues { report("\(issue)") }
       return inner.value
     }
     do throws(SyntaxError) {
@@ -331,12 +331,12 @@ struct MessageDecoder {
     return scalars
   }
 
-  private mutating func text(_ range: Range<Int>) -> String {
+  private mutating func text(_ range: Range<Int>) -> ByteString {
     if let text = try? UTF8Span(validating: bytes.span.extracting(range)) {
-      return String(copying: text)
+      return ByteString(copying: text)
     }
     report("holds bytes that are not UTF-8, which are shown as U+FFFD")
-    return String(repairing: Bytes(bytes[range]))
+    return ByteString(repairing: Bytes(bytes[range]))
   }
 
   private func content(
@@ -366,7 +366,7 @@ struct MessageDecoder {
     }
   }
 
-  private mutating func report(_ message: String) {
+  private mutating func report(_ message: ByteString) {
     if issues.count < Self.issuesMax {
       issues.append(FieldIssue(path: path.text, message: message))
     } else {

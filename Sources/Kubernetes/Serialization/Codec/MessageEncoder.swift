@@ -153,7 +153,7 @@ struct MessageEncoder: ~Copyable {
   }
 
   /// Records an issue for a member that cannot be encoded.
-  private mutating func note(_ member: Int, _ message: String) {
+  private mutating func note(_ member: Int, _ message: ByteString) {
     path.push(.part(member))
     issues.append(FieldIssue(path: path.named(in: root).text, message: message))
     path.pop()
@@ -290,11 +290,11 @@ struct MessageEncoder: ~Copyable {
     }
   }
 
-  private func quantity(_ value: Value) throws(CodecError) -> String {
-    let text: String
+  private func quantity(_ value: Value) throws(CodecError) -> ByteString {
+    let text: ByteString
     switch value {
     case .string(let string): text = string
-    case .integer(let number): text = String(number)
+    case .integer(let number): text = ByteString(number)
     case .number(let number): text = NumberText.text(number)
     default: throw mismatch(value, "an amount such as 100m or 2Gi")
     }
@@ -318,11 +318,11 @@ struct MessageEncoder: ~Copyable {
 
   // MARK: Errors
 
-  private func failure(_ message: String) -> CodecError {
+  private func failure(_ message: ByteString) -> CodecError {
     CodecError(path.named(in: root), message)
   }
 
-  private func mismatch(_ value: Value, _ expected: String) -> CodecError {
+  private func mismatch(_ value: Value, _ expected: ByteString) -> CodecError {
     failure("must be \(expected), not \(value.kindName)")
   }
 

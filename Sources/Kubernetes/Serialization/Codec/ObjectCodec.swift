@@ -13,7 +13,7 @@ public struct DecodedObject: Hashable, Sendable {
 
 /// Encodes and decodes objects in kube-apiserver's storage formats.
 public enum ObjectCodec {
-  public enum Form: String, Hashable, Sendable {
+  public enum Form: ByteString, Hashable, Sendable {
     case json
     /// Protobuf, which only built-in kinds support.
     case protobuf

@@ -74,7 +74,7 @@ public struct RawExtensions: Sendable {
     switch (type, bytes[start]) {
     case (.structure(let structure)?, UInt8(ascii: "{")):
       return scanner.skipMembers { scanner, name in
-        let field = structure.type(ofField: String(decoding: bytes[name], as: UTF8.self))
+        let field = structure.type(ofField: ByteString(decoding: bytes[name]))
         return scan(&scanner, field, bytes, &ranges)
       }
     case (.list(let element)?, UInt8(ascii: "[")):

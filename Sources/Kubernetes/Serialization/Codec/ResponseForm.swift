@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+public import Primitives
 
 /// Adds the fields that kube-apiserver serializes as null when they are unset.
 public enum ResponseForm {
@@ -42,10 +43,10 @@ public enum ResponseForm {
   }
 
   /// For each kind, the paths of the null lists that are not inside another list or an optional structure.
-  private static let nullLists: [[[String]]] = {
+  private static let nullLists: [[[ByteString]]] = {
     let types = KubernetesSchema.shared.types
-    func paths(_ index: Int) -> [[String]] {
-      types[index].fields.flatMap { field -> [[String]] in
+    func paths(_ index: Int) -> [[ByteString]] {
+      types[index].fields.flatMap { field -> [[ByteString]] in
         switch field.type {
         case .list where nullFields[index].contains(field.name): [[field.name]]
         case .structure(let inner) where field.defaultValue != nil:
@@ -58,10 +59,10 @@ public enum ResponseForm {
   }()
 
   /// Returns the fields that are serialized as null when unset, for the type at an index in the schema.
-  public static func nullFields(_ typeIndex: Int) -> [String] { nullFields[typeIndex] }
+  public static func nullFields(_ typeIndex: Int) -> [ByteString] { nullFields[typeIndex] }
 
   /// The fields that are serialized as null when unset, by schema type index.
-  private static let nullFields: [[String]] = KubernetesSchema.shared.types.map { type in
+  private static let nullFields: [[ByteString]] = KubernetesSchema.shared.types.map { type in
     type.fields.filter { field in
       switch field.type {
       case .list where field.isRequired: field.name != "validationActions"
@@ -95,7 +96,7 @@ public enum ResponseForm {
 
   /// The other optional fields that kube-apiserver serializes as null: times that are no pointers in Go, and lists and
   /// pointers without `omitempty`.
-  private static let shown: Set<String> = [
+  private static let shown: Set<ByteString> = [
     "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus.conditions",
     "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus.storedVersions",
     "io.k8s.api.authentication.v1.TokenRequestSpec.boundObjectRef",

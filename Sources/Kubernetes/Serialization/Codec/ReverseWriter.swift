@@ -22,8 +22,7 @@ struct ReverseWriter: ~Copyable {
     unsafe bytes.withUnsafeBufferPointer { unsafe prepend($0) }
   }
 
-  mutating func prepend(_ text: String) {
-    var text = text
+  mutating func prepend(_ text: ByteString) {
     text.withUTF8 { unsafe prepend($0) }
   }
 
@@ -85,7 +84,7 @@ struct ReverseWriter: ~Copyable {
     close(field, since: end)
   }
 
-  mutating func prependField(_ field: UInt32, _ content: String) {
+  mutating func prependField(_ field: UInt32, _ content: ByteString) {
     let end = count
     prepend(content)
     close(field, since: end)

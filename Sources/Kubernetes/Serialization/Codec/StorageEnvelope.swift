@@ -11,9 +11,9 @@ public struct StorageEnvelope {
   /// The range of the object's message.
   public var content: Range<Int>
   /// The compression; empty if there is none.
-  public var encoding: String
+  public var encoding: ByteString
   /// The media type of the object; empty for protobuf.
-  public var contentType: String
+  public var contentType: ByteString
 
   /// Parses the envelope. The bytes must start with `prefix`.
   public init(_ bytes: Bytes) throws(CodecError) {
@@ -33,8 +33,8 @@ public struct StorageEnvelope {
         switch number {
         case 1: kind = try Self.kind(bytes, range)
         case 2: content = range
-        case 3: encoding = String(decoding: bytes[range], as: UTF8.self)
-        default: contentType = String(decoding: bytes[range], as: UTF8.self)
+        case 3: encoding = ByteString(decoding: bytes[range])
+        default: contentType = ByteString(decoding: bytes[range])
         }
       }
     } catch {
@@ -53,7 +53,7 @@ public struct StorageEnvelope {
         try reader.skipField(wireType: wireType)
         continue
       }
-      let text = String(decoding: bytes[try reader.readLengthDelimited()], as: UTF8.self)
+      let text = ByteString(decoding: bytes[try reader.readLengthDelimited()])
       if number == 1 { kind.apiVersion = text } else { kind.kind = text }
     }
     return kind

@@ -8,11 +8,11 @@ public enum StoredValue: Hashable, Sendable {
   /// An object of a built-in kind.
   case protobuf(DecodedObject)
   /// A protobuf value that is corrupt or of an unknown kind, with the reason.
-  case unreadable(String)
+  case unreadable(ByteString)
   /// A custom resource in CBOR.
   case cbor
   /// An object that kube-apiserver encrypted at rest, with its provider and key name, such as `aescbc:v1:key1`.
-  case encrypted(String)
+  case encrypted(ByteString)
   case unknown
 
   /// Detects the format from the first bytes, and decodes the value.
@@ -21,7 +21,7 @@ public enum StoredValue: Hashable, Sendable {
       do throws(CodecError) {
         self = .protobuf(try ObjectCodec.decodeProtobuf(bytes))
       } catch {
-        self = .unreadable(error.description)
+        self = .unreadable("\(error)")
       }
     } else if bytes.starts(with: Self.encryptionPrefix) {
       self = .encrypted(Self.provider(bytes.dropFirst(Self.encryptionPrefix.count)))
@@ -37,11 +37,11 @@ public enum StoredValue: Hashable, Sendable {
   private static let encryptionPrefix = Bytes("k8s:enc:".utf8)
 
   /// Returns the provider, version and key name, which precede the third colon.
-  private static func provider(_ bytes: ArraySlice<UInt8>) -> String {
+  private static func provider(_ bytes: ArraySlice<UInt8>) -> ByteString {
     let parts = bytes.prefix(256).split(
       separator: UInt8(ascii: ":"), maxSplits: 3, omittingEmptySubsequences: false)
     guard parts.count == 4 else { return "" }
-    return parts.dropLast().map { String(decoding: $0, as: UTF8.self) }.joined(separator: ":")
+    return parts.dropLast().map { ByteString(decoding: $0) }.joined(separator: ":")
   }
 
   /// The object, if it could be decoded.
@@ -59,7 +59,7 @@ public enum StoredValue: Hashable, Sendable {
   }
 
   /// A description of the format, for error messages.
-  public var name: String {
+  public var name: ByteString {
     switch self {
     case .json: "JSON"
     case .protobuf: "Kubernetes protobuf"
@@ -71,7 +71,7 @@ public enum StoredValue: Hashable, Sendable {
   }
 
   /// `name`, with the remedy if there is one.
-  public var problem: String {
+  public var problem: ByteString {
     if case .encrypted = self {
       name + ", and needs its key in --encryption-provider-config"
     } else {

@@ -1,4 +1,5 @@
 internal import Documents
+internal import Primitives
 
 /// The current position in an object, as member and element indices. Names are resolved only when an error needs them.
 struct ValuePath: Sendable {
@@ -30,7 +31,7 @@ struct ValuePath: Sendable {
   mutating func pop() { depth -= 1 }
 
   /// Returns the name of the top-level field that the path is in.
-  func field(of root: Value) -> String? {
+  func field(of root: Value) -> ByteString? {
     depth > 0 ? root.object?.members[Int(steps[0])].name : nil
   }
 

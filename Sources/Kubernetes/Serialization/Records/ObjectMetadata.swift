@@ -6,7 +6,7 @@ public struct ObjectMetadata: Hashable, Sendable {
   public var uid = ""
   /// Whether `deletionTimestamp` is set.
   public var isDeleted = false
-  public var finalizers: [String] = []
+  public var finalizers: [ByteString] = []
   public var owners: [Owner] = []
 
   /// An entry of `ownerReferences`.
@@ -128,10 +128,10 @@ public struct ObjectMetadata: Hashable, Sendable {
       guard number == 1 else { return }
       try Self.fields(of: bytes, in: content) { number, content throws(DecodingError) in
         switch number {
-        case 5: uid = String(decoding: bytes[content], as: UTF8.self)
+        case 5: uid = ByteString(decoding: bytes[content])
         case 9: isDeleted = !content.isEmpty
         case 13: owners.append(try Self.owner(bytes, in: content))
-        case 14: finalizers.append(String(decoding: bytes[content], as: UTF8.self))
+        case 14: finalizers.append(ByteString(decoding: bytes[content]))
         default: break
         }
       }
@@ -151,7 +151,7 @@ public struct ObjectMetadata: Hashable, Sendable {
         try reader.skipField(wireType: wireType)
         continue
       }
-      let text = String(decoding: bytes[try reader.readLengthDelimited()], as: UTF8.self)
+      let text = ByteString(decoding: bytes[try reader.readLengthDelimited()])
       switch number {
       case 1: owner.kind = text
       case 3: owner.name = text

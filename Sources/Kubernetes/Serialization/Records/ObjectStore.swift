@@ -51,11 +51,11 @@ public struct RecordPage: Sendable {
 }
 
 public struct StoreFailure: Error, Hashable, Sendable {
-  public var message: String
+  public var message: ByteString
   /// Whether other requests would fail too, so that the caller should stop.
   public var isFinal: Bool
 
-  public init(_ message: String, isFinal: Bool) {
+  public init(_ message: ByteString, isFinal: Bool) {
     self.message = message
     self.isFinal = isFinal
   }

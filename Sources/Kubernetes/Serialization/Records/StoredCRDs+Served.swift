@@ -21,7 +21,7 @@ extension StoredCRDs {
   }
 
   /// Returns the key by which CRDs sort oldest first.
-  public static func rank(of crd: Value) -> String {
+  public static func rank(of crd: Value) -> ByteString {
     crd.string("metadata", "creationTimestamp") + " " + crd.string("metadata", "name")
   }
 

@@ -20,7 +20,7 @@ public struct StoredForm: Hashable, Sendable {
   }
 
   /// Creates the header for serving `version`; nil unless that version uses the stored protobuf message.
-  public init?(_ type: ResourceType, servedAs version: String) {
+  public init?(_ type: ResourceType, servedAs version: ByteString) {
     self.init(type)
     let apiVersion = type.apiVersion(version)
     guard
@@ -116,7 +116,7 @@ public struct StoredMessage {
       var texts = ["", ""]
       for index in 0...1 {
         if case .bytes(let range)? = try field(UInt32(index + 1), in: entry) {
-          texts[index] = String(decoding: bytes[range], as: UTF8.self)
+          texts[index] = ByteString(decoding: bytes[range])
         }
       }
       labels[texts[0]] = .string(texts[1])
@@ -137,7 +137,7 @@ public struct MessageLookup: Hashable, Sendable {
   private var isBoolean = false
 
   /// Resolves a path; nil unless the kind is stored as protobuf and the path leads to a supported scalar field.
-  public init?(_ path: [String], of type: ResourceType) {
+  public init?(_ path: [ByteString], of type: ResourceType) {
     guard type.isStoredAsProtobuf,
       var schema = Schema.kubernetes.type(apiVersion: type.storageVersion, kind: type.kind)
     else { return nil }
@@ -157,7 +157,7 @@ public struct MessageLookup: Hashable, Sendable {
   }
 
   /// Returns the field numbers of a path, which may pass through lists. Traps if the kind has no such path.
-  public static func numbers(_ path: [String], of type: ResourceType) -> [UInt32] {
+  public static func numbers(_ path: [ByteString], of type: ResourceType) -> [UInt32] {
     var numbers: [UInt32] = []
     var schema = Schema.kubernetes.type(apiVersion: type.storageVersion, kind: type.kind)
     for name in path {
@@ -171,16 +171,16 @@ public struct MessageLookup: Hashable, Sendable {
   }
 
   /// Returns the field's value as a string, or an empty string if it is absent.
-  public func text(in message: StoredMessage) -> String {
+  public func text(in message: StoredMessage) -> ByteString {
     var range = message.content
     for number in numbers {
       switch try? message.field(number, in: range) {
       case .bytes(let inner)?: range = inner
       case .number(let number)?:
-        return isBoolean ? String(number != 0) : String(Int64(bitPattern: number))
+        return isBoolean ? ByteString(number != 0) : ByteString(Int64(bitPattern: number))
       case nil: return ""
       }
     }
-    return String(decoding: message.bytes[range], as: UTF8.self)
+    return ByteString(decoding: message.bytes[range])
   }
 }

@@ -1,14 +1,14 @@
 public import APIMachinery
 public import Documents
 internal import Kinds
-internal import Primitives
+public import Primitives
 
 extension StoredRecord {
   /// Returns the record's object in an API version, with `resourceVersion` set. A custom resource is pruned and
   /// defaulted.
   /// - Parameter stored: the decoded value, if the caller already has it.
   public func object(
-    _ type: ResourceType, in apiVersion: String, readAs stored: StoredValue? = nil
+    _ type: ResourceType, in apiVersion: ByteString, readAs stored: StoredValue? = nil
   ) throws(APIError) -> Value {
     let stored = stored ?? StoredValue(value)
     guard let object = stored.object else {
@@ -19,7 +19,7 @@ extension StoredRecord {
       type.isCustom && type.conversion == nil
       ? type.normalized(stored: object) : StorageVersion.served(object)
     return type.converted(current, to: apiVersion).withMetadata {
-      $0["resourceVersion"] = .string(modRevision.description)
+      $0["resourceVersion"] = .string("\(modRevision)")
     }
   }
 
@@ -27,7 +27,7 @@ extension StoredRecord {
 
 extension ResourceType {
   /// Converts an object to another version of its kind. An object that cannot be converted is returned unchanged.
-  public func converted(_ object: Value, to apiVersion: String) -> Value {
+  public func converted(_ object: Value, to apiVersion: ByteString) -> Value {
     // If the CRD has a conversion webhook, the caller must invoke it.
     isCustom ? relabeled(object, as: apiVersion) : StorageVersion.converted(object, to: apiVersion)
   }

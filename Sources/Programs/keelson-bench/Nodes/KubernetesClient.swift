@@ -36,7 +36,10 @@ struct KubernetesClient: Sendable {
         var (status, start, count) = (0, Bytes(), 0)
         connection.request(
           method, path,
-          headers: [("accept", accept), ("content-type", type), ("user-agent", "kubelet")],
+          headers: [
+            ("accept", ByteString(accept)), ("content-type", ByteString(type)),
+            ("user-agent", "kubelet"),
+          ],
           body: Bytes(body.utf8)
         ) {
           status = $0
@@ -77,7 +80,8 @@ struct KubernetesClient: Sendable {
       // Only the first result of a promise counts.
       let established = loop.makePromise(of: Void.self)
       var pending = ByteBuffer()
-      connection.request("GET", path, headers: [("accept", Self.protobuf)], body: []) { status in
+      connection.request("GET", path, headers: [("accept", ByteString(Self.protobuf))], body: []) {
+        status in
         if status == 200 { return established.succeed() }
         established.fail(StatusError(status: status, description: "GET \(path): \(status)"))
       } onData: {

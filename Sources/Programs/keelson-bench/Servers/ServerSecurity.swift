@@ -82,6 +82,6 @@ struct ServerSecurity: Sendable {
         $0.password = "root"
       })
     let token = try Etcdserverpb_AuthenticateResponse(serializedBytes: response).token
-    server.headers = [("token", token)]
+    server.headers = [("token", ByteString(token))]
   }
 }

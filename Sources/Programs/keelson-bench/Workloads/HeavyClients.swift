@@ -77,7 +77,7 @@ struct HeavyClients: Sendable {
       let token = String(repeating: "t", count: 40_000 + round % 100)
       try await repeating(
         request, Methods.range, [Requests.range(keys.key(0))], count: 100,
-        headers: [("token", token)])
+        headers: [("token", ByteString(token))])
     default: try await actOnObjects(request, round)
     }
   }

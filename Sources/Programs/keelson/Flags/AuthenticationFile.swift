@@ -31,7 +31,8 @@ struct AuthenticationFile: Sendable {
   private init(_ path: String, _ text: Bytes, besides accountIssuers: [String]) throws(FlagError) {
     (self.path, self.text, self.accountIssuers) = (path, text, accountIssuers)
     do {
-      let configuration = try AuthenticationConfiguration(text, besides: accountIssuers)
+      let configuration = try AuthenticationConfiguration(
+        text, besides: accountIssuers.map(ByteString.init))
       anonymous = configuration.anonymous
       issuers = try configuration.issuers.map { issuer in
         var result = OpenIDConfiguration(

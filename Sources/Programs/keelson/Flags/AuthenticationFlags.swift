@@ -1,4 +1,5 @@
 internal import Identity
+internal import Primitives
 
 /// Parses `--auth-token`, `--auth-token-ttl`, `--bcrypt-cost` and `--client-cert-auth`.
 enum AuthenticationFlags {
@@ -43,7 +44,7 @@ enum AuthenticationFlags {
       }
       switch sides[0] {
       case "sign-method":
-        method = SigningMethod(sides[1])
+        method = SigningMethod(ByteString(sides[1]))
         if method == nil {
           throw FlagError(
             description: "--auth-token: sign-method is \"\(sides[1])\"; one of "

@@ -4,6 +4,7 @@ internal import Archive
 internal import JobObjects
 internal import Jobs
 internal import Member
+internal import Primitives
 internal import S3
 
 /// Parses the flags for backups.
@@ -55,8 +56,8 @@ struct BackupFlags {
     let cron = values.text("backup-schedule")
     do throws(BackupFailure) {
       defaults = try ScheduleDefaults(
-        schedule: cron.isEmpty ? "@every " + values.text("backup-interval") : cron,
-        timeZone: values.text("backup-time-zone"),
+        schedule: ByteString(cron.isEmpty ? "@every " + values.text("backup-interval") : cron),
+        timeZone: ByteString(values.text("backup-time-zone")),
         retention: policy, drills: values.flag("backup-drill"))
     } catch { throw FlagError(description: "--backup-schedule or --backup-time-zone: \(error)") }
     hasJobObjects = values.isGiven("job-objects") ? values.flag("job-objects") : !target.isEmpty

@@ -49,7 +49,7 @@ struct ConfigurationFile: Sendable {
         throw Documents.SyntaxError(.start, "one document is expected, and there are several")
       }
     } catch {
-      throw failure(error.position, error.message)
+      throw failure(error.position, String(error.message))
     }
     guard let document, !document.isNull else { return }
     guard let members = document.members else {
@@ -66,10 +66,10 @@ struct ConfigurationFile: Sendable {
     case "peer-transport-security": try takeSection(member, Self.peerKeys, prefix: "peer-")
     case "config-file":
       throw failure(member.position, "a configuration file cannot set config-file")
-    case let name where Self.retired.contains(name):
-      if !member.node.isNull { notices.append((name, "there is no v2 proxy")) }
+    case let name where Self.retired.contains(String(name)):
+      if !member.node.isNull { notices.append((String(name), "there is no v2 proxy")) }
     default:
-      guard let flag = FlagDefinition.named(member.name) else {
+      guard let flag = FlagDefinition.named(String(member.name)) else {
         let known =
           FlagDefinition.all.map(\.name) + [
             "client-transport-security", "peer-transport-security",
@@ -89,8 +89,10 @@ struct ConfigurationFile: Sendable {
         section.node.position, "\(section.name) is a map, not \(section.node.kindName)")
     }
     for member in members {
-      guard Self.sectionKeys.contains(member.name) else { throw unknown(member, Self.sectionKeys) }
-      let name = names[member.name] ?? prefix + member.name
+      guard Self.sectionKeys.contains(String(member.name)) else {
+        throw unknown(member, Self.sectionKeys)
+      }
+      let name = names[String(member.name)] ?? prefix + String(member.name)
       guard let flag = FlagDefinition.named(name) else {
         if member.node.isNull { continue }
         throw failure(
@@ -122,7 +124,7 @@ struct ConfigurationFile: Sendable {
 
   private func text(of node: Node, for flag: FlagDefinition) throws(FlagError) -> String {
     switch node.value {
-    case .string(let text): return text
+    case .string(let text): return String(text)
     case .bool(let boolValue): return boolValue ? "true" : "false"
     case .integer(let number):
       // etcd's files have durations in nanoseconds.
@@ -135,7 +137,7 @@ struct ConfigurationFile: Sendable {
   }
 
   private func unknown(_ member: Node.Member, _ known: [String]) -> FlagError {
-    let nearest = FlagValues.nearest(to: member.name, among: known)
+    let nearest = FlagValues.nearest(to: String(member.name), among: known)
     return failure(member.position, "unknown key \(member.name); did you mean \(nearest)?")
   }
 

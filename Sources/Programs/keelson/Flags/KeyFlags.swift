@@ -1,5 +1,6 @@
 internal import Certificates
 internal import Encryption
+internal import Primitives
 
 /// The flags for the keys that stay outside the store: those of encryption at rest, an organisation's own CA, and a serving
 /// certificate.
@@ -22,7 +23,7 @@ struct KeyFlags: Sendable {
         description: "--\(flag) needs --listen-kube-urls: it does not apply to the etcd API")
     }
     do throws(EncryptionError) {
-      if !path.isEmpty { encryption = try StorageEncryption(path: path) }
+      if !path.isEmpty { encryption = try StorageEncryption(path: ByteString(path)) }
     } catch {
       throw FlagError(description: "--encryption-provider-config \(error)")
     }

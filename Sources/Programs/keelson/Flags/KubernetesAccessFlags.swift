@@ -2,6 +2,7 @@ internal import Authorization
 internal import Documents
 internal import Identity
 internal import KubernetesAPI
+internal import Primitives
 
 /// The authentication and authorization flags of the Kubernetes API.
 struct KubernetesAccessFlags: Sendable {
@@ -32,7 +33,9 @@ struct KubernetesAccessFlags: Sendable {
     if modes.contains("Webhook") { modes = ["RBAC"] }
     if modes.contains("AlwaysAllow") { modes.subtract(["Node", "RBAC"]) }
     if modes.contains("RBAC") { modes.remove("Node") }
-    guard modes.count == 1, let mode = modes.first.flatMap(AuthorizationMode.init) else {
+    guard modes.count == 1,
+      let mode = modes.first.flatMap({ AuthorizationMode(rawValue: ByteString($0)) })
+    else {
       let known = AuthorizationMode.allCases.map(\.rawValue).joined(separator: ", ")
       throw FlagError(
         description: "--authorization-mode is \"\(name)\"; one of \(known) is expected")
@@ -45,9 +48,12 @@ struct KubernetesAccessFlags: Sendable {
     tokenRules = try TokenFlags.rules(values)
     tokenKeys = try TokenFlags.keys(values)
     tokenWebhook = try WebhookFlags.token(values)
-    authenticationFile = try AuthenticationFile(values, besides: tokenRules.issuers)
+    authenticationFile = try AuthenticationFile(
+      values, besides: tokenRules.issuers.map(String.init))
     openID = authenticationFile?.issuers ?? []
-    if let issuer = try TokenFlags.openID(values, besides: tokenRules.issuers) { openID = [issuer] }
+    if let issuer = try TokenFlags.openID(values, besides: tokenRules.issuers.map(String.init)) {
+      openID = [issuer]
+    }
     if let configured = authenticationFile?.anonymous {
       anonymous = configured.isEnabled && mode != .everyone ? .authorized : .rejected
     }

@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import Admission
 internal import Documents
 internal import KubernetesAPI
+internal import Primitives
 internal import Proxy
 internal import Registry
 internal import Requests
@@ -15,10 +16,11 @@ extension KubernetesOptions {
     admission.allowsPrivileged = values.flag("allow-privileged")
     admission.disabledPlugins = try Self.disabledPlugins(values)
     admission.enforcesOwnerPermissions = values.list("enable-admission-plugins")
-      .contains(AdmissionPluginName.ownerReferencesPermissionEnforcement.rawValue)
+      .contains(String(AdmissionPluginName.ownerReferencesPermissionEnforcement.rawValue))
     runtimeConfig = try Self.runtimeConfig(values.list("runtime-config"))
     if values.isGiven("service-cluster-ip-range") {
-      serviceRanges.cidrs = try Self.cidrs(values.list("service-cluster-ip-range"))
+      serviceRanges.cidrs = try Self.cidrs(values.list("service-cluster-ip-range")).map(
+        ByteString.init)
     }
     if values.isGiven("service-node-port-range") {
       serviceRanges.ports = try Self.ports(values.text("service-node-port-range"))
@@ -46,7 +48,8 @@ extension KubernetesOptions {
     let (enabled, disabled) = (
       values.list("enable-admission-plugins"), values.list("disable-admission-plugins")
     )
-    let known = AdmissionPluginName.allCases.map(\.rawValue) + idlePlugins + missingPlugins
+    let known =
+      AdmissionPluginName.allCases.map { String($0.rawValue) } + idlePlugins + missingPlugins
     for name in enabled + disabled where !known.contains(name) {
       throw FlagError(
         description:
@@ -63,7 +66,7 @@ extension KubernetesOptions {
             "\(name) is in both --enable-admission-plugins and --disable-admission-plugins")
       }
     }
-    return Set(disabled.compactMap(AdmissionPluginName.init))
+    return Set(disabled.compactMap { AdmissionPluginName(rawValue: ByteString($0)) })
   }
 
   // MARK: Served APIs
@@ -94,9 +97,10 @@ extension KubernetesOptions {
           description: "--runtime-config: \"\(key)\" is not GROUP/VERSION or GROUP/VERSION/RESOURCE"
         )
       }
-      let served = ResourceTable.kubernetes.served(group: parts[0], version: parts[1])
-      if served.contains(where: { parts.count == 2 || $0.name == parts[2] }) {
-        config.settings[parts.joined(separator: "/")] = isServed
+      let served = ResourceTable.kubernetes.served(
+        group: ByteString(parts[0]), version: ByteString(parts[1]))
+      if served.contains(where: { parts.count == 2 || $0.name == ByteString(parts[2]) }) {
+        config.settings[ByteString(parts.joined(separator: "/"))] = isServed
       } else if isServed || !parts[1].contains("alpha") && !parts[1].contains("beta") {
         // Disabling a misspelled API would leave the intended one on.
         throw FlagError(description: "--runtime-config: \(key) is not an API that Keelson serves")
@@ -108,7 +112,7 @@ extension KubernetesOptions {
   // MARK: Service ranges
 
   private static func cidrs(_ texts: [String]) throws(FlagError) -> [String] {
-    let ranges = texts.compactMap(IPRange.init)
+    let ranges = texts.compactMap { IPRange(ByteString($0)) }
     guard !ranges.isEmpty, ranges.count == texts.count,
       Set(ranges.map(\.address.isVersion6)).count == ranges.count,
       ranges.allSatisfy({ $0.length > 0 && $0.address.bitCount - $0.length >= 3 })

@@ -1,6 +1,7 @@
 internal import Authorization
 internal import Certificates
 internal import HTTPTransport
+internal import Primitives
 internal import Proxy
 
 extension FlagDefinition {
@@ -64,9 +65,9 @@ extension ProxyOptions {
     idleSeconds = try values.timeout("proxy-idle-timeout")
     connectSeconds = try values.timeout("kubelet-timeout")
 
-    addressTypes = values.list("kubelet-preferred-address-types")
+    addressTypes = values.list("kubelet-preferred-address-types").map(ByteString.init)
     let known = ["Hostname", "InternalDNS", "InternalIP", "ExternalDNS", "ExternalIP"]
-    guard addressTypes.contains(where: known.contains) else {
+    guard addressTypes.contains(where: known.map(ByteString.init).contains) else {
       throw FlagError(
         description:
           "--kubelet-preferred-address-types needs one of \(known.joined(separator: ", "))")
@@ -76,12 +77,13 @@ extension ProxyOptions {
     kubeletFiles = try values.keyPair("kubelet-client-certificate", "kubelet-client-key")
     extensionFiles = try values.keyPair("proxy-client-cert-file", "proxy-client-key-file")
 
-    frontProxyCAFile = try values.caFile("requestheader-client-ca-file")
-    frontProxy.allowedNames = values.list("requestheader-allowed-names")
-    frontProxy.usernameHeaders = values.list("requestheader-username-headers")
-    frontProxy.uidHeaders = values.list("requestheader-uid-headers")
-    frontProxy.groupHeaders = values.list("requestheader-group-headers")
-    frontProxy.extraPrefixes = values.list("requestheader-extra-headers-prefix")
+    frontProxyCAFile = try values.caFile("requestheader-client-ca-file").map(ByteString.init)
+    frontProxy.allowedNames = values.list("requestheader-allowed-names").map(ByteString.init)
+    frontProxy.usernameHeaders = values.list("requestheader-username-headers").map(ByteString.init)
+    frontProxy.uidHeaders = values.list("requestheader-uid-headers").map(ByteString.init)
+    frontProxy.groupHeaders = values.list("requestheader-group-headers").map(ByteString.init)
+    frontProxy.extraPrefixes = values.list("requestheader-extra-headers-prefix").map(
+      ByteString.init)
   }
 }
 

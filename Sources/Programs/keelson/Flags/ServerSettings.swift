@@ -99,12 +99,12 @@ struct ServerSettings: Sendable {
       isStrict && !values.isGiven(flag) ? [] : Set(values.list(flag))
     }
     api.access.isStrict = isStrict
-    api.access.origins = allowed("cors")
-    api.access.hosts = allowed("host-whitelist")
+    api.access.origins = Set(allowed("cors").map(ByteString.init))
+    api.access.hosts = Set(allowed("host-whitelist").map(ByteString.init))
     guard isStrict else { return }
     let urls =
       (clientURLs + httpURLs + kubernetesURLs).map(\.text) + member.clientURLs + member.peerURLs
-    api.access.hosts.formUnion(urls.compactMap { (try? MemberURL($0))?.host })
+    api.access.hosts.formUnion(urls.compactMap { (try? MemberURL($0))?.host }.map(ByteString.init))
   }
 
   private mutating func readCluster(_ values: FlagValues) throws(FlagError) {
@@ -278,7 +278,7 @@ struct ServerSettings: Sendable {
     }
     do throws(ControllerSelection.Failure) {
       kubernetesControllers = try ControllerSelection(
-        values.list("kube-controllers").joined(separator: ","))
+        ByteString(values.list("kube-controllers").joined(separator: ",")))
     } catch { throw FlagError(description: "--kube-controllers: \(error.message)") }
     kubernetesNames = values.list("kube-cert-sans")
     kubernetesAccess = try KubernetesAccessFlags(values)
@@ -286,11 +286,11 @@ struct ServerSettings: Sendable {
     manifests = try ManifestFolder(values)
     let advertised = values.text("advertise-address")
     if !advertised.isEmpty {
-      guard let address = IPAddress(advertised) else {
+      guard let address = IPAddress(ByteString(advertised)) else {
         throw FlagError(
           description: "--advertise-address is \"\(advertised)\"; an IP address is expected")
       }
-      advertisedAddress = address.bits == 0 ? nil : address.text
+      advertisedAddress = address.bits == 0 ? nil : String(address.text)
     }
     audit = try AuditFlags.read(values)
     if clientURLs.isEmpty {

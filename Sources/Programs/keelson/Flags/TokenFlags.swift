@@ -11,11 +11,11 @@ enum TokenFlags {
 
   static func rules(_ values: FlagValues) throws(FlagError) -> TokenRules {
     var rules = TokenRules()
-    rules.issuers = values.list("service-account-issuer")
+    rules.issuers = values.list("service-account-issuer").map(ByteString.init)
     if rules.issuers.isEmpty {
       throw FlagError(description: "--service-account-issuer must not be empty")
     }
-    rules.apiAudiences = values.list("api-audiences")
+    rules.apiAudiences = values.list("api-audiences").map(ByteString.init)
     let seconds = values.nanoseconds("service-account-max-token-expiration") / 1_000_000_000
     if values.nanoseconds("service-account-max-token-expiration") != 0 {
       guard (3_600...longest).contains(seconds) else {
@@ -29,7 +29,7 @@ enum TokenFlags {
     let place = values.text("service-account-jwks-uri")
     if !place.isEmpty {
       try checkURL(place, of: "service-account-jwks-uri")
-      rules.keysURL = place
+      rules.keysURL = ByteString(place)
     }
     return rules
   }
@@ -74,36 +74,37 @@ enum TokenFlags {
         description: "--oidc-issuer-url \(issuer) is the issuer of service accounts' tokens as well"
       )
     }
-    var rules = OpenIDRules(issuer: issuer, client: client)
-    rules.userClaim = values.text("oidc-username-claim")
+    var rules = OpenIDRules(issuer: ByteString(issuer), client: ByteString(client))
+    rules.userClaim = ByteString(values.text("oidc-username-claim"))
     let prefix = values.text("oidc-username-prefix")
-    if !prefix.isEmpty { rules.userPrefix = prefix == "-" ? "" : prefix }
-    rules.groupsClaim = values.text("oidc-groups-claim")
-    rules.groupsPrefix = values.text("oidc-groups-prefix")
+    if !prefix.isEmpty { rules.userPrefix = prefix == "-" ? "" : ByteString(prefix) }
+    rules.groupsClaim = ByteString(values.text("oidc-groups-claim"))
+    rules.groupsPrefix = ByteString(values.text("oidc-groups-prefix"))
     for claim in values.list("oidc-required-claim") {
       let sides = claim.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       guard sides.count == 2, !sides[0].isEmpty else {
         throw FlagError(description: "--oidc-required-claim: \"\(claim)\" is not NAME=VALUE")
       }
-      rules.requiredClaims.append((String(sides[0]), String(sides[1])))
+      rules.requiredClaims.append(("\(sides[0])", "\(sides[1])"))
     }
     let methods = values.list("oidc-signing-algs")
-    for method in methods where !OpenIDConfiguration.methods.contains(method) {
+    for method in methods where !OpenIDConfiguration.methods.contains(ByteString(method)) {
       throw FlagError(
         description: "--oidc-signing-algs: \"\(method)\" is none of "
-          + OpenIDConfiguration.methods.joined(separator: ", "))
+          + String(OpenIDConfiguration.methods.joined(separator: ", ")))
     }
     let path = values.text("oidc-ca-file")
     let authorities =
       path.isEmpty ? [] : try ConfigurationFile.bytes(of: path, flag: "oidc-ca-file")
     do throws(TransportError) {
       return OpenIDConfiguration(
-        rules, methods: methods, trust: try ServerTrust(authorities: authorities))
+        rules, methods: methods.map(ByteString.init),
+        trust: try ServerTrust(authorities: authorities))
     } catch { throw FlagError(description: "--oidc-ca-file \(path): \(error.message)") }
   }
 
   private static func checkURL(_ url: String, of flag: String) throws(FlagError) {
-    guard OpenIDRules.isIssuerURL(url) else {
+    guard OpenIDRules.isIssuerURL(ByteString(url)) else {
       throw FlagError(
         description: "--\(flag) is \"\(url)\"; an https URL is expected, such as"
           + " https://login.example.com")

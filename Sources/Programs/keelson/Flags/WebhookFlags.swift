@@ -17,7 +17,7 @@ struct WebhookFlags {
     options: ReviewWebhookOptions, order: [AuthorizerName]
   )? {
     let modes = values.list("authorization-mode")
-    let order = modes.compactMap(AuthorizerName.init)
+    let order = modes.compactMap { AuthorizerName(rawValue: ByteString($0)) }
     let options = try options(
       "authorization-webhook", lifetimes: ("cache-authorized-ttl", "cache-unauthorized-ttl"), values
     )
@@ -41,7 +41,7 @@ struct WebhookFlags {
       flag: prefix + "-config-file", path: values.text(prefix + "-config-file"))
     if file.path.isEmpty { return nil }
     var options = try file.read()
-    options.version = values.text(prefix + "-version")
+    options.version = ByteString(values.text(prefix + "-version"))
     guard ["v1", "v1beta1"].contains(options.version) else {
       throw FlagError(
         description: "--\(prefix)-version is \"\(options.version)\"; v1 or v1beta1 is expected")
@@ -58,22 +58,26 @@ struct WebhookFlags {
       throw failure("\(error.position): \(error.message)")
     }
     func entry(_ kind: String, _ name: String) -> Value {
-      root.list(kind + "s").first { $0.string("name") == name }?[kind] ?? .emptyObject
+      root.list("\(kind)s").first { $0.string("name") == ByteString(name) }?[ByteString(kind)]
+        ?? .emptyObject
     }
-    let context = entry("context", root.string("current-context"))
+    let context = entry("context", String(root.string("current-context")))
     let (cluster, user) = (
-      entry("cluster", context.string("cluster")), entry("user", context.string("user"))
+      entry("cluster", String(context.string("cluster"))),
+      entry("user", String(context.string("user")))
     )
     for field in ["exec", "auth-provider", "username", "as", "proxy-url"]
-    where (user[field] ?? cluster[field])?.isNull == false {
+    where (user[ByteString(field)] ?? cluster[ByteString(field)])?.isNull == false {
       throw failure("\(field) is not supported")
     }
-    guard let server = HTTPAddress(cluster.string("server")) else {
+    guard let server = HTTPAddress(String(cluster.string("server"))) else {
       throw failure("the server of the current context is no http or https URL")
     }
 
     var request = HTTP1Request("POST", server.path.isEmpty ? "/" : server.path)
-    (request.host, request.serverName) = (server.authority, cluster["tls-server-name"]?.string)
+    (request.host, request.serverName) = (
+      server.authority, cluster["tls-server-name"]?.string.map(String.init)
+    )
     guard server.isSecure else {
       return ReviewWebhookOptions(request, to: server.endpoint, trust: nil)
     }
@@ -82,7 +86,7 @@ struct WebhookFlags {
       $0 > UInt8(ascii: " ")
     }
     if !token.isEmpty {
-      request.headers.append("authorization", "Bearer " + String(decoding: token, as: UTF8.self))
+      request.headers.append("authorization", "Bearer " + ByteString(decoding: token))
     }
     let (chain, key) = try (data("client-certificate", in: user), data("client-key", in: user))
     let authorities = try data("certificate-authority", in: cluster) ?? []
@@ -96,13 +100,13 @@ struct WebhookFlags {
 
   /// Returns `FIELD-data`, or else the file that `FIELD` names, relative to the kubeconfig.
   private func data(_ field: String, in entry: Value) throws(FlagError) -> Bytes? {
-    let (inline, file) = (entry.string(field + "-data"), entry.string(field))
+    let (inline, file) = (entry.string("\(field)-data"), entry.string(ByteString(field)))
     if inline.isEmpty, file.isEmpty { return nil }
     let folder =
       file.hasPrefix("/") ? "" : path.lastIndex(of: "/").map { String(path[...$0]) } ?? ""
     let bytes =
       inline.isEmpty
-      ? try ConfigurationFile.bytes(of: folder + file, flag: flag)
+      ? try ConfigurationFile.bytes(of: folder + String(file), flag: flag)
       : Base64.decoded(Base64.unbroken(inline))
     // An empty CA must not select the system's CAs.
     guard let bytes, !bytes.isEmpty else { throw failure("\(field) is empty, or not base64") }

@@ -51,7 +51,7 @@ struct ClusterCASource: Sendable {
     if own != nil, let former = CABundle(stored) { bundle.overlap(with: former.serverSigner) }
     try provided?.add(to: &bundle)
     return ClusterCA(
-      bundle: bundle, token: stored.token,
+      bundle: bundle, token: String(stored.token),
       administratorNotBefore: revocations?.minNotBefore(of: StoredCA.administrator) ?? 0)
   }
 

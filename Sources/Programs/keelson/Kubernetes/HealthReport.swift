@@ -26,8 +26,8 @@ final class HealthReport: Sendable {
   var value: Value {
     let problems = health.problems(of: member).map {
       Value.object([
-        "advice": .string($0.advice), "level": .string("\($0.level)"),
-        "name": .string($0.kind.rawValue), "title": .string($0.title),
+        "advice": .string(ByteString($0.advice)), "level": .string("\($0.level)"),
+        "name": .string(ByteString($0.kind.rawValue)), "title": .string(ByteString($0.title)),
       ])
     }
     return Value.object(["problems": .array(problems)]).with("archive", job.map(archive))
@@ -55,13 +55,15 @@ final class HealthReport: Sendable {
 
   private func describe(_ catalog: TimelineCatalog) -> Value {
     let ranges = catalog.ranges.map {
-      Value.object(["from": .string($0.base.time.text), "to": .string($0.endTime.text)])
+      Value.object([
+        "from": .string(ByteString($0.base.time.text)), "to": .string(ByteString($0.endTime.text)),
+      ])
     }
     let drills = catalog.drills.map {
       Value.object(["passed": .bool($0.hasPassed), "time": .string(Timestamp.text($0.seconds))])
     }
     return .object([
-      "backups": .array(catalog.backups.map { .string($0.time.text) }),
+      "backups": .array(catalog.backups.map { .string(ByteString($0.time.text)) }),
       "current": .bool(catalog.timeline == member.timeline),
       "drills": .array(drills), "id": .string("\(catalog.timeline)"), "ranges": .array(ranges),
     ])

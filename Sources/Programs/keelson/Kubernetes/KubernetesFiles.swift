@@ -141,7 +141,7 @@ struct KubernetesFiles: Sendable {
       .split(separator: "\n").map { $0.drop { $0 == " " } }
     func data(_ label: String) -> Bytes? {
       lines.first { $0.hasPrefix(label) }.flatMap {
-        Base64.decoded(String($0.dropFirst(label.count)))
+        Base64.decoded("\($0.dropFirst(label.count))")
       }
     }
     guard lines.contains("server: \(url)"), lines.contains("token: \(authority.token)"),
@@ -161,20 +161,22 @@ struct KubernetesFiles: Sendable {
     _ authority: ClusterCA, _ seconds: Int64, url: String
   ) throws {
     var description = CertificateDescription(
-      commonName: StoredCA.administrator, organization: "system:masters", usage: [.client],
+      commonName: String(StoredCA.administrator), organization: "system:masters", usage: [.client],
       validSeconds: seconds)
     description.minNotBefore = authority.administratorNotBefore
     let client = try CertificateIssuer.issue(description, by: authority.bundle.clientSigner)
     guard onIssue(client.certificate) else { throw UnloggedCertificateError() }
     var file = Kubeconfig(
-      server: url, caCertificate: authority.bundle.published, user: StoredCA.administrator,
-      certificate: client.certificate, privateKey: client.privateKey, token: authority.token)
-    file.serverName = serverName(for: url)
+      server: ByteString(url), caCertificate: authority.bundle.published,
+      user: StoredCA.administrator,
+      certificate: client.certificate, privateKey: client.privateKey,
+      token: ByteString(authority.token))
+    file.serverName = serverName(for: url).map(ByteString.init)
     try write(Bytes(file.text.utf8), "admin.kubeconfig", mode: 0o600)
   }
 
   private func serverName(for url: String) -> String? {
-    serving?.serverName(insteadOf: HTTPSAddress(url).host)
+    serving?.serverName(insteadOf: String(HTTPSAddress(ByteString(url)).host))
   }
 
   /// Replaces a file atomically, by renaming a temporary file.

@@ -71,7 +71,7 @@ final class KubernetesServer: Sendable {
     options.proxy.rules.protectListeners(of: settings)
     options.isShuttingDown = { health.isReported(.shuttingDown) }
     options.admission.assumesDefaultAccount = controllers.createsDefaultAccounts
-    options.exposition = { registry.exposition() }
+    options.exposition = { ByteString(registry.exposition()) }
     if let report { options.health = { report.value } }
     if !settings.kubernetesURLs.isEmpty {
       let crashes = CrashGuard.start(dataDirectory: settings.member.dataDirectory)
@@ -118,7 +118,7 @@ final class KubernetesServer: Sendable {
       member: member, keys: keys,
       provided: ProvidedCertificates(
         serving: keys.serving, clientCAFile: access.clientCAFile,
-        frontProxyCAFile: options.proxy.frontProxyCAFile))
+        frontProxyCAFile: options.proxy.frontProxyCAFile.map(String.init)))
     let monitor = EncryptionMonitor(
       keys.encryption, of: member, reloads: keys.reloadsEncryption, log: log)
     var isDelayed = false
@@ -202,7 +202,7 @@ final class KubernetesServer: Sendable {
     tls.otherAuthorityFile = access.clientCAFile
     tls.crlFile = access.crlFile
     tls.namesClientCAs = true
-    tls.namedAuthorityFile = self.options.proxy.frontProxyCAFile
+    tls.namedAuthorityFile = self.options.proxy.frontProxyCAFile.map(String.init)
     var address = first.reachable.split(separator: "/").last.map(String.init) ?? ""
     if let host = advertisedAddress, case .tcp(_, let port) = first.address {
       address = "\(host.contains(":") ? "[\(host)]" : host):\(port)"
@@ -219,8 +219,10 @@ final class KubernetesServer: Sendable {
         metadata: ["stored": "\(ranges.defaults.joined(separator: ","))"])
     }
     var clients = AuthenticationOptions(
-      administrator: StoredCA.administrator, token: authority.token, others: access.tokens)
-    clients.replaceAdministratorToken(authority.token, notBefore: authority.administratorNotBefore)
+      administrator: StoredCA.administrator, token: ByteString(authority.token),
+      others: access.tokens)
+    clients.replaceAdministratorToken(
+      ByteString(authority.token), notBefore: authority.administratorNotBefore)
     clients.tokenRules = access.tokenRules
     clients.openID = access.openID
     clients.tokenWebhook = access.tokenWebhook
@@ -235,7 +237,7 @@ final class KubernetesServer: Sendable {
       member: source.member, encryption: keys.encryption, clients: clients,
       authorization: access.authorization,
       keyAuthorizer: keyAuthorizer,
-      serverAddress: address, options: options, metrics: metrics, auditLog: auditLog,
+      serverAddress: ByteString(address), options: options, metrics: metrics, auditLog: auditLog,
       slowRequestNanoseconds: slowRequestNanoseconds, revisionWindow: revisionWindow, log: log)
     // Store the API in the shared state, so that `stop` can shut it down.
     let isWanted = state.withLock { state in
@@ -307,7 +309,9 @@ final class KubernetesServer: Sendable {
     while (try? await Task.sleep(for: Self.pause)) != nil, !isStopped {
       let failures = await monitor.poll()
       report(failures)
-      let outage = failures.mismatch.map { Self.waiting(for: "its encryption keys", .error, $0) }
+      let outage = failures.mismatch.map {
+        Self.waiting(for: "its encryption keys", .error, String($0))
+      }
       health.report([outage], from: .kubernetes)
     }
   }
@@ -316,13 +320,15 @@ final class KubernetesServer: Sendable {
     let problems = [
       Problem(
         .keyMismatch, "this member's encryption configuration does not fit the cluster's",
-        error: failures.mismatch),
-      Problem(.kmsDown, "a KMS plugin is down", error: failures.kms),
+        error: failures.mismatch.map(String.init)),
+      Problem(.kmsDown, "a KMS plugin is down", error: failures.kms.map(String.init)),
       Problem(
         .keysNotApplied,
         "the encryption configuration cannot be reloaded, and the previous one stays in use",
-        error: failures.reload),
-      Problem(.keysNotApplied, "the encryption settings cannot be stored", error: failures.write),
+        error: failures.reload.map(String.init)),
+      Problem(
+        .keysNotApplied, "the encryption settings cannot be stored",
+        error: failures.write.map(String.init)),
     ]
     health.report(problems, from: .encryption)
   }
@@ -337,7 +343,10 @@ final class KubernetesServer: Sendable {
 
   /// The SANs of the serving certificate, besides the default ones.
   private func hosts(_ member: Member, _ endpoint: ServerRecord?) -> [String] {
-    names + [serviceRanges(member).kubernetesAddress, endpoint?.address].compactMap { $0 }
+    names
+      + [serviceRanges(member).kubernetesAddress, endpoint?.address].compactMap {
+        $0.map(String.init)
+      }
   }
 
   /// Returns this member's endpoint in the `kubernetes` Service: that of the first listener that pods can reach.
@@ -348,7 +357,7 @@ final class KubernetesServer: Sendable {
         let host = advertisedAddress ?? url.host
           ?? DefaultRoute.sourceAddress(isVersion6: isVersion6),
         host.contains(":") == isVersion6,
-        let record = ServerRecord(address: host, port: Int64(port))
+        let record = ServerRecord(address: ByteString(host), port: Int64(port))
       else { continue }
       return record
     }
@@ -359,7 +368,7 @@ final class KubernetesServer: Sendable {
 
   private func logCertificateNotices(for endpoint: ServerRecord?) {
     guard let serving = keys.serving, standalone == nil else { return }
-    if let endpoint, serving.serverName(insteadOf: endpoint.address) != nil {
+    if let endpoint, serving.serverName(insteadOf: String(endpoint.address)) != nil {
       logger.warning(
         "the serving certificate of the Kubernetes API is not valid for the advertised address",
         metadata: ["file": "\(serving.certificateFile)", "address": "\(endpoint.address)"])
@@ -392,7 +401,8 @@ final class KubernetesServer: Sendable {
               logger.info("the CAs of the Kubernetes API have changed")
             }
             authority = new
-            clients.replaceAdministratorToken(new.token, notBefore: new.administratorNotBefore)
+            clients.replaceAdministratorToken(
+              ByteString(new.token), notBefore: new.administratorNotBefore)
           }
           try prepareFiles(authority, hosts: hosts(source.member, endpoint), url: url)
           done = present

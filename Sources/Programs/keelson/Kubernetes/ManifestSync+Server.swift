@@ -1,6 +1,7 @@
 internal import EtcdAPI
 internal import KubernetesAPI
 internal import Member
+internal import Primitives
 
 extension ManifestFolder {
   /// Returns nil without `--manifests-dir`.
@@ -15,7 +16,7 @@ extension ManifestFolder {
       throw FlagError(description: "--manifests-interval must be at least 1s")
     }
     self.init(
-      path: path, excluding: values.list("manifests-exclude"),
+      path: ByteString(path), excluding: values.list("manifests-exclude").map(ByteString.init),
       prunes: values.flag("manifests-prune"), interval: interval)
   }
 }
@@ -26,7 +27,8 @@ extension ManifestSync.Status {
       .manifestsDiffer, .warning, "the manifests folders of the members differ",
       advice: "Only what more than half of them hold is applied.")
     return [
-      Problem(.manifestsNotApplied, "the manifests folder is not applied", error: error),
+      Problem(
+        .manifestsNotApplied, "the manifests folder is not applied", error: error.map(String.init)),
       differs ? differences : nil,
     ]
   }

@@ -154,7 +154,7 @@ struct APIServerCommandLine {
       }
       (enabled, optional) = (list("admission-control"), AdmissionPluginName.allCases)
     }
-    disabled += optional.map(\.rawValue).filter { !enabled.contains($0) }
+    disabled += optional.map { String($0.rawValue) }.filter { !enabled.contains($0) }
     return (enabled.joined(separator: ","), disabled.joined(separator: ","))
   }
 

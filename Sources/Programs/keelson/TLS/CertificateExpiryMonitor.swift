@@ -4,6 +4,7 @@ internal import Glibc
 internal import HTTPTransport
 internal import Logging
 internal import Member
+internal import Primitives
 internal import Telemetry
 
 /// Reports the expiry of the certificates that a member presents and trusts: as a metric, in the log at startup, and
@@ -132,7 +133,9 @@ struct CertificateExpiryMonitor: Sendable {
     ) {
       let now = Int64(time(nil))
       return entries.compactMap { entry in
-        first(in: entry, at: now).map { ([("certificate", entry.role)], Double($0.end)) }
+        first(in: entry, at: now).map {
+          ([("certificate", ByteString(entry.role))], Double($0.end))
+        }
       }
     }
   }

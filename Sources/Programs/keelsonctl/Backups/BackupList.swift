@@ -47,14 +47,14 @@ struct BackupList: AsyncParsableCommand {
     var table = TableText(["BACKUP", "TIME", "REVISION", "SIZE", "SCHEDULE", "KEY"])
     let rows = catalog.backups.map {
       [
-        $0.id, Timestamp.text($0.time.seconds), "\($0.position.revision)",
+        $0.id, String(Timestamp.text($0.time.seconds)), "\($0.position.revision)",
         ByteCount.text($0.storedBytes),
         $0.origin.schedule.isEmpty ? "<manual>" : $0.origin.schedule,
         $0.keyID.isEmpty ? "<none>" : $0.keyID,
-      ]
+      ].map(ByteString.init)
     }
     return lines.map { $0 + "\n" }.joined()
-      + (rows.isEmpty ? "" : table.lines(rows, withTitles: true))
+      + (rows.isEmpty ? "" : String(table.lines(rows, withTitles: true)))
   }
 
   private static func json(_ catalog: TimelineCatalog) -> Value {
@@ -62,15 +62,17 @@ struct BackupList: AsyncParsableCommand {
       Value.object([
         "fromRevision": .integer(range.base.position.revision.rawValue),
         "toRevision": .integer(range.end.revision.rawValue),
-        "fromTime": .string(range.base.time.text), "toTime": .string(range.endTime.text),
+        "fromTime": .string(ByteString(range.base.time.text)),
+        "toTime": .string(ByteString(range.endTime.text)),
       ])
     }
     let backups = catalog.backups.map { backup in
       Value.object([
-        "id": .string(backup.id), "time": .string(backup.time.text),
+        "id": .string(ByteString(backup.id)), "time": .string(ByteString(backup.time.text)),
         "revision": .integer(backup.position.revision.rawValue),
-        "bytes": .integer(backup.storedBytes), "schedule": .string(backup.origin.schedule),
-        "key": .string(backup.keyID),
+        "bytes": .integer(backup.storedBytes),
+        "schedule": .string(ByteString(backup.origin.schedule)),
+        "key": .string(ByteString(backup.keyID)),
       ])
     }
     let drill = catalog.drills.last.map {
@@ -80,7 +82,7 @@ struct BackupList: AsyncParsableCommand {
       "timeline": .string("\(catalog.timeline)"), "ranges": .array(ranges),
       "backups": .array(backups),
       "segments": .integer(Int64(catalog.segments.count)), "lastDrill": drill ?? .null,
-      "problems": .array(catalog.problems.map(Value.string)),
+      "problems": .array(catalog.problems.map { .string(ByteString($0)) }),
     ])
   }
 }

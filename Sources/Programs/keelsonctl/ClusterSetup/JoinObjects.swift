@@ -19,7 +19,7 @@ struct JoinObjects {
   let authorities: Bytes
   let network: Network
 
-  var endpoint: String { HTTPSAddress(url).authority }
+  var endpoint: String { String(HTTPSAddress(ByteString(url)).authority) }
 
   /// The kubeconfig in `cluster-info`, which has no credentials.
   var clusterInfo: String {
@@ -81,24 +81,25 @@ struct JoinObjects {
         "kubeadm:get-nodes", in: nil, ["resources": .array(["nodes"])], to: [Self.joiningGroup]),
       Self.configMap(
         "kubeadm-config", in: "kube-system",
-        ["ClusterConfiguration": .string(clusterConfiguration)], for: nodes),
+        ["ClusterConfiguration": .string(ByteString(clusterConfiguration))], for: nodes),
       Self.configMap(
-        "kubelet-config", in: "kube-system", ["kubelet": .string(kubeletConfiguration)], for: nodes),
+        "kubelet-config", in: "kube-system", ["kubelet": .string(ByteString(kubeletConfiguration))],
+        for: nodes),
       Self.configMap(
-        "cluster-info", in: "kube-public", ["kubeconfig": .string(clusterInfo)],
+        "cluster-info", in: "kube-public", ["kubeconfig": .string(ByteString(clusterInfo))],
         for: ["system:unauthenticated"]),
     ].flatMap { $0 }
   }
 
   private static func named(_ name: String, _ fields: Value.Object) -> Value {
-    Value.object(fields).withMetadata { $0["name"] = .string(name) }
+    Value.object(fields).withMetadata { $0["name"] = .string(ByteString(name)) }
   }
 
   private static func configMap(
     _ name: String, in namespace: String, _ data: Value.Object, for readers: [String]
   ) -> [(String, Value)] {
     let rule: Value.Object = [
-      "resources": .array(["configmaps"]), "resourceNames": .array([.string(name)]),
+      "resources": .array(["configmaps"]), "resourceNames": .array([.string(ByteString(name))]),
     ]
     return [("/api/v1/namespaces/\(namespace)/configmaps", named(name, ["data": .object(data)]))]
       + grant("kubeadm:\(name)", in: namespace, rule, to: readers)
@@ -119,9 +120,12 @@ struct JoinObjects {
     _ name: String, in namespace: String?, role: String, to groups: [String]
   ) -> (String, Value) {
     let fields: Value.Object = [
-      "roleRef": .object(["kind": namespace == nil ? "ClusterRole" : "Role", "name": .string(role)]
+      "roleRef": .object([
+        "kind": namespace == nil ? "ClusterRole" : "Role", "name": .string(ByteString(role)),
+      ]
       ),
-      "subjects": .array(groups.map { .object(["kind": "Group", "name": .string($0)]) }),
+      "subjects": .array(
+        groups.map { .object(["kind": "Group", "name": .string(ByteString($0))]) }),
     ]
     return (collection("rolebindings", in: namespace), named(name, fields))
   }

@@ -26,7 +26,8 @@ struct JoinableCluster {
     }
     // kubeadm's add-on gives CoreDNS the tenth address.
     dns.bits &+= 10
-    return .init(pods: pods, services: ranges.joined(separator: ","), dnsAddress: dns.text)
+    return .init(
+      pods: pods, services: String(ranges.joined(separator: ",")), dnsAddress: String(dns.text))
   }
 
   /// Creates the objects that are missing, and updates `cluster-info`.
@@ -54,12 +55,13 @@ struct JoinableCluster {
   /// Returns the bootstrap token of an earlier run, or a new one.
   func token() async throws(Failure) -> (text: String, expiration: String) {
     func field(_ name: String, of secret: Value) -> String {
-      String(decoding: Base64.decoded(secret.string("data", name)) ?? [], as: UTF8.self)
+      String(decoding: Base64.decoded(secret.string("data", ByteString(name))) ?? [], as: UTF8.self)
     }
     let earlier = try await send("GET", "\(Self.secrets)?labelSelector=\(Self.tokenLabel)").list(
       "items"
     ).first {
-      Timestamp.seconds(field("expiration", of: $0)) ?? 0 > WallClock.seconds + Self.tokenSecondsMin
+      Timestamp.seconds(ByteString(field("expiration", of: $0))) ?? 0 > WallClock.seconds
+        + Self.tokenSecondsMin
     }
     let secret =
       if let earlier { earlier } else { try await send("POST", Self.secrets, Self.newToken()) }
@@ -75,15 +77,15 @@ struct JoinableCluster {
     }
     let id = random(6)
     let data: Value.Object = [
-      "token-id": .string(id), "token-secret": .string(random(16)),
+      "token-id": .string(ByteString(id)), "token-secret": .string(ByteString(random(16))),
       "expiration": .string(Timestamp.text(WallClock.seconds + tokenSeconds)),
       "usage-bootstrap-authentication": "true", "usage-bootstrap-signing": "true",
-      "auth-extra-groups": .string(JoinObjects.joiningGroup),
+      "auth-extra-groups": .string(ByteString(JoinObjects.joiningGroup)),
     ]
     return Value.object(["type": "bootstrap.kubernetes.io/token", "stringData": .object(data)])
       .withMetadata {
         $0["name"] = .string("bootstrap-token-\(id)")
-        $0["labels"] = .object([tokenLabel: "true"])
+        $0["labels"] = .object([ByteString(tokenLabel): "true"])
       }
   }
 

@@ -52,7 +52,7 @@ struct KubeInitCluster: AsyncParsableCommand {
 
   func run() async throws {
     let ranges = podNetworkCidr.split(separator: ",", omittingEmptySubsequences: false)
-    guard ranges.allSatisfy({ IPRange(String($0)) != nil }) else {
+    guard ranges.allSatisfy({ IPRange(ByteString($0)) != nil }) else {
       throw Failure.badArguments("--pod-network-cidr is \"\(podNetworkCidr)\"; a CIDR is expected")
     }
     let store = try encryption.store(Session(global).client)
@@ -75,11 +75,12 @@ struct KubeInitCluster: AsyncParsableCommand {
       {
         continue
       }
-      let pair = try await issuer.issue(user, groups: groups)
+      let pair = try await issuer.issue(String(user), groups: groups.map(String.init))
       let content = Kubeconfig(
-        server: url, caCertificate: authorities, user: user, certificate: pair.certificate,
+        server: ByteString(url), caCertificate: authorities, user: user,
+        certificate: pair.certificate,
         privateKey: pair.privateKey)
-      try folder.write(file, content.text, replacing: true)
+      try folder.write(file, String(content.text), replacing: true)
     }
 
     let cluster = JoinableCluster(try folder.access("admin.kubeconfig"))
@@ -109,7 +110,8 @@ struct KubeInitCluster: AsyncParsableCommand {
     func object(_ resource: String, _ namespace: String, _ name: String) async throws(Failure)
       -> Value?
     {
-      let key = ResourceType.builtIn(resource).key(namespace: namespace, name: name)
+      let key = ResourceType.builtIn(ByteString(resource)).key(
+        namespace: ByteString(namespace), name: ByteString(name))
       return try await store.content(at: key) { StoredValue($0).object }?.value
     }
 
@@ -123,7 +125,7 @@ struct KubeInitCluster: AsyncParsableCommand {
     if let published = try await object("configmaps", "kube-public", "cluster-info") {
       var reader = DocumentReader(Bytes(published.string("data", "kubeconfig").utf8))
       let cluster = (try? reader.next())?.value.list("clusters").first
-      if let last = cluster?[path: "cluster", "server"]?.string { return last }
+      if let last = cluster?[path: "cluster", "server"]?.string { return String(last) }
     }
     let subset = try await object("endpoints", "default", "kubernetes")?.list("subsets").first
     guard let address = subset?.list("addresses").first, let port = subset?.list("ports").first

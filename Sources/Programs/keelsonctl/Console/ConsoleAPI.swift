@@ -3,6 +3,7 @@ internal import AccessReview
 internal import Authorization
 internal import Documents
 internal import Manifests
+internal import Primitives
 internal import Requests
 internal import S3
 
@@ -14,7 +15,7 @@ struct ConsoleAPI: Sendable {
   let client: KubernetesClient
 
   static func failure(_ status: Int, _ message: String) -> Response {
-    (status, .object(["message": .string(message)]))
+    (status, .object(["message": .string(ByteString(message))]))
   }
 
   func response(to path: String, _ query: QueryParameters) async -> Response {
@@ -34,17 +35,21 @@ struct ConsoleAPI: Sendable {
     let (status, review) = try await client.send(
       "POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", body: Value.emptyObject.json)
     guard let user = review[path: "status", "userInfo"] else { return (status, review) }
-    return (200, user.with("extra", nil).with("namespace", client.namespace.map(Value.string)))
+    return (
+      200,
+      user.with("extra", nil).with("namespace", client.namespace.map { .string(ByteString($0)) })
+    )
   }
 
   private func read(_ path: String, _ query: QueryParameters) async throws -> Response {
-    func text(_ name: String) -> String { query[name] ?? "" }
+    func text(_ name: String) -> String { String(query[ByteString(name)] ?? "") }
     func forward(to endpoint: InspectionEndpoint) async throws -> Response {
       try await client.send(
-        "GET", endpoint.rawValue, query: query.all.map { (percentEncoded($0.name), $0.value) })
+        "GET", String(endpoint.rawValue),
+        query: query.all.map { (percentEncoded(String($0.name)), String($0.value)) })
     }
     let namespace = text("namespace").isEmpty ? nil : text("namespace")
-    if let complaint = namespace.flatMap(NamespaceName.errorMessage) {
+    if let complaint = namespace.map(ByteString.init).flatMap(NamespaceName.errorMessage) {
       throw Failure.badArguments("the namespace \(complaint)")
     }
 
@@ -64,7 +69,7 @@ struct ConsoleAPI: Sendable {
       return (200, report.value)
     case "/api/rights":
       let user = try AccessSubject(arguments: [text("subject")]).user(
-        in: text("groups").split(separator: ",").map(String.init))
+        in: text("groups").split(separator: ",").map(ByteString.init))
       return (200, try await target.access(in: namespace).rights(of: user).value)
     default: return Self.failure(404, "not found")
     }
@@ -74,16 +79,21 @@ struct ConsoleAPI: Sendable {
     async throws -> Response
   {
     // Any other path could lead to a list of Secrets, or to a proxy.
-    let (group, version) = ResourceTable.groupAndVersion(apiVersion)
-    guard [group.isEmpty ? "core" : group, version, plural].allSatisfy(NameRules.isSubdomain),
+    let (group, version) = ResourceTable.groupAndVersion(ByteString(apiVersion))
+    guard
+      [group.isEmpty ? "core" : group, version, ByteString(plural)].allSatisfy(
+        NameRules.isSubdomain),
       !["watch", "proxy"].contains(plural), !["", ".", ".."].contains(name),
       !name.utf8.contains(UInt8(ascii: "/"))
     else { throw Failure.badArguments("the link names no object") }
 
     let (status, object) = try await client.send(
-      "GET", KubernetesClient.path(apiVersion, plural, in: namespace) + "/" + percentEncoded(name))
-    guard status == 200 else { return Self.failure(status, object.string("message")) }
-    guard isSame(object.string("metadata", "name"), name) else {
+      "GET",
+      KubernetesClient.path(
+        ByteString(apiVersion), ByteString(plural), in: namespace.map(ByteString.init)) + "/"
+        + percentEncoded(name))
+    guard status == 200 else { return Self.failure(status, String(object.string("message"))) }
+    guard object.string("metadata", "name") == ByteString(name) else {
       throw Failure.badArguments("the link names no object")
     }
     let shown = ObjectChange.redacted(

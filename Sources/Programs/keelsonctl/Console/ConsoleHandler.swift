@@ -33,7 +33,7 @@ final class ConsoleHandler: HTTPHandler {
 
   func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     responder.commonHeaders = [
-      ("cache-control", "no-store"), ("content-security-policy", Self.policy),
+      ("cache-control", "no-store"), ("content-security-policy", ByteString(Self.policy)),
       ("cross-origin-opener-policy", "same-origin"),
       ("cross-origin-resource-policy", "same-origin"),
       ("referrer-policy", "no-referrer"), ("x-content-type-options", "nosniff"),
@@ -46,7 +46,7 @@ final class ConsoleHandler: HTTPHandler {
     }
     guard request.method == "GET" else { return refuse(405, "the console is read-only") }
     guard request.path.hasPrefix("/api/") else {
-      return Self.serveFile(request.path, to: responder)
+      return Self.serveFile(String(request.path), to: responder)
     }
     guard sha256(Bytes((request.headers.first(named: "authorization") ?? "").utf8)) == credential
     else {
@@ -59,7 +59,8 @@ final class ConsoleHandler: HTTPHandler {
     running.add(1, ordering: .relaxed)
 
     Task {
-      let response = await api.response(to: request.path, QueryParameters(request.query ?? ""))
+      let response = await api.response(
+        to: String(request.path), QueryParameters(request.query ?? ""))
       running.subtract(1, ordering: .relaxed)
       responder.execute { Self.send(response, to: responder) }
     }
@@ -80,7 +81,7 @@ final class ConsoleHandler: HTTPHandler {
     else { return send(ConsoleAPI.failure(404, "not found"), to: responder) }
     let body = unsafe Bytes(UnsafeBufferPointer(start: start, count: count))
     responder.respond(
-      status: 200, headers: [("content-type", type + "; charset=utf-8")], body: body)
+      status: 200, headers: [("content-type", ByteString(type + "; charset=utf-8"))], body: body)
   }
 
   private static func send(_ response: ConsoleAPI.Response, to responder: HTTPResponder) {

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Authorization
 internal import Documents
 internal import HTTPTransport
+internal import Primitives
 
 struct UI: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -38,7 +39,7 @@ struct UI: AsyncParsableCommand {
 
     let token = StoredCA.makeToken { SystemRandomNumberGenerator.number }
     var configuration = ServerConfiguration()
-    configuration.http = ConsoleHandler(api, token: token)
+    configuration.http = ConsoleHandler(api, token: String(token))
     let (server, signals) = (HTTPServer(), TerminationSignals())
     do throws(TransportError) {
       let address = try await server.bind(

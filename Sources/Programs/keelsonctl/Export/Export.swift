@@ -3,6 +3,7 @@ internal import ArgumentParser
 internal import Documents
 internal import Glibc
 internal import Manifests
+internal import Primitives
 internal import Serialization
 
 struct Export: AsyncParsableCommand {
@@ -53,7 +54,7 @@ struct Export: AsyncParsableCommand {
     guard let output else { throw Failure.badArguments("export command needs a folder: -o") }
     try scope.check()
     do {
-      let labels = try selector.map { try LabelSelector($0) }
+      let labels = try selector.map { try LabelSelector(ByteString($0)) }
       let client = try kubernetes.client()
       let namespace = scope.allNamespaces ? nil : scope.namespace ?? client?.namespace ?? "default"
       let source: any ExportSource
@@ -64,7 +65,7 @@ struct Export: AsyncParsableCommand {
       }
       try await export(from: source, in: namespace, matching: labels, to: output)
     } catch let error as SelectionError {
-      throw Failure.badArguments(error.message)
+      throw Failure.badArguments(String(error.message))
     } catch let failure as StoreFailure {
       throw Failure(.error, failure.message)
     }
@@ -80,8 +81,11 @@ struct Export: AsyncParsableCommand {
     defer { folder.cleanUp() }
 
     for type in types {
-      let refusal = try await source.list(type, in: type.isNamespaced ? namespace : nil) { item in
-        let location = ExportFolder.location(of: item.name, in: item.namespace, type)
+      let refusal = try await source.list(
+        type, in: type.isNamespaced ? namespace.map(ByteString.init) : nil
+      ) { item in
+        let location = ExportFolder.location(
+          of: String(item.name), in: String(item.namespace), type)
         if isExcluded(location) { return }
         let title = type.title(of: item.name) + (type.isNamespaced ? " in \(item.namespace)" : "")
         switch item.object {
@@ -89,10 +93,12 @@ struct Export: AsyncParsableCommand {
         case .success(let object) where labels?.matches(object) == false: break
         case .success(let object):
           guard let manifest = ManifestExport.manifest(of: object, type: type) else {
-            return report.leaveOut(title, as: ManifestExport.omission(of: object, type: type) ?? "")
+            return report.leaveOut(
+              String(title),
+              as: ManifestExport.omission(of: object, type: type).map(String.init) ?? "")
           }
           try folder.write(
-            ManifestExport.header + manifest.yaml, to: location, isSecret: type == .secrets)
+            String(ManifestExport.header + manifest.yaml), to: location, isSecret: type == .secrets)
           report.count += 1
         }
       }
@@ -109,7 +115,7 @@ struct Export: AsyncParsableCommand {
   {
     var types = source.table.types.filter { $0.isNamespaced || scope.allNamespaces }
     if words.isEmpty {
-      for group in source.unavailableGroups where !isExcluded(["*." + group.name]) {
+      for group in source.unavailableGroups where !isExcluded(["*.\(group.name)"]) {
         report.fail("*.\(group.name): \(group.reason)")
       }
     } else {
@@ -123,16 +129,17 @@ struct Export: AsyncParsableCommand {
 
     var seen: Set<String> = []
     return types.filter { type in
-      let folders = (type.isNamespaced ? [] : ["_cluster"]) + [type.qualifiedName]
+      let folders = (type.isNamespaced ? [] : ["_cluster"]) + [String(type.qualifiedName)]
       guard type.verbs.contains("create"), type.verbs.contains("list"), !isExcluded(folders),
-        seen.insert(type.storagePath).inserted
+        seen.insert(String(type.storagePath)).inserted
       else { return false }
       // Kinds that are left out as a whole are not read, so they need no permission and no key.
       let isWithheld = type == .secrets && !includeSecrets
       guard isWithheld || ManifestExport.omission(of: .emptyObject, type: type) != nil else {
         return true
       }
-      report.unreadKinds.append(type.plural + (isWithheld ? " (see --include-secrets)" : ""))
+      report.unreadKinds.append(
+        String(type.plural) + (isWithheld ? " (see --include-secrets)" : ""))
       return false
     }
   }

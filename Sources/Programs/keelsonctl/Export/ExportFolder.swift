@@ -29,7 +29,7 @@ struct ExportFolder {
   /// Returns the path components of an object's file.
   static func location(of name: String, in namespace: String, _ type: ResourceType) -> [String] {
     [
-      type.isNamespaced ? escaped(namespace) : "_cluster", escaped(type.qualifiedName),
+      type.isNamespaced ? escaped(namespace) : "_cluster", escaped(String(type.qualifiedName)),
       escaped(name) + ".yaml",
     ]
   }

@@ -8,22 +8,22 @@ internal import Serialization
 /// Lists the objects of several kinds at one revision.
 protocol ExportSource {
   /// An object, or why it cannot be read.
-  typealias Item = (namespace: String, name: String, object: Result<Value, Failure>)
+  typealias Item = (namespace: ByteString, name: ByteString, object: Result<Value, Failure>)
 
   var table: ResourceTable { get }
   /// The API groups whose kinds are unknown, with the reason.
-  var unavailableGroups: [(name: String, reason: String)] { get }
+  var unavailableGroups: [(name: ByteString, reason: ByteString)] { get }
 
   /// Calls `body` for each object. Returns the reason if the server refuses this kind.
   mutating func list(
-    _ type: ResourceType, in namespace: String?, _ body: (Item) throws -> Void
-  ) async throws -> String?
+    _ type: ResourceType, in namespace: ByteString?, _ body: (Item) throws -> Void
+  ) async throws -> ByteString?
 }
 
 /// Reads through the etcd API.
 struct StoreExportSource: ExportSource {
   private(set) var table = ResourceTable.kubernetes
-  private(set) var unavailableGroups: [(name: String, reason: String)] = []
+  private(set) var unavailableGroups: [(name: ByteString, reason: ByteString)] = []
   private let reader: ObjectReader<KeelsonStore>
   private var revision = Revision.zero
 
@@ -35,7 +35,7 @@ struct StoreExportSource: ExportSource {
         if let object = crd.stored.object {
           table.define(object)
         } else {
-          let group = String(crd.name.drop { $0 != "." }.dropFirst())
+          let group = ByteString(crd.name.drop { $0 != "." }.dropFirst())
           unavailableGroups.append((group, "\(crd.title) is \(crd.stored.problem)"))
         }
       }
@@ -44,8 +44,8 @@ struct StoreExportSource: ExportSource {
   }
 
   func list(
-    _ type: ResourceType, in namespace: String?, _ body: (Item) throws -> Void
-  ) async throws -> String? {
+    _ type: ResourceType, in namespace: ByteString?, _ body: (Item) throws -> Void
+  ) async throws -> ByteString? {
     var pages = reader.pages(type, namespace: namespace, revision: revision)
     while let page = try await pages.next() {
       for object in page { try body((object.namespace ?? "", object.name, content(of: object))) }
@@ -71,11 +71,11 @@ struct StoreExportSource: ExportSource {
 /// Reads through the Kubernetes API. It uses discovery, because few users may list CRDs.
 struct APIExportSource: ExportSource {
   private(set) var table = ResourceTable.kubernetes
-  private(set) var unavailableGroups: [(name: String, reason: String)] = []
+  private(set) var unavailableGroups: [(name: ByteString, reason: ByteString)] = []
   private let client: KubernetesClient
   /// The preferred `apiVersion` of each served resource, by its qualified name.
-  private var apiVersions: [String: String] = [:]
-  private var resourceVersion: String?
+  private var apiVersions: [ByteString: ByteString] = [:]
+  private var resourceVersion: ByteString?
 
   init(_ client: KubernetesClient) async throws {
     self.client = client
@@ -84,7 +84,7 @@ struct APIExportSource: ExportSource {
     // The versions of a group are ordered by preference.
     let versions = groups.body.list("groups").flatMap { $0.list("versions") }
     for apiVersion in ["v1"] + versions.map({ $0.string("groupVersion") }) {
-      let response = try await client.send("GET", Self.path(of: apiVersion))
+      let response = try await client.send("GET", String(Self.path(of: apiVersion)))
       if response.status == 200 {
         add(response.body.list("resources"), of: apiVersion)
       } else {
@@ -94,7 +94,7 @@ struct APIExportSource: ExportSource {
     }
   }
 
-  private mutating func add(_ resources: [Value], of apiVersion: String) {
+  private mutating func add(_ resources: [Value], of apiVersion: ByteString) {
     let (group, version) = ResourceTable.groupAndVersion(apiVersion)
     for resource in resources {
       let (plural, verbs) = (resource.string("name"), resource.list("verbs"))
@@ -118,16 +118,16 @@ struct APIExportSource: ExportSource {
   }
 
   mutating func list(
-    _ type: ResourceType, in namespace: String?, _ body: (Item) throws -> Void
-  ) async throws -> String? {
+    _ type: ResourceType, in namespace: ByteString?, _ body: (Item) throws -> Void
+  ) async throws -> ByteString? {
     guard let apiVersion = apiVersions[type.qualifiedName] else {
       return unavailableGroups.first { $0.name == type.group }?.reason
     }
-    let scope = namespace.map { "/namespaces/" + percentEncoded($0) } ?? ""
-    let path = "\(Self.path(of: apiVersion))\(scope)/\(percentEncoded(type.plural))"
+    let scope = namespace.map { "/namespaces/" + percentEncoded(String($0)) } ?? ""
+    let path = "\(Self.path(of: apiVersion))\(scope)/\(percentEncoded(String(type.plural)))"
     var start: [(String, String)] = []
     if let resourceVersion {
-      start = [("resourceVersion", resourceVersion), ("resourceVersionMatch", "Exact")]
+      start = [("resourceVersion", String(resourceVersion)), ("resourceVersionMatch", "Exact")]
     }
 
     while true {
@@ -141,15 +141,17 @@ struct APIExportSource: ExportSource {
       }
       let token = page.body.string("metadata", "continue")
       if token.isEmpty { return nil }
-      start = [("continue", token)]
+      start = [("continue", String(token))]
     }
   }
 
-  private static func path(of apiVersion: String) -> String {
-    (apiVersion == "v1" ? "/api/" : "/apis/") + percentEncoded(apiVersion, keepingSlashes: true)
+  private static func path(of apiVersion: ByteString) -> ByteString {
+    ByteString(
+      (apiVersion == "v1" ? "/api/" : "/apis/")
+        + percentEncoded(String(apiVersion), keepingSlashes: true))
   }
 
-  private static func reason(_ response: (status: Int, body: Value)) -> String {
+  private static func reason(_ response: (status: Int, body: Value)) -> ByteString {
     "\(response.body.string("message")) (status \(response.status))"
   }
 }

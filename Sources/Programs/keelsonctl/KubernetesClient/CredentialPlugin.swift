@@ -18,13 +18,15 @@ struct CredentialPlugin: Sendable {
     let isInteractive = mode != "Never" && isatty(STDIN_FILENO) == 1
     if mode == "Always", !isInteractive { throw failure("\(command) needs a terminal") }
     var variables: [String: String] = [:]
-    for entry in exec.list("env") { variables[entry.string("name")] = entry.string("value") }
+    for entry in exec.list("env") {
+      variables[String(entry.string("name"))] = String(entry.string("value"))
+    }
     variables["KUBERNETES_EXEC_INFO"] = String(decoding: request(isInteractive).json, as: UTF8.self)
 
     let output: Bytes
     do throws(Failure) {
       output = try Subprocess.output(
-        of: [command] + exec.list("args").compactMap(\.string), adding: variables,
+        of: [command] + exec.list("args").compactMap(\.string).map(String.init), adding: variables,
         bytesMax: Self.outputBytesMax, isInteractive: isInteractive)
     } catch {
       throw failure(error.message + (exec.setting("installHint").map { "\n" + $0 } ?? ""))
@@ -50,7 +52,8 @@ struct CredentialPlugin: Sendable {
       let config = cluster.list("extensions").first {
         $0.string("name") == "client.authentication.k8s.io/exec"
       }
-      let data: Value? = authorities.isEmpty ? nil : .string(Base64.encoded(authorities))
+      let data: Value? =
+        authorities.isEmpty ? nil : .string(ByteString(Base64.encoded(authorities)))
       let info = cluster.with("extensions", nil).with("certificate-authority", nil)
         .with("certificate-authority-data", data).with("config", config?["extension"])
       spec = spec.with("cluster", info)

@@ -35,8 +35,8 @@ extension KubernetesAccess {
       throw file.failure("there is no current-context: use --context")
     }
     let context = try file.entry("context", named: name)
-    let cluster = try file.entry("cluster", named: context.string("cluster"))
-    guard let server = HTTPAddress(cluster.string("server")) else {
+    let cluster = try file.entry("cluster", named: String(context.string("cluster")))
+    guard let server = HTTPAddress(String(cluster.string("server"))) else {
       throw file.failure("the server of the context \"\(name)\" is no http or https URL")
     }
 
@@ -82,7 +82,7 @@ extension KubernetesAccess {
     } else if let token = user.setting("token") {
       credentials.authorization = "Bearer " + token
     } else if let name = user.setting("username") {
-      let pair = name + ":" + user.string("password")
+      let pair = "\(name):\(user.string("password"))"
       credentials.authorization = "Basic " + Base64.encoded(Bytes(pair.utf8))
     }
     if let chain = try file.data("client-certificate", in: user) {
@@ -102,14 +102,15 @@ extension KubernetesAccess {
   }
 
   private mutating func readImpersonation(of user: Value) {
-    if let name = user.setting("as") { impersonation.append("impersonate-user", name) }
-    if let uid = user.setting("as-uid") { impersonation.append("impersonate-uid", uid) }
+    if let name = user.setting("as") { impersonation.append("impersonate-user", ByteString(name)) }
+    if let uid = user.setting("as-uid") { impersonation.append("impersonate-uid", ByteString(uid)) }
     for group in user.list("as-groups") {
       impersonation.append("impersonate-group", group.string ?? "")
     }
     for extra in user["as-user-extra"]?.object?.members ?? [] {
       for value in extra.value.elements ?? [] {
-        impersonation.append("impersonate-extra-" + percentEncoded(extra.name), value.string ?? "")
+        impersonation.append(
+          "impersonate-extra-\(percentEncoded(String(extra.name)))", value.string ?? "")
       }
     }
   }
@@ -136,11 +137,11 @@ private struct KubeconfigFile {
 
   /// Returns the cluster, context or user of a name.
   func entry(_ kind: String, named name: String) throws(Failure) -> Value {
-    let found = root.list(kind + "s").filter { $0.string("name") == name }
+    let found = root.list("\(kind)s").filter { $0.string("name") == ByteString(name) }
     guard found.count == 1 else {
       throw failure("there is \(found.isEmpty ? "no" : "more than one") \(kind) \"\(name)\"")
     }
-    return found[0][kind] ?? .emptyObject
+    return found[0][ByteString(kind)] ?? .emptyObject
   }
 
   /// Resolves a path against the kubeconfig's folder.
@@ -159,18 +160,18 @@ private struct KubeconfigFile {
 
   /// Returns `FIELD-data`, or else the contents of the file that `FIELD` names.
   func data(_ field: String, in entry: Value) throws(Failure) -> Bytes? {
-    if let text = entry.setting(field + "-data") {
-      guard let bytes = Base64.decoded(Base64.unbroken(text)) else {
+    if let text = entry.setting("\(field)-data") {
+      guard let bytes = Base64.decoded(Base64.unbroken(ByteString(text))) else {
         throw failure("\(field)-data is not base64")
       }
       return bytes
     }
-    guard let path = entry.setting(field) else { return nil }
+    guard let path = entry.setting(ByteString(field)) else { return nil }
     return try contents(of: path)
   }
 }
 
 extension Value {
   /// Returns a string field of a kubeconfig, in which an empty one counts as absent.
-  func setting(_ name: String) -> String? { string(name).isEmpty ? nil : string(name) }
+  func setting(_ name: ByteString) -> String? { string(name).isEmpty ? nil : String(string(name)) }
 }

@@ -40,7 +40,9 @@ actor KubernetesClient {
     request.proxy = access.proxy
     request.headers = access.impersonation
     request.headers.append("accept", "application/json")
-    if !body.isEmpty { request.headers.append("content-type", contentType ?? "application/json") }
+    if !body.isEmpty {
+      request.headers.append("content-type", ByteString(contentType ?? "application/json"))
+    }
     request.body = body
 
     let response = try await exchangeWithRetries(request)
@@ -49,7 +51,7 @@ actor KubernetesClient {
       throw Failure(.error, "\(access.server.authority): the response for \(path) is not JSON")
     }
     let text = String(decoding: response.body.prefix(200).prefix { $0 >= 0x20 }, as: UTF8.self)
-    return (response.status, Value.emptyObject.with("message", .string(text)))
+    return (response.status, Value.emptyObject.with("message", .string(ByteString(text))))
   }
 
   /// Repeats only requests that the server has rejected without executing them.
@@ -71,7 +73,7 @@ actor KubernetesClient {
   private func exchange(_ request: HTTP1Request) async throws(Failure) -> HTTPResponse {
     let (authorization, trust) = try logIn()
     var request = request
-    if let authorization { request.headers.append("authorization", authorization) }
+    if let authorization { request.headers.append("authorization", ByteString(authorization)) }
     // The pool may deliver a request twice.
     let pool = request.method == "GET" ? connections : nil
     let result = await withCheckedContinuation { continuation in

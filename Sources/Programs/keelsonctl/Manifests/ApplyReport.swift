@@ -1,6 +1,7 @@
 internal import Documents
 internal import Glibc
 internal import Manifests
+internal import Primitives
 
 /// Prints the result for each object, and shows the progress of a long import on a terminal.
 final class ApplyReport {
@@ -36,7 +37,9 @@ final class ApplyReport {
   }
 
   func take(_ result: ApplyResult) {
-    for object in result.objects { take(object.title, object.action, object.difference) }
+    for object in result.objects {
+      take(String(object.title), object.action, String(object.difference))
+    }
     accessChanges += result.accessChanges
     for warning in result.warnings { take(.warned(warning)) }
     for error in result.errors { take(.failed(error)) }
@@ -45,8 +48,9 @@ final class ApplyReport {
   func take(_ event: ImportEvent) {
     switch event {
     case .imported(let manifest, let action, let difference):
-      take(manifest.title, action, difference)
-    case .pruned(let object, let difference): take(object.title, .pruned, difference)
+      take(String(manifest.title), action, String(difference))
+    case .pruned(let object, let difference):
+      take(String(object.title), .pruned, String(difference))
     case .changedAccess(let change): accessChanges.append(change)
     case .failed(let error):
       objects += 1

@@ -33,8 +33,10 @@ enum ApplyTarget {
   }
 
   static func request(_ query: Query) throws(Failure) -> AtomicRequest {
-    do throws(APIError) { return try AtomicRequest(query.map { .init($0, $1) }) } catch {
-      throw .badArguments(error.message)
+    do throws(APIError) {
+      return try AtomicRequest(query.map { .init(ByteString($0), ByteString($1)) })
+    } catch {
+      throw .badArguments(String(error.message))
     }
   }
 
@@ -58,7 +60,7 @@ enum ApplyTarget {
       case .store(let store, let root, let user):
         request.applySet?.root = root
         result = try await AtomicApply(
-          request, to: store, by: user, now: { WallClock.seconds },
+          request, to: store, by: ByteString(user), now: { WallClock.seconds },
           random: { SystemRandomNumberGenerator.number }
         ).run(files)
       case .api(let client):
@@ -93,8 +95,8 @@ enum ApplyTarget {
     var attempts = 0
     while true {
       let (status, response) = try await client.send(
-        method, AtomicRequest.path, query: query.sorted(by: <).map { ($0, $1) },
-        contentType: body.isEmpty ? nil : AtomicRequest.filesType, body: body)
+        method, String(AtomicRequest.path), query: query.sorted(by: <).map { ($0, $1) },
+        contentType: body.isEmpty ? nil : String(AtomicRequest.filesType), body: body)
       if response["summary"] != nil || response["versions"] != nil { return response }
       attempts += 1
       if status == 429, attempts < attemptsMax {

@@ -49,10 +49,10 @@ struct InputOptions: ParsableArguments {
 
   /// Returns these flags as parameters of an `AtomicRequest`.
   func query() throws(Failure) -> [String: String] {
-    if let namespace, let complaint = NamespaceName.errorMessage(namespace) {
+    if let namespace, let complaint = NamespaceName.errorMessage(ByteString(namespace)) {
       throw .badArguments("--namespace \(complaint)")
     }
-    guard ValidationMode(rawValue: mode) != nil else {
+    guard ValidationMode(rawValue: ByteString(mode)) != nil else {
       throw .badArguments("--validate must be strict, warn or ignore")
     }
     return ["namespace": namespace, "fieldValidation": mode].compactMapValues(\.self)

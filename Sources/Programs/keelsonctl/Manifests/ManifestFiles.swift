@@ -46,11 +46,11 @@ enum ManifestFiles {
 final class SpooledFile: ManifestFile {
   private static let bytesMax = 1024 * 1024 * 1024
 
-  let name: String
+  let name: ByteString
   private let descriptor: Int32
 
   init(copying input: Int32, name: String) throws(Failure) {
-    self.name = name
+    self.name = ByteString(name)
     let folder = Session.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
     var path = Array("\(folder)/keelsonctl-XXXXXX".utf8CString)
     descriptor = unsafe path.withUnsafeMutableBufferPointer { unsafe mkstemp($0.baseAddress!) }

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
+internal import Primitives
 
 /// The flags with which `diff` and `apply` find the objects that have left the files.
 struct PruneOptions: ParsableArguments {
@@ -33,7 +34,7 @@ struct PruneOptions: ParsableArguments {
     if !prune, pruneContents { throw .badArguments("--prune-contents is for --prune") }
     if let selector {
       if applyset != nil { throw .badArguments("--applyset takes the place of --selector") }
-      do throws(SelectionError) { _ = try LabelSelector(selector) } catch {
+      do throws(SelectionError) { _ = try LabelSelector(ByteString(selector)) } catch {
         throw .badArguments("--selector: \(error.message)")
       }
     }

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Manifests
+internal import Primitives
 
 struct Rollback: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -85,6 +86,6 @@ struct Rollback: AsyncParsableCommand {
         version.restores.map { "rollback to \($0)" } ?? "apply",
       ].map(TerminalText.printable)
     }
-    return table.lines(rows, withTitles: true)
+    return String(table.lines(rows, withTitles: true))
   }
 }

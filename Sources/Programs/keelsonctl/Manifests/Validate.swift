@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Manifests
+internal import Primitives
 
 struct Validate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -32,7 +33,7 @@ struct Validate: AsyncParsableCommand {
   @Option(
     name: [.customShort("o"), .long], parsing: .unconditional,
     help: ArgumentHelp("text, json, junit, sarif or github.", valueName: "format"),
-    completion: .list(ValidationFormat.allCases.map(\.rawValue)))
+    completion: .list(ValidationFormat.allCases.map { String($0.rawValue) }))
   var output = "text"
 
   @Argument(
@@ -43,7 +44,7 @@ struct Validate: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard let format = ValidationFormat(rawValue: output) else {
+    guard let format = ValidationFormat(rawValue: ByteString(output)) else {
       throw Failure.badArguments("--output must be text, json, junit, sarif or github")
     }
     var options = try ApplyTarget.request(input.query()).options

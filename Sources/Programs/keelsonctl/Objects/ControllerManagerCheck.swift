@@ -55,7 +55,7 @@ struct ControllerManagerCheck {
   }
 
   /// Each process has its own identity. Nil if the Lease cannot be decoded.
-  private static func holder(of lease: StoredRecord) -> String? {
+  private static func holder(of lease: StoredRecord) -> ByteString? {
     StoredValue(lease.value).object?.string("spec", "holderIdentity")
   }
 

@@ -25,7 +25,7 @@ struct EncryptionOptions: ParsableArguments {
 
   /// Reads the configuration, and asks its KMS plugins for their keys. The server's variable stands in for a missing flag.
   func keys() throws(Failure) -> EncryptionKeys {
-    let prefix = StoragePrefix(etcdPrefix)
+    let prefix = StoragePrefix(ByteString(etcdPrefix))
     // Under `/`, objects could not be told from other keys.
     guard prefix.root.count > 1 else { throw .badArguments("--etcd-prefix must not be /") }
     let variables = ["KEELSONCTL_", "KEELSON_"].compactMap {
@@ -35,7 +35,8 @@ struct EncryptionOptions: ParsableArguments {
       !path.isEmpty
     else { return EncryptionKeys.none.under(prefix) }
     do throws(EncryptionError) {
-      let keys = try EncryptionKeys(EncryptionKeys.text(of: path), path: path)
+      let keys = try EncryptionKeys(
+        EncryptionKeys.text(of: ByteString(path)), path: ByteString(path))
       keys.refresh()
       for warning in keys.outages.map(\.description) + keys.warnings {
         Output.writeError("warning: \(TerminalText.printable(warning))\n")

@@ -125,7 +125,7 @@ struct KeelsonStore: WritableObjectStore {
           isFinal: true)
       }
       let outcome = error.outcome == .unknown ? "; either everything or nothing was written" : ""
-      throw StoreFailure(error.message + outcome, isFinal: true)
+      throw StoreFailure(ByteString(error.message + outcome), isFinal: true)
     }
   }
 }
@@ -163,6 +163,6 @@ extension StoreFailure {
   /// Converts a client error. A rejected request affects only one object, while any other failure is final.
   init(_ error: KeelsonError) {
     let isRefusal = [.invalidArgument, .resourceExhausted, .unknown].contains(error.code)
-    self.init(error.message, isFinal: !isRefusal)
+    self.init(ByteString(error.message), isFinal: !isRefusal)
   }
 }

@@ -12,7 +12,7 @@ struct KeyUsage {
     var live = 0
     /// The revision that replaced or deleted the last of the older versions.
     var historyEnd: Revision?
-    var backups: [String] = []
+    var backups: [ByteString] = []
   }
 
   /// The key prefixes that have encrypted values.
@@ -22,9 +22,9 @@ struct KeyUsage {
   }
 
   private let keys: EncryptionKeys
-  private var uses: [String: Uses]
+  private var uses: [ByteString: Uses]
   private var hasBackups = false
-  private var unread: [String] = []
+  private var unread: [ByteString] = []
 
   init(_ keys: EncryptionKeys) {
     self.keys = keys
@@ -32,12 +32,12 @@ struct KeyUsage {
   }
 
   /// Returns the name of a value's key, unless that is the current one or the value is a deletion.
-  private func oldKey(of record: StoredRecord) -> String? {
+  private func oldKey(of record: StoredRecord) -> ByteString? {
     record.value.isEmpty ? nil : keys.oldKeyName(of: record.value, at: record.key)
   }
 
   mutating func addStore(_ client: StoreClient) async throws {
-    var newest: [Bytes: String] = [:]
+    var newest: [Bytes: ByteString] = [:]
     try await StoreHistoryStates(client: client).forEachVersion(of: Self.prefixes(of: keys)) {
       record in
       if let name = newest[record.key] {
@@ -53,7 +53,8 @@ struct KeyUsage {
   mutating func add(_ archive: Archive, only timeline: TimelineID?) throws {
     for catalog in try archive.catalogs(only: timeline) {
       // Otherwise the report would call a key unneeded without having read these.
-      unread += catalog.damaged.map(\.id) + catalog.badSegments.map(\.fileName)
+      unread += (catalog.damaged.map(\.id) + catalog.badSegments.map(\.fileName)).map(
+        ByteString.init)
       for (index, backup) in catalog.backups.enumerated() {
         let states = BackupStates(catalog.interval(from: index), in: archive)
         try add(states, as: "\(backup.time.text) in timeline \(catalog.timeline)")
@@ -61,17 +62,18 @@ struct KeyUsage {
     }
   }
 
-  mutating func add(snapshot path: String) throws(Failure) {
+  mutating func add(snapshot path: ByteString) throws(Failure) {
     do {
       try add(
-        BackupStates(records: try SnapshotReader(FileAccess(path: path)).forEachRecord), as: path)
+        BackupStates(records: try SnapshotReader(FileAccess(path: String(path))).forEachRecord),
+        as: path)
     } catch {
       throw Failure(.error, "\(path): \(error)")
     }
   }
 
-  private mutating func add(_ states: BackupStates, as title: String) throws {
-    var names: Set<String> = []
+  private mutating func add(_ states: BackupStates, as title: ByteString) throws {
+    var names: Set<ByteString> = []
     try states.forEachVersion(of: Self.prefixes(of: keys)) { record in
       if let name = oldKey(of: record) { names.insert(name) }
       // A restored member needs the keys that wrote then, even those of resources without objects.
@@ -83,10 +85,10 @@ struct KeyUsage {
     hasBackups = true
   }
 
-  var report: String {
-    var lines: [String] = []
+  var report: ByteString {
+    var lines: [ByteString] = []
     for (name, found) in uses.sorted(by: { $0.key < $1.key }) {
-      var places: [String] = []
+      var places: [ByteString] = []
       if found.live > 0 { places.append("\(counted(found.live, "value")) in the store") }
       if let end = found.historyEnd {
         places.append("history, until it is compacted to revision \(end)")

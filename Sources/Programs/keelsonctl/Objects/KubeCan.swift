@@ -54,7 +54,7 @@ struct KubeCan: AsyncParsableCommand {
       words[1], words[2], subresource: subresource ?? "",
       namespace: scope.allNamespaces ? "" : scope.namespace ?? "default")
     if let warning { Output.writeError("Warning: \(TerminalText.printable(warning))\n") }
-    let requester = AccessSubject(words[0]).user(in: group)
+    let requester = AccessSubject(ByteString(words[0])).user(in: group.map(ByteString.init))
     let (roles, nodes) = try await mappingFailure { () async throws(StoreFailure) in
       (
         try await Self.index(RBACIndex.self, of: store),

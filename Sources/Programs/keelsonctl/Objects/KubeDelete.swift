@@ -94,14 +94,16 @@ struct KubeDelete: AsyncParsableCommand {
             Target(type: request.type, namespace: namespace, name: name), deletion, &failures)
         }
         if !request.names.isEmpty { continue }
-        var pages = objectReader.pages(request.type, namespace: namespace)
+        var pages = objectReader.pages(request.type, namespace: namespace.map(ByteString.init))
         while let page = try await mappingFailure({ () async throws(StoreFailure) in
           try await pages.next()
         }) {
           for object in filter.matching(page) {
             count += 1
             try await delete(
-              Target(type: object.type, namespace: object.namespace, name: object.name), deletion,
+              Target(
+                type: object.type, namespace: object.namespace.map(String.init),
+                name: String(object.name)), deletion,
               &failures)
           }
         }
@@ -115,7 +117,9 @@ struct KubeDelete: AsyncParsableCommand {
     _ target: Target, _ deletion: ObjectDeletion<KeelsonStore>, _ failures: inout [String]
   ) async throws(Failure) {
     let outcome = try await mappingFailure { () async throws(StoreFailure) in
-      try await deletion.delete(target.type, namespace: target.namespace, name: target.name)
+      try await deletion.delete(
+        target.type, namespace: target.namespace.map(ByteString.init), name: ByteString(target.name)
+      )
     }
     let kind = target.type.singular + (target.type.group.isEmpty ? "" : ".\(target.type.group)")
     let title = "\(kind) \"\(TerminalText.printable(target.name))\""
@@ -154,18 +158,22 @@ struct KubeDelete: AsyncParsableCommand {
     var hasAll = false
     var targets: [Target] = []
     for identity in try ManifestIdentity.all(in: names, isRecursive: recursive) {
-      var type = table.type(apiVersion: identity.apiVersion, kind: identity.kind)
+      var type = table.type(
+        apiVersion: ByteString(identity.apiVersion), kind: ByteString(identity.kind))
       if type == nil, !hasAll {
         hasAll = true
         table = try await mappingFailure { () async throws(StoreFailure) in
           try await objectReader.table()
         }
-        type = table.type(apiVersion: identity.apiVersion, kind: identity.kind)
+        type = table.type(
+          apiVersion: ByteString(identity.apiVersion), kind: ByteString(identity.kind))
       }
       guard let type else {
         failures.append(
           "\(identity.place): "
-            + table.errorMessage(apiVersion: identity.apiVersion, kind: identity.kind))
+            + String(
+              table.errorMessage(
+                apiVersion: ByteString(identity.apiVersion), kind: ByteString(identity.kind))))
         continue
       }
       let namespace = identity.namespace ?? scope.namespace ?? "default"
@@ -208,8 +216,9 @@ struct ManifestIdentity {
             }
             identities.append(
               ManifestIdentity(
-                apiVersion: apiVersion, kind: kind,
-                namespace: object["metadata"]?["namespace"]?.string, name: name, place: place))
+                apiVersion: String(apiVersion), kind: String(kind),
+                namespace: (object["metadata"]?["namespace"]?.string).map(String.init),
+                name: String(name), place: place))
           }
         }
       } catch let failure as Failure {

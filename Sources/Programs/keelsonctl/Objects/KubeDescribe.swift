@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
 internal import Manifests
+internal import Primitives
 internal import Serialization
 
 struct KubeDescribe: AsyncParsableCommand {
@@ -50,7 +51,8 @@ struct KubeDescribe: AsyncParsableCommand {
       let namespace = scope.namespace(of: request.type)
       for name in request.names {
         let object = try await mappingFailure { () async throws(StoreFailure) in
-          try await objectReader.object(request.type, namespace: namespace, name: name)
+          try await objectReader.object(
+            request.type, namespace: namespace.map(ByteString.init), name: ByteString(name))
         }
         if let object {
           try await describe(object, objectReader, &count)
@@ -58,7 +60,7 @@ struct KubeDescribe: AsyncParsableCommand {
         }
         let before = count
         try await describe(request.type, namespace, objectReader, &count) {
-          $0.name.hasPrefix(name)
+          $0.name.hasPrefix(ByteString(name))
         }
         if count == before { missing.append("\(request.type.qualifiedName) \"\(name)\" not found") }
       }
@@ -76,7 +78,7 @@ struct KubeDescribe: AsyncParsableCommand {
     _ type: ResourceType, _ namespace: String?, _ objectReader: ObjectReader<KeelsonStore>,
     _ count: inout Int, where matches: (StoredObject) -> Bool
   ) async throws(Failure) {
-    var pages = objectReader.pages(type, namespace: namespace)
+    var pages = objectReader.pages(type, namespace: namespace.map(ByteString.init))
     while let page = try await mappingFailure({ () async throws(StoreFailure) in
       try await pages.next()
     }) {

@@ -45,7 +45,7 @@ struct KubeEncode: AsyncParsableCommand {
     guard words.isEmpty else {
       throw Failure.badArguments("kube encode command accepts no arguments: name a file with -f")
     }
-    guard output == "storage" || ObjectCodec.Form(rawValue: output) != nil else {
+    guard output == "storage" || ObjectCodec.Form(rawValue: ByteString(output)) != nil else {
       throw Failure(
         .badFeature, "kube encode writes storage, protobuf or json, not \"\(output)\"")
     }
@@ -70,7 +70,7 @@ struct KubeEncode: AsyncParsableCommand {
   }
 
   private func encode(_ object: Value) throws(CodecError) -> ObjectCodec.Encoded {
-    if let form = ObjectCodec.Form(rawValue: output) {
+    if let form = ObjectCodec.Form(rawValue: ByteString(output)) {
       return try ObjectCodec.encode(object, as: form)
     }
     let apiVersion = object["apiVersion"]?.string ?? ""

@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
 internal import Manifests
+internal import Primitives
 internal import Serialization
 
 struct KubeExplain: AsyncParsableCommand {
@@ -49,11 +50,12 @@ struct KubeExplain: AsyncParsableCommand {
     }
     guard let (type, path) = found else {
       let kind = words[0].split(separator: ".").first.map(String.init) ?? words[0]
-      throw Failure(.error, table.errorMessage(word: kind))
+      throw Failure(.error, table.errorMessage(word: ByteString(kind)))
     }
     do throws(SelectionError) {
       let explanation = try FieldExplanation(
-        type, apiVersion: apiVersion, path: path, schema: table.schema)
+        type, apiVersion: apiVersion.map(ByteString.init), path: path.map(ByteString.init),
+        schema: table.schema)
       Output.write(explanation.text(isRecursive: recursive))
     } catch {
       throw Failure(.error, error.message)
@@ -66,7 +68,7 @@ struct KubeExplain: AsyncParsableCommand {
   ) -> (ResourceType, [String])? {
     let parts = word.split(separator: ".").map(String.init)
     for count in stride(from: parts.count, to: 0, by: -1) {
-      if let type = table.type(named: parts[..<count].joined(separator: ".")) {
+      if let type = table.type(named: ByteString(parts[..<count].joined(separator: "."))) {
         return (type, Array(parts[count...]))
       }
     }

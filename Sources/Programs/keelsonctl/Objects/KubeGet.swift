@@ -129,7 +129,8 @@ struct KubeGet: AsyncParsableCommand {
 
   private func orderOfObjects() throws(Failure) -> ObjectOrder? {
     do throws(SelectionError) {
-      return try sortBy.map { (path) throws(SelectionError) in try ObjectOrder(by: path) }
+      return try sortBy.map { (path) throws(SelectionError) in try ObjectOrder(by: ByteString(path))
+      }
     } catch {
       throw .badArguments("--sort-by: \(error.message)")
     }
@@ -159,7 +160,7 @@ struct KubeGet: AsyncParsableCommand {
     style.showsNamespaces = scope.allNamespaces
     style.showsKinds = showKind || query.requests.count > 1
     style.showsLabels = showLabels
-    style.labelColumns = (labelColumns ?? "").split(separator: ",").map(String.init)
+    style.labelColumns = ByteString(labelColumns ?? "").split(separator: ",").map(ByteString.init)
     return style
   }
 
@@ -175,7 +176,8 @@ struct KubeGet: AsyncParsableCommand {
     for request in query.requests {
       let namespace = scope.namespace(of: request.type)
       if request.names.isEmpty {
-        var pages = objectReader.pages(request.type, namespace: namespace, revision: revision)
+        var pages = objectReader.pages(
+          request.type, namespace: namespace.map(ByteString.init), revision: revision)
         while let page = try await mappingFailure({ () async throws(StoreFailure) in
           try await pages.next()
         }) {
@@ -187,7 +189,8 @@ struct KubeGet: AsyncParsableCommand {
       for name in request.names {
         let object = try await mappingFailure { [revision] () async throws(StoreFailure) in
           try await objectReader.object(
-            request.type, namespace: namespace, name: name, revision: revision)
+            request.type, namespace: namespace.map(ByteString.init), name: ByteString(name),
+            revision: revision)
         }
         if let object {
           try printer.add([object])

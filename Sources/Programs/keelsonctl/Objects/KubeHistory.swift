@@ -62,7 +62,8 @@ struct KubeHistory: AsyncParsableCommand {
       throw Failure.badArguments("kube history command needs the kind and the name of one object")
     }
     let type = request.type
-    let key = type.key(namespace: scope.namespace(of: type), name: name)
+    let key = type.key(
+      namespace: scope.namespace(of: type).map(ByteString.init), name: ByteString(name))
     var printer = VersionPrinter(
       style: style, type: type, keepsManagedFields: showManagedFields, now: WallClock.seconds)
     let history = ObjectHistory(client: session.client, key: store.stored(key))
@@ -196,15 +197,15 @@ private struct VersionPrinter {
     case .table:
       rows.append([
         version.revision.description, version.number == 0 ? "-" : String(version.number),
-        version.change.rawValue, time ?? "<unknown>", String(version.record.value.count),
+        version.change.rawValue, String(time ?? "<unknown>"), String(version.record.value.count),
       ])
     case .yaml:
-      Output.write("\(count > 1 ? "---\n" : "")# \(title(version, time))\n\(text)")
+      Output.write("\(count > 1 ? "---\n" : "")# \(title(version, time.map(String.init)))\n\(text)")
     case .diff:
-      Output.write("\(count > 1 ? "\n" : "")\(title(version, time))\n")
+      Output.write("\(count > 1 ? "\n" : "")\(title(version, time.map(String.init)))\n")
       if let before, version.change != .deleted {
         let difference = LineDiff.unified(
-          before.text, text, oldName: "revision \(before.revision)",
+          ByteString(before.text), ByteString(text), oldName: "revision \(before.revision)",
           newName: "revision \(version.revision)")
         Output.write(difference.isEmpty ? "(no difference that is shown)\n" : difference)
       }
@@ -215,7 +216,7 @@ private struct VersionPrinter {
   func finish() {
     guard style == .table, count > 0 else { return }
     var layout = TableText(["REVISION", "VERSION", "CHANGE", "TIME", "BYTES"])
-    Output.write(layout.lines(rows, withTitles: true))
+    Output.write(layout.lines(rows.map { $0.map(ByteString.init) }, withTitles: true))
   }
 
   private func title(_ version: ObjectVersion, _ time: String?) -> String {
@@ -232,6 +233,6 @@ private struct VersionPrinter {
       object["metadata"] = .object(metadata)
       value = .object(object)
     }
-    return value.yaml
+    return String(value.yaml)
   }
 }

@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
 internal import Manifests
+internal import Primitives
 internal import Serialization
 
 struct NamespaceOptions: ParsableArguments {
@@ -19,7 +20,7 @@ struct NamespaceOptions: ParsableArguments {
   }
 
   func check() throws(Failure) {
-    if let namespace, let complaint = NamespaceName.errorMessage(namespace) {
+    if let namespace, let complaint = NamespaceName.errorMessage(ByteString(namespace)) {
       throw .badArguments("--namespace \(complaint)")
     }
   }
@@ -58,10 +59,14 @@ struct SelectorOptions: ParsableArguments {
   func filter() throws(Failure) -> ObjectFilter {
     do throws(SelectionError) {
       return ObjectFilter(
-        labels: try selector.map { (text) throws(SelectionError) in try LabelSelector(text) },
-        fields: try fieldSelector.map { (text) throws(SelectionError) in try FieldSelector(text) })
+        labels: try selector.map { (text) throws(SelectionError) in
+          try LabelSelector(ByteString(text))
+        },
+        fields: try fieldSelector.map { (text) throws(SelectionError) in
+          try FieldSelector(ByteString(text))
+        })
     } catch {
-      throw .badArguments(error.message)
+      throw .badArguments(String(error.message))
     }
   }
 }
@@ -116,7 +121,7 @@ struct KubeQuery {
   ) async throws(Failure) {
     let requested = try Self.split(words, command: command)
     var table = ResourceTable.kubernetes
-    if requested.contains(where: { table.type(named: $0.kind) == nil }) {
+    if requested.contains(where: { table.type(named: ByteString($0.kind)) == nil }) {
       table = try await mappingFailure { () async throws(StoreFailure) in
         try await objectReader.table()
       }
@@ -128,12 +133,14 @@ struct KubeQuery {
     self.table = table
     requests = []
     for (kind, names) in try Self.split(words, command: command) {
-      if let type = table.type(named: kind) {
+      if let type = table.type(named: ByteString(kind)) {
         requests.append(Request(type: type, names: names))
         continue
       }
-      let members = table.types.filter { $0.categories.contains(kind.lowercased()) }
-      guard !members.isEmpty else { throw Failure(.error, table.errorMessage(word: kind)) }
+      let members = table.types.filter { $0.categories.contains(ByteString(kind).lowercased()) }
+      guard !members.isEmpty else {
+        throw Failure(.error, table.errorMessage(word: ByteString(kind)))
+      }
       guard names.isEmpty else {
         throw .badArguments("\"\(kind)\" stands for several kinds: an object is named with its own")
       }
@@ -189,6 +196,8 @@ struct KubeQuery {
 extension KubeQuery {
   /// Shell completions for the first argument.
   static let kindCompletion = CompletionKind.custom { _, _, _ in
-    ResourceTable.kubernetes.types.flatMap { [$0.plural] + $0.shortNames } + ["all"]
+    ResourceTable.kubernetes.types.flatMap { [$0.plural] + $0.shortNames }.map(String.init) + [
+      "all"
+    ]
   }
 }

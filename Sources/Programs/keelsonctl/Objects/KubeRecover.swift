@@ -148,7 +148,8 @@ struct KubeRecover: AsyncParsableCommand {
       let names: [String?] = request.names.isEmpty ? [nil] : request.names
       return names.map {
         RecoverySearch.Selection(
-          request.type, namespace: scope.namespace(of: request.type), name: $0)
+          request.type, namespace: scope.namespace(of: request.type).map(ByteString.init),
+          name: $0.map(ByteString.init))
       }
     }
     if let name = selections.compactMap(\.name).first(where: { $0.isEmpty || $0.contains("/") }) {

@@ -87,7 +87,7 @@ struct KubeReencrypt: AsyncParsableCommand {
         .error, "no member has --encryption-provider-config, so none could read the result")
     }
     for member in try await store.client.members().members {
-      guard let theirs = record.members[member.member.description], theirs != writers else {
+      guard let theirs = record.members["\(member.member)"], theirs != writers else {
         continue
       }
       throw Failure(

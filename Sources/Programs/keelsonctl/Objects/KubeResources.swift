@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import ArgumentParser
 internal import Manifests
+internal import Primitives
 internal import Serialization
 
 struct KubeResources: AsyncParsableCommand {
@@ -85,7 +86,7 @@ struct KubeResources: AsyncParsableCommand {
     let rows = types.map { type in
       let row = [
         type.plural, type.shortNames.joined(separator: ","), type.apiVersion(type.versions[0]),
-        String(type.isNamespaced), type.kind,
+        ByteString(type.isNamespaced), type.kind,
       ]
       let rest = [type.verbs.joined(separator: ","), type.categories.joined(separator: ",")]
       return (row + (isWide ? rest : [])).map(TerminalText.printable)
@@ -98,8 +99,9 @@ struct KubeResources: AsyncParsableCommand {
       (wanted ?? "").split(separator: ",").allSatisfy { present.contains(String($0)) }
     }
     return namespaced.map { $0 == type.isNamespaced } ?? true
-      && apiGroup.map { $0 == type.group } ?? true
-      && has(verbs, type.verbs) && has(categories, type.categories)
+      && apiGroup.map { ByteString($0) == type.group } ?? true
+      && has(verbs, type.verbs.map(String.init))
+      && has(categories, type.categories.map(String.init))
   }
 
   private func ordered(_ types: [ResourceType]) -> [ResourceType] {

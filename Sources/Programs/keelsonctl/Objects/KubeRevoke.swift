@@ -64,7 +64,7 @@ struct KubeRevoke: AsyncParsableCommand {
           + " from the leader accepts the credentials until it has caught up")
     }
     Output.write(
-      name == StoredCA.administrator
+      ByteString(name) == StoredCA.administrator
         ? "The certificates and the token of \(name) are revoked. The members write new files"
           + " admin.kubeconfig.\n"
         : "The certificates of \(name) are revoked.\n")
@@ -75,12 +75,14 @@ struct KubeRevoke: AsyncParsableCommand {
     guard let target = try? await ReviewTarget(store), let issued = try? await target.certificates()
     else { return }
     var known = issued.items.map { $0.string("user") } + [StoredCA.administrator]
-    if containsExact(known, name) { return }
+    if known.contains(ByteString(name)) { return }
     known += (try? await target.access().userNames) ?? []
-    known += (try? await store.client.users().names) ?? []
-    if containsExact(known, name) { return }
+    known += (try? await store.client.users().names.map(ByteString.init)) ?? []
+    if known.contains(ByteString(name)) { return }
 
-    let hint = EditDistance.nearest(name, among: known).first.map { "; did you mean \"\($0)\"?" }
+    let hint = EditDistance.nearest(ByteString(name), among: known).first.map {
+      "; did you mean \"\($0)\"?"
+    }
     let warning =
       "no recorded certificate, binding or etcd user has the name \"\(name)\"\(hint ?? "")"
     Output.writeError("Warning: \(TerminalText.printable(warning))\n")
@@ -92,7 +94,7 @@ struct KubeRevoke: AsyncParsableCommand {
   ) async throws -> RecordTransaction {
     let stored = try await store.content(at: StoredRevocations.key, StoredRevocations.init)
     var revocations = stored?.value ?? StoredRevocations()
-    guard revocations.revoke(name, at: Int64(time(nil))) else {
+    guard revocations.revoke(ByteString(name), at: Int64(time(nil))) else {
       throw Failure(
         .error,
         "the certificates of \(StoredRevocations.usersMax) users are revoked, and no more"
@@ -100,7 +102,7 @@ struct KubeRevoke: AsyncParsableCommand {
     }
     var change = RecordTransaction(
       StoredRevocations.key, changedAt: stored?.revision ?? .zero, value: revocations.encoded)
-    if name == StoredCA.administrator,
+    if ByteString(name) == StoredCA.administrator,
       let stored = try await store.content(at: StoredCA.key, StoredCA.init)
     {
       var authority = stored.value

@@ -168,11 +168,11 @@ struct KubeRotateCA: AsyncParsableCommand {
       for record in page.records where ObjectMetadata(record.value)?.isDeleted != true {
         let name = String(decoding: record.key.dropFirst(prefix.count), as: UTF8.self)
         let bundle = try await store.content(
-          at: maps.key(namespace: name, name: "kube-root-ca.crt")
+          at: maps.key(namespace: ByteString(name), name: "kube-root-ca.crt")
         ) {
           StoredValue($0).object?.string("data", "ca.crt").filter { !$0.isWhitespace }
         }
-        if let bundle, !bundle.value.contains(wanted) { names.append(name) }
+        if let bundle, !bundle.value.contains(ByteString(wanted)) { names.append(name) }
       }
       guard page.hasMore, let last = page.records.last else { return names }
       start = last.key + [0]

@@ -65,11 +65,11 @@ struct KubeUser: AsyncParsableCommand {
       try signing.certificateAuthority.map(CABundle.certificates) ?? issuer.authorities.published
     let pair = try await issuer.issue(name, groups: group, seconds: requested)
     let file = Kubeconfig(
-      server: server ?? Self.address(of: session.settings.endpoints.first ?? ""),
-      caCertificate: trusted, user: name, certificate: pair.certificate,
+      server: ByteString(server ?? Self.address(of: session.settings.endpoints.first ?? "")),
+      caCertificate: trusted, user: ByteString(name), certificate: pair.certificate,
       privateKey: pair.privateKey)
     if path == "-" { return Output.write(file.text) }
-    try Self.write(file.text, to: path)
+    try Self.write(String(file.text), to: path)
     Output.write(path + "\n")
   }
 

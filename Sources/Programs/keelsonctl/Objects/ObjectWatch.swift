@@ -36,7 +36,8 @@ struct ObjectWatch {
 
   /// Prints the existing objects, and returns the revision of the list.
   private mutating func list(at revision: Revision) async throws -> Revision {
-    var pages = ObjectReader(store).pages(request.type, namespace: namespace, revision: revision)
+    var pages = ObjectReader(store).pages(
+      request.type, namespace: namespace.map(ByteString.init), revision: revision)
     while let page = try await mappingFailure({ () async throws(StoreFailure) in
       try await pages.next()
     }) {
@@ -49,13 +50,16 @@ struct ObjectWatch {
   }
 
   private func isNamed(_ object: StoredObject) -> Bool {
-    request.names.isEmpty || request.names.contains(object.name)
+    request.names.isEmpty || request.names.contains(String(object.name))
   }
 
   private mutating func follow(from revision: Revision) async throws {
-    var keys = KeySelection.prefix(store.stored(request.type.prefix(namespace: namespace)))
+    var keys = KeySelection.prefix(
+      store.stored(request.type.prefix(namespace: namespace.map(ByteString.init))))
     if let name = request.names.first {
-      keys = .key(store.stored(request.type.key(namespace: namespace, name: name)))
+      keys = .key(
+        store.stored(
+          request.type.key(namespace: namespace.map(ByteString.init), name: ByteString(name))))
     }
     var watch = WatchRequest(keys, startRevision: revision)
     watch.returnsPrevious = true

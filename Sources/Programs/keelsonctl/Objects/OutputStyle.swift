@@ -36,19 +36,21 @@ enum OutputStyle {
       case ("name", nil): self = .name
       case ("json", nil): self = .json
       case ("yaml", nil): self = .yaml
-      case ("jsonpath", let template?): self = .jsonPath(try JSONPath(template))
-      case ("jsonpath-as-json", let template?): self = .jsonPathAsJSON(try JSONPath(template))
-      case ("jsonpath-file", let file?): self = .jsonPath(try JSONPath(try Self.contents(file)))
-      case ("custom-columns", let columns?): self = .columns(try CustomColumns(columns))
+      case ("jsonpath", let template?): self = .jsonPath(try JSONPath(ByteString(template)))
+      case ("jsonpath-as-json", let template?):
+        self = .jsonPathAsJSON(try JSONPath(ByteString(template)))
+      case ("jsonpath-file", let file?):
+        self = .jsonPath(try JSONPath(try ByteString(Self.contents(file))))
+      case ("custom-columns", let columns?): self = .columns(try CustomColumns(ByteString(columns)))
       case ("custom-columns-file", let file?):
-        self = .columns(try CustomColumns(template: try Self.contents(file)))
+        self = .columns(try CustomColumns(template: try ByteString(Self.contents(file))))
       case ("jsonpath", nil), ("jsonpath-as-json", nil), ("jsonpath-file", nil),
         ("custom-columns", nil), ("custom-columns-file", nil):
         throw SelectionError("-o \(parts[0]) needs a value: -o \(parts[0])=...")
       default:
         throw SelectionError(
           "unsupported output format \"\(text ?? "")\": there are "
-            + Self.names.joined(separator: ", "))
+            + ByteString(Self.names.joined(separator: ", ")))
       }
     } catch {
       throw Failure(.badFeature, error.message)

@@ -14,7 +14,7 @@ struct PastTime {
     self.text = text
     if let age = GoSyntax.duration(text), age >= .zero {
       time = now - age
-    } else if let seconds = Timestamp.seconds(text) {
+    } else if let seconds = Timestamp.seconds(ByteString(text)) {
       guard .seconds(seconds) <= now else {
         throw .badArguments("\(flag) \(text) is in the future")
       }

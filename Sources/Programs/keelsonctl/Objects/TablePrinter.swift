@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Documents
 internal import Manifests
+internal import Primitives
 
 /// Prints objects as tables: one per kind, or a single one with custom columns.
 ///
@@ -17,7 +18,7 @@ struct TablePrinter {
   private var table: ObjectTable?
   private var layout: TableText?
   private var needsTitles = false
-  private var rows: [[String]] = []
+  private var rows: [[ByteString]] = []
   private var isNewTable = false
   private var hasPrinted = false
 
@@ -32,7 +33,7 @@ struct TablePrinter {
 
   /// Adds a row, and starts a new table if the kind has changed.
   mutating func add(
-    _ object: StoredObject, _ value: Value?, event: String = ""
+    _ object: StoredObject, _ value: Value?, event: ByteString = ""
   ) throws(SelectionError) {
     begin(object.type)
     var row = try columns.map { (columns) throws(SelectionError) in
@@ -77,7 +78,7 @@ struct TablePrinter {
     self.type = type
   }
 
-  private mutating func start(_ titles: [String]) {
+  private mutating func start(_ titles: [ByteString]) {
     layout = TableText((showsEvents ? ["EVENT"] : []) + titles)
     needsTitles = showsTitles
   }

@@ -63,7 +63,7 @@ struct UserIssuer {
       var description = CertificateDescription(
         commonName: name, usage: [.client], validSeconds: seconds ?? usual)
       description.organizations = groups
-      description.minNotBefore = revocations?.value.minNotBefore(of: name) ?? 0
+      description.minNotBefore = revocations?.value.minNotBefore(of: ByteString(name)) ?? 0
       pair = try CertificateIssuer.issue(description, by: authorities.clientSigner)
     } catch { throw Failure(.badArguments, "\(error)") }
 

@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import AccessReview
 internal import Authorization
 internal import Documents
+internal import Primitives
 internal import S3
 
 /// Reads built-in kinds through the Kubernetes API, as far as the user may.
@@ -10,18 +11,18 @@ struct APIReviewSource: ReviewSource {
   /// The time since 1970 whose state to read from the history, if any.
   var time: Duration?
 
-  func list(_ type: ResourceType, in namespace: String?, _ body: (ReviewedObject) -> Void)
-    async throws -> String?
+  func list(_ type: ResourceType, in namespace: ByteString?, _ body: (ReviewedObject) -> Void)
+    async throws -> ByteString?
   {
     guard let denial = try await pages(type, in: namespace, body) else { return nil }
     guard type.isNamespaced, namespace == nil else { return denial }
 
     // The user may still have the right in some namespaces.
-    var names: Set = [client.namespace ?? "default"]
+    var names: Set = [ByteString(client.namespace ?? "default")]
     _ = try await pages(.namespaces, in: nil) {
       names.insert($0.value?.string("metadata", "name") ?? "")
     }
-    var read: [String] = []
+    var read: [ByteString] = []
     for name in names.sorted() where try await pages(type, in: name, body) == nil {
       read.append(name)
     }
@@ -29,8 +30,10 @@ struct APIReviewSource: ReviewSource {
   }
 
   /// Returns the message if the list is denied.
-  private func pages(_ type: ResourceType, in namespace: String?, _ body: (ReviewedObject) -> Void)
-    async throws -> String?
+  private func pages(
+    _ type: ResourceType, in namespace: ByteString?, _ body: (ReviewedObject) -> Void
+  )
+    async throws -> ByteString?
   {
     let apiVersion = type.apiVersion(type.versions[0])
     var path = KubernetesClient.path(apiVersion, type.plural, in: namespace)
@@ -40,8 +43,11 @@ struct APIReviewSource: ReviewSource {
     }
     if let (seconds, attoseconds) = time?.components {
       let at = Timestamp(seconds: seconds, nanoseconds: Int32(attoseconds / 1_000_000_000)).nanoText
-      path = InspectionEndpoint.history.rawValue
-      query = [("at", at), ("resource", type.qualifiedName), ("namespace", namespace ?? "")]
+      path = String(InspectionEndpoint.history.rawValue)
+      query = [
+        ("at", String(at)), ("resource", String(type.qualifiedName)),
+        ("namespace", String(namespace ?? "")),
+      ]
     }
 
     var token = ""
@@ -57,7 +63,7 @@ struct APIReviewSource: ReviewSource {
           name: item.string("metadata", "name"))
         body(.decoded(key: key, item))
       }
-      token = page.string("metadata", "continue")
+      token = String(page.string("metadata", "continue"))
     } while !token.isEmpty
     return nil
   }
@@ -65,11 +71,13 @@ struct APIReviewSource: ReviewSource {
 
 extension KubernetesClient {
   /// Returns the percent-encoded path of a collection.
-  static func path(_ apiVersion: String, _ plural: String, in namespace: String?) -> String {
+  static func path(_ apiVersion: ByteString, _ plural: ByteString, in namespace: ByteString?)
+    -> String
+  {
     let (group, version) = ResourceTable.groupAndVersion(apiVersion)
-    let parts =
+    let parts: [ByteString] =
       (group.isEmpty ? ["api", version] : ["apis", group, version])
       + (namespace.map { ["namespaces", $0] } ?? [])
-    return (parts + [plural]).map { "/" + percentEncoded($0) }.joined()
+    return (parts + [plural]).map { "/" + percentEncoded(String($0)) }.joined()
   }
 }

@@ -1,6 +1,7 @@
 internal import AccessReview
 internal import ArgumentParser
 internal import Authorization
+internal import Primitives
 
 struct KubeRights: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -33,7 +34,7 @@ struct KubeRights: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    let user = try AccessSubject(arguments: words).user(in: group)
+    let user = try AccessSubject(arguments: words).user(in: group.map(ByteString.init))
     review.print(
       try await review.target(global, namespace: namespace).access(in: namespace).rights(of: user))
   }

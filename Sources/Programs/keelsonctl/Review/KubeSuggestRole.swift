@@ -5,6 +5,7 @@ internal import Documents
 internal import Glibc
 internal import KeelsonClient
 internal import ManifestFolders
+internal import Primitives
 
 struct KubeSuggestRole: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -65,9 +66,11 @@ struct KubeSuggestRole: AsyncParsableCommand {
       unseen = ["the subject's current rights: \(error.message)"]
     }
     let name =
-      name ?? "suggested:" + subject.shortName.replacing("/", with: ":").replacing("%", with: ":")
-    var report = usage.suggestion(named: name, keepsNames: resourceNames, comparedWith: access)
-    report.unseen += unseen
+      name ?? "suggested:"
+      + String(subject.shortName).replacing("/", with: ":").replacing("%", with: ":")
+    var report = usage.suggestion(
+      named: ByteString(name), keepsNames: resourceNames, comparedWith: access)
+    report.unseen += unseen.map(ByteString.init)
     review.print(report)
   }
 }

@@ -34,7 +34,7 @@ extension ReviewTarget {
       if let certificate { issued[certificate.der] = certificate }
     }
     var unseen = ["tokens, admin.kubeconfig, and certificates of other issuers or earlier releases"]
-    func note(_ what: String, _ reason: String?) {
+    func note(_ what: String, _ reason: ByteString?) {
       if let reason { unseen.append("\(what): \(reason)") }
     }
 
@@ -77,7 +77,7 @@ extension ReviewTarget {
     }
     var report = ReviewReport(
       items, fields: ["user", "groups", "status", "expires", "origin", "id"])
-    report.unseen = unseen
+    report.unseen = unseen.map(ByteString.init)
     if items.isEmpty { report.notes = ["no certificate is recorded"] }
     return report
   }

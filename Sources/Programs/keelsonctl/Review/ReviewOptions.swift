@@ -3,6 +3,7 @@ internal import AccessReview
 internal import ArgumentParser
 internal import Documents
 internal import Manifests
+internal import Primitives
 
 /// The flags that all commands of the access review have.
 struct ReviewOptions: ParsableArguments {
@@ -41,7 +42,7 @@ struct ReviewOptions: ParsableArguments {
     if let output, output != "json" {
       throw Failure(.badFeature, "unsupported output format \"\(output)\": there is only json")
     }
-    if let complaint = namespace.flatMap(NamespaceName.errorMessage) {
+    if let complaint = namespace.map(ByteString.init).flatMap(NamespaceName.errorMessage) {
       throw Failure.badArguments("--namespace \(complaint)")
     }
     guard [snapshot, filename.first, kube.kubeconfig ?? at].count(where: { $0 != nil }) < 2 else {

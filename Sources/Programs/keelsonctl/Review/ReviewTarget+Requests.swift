@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import AccessReview
 internal import Authorization
 internal import Documents
+internal import Primitives
 internal import Requests
 
 extension ReviewTarget {
@@ -21,7 +22,7 @@ extension ReviewTarget {
       guard subresource.isEmpty else {
         throw Failure.badArguments("--subresource is for resources, and \(target) is a path")
       }
-      return (AuthorizationAttributes(verb, path: target), nil, nil)
+      return (AuthorizationAttributes(ByteString(verb), path: ByteString(target)), nil, nil)
     }
     let parts = target.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
     let (word, name) = (String(parts[0]), parts.count > 1 ? String(parts[1]) : "")
@@ -29,17 +30,21 @@ extension ReviewTarget {
       -> AuthorizationAttributes
     {
       AuthorizationAttributes(
-        verb, resource, subresource: subresource, apiGroup: group, name: name, namespace: namespace)
+        ByteString(verb), ByteString(resource), subresource: ByteString(subresource),
+        apiGroup: ByteString(group), name: ByteString(name), namespace: ByteString(namespace))
     }
 
     if let type = try await type(named: word) {
       // A RoleBinding can allow to bind a ClusterRole in its namespace.
       let scope =
         type.isA(.namespaces) ? name : type.isNamespaced || verb == "bind" ? namespace : ""
-      let isAmbiguous = subresource.isEmpty && type.subresources.contains(name)
+      let isAmbiguous = subresource.isEmpty && type.subresources.contains(ByteString(name))
       let warning =
         "\"\(name)\" is taken as the object's name; for the subresource, use --subresource"
-      return (attributes(type.plural, type.group, in: scope), type, isAmbiguous ? warning : nil)
+      return (
+        attributes(String(type.plural), String(type.group), in: scope), type,
+        isAmbiguous ? warning : nil
+      )
     }
     if let group = Self.pseudoResources[word] {
       return (
@@ -54,14 +59,14 @@ extension ReviewTarget {
   /// Custom resources are only read if no built-in one matches.
   private func type(named word: String) async throws -> ResourceType? {
     var table = ResourceTable.kubernetes
-    if let type = table.type(named: word) { return type }
+    if let type = table.type(named: ByteString(word)) { return type }
     if let api = source as? APIReviewSource {
-      return try await APIExportSource(api.client).table.type(named: word)
+      return try await APIExportSource(api.client).table.type(named: ByteString(word))
     }
     _ = try await source.list(.customResourceDefinitions, in: nil) {
       if let crd = $0.value { table.define(crd) }
     }
-    return table.type(named: word)
+    return table.type(named: ByteString(word))
   }
 
   func whoCan(_ verb: String, _ target: String, subresource: String, namespace: String) async throws
@@ -69,9 +74,9 @@ extension ReviewTarget {
   {
     let (attributes, type, warning) = try await request(
       verb, target, subresource: subresource, namespace: namespace)
-    var access = try await access(in: attributes.namespace, withEtcd: true)
+    var access = try await access(in: String(attributes.namespace), withEtcd: true)
     var report = try await access.whoCan(attributes, type: type)
-    if let warning { report.notes.insert(warning, at: 0) }
+    if let warning { report.notes.insert(ByteString(warning), at: 0) }
     return report
   }
 
@@ -89,13 +94,13 @@ extension AccessSubject {
     guard words.count == 1, !words[0].isEmpty else { throw failure }
     let parts = words[0].split(separator: "/", maxSplits: 1).map(String.init)
     switch parts.count == 2 ? parts[0].lowercased() : "" {
-    case "user": self.init(parts[1])
-    case "group": self.init(parts[1], isGroup: true)
+    case "user": self.init(ByteString(parts[1]))
+    case "group": self.init(ByteString(parts[1]), isGroup: true)
     case "sa", "serviceaccount":
       let names = parts[1].split(separator: "/").map(String.init)
       guard names.count == 2 else { throw failure }
-      self.init(account: names[1], in: names[0])
-    default: self.init(words[0])
+      self.init(account: ByteString(names[1]), in: ByteString(names[0]))
+    default: self.init(ByteString(words[0]))
     }
   }
 }

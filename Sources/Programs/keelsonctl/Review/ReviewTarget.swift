@@ -78,7 +78,7 @@ struct ReviewTarget {
 
   init(_ files: [any ManifestFile], namespace: String?) async throws {
     var options = ImportOptions()
-    (options.namespace, options.ignoresMissingSchemas) = (namespace, true)
+    (options.namespace, options.ignoresMissingSchemas) = (namespace.map(ByteString.init), true)
     let validation = ManifestValidation(
       options, now: { WallClock.seconds }, random: { SystemRandomNumberGenerator.number })
     let errors = try await mappingFailure { () async throws(StoreFailure) in
@@ -97,7 +97,8 @@ struct ReviewTarget {
 
   /// - Parameter namespace: the only one whose bindings matter; empty for none.
   func access(in namespace: String? = nil, withEtcd: Bool = false) async throws -> ClusterAccess {
-    var access = try await ClusterAccess(source, namespace: namespace, isOffline: isOffline)
+    var access = try await ClusterAccess(
+      source, namespace: namespace.map(ByteString.init), isOffline: isOffline)
     // Without any binding, an empty result would look like good news.
     if access.unreadTypes.contains(.clusterRoleBindings), access.isEmpty {
       throw Denied(
@@ -107,7 +108,7 @@ struct ReviewTarget {
     do { if withEtcd { access.etcd = try await etcd() } } catch {
       access.unseen.append("etcd's users and roles: \(Failure(error).message)")
     }
-    access.unseen += unseen
+    access.unseen += unseen.map(ByteString.init)
     return access
   }
 

@@ -56,17 +56,18 @@ public struct BackupManifest: Hashable, Sendable {
         description: "\(name) has format \(format), which needs a newer release", kind: .damaged)
     }
     func number(_ field: String, below limit: Int64 = .max / 4) throws(BackupFailure) -> Int64 {
-      guard let number = json[field]?.integerValue, (0..<limit).contains(number) else {
+      guard let number = json[ByteString(field)]?.integerValue, (0..<limit).contains(number) else {
         throw .damaged(name, "\(field) is missing or out of range")
       }
       return number
     }
     func string(_ field: String) throws(BackupFailure) -> String {
-      guard let string = json[field]?.string, string.utf8.allSatisfy({ (0x21..<0x7f).contains($0) })
+      guard let string = json[ByteString(field)]?.string,
+        string.utf8.allSatisfy({ (0x21..<0x7f).contains($0) })
       else {
         throw .damaged(name, "\(field) is missing or invalid")
       }
-      return string
+      return String(string)
     }
     (self.id, self.timeline) = (id, timeline)
     position = ArchivePosition(
@@ -81,7 +82,7 @@ public struct BackupManifest: Hashable, Sendable {
     liveHash = json["liveHash"]?.integerValue.flatMap { UInt32(exactly: $0) }
     guard let stamp = Timestamp(json.string("time")), let parts = Self.parse(id: id),
       (0..<Int64.max / 2_000_000_000).contains(stamp.seconds), stamp.seconds == parts.seconds,
-      parts.revision == position.revision, json.string("id") == id,
+      parts.revision == position.revision, json.string("id") == ByteString(id),
       json.string("timeline") == "\(timeline)"
     else { throw .damaged(name, "it describes another backup") }
     time = WallTime(nanoseconds: stamp.seconds * 1_000_000_000 + Int64(stamp.nanoseconds))
@@ -89,13 +90,14 @@ public struct BackupManifest: Hashable, Sendable {
 
   var encoded: Bytes {
     let json: Value = .object([
-      "format": .integer(Self.format), "id": .string(id), "timeline": .string("\(timeline)"),
+      "format": .integer(Self.format), "id": .string(ByteString(id)),
+      "timeline": .string("\(timeline)"),
       "time": .string(Timestamp(time).nanoText), "revision": .integer(position.revision.rawValue),
       "index": .integer(Int64(clamping: position.index.rawValue)),
       "digest": .integer(Int64(position.digest)),
-      "schedule": .string(origin.schedule), "name": .string(origin.name),
-      "uid": .string(origin.uid),
-      "key": .string(keyID), "storedBytes": .integer(storedBytes),
+      "schedule": .string(ByteString(origin.schedule)), "name": .string(ByteString(origin.name)),
+      "uid": .string(ByteString(origin.uid)),
+      "key": .string(ByteString(keyID)), "storedBytes": .integer(storedBytes),
       "contentBytes": .integer(contentBytes),
       "records": .integer(recordCount),
     ])
@@ -116,7 +118,7 @@ public struct BackupManifest: Hashable, Sendable {
     else { return nil }
     var stamp = Array(fields[0])
     for (offset, separator) in zip([4, 7, 13, 16], "--::") { stamp.insert(separator, at: offset) }
-    return Timestamp.seconds(String(stamp)).map { ($0, Revision(revision)) }
+    return Timestamp.seconds(ByteString(String(stamp))).map { ($0, Revision(revision)) }
   }
 }
 
@@ -129,5 +131,5 @@ extension Timestamp {
 
 extension WallTime {
   /// RFC 3339 in UTC, with milliseconds.
-  package var text: String { Timestamp(self).microText.dropLast(4) + "Z" }
+  package var text: String { "\(Timestamp(self).microText.dropLast(4))Z" }
 }

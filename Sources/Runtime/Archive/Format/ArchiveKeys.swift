@@ -32,7 +32,8 @@ public struct ArchiveKeys: Sendable {
       let text = String(
         decoding: line.prefix { $0 != UInt8(ascii: "#") }.filter { $0 > 0x20 }, as: UTF8.self)
       if text.isEmpty { continue }
-      guard let secret = Base64.decodedWithOptionalPadding(text), secret.count == 32 else {
+      guard let secret = Base64.decodedWithOptionalPadding(ByteString(text)), secret.count == 32
+      else {
         throw BackupFailure(
           description: "\(path):\(number + 1): a key must be 32 bytes in base64; \(hint)")
       }

@@ -189,6 +189,9 @@ public struct MemberNotice: Hashable, Sendable {
       self.name = name
       self.value = value
     }
+
+    @_disfavoredOverload
+    public init(_ name: String, _ value: ByteString) { self.init(name, String(value)) }
   }
 
   public var level: Level

@@ -66,9 +66,9 @@ extension SnapshotMember {
       throw damaged("members", id.description)
     }
     self.init(
-      id: id, name: value["name"]?.string ?? "",
-      peerURLs: (value["peerURLs"]?.elements ?? []).compactMap(\.string),
-      clientURLs: (value["clientURLs"]?.elements ?? []).compactMap(\.string),
+      id: id, name: (value["name"]?.string).map(String.init) ?? "",
+      peerURLs: (value["peerURLs"]?.elements ?? []).compactMap(\.string).map(String.init),
+      clientURLs: (value["clientURLs"]?.elements ?? []).compactMap(\.string).map(String.init),
       isLearner: value["isLearner"]?.literal == "true")
   }
 }

@@ -24,8 +24,8 @@ public struct CallRouter: Sendable {
     case unary(UnaryBody)
   }
 
-  private var handlers: [String: Method] = [:]
-  private var services: Set<String> = []
+  private var handlers: [ByteString: Method] = [:]
+  private var services: Set<ByteString> = []
   /// Replaces the server's limit on uncompressed request messages for some methods, by path.
   package var messageLimits: [String: Int] = [:]
 
@@ -45,8 +45,8 @@ public struct CallRouter: Sendable {
 
   private mutating func register(_ path: String, _ method: Method) {
     invariant(path.hasPrefix("/"), "the method path \(path) does not begin with a slash")
-    handlers[path] = method
-    services.insert(Self.split(path)?.service ?? "")
+    handlers[ByteString(path)] = method
+    services.insert(Self.split(ByteString(path))?.service ?? "")
   }
 
   /// Adds or replaces a method that a closure handles.
@@ -64,7 +64,7 @@ public struct CallRouter: Sendable {
     _ path: String, postpone: Postponement? = nil,
     refusal: @escaping @Sendable (_ call: ServerCall) -> CallStatus?
   ) {
-    switch handlers[path] {
+    switch handlers[ByteString(path)] {
     case nil: break
     case .streaming(let handler):
       register(path) { call in
@@ -85,7 +85,7 @@ public struct CallRouter: Sendable {
   public mutating func observe(
     _ path: String, observer: @escaping @Sendable (_ call: ServerCall, _ message: Bytes) -> Void
   ) {
-    switch handlers[path] {
+    switch handlers[ByteString(path)] {
     case nil: break
     case .streaming(let handler):
       register(path) { call in
@@ -101,10 +101,10 @@ public struct CallRouter: Sendable {
   }
 
   /// The paths of all methods, sorted.
-  public var paths: [String] { handlers.keys.sorted() }
+  public var paths: [String] { handlers.keys.sorted().map(String.init) }
 
   /// Returns the handler for a path, or the error that grpc-go returns for an unknown method.
-  func resolve(_ path: String) -> Result<Method, CallStatus> {
+  func resolve(_ path: ByteString) -> Result<Method, CallStatus> {
     if let handler = handlers[path] { return .success(handler) }
     guard let (service, method) = Self.split(path) else {
       return .failure(CallStatus(.unimplemented, "malformed method name: \"\(path)\""))
@@ -116,10 +116,10 @@ public struct CallRouter: Sendable {
     return .failure(CallStatus(.unimplemented, "unknown service \(service)"))
   }
 
-  private static func split(_ path: String) -> (service: String, method: String)? {
+  private static func split(_ path: ByteString) -> (service: ByteString, method: ByteString)? {
     let text = path.hasPrefix("/") ? path.dropFirst() : path[...]
     guard let slash = text.lastIndex(of: "/") else { return nil }
-    return (String(text[..<slash]), String(text[text.index(after: slash)...]))
+    return (ByteString(text[..<slash]), ByteString(text[text.index(after: slash)...]))
   }
 }
 

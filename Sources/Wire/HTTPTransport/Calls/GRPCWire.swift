@@ -7,12 +7,12 @@ enum GRPCTimeout {
   private static let largest: Int64 = 99_999_999
 
   /// The timeout units in ascending order, with their length in nanoseconds.
-  private static let units: [(letter: Character, nanoseconds: Int64)] = [
+  private static let units: [(letter: Unicode.Scalar, nanoseconds: Int64)] = [
     ("n", 1), ("u", 1_000), ("m", 1_000_000), ("S", 1_000_000_000), ("M", 60_000_000_000),
     ("H", 3_600_000_000_000),
   ]
 
-  static func parse(_ text: String) -> TimeAmount? {
+  static func parse(_ text: ByteString) -> TimeAmount? {
     let digits = text.dropLast()
     guard let letter = text.last, let unit = units.first(where: { $0.letter == letter }),
       (1...8).contains(digits.utf8.count), digits.utf8.allSatisfy({ (48...57).contains($0) }),
@@ -109,8 +109,8 @@ enum PercentEncoding {
 extension Headers {
   static func grpcTrailers(_ status: CallStatus, _ extra: Headers) -> Headers {
     var fields: Headers = [
-      ("grpc-status", String(status.code.rawValue)),
-      ("grpc-message", PercentEncoding.encode(status.message)),
+      ("grpc-status", ByteString(status.code.rawValue)),
+      ("grpc-message", ByteString(PercentEncoding.encode(status.message))),
     ]
     fields.append(extra)
     return fields

@@ -186,7 +186,7 @@ public final class InProcessCall: @unchecked Sendable {
 
 extension NIODeadline {
   /// Returns the deadline for a `grpc-timeout` value, or nil if the value is invalid.
-  public static func after(grpcTimeout text: String) -> NIODeadline? {
+  public static func after(grpcTimeout text: ByteString) -> NIODeadline? {
     GRPCTimeout.parse(text).map { .now() + $0 }
   }
 }

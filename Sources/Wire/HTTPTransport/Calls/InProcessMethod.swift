@@ -13,7 +13,7 @@ public struct InProcessMethod: Sendable {
   ///   - metrics: counts the calls. Nil for nested calls, whose outer call is already counted.
   public init?(_ path: String, of calls: CallRouter, metrics: TransportMetrics? = nil) {
     route = Route(bytes: Bytes(path.utf8), calls: calls, metrics: metrics)
-    client = metrics?.clients.calls(of: ClientVersions.unknown)
+    client = metrics?.clients.calls(of: ByteString(ClientVersions.unknown))
     guard case .success = route.resolution else { return nil }
   }
 }

@@ -64,7 +64,9 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
       "host": request.host ?? server.endpoint.authority, "user-agent": "keelson",
     ]
     if connections == nil { headers.add(name: "connection", value: "close") }
-    for field in request.headers.fields { headers.add(name: field.name, value: field.value) }
+    for field in request.headers.fields {
+      headers.add(name: String(field.name), value: String(field.value))
+    }
     // Without a length, an empty body of these methods would be chunked, which many servers reject.
     if !request.body.isEmpty || ["POST", "PUT"].contains(request.method) {
       headers.add(name: "content-length", value: "\(request.body.count)")
@@ -120,7 +122,9 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     switch unwrapInboundIn(data) {
     case .head(let head):
       exchange?.response.status = Int(head.status.code)
-      for (name, value) in head.headers { exchange?.response.headers.append(name, value) }
+      for (name, value) in head.headers {
+        exchange?.response.headers.append(ByteString(name), ByteString(value))
+      }
       exchange?.isReusable = head.isKeepAlive && head.hasEnd
     case .body(let bytes): take(bytes)
     case .end:

@@ -74,7 +74,8 @@ package final class HTTP1Stream: @unchecked Sendable {
     try pipeline.addHTTPClientHandlers()
     try pipeline.addHandler(Response(self))
 
-    var headers = HTTPHeaders([("host", request.host ?? "")] + request.headers.fields)
+    var headers = HTTPHeaders(
+      [("host", request.host ?? "")] + request.headers.fields.map { (String($0), String($1)) })
     if !headers.contains(name: "upgrade") { headers.add(name: "connection", value: "close") }
     if !request.body.isEmpty || ["POST", "PUT", "PATCH"].contains(request.method) {
       headers.add(name: "content-length", value: "\(request.body.count)")
@@ -165,7 +166,7 @@ package final class HTTP1Stream: @unchecked Sendable {
       switch unwrapInboundIn(data) {
       case .head(let head):
         var headers = Headers()
-        for (name, value) in head.headers { headers.append(name, value) }
+        for (name, value) in head.headers { headers.append(ByteString(name), ByteString(value)) }
         stream.status = Int(head.status.code)
         stream.onEvent?(.head(status: Int(head.status.code), headers))
       case .body(let bytes): stream.append(bytes)

@@ -90,23 +90,23 @@ final class HTTP2ClientSession: HTTP2Session {
   private func newRequestFields(_ call: ClientCall) -> Headers {
     var fields = Headers()
     fields.reserve(320)
-    fields.append(":method", call.plain?.method ?? "POST")
-    fields.append(":scheme", scheme)
-    fields.append(":path", call.path)
-    fields.append(":authority", authority)
+    fields.append(":method", ByteString(call.plain?.method ?? "POST"))
+    fields.append(":scheme", ByteString(scheme))
+    fields.append(":path", ByteString(call.path))
+    fields.append(":authority", ByteString(authority))
     if call.plain != nil {
       fields.append(call.headers)
       return fields
     }
     fields.append("content-type", "application/grpc")
-    fields.append("user-agent", configuration.userAgent)
+    fields.append("user-agent", ByteString(configuration.userAgent))
     fields.append("te", "trailers")
     if configuration.compressesMessages {
       fields.append("grpc-encoding", "gzip")
       fields.append("grpc-accept-encoding", "gzip")
     }
     if let deadline = call.deadline {
-      fields.append("grpc-timeout", GRPCTimeout.format(deadline - now()))
+      fields.append("grpc-timeout", ByteString(GRPCTimeout.format(deadline - now())))
     }
     fields.append(call.headers)
     return fields

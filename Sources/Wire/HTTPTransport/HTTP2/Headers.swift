@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Primitives
+public import Primitives
 
 /// An ordered list of header fields with lower-case names; a name may occur more than once.
 ///
@@ -13,13 +13,13 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
 
   public init() {}
 
-  public init(arrayLiteral elements: (String, String)...) {
+  public init(arrayLiteral elements: (ByteString, ByteString)...) {
     for (name, value) in elements { append(name, value) }
   }
 
   /// Creates a list with one field, whose name must be lower-case, and spare capacity for further fields.
-  public init(_ name: String, _ value: String, reserving room: Int) {
-    var (name, value) = (name, value)
+  public init(_ name: ByteString, _ value: ByteString, reserving room: Int) {
+    let (name, value) = (name, value)
     storage.reserveCapacity(room + 2 * Self.prefixBytes + name.utf8.count + value.utf8.count)
     name.withUTF8 { name in
       value.withUTF8 { value in
@@ -37,9 +37,7 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
   public var byteCount: Int { storage.count - count * Self.prefixBytes }
 
   /// Adds a field at the end; the name is made lower-case.
-  public mutating func append(_ name: String, _ value: String) {
-    var name = name
-    var value = value
+  public mutating func append(_ name: ByteString, _ value: ByteString) {
     name.withUTF8 { nameBytes in
       value.withUTF8 { valueBytes in
         unsafe append(
@@ -78,22 +76,22 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
   }
 
   /// Returns the value of the first field with this lower-case name.
-  public func first(named name: String) -> String? {
-    var found: String?
+  public func first(named name: ByteString) -> ByteString? {
+    var found: ByteString?
     unsafe visit { fieldName, value in
       guard unsafe Self.equal(fieldName, name) else { return true }
-      found = unsafe String(decoding: value, as: UTF8.self)
+      found = unsafe ByteString(decoding: value)
       return false
     }
     return found
   }
 
   /// Returns the values of all fields with this lower-case name, in order.
-  public func all(named name: String) -> [String] {
-    var found: [String] = []
+  public func all(named name: ByteString) -> [ByteString] {
+    var found: [ByteString] = []
     unsafe visit { fieldName, value in
       if unsafe Self.equal(fieldName, name) {
-        unsafe found.append(String(decoding: value, as: UTF8.self))
+        unsafe found.append(ByteString(decoding: value))
       }
       return true
     }
@@ -101,7 +99,7 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
   }
 
   /// Returns whether any field name has the given lower-case prefix.
-  public func hasName(startingWith start: String) -> Bool {
+  public func hasName(startingWith start: ByteString) -> Bool {
     var isFound = false
     unsafe visit { name, _ in
       isFound = unsafe name.starts(with: start.utf8)
@@ -111,12 +109,12 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
   }
 
   /// All fields in order. Cost: two strings per field.
-  public var fields: [(name: String, value: String)] {
-    var all: [(name: String, value: String)] = []
+  public var fields: [(name: ByteString, value: ByteString)] {
+    var all: [(name: ByteString, value: ByteString)] = []
     all.reserveCapacity(count)
     unsafe visit { name, value in
       unsafe all.append(
-        (String(decoding: name, as: UTF8.self), String(decoding: value, as: UTF8.self)))
+        (ByteString(decoding: name), ByteString(decoding: value)))
       return true
     }
     return all
@@ -188,9 +186,8 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
     }
   }
 
-  private static func equal(_ bytes: UnsafeRawBufferPointer, _ text: String) -> Bool {
+  private static func equal(_ bytes: UnsafeRawBufferPointer, _ text: ByteString) -> Bool {
     guard bytes.count == text.utf8.count, let start = bytes.baseAddress else { return false }
-    var text = text
     return text.withUTF8 { other in
       unsafe other.baseAddress.map { unsafe memcmp(start, $0, other.count) == 0 } ?? false
     }

@@ -1,3 +1,4 @@
+internal import Primitives
 public import Synchronization
 
 /// Counts the calls with one value of the `client-api-version` metadata.
@@ -21,15 +22,15 @@ final class ClientVersions: Sendable {
   /// The label for clients that send no version.
   static let unknown = "unknown"
 
-  private static let other = "other"
+  private static let other: ByteString = "other"
   private static let versionsMax = 32
   private static let lengthMax = 32
 
-  private let byVersion = Mutex<[String: ClientVersionCounter]>([:])
+  private let byVersion = Mutex<[ByteString: ClientVersionCounter]>([:])
 
-  var all: [String: ClientVersionCounter] { byVersion.withLock { $0 } }
+  var all: [ByteString: ClientVersionCounter] { byVersion.withLock { $0 } }
 
-  func calls(of version: String) -> ClientVersionCounter {
+  func calls(of version: ByteString) -> ClientVersionCounter {
     byVersion.withLock { known in
       if let calls = known[version] { return calls }
       let isOdd = known.count >= Self.versionsMax || version.utf8.count > Self.lengthMax

@@ -147,7 +147,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadConsumer {
 
   // MARK: Fast path
 
-  private static let methods: [(start: StaticString, name: String)] = [
+  private static let methods: [(start: StaticString, name: ByteString)] = [
     ("GET /", "GET"), ("PUT /", "PUT"), ("POST /", "POST"), ("PATCH /", "PATCH"),
     ("DELETE /", "DELETE"), ("HEAD /", "HEAD"),
   ]
@@ -169,13 +169,12 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadConsumer {
     guard end <= Self.headBytes, unsafe Self.has(Self.version, in: bytes, at: end) else {
       return nil
     }
-    if unsafe CombiningMarks.exceedLimit(in: bytes[start..<end]) { return nil }
     let fieldStart = end + Self.version.utf8CodeUnitCount
     guard
       let fieldCount = unsafe readFields(UnsafeRawBufferPointer(rebasing: bytes[fieldStart...]))
     else { return nil }
-    func text(_ range: Range<Int>) -> String {
-      unsafe String(decoding: UnsafeRawBufferPointer(rebasing: bytes[range]), as: UTF8.self)
+    func text(_ range: Range<Int>) -> ByteString {
+      unsafe ByteString(decoding: UnsafeRawBufferPointer(rebasing: bytes[range]))
     }
     let bodyCount = known.bodyCount
     return Head(

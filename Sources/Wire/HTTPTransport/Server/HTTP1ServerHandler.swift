@@ -221,11 +221,6 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   private func begin(_ head: HTTPRequestHead) {
     lacksBody = head.method == .HEAD
     version = head.version
-    if ([head.uri] + head.headers.map(\.value)).contains(where: {
-      CombiningMarks.exceedLimit(in: $0.utf8)
-    }) {
-      return refuse(400, Bytes("the request has too many consecutive combining marks\n".utf8))
-    }
     // SwiftNIO's parser stops after an Upgrade request, which Java's client sends, and after CONNECT.
     keepsAlive =
       head.isKeepAlive && head.method != .CONNECT && !head.headers.contains(name: "upgrade")
@@ -233,7 +228,9 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     var headers = Headers()
     headers.reserve(512)
     if let server { headers.append("host", server) }
-    for (name, value) in head.headers { headers.append(name, Self.withoutSpaceAtEnd(value)) }
+    for (name, value) in head.headers {
+      headers.append(ByteString(name), Self.withoutSpaceAtEnd(ByteString(value)))
+    }
     guard headers.byteCount <= TransportLimits.headerListBytes else {
       refuse(431, Bytes("the header fields are too large\n".utf8))
       return
@@ -243,7 +240,8 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     guard codings.isEmpty || version == .http1_1 && codings.map({ $0.lowercased() }) == ["chunked"]
     else { return refuse(400, Self.malformed) }
     receive(
-      HTTPRequest(method: head.method.rawValue, target: target, headers: headers, peer: peer))
+      HTTPRequest(
+        method: ByteString(head.method.rawValue), target: target, headers: headers, peer: peer))
     // An HTTP/1.0 client would mistake `100 Continue` for the final response.
     if version == .http1_1, headers.first(named: "expect")?.lowercased() == "100-continue" {
       let length = headers.first(named: "content-length").flatMap { Int($0) } ?? 0
@@ -254,10 +252,10 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   /// Strips trailing whitespace, which the parser wrongly keeps in a field value (RFC 9110, section 5.5).
-  private static func withoutSpaceAtEnd(_ value: String) -> String {
+  private static func withoutSpaceAtEnd(_ value: ByteString) -> ByteString {
     var value = value
     while let last = value.utf8.last, last == 0x20 || last == 0x09 {
-      value.unicodeScalars.removeLast()
+      value.removeLast()
     }
     return value
   }
@@ -303,7 +301,8 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   private func rejectAsOverloaded() {
-    refuse(429, RequestBudget.response.body, contentType: RequestBudget.response.contentType)
+    refuse(
+      429, RequestBudget.response.body, contentType: ByteString(RequestBudget.response.contentType))
   }
 
   func endStalledRequests() {
@@ -315,14 +314,14 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   /// Rejects a request without reading the rest of it, and closes the connection.
-  private func refuse(_ status: Int, _ body: Bytes, contentType: String = "text/plain") {
+  private func refuse(_ status: Int, _ body: Bytes, contentType: ByteString = "text/plain") {
     keepsAlive = false
     state = .refusing
     (self.body, allowance) = ([], nil)
     sendResponse(status, body, contentType: contentType)
   }
 
-  private func sendResponse(_ status: Int, _ body: Bytes, contentType: String = "text/plain") {
+  private func sendResponse(_ status: Int, _ body: Bytes, contentType: ByteString = "text/plain") {
     begin(
       status: status, headers: RequestBudget.headers(of: status, contentType),
       bodyLength: body.count)
@@ -402,13 +401,14 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
 
 extension HTTPRequestHead {
   /// The path with the query, and the host if the target is in absolute form (RFC 9112, section 3.2.2).
-  fileprivate var target: (server: String?, path: String) {
+  fileprivate var target: (server: ByteString?, path: ByteString) {
+    let uri = ByteString(self.uri)
     if uri.hasPrefix("/") { return (nil, uri) }
-    for scheme in ["http://", "https://"] where uri.lowercased().hasPrefix(scheme) {
+    for scheme: ByteString in ["http://", "https://"] where uri.lowercased().hasPrefix(scheme) {
       let rest = uri.dropFirst(scheme.count)
       let end = rest.firstIndex { $0 == "/" || $0 == "?" } ?? rest.endIndex
-      let path = String(rest[end...])
-      return (String(rest[..<end]), path.hasPrefix("/") ? path : "/" + path)
+      let path = ByteString(rest[end...])
+      return (ByteString(rest[..<end]), path.hasPrefix("/") ? path : "/" + path)
     }
     return (nil, uri)
   }

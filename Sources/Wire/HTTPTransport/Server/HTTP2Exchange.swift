@@ -147,7 +147,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     recount()
   }
 
-  private func refuse(_ status: Int, _ response: (contentType: String, body: Bytes)) {
+  private func refuse(_ status: Int, _ response: (contentType: ByteString, body: Bytes)) {
     forget()
     begin(
       status: status, headers: RequestBudget.headers(of: status, response.contentType),
@@ -177,10 +177,10 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   func begin(status: Int, headers: Headers, bodyLength: Int?) {
     guard let session, !hasBegun else { return }
     hasBegun = true
-    var fields = status == 200 ? Self.success : [(":status", String(status))]
+    var fields = status == 200 ? Self.success : [(ByteString(":status"), ByteString(status))]
     fields.append(headers)
     let allowsBody = status != 204 && status != 304
-    if let bodyLength, allowsBody { fields.append("content-length", String(bodyLength)) }
+    if let bodyLength, allowsBody { fields.append("content-length", ByteString(bodyLength)) }
     hasBody = bodyLength != 0 && !isHead && allowsBody
     _ = session.submitHeaders(stream: stream, .fields(fields), hasBody: hasBody)
   }

@@ -4,18 +4,19 @@ internal import Synchronization
 
 /// A request that is not gRPC: HTTP/1.1, or HTTP/2 with another content type.
 public struct HTTPRequest: Sendable {
-  public var method: String
+  public var method: ByteString
   /// The path as it was sent (percent-encoded), without the query.
-  public var path: String
+  public var path: ByteString
   /// The raw query string, or nil if there is no `?`.
-  public var query: String?
+  public var query: ByteString?
   public var headers: Headers
   /// The complete body, bounded by the server's request limit.
   public var body: Bytes
   public var peer: PeerIdentity
 
   public init(
-    method: String, path: String, query: String? = nil, headers: Headers = [], body: Bytes = [],
+    method: ByteString, path: ByteString, query: ByteString? = nil, headers: Headers = [],
+    body: Bytes = [],
     peer: PeerIdentity = PeerIdentity(remoteAddress: "")
   ) {
     self.method = method

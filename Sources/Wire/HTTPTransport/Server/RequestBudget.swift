@@ -73,10 +73,12 @@ final class RequestBudget: Sendable {
   /// The error for a rejected request, as a gRPC status and as the body of an HTTP 429.
   static let refusal = CallStatus(
     .resourceExhausted, "the server has too many long or incomplete requests; try again later")
-  static let response = (contentType: "text/plain", body: Bytes("\(refusal.message)\n".utf8))
+  static let response = (
+    contentType: "text/plain" as ByteString, body: Bytes("\(refusal.message)\n".utf8)
+  )
 
   /// Returns the headers of an error response. Kubernetes clients retry a 429 that has `Retry-After`.
-  static func headers(of status: Int, _ contentType: String) -> Headers {
+  static func headers(of status: Int, _ contentType: ByteString) -> Headers {
     var headers: Headers = [("content-type", contentType)]
     if status == 429 { headers.append("retry-after", "1") }
     return headers

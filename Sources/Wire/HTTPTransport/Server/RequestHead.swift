@@ -12,7 +12,7 @@ final class RequestHead {
   /// The values parsed from a request's header fields.
   private struct Facts {
     var isGRPC = false
-    var encodingText: String?
+    var encodingText: ByteString?
     var acceptsGzip = false
     var clientVersion = ClientVersions.unknown
   }
@@ -24,7 +24,7 @@ final class RequestHead {
   private var listBytes = 0
   private var isPost = false
   private var otherMethod: Bytes = []
-  private var timeoutText: String?
+  private var timeoutText: ByteString?
   /// The path's route, if it is in the connection's route cache.
   private(set) var route: Route?
   private var otherPath: Bytes = []
@@ -83,7 +83,7 @@ final class RequestHead {
       return unsafe addPseudo(name: name, value: value)
     }
     if unsafe equals(name, "grpc-timeout") {
-      timeoutText = unsafe String(decoding: value, as: UTF8.self)
+      timeoutText = unsafe ByteString(decoding: value)
       return unsafe RequestHeaderRules.allows(value: value)
     }
     if unsafe repeats && isRepeated(name: name, value: value) { return true }
@@ -129,9 +129,9 @@ final class RequestHead {
     if unsafe equals(name, "content-type") {
       facts.isGRPC = unsafe begins(value, "application/grpc")
     } else if unsafe equals(name, "grpc-encoding") {
-      facts.encodingText = unsafe String(decoding: value, as: UTF8.self)
+      facts.encodingText = unsafe ByteString(decoding: value)
     } else if unsafe equals(name, "grpc-accept-encoding") {
-      facts.acceptsGzip = unsafe String(decoding: value, as: UTF8.self).split(separator: ",")
+      facts.acceptsGzip = unsafe ByteString(decoding: value).split(separator: ",")
         .contains { $0.filter { $0 != " " } == "gzip" }
     } else if unsafe equals(name, "client-api-version") {
       facts.clientVersion = unsafe String(decoding: value, as: UTF8.self)
@@ -173,7 +173,7 @@ final class RequestHead {
   /// Returns the call counter for the client's API version.
   func client(in metrics: TransportMetrics) -> ClientVersionCounter {
     if let knownClient { return knownClient }
-    let client = metrics.clients.calls(of: knownFacts.clientVersion)
+    let client = metrics.clients.calls(of: ByteString(knownFacts.clientVersion))
     knownClient = client
     return client
   }
@@ -208,8 +208,8 @@ final class RequestHead {
   /// Returns the request as a plain HTTP request, without its body.
   func httpRequest(peer: PeerIdentity) -> HTTPRequest {
     HTTPRequest(
-      method: isPost ? "POST" : String(decoding: otherMethod, as: UTF8.self),
-      target: route?.path ?? String(decoding: otherPath, as: UTF8.self), headers: known,
+      method: isPost ? "POST" : ByteString(decoding: otherMethod),
+      target: (route?.path).map(ByteString.init) ?? ByteString(decoding: otherPath), headers: known,
       peer: peer)
   }
 
@@ -227,11 +227,11 @@ final class RequestHead {
 
 extension HTTPRequest {
   /// Splits a request target into path and query.
-  init(method: String, target: String, headers: Headers, peer: PeerIdentity) {
+  init(method: ByteString, target: ByteString, headers: Headers, peer: PeerIdentity) {
     let mark = target.utf8.firstIndex(of: UInt8(ascii: "?"))
     self.init(
-      method: method, path: String(target[..<(mark ?? target.endIndex)]),
-      query: mark.map { String(target[target.index(after: $0)...]) }, headers: headers,
+      method: method, path: ByteString(target[..<(mark ?? target.endIndex)]),
+      query: mark.map { ByteString(target[target.index(after: $0)...]) }, headers: headers,
       peer: peer)
   }
 }

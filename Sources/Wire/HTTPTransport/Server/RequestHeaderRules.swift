@@ -1,5 +1,6 @@
 internal import CNGHTTP2
 internal import Glibc
+internal import Primitives
 
 /// Validates a request's header block field by field (RFC 9113, sections 8.2 and 8.3).
 ///
@@ -43,25 +44,24 @@ struct RequestHeaderRules {
     else { return false }
     for text in ofConnections where unsafe isEqual(name, text) { return false }
     guard unsafe isEqual(name, "te") else { return true }
-    let wanted = unsafe String(decoding: value, as: UTF8.self).lowercased()
+    let wanted = unsafe ByteString(decoding: value).lowercased()
     return wanted.filter { $0 != " " && $0 != "\t" } == "trailers"
   }
 
-  /// Returns whether a value has no control characters, and no long run of combining marks.
+  /// Returns whether a value has no control characters.
   static func allows(value: UnsafeRawBufferPointer) -> Bool {
     unsafe nghttp2_check_header_value(
       value.baseAddress?.assumingMemoryBound(to: UInt8.self), value.count) != 0
-      && !CombiningMarks.exceedLimit(in: value)
   }
 
   /// Parses a `content-length` value: digits with optional surrounding whitespace.
-  static func length(_ value: String) -> Int? {
+  static func length(_ value: ByteString) -> Int? {
     let isSpace = { (byte: UInt8) in byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
     let begun = value.utf8.drop(while: isSpace)
     guard let last = begun.lastIndex(where: { !isSpace($0) }) else { return nil }
     let digits = begun[...last]
     let isNumber = digits.allSatisfy { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
-    return isNumber ? Int(Substring(digits)) : nil
+    return isNumber ? Int(ByteSubstring(digits)) : nil
   }
 
   private static let ofConnections: [StaticString] = [

@@ -15,13 +15,14 @@ final class Route: Sendable {
   init(bytes: Bytes, calls: CallRouter, metrics counters: TransportMetrics?) {
     self.bytes = bytes
     path = String(decoding: bytes, as: UTF8.self)
-    resolution = calls.resolve(path)
-    messageLimit = calls.messageLimits[path]
+    resolution = calls.resolve(ByteString(path))
     guard case .success(let method) = resolution else {
       metrics = nil
       unary = nil
+      messageLimit = nil
       return
     }
+    messageLimit = calls.messageLimits[path]
     metrics = counters?.method(path)
     if case .unary(let body) = method { unary = body } else { unary = nil }
   }

@@ -1,4 +1,4 @@
-internal import Primitives
+public import Primitives
 
 /// The server's keepalive settings. The defaults are etcd's.
 public struct KeepalivePolicy: Sendable, Hashable {
@@ -17,7 +17,7 @@ public struct KeepalivePolicy: Sendable, Hashable {
 /// The handlers and limits of a listener.
 public struct ServerConfiguration: Sendable {
   /// The maximum size of a body, and the response to a larger one.
-  package typealias BodyLimit = (bytes: Int, response: (contentType: String, body: [UInt8]))
+  package typealias BodyLimit = (bytes: Int, response: (contentType: ByteString, body: [UInt8]))
 
   public var calls = CallRouter()
   /// The handler for requests that are not gRPC. Without one they get 404.
@@ -41,7 +41,7 @@ public struct ServerConfiguration: Sendable {
   /// The size limit of a body that is not gRPC, because JSON is larger than protobuf. Nil means `maxRequestBytes`.
   public var maxBodyBytes: Int?
   /// The response body and media type for an oversized request.
-  public var bodyTooLargeResponse = (
+  public var bodyTooLargeResponse: (contentType: ByteString, body: Bytes) = (
     contentType: "text/plain", body: Bytes("the request body is too large\n".utf8)
   )
   /// Returns a higher body limit for some requests. It is only called for long bodies, which count

@@ -1,5 +1,5 @@
 internal import NIOCore
-internal import Primitives
+public import Primitives
 public import Synchronization
 
 /// The transport's counters. Thread-safe.
@@ -27,7 +27,7 @@ public final class TransportMetrics: Sendable {
   public var methods: [String: MethodMetrics] { byPath.withLock { $0 } }
 
   /// The call counters by `client-api-version`, with `unknown` for clients that send none.
-  public var clientVersions: [String: ClientVersionCounter] { clients.all }
+  public var clientVersions: [ByteString: ClientVersionCounter] { clients.all }
 
   /// Creates zero counters for these methods, so that their first calls show as an increase.
   public func prepare(_ paths: [String]) {

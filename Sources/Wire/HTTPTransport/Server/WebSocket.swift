@@ -1,5 +1,5 @@
 internal import Certificates
-internal import Primitives
+public import Primitives
 
 /// The handshake of a WebSocket (RFC 6455) on which only the server sends messages.
 ///
@@ -9,15 +9,15 @@ public struct WebSocket: Sendable {
   package static let tokenPrefix = "base64url.bearer.authorization.k8s.io."
 
   /// The subprotocols that the client offers, in its order.
-  public let protocols: [String]
+  public let protocols: [ByteString]
   /// The client's nonce; nil if the handshake is invalid.
-  private let key: String?
+  private let key: ByteString?
 
   /// Returns nil if the request does not ask for a WebSocket. Requests over HTTP/2 never do.
   public init?(_ headers: Headers) {
-    func items(_ name: String) -> [String] {
+    func items(_ name: ByteString) -> [ByteString] {
       headers.all(named: name).flatMap { $0.split { $0 == "," || $0.isWhitespace } }.map(
-        String.init)
+        ByteString.init)
     }
     guard headers.first(named: "upgrade")?.lowercased() == "websocket",
       items("connection").contains(where: { $0.lowercased() == "upgrade" })
@@ -27,12 +27,12 @@ public struct WebSocket: Sendable {
   }
 
   /// Returns the headers that accept the handshake, or nil if it has no key or another version than 13.
-  public func responseHeaders(protocol chosen: String?) -> Headers? {
+  public func responseHeaders(protocol chosen: ByteString?) -> Headers? {
     guard let key else { return nil }
     let proof = sha1(Bytes("\(key)258EAFA5-E914-47DA-95CA-C5AB0DC85B11".utf8))
     var headers: Headers = [
       ("upgrade", "websocket"), ("connection", "Upgrade"),
-      ("sec-websocket-accept", Base64.encoded(proof)),
+      ("sec-websocket-accept", ByteString(Base64.encoded(proof))),
     ]
     if let chosen { headers.append("sec-websocket-protocol", chosen) }
     return headers

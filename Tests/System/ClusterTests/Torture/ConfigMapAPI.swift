@@ -84,7 +84,7 @@ final class ConfigMapAPI: Sendable {
   ) async throws -> Data {
     var request = HTTP1Request(method, "/api/v1/namespaces/default/configmaps" + suffix)
     request.headers = [
-      ("authorization", "Bearer " + Self.token), ("content-type", "application/json"),
+      ("authorization", ByteString("Bearer " + Self.token)), ("content-type", "application/json"),
     ]
     request.body = Bytes(body)
     let trust = serverTrust.withLock { $0 }

@@ -3,6 +3,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import NIOSSL
+import Primitives
 
 /// A persistent connection to a test's own Kubernetes API, as the user whose token is `secret`.
 final class APIConnection: Sendable {

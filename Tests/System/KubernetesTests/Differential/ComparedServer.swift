@@ -2,6 +2,7 @@ import Documents
 import EtcdProtocol
 import Foundation
 import NIOHTTP1
+import Primitives
 import ProcessHarness
 import SwiftProtobuf
 import TestSupport
@@ -70,7 +71,7 @@ struct ComparedServer: Sendable {
       .PATCH, Self.crds + "/samples.example.com", .array([replacement]),
       type: "application/json-patch+json")
     if response.status == 404 { response = try await api.send(.POST, Self.crds, crd) }
-    return response.status < 300 ? nil : response.object.string("message")
+    return response.status < 300 ? nil : String(response.object.string("message"))
   }
 
   /// Waits until requests are validated by the schema whose field `probe` allows only `mark`.
@@ -103,7 +104,8 @@ struct ComparedServer: Sendable {
       status: response.status,
       causes: object.list("details", "causes").compactMap(Self.comparable(cause:)).sorted(),
       warnings: warnings.sorted(), response: .array(shown.map(Self.comparable(object:))),
-      stored: stored.map(Self.comparable(object:)) ?? .null, message: object.string("message"))
+      stored: stored.map(Self.comparable(object:)) ?? .null,
+      message: String(object.string("message")))
   }
 
   private func record(_ name: String) async throws -> Mvccpb_KeyValue? {
@@ -113,7 +115,9 @@ struct ComparedServer: Sendable {
   /// Removes identifiers and times, and sorts the field managers, whose order depends on times.
   private static func comparable(object: Value) -> Value {
     object.withMetadata { metadata in
-      for name in ["uid", "resourceVersion", "creationTimestamp"] { metadata[name] = nil }
+      for name in ["uid", "resourceVersion", "creationTimestamp"] {
+        metadata[ByteString(name)] = nil
+      }
       // kube-apiserver stores null when an apply removes the last label, and drops it on reads.
       if metadata["labels"] == .null { metadata["labels"] = nil }
       metadata["managedFields"] = metadata["managedFields"]?.elements.map { entries in
@@ -127,11 +131,12 @@ struct ComparedServer: Sendable {
     var message = cause.string("message")
     if message.contains("Checked value must be of type integer") { return nil }
     // For a CEL rule, Kubernetes 1.34 shows the value's type, and later releases show the value.
-    if message.hasSuffix(ruleMessage) { message = ruleMessage }
+    if message.hasSuffix(ByteString(ruleMessage)) { message = ByteString(ruleMessage) }
     // The cause for an undecodable patch quotes the whole object, and names one of its malformed parts at random.
     if cause["field"] == "patch" {
       message =
-        message.firstRange(of: "strict decoding").map { String(message[$0.lowerBound...]) } ?? ""
+        ByteString(
+          message.firstRange(of: "strict decoding").map { String(message[$0.lowerBound...]) } ?? "")
     }
     return "\(cause.string("field")) \(cause.string("reason")) \(message)"
   }

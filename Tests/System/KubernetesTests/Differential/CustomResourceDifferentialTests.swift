@@ -1,6 +1,7 @@
 import Documents
 import Foundation
 import NIOHTTP1
+import Primitives
 import ProcessHarness
 import TestSupport
 import Testing
@@ -91,7 +92,8 @@ private struct DifferentialRun {
     marks += 1
     let mark = "mark-\(marks)"
     first = first.with(path: ["properties", "selected"], selected).with(
-      path: ["properties", "probe"], .object(["type": "string", "enum": .array([.string(mark)])]))
+      path: ["properties", "probe"],
+      .object(["type": "string", "enum": .array([.string(ByteString(mark))])]))
     let spec = generator.changed(first[path: "properties", "spec"] ?? .null)
     let second = generator.chance(25) ? first.with(path: ["properties", "spec"], spec) : first
     let versions = [("v1", first), ("v2", second)].map { name, schema in

@@ -1,5 +1,6 @@
 import Documents
 import NIOHTTP1
+import Primitives
 
 /// A random request about a custom resource of the kind `Sample`.
 struct SampleRequest: Sendable {
@@ -21,14 +22,17 @@ extension SchemaGenerator {
     let old = current?.with("metadata", nil).with("apiVersion", nil).with("kind", nil)
     var content = old ?? .emptyObject
     for part in ["spec", "status", "extra"] {
-      guard let inner = schema[path: "properties", part] else { continue }
-      if old == nil || chance(8), chance(85) { content = content.with(part, value(for: inner)) }
-      if let value = content[part], chance(part == "spec" ? 55 : 30) {
-        content = content.with(part, changed(value, of: inner, harm: old == nil ? 80 : 40))
+      guard let inner = schema[path: "properties", ByteString(part)] else { continue }
+      if old == nil || chance(8), chance(85) {
+        content = content.with(ByteString(part), value(for: inner))
+      }
+      if let value = content[ByteString(part)], chance(part == "spec" ? 55 : 30) {
+        content = content.with(
+          ByteString(part), changed(value, of: inner, harm: old == nil ? 80 : 40))
       }
     }
     if chance(5) { content = content.with("unknown", pick(SampleValues.anything)) }
-    var metadata: Value.Object = ["name": .string(name)]
+    var metadata: Value.Object = ["name": .string(ByteString(name))]
     if chance(30) { metadata["labels"] = .object(["l": pick(["a", "b"])]) }
     if chance(3) { metadata["unknown"] = 1 }
     let whole = content.with("apiVersion", .string("example.com/\(version)")).with("kind", "Sample")
@@ -79,7 +83,9 @@ extension SchemaGenerator {
     if old == new { return [] }
     guard let old = old?.object, let new = new?.object else {
       let operation: Value = new == nil ? "remove" : old == nil ? "add" : "replace"
-      return [Value.object(["op": operation, "path": .string(path)]).with("value", new)]
+      return [
+        Value.object(["op": operation, "path": .string(ByteString(path))]).with("value", new)
+      ]
     }
     return MemberPairs(old, new).flatMap { operations(from: $1, to: $2, at: "\(path)/\($0)") }
   }

@@ -1,4 +1,5 @@
 import Documents
+import Primitives
 
 /// The values from which random schemas and objects are drawn.
 enum SampleValues {

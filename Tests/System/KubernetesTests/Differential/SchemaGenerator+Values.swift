@@ -1,5 +1,6 @@
 import APIMachinery
 import Documents
+import Primitives
 
 extension SchemaGenerator {
   /// Draws a value of the schema's type. Most values are valid.
@@ -38,7 +39,7 @@ extension SchemaGenerator {
     }
     guard chance(harm) else { return self.value(for: schema) }
     if value.object != nil, chance(70) {
-      return value.with(pick(SampleValues.names), pick(SampleValues.anything))
+      return value.with(ByteString(pick(SampleValues.names)), pick(SampleValues.anything))
     }
     return chance(50) ? candidate(for: schema) : pick(SampleValues.anything)
   }
@@ -51,7 +52,9 @@ extension SchemaGenerator {
     }
     switch schema["type"]?.string {
     case "string":
-      let format = SampleValues.formats.first { $0.name == schema["format"]?.string }
+      let format = SampleValues.formats.first {
+        $0.name == (schema["format"]?.string).map(String.init)
+      }
       return pick(format?.samples ?? SampleValues.strings)
     case "integer":
       // Kubernetes 1.34 does not check the range of `int32`, while later releases do.
@@ -74,7 +77,7 @@ extension SchemaGenerator {
     }
     if let values = schema["additionalProperties"] {
       for _ in 0..<number(0...3) {
-        object[pick(SampleValues.names)] = chance(10) ? .null : value(for: values)
+        object[ByteString(pick(SampleValues.names))] = chance(10) ? .null : value(for: values)
       }
     }
     if schema["x-kubernetes-preserve-unknown-fields"] == true, chance(60) {

@@ -1,5 +1,6 @@
 import APIMachinery
 import Documents
+import Primitives
 import ProcessHarness
 
 /// Draws structural schemas with all keywords, and changes them. A few are invalid, and kube-apiserver rejects these.
@@ -20,7 +21,7 @@ struct SchemaGenerator {
     for name in ["spec", "status"] {
       let part = structure(depth: name == "spec" ? 2 : 1, count: name == "spec" ? 4...6 : 1...3)
         .with(path: ["properties", "replicas"], .object(["type": "integer"]))
-      properties[name] = withDefault(constrained(part))
+      properties[ByteString(name)] = withDefault(constrained(part))
     }
     if chance(30) { properties["extra"] = schema(depth: 1) }
     if chance(10) {
@@ -48,7 +49,7 @@ struct SchemaGenerator {
     case 0...1 where !names.isEmpty: return schema.with(path: ["properties", pick(names)], nil)
     case 2...3 where !names.isEmpty:
       let added = withDefault(self.schema(depth: 1), percent: 80)
-      return schema.with(path: ["properties", pick(SampleValues.names)], added)
+      return schema.with(path: ["properties", ByteString(pick(SampleValues.names))], added)
     case 4 where depth > 1: return self.schema(depth: 1)
     case 5: return withDefault(schema.with("nullable", .bool(schema["nullable"] != true)))
     case 6 where schema["type"] == "array":
@@ -62,7 +63,9 @@ struct SchemaGenerator {
     switch number(depth == 0 ? 0...9 : 0...20) {
     case 0...1: schema = .object(["type": "string"])
     case 2...4:
-      schema = .object(["type": "string", "format": .string(pick(SampleValues.formats).name)])
+      schema = .object([
+        "type": "string", "format": .string(ByteString(pick(SampleValues.formats).name)),
+      ])
     case 5:
       schema = .object(["type": "integer", "format": pick(["int32", "int64", "unknown"])])
     case 6: schema = .object(["type": pick(["integer", "boolean"])])
@@ -89,7 +92,9 @@ struct SchemaGenerator {
 
   private mutating func structure(depth: Int, count: ClosedRange<Int> = 1...3) -> Value {
     var properties = Value.Object()
-    for _ in 0..<number(count) { properties[pick(SampleValues.names)] = schema(depth: depth) }
+    for _ in 0..<number(count) {
+      properties[ByteString(pick(SampleValues.names))] = schema(depth: depth)
+    }
     var schema: Value.Object = ["type": "object", "properties": .object(properties)]
     if chance(15) { schema["x-kubernetes-preserve-unknown-fields"] = true }
     if chance(10) { schema["x-kubernetes-map-type"] = pick(["atomic", "granular"]) }
@@ -143,7 +148,8 @@ struct SchemaGenerator {
     if chance(percent) { result = withAlternatives(result, for: schema, depth: 1) }
     if schema["type"] == "integer", chance(percent) {
       let rule: Value = .object([
-        "rule": pick(["self != 3", "self < 10"]), "message": .string(ComparedServer.ruleMessage),
+        "rule": pick(["self != 3", "self < 10"]),
+        "message": .string(ByteString(ComparedServer.ruleMessage)),
       ])
       result = result.with("x-kubernetes-validations", .array([rule]))
     }
@@ -153,7 +159,7 @@ struct SchemaGenerator {
   private mutating func withAlternatives(_ target: Value, for schema: Value, depth: Int) -> Value {
     let keyword = pick(["allOf", "anyOf", "oneOf", "not"])
     let branches = (0..<number(1...3)).map { _ in branch(for: schema, depth: depth) }
-    return target.with(keyword, keyword == "not" ? branches[0] : .array(branches))
+    return target.with(ByteString(keyword), keyword == "not" ? branches[0] : .array(branches))
   }
 
   private mutating func branch(for schema: Value, depth: Int) -> Value {

@@ -1,5 +1,6 @@
 import Documents
 import Foundation
+import Primitives
 import ProcessHarness
 import TestSupport
 import Testing
@@ -59,16 +60,16 @@ struct AuditedCredentialTests {
       "system:serviceaccount:default:long",
     ] {
       found[user] = try await event(user) {
-        $0.string("annotations", "keelson.dev/issued-to") == user
+        $0.string("annotations", "keelson.dev/issued-to") == ByteString(user)
       }["annotations"]
     }
     #expect(found["ann"]?.string("keelson.dev/issued-groups") == #"["devs"]"#)
     let digest =
       "sed -n 's/.*client-certificate-data: //p' \(files.path)/ann | base64 -d | openssl x509 -outform der | sha256sum"
-    let id = "authentication.kubernetes.io/issued-credential-id"
+    let id: ByteString = "authentication.kubernetes.io/issued-credential-id"
     #expect(
       try await found["ann"]?.string(id) == "X509SHA256="
-        + run("/bin/sh", ["-c", digest]).succeeded().prefix(64))
+        + ByteString(run("/bin/sh", ["-c", digest]).succeeded().prefix(64)))
     #expect(found["system:serviceaccount:default:short"]?.string(id).hasPrefix("JTI=") == true)
     #expect(!text.contains(token.prefix(200)) && !text.contains("PRIVATE KEY"))
   }
@@ -92,7 +93,7 @@ struct AuditedCredentialTests {
         "-sk --noproxy * -o /dev/null".words + headers.flatMap { ["-H", $0] }
           + (body.map { ["-d", $0] } ?? []) + [url]
       ).succeeded()
-      return try await event(id) { $0["auditID"]?.string == id }
+      return try await event(id) { ($0["auditID"]?.string).map(String.init) == id }
     }
     let created = try await send("create", "serviceaccounts", #"{"metadata":{"name":"robot"}}"#)
     #expect(

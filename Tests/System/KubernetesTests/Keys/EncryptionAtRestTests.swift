@@ -3,6 +3,7 @@ import Documents
 import Encryption
 import Foundation
 import KMSPluginMock
+import Primitives
 import ProcessHarness
 import TestSupport
 import Testing
@@ -19,7 +20,7 @@ struct EncryptionAtRestTests {
   private let new = File.provider("secretbox", "k2")
 
   private func keyName(_ key: String, in cluster: KubernetesCluster) async throws -> String {
-    EncryptionKeys.keyName(of: try await cluster.stored(key))
+    String(EncryptionKeys.keyName(of: try await cluster.stored(key)))
   }
 
   private func waitForReload(_ count: Int, of cluster: KubernetesCluster) async throws {
@@ -47,7 +48,8 @@ struct EncryptionAtRestTests {
     try await cluster.kubectl("create token default").succeeded()
     try await cluster.keelsonctl("kube rotate-token-key", file).succeeded()
     try await cluster.keelsonctl("kube revoke kubernetes-admin", file).succeeded()
-    let keys = try EncryptionKeys(EncryptionKeys.text(of: file.path), path: file.path)
+    let keys = try EncryptionKeys(
+      EncryptionKeys.text(of: ByteString(file.path)), path: ByteString(file.path))
     let record = try await Value(
       json: keys.decrypt(cluster.stored(Self.authority), at: Array(Self.authority.utf8)).value)
     let signing = try await Value(
@@ -81,7 +83,7 @@ struct EncryptionAtRestTests {
     // grep fails if a running member deletes a file meanwhile.
     cluster.kill(member: 0)
     for place in ["m0", "snapshot.db", "continuous.db", "full.db"] {
-      for secret in secrets + (place == "m0" ? [] : [record.string("token")]) {
+      for secret in secrets + (place == "m0" ? [] : [String(record.string("token"))]) {
         let found = try await run(
           "/bin/grep", ["-rlF", "--", secret, "\(folder)/\(place)"], seconds: 120)
         #expect(found.code == (encrypts ? 1 : 0), "\(place): \(found)")

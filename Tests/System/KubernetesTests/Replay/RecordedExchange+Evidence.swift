@@ -1,8 +1,9 @@
 import Foundation
 import KubernetesRecordings
 
-@testable import APIMachinery
-@testable import Documents
+import APIMachinery
+import Documents
+import Primitives
 
 /// What an exchange reveals about the recorded server's store.
 extension RecordedExchange {
@@ -47,7 +48,7 @@ extension RecordedExchange {
 
   /// The address that the recorded server advertises.
   var serverAddress: String? {
-    body?["serverAddressByClientCIDRs"]?.elements?.first?["serverAddress"]?.text
+    body?["serverAddressByClientCIDRs"]?.elements?.first?["serverAddress"]?.text.map(String.init)
   }
 
   /// Whether the requested revision had been compacted.
@@ -60,7 +61,7 @@ extension RecordedExchange {
     let event = line["events"]?.elements?.first?["object"]
     let message = (body ?? event)?["message"]?.text ?? ""
     guard message.lowercased().contains("resource version") else { return nil }
-    return message.split { !$0.isNumber }.compactMap { Int64($0) }.last
+    return message.split { !$0.isASCIIDigit }.compactMap { Int64($0) }.last
   }
 
   /// Returns the store's revisions from the start of a watch to its last event.
@@ -80,7 +81,7 @@ extension RecordedExchange {
     func look(_ value: Value) {
       switch value {
       case .object(let object):
-        if let uid = object["metadata"]?["uid"]?.string { found.insert(uid) }
+        if let uid = object["metadata"]?["uid"]?.string { found.insert(String(uid)) }
         for member in object.members { look(member.value) }
       case .array(let elements): for element in elements { look(element) }
       default: break
@@ -93,7 +94,7 @@ extension RecordedExchange {
 
   /// Returns whether the path names this object itself.
   func names(_ object: Value, _ kinds: ResourceTable) -> Bool {
-    guard let path = RecordedPath(path), path.name != nil,
+    guard let path = RecordedPath(String(path)), path.name != nil,
       let resident = ReplayPlan.Resident(object, kinds)
     else { return false }
     return path.leads(to: resident)
@@ -101,10 +102,10 @@ extension RecordedExchange {
 
   /// Returns whether the response would have differed if the object had existed.
   func lacks(_ object: ReplayPlan.Resident) -> Bool {
-    guard let place = RecordedPath(path), place.leads(to: object) else { return false }
+    guard let place = RecordedPath(String(path)), place.leads(to: object) else { return false }
     if status == 404 { return place.name == object.name && place.part == nil }
     if method == "POST", status == 201, place.name == nil {
-      return response?.string("metadata", "name") == object.name
+      return (response?.string("metadata", "name")).map(String.init) == object.name
     }
     if parameter("sendInitialEvents") == "true" {
       return parameter("fieldSelector") == "metadata.name=" + object.name
@@ -115,7 +116,8 @@ extension RecordedExchange {
     else { return false }
     guard let selector = parameter("labelSelector") else { return true }
     let parts = selector.split(separator: "=").map(String.init)
-    return parts.count == 2 && object.labels?[parts[0]]?.string == parts[1]
+    return parts.count == 2
+      && (object.labels?[ByteString(parts[0])]?.string).map(String.init) == parts[1]
   }
 }
 

@@ -1,8 +1,8 @@
 import KubernetesRecordings
 import Primitives
 
-@testable import Documents
-@testable import Serialization
+import Documents
+import Serialization
 
 /// Responses as documents, whatever their encoding.
 extension RecordedExchange {
@@ -16,7 +16,7 @@ extension RecordedExchange {
       guard let document = try? Recordings.document(name) else {
         return .scalar(.string("the recording \(name) cannot be read"))
       }
-      return Self.outline(of: document, name)
+      return Self.outline(of: document, String(name))
     }
     return body
   }
@@ -34,7 +34,8 @@ extension RecordedExchange {
         : (try? ObjectCodec.decode(found)).map { OrderedValue($0.value) }
     }
     let document = try? Recordings.ordered(found)
-    return line["see"]?.text.map { name in document.map { Self.outline(of: $0, name) } } ?? document
+    return line["see"]?.text.map { name in document.map { Self.outline(of: $0, String(name)) } }
+      ?? document
   }
 
   /// Drops bookmarks, which depend on timing, except the one that ends the initial events.
@@ -60,8 +61,8 @@ extension RecordedExchange {
       let kind = event.dropFirst(2).prefix(Int(event[event.startIndex + 1]))
       events.append(
         .members([
-          ("type", .scalar(.string(String(decoding: kind, as: UTF8.self)))),
-          ("object", OrderedValue(value)),
+          ("type", .scalar(.string(ByteString(decoding: kind)))),
+          (ByteString("object"), OrderedValue(value)),
         ]))
       rest = rest.dropFirst(4 + length)
     }

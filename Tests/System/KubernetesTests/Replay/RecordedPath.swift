@@ -1,4 +1,5 @@
 import APIMachinery
+import Primitives
 
 /// A parsed Kubernetes API path.
 struct RecordedPath {
@@ -32,7 +33,7 @@ struct RecordedPath {
 
   /// Returns whether the path names the object, or a collection that contains it.
   func leads(to object: ReplayPlan.Resident) -> Bool {
-    plural == object.type.plural && group == object.type.group
+    ByteString(plural) == object.type.plural && ByteString(group) == object.type.group
       && (namespace == nil || namespace == object.namespace)
       && (name == nil || name == object.name)
   }

@@ -1,7 +1,7 @@
 import KubernetesRecordings
 import Primitives
 
-@testable import Documents
+import Documents
 
 /// Facts about the recorded sessions that the recordings do not contain.
 enum RecordedSessions {

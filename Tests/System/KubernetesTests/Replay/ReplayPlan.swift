@@ -1,9 +1,9 @@
 import KubernetesRecordings
 import Primitives
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Serialization
+import APIMachinery
+import Documents
+import Serialization
 
 /// The writes that other clients made between the exchanges of a recording, at their original revisions. Replaying them
 /// lets each exchange find the same objects, and gives its own writes the same revisions.
@@ -91,8 +91,8 @@ struct ReplayPlan {
     before exchange: RecordedExchange, _ revision: Int64
   ) throws {
     guard exchange.mayWrite, ["PATCH", "PUT", "DELETE"].contains(exchange.method),
-      RecordedPath(exchange.path)?.part == nil, let response = exchange.response,
-      let known = residents[response.string("metadata", "uid")]?.object,
+      RecordedPath(String(exchange.path))?.part == nil, let response = exchange.response,
+      let known = residents[String(response.string("metadata", "uid"))]?.object,
       let status = response["status"], known["status"] != nil, known["status"] != status,
       !own.contains(revision)
     else { return }
@@ -147,13 +147,13 @@ struct ReplayPlan {
     init?(_ object: Value, _ kinds: ResourceTable) {
       guard let type = kinds.type(of: object) else { return nil }
       self.type = type
-      uid = object.string("metadata", "uid")
-      namespace = type.isNamespaced ? object.string("metadata", "namespace") : nil
-      name = object.string("metadata", "name")
+      uid = String(object.string("metadata", "uid"))
+      namespace = type.isNamespaced ? String(object.string("metadata", "namespace")) : nil
+      name = String(object.string("metadata", "name"))
       self.object = object
     }
 
-    var key: Bytes { type.key(namespace: namespace, name: name) }
+    var key: Bytes { type.key(namespace: namespace.map(ByteString.init), name: ByteString(name)) }
   }
 
   /// Plans deletions of the objects that a response would have shown but lacks, and that no later response shows.
@@ -181,7 +181,7 @@ struct ReplayPlan {
         changes[object.revision ?? 0, default: []].append(Change(key: resident.key))
       }
     }
-    if exchange.removesObject, let path = RecordedPath(exchange.path) {
+    if exchange.removesObject, let path = RecordedPath(String(exchange.path)) {
       for resident in residents.values where path.leads(to: resident) {
         residents[resident.uid] = nil
       }

@@ -6,7 +6,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-@testable import Documents
+import Documents
 
 /// Replays recorded kube-apiserver requests against a member.
 ///
@@ -49,7 +49,7 @@ struct ReplayTests {
     var held = 0
     try await replay.replay(exchanges, unseen: unseen) { exchange, differences in
       let unknown = judge.unknown(
-        differences, in: [exchange.title, "\(exchange.method) \(exchange.target)"])
+        differences, in: [String(exchange.title), "\(exchange.method) \(exchange.target)"])
       if unknown.isEmpty { held += 1 }
       #expect(
         unknown.isEmpty,
@@ -62,7 +62,7 @@ struct ReplayTests {
   @Test("to requests of every sort")
   func samples() async throws {
     let file = Programs.packageRoot + "/Tests/System/KubernetesTests/Exchanges/market.jsonl"
-    let exchanges = RecordedExchange.all(in: try Recordings.lines(at: file))
+    let exchanges = RecordedExchange.all(in: try Recordings.lines(at: ByteString(file)))
     #expect(exchanges.count > 30)
     #expect(try await Self.replay(exchanges).held == exchanges.count)
   }
@@ -105,7 +105,7 @@ struct ReplayTests {
     for recording in recordings {
       let title = recording.string("name")
       let found = try await UpdateReplay(member: member).differences(recording)
-      let unknown = judge.unknown(found, in: [title])
+      let unknown = judge.unknown(found, in: [String(title)])
       #expect(unknown.isEmpty, "\(title): \(unknown)")
     }
     #expect(judge.unused.isEmpty, "these differences are no more")

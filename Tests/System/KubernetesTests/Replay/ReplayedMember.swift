@@ -6,7 +6,7 @@ import Primitives
 import ProcessHarness
 import TestSupport
 
-@testable import Documents
+import Documents
 
 /// A member, accessed through both the etcd API and the Kubernetes API.
 struct ReplayedMember: Sendable {
@@ -29,7 +29,9 @@ struct ReplayedMember: Sendable {
     func data(_ field: String) throws -> Bytes {
       let line = kubeconfig.split(separator: "\n").first { $0.contains("client-\(field)-data:") }
       let text = line?.split(separator: " ").last.map { $0.filter { $0 != "\"" } } ?? ""
-      guard let bytes = Base64.decoded(text) else { throw HarnessError("there is no \(field)") }
+      guard let bytes = Base64.decoded(ByteString(text)) else {
+        throw HarnessError("there is no \(field)")
+      }
       return bytes
     }
     configuration.certificateChain = try NIOSSLCertificate.fromPEMBytes(data("certificate"))
@@ -73,7 +75,8 @@ struct ReplayedMember: Sendable {
       let path = "/apis/rbac.authorization.k8s.io/v1/clusterroles"
       let roles = try await response(to: "GET", path).object.list("items")
       return ["view", "edit", "admin"].allSatisfy { name in
-        let own = roles.first { $0.string("metadata", "name") == name }?.list("rules") ?? []
+        let own =
+          roles.first { $0.string("metadata", "name") == ByteString(name) }?.list("rules") ?? []
         let label = "rbac.authorization.k8s.io/aggregate-to-" + name
         let selected = roles.filter { $0.string("metadata", "labels", label) == "true" }
         return !own.isEmpty && selected.flatMap { $0.list("rules") }.allSatisfy { own.contains($0) }
@@ -85,7 +88,7 @@ struct ReplayedMember: Sendable {
   func waitForAPIServices() async throws {
     let registration = "apiregistration.k8s.io/v1"
     let groups = try await response(to: "GET", "/apis").object.list("groups")
-    let served = groups.flatMap { $0.list("versions") }.map { $0.string("groupVersion") }
+    let served = groups.flatMap { $0.list("versions") }.map { String($0.string("groupVersion")) }
     try await waitUntil("the APIServices") {
       let list = try await response(to: "GET", "/apis/\(registration)/apiservices").object
       let stored = list.list("items").map {

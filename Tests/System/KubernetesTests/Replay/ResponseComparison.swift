@@ -1,7 +1,7 @@
 import KubernetesRecordings
 import Primitives
 
-@testable import Documents
+import Documents
 
 /// A difference between a response and the recorded one.
 struct ResponseDifference: Hashable, CustomStringConvertible {
@@ -39,18 +39,20 @@ struct ResponseComparison {
       var all: [ResponseDifference] = []
       for member in left {
         if let other = right.first(where: { $0.name == member.name }) {
-          all += differences(member.value, other.value, at: below(member.name))
+          all += differences(member.value, other.value, at: below(String(member.name)))
         } else {
-          all.append(.init(path: below(member.name), recorded: member.value.jsonText))
+          all.append(
+            .init(path: below(String(member.name)), recorded: String(member.value.jsonText)))
         }
       }
       let names = Set(left.map(\.name))
       for member in right where !names.contains(member.name) {
-        all.append(.init(path: below(member.name), found: member.value.jsonText))
+        all.append(.init(path: below(String(member.name)), found: String(member.value.jsonText)))
       }
       if all.isEmpty, left.map(\.name) != right.map(\.name) {
         let orders = [left, right].map { $0.map(\.name).joined(separator: " ") }
-        all.append(.init(path: below("order"), recorded: orders[0], found: orders[1]))
+        all.append(
+          .init(path: below("order"), recorded: String(orders[0]), found: String(orders[1])))
       }
       return all
     case (.array(var left), .array(var right)):
@@ -61,9 +63,9 @@ struct ResponseComparison {
       var all: [ResponseDifference] = []
       for place in 0..<max(left.count, right.count) {
         if place >= right.count {
-          all.append(.init(path: below("\(place)"), recorded: left[place].jsonText))
+          all.append(.init(path: below("\(place)"), recorded: String(left[place].jsonText)))
         } else if place >= left.count {
-          all.append(.init(path: below("\(place)"), found: right[place].jsonText))
+          all.append(.init(path: below("\(place)"), found: String(right[place].jsonText)))
         } else {
           all += differences(left[place], right[place], at: below("\(place)"))
         }
@@ -74,7 +76,7 @@ struct ResponseComparison {
       if let left = Self.text(wanted), let right = Self.text(found), isSame(left, right, at: path) {
         return []
       }
-      return [.init(path: path, recorded: wanted.jsonText, found: found.jsonText)]
+      return [.init(path: path, recorded: String(wanted.jsonText), found: String(found.jsonText))]
     }
   }
 
@@ -82,15 +84,16 @@ struct ResponseComparison {
   private static func order(at path: String) -> ((OrderedValue) -> String)? {
     if path.hasSuffix("managedFields") {
       return { entry in
-        ["manager", "operation", "subresource"].map { entry[$0]?.text ?? "" }.joined(separator: " ")
+        ["manager", "operation", "subresource"].map { String(entry[$0]?.text ?? "") }.joined(
+          separator: " ")
       }
     }
     let isOfRules = ["status.resourceRules", "status.nonResourceRules"].contains(path)
-    return isOfRules ? { $0.jsonText } : nil
+    return isOfRules ? { String($0.jsonText) } : nil
   }
 
   private static func text(_ scalar: OrderedValue) -> String? {
-    scalar.text ?? scalar.value.integerValue.map(String.init)
+    scalar.text.map(String.init) ?? scalar.value.integerValue.map(String.init)
   }
 
   /// Returns whether two strings are equal, ignoring the parts that vary between runs.
@@ -121,7 +124,7 @@ struct ResponseComparison {
       recorded.insert(wanted)
       return true
     }
-    return Recordings.masked(wanted) == Recordings.masked(found)
+    return Recordings.masked(ByteString(wanted)) == Recordings.masked(ByteString(found))
   }
 
   /// Replaces the UIDs in recorded text or protobuf with the actual ones.

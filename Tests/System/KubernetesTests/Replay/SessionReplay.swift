@@ -5,7 +5,7 @@ import NIOSSL
 import Primitives
 import TestSupport
 
-@testable import Documents
+import Documents
 
 /// Sends recorded requests to a member, and compares its responses.
 struct SessionReplay {
@@ -55,8 +55,8 @@ struct SessionReplay {
       if exchange.method == "POST", exchange.path.hasSuffix("/customresourcedefinitions") {
         try await member.waitForAPIServices()
       }
-      if exchange.method == "DELETE", exchange.path == Self.ownService {
-        try await waitForOwnService(exchange.user)
+      if exchange.method == "DELETE", exchange.path == ByteString(Self.ownService) {
+        try await waitForOwnService(String(exchange.user))
       }
     }
   }
@@ -96,20 +96,20 @@ struct SessionReplay {
     var headers = HTTPHeaders()
     for (name, value) in exchange.headers.sorted(by: { $0.key < $1.key })
     where name != "If-None-Match" {
-      headers.add(name: name, value: value)
+      headers.add(name: String(name), value: String(value))
     }
     // The recording does not show every form of a conditional request.
-    if exchange.status == 304, let tag = tags[exchange.path] {
+    if exchange.status == 304, let tag = tags[String(exchange.path)] {
       headers.add(name: "If-None-Match", value: tag)
     }
     if exchange.title.hasPrefix("kubectl") {
       headers.add(name: "User-Agent", value: "kubectl/v1.36.3 (linux/amd64) kubernetes/1234567")
     }
     return try await member.call(
-      exchange.method,
+      String(exchange.method),
       String(decoding: comparison.replaced(Bytes(exchange.target.utf8)), as: UTF8.self),
       headers: headers, body: comparison.replaced(exchange.sent),
-      as: exchange.user)
+      as: String(exchange.user))
   }
 
   // MARK: Responses
@@ -121,7 +121,7 @@ struct SessionReplay {
     let response =
       exchange.isWatch
       ? try await watched(exchange, call, plan) : try await call.wait(seconds: 30)
-    if let tag = response.headers.first(name: "ETag") { tags[exchange.path] = tag }
+    if let tag = response.headers.first(name: "ETag") { tags[String(exchange.path)] = tag }
     var differences: [ResponseDifference] = []
     if response.status != exchange.status {
       let found = "\(response.status) " + String(decoding: response.body.prefix(300), as: UTF8.self)
@@ -130,12 +130,12 @@ struct SessionReplay {
     }
     for name in ["Content-Type", "Warning", "Retry-After", "Content-Encoding"]
     where exchange.line["answerHeaders"] != nil {
-      let header = exchange.line["answerHeaders"]?[name]
+      let header = exchange.line["answerHeaders"]?[ByteString(name)]
       let wanted = header?.elements?.compactMap(\.text) ?? [header?.text].compactMap(\.self)
-      if wanted != response.headers[name] {
+      if wanted.map(String.init) != response.headers[name] {
         differences.append(
           .init(
-            path: name, recorded: wanted.joined(separator: ", "),
+            path: name, recorded: String(wanted.joined(separator: ", ")),
             found: response.headers[name].joined(separator: ", ")))
       }
     }
@@ -145,7 +145,7 @@ struct SessionReplay {
   private mutating func body(_ exchange: RecordedExchange, _ found: Bytes) -> [ResponseDifference] {
     if let text = exchange.line["text"]?.text {
       return comparison.differences(
-        .scalar(.string(text)), .scalar(.string(String(decoding: found, as: UTF8.self))), at: "text"
+        .scalar(.string(text)), .scalar(.string(ByteString(decoding: found))), at: "text"
       )
     }
     guard let wanted = exchange.comparedResponse else {

@@ -1,6 +1,7 @@
 import Foundation
 
-@testable import Documents
+import Documents
+import Primitives
 
 /// Adapts recorded objects to another server and time. This is needed because events expire after an hour, the latest
 /// field manager is listed last, and a server writes its own port into the service `kubernetes`.
@@ -15,7 +16,8 @@ struct Transposition {
     var latest = Date.distantPast
     func look(_ value: Value) {
       switch value {
-      case .string(let text): if let time = Self.time(text)?.time { latest = max(latest, time) }
+      case .string(let text):
+        if let time = Self.time(String(text))?.time { latest = max(latest, time) }
       case .array(let elements): for element in elements { look(element) }
       case .object(let object): for member in object.members { look(member.value) }
       default: break
@@ -29,8 +31,8 @@ struct Transposition {
   func callAsFunction(_ value: Value) -> Value {
     switch value {
     case .string(let text):
-      guard let (time, fraction) = Self.time(text) else { return value }
-      return .string((time + seconds).formatted(.iso8601).dropLast() + fraction + "Z")
+      guard let (time, fraction) = Self.time(String(text)) else { return value }
+      return .string(ByteString((time + seconds).formatted(.iso8601).dropLast() + fraction + "Z"))
     case .integer(let number): return .integer(ports[number] ?? number)
     case .array(let elements): return .array(elements.map { self($0) })
     case .object(let object):

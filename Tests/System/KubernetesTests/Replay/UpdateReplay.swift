@@ -3,9 +3,9 @@ import KubernetesRecordings
 import Primitives
 import ProcessHarness
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Serialization
+import APIMachinery
+import Documents
+import Serialization
 
 /// Replays recorded updates against a member, and compares the results.
 ///
@@ -26,7 +26,7 @@ struct UpdateReplay {
   static func prepare(_ member: ReplayedMember) async throws {
     let path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
     let response = try await member.response(to: "POST", path, try definition())
-    if response.status != 201 { throw HarnessError(response.object.jsonText) }
+    if response.status != 201 { throw HarnessError(String(response.object.jsonText)) }
     try await member.waitForAPIServices()
   }
 
@@ -44,8 +44,8 @@ struct UpdateReplay {
     var found: [ResponseDifference] = []
     for request in requests.map({ $0.unmasked(version: version) }) {
       let response = try await member.response(
-        to: request.string("method"), request.string("path"), request["body"],
-        contentType: request.string("type", or: "application/json"))
+        to: String(request.string("method")), String(request.string("path")), request["body"],
+        contentType: String(request.string("type", or: "application/json")))
       found += Self.differences(recording, request, response)
     }
     return try await found + state(recording, since: revision)
@@ -92,12 +92,12 @@ struct UpdateReplay {
     if status != .integer(Int64(response.status)) {
       return [
         .init(
-          path: "status", recorded: status.jsonText,
+          path: "status", recorded: String(status.jsonText),
           found: "\(response.status) \(response.object.string("message"))")
       ]
     }
     let warnings = recording.list("warnings").compactMap(\.string).map {
-      "299 - " + OrderedValue.scalar(.string($0)).jsonText
+      "299 - " + String(OrderedValue.scalar(.string($0)).jsonText)
     }
     var found: [ResponseDifference] = []
     if warnings != response.warnings {
@@ -106,7 +106,7 @@ struct UpdateReplay {
     if let wanted = recording["answer"],
       let difference = Recordings.difference(wanted, response.object.withoutManagers)
     {
-      found.append(.init(path: "answer" + difference))
+      found.append(.init(path: "answer\(difference)"))
     }
     return found
   }
@@ -116,7 +116,8 @@ struct UpdateReplay {
     var all: [ResponseDifference] = []
     func causes(_ value: Value) -> [String] {
       (value.list("causes") + value.list("details", "causes")).map {
-        Recordings.masked("\($0.string("reason")) \($0.string("field")) \($0.string("message"))")
+        String(
+          Recordings.masked("\($0.string("reason")) \($0.string("field")) \($0.string("message"))"))
       }.sorted()
     }
     func compare(_ path: String, _ left: String, _ right: String) {
@@ -124,13 +125,13 @@ struct UpdateReplay {
     }
     let wanted = refused.withoutStructures
     if wanted["message"] != refused["message"] { all.append(.init(path: "structures")) }
-    compare("code", wanted.string("code"), found.string("code"))
-    compare("reason", wanted.string("reason"), found.string("reason"))
+    compare("code", String(wanted.string("code")), String(found.string("code")))
+    compare("reason", String(wanted.string("reason")), String(found.string("reason")))
     compare("causes", "\(causes(wanted))", "\(causes(found))")
     let messages = [wanted, found].map { Recordings.masked($0.string("message")) }
     // Go iterates over maps in random order, so multiple causes come in any order.
     if causes(wanted).count < 2 || messages[0].utf8.count != messages[1].utf8.count {
-      compare("message", messages[0], messages[1])
+      compare("message", String(messages[0]), String(messages[1]))
     }
     return all
   }
@@ -147,7 +148,7 @@ struct UpdateReplay {
     let response = try await member.response(
       to: "GET",
       "/\(type.group.isEmpty ? "api" : "apis")/\(version)/\(space)\(type.plural)/"
-        + after.string("metadata", "name"))
+        + String(after.string("metadata", "name")))
     if recording["gone"] == true {
       return response.status == 404 ? [] : [.init(path: "gone", found: "it is still there")]
     }
@@ -162,6 +163,6 @@ struct UpdateReplay {
       isFull
       ? Recordings.difference(after.withSortedManagers, response.object.withSortedManagers)
       : Recordings.difference(after, response.object.withoutManagers)
-    return all + (difference.map { [.init(path: "after" + $0)] } ?? [])
+    return all + (difference.map { [.init(path: "after\($0)")] } ?? [])
   }
 }

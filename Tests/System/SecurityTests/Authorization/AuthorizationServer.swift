@@ -1,6 +1,7 @@
 import EtcdProtocol
 import Foundation
 import HTTPTransport
+import Primitives
 import ProcessHarness
 import SwiftProtobuf
 import TestSupport
@@ -166,7 +167,7 @@ final class AuthorizationServer {
     }
     try await must("Auth/AuthEnable", Etcdserverpb_AuthEnableRequest())
     tokens[.outdated] = try await logIn("all")
-    let root: Headers = [("token", try await logIn("root"))]
+    let root: Headers = [("token", try await ByteString(logIn("root")))]
     try await must(
       "Auth/RoleAdd", Etcdserverpb_AuthRoleAddRequest.with { $0.name = "one more" }, root)
     try await renewTokens()
@@ -186,7 +187,7 @@ final class AuthorizationServer {
   private func renewTokens() async throws {
     let root = try await logIn("root")
     let status: Etcdserverpb_AuthStatusResponse = try await plain.call(
-      "Auth/AuthStatus", Etcdserverpb_AuthStatusRequest(), headers: [("token", root)])
+      "Auth/AuthStatus", Etcdserverpb_AuthStatusRequest(), headers: [("token", ByteString(root))])
     guard status.authRevision != revision else { return }
     revision = status.authRevision
     for case .user(let name) in Self.callers { tokens[.user(name)] = try await logIn(name) }
@@ -197,7 +198,7 @@ final class AuthorizationServer {
       user: "root", revision: revision, expires: now + 1_000, key: "other")
   }
 
-  private var root: Headers { [("token", tokens[.user("root")] ?? "")] }
+  private var root: Headers { [("token", ByteString(tokens[.user("root")] ?? ""))] }
 
   private func repair(_ repair: AuthorizationRow.Repair) async throws {
     switch repair {
@@ -250,7 +251,7 @@ final class AuthorizationServer {
   private func outcome(of row: AuthorizationRow, for caller: Caller) async throws -> Outcome {
     number += 1
     var headers: Headers = [("grpc-timeout", "20S")]
-    if let token = tokens[caller] { headers.append("token", token) }
+    if let token = tokens[caller] { headers.append("token", ByteString(token)) }
     var client = plain
     if case .certificate(let name) = caller, let own = secure[name] { client = own }
     let request: Bytes = try row.request(caller.name, number).serializedBytes()
@@ -290,7 +291,7 @@ final class AuthorizationServer {
   }
 
   private func headers(of caller: Caller) -> Headers {
-    tokens[caller].map { [("token", $0)] } ?? []
+    tokens[caller].map { [("token", ByteString($0))] } ?? []
   }
 
   private static func outcome(ofWatch response: Bytes) -> Outcome {

@@ -49,7 +49,9 @@ final class LoginServer: Sendable {
       message: try request.serializedBytes())
   }
 
-  static func headers(_ token: String?) -> Headers { token.map { [("token", $0)] } ?? [] }
+  static func headers(_ token: String?) -> Headers {
+    token.map { [("token", ByteString($0))] } ?? []
+  }
 
   func logIn(_ user: String, _ password: String? = nil) async throws -> String {
     let response: Etcdserverpb_AuthenticateResponse = try await client.call(

@@ -121,7 +121,8 @@ struct PeerPortTests {
         cluster: caller.cluster, from: caller.from, to: to, protocolNumber: 3)
       let ended = Mutex<String?>(nil)
       let stream = connection.openStream(
-        path, headers: [(StreamIdentity.header, identity.text)], onSent: { _ in },
+        path, headers: [(ByteString(StreamIdentity.header), ByteString(identity.text))],
+        onSent: { _ in },
         onMessage: { _ in }, onEnd: { status in ended.withLock { $0 = words(status.message) } })
       // A refusal arrives before the response to a later call on the same connection.
       let sentinel = await #expect(throws: CallStatus.self) {
@@ -212,7 +213,8 @@ struct PeerPortTests {
     let identity = StreamIdentity(cluster: cluster, from: member, to: to, protocolNumber: 3)
     let responded = Mutex(false)
     let stream = connection.openStream(
-      PeerPath.messages, headers: [(StreamIdentity.header, identity.text)], onSent: { _ in },
+      PeerPath.messages, headers: [(ByteString(StreamIdentity.header), ByteString(identity.text))],
+      onSent: { _ in },
       onMessage: { _ in responded.withLock { $0 = true } }, onEnd: { _ in })
     let command = Command.access(.disable).encoded(by: .member)
     stream.send(PeerFrame.encode([.request(number: 1, .propose, PeerCallCodec.encode([command]))]))

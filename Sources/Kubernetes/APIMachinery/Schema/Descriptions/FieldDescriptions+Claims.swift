@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension FieldDescriptions {
   static let claims = """
     core.v1.PersistentVolumeClaim A request for storage, which is bound to a PersistentVolume.

@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension FieldDescriptions {
   /// Kubernetes' conformance tests match the first words for `apiVersion`, `metadata` and `creationTimestamp`.
   static let common = """

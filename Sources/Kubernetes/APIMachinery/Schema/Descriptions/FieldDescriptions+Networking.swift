@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension FieldDescriptions {
   static let networking = """
     core.v1.Service One address for a set of pods.

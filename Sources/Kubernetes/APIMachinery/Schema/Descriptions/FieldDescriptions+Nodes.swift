@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension FieldDescriptions {
   static let nodes = """
     core.v1.Node A machine that runs pods.

@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension FieldDescriptions {
   static let podStatus = """
     core.v1.PodStatus

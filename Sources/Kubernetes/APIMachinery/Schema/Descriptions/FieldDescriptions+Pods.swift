@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension FieldDescriptions {
   static let pods = """
     core.v1.Pod Containers that run together on one node.

@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension FieldDescriptions {
   static let rbac = """
     rbac.v1.Role What may be done in a namespace. A RoleBinding says by whom.

@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension FieldDescriptions {
   static let scheduling = """
     core.v1.Toleration

@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension FieldDescriptions {
   static let volumes = """
     core.v1.Volume

@@ -1,3 +1,5 @@
+internal import Primitives
+
 extension FieldDescriptions {
   static let workloads = """
     apps.v1.Deployment Keeps a number of identical pods running, and replaces them step by step.

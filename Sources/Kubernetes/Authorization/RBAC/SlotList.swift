@@ -1,18 +1,3 @@
-internal import Documents
-
-/// A string that is compared and hashed by its UTF-8 bytes.
-///
-/// `String` treats canonically equivalent Unicode sequences as equal, which would let one user pass for another.
-struct ExactString: Hashable, Sendable {
-  let text: String
-
-  init(_ text: String) { self.text = text }
-
-  static func == (left: ExactString, right: ExactString) -> Bool { isSame(left.text, right.text) }
-
-  func hash(into hasher: inout Hasher) { hasher.combine(bytesOf: text) }
-}
-
 /// An array whose elements keep their indices across insertions and removals. Free slots are reused.
 struct SlotList<Element: Sendable>: Sendable {
   private var elements: [Element?] = []

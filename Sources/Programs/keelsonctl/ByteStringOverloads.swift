@@ -1,0 +1,19 @@
+internal import Manifests
+internal import Primitives
+
+// Arguments and files are `String`s, and the Kubernetes modules return `ByteString`s. Both get printed.
+
+extension Output {
+  @_disfavoredOverload static func write(_ text: ByteString) { write(String(text)) }
+
+  @_disfavoredOverload static func writeError(_ text: ByteString) { writeError(String(text)) }
+}
+
+extension Failure {
+  @_disfavoredOverload
+  init(_ status: ExitStatus, _ message: ByteString) { self.init(status, String(message)) }
+}
+
+extension TerminalText {
+  static func printable(_ text: String) -> String { String(printable(ByteString(text))) }
+}
