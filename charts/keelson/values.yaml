@@ -77,6 +77,8 @@ kube:
   certSANs: []
   # Which controllers run, as in kube-controller-manager: "*", "*,-garbagecollector", "namespace".
   controllers: "*"
+  # Serve logs, exec, proxies and aggregated APIs. Users who write addresses can then reach this cluster's network.
+  proxying: false
   # Encryption at rest of Secrets and of the cluster's own keys. Keep a copy of the key, outside the backups of the store.
   encryption:
     # Generates a key, in the Secret RELEASE-encryption.

@@ -1,20 +1,20 @@
-package enum ProxyLimits {
+public enum ProxyLimits {
   /// The maximum number of proxied requests in progress. More get 429.
-  package static let proxiedStreams = 16_384
+  public static let proxiedStreams = 16_384
   /// The maximum number of one user's requests to nodes and pods, or to one extension. More get 429.
-  package static let proxiedStreamsOfOneUser = 2_048
+  public static let proxiedStreamsOfOneUser = 2_048
   /// The maximum number of requests to one extension, so that a hung one leaves room. More get 429.
-  package static let streamsOfOneExtension = 4_096
+  public static let streamsOfOneExtension = 4_096
   /// The size of a request body that counts as one more request.
-  package static let proxiedBodyBytesPerStream = 16_384
+  public static let proxiedBodyBytesPerStream = 16_384
   /// The interval at which the credentials and permissions of an open stream are checked.
-  package static let streamRecheckSeconds = 5
+  public static let streamRecheckSeconds = 5
   /// How long an extension may be silent in a request that is no watch or other stream.
-  package static let extensionSilenceSeconds = 60
+  public static let extensionSilenceSeconds = 60
   /// The maximum size of an extension's response to a member's own request.
-  package static let extensionDocumentBytes = 16_777_216
+  public static let extensionDocumentBytes = 16_777_216
   /// The maximum number of namespaces whose objects are being deleted from extensions. More wait.
-  package static let extensionSweeps = 32
+  public static let extensionSweeps = 32
   /// The maximum number of host names that are being resolved. Requests for further ones fail.
-  package static let proxyLookups = 32
+  public static let proxyLookups = 32
 }

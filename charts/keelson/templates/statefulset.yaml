@@ -140,6 +140,10 @@ spec:
             # A stopping member serves until the Services have dropped it.
             - name: KEELSON_SHUTDOWN_DELAY_DURATION
               value: {{ min .Values.shutdownDelaySeconds (div .Values.terminationGracePeriodSeconds 2) }}s
+            {{- if .Values.kube.enabled }}
+            - name: KEELSON_ENABLE_PROXYING
+              value: {{ .Values.kube.proxying | default false | quote }}
+            {{- end }}
             {{- if .Generated.etcd }}
             # For `kubectl exec POD -- keelsonctl`.
             - name: KEELSONCTL_CACERT

@@ -12,7 +12,7 @@ struct SetupFolder {
   static let components = ["kube-controller-manager", "kube-scheduler"]
   private static let renewBeforeSeconds: Int64 = 90 * 86_400
 
-  private let path: String
+  let path: String
 
   init(_ given: String) throws {
     var path = given

@@ -151,5 +151,6 @@ class Node:
             "clusters": [{"name": "node", "cluster": {"server": self.api.url, "certificate-authority": str(self.api.ca_file)}}],
             "users": [{"name": "node", "user": {"token": token}}],
             "contexts": [{"name": "node", "context": {"cluster": "node", "user": "node"}}]})
-        self.start("kubelet", "--config", write("kubelet.json", KUBELET), "--bootstrap-kubeconfig", bootstrap,
+        settings = KUBELET | {"authentication": {"x509": {"clientCAFile": str(self.api.ca_file)}}}
+        self.start("kubelet", "--config", write("kubelet.json", settings), "--bootstrap-kubeconfig", bootstrap,
                    "--kubeconfig", Path("kubelet.kubeconfig").absolute())

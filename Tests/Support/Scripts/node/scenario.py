@@ -14,8 +14,10 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parent.parent))
 
+import autoscaling
 import recovery
 import sandbox
+import streams
 from balancer import Balancer, is_ready
 from every_feature import Cluster, Member
 from node import APIServer, Node
@@ -98,6 +100,14 @@ def deleted_namespace(site: Site) -> None:
 
 
 @step()
+def proxying(site: Site) -> None:
+    """docs/control-plane.md."""
+    server = site.cluster.follower().url
+    streams.check(server)
+    autoscaling.check(server)
+
+
+@step()
 def rolling_restart(site: Site) -> None:
     """docs/clusters.md, "Rolling upgrade"."""
     for member in sorted(site.cluster.members, key=Member.is_leader):
@@ -155,6 +165,7 @@ def new_ca(site: Site) -> None:
     site.copy_credentials()
     site.kube("rotate-ca", "--finish")
     until("the old CA to go", lambda: all(old not in member.ca_file.read_text() for member in site.cluster.members))
+    until("exec with a certificate from the new CA", lambda: kubectl("exec", "deployment/resident", "--", "hostname"))
 
 
 @step()

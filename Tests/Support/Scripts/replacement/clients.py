@@ -66,6 +66,16 @@ class WebSockets(Case):
         self.member.process.child.terminate()
         self.assertEqual(sockets[2].recv_frame().opcode, websocket.ABNF.OPCODE_CLOSE)
 
+    def test_invalid_frames(self) -> None:
+        mask = bytes(4)
+        # Unmasked, with a reserved bit, with a reserved opcode, a fragmented ping, and too long.
+        for frame, code in [(b"\x81\x00", 1002), (b"\xc1\x80" + mask, 1002), (b"\x83\x80" + mask, 1002), (b"\x09\x80" + mask, 1002),
+                            (b"\x82\xff" + (1 << 30).to_bytes(8), 1009)]:
+            socket = self.connect("&labelSelector=none")
+            socket.sock.sendall(frame)
+            closing = socket.recv_frame()
+            self.assertEqual((closing.opcode, closing.data), (websocket.ABNF.OPCODE_CLOSE, code.to_bytes(2)))
+
     def test_token_in_subprotocol(self) -> None:
         def protocols(token: str) -> list[str]:
             encoded = base64.urlsafe_b64encode(token.encode()).decode().rstrip("=")
@@ -117,7 +127,7 @@ class Requests(Case):
             "group": "meters.test", "version": "v1", "groupPriorityMinimum": 100, "versionPriority": 100,
             "service": {"name": "none", "namespace": "default"}}))
         conditions = until(lambda: member.get(f"{API_SERVICES}/v1.meters.test")["status"].get("conditions"), "a condition")
-        self.assertEqual((conditions[0]["status"], conditions[0]["reason"]), ("False", "NotProxied"))
+        self.assertEqual((conditions[0]["status"], conditions[0]["reason"]), ("False", "ServiceNotFound"))
 
 
 class Writes(Case):

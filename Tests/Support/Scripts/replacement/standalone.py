@@ -6,8 +6,25 @@ import unittest
 from pathlib import Path
 
 from harness import (
-    MAPS, PEERS, PODS, PORTS, PROGRAMS, RBAC, SERVICES, Case, Client, EnvtestFiles, Member, Pair, Process, must_run, named, pod, run,
-    until)
+    MAPS,
+    PEERS,
+    PODS,
+    PORTS,
+    PROGRAMS,
+    RBAC,
+    SERVICES,
+    Case,
+    Client,
+    EnvtestFiles,
+    Member,
+    Pair,
+    Process,
+    must_run,
+    named,
+    pod,
+    run,
+    until,
+)
 
 
 class Standalone(Case):
@@ -82,7 +99,7 @@ class Standalone(Case):
         client = Client(port, pair=admin, ca=ca.certificate)
         process.wait_until(lambda: client.status("/healthz") == 200)
         self.assertNotIn("taints", client.create("/api/v1/nodes", named("n"))["spec"])
-        self.assertEqual(client.call("GET", MAPS, headers={"X-Remote-User": "ann"})[0], 401)
+        self.assertIn('User "ann" cannot', client.call("GET", MAPS, headers={"X-Remote-User": "ann"})[1]["message"])
 
     def test_etcd_starts_later(self) -> None:
         self.etcd, port = f"http://127.0.0.1:{next(PORTS)}", next(PORTS)

@@ -7,8 +7,25 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from harness import MAPS, PEERS, PORTS, PROGRAMS, RBAC, SERVICES, Case, Client, Member, Pair, Process
-from harness import kubeconfig, must_run, named, run, service, until
+from harness import (
+    MAPS,
+    PEERS,
+    PORTS,
+    PROGRAMS,
+    RBAC,
+    SERVICES,
+    Case,
+    Client,
+    Member,
+    Pair,
+    Process,
+    kubeconfig,
+    must_run,
+    named,
+    run,
+    service,
+    until,
+)
 
 SCRIPTS = Path(__file__).parent.parent
 KEELSONCTL = PROGRAMS / "keelsonctl"
@@ -118,7 +135,7 @@ class Takeover(Case):
         self.assertEqual(result.returncode, 1)
         self.assertRegex(result.stdout, (
             r"(?s)problem: values are encrypted.*/registry/secrets/default/first.*problem: resources are not served[^\n]*\n"
-            r"  /registry/podsecuritypolicy/ \(1\)\nproblem: aggregated APIs[^\n]*\n  v1.meters.test\nwarning: kubectl logs, exec"))
+            r"  /registry/podsecuritypolicy/ \(1\)\nnote: aggregated APIs[^\n]*\n  v1.meters.test\nnote: kubectl logs and exec"))
         self.admin.must("DELETE", f"{API_SERVICES}/v1.meters.test")
         must_run(KEELSONCTL, "--endpoints", etcd, "del", "/registry/podsecuritypolicy/old")
 
