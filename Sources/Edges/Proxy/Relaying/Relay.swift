@@ -38,6 +38,8 @@ package final class Relay: @unchecked Sendable {
   package var onEnd: () -> Void = {}
 
   private static let refusalBytes = 50_000
+  private static let logBatchBytes = 32_768
+  private static let logBatchSeconds = 0.001
 
   /// Returns nil if too many requests are in progress.
   package init?(_ route: ProxyRoute, for client: any ProxyClient, through proxy: ReverseProxy) {
@@ -128,7 +130,11 @@ package final class Relay: @unchecked Sendable {
       if refusal?.text.count ?? 0 >= Self.refusalBytes { handle(.end(nil)) }
     case .data(let bytes):
       client.write(bytes)
-      if !responder.isWritable { stream?.setReading(false) }
+      if !responder.isWritable {
+        stream?.setReading(false)
+      } else if case .log = route.purpose, bytes.count < Self.logBatchBytes {
+        awaitMoreLines()
+      }
     case .writable: responder.setReading(true)
     case .end(let error?):
       let context = error.code == .connect ? "dial tcp \(route.backend.authority): connect: " : ""
@@ -140,6 +146,14 @@ package final class Relay: @unchecked Sendable {
       }
       responder.end()
       close()
+    }
+  }
+
+  /// A kubelet flushes each line. After a short pause, one read and one write carry many.
+  private func awaitMoreLines() {
+    stream?.setReading(false)
+    responder.schedule(afterSeconds: Self.logBatchSeconds) {
+      if self.responder.isWritable { self.stream?.setReading(true) }
     }
   }
 

@@ -90,7 +90,9 @@ struct KubeInitCluster: AsyncParsableCommand {
     let token = try await cluster.token()
     try await cluster.checkJoining(with: token.text)
 
-    try folder.write("kubeadm.yaml", objects.clusterConfiguration, replacing: false)
+    // If kubeadm's add-on phases find a node's ca.crt, they insist on a kube-apiserver's keys too.
+    let unused = "certificatesDir: \(folder.path)/unused\n"
+    try folder.write("kubeadm.yaml", objects.clusterConfiguration + unused, replacing: false)
     let enable = ["systemctl", "enable", "--now"] + (try folder.writeUnits(network))
     if start {
       _ = try Subprocess.output(of: enable, bytesMax: 1 << 20)

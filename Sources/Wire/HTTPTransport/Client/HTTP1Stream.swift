@@ -43,6 +43,8 @@ package final class HTTP1Stream: @unchecked Sendable {
 
     ClientBootstrap(group: eventLoop).connectTimeout(.lasting(connectSeconds))
       .channelOption(.socketOption(.so_keepalive), value: 1)
+      // A channel keeps this many receive buffers, also while it is idle.
+      .channelOption(.maxMessagesPerRead, value: 1)
       .channelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
           if Self.descriptors.hasRoom(for: channel) { return }
@@ -147,6 +149,7 @@ package final class HTTP1Stream: @unchecked Sendable {
       {
         context.fireChannelRead(NIOAny(line))
       }
+      if stream.received.isEmpty { stream.received.reserveCapacity(bytes.readableBytes) }
       if stream.status == 101 {
         stream.append(bytes)
       } else {

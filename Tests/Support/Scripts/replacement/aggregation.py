@@ -6,6 +6,7 @@ import unittest
 from typing import Any
 
 from backends import (
+    ADDRESS,
     API_SERVICES,
     AUTHENTICATION,
     HEADER_FLAGS,
@@ -31,9 +32,8 @@ class Extension(Case):
         super().setUp()
         (self.folder / "tokens").write_text("ann-token,ann,7,cooks\n")
         self.member, ca = Member(self, f"--token-auth-file={self.folder}/tokens").start(), Pair(self.folder / "ca")
-        self.server = Backend(
-            self, Pair(self.folder / "s", ca, "serverAuth", hosts="DNS:extension.default.svc"), front_proxy_ca(self.member)
-        )
+        self.serving = Pair(self.folder / "serving", ca, "serverAuth", hosts="DNS:extension.default.svc")
+        self.server = Backend(self, self.serving, front_proxy_ca(self.member))
         self.server.script, self.objects = self.serve, Exchange.respond
         register(self.member, "fruit.test", self.server.server_port, ca)
 
@@ -70,6 +70,24 @@ class Extension(Case):
             self.assertEqual(self.member.status(path), 404, path)
         self.objects = Exchange.echo
         self.assertEqual(Stream(self, self.member, f"{PEARS}/a/console", UPGRADE).file.read(5), b"hello")
+
+    def test_flags(self) -> None:
+        ca = Pair(self.folder / "proxy-ca")
+        own, server = Pair(self.folder / "own", ca, "clientAuth"), Backend(self, self.serving, ca.certificate)
+        server.script = self.serve
+        # Only the ClusterIP leads to this server. The endpoint is still the first one.
+        self.member.create("/apis/networking.k8s.io/v1/servicecidrs", named("local", spec={"cidrs": ["192.0.2.0/24"]}))
+        self.member.must("DELETE", f"{SERVICES}/extension")
+        self.member.create(SERVICES, named("extension", spec={"clusterIP": ADDRESS, "ports": [{"port": server.server_port}]}))
+        self.member.must("PATCH", REGISTRATION, {"spec": {"service": {"port": server.server_port}}})
+        self.member.restart(
+            "--enable-aggregator-routing=false", f"--proxy-client-cert-file={own.certificate}", f"--proxy-client-key-file={own.key}")
+        until(lambda: self.member.status(PEARS) == 200, "the extension")
+        self.assertEqual((self.last.server, self.last.caller), (server, "own"))
+
+        self.member.restart("--enable-proxying=false")
+        wait_for_reason(self.member, REGISTRATION, "NotProxied")
+        self.assertEqual(self.member.status(PEARS), 404)
 
     def test_cve_2022_3172_no_redirect_is_passed_on(self) -> None:
         self.objects = lambda exchange: exchange.respond(307, Location="/elsewhere")

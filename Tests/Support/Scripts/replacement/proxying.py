@@ -58,6 +58,10 @@ class Streams(NodeCase):
             self.addCleanup(connection.shutdown)
             self.assertEqual([connection.recv(), connection.recv()], messages)
 
+        lines = [b"%d\n" % number for number in range(10_000)] + [b"x" * 4_000_000, b""]
+        self.kubelet.script = lambda exchange: exchange.wfile.writelines([STREAMED, *map(chunk, lines)])
+        self.assertTrue(self.member.get(f"{self.pod}/log").encode() == b"".join(lines))
+
         self.kubelet.script = lambda exchange: exchange.respond(400, "x" * 1_000_000)
         self.assertEqual(self.member.call("GET", f"{self.pod}/log")[1]["message"], "x" * 50_000)
         self.kubelet.script = lambda exchange: exchange.wfile.write(STREAMED + chunk(b"cut"))
@@ -257,6 +261,7 @@ class Vulnerabilities(NodeCase):
 
         # Behind a load balancer the member cannot recognise its address, but its certificate is no user.
         with socket.create_server((ADDRESS, 0)) as balancer, ThreadPoolExecutor(3) as pool:
+            balancer.settimeout(TIMEOUT_SECONDS)
             add_node(self.member, "balanced", balancer.getsockname()[1])
             response = pool.submit(self.member.call, "GET", "/api/v1/nodes/balanced/proxy/api/v1/nodes/one/proxy/")
             with balancer.accept()[0] as front, socket.create_connection((ADDRESS, self.member.port)) as back:
