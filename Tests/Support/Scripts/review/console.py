@@ -1,0 +1,156 @@
+"""The console in Chromium. With SCREENSHOTS=FOLDER, it saves each view at desktop and phone width."""
+
+import base64
+import json
+import os
+import shlex
+import unittest
+from pathlib import Path
+
+from browser import Browser, start_console
+from harness import Case, named
+from support import Cluster, binding, core, manifest, rbac, rule
+
+EXAMPLES = Path(__file__).parents[4] / "examples/manifests"
+MARKUP = "<img src=x onerror=alert(1)>'$(id)"
+VALUE = "correct-horse-battery"
+ENTER = "\ue007"
+
+
+class Console(Case):
+    def setUp(self):
+        super().setUp()
+        (self.folder / "backups").mkdir()
+        (self.folder / "key").write_bytes(base64.b64encode(bytes(range(32))))
+        cluster = self.cluster = Cluster(self, f"--backup-target=file://{self.folder}/backups", f"--backup-key-file={self.folder}/key")
+        cluster.ctl("apply", "-f", EXAMPLES, "--applyset=shop", f"--kubeconfig={cluster.kubeconfig}")
+        cluster.grant("ann", rule("get list", "configmaps"), namespace="shop", name="support")
+        cluster.create(core("secrets", "shop"), named("payments", stringData={"password": VALUE}))
+        owner = {
+            "apiVersion": "v1",
+            "kind": "ConfigMap",
+            "name": "storefront",
+            "uid": cluster.get(core("configmaps/storefront", "shop"))["metadata"]["uid"],
+        }
+        cluster.must("PATCH", core("secrets/payments", "shop"), {"metadata": {"ownerReferences": [owner]}})
+        cluster.create(core("configmaps", "shop"), named("banner", data={"text": "Winter sale"}))
+        cluster.must("DELETE", core("configmaps/banner", "shop"))
+        self.page = Browser(self)
+
+    def check(self, name, *texts):
+        """Waits for a view, and checks what must hold for all of them."""
+        page = self.page
+        text = page.wait_for(*texts)
+        self.assertNotIn(VALUE, text)
+        self.assertNotIn(base64.b64encode(VALUE.encode()).decode(), text)
+        self.assertEqual(page.run("return document.querySelectorAll('main img').length"), 0)
+        for width, theme in [(390, "dark"), (1200, "light")]:
+            page.show(width, theme)
+            self.assertLessEqual(page.run("return document.documentElement.scrollWidth"), width, name)
+            if folder := os.environ.get("SCREENSHOTS"):
+                page.save(Path(folder) / f"{name}-{width}.png")
+        return text
+
+    def changes(self):
+        page = self.page
+        page.go("#/changes?namespace=shop")
+        page.wait_for("Apply set shop version 1")
+        self.cluster.must("PATCH", core("configmaps/storefront", "shop"), {"data": {"currency": "CHF"}})
+        page.click("summary", "modifiedConfigMap shop/storefront")
+        self.check("changes", "-  currency: EUR", "+  currency: CHF")
+        page.click("summary", "deletedConfigMap shop/banner")
+        page.click("summary", "createdSecret shop/payments")
+        page.click("summary", "Apply set")
+        page.click("details details summary", "Deployment shop/storefront")
+        self.check("deleted", "keelsonctl kube recover configmaps/banner -n shop", "password: '***", "+  replicas: 2")
+        page.go("#/changes?namespace=nowhere")
+        self.check("empty", "No changes")
+
+    def objects(self):
+        page = self.page
+        page.type("2")
+        page.wait_for("Name contains")
+        page.type("/payments" + ENTER)
+        self.check("search", "payments\tSecret")
+        self.assertEqual(page.run("return location.hash"), "#/objects?text=payments")
+        page.type("\ue00cj" + ENTER)
+        self.check("secret", "password: '***", "storefront\tConfigMap")
+        page.click("td a", "storefront")
+        self.check("object", "currency: CHF", "payments\tSecret")
+        page.click("summary", "created")
+        page.click("a", "This version")
+        page.wait_for("The change in revision", "currency: EUR")
+
+    def access(self):
+        page, cluster = self.page, self.cluster
+        cluster.create(rbac("rolebindings"), binding("deployer", "cluster-admin", "sa/shop/default"))
+        cluster.grant(MARKUP, rule("create", "pods"), rule("*", "configmaps"), namespace="shop", name="developers")
+        page.go("#/access?verb=get&resource=configmaps&namespace=shop")
+        self.check("who-can", "RoleBinding shop/support", MARKUP, "Not seen: etcd")
+        page.click("td a", MARKUP)
+        self.check("rights", "deletecollection", "configmaps", "✓")
+        page.click("a", "Findings")
+        self.check("findings", f"User {MARKUP} starts a pod", "wildcard")
+
+    def markup(self):
+        # Only the etcd API stores such a label.
+        role = json.dumps(manifest("ClusterRole", {"metadata": {"name": MARKUP, "labels": {"a": MARKUP}}}))
+        self.cluster.ctl("put", f"/registry/clusterroles/{MARKUP}", role)
+        self.page.go("#/objects?text=onerror")
+        self.page.click("td a", MARKUP)
+        self.check("markup", f"ClusterRole {MARKUP}", f"a={MARKUP}", "a: '<img")
+        self.cluster.ctl("del", f"/registry/clusterroles/{MARKUP}")
+        self.page.type("1")
+        self.page.click("summary", "deletedClusterRole")
+        self.check("quoted", "kube recover")
+        self.cluster.ctl(*shlex.split(self.page.run("return document.querySelector('.command code').textContent"))[1:], "--yes")
+        self.assertIn("labels", self.cluster.ctl("get", f"/registry/clusterroles/{MARKUP}"))
+
+    def restricted(self):
+        page = self.page
+        console, url = start_console(self, self.cluster.config_of("ann", "shop"))
+        page.open(url.split("#")[0])
+        page.wait_for("The token is missing")
+        page.open(url)
+        self.check("denied", "Access denied", "history.keelson.dev")
+        self.cluster.grant("ann", rule("read", "history", "keelson.dev"), namespace="shop")
+        for route, expected in [
+            ("objects?namespace=shop", "kinds were not searched"),
+            ("changes?namespace=shop", "shop/banner"),
+            ("changes", "Access denied"),
+            ("objects", "Access denied"),
+            ("objects?resource=configmaps&namespace=shop&name=storefront", "currency: CHF"),
+            ("objects?resource=secrets&namespace=shop", "Access denied"),
+            ("access/findings", "Access denied"),
+            ("health", "Access denied"),
+        ]:
+            page.go(f"#/{route}")
+            self.assertNotRegex(page.wait_for(expected), "payments|Apply set|deployer|database", route)
+
+        page.go("#/changes?namespace=shop")
+        page.wait_for("shop/banner")
+        self.cluster.process.stop()
+        self.check("disconnected", "Disconnected")
+        self.cluster.start().create(core("configmaps", "shop"), named("back"))
+        self.assertNotIn("Disconnected", page.wait_for("shop/back"))
+        console.stop()
+        page.wait_for("keelsonctl ui does not respond")
+
+    def test_views(self):
+        self.page.open(start_console(self, self.cluster.kubeconfig)[1])
+        self.page.wait_for("kubernetes-admin")
+        self.assertEqual(self.page.run("return location.hash"), "#/changes")
+        self.changes()
+        self.objects()
+        self.access()
+        self.markup()
+        self.page.type("4")
+        self.check("health", "Timeline", "passed")
+        self.assertGreater(self.page.run("return document.querySelector('.bar .range').offsetWidth"), 0)
+        self.page.click("button", "Theme")
+        self.assertEqual(self.page.run("return getComputedStyle(document.body).backgroundColor"), "rgb(16, 21, 26)")
+        self.restricted()
+        self.assertEqual(self.page.errors(), [])
+
+
+unittest.main()

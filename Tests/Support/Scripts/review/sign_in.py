@@ -1,0 +1,299 @@
+"""--authentication-config and the token and authorization webhooks.
+
+With COMPARE=1, a real kube-apiserver gets the same flags and requests, and must behave the same.
+"""
+
+import base64
+import json
+import os
+import time
+import unittest
+
+from harness import PEERS, PORTS, PROGRAMS, Case, Client, EnvtestFiles, Member, must_run, named, run, until
+from mock_server import MockServer
+from support import binding, core, manifest, rbac, rule, write_kubeconfig
+
+WHOAMI = "/apis/authentication.k8s.io/v1/selfsubjectreviews"
+STAFF = {"aud": "kube", "email": "ann@example.test", "sub": "7", "hd": "example.test", "roles": ["dev", "ops"], "jti": "j1"}
+ROBOTS = {"aud": ["other", "ci"], "sub": "build", "teams": "a,,b", "level": 3, "repo": {"owner": "shop"}}
+# The issuer, the claims, and the user name if the token is valid.
+TOKENS = [
+    ("staff", STAFF, "ann@example.test"),
+    ("staff", STAFF | {"roles": "dev", "email_verified": True}, "ann@example.test"),
+    ("staff", STAFF | {"roles": None, "jti": 1}, "ann@example.test"),
+    ("robots", ROBOTS, "shop:build"),
+    ("robots", ROBOTS | {"teams": "", "tags": ["x", "", "y"]}, "shop:build"),
+    ("robots", ROBOTS | {"tags": None}, "shop:build"),
+    *(
+        ("staff", STAFF | change, None)
+        for change in [
+            {"aud": "ci"},
+            {"exp": 1},
+            {"nbf": 2**33},
+            {"hd": "other"},
+            {"email_verified": False},
+            {"email_verified": "true"},
+            {"email": 1},
+            {"sub": 7},
+            {"roles": [1]},
+        ]
+    ),
+    *(
+        ("robots", ROBOTS | change, None)
+        for change in [
+            {"aud": "other"},
+            {"level": 2},
+            {"level": "3"},
+            {"repo": {}},
+            {"repo": {"owner": "system"}},
+            {"teams": "system:masters"},
+            {"tags": [1]},
+        ]
+    ),
+    ("robots", STAFF, None),
+    ("unknown", STAFF, None),
+]
+HOOK_USER = {"username": "hook", "uid": "9", "groups": ["g"], "extra": {"example.test/a": ["b"]}}
+# The authorization webhook decides by the name of the ConfigMap. RBAC allows those that end with "bound".
+DECISIONS = {"allowed": {"allowed": True}, "denied": {"allowed": False, "denied": True, "reason": "not today"}}
+
+
+def encoded(data):
+    return base64.urlsafe_b64encode(data).decode().rstrip("=")
+
+
+class SignIn(Case):
+    maxDiff = None
+
+    def setUp(self):
+        super().setUp()
+        self.mock, self.reviews, self.moduli = MockServer(self, self.respond), [], {}
+        self.config = self.folder / "authentication.json"
+
+    def respond(self, path, headers, body):
+        name = path.split("/")[1]
+        if path.endswith("/keys"):
+            return 200, {"keys": [{"kty": "RSA", "kid": "k", "e": "AQAB", "n": self.moduli[name]}]}
+        if path in ("/staff/.well-known/openid-configuration", "/robots/elsewhere"):
+            return 200, {"issuer": f"{self.mock.url}/{name}", "jwks_uri": f"{self.mock.url}/{name}/keys"}
+        if headers["Authorization"] != "Bearer member":
+            return 401, {}
+
+        spec = body["spec"]
+        self.reviews.append({"apiVersion": body["apiVersion"], **spec})
+        attributes = spec.get("resourceAttributes", {})
+        word = (spec.get("token") or attributes.get("name", "")).split("-")[0]
+        if word == "broken" or (word == "flaky" and self.reviews.count(self.reviews[-1]) == 1):
+            return 400 if word == "broken" else 500, {}
+        if name == "tokens":
+            status = {
+                "authenticated": word in ("good", "flaky", "foreign"),
+                "user": HOOK_USER,
+                "audiences": ["other"] * (word == "foreign"),
+            }
+        else:
+            status = DECISIONS.get(word, {"allowed": attributes.get("namespace") == "kube-public"})
+        return 200, {"apiVersion": body["apiVersion"], "kind": body["kind"], "status": status}
+
+    def token(self, issuer, claims, signer=None):
+        claims = {"iss": f"{self.mock.url}/{issuer}", "exp": int(time.time()) + 3600, **claims}
+        text = ".".join(encoded(json.dumps(part).encode()) for part in [{"alg": "RS256", "kid": "k"}, claims])
+        (self.folder / "signed").write_text(text)
+        key = self.folder / (signer or (issuer if issuer in self.moduli else "staff"))
+        must_run("openssl", "dgst", "-sha256", "-sign", key, "-out", self.folder / "signature", self.folder / "signed")
+        return f"{text}.{encoded((self.folder / 'signature').read_bytes())}"
+
+    def issuers(self):
+        def issuer(name, **fields):
+            return {"url": f"{self.mock.url}/{name}", "certificateAuthority": self.mock.ca.read_text(), **fields}
+
+        return [
+            {
+                "issuer": issuer("staff", audiences=["kube"]),
+                "claimValidationRules": [{"claim": "hd", "requiredValue": "example.test"}],
+                "claimMappings": {
+                    "username": {"claim": "email", "prefix": ""},
+                    "groups": {"claim": "roles", "prefix": "staff:"},
+                    "uid": {"claim": "sub"},
+                },
+            },
+            {
+                "issuer": issuer(
+                    "robots", audiences=["kube", "ci"], audienceMatchPolicy="MatchAny", discoveryURL=f"{self.mock.url}/robots/elsewhere"
+                ),
+                "claimValidationRules": [{"expression": "claims.level / 2.0 > 1", "message": "too low"}],
+                "claimMappings": {
+                    "username": {"expression": "claims.repo.owner + ':' + claims.sub"},
+                    "groups": {"expression": "claims.teams.split(',').map(t, t)"},
+                    "uid": {"expression": "string(claims.level)"},
+                    "extra": [{"key": "example.test/tags", "valueExpression": "claims.?tags.orValue('')"}],
+                },
+                "userValidationRules": [
+                    {"expression": "!user.username.startsWith('system:') && user.groups.all(g, !g.startsWith('system:'))"}
+                ],
+            },
+        ]
+
+    def configure(self, issuers):
+        draft = self.folder / "draft"
+        draft.write_text(
+            json.dumps(
+                {
+                    "apiVersion": "apiserver.config.k8s.io/v1",
+                    "kind": "AuthenticationConfiguration",
+                    "jwt": issuers,
+                    "anonymous": {"enabled": True, "conditions": [{"path": "/livez"}]},
+                }
+            )
+        )
+        draft.replace(self.config)
+
+    def webhook_flags(self, mode):
+        def config(path):
+            return write_kubeconfig(self.folder, f"{self.mock.url}/{path}", self.mock.ca, "member")
+
+        return [
+            f"--authentication-token-webhook-config-file={config('tokens')}",
+            "--api-audiences=api",
+            f"--authorization-webhook-config-file={config('access')}",
+            f"--authorization-mode={mode}",
+        ]
+
+    @staticmethod
+    def user(server, token):
+        status, review = Client(server.port, token).call("POST", WHOAMI, {})
+        assert status in (201, 401), review
+        return review["status"]["userInfo"] if status == 201 else None
+
+    def observe_users(self, server):
+        until(lambda: self.user(server, self.token("staff", STAFF)) and self.user(server, self.token("robots", ROBOTS)), "the issuers", 0.5)
+        users = [self.user(server, self.token(issuer, claims)) for issuer, claims, _ in TOKENS]
+        self.assertEqual([user and user["username"] for user in users], [name for _, _, name in TOKENS])
+        self.assertEqual(
+            users[4], {"username": "shop:build", "uid": "3", "groups": ["system:authenticated"], "extra": {"example.test/tags": ["x", "y"]}}
+        )
+        self.assertIsNone(self.user(server, self.token("staff", STAFF, signer="robots")))
+        self.assertEqual([Client(server.port).status(path) for path in ("/livez", "/version")], [200, 401])
+
+        self.reviews.clear()
+        for token, is_valid, calls in [
+            ("good", True, 1),
+            ("bad", False, 1),
+            ("foreign", False, 1),
+            ("flaky", True, 2),
+            ("broken", False, 2),
+        ]:
+            for _ in range(2):
+                self.assertEqual(self.user(server, token), HOOK_USER | {"groups": ["g", "system:authenticated"]} if is_valid else None)
+            self.assertEqual(sum(review.get("token") == token for review in self.reviews), calls, token)
+        return users, self.reviews[0]
+
+    def bind(self, server):
+        server.create(rbac("roles"), named("bound", rules=[rule("get", "configmaps", names="bound denied-bound broken-bound")]))
+        server.create(rbac("rolebindings"), binding("bound", "bound", "hook"))
+        client = Client(server.port, "good")
+        until(lambda: client.status(core("configmaps/bound")) == 404, "the binding")
+        self.reviews.clear()
+        return client
+
+    def observe_decisions(self, server):
+        client = self.bind(server)
+        for name, status in {"allowed": 404, "other": 403, "denied-bound": 403, "broken": 500, "broken-bound": 404}.items():
+            self.assertEqual([client.status(core(f"configmaps/{name}")) for _ in range(2)], [status] * 2, name)
+        client.get(core("pods?labelSelector=a%3Db,!c&fieldSelector=spec.nodeName%3Dn", "kube-public"))
+        self.assertEqual(client.status("/metrics"), 403)
+        # Only the webhook allows the verb escalate, which is checked in the middle of the write.
+        client.create(rbac("roles", "kube-public"), named("wide", rules=[rule("get", "pods")]))
+        sent = list(self.reviews)
+        review = server.create(
+            "/apis/authorization.k8s.io/v1/subjectaccessreviews",
+            {"spec": {"user": "x", "resourceAttributes": {"verb": "get", "resource": "configmaps", "name": "denied"}}},
+        )
+        self.assertEqual(review["status"], DECISIONS["denied"])
+        return sent, client.call("GET", core("configmaps/denied"))[1]["message"]
+
+    def observe_reload(self, server):
+        staff, robot = self.token("staff", STAFF), self.token("robots", ROBOTS)
+        self.assertTrue(self.user(server, staff) and self.user(server, robot))
+        issuer = self.issuers()[0]
+        issuer["claimMappings"]["username"]["prefix"] = "new:"
+        self.configure([issuer])
+        until(lambda: self.user(server, staff)["username"] == "new:ann@example.test" and not self.user(server, robot), "the reload", 0.5)
+
+    def test_users_and_decisions(self):
+        for name in ["staff", "robots"]:
+            must_run("openssl", "genrsa", "-out", self.folder / name, "2048")
+            self.moduli[name] = encoded(
+                bytes.fromhex(must_run("openssl", "rsa", "-in", self.folder / name, "-noout", "-modulus").split("=")[1])
+            )
+        self.configure(self.issuers())
+        files = EnvtestFiles(self.folder)
+        flags = [
+            f"--authentication-config={self.config}",
+            "--authorization-webhook-cache-unauthorized-ttl=10m",
+            "--authentication-token-webhook-cache-ttl=10m",
+            *self.webhook_flags("Webhook,RBAC"),
+        ]
+        member = Member(self, *flags, f"--client-ca-file={files.client_ca.certificate}").start()
+
+        def observe(server):
+            certified = Client(server.port, pair=files.admin).create(WHOAMI, {})["status"]
+            return [certified, *self.observe_users(server), *self.observe_decisions(server), self.observe_reload(server)]
+
+        ours = observe(member)
+        self.configure([{"isuer": {}}])
+        until(lambda: "authentication_not_applied" in json.dumps(member.get("/apis/keelson.dev/v1/health")), "the problem")
+        self.assertTrue(self.user(member, self.token("staff", STAFF)))
+        if not os.environ.get("COMPARE"):
+            return
+
+        member.process.stop()
+        self.configure(self.issuers())
+        peer, (_, etcd) = files.client(next(PORTS)), self.start_etcd(PEERS / "bin/etcd")
+        usual = [flag for flag in files.flags(peer.port, etcd) if "authorization-mode" not in flag]
+        process = self.start(
+            PEERS / "kubernetes/bin/kube-apiserver", *usual, *flags, "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none"
+        )
+        process.wait_until(lambda: peer.status("/readyz") == 200 and peer.status("/api/v1/namespaces/kube-public") == 200, 0.5)
+        self.assertEqual(ours, observe(peer))
+
+    def test_webhook_after_rbac(self):
+        member = Member(
+            self,
+            *self.webhook_flags("Node,RBAC,Webhook"),
+            "--authorization-webhook-version=v1",
+            "--authorization-webhook-cache-authorized-ttl=0s",
+        ).start()
+        client = self.bind(member)
+        self.assertEqual([client.status(core(f"configmaps/{name}")) for name in ("denied-bound", "allowed", "allowed")], [404] * 3)
+        self.assertEqual([review["groups"] for review in self.reviews if "user" in review], [["g", "system:authenticated"]] * 2)
+
+        for namespace, status in [("kube-public", 200), ("default", 403)]:
+            self.assertEqual(
+                client.status(f"/apis/keelson.dev/v1/apply?namespace={namespace}", "POST", manifest("ConfigMap", named("new"))), status
+            )
+        self.assertEqual(len(client.get("/apis/keelson.dev/v1/search?namespace=kube-public&text=new")["items"]), 1)
+        self.assertEqual(
+            client.get(core("configmaps?watch=true&timeoutSeconds=3&fieldSelector=metadata.name%3Dnew", "kube-public"))["type"], "ADDED"
+        )
+
+    def test_mistakes_stop_the_start(self):
+        staff = self.issuers()[0]
+        for issuers, flags, message in [
+            ([staff | {"claimValidationRule": []}], [], "jwt[0].claimValidationRule is not a supported field"),
+            ([staff | {"userValidationRules": {"expression": "false"}}], [], "must be a list"),
+            ([staff | {"userValidationRules": [{"expression": "user.name == ''"}]}], [], "does not compile"),
+            ([staff | {"claimMappings": {"username": {"claim": "sub"}}}], [], "prefix is required"),
+            ([staff | {"claimMappings": {"username": {"expression": "claims.email"}}}], [], "email_verified"),
+            ([staff, staff], [], "jwt[1].issuer.url"),
+            ([staff], ["--oidc-client-id=x"], "cannot be combined"),
+            ([staff], ["--authorization-mode=RBAC,Webhook"], "need each other"),
+            ([staff], self.webhook_flags("registry,Webhook"), "only with"),
+        ]:
+            self.configure(issuers)
+            result = run(PROGRAMS / "keelson", *Member(self).flags, f"--authentication-config={self.config}", *flags)
+            self.assertNotEqual(result.returncode, 0)
+            self.assertIn(message, result.stderr)
+
+
+unittest.main()
