@@ -79,6 +79,8 @@ kube:
   controllers: "*"
   # Serve logs, exec, proxies and aggregated APIs. Users who write addresses can then reach this cluster's network.
   proxying: false
+  # OpenID Connect issuers: the list "jwt" of an AuthenticationConfiguration. Members reload it when it changes.
+  oidcIssuers: []
   # Encryption at rest of Secrets and of the cluster's own keys. Keep a copy of the key, outside the backups of the store.
   encryption:
     # Generates a key, in the Secret RELEASE-encryption.

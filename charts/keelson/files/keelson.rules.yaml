@@ -267,6 +267,14 @@ groups:
         annotations:
           summary: Keelson at {{ $labels.instance }} cannot apply its encryption configuration.
           description: The member's log says why. Correct it before you go on with a rotation, or restart the member.
+      - alert: KeelsonAuthenticationNotApplied
+        expr: keelson_problem{job=~".*keelson.*", problem="authentication_not_applied"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Keelson at {{ $labels.instance }} cannot apply its authentication configuration.
+          description: The member's log says why. Correct the file, because the member would not start with it.
       - alert: KeelsonManifestsOutOfSync
         expr: keelson_problem{job=~".*keelson.*", problem=~"manifests_not_applied|manifests_differ"} == 1
         for: 10m

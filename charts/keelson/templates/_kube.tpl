@@ -8,6 +8,9 @@
 {{- end -}}
 - --listen-kube-urls=https://{{ $.Values.listenAddress }}:6443
 - --kube-cert-sans={{ concat $names .certSANs | join "," }}
+{{- if .oidcIssuers }}
+- --authentication-config=/etc/keelson/authentication/config.yaml
+{{- end }}
 {{- if $.Values.manifests }}
 - --manifests-dir=/etc/keelson/manifests
 {{- if $.Values.pruneManifests }}

@@ -235,6 +235,11 @@ spec:
               mountPath: /etc/keelson/encryption
               readOnly: true
             {{- end }}
+            {{- if .Values.kube.oidcIssuers }}
+            - name: authentication
+              mountPath: /etc/keelson/authentication
+              readOnly: true
+            {{- end }}
             {{- if .Values.manifests }}
             - name: manifests
               mountPath: /etc/keelson/manifests
@@ -299,6 +304,11 @@ spec:
           secret:
             secretName: {{ . }}
             defaultMode: 0440
+        {{- end }}
+        {{- if .Values.kube.oidcIssuers }}
+        - name: authentication
+          configMap:
+            name: {{ include "keelson.fullname" . }}-authentication
         {{- end }}
         {{- if .Values.manifests }}
         - name: manifests
