@@ -53,14 +53,9 @@ extension AuditedUsage {
     return report
   }
 
-  /// Whether every authenticated user of a new cluster has a right.
-  private static func isCommon(_ right: Right) -> Bool {
-    ClusterAccess.defaults.allows(right.request, to: UserInfo("", groups: []))
-  }
-
   private func needed(keepsNames: Bool) -> Set<Right> {
     var rights: Set<Right> = []
-    for var right in used where !Self.isCommon(right) {
+    for var right in used where !right.isCommon {
       // A client can put a star into its path, which a rule would read as a wildcard.
       if right.hasWildcard { continue }
       if !keepsNames, right.verb != "impersonate" { right.target.name = "" }

@@ -93,6 +93,10 @@ package struct AuditedUsage {
       namespace: object.string("namespace"), group: object.string("apiGroup"),
       resource: object.string("resource") + (subresource.isEmpty ? "" : "/" + subresource),
       name: object.string("name"))
+    // A WebSocket is logged as get, but needs create too.
+    if ["exec", "attach", "portforward"].contains(subresource) {
+      return [verb, "create"].map { Right(verb: $0, target: target) }
+    }
     guard subresource.isEmpty else { return [Right(verb: verb, target: target)] }
 
     // The log takes a new object's name from the body, which the authorizer does not see.

@@ -10,6 +10,8 @@ extension ClusterAccess {
     var unseen = unseen
     let grants = index.allGrants.filter { $0.subject.includes(user) }
     var rights = Right.all(of: grants, unseen: &unseen)
+    let hidesCommon = !AccessSubject("system:unauthenticated", isGroup: true).includes(user)
+    if hidesCommon { rights = rights.filter { !$0.isCommon } }
     if user.isAdministrator {
       rights.insert(Right(verb: "*", target: .init(group: "*", resource: "*")))
     }
@@ -34,6 +36,10 @@ extension ClusterAccess {
     report.unseen.append("etcd's roles; who-can shows them")
     if user.node != nil {
       report.unseen.append("what the Node authorizer allows; who-can shows it")
+    }
+    if hidesCommon {
+      report.notes.append(
+        "discovery, health checks and self-reviews, which all users have by default, are left out")
     }
     if !user.name.isEmpty, !grants.contains(where: { !$0.subject.isGroup }) {
       report.notes.append("no binding names \(GoText.quoted(user.name)) itself")

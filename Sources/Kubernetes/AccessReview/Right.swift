@@ -1,3 +1,4 @@
+internal import APIMachinery
 internal import Authorization
 internal import Documents
 internal import Primitives
@@ -59,6 +60,9 @@ struct Right: Hashable {
 
   var verb: ByteString
   var target: Target
+
+  /// Whether every authenticated user of a new cluster has it.
+  var isCommon: Bool { ClusterAccess.defaults.allows(request, to: UserInfo("", groups: [])) }
 
   var hasWildcard: Bool {
     [verb, target.group ?? "", target.resource].contains { $0.utf8.contains(UInt8(ascii: "*")) }

@@ -29,11 +29,13 @@ function report(name, parameters, empty, show) {
 function whoCan(given) {
   const parameters = { verb: "get", resource: "secrets", ...given };
   const subject = ({ kind, name }) => (kind === "Node" ? name : link("access/rights", { subject: `${kind.toLowerCase()}/${name}` }, name));
+  const rule = (text) => element("code", text.split(/(?<=,)/).map((part) => [part, element("wbr")]));
+  const cells = (item) => [subject(item), item.kind, [item.via, element("div.muted", item.role)], rule(item.rule)];
   return [
     filters("access/who-can", "Show", field("Verb", "verb", parameters), field("Resource, or resource/name", "resource", parameters),
       field("Subresource", "subresource", parameters), field("Namespace", "namespace", parameters, "Whole cluster")),
-    report("who-can", parameters, "No subject can", (items) => table(["Subject", "Kind", "Granted by", "Rule"],
-      items.map((item) => [subject(item), item.kind, [item.via, element("div.muted", item.role)], element("code", item.rule)]))),
+    report("who-can", parameters, "No subject can", (items) =>
+      element("div.stacked", table(["Subject", "Kind", "Granted by", "Rule"], items.map(cells)))),
   ];
 }
 

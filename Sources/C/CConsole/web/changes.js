@@ -5,8 +5,9 @@ import { badge, command, deferred, element, failure, field, filters, fullName, k
 
 const POLL_MILLISECONDS = 2000;
 const ENTRIES_MAX = 1000;
-/** How many empty pages are read before the user is asked whether to search further back. */
-const EMPTY_PAGES_MAX = 10;
+/** Pages can be short or empty. So many are read to find a screenful, before the user is asked. */
+const PAGES_MAX = 10;
+const SCREEN_ENTRIES = 25;
 export const HISTORY_HINT = "History needs the verb “read” on history.keelson.dev, in the whole cluster or in the chosen namespace.";
 
 export async function changesView(parameters) {
@@ -31,19 +32,29 @@ async function timeline(filter) {
   const list = element("div.card.timeline");
   const [empty, end] = [state("No changes", "New ones appear here as they happen."), element("div")];
 
-  function append(page, emptyPages = 0) {
-    list.append(...page.items.map(entry));
-    const older = (count) => async () => append(await get("history", { ...filter, before: page.before }), count);
-    if (!page.before) return element("p.muted", page.compactedRevision ? "Earlier changes are compacted." : "The history begins here.");
-    return page.items.length || emptyPages === EMPTY_PAGES_MAX ? more("Show older changes", older(0)) : deferred(older(emptyPages + 1));
+  function append({ items, before, compactedRevision }, pages = 1, goal = list.children.length + SCREEN_ENTRIES) {
+    list.append(...items.map(entry));
+    if (!before) return element("p.muted", compactedRevision ? "Earlier changes are compacted." : "The history begins here.");
+
+    const older = (...progress) => async () => {
+      const last = list.lastChild;
+      const page = await get("history", { ...filter, before });
+      // The list may have started over meanwhile.
+      return (!last || last.isConnected) && append(page, ...progress);
+    };
+    return pages < PAGES_MAX && list.children.length < goal ? deferred(older(pages + 1, goal)) : more("Show older changes", older());
   }
 
   async function follow(after) {
     for (;;) {
       await pause(POLL_MILLISECONDS);
       const page = await get("history", { ...filter, after });
+      for (let pages = 1; page.before && pages < PAGES_MAX; pages++) {
+        const { items, before } = await get("history", { ...filter, after, before: page.before });
+        Object.assign(page, { items: [...page.items, ...items], before });
+      }
       after = page.revision;
-      // If more has happened than one page holds, start over rather than leave a gap.
+      // If even more has happened, start over rather than leave a gap.
       if (page.before) list.replaceChildren();
       list.prepend(...page.items.map(entry));
 
@@ -52,7 +63,7 @@ async function timeline(filter) {
         before = list.lastChild.revision + 1;
         list.lastChild.remove();
       }
-      if (before) end.replaceChildren(append({ items: [], before }, EMPTY_PAGES_MAX));
+      if (before) end.replaceChildren(append({ items: [], before }, PAGES_MAX));
     }
   }
 

@@ -150,7 +150,7 @@ final class WebhookAuthorizer: Authorizer {
     let fields = [
       "group": request.apiGroup, "name": request.name, "namespace": request.namespace,
       "resource": request.baseResource, "subresource": request.subresource, "verb": request.verb,
-      "version": isRequested ? attributes.version : "*",
+      "version": isRequested && request.verb != "escalate" ? attributes.version : "*",
     ]
     var resource = Value.Object()
     for (name, text) in fields where !text.isEmpty { resource[name] = .string(text) }

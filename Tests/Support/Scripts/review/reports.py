@@ -40,7 +40,7 @@ class Reports(Case):
         denied = cluster.attempt("kube", "check-access", f"--kubeconfig={cluster.config_of('ann')}")
         self.assertEqual((denied.returncode, denied.stdout), (2, ""))
 
-        rows = [item for item in cluster.report("rights", "ann")["items"] if item["namespace"]]
+        rows = cluster.report("rights", "ann")["items"]
         self.assertEqual(
             [(row["resource"], row["name"], row["verbs"]) for row in rows], [("secrets", "db", ["get"]), ("deployments.apps", "", ["list"])]
         )

@@ -8,7 +8,9 @@ import json
 import os
 import time
 import unittest
+from pathlib import Path
 
+import yaml
 from harness import PEERS, PORTS, PROGRAMS, Case, Client, EnvtestFiles, Member, must_run, named, run, until
 from mock_server import MockServer
 from support import binding, core, manifest, rbac, rule, write_kubeconfig
@@ -220,12 +222,15 @@ class SignIn(Case):
         self.configure([issuer])
         until(lambda: self.user(server, staff)["username"] == "new:ann@example.test" and not self.user(server, robot), "the reload", 0.5)
 
-    def test_users_and_decisions(self):
+    def make_keys(self):
         for name in ["staff", "robots"]:
             must_run("openssl", "genrsa", "-out", self.folder / name, "2048")
             self.moduli[name] = encoded(
                 bytes.fromhex(must_run("openssl", "rsa", "-in", self.folder / name, "-noout", "-modulus").split("=")[1])
             )
+
+    def test_users_and_decisions(self):
+        self.make_keys()
         self.configure(self.issuers())
         files = EnvtestFiles(self.folder)
         flags = [
@@ -256,6 +261,23 @@ class SignIn(Case):
         )
         process.wait_until(lambda: peer.status("/readyz") == 200 and peer.status("/api/v1/namespaces/kube-public") == 200, 0.5)
         self.assertEqual(ours, observe(peer))
+
+    @unittest.skipUnless(os.environ.get("COMPARE"), "needs Helm")
+    def test_chart(self):
+        values = self.folder / "values.json"
+        values.write_text(json.dumps({"kube": {"oidcIssuers": self.issuers()}}))
+        chart = Path(__file__).parents[4] / "charts/keelson"
+        text = must_run(PEERS / "kubernetes/bin/helm", "template", "keelson", chart, "-f", values, "--kubeconfig=/dev/null")
+        objects = {(each["kind"], each["metadata"]["name"]): each for each in yaml.safe_load_all(text) if each}
+        spec = objects["StatefulSet", "keelson"]["spec"]["template"]["spec"]
+        [volume] = [each["configMap"]["name"] for each in spec["volumes"] if each["name"] == "authentication"]
+        [folder] = [each["mountPath"] for each in spec["containers"][0]["volumeMounts"] if each["name"] == "authentication"]
+        self.assertIn(f"--authentication-config={folder}/config.yaml", spec["containers"][0]["args"])
+
+        self.make_keys()
+        self.config.write_text(objects["ConfigMap", volume]["data"]["config.yaml"])
+        member = Member(self, f"--authentication-config={self.config}").start()
+        until(lambda: self.user(member, self.token("robots", ROBOTS)), "the issuer", 0.5)
 
     def test_webhook_after_rbac(self):
         member = Member(
