@@ -27,10 +27,12 @@ class Metrics(http.server.BaseHTTPRequestHandler):
         else:
             body = {"apiVersion": "v1", "kind": "APIResourceList", "groupVersion": VERSION,
                     "resources": [{"name": "pods", "kind": "PodMetrics", "namespaced": True, "verbs": ["get", "list"]}]}
+        content = json.dumps(body).encode()
         self.send_response_only(200)
         self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Length", str(len(content)))
         self.end_headers()
-        self.wfile.write(json.dumps(body).encode())
+        self.wfile.write(content)
 
 
 def _serve() -> int:
