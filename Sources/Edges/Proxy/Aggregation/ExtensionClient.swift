@@ -87,6 +87,8 @@ struct ExtensionClient: Sendable {
     var request = request
     request.headers = try Headers(identifying: .administrator("system:kube-aggregator"))
     request.headers.append("accept", "application/json")
+    // Truncated JSON does not parse.
+    request.acceptsUncleanEnd = true
     var addresses = try await proxy.resolver.addresses(of: backend.host, port: backend.port)
     let trust = try backend.tls.map { try proxy.credentials.trust(for: $0) }
 

@@ -16,6 +16,7 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     let promise: EventLoopPromise<HTTPResponse>
     let limit: Int
     let room: (@Sendable (Int) -> Bool)?
+    let acceptsUncleanEnd: Bool
     var response = HTTPResponse(status: 0)
     /// Whether all of the request has been written.
     var isSent = false
@@ -59,7 +60,9 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     guard let context, end == nil else {
       return promise.fail(NoResponse(reason: end ?? Self.closed))
     }
-    exchange = Exchange(promise: promise, limit: limit, room: request.room)
+    exchange = Exchange(
+      promise: promise, limit: limit, room: request.room,
+      acceptsUncleanEnd: request.acceptsUncleanEnd)
     var headers: HTTPHeaders = [
       "host": request.host ?? server.endpoint.authority, "user-agent": "keelson",
     ]
@@ -147,6 +150,7 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    if exchange?.acceptsUncleanEnd == true, isClientGone(error) { return }
     finish(error)
     context.close(promise: nil)
   }

@@ -19,6 +19,8 @@ public struct HTTP1Request: Sendable {
   public var body: Bytes = []
   /// Called to reserve memory for each chunk of the response body. If it returns false, the request fails.
   public var room: (@Sendable (Int) -> Bool)?
+  /// Whether a body without a length may end without a TLS close_notify, and so may be truncated.
+  package var acceptsUncleanEnd = false
 
   public init(_ method: String, _ path: String) {
     self.method = method

@@ -42,7 +42,9 @@ class Extension(Case):
             resources = [
                 {"name": name, "kind": "Pear", "namespaced": True, "verbs": ["list", "delete"]} for name in ("pears", "pears/status")
             ]
-            return exchange.respond(200, {"resources": resources})
+            # Simple servers end a body by closing the socket.
+            exchange.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps({"resources": resources}).encode())
+            return
         self.last = exchange
         self.objects(exchange)
 
@@ -54,6 +56,7 @@ class Extension(Case):
 
     def test_requests(self) -> None:
         self.assertEqual(self.discovered()["resources"][0]["subresources"][0]["subresource"], "status")
+        self.assertIn("pears/status", self.member.get(VERSION))
         self.assertEqual(self.member.get("/apis/fruit.test")["preferredVersion"]["version"], "v1")
         ann = Client(self.member.port, "ann-token")
         self.assertEqual(ann.status(PEARS), 403)
