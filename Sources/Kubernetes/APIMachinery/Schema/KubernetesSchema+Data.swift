@@ -1,6 +1,6 @@
-internal import Primitives
-
 // Written by scripts/generate-schema: do not edit.
+
+internal import Primitives
 
 extension KubernetesSchema {
   /// Kubernetes' types and resources; the form is told in docs/adr/0006-schema.md.

@@ -291,7 +291,7 @@ final class AuthorizationServer {
   }
 
   private func headers(of caller: Caller) -> Headers {
-    tokens[caller].map { [("token", ByteString($0))] } ?? []
+    LoginServer.headers(tokens[caller])
   }
 
   private static func outcome(ofWatch response: Bytes) -> Outcome {

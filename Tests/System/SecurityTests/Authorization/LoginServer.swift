@@ -1,6 +1,7 @@
 import EtcdProtocol
 import Foundation
 import HTTPTransport
+import Primitives
 import ProcessHarness
 import SwiftProtobuf
 
@@ -50,7 +51,8 @@ final class LoginServer: Sendable {
   }
 
   static func headers(_ token: String?) -> Headers {
-    token.map { [("token", ByteString($0))] } ?? []
+    guard let token else { return [] }
+    return [("token", ByteString(token))]
   }
 
   func logIn(_ user: String, _ password: String? = nil) async throws -> String {
