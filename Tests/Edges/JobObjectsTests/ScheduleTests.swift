@@ -55,7 +55,7 @@ struct ScheduleTests {
     #expect(
       own.retention.count == 0 && own.retention.seconds == 48 * 3_600 && own.retention.weekly == 4)
     #expect(own.next(0) == nil && !own.drills)
-    #expect(own.retention.suspendedPeriod == 6 * 3_600)
+    #expect(own.retention.suspendedPeriod == 21_600)
   }
 
   @Test(

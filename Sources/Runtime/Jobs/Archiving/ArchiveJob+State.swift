@@ -30,6 +30,8 @@ extension ArchiveJob {
     }
     /// The latest uploads that continue each other. They are restorable once a range reaches their start.
     var uploaded: (start: ArchivePosition, end: ArchivePosition)?
+    /// The revision up to which no more uploads are expected. After a lost spool file, it is before the latest ones.
+    var sentRevision = Revision.zero
     /// The IDs of the reported losses that have no mark in the target yet, with their Unix times.
     var unmarkedLosses: [String: Int64] = [:]
 
@@ -37,7 +39,7 @@ extension ArchiveJob {
 
     /// Whether changes up to a revision are still on their way to the target.
     func isUploading(through revision: Revision) -> Bool {
-      collectsFrom.map { max($0, uploaded?.end.revision ?? $0) < revision } ?? false
+      collectsFrom.map { max($0, sentRevision) < revision } ?? false
     }
 
     mutating func reset(term: Term?, at time: WallTime) {
@@ -49,6 +51,9 @@ extension ArchiveJob {
     }
 
     mutating func noteUploaded(_ segment: ArchiveSegment) {
+      if segment.start.revision <= max(sentRevision, collectsFrom ?? .zero) {
+        sentRevision = max(sentRevision, segment.end.revision)
+      }
       if let run = uploaded, segment.start.covers(run.start), run.end.covers(segment.start) {
         uploaded = (run.start, run.end.advanced(by: segment) ?? run.end)
       } else {

@@ -116,7 +116,7 @@ extension ArchiveJob {
       (state.status.timeline, state.status.lastDrill) = (timeline, catalog.drills.last)
       if let range {
         (state.restorable, state.status.restorableTime) = (range.end, range.endTime)
-        state.uploaded = (range.end, range.end)
+        state.sentRevision = range.end.revision
       } else {
         state.baseRequests.made += 1
       }

@@ -100,7 +100,7 @@ struct TargetInspector {
     var losses = found.losses.filter { loss in
       guard let start = loss.gapStart else { return true }
       // A full backup can overtake the changes before it.
-      return start < before.uploaded?.end.revision ?? start.next
+      return start < before.sentRevision
         && !job.environment.has(.ignoredGap)
     }
     for backup in before.status.backups
@@ -121,7 +121,7 @@ struct TargetInspector {
         (state.restorable, state.status.restorableTime) = (
           range?.end, range?.endTime ?? state.status.restorableTime
         )
-        state.uploaded = state.uploaded.map { ($0.end, $0.end) }
+        state.uploaded = nil
       }
       let reason =
         range.flatMap { found.obstacle(after: $0.end) }

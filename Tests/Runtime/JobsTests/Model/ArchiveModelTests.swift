@@ -34,13 +34,13 @@ struct ArchiveModelTests {
       case .blockingManifest: (.unreadableManifest, "no alert")
       case .blockingSpoolFile: (.lostSpoolFile, "uploads have stopped")
       case .noSpoolBeforeListing: (.restartInOutage, "a gap is reported")
-      case .ignoredCopy: (.copiedDisk, "")
-      case .skippedDrillPasses: (.fullDisk, "")
+      case .ignoredCopy: (.copiedDisk, "share a timeline")
+      case .skippedDrillPasses: (.fullDisk, "no alert")
       }
     let violation = try #require(throws: ArchiveSimulation.Violation.self) {
       try ArchiveSimulation(seed: 1, bug: bug).run(days: 5, faults: [fault])
     }
-    print(bug, violation.description.prefix { $0 != "\n" }, message)
+    #expect(violation.description.prefix { $0 != "\n" }.contains(message))
   }
 
   @Test("keeps few objects, and restores with few requests, at a change every second")
@@ -50,7 +50,7 @@ struct ArchiveModelTests {
     let target = SimulatedTarget(time)
     let cluster = try SimulatedCluster(members: 1, time, target, .init(minutes: 360, count: 28))
     var (objects, requests) = (0, 0)
-    for second in 1...TestSettings.size(9_000, long: 8 * 86_400) {
+    for second in 1...TestSettings.size(7 * 3_600, long: 8 * 86_400) {
       time.milliseconds += 1_000
       try cluster.write(&random)
       cluster.runJobs()
