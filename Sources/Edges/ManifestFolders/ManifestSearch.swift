@@ -1,5 +1,6 @@
 internal import Documents
 internal import Glibc
+internal import Primitives
 
 /// Finds the manifest files in a folder. Hidden files and folders are skipped.
 package struct ManifestSearch: Sendable {

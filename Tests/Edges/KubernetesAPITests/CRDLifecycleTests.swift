@@ -1,5 +1,6 @@
 import Foundation
 import MVCC
+import Primitives
 import TestSupport
 import Testing
 

@@ -1,6 +1,7 @@
 import Foundation
 import HTTPTransport
 import Member
+import Primitives
 import Telemetry
 import TestSupport
 import Testing

@@ -1,4 +1,5 @@
 import Member
+import Primitives
 import Synchronization
 import Testing
 

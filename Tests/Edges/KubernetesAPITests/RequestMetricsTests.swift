@@ -1,4 +1,5 @@
 import HTTPTransport
+import Primitives
 import Telemetry
 import Testing
 

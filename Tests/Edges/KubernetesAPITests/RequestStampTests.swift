@@ -1,5 +1,6 @@
 import APIMachinery
 import Foundation
+import Primitives
 import Testing
 
 @testable import KubernetesAPI

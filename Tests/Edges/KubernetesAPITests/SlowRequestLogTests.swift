@@ -1,5 +1,6 @@
 import Environment
 import Member
+import Primitives
 import Testing
 
 @testable import KubernetesAPI

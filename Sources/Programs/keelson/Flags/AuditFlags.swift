@@ -1,6 +1,7 @@
 internal import Authorization
 internal import Documents
 internal import Glibc
+internal import Primitives
 internal import Telemetry
 
 /// The parsed `--audit-policy-file` and `--audit-log-…` flags, named as in kube-apiserver.

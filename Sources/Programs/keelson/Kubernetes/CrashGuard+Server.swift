@@ -2,6 +2,7 @@ internal import Controllers
 internal import Descriptors
 internal import EtcdAPI
 package import Member
+internal import Primitives
 
 extension CrashGuard: KeyGuard {}
 

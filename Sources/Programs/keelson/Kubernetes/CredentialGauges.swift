@@ -1,4 +1,5 @@
 internal import Identity
+internal import Primitives
 internal import Synchronization
 internal import Telemetry
 

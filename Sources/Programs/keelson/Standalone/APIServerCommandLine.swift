@@ -3,6 +3,7 @@ internal import Admission
 internal import Controllers
 internal import KeelsonClient
 internal import KubernetesAPI
+internal import Primitives
 
 /// A command line of kube-apiserver, and its translation to the flags of a member.
 struct APIServerCommandLine {

@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Primitives
 
 /// The feature gates of the Kubernetes release that Keelson follows. Each is fixed at its default.
 enum APIServerFeatureGates {

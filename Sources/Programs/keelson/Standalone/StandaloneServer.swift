@@ -1,6 +1,7 @@
 internal import KubernetesAPI
 internal import APIMachinery
 internal import Logging
+internal import Primitives
 
 /// What differs when the program runs under the name `kube-apiserver`.
 struct StandaloneSettings: Sendable {

@@ -2,6 +2,7 @@ internal import Controllers
 internal import Authorization
 internal import KeelsonClient
 internal import Logging
+internal import Primitives
 
 /// The etcd of `--etcd-servers`, which the program only checks.
 struct UnusedEtcd: Sendable {

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Environment
 internal import LinuxEnvironment
 internal import Manifests
+internal import Primitives
 
 struct Apply: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,5 +1,6 @@
 internal import AccessReview
 internal import ArgumentParser
+internal import Primitives
 
 struct KubeCheckAccess: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,5 +1,6 @@
 import Foundation
 import HTTPTransport
+import Primitives
 import ProcessHarness
 
 @testable import APIMachinery

@@ -1,6 +1,7 @@
 import EtcdProtocol
 import Foundation
 import HTTPTransport
+import Primitives
 import ProcessHarness
 import SwiftProtobuf
 

@@ -1,5 +1,6 @@
 import Encryption
 import KMSPluginMock
+import Primitives
 import ProcessHarness
 import TestSupport
 import Testing
