@@ -112,7 +112,7 @@ package struct ManifestSearch: Sendable {
   package func fingerprint(of folder: String) throws(Failure) -> Int {
     var hasher = Hasher()
     for file in try files(in: folder) {
-      let status = try Self.status(of: file.name)
+      let status = try Self.status(of: String(file.name))
       hasher.combine(file.name)
       hasher.combine(status.st_ino)
       hasher.combine([status.st_size, status.st_ctim.tv_sec, status.st_ctim.tv_nsec])
