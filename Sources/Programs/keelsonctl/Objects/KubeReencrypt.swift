@@ -71,7 +71,7 @@ struct KubeReencrypt: AsyncParsableCommand {
       var usage = KeyUsage(keys)
       try await usage.addStore(store.client)
       if let target { try usage.add(target, only: archive.timelineID()) }
-      for path in snapshot { try usage.add(snapshot: path) }
+      for path in snapshot { try usage.add(snapshot: ByteString(path)) }
       Output.write(usage.report)
       if failures > 0 { throw Failure(.error, "\(counted(failures, "value")) cannot be rewritten") }
     } catch let failure as StoreFailure { throw Failure(.error, failure.message) }

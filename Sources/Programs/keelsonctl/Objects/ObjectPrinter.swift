@@ -123,10 +123,10 @@ struct ObjectPrinter {
   private mutating func write(_ object: StoredObject, event: String = "") throws(Failure) {
     do throws(SelectionError) {
       switch options.style {
-      case .table: try table.add(object, nil, event: event)
+      case .table: try table.add(object, nil, event: ByteString(event))
       case .columns:
         guard let value = shown(object) else { return }
-        try table.add(object, value, event: event)
+        try table.add(object, value, event: ByteString(event))
       case .name: Output.write(TerminalText.printable(object.title) + "\n")
       case .json, .yaml:
         guard let value = shown(object) else { return }
