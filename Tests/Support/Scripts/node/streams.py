@@ -76,6 +76,7 @@ def _copy(command: list[str]) -> None:
     file.write_bytes(data)
     run(*command, "cp", file, f"{POD}:/tmp/copied")
     file.unlink()
-    run(*command, "cp", f"{POD}:/tmp/copied", file)
-    assert hashlib.sha256(file.read_bytes()).digest() == hashlib.sha256(data).digest()
-    file.unlink()
+    # cat stays until all is read: a socket that containerd has closed loses its unsent bytes when kubectl's ping arrives.
+    reading = ["timeout", "300", *command, "exec", "--stdin", POD, "--", "cat", "/tmp/copied", "-"]
+    with subprocess.Popen(reading, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as reader:
+        assert hashlib.sha256(reader.stdout.read(COPIED_BYTES)).digest() == hashlib.sha256(data).digest()

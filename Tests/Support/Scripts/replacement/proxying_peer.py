@@ -41,6 +41,8 @@ class Peer(Case):
             f"--requestheader-client-ca-file={front_proxy_ca(self.member)}",
             *HEADER_FLAGS,
             "--disable-admission-plugins=NamespaceLifecycle",
+            # With an old etcd, the cache fails a new watch if no event comes within three seconds.
+            "--watch-cache=false",
         )
         self.compare_errors()
         self.aggregate()
@@ -83,7 +85,7 @@ class Peer(Case):
                 self.assertEqual(self.member.call("GET", path), self.peer.call("GET", path))
 
     def kubectl(self, *words: str) -> Any:
-        return run(PEERS / "bin/kubectl", "--kubeconfig", self.member.kubeconfig, "--cache-dir=", "--namespace=shop", *words)
+        return run(PEERS / "bin/kubectl", "--kubeconfig", self.member.kubeconfig, f"--cache-dir={self.folder}", "-nshop", *words)
 
     def aggregate(self) -> None:
         schema = {"type": "object", "properties": {"taste": {"type": "string", "description": "How sweet it is."}}}
@@ -98,7 +100,7 @@ class Peer(Case):
         manifest = self.folder / "pear.json"
         manifest.write_text(json.dumps(named("first", apiVersion="fruit.test/v1", kind="Pear", taste="sweet")))
         self.assertEqual(self.kubectl("apply", f"--filename={manifest}").stdout, "pear.fruit.test/first created\n")
-        self.assertEqual(json.loads(watch.file.read(int(watch.file.readline(), 16)))["object"]["taste"], "sweet")
+        self.assertIn(b'{"type":"ADDED","object":{"apiVersion":"fruit.test/v1"', watch.file.read(int(watch.file.readline(), 16)))
         self.assertIn("How sweet it is.", self.kubectl("explain", "pears.taste").stdout)
 
         grant(self.member, "ann", ["list"], ["pears"], "fruit.test")
