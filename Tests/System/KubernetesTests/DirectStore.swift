@@ -15,13 +15,15 @@ struct DirectStore: Sendable {
   init(_ cluster: KubernetesCluster) async throws {
     client = try await WireClient(port: cluster.clientPorts[0])
     keys =
-      try cluster.encryptionFile.map { try EncryptionKeys(EncryptionKeys.text(of: $0), path: $0) }
+      try cluster.encryptionFile.map {
+        try EncryptionKeys(EncryptionKeys.text(of: ByteString($0)), path: ByteString($0))
+      }
       ?? EncryptionKeys.none
     guard let password = cluster.rootPassword else { return }
     let login: Etcdserverpb_AuthenticateResponse = try await client.call(
       "Auth/Authenticate",
       Etcdserverpb_AuthenticateRequest.with { ($0.name, $0.password) = ("root", password) })
-    headers = [("token", login.token)]
+    headers = [("token", ByteString(login.token))]
   }
 
   private func range(_ key: String) async throws -> Etcdserverpb_RangeResponse {

@@ -68,7 +68,7 @@ struct SharedEncryptionTests {
       for name in ["ours", "theirs"] {
         #expect(
           try await EncryptionKeys.keyName(of: cluster.stored("/registry/\(path)/default/\(name)"))
-            .hasPrefix(provider), "\(path)")
+            .hasPrefix(ByteString(provider)), "\(path)")
       }
     }
     #expect(

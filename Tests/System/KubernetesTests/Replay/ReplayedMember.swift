@@ -74,9 +74,9 @@ struct ReplayedMember: Sendable {
     try await waitUntil("the ClusterRoles to be aggregated") {
       let path = "/apis/rbac.authorization.k8s.io/v1/clusterroles"
       let roles = try await response(to: "GET", path).object.list("items")
-      return ["view", "edit", "admin"].allSatisfy { name in
+      return ["view", "edit", "admin"].allSatisfy { (name: ByteString) in
         let own =
-          roles.first { $0.string("metadata", "name") == ByteString(name) }?.list("rules") ?? []
+          roles.first { $0.string("metadata", "name") == name }?.list("rules") ?? []
         let label = "rbac.authorization.k8s.io/aggregate-to-" + name
         let selected = roles.filter { $0.string("metadata", "labels", label) == "true" }
         return !own.isEmpty && selected.flatMap { $0.list("rules") }.allSatisfy { own.contains($0) }
